@@ -57,7 +57,7 @@ internal sealed partial class RandomInventory(int seed, int most = 3)
     public string Text()
     {
         var root = new JsonObject { ["vars"] = new JsonObject { ["v"] = "1" } };
-        if (_random.Next(3) > 0)
+        if (_random.Next(30) > 0) // Without a version, nothing is built.
             root["consul"] = new JsonObject
             {
                 ["version"] = Pick(["1.6.5", "1.8.4", "1.10.11", "1.16.2", "1.21.4", "2.0.4"]),

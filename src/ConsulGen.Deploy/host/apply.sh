@@ -94,7 +94,7 @@ keep_old_binary() { # Turns a regular file into a link to the same program, whic
 staged_path() { printf -v "$2" %s "$root${1%/*}/.${1##*/}.new"; } # PATH VARIABLE. No program reads such a name.
 
 write_files() { # After a power cut, each file is the old one or the new one.
-    local path mode uid gid staged files=()
+    local path mode uid gid staged staged_files=()
     local -A targets=()
     for path in "${changed[@]}"; do
         if [[ ${kinds[$path]} == link ]]; then continue; fi
@@ -103,10 +103,10 @@ write_files() { # After a power cut, each file is the old one or the new one.
         staged_path "$path" staged
         install -m "$mode" "${sources[$path]}" "$staged"
         if [[ $EUID == 0 ]]; then chown -h "$uid:$gid" "$staged"; fi
-        files+=("$staged") targets[$staged]=$root$path
+        staged_files+=("$staged") targets[$staged]=$root$path
     done
-    sync_paths "${files[@]}"
-    for staged in "${files[@]}"; do mv -fT "$staged" "${targets[$staged]}"; done
+    sync_paths "${staged_files[@]}"
+    for staged in "${staged_files[@]}"; do mv -fT "$staged" "${targets[$staged]}"; done
     for path in "${changed[@]}"; do
         if [[ ${kinds[$path]} == link ]]; then ln -sfn "${sources[$path]}" "$root$path"; fi
     done

@@ -4,7 +4,7 @@ list_missing_programs() {
     local program package uid
     local -A packages=([diff]=diffutils [find]=findutils [flock]=util-linux [grep]=grep [sed]=sed [tar]=tar)
     for program in chmod chown cksum cp cut install ln mkdir mktemp mv od readlink realpath rm rmdir sha256sum sleep \
-        sort stat tail timeout tr uniq; do
+        sort stat sync tail tee timeout tr uniq; do
         packages[$program]=coreutils
     done
     if [[ ! $root ]]; then

@@ -29,6 +29,7 @@ load_firewall() {
         esac >/dev/null || return 1
     done
     describe_firewall >"$state_dir/$unit.firewall"
+    sync_paths "$state_dir/$unit.firewall"
 }
 
 unload_firewall() { # TOOL NAME, after its files are gone. The unit of nftables has deleted its table itself.

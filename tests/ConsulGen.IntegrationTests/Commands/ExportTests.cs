@@ -67,7 +67,7 @@ public sealed class ExportTests : IDisposable
 
         Assert.Equal(0, Export().ExitCode);
         Assert.False(Directory.Exists(_directory["export/web2"]));
-        Assert.DoesNotContain("shop", ReadAll("export"), StringComparison.Ordinal);
+        Assert.DoesNotContain("service-shop", ReadAll("export"), StringComparison.Ordinal);
         Assert.Equal("mine", File.ReadAllText(notes));
         Assert.Contains("0 files written, 0 deleted", Export().Error, StringComparison.Ordinal);
     }

@@ -8,7 +8,8 @@ public abstract partial class SecretsFixture : IDisposable
 {
     protected const string Key = "pUqJrVyVRj5jsiYEkM/tFQYfWyJIv4s3XkvDwy7Cu5s=";
     protected const string Uuid = "9f2f5ba2-8d5d-4a6e-a7ee-1d2b9e4c6f01";
-    protected const string Presets = "consul: { version: 1.21.4 }\ngossip: {}\ntls: {}\nacl: {}\n";
+    protected const string Version = "consul: { version: 1.21.4 }\n";
+    protected const string Presets = Version + "gossip: {}\ntls: {}\nacl: {}\n";
 
     protected const string Hosts = """
         datacenters:

@@ -79,9 +79,9 @@ public sealed class SecretsTests : SecretsFixture
     [Fact]
     public void a_cluster_gets_the_secrets_of_what_it_turns_on_and_keeps_those_of_what_it_turns_off()
     {
-        Succeed("gossip: {}\n" + Hosts, "--new-cluster");
+        Succeed(Version + "gossip: {}\n" + Hosts, "--new-cluster");
         var key = Read("gossip.key");
-        Says("created     CA", Succeed("tls: {}\n" + Hosts).Out);
+        Says("created     CA", Succeed(Version + "tls: {}\n" + Hosts).Out);
         Says("created     management.token", Succeed(Secured).Out);
         Assert.Equal(key, Read("gossip.key"));
     }
@@ -194,7 +194,7 @@ public sealed class SecretsTests : SecretsFixture
             agent:
               encrypt: { secret: gossip_key }
               http_config: { response_headers: { a: { secret: license }, b: { secret: mine } } }
-            {{Hosts}}
+            {{Version}}{{Hosts}}
             """;
         Says("Set MY_LICENSE in the environment", Fail(Inventory, "--new-cluster"));
         (Variables["MY_LICENSE"], Variables["MY_KEY"]) = ("0123", "no key");
@@ -351,7 +351,7 @@ public sealed class SecretsTests : SecretsFixture
     [InlineData("tls: { certificates: external }\n")]
     public void some_inventories_need_none(string presets)
     {
-        Says("needs no secrets", Succeed(presets + Hosts).Error);
+        Says("needs no secrets", Succeed(Version + presets + Hosts).Error);
         Assert.False(Directory.Exists(Keys));
         var conf = Inputs.Build(presets + Hosts).Text("hosts/dc1/web1/install.conf");
         Assert.DoesNotContain("source=", conf, StringComparison.Ordinal);
@@ -399,12 +399,12 @@ public sealed class SecretsTests : SecretsFixture
         Assert.Equal("", Succeed(Secured, "--new-cluster", "--quiet").Error);
         Assert.Equal("", ListUntracked());
         File.Move(Keys + "/.gitignore", Scratch["ignore"]);
-        Says("warning: Git would commit 7 files with plain", Succeed(Secured, "--quiet").Error);
+        Says("warning: Git would commit 8 files with plain", Succeed(Secured, "--quiet").Error);
         File.Move(Scratch["ignore"], Keys + "/.gitignore");
 
         string[] vault = ["--vault-password-file", Scratch.Write("password", "correct horse\n"), "--quiet"];
         var key = Read("gossip.key");
-        Assert.Equal(new ProgramResult(0, "encrypted   7 files\n", ""), Succeed(Secured, vault));
+        Assert.Equal(new ProgramResult(0, "encrypted   8 files\n", ""), Succeed(Secured, vault));
         Says("gossip.key", ListUntracked());
         var files = Files();
         Assert.All(files.Where(f => f.Key != "index.json"), f => Assert.DoesNotMatch(SecretValue(), f.Value));

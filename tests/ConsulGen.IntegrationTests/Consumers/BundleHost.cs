@@ -39,6 +39,17 @@ internal sealed partial record BundleHost(string Bundle, string Datacenter, stri
     /// <summary>The path of <c>install.sh</c>. It is the same for all bundles, and the examples leave it out.</summary>
     public static string Script => VendoredScript.Value;
 
+    /// <summary>Gives a bundle the script that only <c>deploy.vendor</c> would add.</summary>
+    /// <returns>The bundle's directory.</returns>
+    public static string AddScript(string bundle)
+    {
+        var path = Path.Join(bundle, "install.sh");
+        File.Copy(Script, path, overwrite: true);
+        if (!OperatingSystem.IsWindows())
+            File.SetUnixFileMode(path, (UnixFileMode)0b111_101_101);
+        return bundle;
+    }
+
     public static IReadOnlyList<string> Bundles { get; } = [.. Repository.Inventories];
 
     public static IReadOnlyList<BundleHost> All { get; } =

@@ -65,7 +65,7 @@ internal sealed class LiveCluster : IDisposable
         foreach (var secret in Agents[host].Secrets.Values)
             if (Secrets.TryGetValue(secret.Text, out var value))
                 File.WriteAllText($"{directory}/secrets/{secret.Name}", value);
-        var ran = Run.Program("bash", [bundle + "/install.sh", "apply", "--root", _machines[host], directory]);
+        var ran = Run.Program("bash", [BundleHost.Script, "apply", "--root", _machines[host], directory]);
         Assert.True(ran.ExitCode == 0, ran.Error + ran.Out);
     }
 

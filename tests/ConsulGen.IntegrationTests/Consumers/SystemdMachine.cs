@@ -22,7 +22,7 @@ internal static class SystemdMachine
             // All are versions of one cluster, because a host refuses the files of another.
             var built = Tool.Run("build", directory.Write("prod.yml", inventory), "-o", directory["new"], "--quiet");
             Assert.True(built.ExitCode == 0, built.Out + built.Error);
-            Directory.Move(directory["new/prod"], directory["bundles/" + name]);
+            Directory.Move(BundleHost.AddScript(directory["new/prod"]), directory["bundles/" + name]);
         }
 
         directory.Write("story", story);

@@ -22,6 +22,7 @@ internal sealed class ImageHost : IDisposable
     public ImageHost(string inventory = Inventory)
     {
         Directory.CreateDirectory(Root);
+        Consumers.BundleHost.AddScript(_directory.Path);
         Build(inventory);
         AddSecret("secrets/gossip_key", "first-key\n");
         AddSecret("rootfs/etc/consul.d/agent.token", "first-token\n");
@@ -41,8 +42,6 @@ internal sealed class ImageHost : IDisposable
         foreach (var file in Inputs.Build(inventory).Files)
         {
             const string Host = "hosts/dc1/web1/";
-            if (file.Path == "install.sh")
-                _directory.Write("install.sh", file.Text);
             if (file.Path.StartsWith(Host, StringComparison.Ordinal))
                 _directory.Write("host/" + file.Path[Host.Length..], file.Text);
         }

@@ -80,7 +80,7 @@ public sealed class PoolTests : IDisposable
     public void an_image_needs_no_secrets_and_starts_consul_only_through_its_boot_unit()
     {
         var (bundle, root) = (Build(), Directory.CreateDirectory(_directory["image"]).FullName);
-        string[] install = [$"{bundle}/install.sh", "apply", "--root", root, $"{bundle}/pools/dc1/workers"];
+        string[] install = [Consumers.BundleHost.Script, "apply", "--root", root, $"{bundle}/pools/dc1/workers"];
 
         var first = Run.Program("bash", install);
 

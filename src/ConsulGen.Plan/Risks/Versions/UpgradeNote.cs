@@ -215,8 +215,7 @@ public sealed record UpgradeNote(
             Feature.KeyNamesValidated,
             Severity.Info,
             a => a.IsServer && a.Config.Flag("disable_kv_key_validation") is not true,
-            $"Consul {Feature.KeyNamesValidated.Since} and later can't read, write or delete keys with a space at an "
-                + "end, or with `%20` or `/../` in their name.",
+            "It refuses keys with `%20`, `/../`, or a space at an end.",
             "If `consul kv get -keys -separator=` lists such keys, rename them, or set `disable_kv_key_validation`."
         ),
     ];
