@@ -34,7 +34,7 @@ try_to_write() { # COMMAND...
 }
 
 create_work_dir() {
-    if [[ -e $work_dir ]]; then rm -rf "$work_dir"; fi
+    if [[ -e $work_dir ]]; then rm -rf "$work_dir" || return; fi
     mkdir "$work_dir"
 }
 

@@ -46,4 +46,6 @@ edit 's/server3: { address: 10.0.0.3/server4: { address: 10.0.0.4/' '/web1:/d'
 prepare
 succeeds apply --prune server3,web1
 [[ $(api server1 status/peers) == *10.0.0.4* && $(api server1 status/peers) != *10.0.0.3* ]]
-[[ $(api server1 catalog/nodes) != *web1* ]]
+[[ ! $(on web1 'pgrep -x consul') ]]
+is_gone() { [[ $(api server1 catalog/nodes) != *web1* ]]; }
+eventually is_gone

@@ -9,6 +9,7 @@ has_row() { [[ $(sql "$1" 'select max(n) from writes') == "$2" ]]; }
 is_in_catalog() { api app1 health/service/web | grep -q '"Service"'; }
 
 PATH=$HOME/consul/$(sed -n 's/^version=//p' hosts/dc1/app1/install.conf):$PATH
+edit 's/, traefik: {}//'
 install_programs server1 10.0.0.1 nomad
 install_programs app1 10.0.1.1 nomad vault
 install_programs app2 10.0.1.2 nomad vault
