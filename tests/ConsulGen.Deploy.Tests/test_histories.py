@@ -94,28 +94,33 @@ class WaysOut(Case):
 
 class Promises(Case):
     def refusing(
-        self, path: str, status: int, text: str, once_installed: str = "web1"
+        self, path: str | tuple[str, ...], status: int, text: str, once_installed: str = "web1"
     ) -> AbstractContextManager[object]:
-        """All agents give this answer to requests for the path, as soon as that host exists."""
+        """All agents give this answer to requests for these paths, as soon as that host exists."""
         authorize = StoreCall.authorize
 
         def refuse(call: StoreCall) -> None:
-            if "/".join(call.parts) == path and self.story.find_machine(once_installed):
+            if "/".join(call.parts) in ([path] if isinstance(path, str) else path) and self.story.find_machine(
+                once_installed
+            ):
                 raise Refused(status, text)
             authorize(call)
 
         return mock.patch.object(StoreCall, "authorize", refuse)
 
     def test_a_rate_limit_is_no_answer(self) -> None:
-        with self.refusing("config/service-defaults/web", 429, "rate limit exceeded, try again later"):
+        with self.refusing(
+            ("config/service-defaults", "config/service-defaults/web"), 429, "rate limit exceeded, try again later"
+        ):
             self.fails(self.story.deploy())
 
     def test_an_error_does_not_hide_a_restored_entry(self) -> None:
         self.succeeds(self.story.deploy(commits.OTHER_KEYS, prune_all=True))
         self.succeeds(self.story.deploy(prune_all=True))
-        with self.refusing("config/service-defaults/db", 500, "rpc error making call: i/o deadline reached"):
-            self.fails(self.story.deploy(), "service-defaults/db can't be read")
-        with self.refusing("config/service-defaults/db", 500, "invalid config entry kind: service-defaults"):
+        paths = ("config/service-defaults", "config/service-defaults/db")
+        with self.refusing(paths, 500, "rpc error making call: i/o deadline reached"):
+            self.fails(self.story.deploy())
+        with self.refusing(paths, 500, "invalid config entry kind: service-defaults"):
             self.succeeds(self.story.deploy(), "nothing to do")
 
     def test_no_run_succeeds_without_having_compared_the_acl_objects(self) -> None:
@@ -142,7 +147,9 @@ class Promises(Case):
         self.succeeds(self.story.deploy(prune_all=True))
         datacenter = self.story.world.datacenters["dc1"]
         datacenter.log.store.entries["service-defaults/db"] = {"Kind": "service-defaults", "Name": "db"}
-        datacenter.log.store.entry_indexes["service-defaults/db"] = datacenter.write()
+        datacenter.log.store.entry_indexes["service-defaults/db"] = dict.fromkeys(
+            ["CreateIndex", "ModifyIndex"], datacenter.write()
+        )
         self.succeeds(self.story.deploy(is_check=True), "matches")
 
     def test_a_repair_creates_no_management_token_that_later_runs_overlook(self) -> None:

@@ -12,7 +12,7 @@ from test_stories import Case
 
 from consulgen_deploy.consul.api import Api, Login, Request, Response
 from consulgen_deploy.objects import keys
-from consulgen_deploy.objects.changes import Change, WriteResult
+from consulgen_deploy.objects.changes import Change, Verb, WriteResult
 
 
 class KeyCase(Case):
@@ -24,17 +24,23 @@ class KeyCase(Case):
 
     def put(self, key: str, text: str, session: str = "") -> None:
         value = base64.b64encode(text.encode()).decode()
+        created = self.kv.get(key, {}).get("CreateIndex", 1)
         self.kv[key] = {"Key": key, "Value": value, "Flags": 7, "ModifyIndex": 1, "Session": session}
+        self.kv[key]["CreateIndex"] = created
 
     def get(self, key: str) -> str:
         return base64.b64decode(self.kv[key]["Value"]).decode()
 
 
 class Keys(KeyCase):
-    def test_a_changed_key_is_repaired_unless_it_is_only_created(self) -> None:
+    def test_a_changed_key_needs_an_adoption_and_a_snapshot_unless_it_is_only_created(self) -> None:
         self.put("app/rack", "by hand")
         self.put("app/counter", "2", session="held")
-        self.succeeds(self.story.deploy(), "updated key app/rack")
+        self.fails(self.story.deploy(), "consulgen_adopt=key:app/rack", "Nothing was changed")
+        self.story.break_snapshots()
+        self.fails(self.story.deploy(adopt={"key:app/rack"}), "consulgen_accept=no-snapshot")
+        self.story.heal()
+        self.succeeds(self.story.deploy(adopt={"key:app/rack"}), "-dc1-before-overwrite", "updated key app/rack")
         self.assertEqual((self.get("app/rack"), self.kv["app/rack"]["Flags"], self.get("app/counter")), ("a", 7, "2"))
         self.succeeds(self.story.deploy(), "nothing to do")
 
@@ -107,5 +113,6 @@ class Transactions(unittest.TestCase):
     def test_they_stay_within_the_limits_of_consul(self) -> None:
         api = Api([self], Login(""))
         wanted = {"big1": "x" * 390_000, "big2": "x" * 300_000, **{f"small{number}": "x" for number in range(70)}}
-        keys.send_in_transactions(api, keys.compare_keys(api, wanted, {}, set()))
+        items = [keys.describe_key(name, text, None) for name, text in wanted.items()]
+        keys.send_in_transactions(api, [Change(Verb.CREATE, item, item.write) for item in items])
         self.assertEqual(self.sizes, [1, 64, 7])

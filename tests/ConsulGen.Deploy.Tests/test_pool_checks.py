@@ -25,6 +25,7 @@ COUNTERPARTS = {
     "describe_tasks": "count_members list_outdated list_differences verify_datacenter",
     "describe_missing_voters": "list_voting_servers restart.find_down_servers",
     "read_kv_state": "history.read_state",
+    "is_new_pool_cluster": "require_own_cluster",
     "find_pool_backup": "find_backup lacks_backup",
     "find_pool_refusals": "is_leaderless leaderless.find_refusals",
     "find_missing_pool_confirmation": "find_missing_confirmation list_lost starts_empty has_lost_all_data",

@@ -70,11 +70,12 @@ class ManyObjects(Case):
         self.assertEqual(base64.b64decode(self.store.kv["app/service7/color"]["Value"]), b"blue")
 
     def test_a_list_shows_each_difference_and_the_keys_of_others_stay(self) -> None:
-        theirs = {"Key": "app/service70/size", "Value": "", "Flags": 0, "ModifyIndex": 1}
+        theirs = {"Key": "app/service70/size", "Value": "", "Flags": 0, "CreateIndex": 1, "ModifyIndex": 1}
         self.store.kv[theirs["Key"]] = dict(theirs)
         del self.store.kv["app/service71/color"], self.store.entries["service-defaults/s8"]
         self.store.entries["service-defaults/s9"] = {**self.store.entries["service-defaults/s9"], "Protocol": "tcp"}
-        outcomes = self.story.deploy(prune_all=True, accept={"lost-fields"})
+        self.store.entry_indexes["service-defaults/s9"]["ModifyIndex"] += 1
+        outcomes = self.story.deploy(prune_all=True, adopt={"entry:service-defaults/s9"})
         self.succeeds(outcomes, "created key app/service71/color", "created entry service-defaults/s8\n")
         self.succeeds(outcomes, "updated entry service-defaults/s9\n")
         self.assertEqual(self.store.kv[theirs["Key"]], theirs)

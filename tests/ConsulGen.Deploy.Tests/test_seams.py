@@ -17,7 +17,7 @@ from test_stories import DIRECTORY, Case
 
 from consulgen_deploy.consul.api import call
 from consulgen_deploy.objects import table
-from consulgen_deploy.objects.changes import Change, Verb
+from consulgen_deploy.objects.changes import Item
 from consulgen_deploy.objects.kind import ObjectKind, Scope
 from consulgen_deploy.policy.approvals import compute_approval
 
@@ -191,12 +191,16 @@ class Notes(ObjectKind):
     def is_wanted(self, scope: Scope) -> bool:
         return bool(self._wanted)
 
-    def compare(self, scope: Scope) -> list[Change]:
-        [items] = scope.api.read(call("GET", "kv/notes/?recurse"))
-        found = {item["Key"].removeprefix("notes/") for item in items or []}
-        changes = [Change(Verb.CREATE, "note", name, call("PUT", "kv/notes/{}", name)) for name in self._wanted - found]
-        old = found - self._wanted
-        return changes + [Change(Verb.DELETE, "note", name, call("DELETE", "kv/notes/{}", name)) for name in old]
+    def read(self, scope: Scope) -> list[Item]:
+        items = []
+        for name in self._wanted | {name for name, _ in scope.list_known("note")}:
+            item = Item("note", name, wanted={} if name in self._wanted else None)
+            item.write, item.remove = call("PUT", "kv/notes/{}", name), call("DELETE", "kv/notes/{}", name)
+            [found] = scope.api.read(call("GET", "kv/notes/{}", name))
+            if found:
+                item.live, item.identity = {}, str(found[0]["CreateIndex"])
+            items.append(item)
+        return items
 
 
 class NewKind(Case):
@@ -236,3 +240,6 @@ class Mutations(unittest.TestCase):
 
     def test_without_the_rule_for_unknown(self) -> None:
         self.notices("policy.refusals.find_tokens_in_use", lambda facts: [], "wasn't changed, and doesn't work now")
+
+    def test_without_the_records_of_values(self) -> None:
+        self.notices("objects.records.is_unchanged", lambda *_: True, "value of others")

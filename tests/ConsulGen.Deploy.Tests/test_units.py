@@ -2,15 +2,18 @@
 
 import gzip
 import hashlib
+import itertools
 import os
 import shutil
 import tempfile
 import unittest
+from collections.abc import Iterable
 from pathlib import Path
 from unittest import mock
 
 from simulator import commits
 from simulator.history import Story
+from simulator.world import World
 
 from consulgen_deploy.commands import backups, pool_restore
 from consulgen_deploy.consul import members, settings
@@ -22,7 +25,7 @@ from consulgen_deploy.model.bundle import Bundle
 from consulgen_deploy.model.contract import fingerprint
 from consulgen_deploy.model.options import Options, parse_options
 from consulgen_deploy.model.state import DatacenterState, DeploymentState, HostRecord, SecretHistory
-from consulgen_deploy.objects import acl, auth_methods, peerings
+from consulgen_deploy.objects import acl, peerings
 from consulgen_deploy.policy.observations import Snapshot
 from consulgen_deploy.run.deployment import Deployment
 from consulgen_deploy.run.stores import CHUNK_LENGTH, KvStore
@@ -74,28 +77,6 @@ class Reading(Case):
 
 
 class Tokens(Case):
-    MARK = " (consulgen prod)"
-
-    OURS = acl.Ownership("!", DatacenterState())
-
-    def compare(self, *listed):
-        found = mock.Mock(resolve=lambda token: "new", find_previous=lambda token: "previous")
-        ours = acl.Ownership(self.MARK, DatacenterState())
-        changes = acl.compare_tokens(mock.Mock(), {"web": {"policies": ["dns"]}}, listed, ours, found, set())
-        return [(change.verb.value, change.name) for change in changes]
-
-    def token(self, secret, name="web", policies=("dns",), mark=MARK):
-        links = [{"ID": "1", "Name": policy} for policy in policies]
-        return {
-            "AccessorID": acl.derive_accessor(secret),
-            "Description": name + mark,
-            "Policies": links,
-        }
-
-    def test_a_lost_link_is_a_difference(self):
-        self.assertEqual(self.compare(self.token("new")), [])
-        self.assertEqual(self.compare(self.token("new", policies=())), [("update", "web")])
-
     def test_a_token_that_the_cluster_already_has_stays(self):
         def answer(request):
             return Response(200 if request.token == "theirs" else 403, {"AccessorID": "random"})
@@ -103,64 +84,18 @@ class Tokens(Case):
         api, found = mock.Mock(send=lambda *calls: map(answer, calls)), mock.Mock(resolve=lambda token: token["value"])
         tokens = {"a": {"value": "theirs", "policies": ["dns", "web"]}, "b": {"value": "new", "policies": ["web"]}}
         wanted = {"tokens": tokens, "policies": {"dns": {}, "web": {}, "billing": {}}}
-        left = acl.leave_out_adopted_tokens(api, wanted, [self.token("random", mark="")], self.MARK, found)
+        scope = mock.Mock(api=api, secrets=found, state=DatacenterState())
+        left = acl.leave_out_adopted_tokens(scope, wanted, {"random", "login"}, "login")
         self.assertEqual((list(left["tokens"]), list(left["policies"])), (["b"], ["web", "billing"]))
 
     def test_replacing_a_token_of_others_needs_a_confirmation_only_if_it_loses_a_right(self):
         def list_risks(*policies):
-            api = mock.Mock(send=lambda _: [Response(200, self.token("random", policies=policies, mark=""))])
-            found = mock.Mock(resolve=lambda token: "new", find_previous=lambda token: "previous")
-            [change] = acl.compare_tokens(api, {"web": {"policies": ["dns"]}}, [], self.OURS, found, set())
-            return [loss.risk for loss in change.losses]
+            api = mock.Mock(send=lambda _: [Response(200, acl.create_links({"policies": policies}))])
+            losses = acl.find_lost_rights(api, "web", "previous", acl.create_links({"policies": ["dns"]}))
+            return [loss.risk for loss in losses]
 
         self.assertEqual(list_risks("dns"), [])
         self.assertEqual(list_risks("dns", "legacy"), ["agent-tokens-replaced"])
-
-    def test_only_our_old_tokens_go(self):
-        listed = [self.token("new"), self.token("previous"), self.token("older"), self.token("gone", "db")]
-        listed += [self.token("theirs", mark=""), self.token("staging", mark=" (consulgen staging)")]
-        self.assertEqual(self.compare(*listed), [("expire", "web"), ("delete", "db")])
-
-    def test_a_foreign_policy_with_our_name_keeps_its_id(self):
-        policy = {"ID": "1", "Name": "dns", "Description": "", "Hash": "", "Rules": 'acl="read" # theirs'}
-        api = mock.Mock(require=lambda *_: [policy])
-
-        def compare(rules):
-            [change] = acl.compare_policies(api, {"dns": {"description": "", "rules": rules}}, [policy], self.OURS)
-            return change.is_foreign, change.request and change.request.path, change.details
-
-        self.assertEqual(compare('acl = "read"'), (True, None, ()))
-        self.assertEqual(compare('acl = "write"'), (True, "/v1/acl/policy/1", ('Rules[acl]: "read" -> "write"',)))
-
-    def test_the_anonymous_token_is_ours_only_if_we_gave_it_its_rights(self):
-        theirs = {"AccessorID": acl.ANONYMOUS_ID, "Description": "Anonymous Token", "Policies": [{"Name": "a"}]}
-        ours = {**theirs, "Description": "anonymous!"}
-        self.assertEqual(acl.compare_anonymous(None, [theirs], self.OURS), [])
-        self.assertEqual(acl.compare_anonymous({"policies": ["a"]}, [ours], self.OURS), [])
-        self.assertEqual([change.verb.value for change in acl.compare_anonymous(None, [ours], self.OURS)], ["delete"])
-        self.assertTrue(acl.compare_anonymous({"policies": ["a"]}, [theirs], self.OURS)[0].is_foreign)
-
-    def test_a_duplicate_of_our_binding_rule_goes_and_a_foreign_rule_stays(self):
-        rule = {"AuthMethod": "ci", "Description": "all!", "BindType": "role", "BindName": "a"}
-        listed = [{**rule, "ID": "1"}, {**rule, "ID": "2"}, {**rule, "ID": "3", "Description": "theirs"}]
-        requests = auth_methods.compare_binding_rules(
-            "ci", {"all": {"bind_type": "role", "bind_name": "a"}}, listed, "!", []
-        )
-        self.assertEqual(requests, [call("DELETE", "acl/binding-rule/2")])
-
-    def test_only_a_token_name_format_that_someone_chose_is_a_difference(self):
-        stored = {"Name": "ci", "Type": "jwt", "Description": "!", "Config": {"JWKSURL": "https://ci.example/keys"}}
-
-        def compare(name_format):
-            api = mock.Mock(
-                send=lambda _: [Response(200, [stored])],
-                require=lambda *_: [{**stored, "TokenNameFormat": name_format}, []],
-            )
-            return auth_methods.compare_auth_methods(api, {"ci": {"config": stored["Config"]}}, self.OURS)
-
-        self.assertEqual(compare("${auth_method_type}-${auth_method_name}"), [])
-        [change] = compare("job-${value.job}")
-        self.assertIn("TokenNameFormat", change.losses[0].text)
 
 
 class Variables(unittest.TestCase):
@@ -276,26 +211,32 @@ class Members(unittest.TestCase):
 
 
 class WrongImports(unittest.TestCase):
-    def repair(self, record: dict[str, str]) -> tuple[errors.DeployError, mock.MagicMock]:
-        """The link works, but the imports never get right. Returns the error, and the importer's API."""
-        scope = mock.MagicMock(datacenter="dc2")
-        scope.wait_until.side_effect = errors.TimedOut("Timed out.")
-        answers = {"read_record": record, "list_link_problems": [], "list_import_problems": ["web differs"]}
-        fakes = {name: mock.Mock(return_value=answer) for name, answer in answers.items()}
-        with mock.patch.multiple(peerings.peering, **fakes), self.assertRaises(errors.DeployError) as caught:
-            peerings.repair(scope, "dc1")
-        return caught.exception, scope.api
+    def repair(self, samples: Iterable[object], is_restoring: bool = False) -> None:
+        """The link works. Each sample is the imported instances of web while they differ, or an error."""
+        self.scope = mock.MagicMock(datacenter="dc2", clock=World(0), is_restoring=lambda _: is_restoring)
+        fakes = {
+            "read_record": mock.Mock(return_value={"State": "ACTIVE"}),
+            "list_link_problems": mock.Mock(return_value=[]),
+            "find_wrong_imports": mock.Mock(side_effect=samples),
+        }
+        with mock.patch.multiple(peerings.peering, **fakes):
+            peerings.repair(self.scope, "dc1")
 
-    def test_an_old_peering_is_deleted_for_another_attempt(self) -> None:
-        error, api = self.repair({"State": "ACTIVE"})
-        self.assertIsInstance(error, errors.ApiError)
-        api.require.assert_called_once_with(call("DELETE", "peering/dc1"))
+    def test_a_restore_replaces_the_peering(self) -> None:
+        self.assertRaises(errors.ApiError, self.repair, itertools.repeat({"web": 1}), is_restoring=True)
+        self.scope.api.require.assert_called_once_with(call("DELETE", "peering/dc1"))
 
-    def test_a_new_peering_stays_and_the_run_ends_with_advice(self) -> None:
-        error, api = self.repair({})
-        self.assertNotIsInstance(error, errors.ApiError)
-        self.assertIn("consulgen restart", str(error))
-        api.require.assert_not_called()
+    def test_a_deployment_keeps_it_and_ends_with_advice(self) -> None:
+        self.assertRaisesRegex(errors.DeployError, "consulgen restart", self.repair, itertools.repeat({"web": 1}))
+        self.scope.api.require.assert_not_called()
+
+    def test_instances_that_keep_changing_are_no_difference(self) -> None:
+        self.repair(({"web": number} for number in itertools.count()), is_restoring=True)
+        self.scope.api.require.assert_not_called()
+
+    def test_a_failed_read_deletes_nothing(self) -> None:
+        self.assertRaises(errors.ApiError, self.repair, [{"web": 1}, errors.ApiError("EOF")], is_restoring=True)
+        self.scope.api.require.assert_not_called()
 
 
 class TlsPorts(unittest.TestCase):

@@ -25,13 +25,13 @@ internal sealed class ApplyOptions : InstallOptions
     [Option("prune", MetaValue = "NAMES", HelpText = "Confirm these removals, as the plan prints them.")]
     public string? Prune { get; set; }
 
-    [Option("prune-all", HelpText = "Confirm all removals, whatever they are.")]
+    [Option("prune-all", HelpText = "Confirm all removals, except of objects that others have changed.")]
     public bool PruneAll { get; set; }
 
-    [Option("adopt", MetaValue = "NAMES", HelpText = "Manage these existing objects from now on.")]
+    [Option("adopt", MetaValue = "NAMES", HelpText = "Manage or overwrite these objects, which others have written.")]
     public string? Adopt { get; set; }
 
-    [Option("adopt-all", HelpText = "Manage all existing objects that the inventory has.")]
+    [Option("adopt-all", HelpText = "Adopt all objects. This also undoes what others have changed.")]
     public bool AdoptAll { get; set; }
 
     [Option("release", MetaValue = "NAMES", HelpText = "Keep these objects, which the inventory no longer has.")]
@@ -228,6 +228,8 @@ internal sealed class ApplyCommand(ApplyOptions options, Workspace workspace, Cl
         var risks = preview.Losses.Select(l => l.Risk).Concat(preview.Takeovers.Select(_ => PlanGate.UnknownInventory));
         if (risks.Any())
             words.AddRange(["--accept", string.Join(',', risks.Union(options.AcceptedRisks))]);
-        return $"To apply these changes, add {Shell.Line(words)}.";
+        var hasObjects = preview.Prune.Exists(name => name.Contains(':', StringComparison.Ordinal));
+        var keep = hasObjects ? " To keep an object, name it with --release instead of --prune." : "";
+        return $"To apply these changes, add {Shell.Line(words)}.{keep}";
     }
 }

@@ -7,6 +7,8 @@ namespace ConsulGen.Cli;
 /// <summary><c>import --api</c> and <c>import --hosts</c>. They change nothing in the cluster.</summary>
 internal sealed class ClusterImport(ImportOptions options, CliContext context)
 {
+    private const int IdLength = 13;
+
     /// <summary>Of the inventory, and of the directory beside it for long rules and values.</summary>
     private readonly string? _name = Path.GetFileNameWithoutExtension(options.Output);
 
@@ -33,6 +35,7 @@ internal sealed class ClusterImport(ImportOptions options, CliContext context)
         if (settings.Url is { Scheme: "http", IsLoopback: false })
             deploy.Add(("allow_http", ScalarValue.From(true)));
         var hosts = ClusterInventory.AddDeploy(ClusterInventory.DescribeMembers(cluster), deploy);
+        hosts = ClusterInventory.AddIdentity(hosts, new(InventoryId.Choose(options.Output), ReadIds(client, primary)));
         return Finish(ClusterInventory.Create(hosts, "Imported by consulgen.\n", live), live);
     }
 
@@ -94,6 +97,7 @@ internal sealed class ClusterImport(ImportOptions options, CliContext context)
         var live = compilation.HasErrors ? Fail("The inventory has errors.") : ReadObjects(reading);
         var relative = Path.GetRelativePath(InventoryDirectory, hosts).Replace('\\', '/');
         root = ClusterInventory.AddDeploy(import.Root, ("ansible_inventory", ScalarValue.From(relative)));
+        root = ClusterInventory.AddIdentity(root, new(InventoryId.Choose(options.Output), []));
         return Finish(ClusterInventory.Create(root, import.Comment, live), live);
     }
 
@@ -146,6 +150,13 @@ internal sealed class ClusterImport(ImportOptions options, CliContext context)
 
     private int Finish(ClusterInventory inventory, LiveObjects live)
     {
+        var isSecondImport = File.Exists(options.Output);
+        // The next deployment would delete what is missing.
+        if (isSecondImport && live.Problems.Count > 0)
+            throw new DeployException(
+                $"The import is incomplete, so {options.Output} stays as it is.",
+                string.Join('\n', live.Problems.Select(SafeText.Sanitize))
+            );
         foreach (var (name, text) in inventory.Files)
         {
             var path = Path.Join(InventoryDirectory, name);
@@ -157,6 +168,8 @@ internal sealed class ClusterImport(ImportOptions options, CliContext context)
         ImportCommand.Write(options, inventory.Text, context);
         foreach (var note in inventory.Notes)
             context.Note(note);
+        if (isSecondImport && inventory.Notes.Count > 0)
+            context.Note("If ConsulGen manages an object that is left out now, keep it with `apply --release NAME`.");
         foreach (var problem in live.Problems)
             context.Error.WriteLine("consulgen: " + SafeText.Sanitize(problem));
         var todos = inventory.Text.Contains(TodoComments.Mark, StringComparison.Ordinal)
@@ -165,6 +178,16 @@ internal sealed class ClusterImport(ImportOptions options, CliContext context)
         var next = options.Output is { } file ? $" Next, {todos}run: {Shell.Line("consulgen", "apply", file)}" : "";
         context.Note($"Imported {Quantity.Format(inventory.Objects, "object")}.{next}");
         return live.Problems.Count > 0 ? ExitCode.GateFails : ExitCode.Ok;
+    }
+
+    /// <summary>Reads the start of the IDs of the mesh CA and of the servers. One of them usually lasts.</summary>
+    private static ImmutableArray<string> ReadIds(ApiClient client, string datacenter)
+    {
+        var query = "?dc=" + Uri.EscapeDataString(datacenter);
+        var roots = Get(client, "connect/ca/roots" + query).Result.Value as JsonObject;
+        var servers = Get(client, "catalog/service/consul" + query).Result.Value as JsonArray ?? [];
+        string[] ids = [$"{roots?["TrustDomain"]}", .. servers.OfType<JsonObject>().Select(s => $"{s["ID"]}")];
+        return [.. ids.Where(id => id.Length >= IdLength).Select(id => id[..IdLength])];
     }
 
     private static bool MayReadQueries(ApiClient client)

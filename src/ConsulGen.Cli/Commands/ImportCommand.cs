@@ -80,7 +80,10 @@ internal static class ImportCommand
             return Verify(import, input, FindingReport.Compile(edited, context), context);
         var isComplete = input.Unread.Count == 0 && import.Notes.All(n => n.Finding.Severity != Severity.Error);
         var isTakeover = collected is not null && !options.Verify;
-        if (!isTakeover)
+        // Standard output stays the same for the same files.
+        if (!isTakeover && options.Output is { } path)
+            Write(options, InventoryId.AddTo(import.Inventory, InventoryId.Choose(path)), context);
+        else if (!isTakeover)
             Write(options, import.Inventory, context);
         if (!options.Quiet)
         {

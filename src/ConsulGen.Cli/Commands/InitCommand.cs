@@ -56,6 +56,7 @@ internal static class InitCommand
             : Path.Join(directory, FileName);
         var preset = Resources.Text($"{Prefix}{options.Preset}.yml", typeof(InitCommand).Assembly);
         var text = preset.Replace(VersionMark, VersionText, StringComparison.Ordinal);
+        text = InventoryId.AddTo(text, InventoryId.Create());
         try
         {
             Directory.CreateDirectory(directory);

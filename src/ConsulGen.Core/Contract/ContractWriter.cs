@@ -14,6 +14,8 @@ internal static class ContractWriter
         var order = used.Select(d => d.Name).ToList();
         return JsonLines.Write(
             ("name", JsonLines.Format(topology.Name)),
+            ("id", JsonLines.Format(topology.Identity.Id)),
+            ("imported_from", JsonLines.Format(topology.Identity.ImportedFrom.Select(id => (JsonNode)id))),
             ("imported", topology.IsImported ? "true" : "false"),
             ("external_hosts", topology.Deploy.HasExternalHosts ? "true" : "false"),
             ("accepted_risks", JsonLines.Format(topology.AcceptedRisks.Select(Describe))),

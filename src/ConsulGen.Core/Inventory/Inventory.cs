@@ -14,6 +14,8 @@ public sealed record Inventory(string Name)
     /// <summary>Whether the cluster ran before ConsulGen.</summary>
     public bool IsImported { get; init; }
 
+    public InventoryIdentity Identity { get; init; } = new("", []);
+
     public DeploySettings Deploy { get; init; } = new();
 
     public required Level Root { get; init; }

@@ -35,6 +35,7 @@ public sealed class InventoryReader
         {
             HasName = root["name"] is YamlScalar { IsNull: false },
             IsImported = IsImported(root),
+            Identity = InventoryIdentity.Read(root),
             Deploy = DeploySettings.Read(_values.Map(root, "deploy", "inventory", ValueRules.Plain), _findings),
             Root = level,
             Datacenters = [.. ReadDatacenters(root, level).OrderBy(d => d.Name, StringComparer.Ordinal)],

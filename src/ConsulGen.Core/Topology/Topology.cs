@@ -103,6 +103,8 @@ public sealed class Topology
     /// <inheritdoc cref="Inventory.IsImported"/>
     public bool IsImported { get; init; }
 
+    public InventoryIdentity Identity { get; init; } = new("", []);
+
     public DeploySettings Deploy { get; init; } = new();
 
     /// <summary>Whether a deployment can reach anything: a managed host, or Consul's API.</summary>
@@ -254,6 +256,7 @@ public sealed class Topology
             AcceptedRisks = AcceptedRisks,
             Deploy = Deploy,
             IsImported = IsImported,
+            Identity = Identity,
             InventoryPath = InventoryPath,
             ConfigEntries = ConfigEntries,
             KvPairs = KvPairs,

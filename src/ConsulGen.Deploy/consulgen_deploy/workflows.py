@@ -74,6 +74,7 @@ DEPLOY = Workflow(
         as_phase(records.record_intent),  # Remember what the run is about to install.
         secondaries.decide,  # Save the secondary datacenters that are about to copy other data.
         prepare.decide_binaries,  # A download that fails must come before the first change.
+        objects.decide_snapshots,  # Save the values of others that the run is about to overwrite.
         fences.decide,  # Move the data of lost servers aside, or keep all agents away from them.
         prepare.decide_firewalls,  # Let new hosts through the firewalls.
         promotion.decide,  # Make a secondary datacenter the primary one.

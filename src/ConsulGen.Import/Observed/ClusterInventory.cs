@@ -99,6 +99,16 @@ public sealed record ClusterInventory(string Text, Dictionary<string, string> Fi
                 .OrderBy(e => e.Key is not ("consulgen" or "imported" or "managed" or "deploy"))
         );
 
+    /// <summary>Adds <c>id</c> and <c>imported_from</c> after the first key.</summary>
+    public static MapValue AddIdentity(MapValue root, InventoryIdentity identity)
+    {
+        List<(string, Value)> entries = [.. root.Entries.Select(e => (e.Key, e.Value))];
+        if (!identity.ImportedFrom.IsEmpty)
+            entries.Insert(1, ("imported_from", ListValue.From(identity.ImportedFrom)));
+        entries.Insert(1, ("id", ScalarValue.From(identity.Id)));
+        return MapValue.InOrder(entries);
+    }
+
     private static List<string> Limit(IEnumerable<string> names) =>
         names.Order(StringComparer.Ordinal).ToList() is var all && all.Count > MaxNames
             ? [.. all.Take(MaxNames), $"and {all.Count - MaxNames} more"]

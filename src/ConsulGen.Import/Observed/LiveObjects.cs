@@ -24,15 +24,6 @@ public sealed partial class LiveObjects(ApiReader read, string? directory)
     private const int MaxInlineRules = 6;
     private const int MaxInlineValue = 80;
 
-    /// <summary>Consul sets these itself. <c>objects/fields.py</c> skips the same.</summary>
-    private static readonly string[] DerivedKeys =
-        "CreateIndex ModifyIndex RaftIndex Hash Precedence Status LegacyID LegacyCreateTime LegacyUpdateTime".Split(
-            ' '
-        );
-
-    /// <summary>Users choose the keys below these, and an empty value there has a meaning.</summary>
-    private static readonly string[] FreeMaps = "Meta NodeMeta ServiceMeta Config Add Set Arguments".Split(' ');
-
     /// <summary>The end of a key's name that shows that a program keeps its data beside it.</summary>
     private static readonly (string Ending, string Owner)[] StorageKeys =
     [
@@ -108,6 +99,13 @@ public sealed partial class LiveObjects(ApiReader read, string? directory)
         ];
     }
 
+    /// <summary>Converts an ACL object. Its description loses the mark of ConsulGen.</summary>
+    private static MapValue ConvertAcl(JsonObject json)
+    {
+        json["Description"] = Mark().Replace($"{json["Description"]}", "");
+        return Convert(json);
+    }
+
     private static bool IsBuiltIn(JsonNode? id) =>
         $"{id}".StartsWith("00000000-0000-0000-0000-", StringComparison.Ordinal);
 
@@ -122,7 +120,7 @@ public sealed partial class LiveObjects(ApiReader read, string? directory)
             var rules = AclRuleReader.ReadFile(new SourceText(path, text), findings);
             var isLong = rules.Length > MaxInlineRules || Comment().IsMatch(text);
             var hasFile = directory is not null && isLong;
-            var body = Rename(Convert(policy).Without("ID", "Name", "Rules"));
+            var body = Rename(ConvertAcl(policy).Without("ID", "Name", "Rules"));
             var reason =
                 LooksSecret(text) ? Secret
                 : body["datacenters"] is not null ? "an inventory can't limit a policy to some datacenters"
@@ -152,7 +150,7 @@ public sealed partial class LiveObjects(ApiReader read, string? directory)
 
     private void AddGrant(string title, string[] path, JsonObject grant, params string[] skipped)
     {
-        var body = Rename(Convert(grant).Without(["ID", "Name", .. skipped]));
+        var body = Rename(ConvertAcl(grant).Without(["ID", "Name", .. skipped]));
         Add(title, path, body.Select(e => e.Key is "policies" or "roles" ? ListNames(e.Value) : e.Value));
 
         static Value ListNames(Value links) =>
@@ -206,7 +204,7 @@ public sealed partial class LiveObjects(ApiReader read, string? directory)
 
         static MapValue Describe(JsonObject method, List<JsonObject> rules)
         {
-            var body = Rename(Convert(method).Without("Name"))
+            var body = Rename(ConvertAcl(method).Without("Name"))
                 .Select(e => e.Key == "max_token_ttl" ? Shorten(e.Value) : e.Value);
             var named = rules
                 .Select(rule => Rename(Convert(rule).Without("ID", "AuthMethod", "Description")))
@@ -274,9 +272,16 @@ public sealed partial class LiveObjects(ApiReader read, string? directory)
         )
             .Append((Prefix: "consulgen/", Owner: "ConsulGen"))
             .ToList();
+        var states = TerraformStates.Find(keys);
         foreach (var key in keys)
         {
             var (name, bytes) = ($"{key["Key"]}", System.Convert.FromBase64String($"{key["Value"]}"));
+            if (states.TryGetValue(name, out var state))
+            {
+                LeftOut.Add(($"key {state}{place}", "it is a state of Terraform, with its chunks and locks"));
+                continue;
+            }
+
             if (owned.Find(o => name.StartsWith(o.Prefix, StringComparison.Ordinal)) is ({ } prefix, var owner))
             {
                 LeftOut.Add(($"keys below \"{prefix}\"{place}", $"they belong to {owner}"));
@@ -303,9 +308,7 @@ public sealed partial class LiveObjects(ApiReader read, string? directory)
         // A key can also be the prefix of others, so its file can't be in their directory.
         static string NameFile(string key) =>
             Slug.CreateCaseSafe(
-                key.Contains("--", StringComparison.Ordinal)
-                    ? key + "/"
-                    : key.Replace("/", "--", StringComparison.Ordinal)
+                AmbiguousDashes().IsMatch(key) ? key + "/" : key.Replace("/", "--", StringComparison.Ordinal)
             );
     }
 
@@ -336,21 +339,17 @@ public sealed partial class LiveObjects(ApiReader read, string? directory)
             .Matches(text)
             .Any(field => SecretNames.IsName(field.Groups[1].Value) || field.Groups[1].Value == "secret");
 
-    /// <summary>Without empty values, and without what Consul sets itself.</summary>
+    /// <summary>Without the empty values that mean nothing, and without what Consul sets itself.</summary>
     private static MapValue Convert(JsonObject json, bool isFree = false, bool dropsZero = false)
     {
         var entries =
             from field in json
-            where isFree || !(DerivedKeys.Contains(field.Key) || IsDefault(field.Key, $"{field.Value as JsonValue}"))
-            let value = ConvertNode(field.Value, isFree || FreeMaps.Contains(field.Key))
-            where
-                isFree
-                || !IsEmpty(value)
-                || (
-                    value is MapValue
-                    && json.Parent is not null
-                    && json.GetPath().EndsWith(".Subsets", StringComparison.Ordinal)
-                )
+            let isNamed = json.Parent is JsonObject && LiveFields.NamedBlocks.Contains(json.GetPropertyName())
+            where isFree || isNamed || !LiveFields.Derived.Contains(field.Key)
+            where isFree || !IsDefault(field.Key, $"{field.Value as JsonValue}")
+            let value = ConvertNode(field.Value, isFree || (!isNamed && LiveFields.FreeMaps.Contains(field.Key)))
+            let isBlock = value is MapValue && (isNamed || !LiveFields.WithoutEmptyBlock.Contains(field.Key))
+            where isFree || isBlock || !IsEmpty(value)
             select (field.Key, value);
         return MapValue.InOrder(entries);
 
@@ -396,6 +395,14 @@ public sealed partial class LiveObjects(ApiReader read, string? directory)
 
     [GeneratedRegex("invalid config entry kind|must be enabled|[Ll]ocal tokens")]
     private static partial Regex IsOff();
+
+    /// <summary>With these, two keys could get the same name if two dashes stood for each slash.</summary>
+    [GeneratedRegex("--|-/|/-")]
+    private static partial Regex AmbiguousDashes();
+
+    /// <summary>What the engine appends to a description: see <c>objects/acl.py</c>.</summary>
+    [GeneratedRegex(@"( \(consulgen [^\s()]+\))+\z")]
+    private static partial Regex Mark();
 
     [GeneratedRegex(@"(^|\s)(#|//|/\*)")]
     private static partial Regex Comment();

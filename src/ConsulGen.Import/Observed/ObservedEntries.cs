@@ -8,40 +8,24 @@ public static partial class ObservedEntries
 {
     private const string Hidden = "hidden";
 
-    private static readonly HashSet<string> NameKeys = new(StringComparer.OrdinalIgnoreCase)
-    {
-        "Action",
-        "Datacenter",
-        "envoy_dns_discovery_type",
-        "Kind",
-        "Match",
-        "Mode",
-        "Name",
-        "Peer",
-        "Protocol",
-        "Service",
-        "ServiceSubset",
-    };
+    public static JsonObject WithoutSecrets(JsonElement entry) => Copy(entry, "") as JsonObject ?? [];
 
-    /// <summary>Maps in which users choose the keys.</summary>
-    private static readonly HashSet<string> FreeMaps = ["Add", "Arguments", "Meta", "Set"];
-
-    public static JsonObject WithoutSecrets(JsonElement entry) => Copy(entry, "", isFree: false) as JsonObject ?? [];
-
-    private static JsonNode? Copy(JsonElement value, string key, bool isFree)
+    /// <param name="key">In a free map, it is the path from that map.</param>
+    private static JsonNode? Copy(JsonElement value, string key)
     {
         switch (value.ValueKind)
         {
             case JsonValueKind.Object:
                 var map = new JsonObject();
+                var isFree = LiveFields.FreeMaps.Contains(key.Split('.')[0]);
                 foreach (var field in value.EnumerateObject())
-                    if (Copy(field.Value, field.Name, isFree || FreeMaps.Contains(key)) is { } copy)
+                    if (Copy(field.Value, isFree ? $"{key}.{field.Name}" : field.Name) is { } copy)
                         map[field.Name] = copy;
                 return map;
             case JsonValueKind.Array:
-                return new JsonArray([.. value.EnumerateArray().Select(item => Copy(item, key, isFree))]);
+                return new JsonArray([.. value.EnumerateArray().Select(item => Copy(item, key))]);
             case JsonValueKind.String when value.GetString() is { } text:
-                return text is "" or "/" || (NameKeys.Contains(key) && !isFree) ? text
+                return text is "" or "/" || LiveFields.Shown.Contains(key) ? text
                     // An upgrade depends on the version of Envoy's API that custom JSON uses.
                     : EnvoyType().Match(text) is { Success: true } type ? type.Value
                     : Hidden;

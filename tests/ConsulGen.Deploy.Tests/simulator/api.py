@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from typing import Any
 from urllib.parse import parse_qsl, unquote
 
@@ -73,6 +74,30 @@ class Call:
         if not self.token and (phase == 2 or self.parts[0] == "acl"):
             raise Refused(403, "Permission denied")
 
+    def allows(self, resource: str, name: str = "", access: str = "read") -> bool:
+        """Whether the token has this right. The model takes the rights of ConsulGen's own tokens for granted."""
+        token = self.find_token() if self.token else None
+        links = [link.get("Name") for link in (token or {}).get("Policies") or []]
+        if token is None or "(consulgen " in token["Description"] or "global-management" in links:
+            return True
+        objects = self.datacenter.log.store.objects.items() if self.datacenter.log else []
+        rules = " ".join(item["Rules"] for key, item in objects if key.startswith("policy/") and item["Name"] in links)
+        found = re.findall(rf'\b{resource}(?:(_prefix)? "(.*?)" {{ policy)? = "(\w+)"', rules)
+        fitting = [
+            (len(label), level)
+            for is_prefix, label, level in found
+            if name == label or (is_prefix and name.startswith(label))
+        ]
+        return bool(fitting) and max(fitting)[1] in (access, "write")
+
+    def require(self, resource: str, name: str = "") -> None:
+        if not self.allows(resource, name, "read" if self.method == "GET" else "write"):
+            raise Refused(403, "Permission denied")
+
+    def answer_internal(self, *_: str) -> Answer:
+        """acl/authorize"""
+        return 200, [{**one, "Allow": self.allows(one["Resource"], one["Segment"], one["Access"])} for one in self.body]
+
     def require_leader(self) -> Agent:
         leader = self.datacenter.find_leader()
         if leader is None or not self.agent.can_replicate(leader):
@@ -100,21 +125,20 @@ class Call:
             raise Refused(500, "No path to datacenter")
         return source
 
-    def answer_status(self, _: str) -> Answer:
+    def answer_status(self, what: str) -> Answer:
         leader = self.datacenter.find_leader()
+        if what == "peers":
+            return 200, list(leader.data.peers) if leader else []
         return 200, leader.raft if leader and self.agent.can_replicate(leader) and self.knows(leader) else ""
 
     def answer_snapshot(self) -> Answer:
-        if "stale" not in self.query:
-            self.require_leader()
+        source = self.agent if "stale" in self.query else self.require_leader()
         if self.upload:
             self.datacenter.restore(self.agent.machine.snapshots[self.upload])
             return OK
         if self.world.fails_snapshots:
             return 500, "failed to create snapshot file"
-        return 200, self.agent.machine.save_snapshot(
-            self.agent, "/var/lib/consulgen/snapshots/{}-" + self.snapshot_name
-        )
+        return 200, self.agent.machine.save_snapshot(source, "/var/lib/consulgen/snapshots/{}-" + self.snapshot_name)
 
     def answer_connect(self, *parts: str) -> Answer:
         if not self.has_mesh():
@@ -143,7 +167,10 @@ class Call:
         if what == "services":
             return 200, dict(services)
         if what == "service" and names[0] == "register":
-            services[self.body["ID"]] = {"Service": self.body["Name"], "Port": self.body.get("Port")}
+            if not isinstance(self.body.get("Port", 0), int):
+                return 400, "Request decode failed"
+            fields = {key: self.body.get(key) for key in ("Address", "Port", "Tags", "Meta")}
+            services[self.body.get("ID") or self.body["Name"]] = {"Service": self.body["Name"], **fields}
         elif what == "service":
             del services[names[1]]
         elif what == "maintenance":
@@ -232,8 +259,13 @@ class Call:
             return 200, {"Servers": [{"Address": a, "Healthy": v[0], "LastIndex": v[1]} for a, v in verdicts.items()]}
         if what == "autopilot":
             store = self.open_store()
-            store.autopilot = self.body or store.autopilot
-            return 200, store.autopilot
+            stored = {"ModifyIndex": 1, **store.autopilot}
+            if self.method == "GET":
+                return 200, stored
+            if int(self.query.get("cas", stored["ModifyIndex"])) != stored["ModifyIndex"]:
+                return 200, False
+            store.autopilot = {**self.body, "ModifyIndex": self.datacenter.write()}
+            return OK
         if action == "peer":
             with self.world.keeping_quorum(self.datacenter, "a peer was removed"):
                 for address in [address for address, peer in peers.items() if peer.id == self.query["id"]]:

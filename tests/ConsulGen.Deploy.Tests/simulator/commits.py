@@ -187,6 +187,9 @@ def create_inventory(variant: Variant) -> dict[str, Any]:
     }
     if variant.has_second_entry:
         inventory["kv"] = {"app/database": "db"}
+        inventory["acl"] = {
+            "policies": {"billing": {"key_prefix": {"billing/": "write" if variant.reloads else "read"}}}
+        }
         inventory["prepared_queries"] = {"web": {"service": "web", "only_passing": variant.reloads}}
     if variant.has_second_datacenter:
         far = {

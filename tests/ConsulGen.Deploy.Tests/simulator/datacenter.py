@@ -135,6 +135,7 @@ class Datacenter:
                 "SecretID": token,
                 "Description": "",
                 "Policies": rights,
+                "ModifyIndex": 1,
             }
         is_open = len(log.store.tokens) > 1 and not log.store.is_bootstrapped and not server.primary
         if is_open and self.world.command != "restore":

@@ -18,7 +18,7 @@ from consulgen_deploy.model.bundle import Bundle
 from consulgen_deploy.model.options import Options
 from consulgen_deploy.policy.approvals import compute_approval
 
-from . import promises
+from . import promises, writer
 from .commits import ALL_VARIANTS, BASE, FEDERATED, PROMOTED, ROTATIONS, SWITCHED, VARIANTS, Variant
 from .installer import SimulatedMachine
 from .model import IS_BLOCKED, Agent, BrokenPromise, Store
@@ -82,10 +82,14 @@ class Story:
         limit: set[str] | None = None,
         killed_after: int = -1,
         fault_at_step: tuple[int, str, str] | None = None,
+        write_at_step: tuple[int, str, int] | None = None,
         colleague: Colleague | None = None,
         **values: Any,
     ) -> Outcomes:
-        """fault_at_step: the number of a step, and the fault and host that come just before it. values: of Options."""
+        """fault_at_step: the number of a step, and the fault and host that come just before it. values: of Options.
+
+        write_at_step: the same for the second writer.
+        """
         self.deployments += 1
         bundle, steps, failed = self.load(variant), [], set()
 
@@ -93,6 +97,8 @@ class Story:
             steps.append(title)
             if fault_at_step and len(steps) == fault_at_step[0]:
                 failed.add(self.fail(*fault_at_step[1:]))
+            if write_at_step and len(steps) == write_at_step[0]:
+                failed.add(self.write_by_hand(*write_at_step[1:]))
 
         def during_question() -> None:
             if colleague:
@@ -323,6 +329,9 @@ class Story:
         if leader and leader.data.log:
             leader.data.log.store.objects[f"policy/{name}"] = {"ID": name, "Name": name, "Description": "", "Hash": ""}
 
+    def write_by_hand(self, action: str, choice: int) -> None:
+        writer.write(self.world.datacenters["dc1"], action, choice)
+
     def delete_kv(self) -> None:
         log = self.world.datacenters["dc1"].log
         if log:
@@ -390,6 +399,10 @@ def invent_events(generator: random.Random) -> Iterator[Event]:
     for _ in range(generator.randint(3, 12)):
         names = [name.partition("@")[0] for name in (*VARIANTS[position].servers * 2, *VARIANTS[position].clients)]
         yield from invent_faults(generator, names)
+        for _ in range(generator.choice([0, 0, 0, 1, 2])):
+            yield Event(
+                "write_by_hand", {"action": generator.choice(writer.ACTIONS), "choice": generator.randrange(10**9)}
+            )
         if generator.random() < 0.1:
             yield Event("fail", {"fault": "unreachable", "host": generator.choice(VARIANTS[position].clients)})
         if generator.random() < 0.08 and not VARIANTS[position].is_bad:
@@ -407,11 +420,12 @@ def invent_events(generator: random.Random) -> Iterator[Event]:
             "limit": set(generator.sample(sorted({*names, "web3"}), generator.randint(1, 2))),
             "killed_after": generator.choice([generator.randrange(60), generator.randrange(300)]),
             "fault_at_step": (generator.randint(1, 8), generator.choice(HOST_FAULTS), generator.choice(names)),
+            "write_at_step": (generator.randint(1, 6), generator.choice(writer.ACTIONS), generator.randrange(10**9)),
             "changed": True,
         }
         arguments.update((name, value) for name, value in surprises.items() if generator.random() < 0.15)
         if generator.random() < 0.8:
-            arguments.update(prune_all="limit" not in arguments, new_cluster=True)
+            arguments.update(prune_all="limit" not in arguments, new_cluster=True, adopt_all=generator.random() < 0.5)
         if generator.random() < 0.3:
             arguments.update(asks=True)
         elif generator.random() < 0.2 and "killed_after" not in arguments:

@@ -85,7 +85,7 @@ class Store:
     tokens: dict[str, dict[str, Any]] = field(default_factory=dict)  # by accessor ID
     objects: dict[str, dict[str, Any]] = field(default_factory=dict)  # policies, roles and the like, by KIND/ID
     entries: dict[str, dict[str, Any]] = field(default_factory=dict)
-    entry_indexes: dict[str, int] = field(default_factory=dict)  # their CreateIndex
+    entry_indexes: dict[str, dict[str, int]] = field(default_factory=dict)  # their CreateIndex and ModifyIndex
     queries: dict[str, dict[str, Any]] = field(default_factory=dict)  # by ID
     peerings: dict[str, dict[str, Any]] = field(default_factory=dict)  # by the peer's name
     nodes: dict[str, dict[str, Any]] = field(default_factory=dict)  # ID, services and checks, by name in lower case

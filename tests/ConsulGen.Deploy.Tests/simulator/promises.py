@@ -17,6 +17,7 @@ from .installer import SimulatedMachine
 from .model import Agent, BrokenPromise, Store
 from .replication import HAND_MADE
 from .world import World
+from .writer import Foreign
 
 
 def check_untouched_agents(world: World, bundle: Bundle, working_before: list[Agent]) -> None:
@@ -129,7 +130,9 @@ def compare_cluster(
             if voters != {host.raft for host in bundle.contract.servers_in(name) if host.votes}:
                 yield f"{name} has the voters {sorted(voters)}"
         entries = read_entries(bundle, cluster.primary_datacenter if name in cluster.secondaries else name)
-        if datacenter.log is None or datacenter.log.store.entries != entries:
+        stored = datacenter.log.store.entries if datacenter.log else {}
+        stored = {key: entry for key, entry in stored.items() if key in entries or not isinstance(entry, Foreign)}
+        if datacenter.log is None or stored != entries:
             yield f"{name} has other entries"
             continue
         store = datacenter.log.store
@@ -155,12 +158,19 @@ def compare_acl(bundle: Bundle, cluster: Cluster, secrets: Secrets, store: Store
     locations = [cluster.management_token, *acl["tokens"].values()]
     wanted = {secrets.resolve(location) for location in locations}
     allowed = wanted | {secrets.find_previous(location) for location in locations} | {"anonymous"}
-    found = {token["SecretID"]: token["Description"] for token in store.tokens.values()}
+    found = {
+        token["SecretID"]: token["Description"] for token in store.tokens.values() if not isinstance(token, Foreign)
+    }
     allowed |= {secret for secret, name in found.items() if name.partition(".")[0] in omitted}
     if not wanted <= set(found):
         yield "tokens are missing"
     if set(found) - allowed:
         yield f"old tokens are valid: {[found[secret] for secret in set(found) - allowed]}"
     keys = [key for key in store.objects if key.startswith("policy/") and not key.startswith(HAND_MADE)]
+    keys = [
+        key
+        for key in keys
+        if not isinstance(store.objects[key], Foreign) or store.objects[key]["Name"] in acl["policies"]
+    ]
     if {store.objects[key]["Name"] for key in keys} != set(acl["policies"]):
         yield "the cluster has other policies"

@@ -40,8 +40,12 @@ class Replication:
             kept = {key: own.objects.get(key) for key, item in source.objects.items() if self.missed.get(key) is item}
             seen = {key: item for key, item in {**source.objects, **kept}.items() if item}
             copy_objects(seen, own.objects, is_current, prefixes=("policy/", "role/"))
+        before = dict(own.entries)
         copy_objects(source.entries, own.entries, is_current)
-        own.entry_indexes.update(source.entry_indexes)
+        for name in (name for name, entry in own.entries.items() if before.get(name) != entry):
+            index = self.datacenter.write()  # A copy has indexes of its own.
+            created = own.entry_indexes[name]["CreateIndex"] if name in before else index
+            own.entry_indexes[name] = {"CreateIndex": created, "ModifyIndex": index}
         if is_current:
             own.mesh_root = source.mesh_root
 

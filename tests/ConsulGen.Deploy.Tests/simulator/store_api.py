@@ -10,9 +10,27 @@ from consulgen_deploy.objects.acl import ANONYMOUS_ID, hash_policy
 
 from .api import NOT_FOUND, OK, Answer, Call
 from .model import Store
+from .writer import Foreign, check_losses, list_foreign
+
+ALWAYS_PRESENT = {"service-defaults": {"MeshGateway": {}, "Expose": {}}}  # what Consul adds to entries
 
 
 class StoreCall(Call):
+    def answer(self) -> Answer:
+        log = self.datacenter.log
+        before = list(list_foreign(log.store)) if log and self.method != "GET" and not self.upload else []
+        answer = super().answer()
+        if before and self.datacenter.log is log:
+            check_losses(self.world, before, log.store)
+        for item in list_foreign(self.datacenter.log.store) if self.upload and self.datacenter.log else []:
+            item.is_restored = bool(item.name)
+        return answer
+
+    def create_indexes(self, old: dict[str, Any] | None) -> dict[str, int]:
+        """For a write that replaces this object."""
+        index = self.datacenter.write()
+        return {"CreateIndex": (old or {}).get("CreateIndex", index), "ModifyIndex": index}
+
     def answer_catalog(self, what: str, name: str = "") -> Answer:
         nodes = self.open_store().nodes
         if what == "deregister":
@@ -68,7 +86,8 @@ class StoreCall(Call):
         kv[key] = {
             "Key": key,
             "Value": value,
-            "ModifyIndex": self.datacenter.write(),
+            "Flags": 0,
+            **self.create_indexes(kv.get(key)),
             "Session": self.query.get("acquire"),
         }
         return OK
@@ -83,26 +102,37 @@ class StoreCall(Call):
                     items += [item for key, item in kv.items() if key.startswith(one["Key"])]
                 else:
                     items.append(kv.get(one["Key"], {**one, "ModifyIndex": 0}))
-            return 200, {"Results": [{"KV": item} for item in items]}
+            return 200, {"Results": [{"KV": item} for item in items if self.allows("key", item["Key"])]}
         kv = self.open_store().kv
-        if any(kv.get(one["Key"], {"ModifyIndex": 0})["ModifyIndex"] != one["Index"] for one in operations):
+        if not all(self.allows("key", one["Key"], "write") for one in operations):
+            return 409, "Permission denied"
+        if len(json.dumps(self.body)) > 512 * 1024:
+            return 413, "Request body too large"
+        checked = [one for one in operations if one["Verb"] != "set"]
+        if any(kv.get(one["Key"], {"ModifyIndex": 0})["ModifyIndex"] != one["Index"] for one in checked):
             return 409, "index is stale"
         for one in operations:
-            kv[one["Key"]] = {"Flags": 0, **one, "ModifyIndex": self.datacenter.write()}
+            kv[one["Key"]] = {"Flags": 0, **one, **self.create_indexes(kv.get(one["Key"]))}
             if one["Verb"] == "delete-cas":
                 del kv[one["Key"]]
         return OK
 
     def answer_query(self, query_id: str = "") -> Answer:
         queries = self.open_store().queries
+        if self.method == "GET":
+            return 200, [query for query in queries.values() if self.allows("query", query["Name"])]
+        self.require("query", (self.body or queries[query_id])["Name"])
         if self.method == "DELETE":
             del queries[query_id]
-        elif self.method != "GET":
-            query_id = query_id or self.world.create_id()
-            queries[query_id] = {**self.body, "ID": query_id, "Session": "", "Template": {"Type": ""}}
-        return 200, list(queries.values())
+            return OK
+        if not self.body["Service"].get("Service"):
+            return 500, "Must provide a Service name to query"
+        query_id = query_id or self.world.create_id()
+        queries[query_id] = {**self.body, "ID": query_id, "Session": "", "Template": {"Type": ""}}
+        return 200, {"ID": query_id}
 
     def answer_peerings(self) -> Answer:
+        self.require("peering")
         return 200, [self.answer_peering(name)[1] for name in self.open_store().peerings]
 
     def answer_peering(self, name: str) -> Answer:
@@ -134,21 +164,29 @@ class StoreCall(Call):
 
     def answer_config(self, *parts: str) -> Answer:
         store, name = self.open_global_store(), "/".join(parts)
-        entries = store.entries
-        if self.method == "PUT":
-            name = f"{self.body['Kind']}/{self.body.get('Name') or self.body['Kind']}"
-            if name not in entries:
-                store.entry_indexes[name] = self.datacenter.write()
-            entries[name] = self.body
-        elif self.method == "DELETE":
+        entries, indexes = store.entries, store.entry_indexes
+
+        def describe(key: str) -> dict[str, Any]:
+            return {**ALWAYS_PRESENT.get(entries[key]["Kind"], {}), **entries[key], **indexes[key]}
+
+        if self.method == "GET" and "/" not in name:
+            keys = [key for key in entries if key.startswith(f"{name}/")]
+            keys = [key for key in keys if "stale" not in self.query or key not in self.agent.data.skipped]
+            return 200, [describe(key) for key in keys if self.allows("service", key.partition("/")[2])]
+        name = name or f"{self.body['Kind']}/{self.body.get('Name') or self.body['Kind']}"
+        self.require("service", name.partition("/")[2])
+        old = indexes[name] if name in entries else {"ModifyIndex": 0}
+        if self.method == "GET":
+            return (200, describe(name)) if name in entries else NOT_FOUND
+        if int(self.query.get("cas", old["ModifyIndex"])) != old["ModifyIndex"]:
+            return 200, False
+        if self.method == "DELETE":
             entries.pop(name, None)
-        elif "/" not in name:
-            names = [other for other in entries if other.startswith(f"{name}/")]
-            names = [other for other in names if "stale" not in self.query or other not in self.agent.data.skipped]
-            return 200, [{**entries[other], "CreateIndex": store.entry_indexes[other]} for other in names]
-        elif name not in entries:
-            return NOT_FOUND
-        return (200, {**entries[name], "CreateIndex": store.entry_indexes[name]}) if self.method == "GET" else OK
+        elif "Unknown" in self.body:
+            return 400, "Request decode failed"
+        else:
+            entries[name], indexes[name] = self.body, self.create_indexes(old)
+        return OK
 
     def answer_acl(self, kind: str, name: str = "") -> Answer:
         store = self.open_global_store()
@@ -156,8 +194,13 @@ class StoreCall(Call):
             if store.is_bootstrapped:
                 return 403, "ACL bootstrap no longer allowed"
             store.is_bootstrapped, accessor = True, self.world.create_id()
-            store.tokens[accessor] = {"AccessorID": accessor, "SecretID": accessor, "Description": "Bootstrap Token"}
+            token = {"AccessorID": accessor, "SecretID": accessor, "Description": "Bootstrap Token"}
+            store.tokens[accessor] = {**token, "Policies": [{"Name": "global-management"}], "ModifyIndex": 1}
             return 200, store.tokens[accessor]
+        if name != "self":
+            self.require("acl")
+        if self.method == "PUT" and not is_valid(store, self.body):
+            return 500, "Invalid ACL object, or no such ACL policy"
         if kind.startswith("token"):
             return self.answer_tokens(store, kind, name)
         if kind.endswith("s"):
@@ -167,16 +210,19 @@ class StoreCall(Call):
         if self.method == "GET":
             return 200, store.objects[f"{kind}/{name}"]
         if self.method == "DELETE":
-            del store.objects[f"{kind}/{name}"]
+            delete_acl_object(store, kind, name)
             return OK
         name = name or (self.body["Name"] if kind == "auth-method" else self.world.create_id())
         policy_hash = {"Hash": hash_policy(self.body)} if kind == "policy" else {}
-        store.objects[f"{kind}/{name}"] = {**self.body, "ID": name, **policy_hash}
+        identity = {} if kind == "auth-method" else {"ID": name}
+        indexes = self.create_indexes(store.objects.get(f"{kind}/{name}"))
+        store.objects[f"{kind}/{name}"] = {**self.body, **identity, **policy_hash, **indexes}
         return 200, store.objects[f"{kind}/{name}"]
 
     def answer_tokens(self, store: Store, kind: str, accessor: str) -> Answer:
         tokens = store.tokens
-        tokens.setdefault(ANONYMOUS_ID, {"AccessorID": ANONYMOUS_ID, "SecretID": "anonymous", "Description": ""})
+        anonymous = {"AccessorID": ANONYMOUS_ID, "SecretID": "anonymous", "Description": "", "ModifyIndex": 1}
+        tokens.setdefault(ANONYMOUS_ID, anonymous)
         if kind == "tokens":
             return 200, list(tokens.values())
         if accessor == "self":
@@ -188,13 +234,30 @@ class StoreCall(Call):
         if self.method == "DELETE":
             del tokens[accessor]
             return OK
-        policies = {item["Name"] for key, item in store.objects.items() if key.startswith("policy/")}
-        links = [link["Name"] for link in self.body.get("Policies", []) if "Name" in link]
-        if any(name not in policies and not name.startswith(("global-", "builtin/")) for name in links):
-            return 500, "No such ACL policy"
         self.body = {"AccessorID": self.world.create_id(), "SecretID": self.world.create_id(), **self.body}
         if not accessor and any(token["SecretID"] == self.body["SecretID"] for token in tokens.values()):
             return 500, "Invalid Token: SecretID is already in use"
         secret = tokens[accessor]["SecretID"] if accessor else self.body["SecretID"]
-        tokens[self.body["AccessorID"]] = {**self.body, "SecretID": secret}
+        tokens[self.body["AccessorID"]] = {**self.body, "SecretID": secret, "ModifyIndex": self.datacenter.write()}
         return 200, tokens[self.body["AccessorID"]]
+
+
+def is_valid(store: Store, body: dict[str, Any]) -> bool:
+    """Whether Consul accepts the body of an ACL object."""
+    policies = {item["Name"] for key, item in store.objects.items() if key.startswith("policy/")}
+    links = [link["Name"] for link in body.get("Policies") or [] if "Name" in link]
+    has_links = all(name in policies or name.startswith(("global-", "builtin/")) for name in links)
+    return has_links and "invalid" not in (body.get("Rules"), body.get("BindType"), body.get("MaxTokenTTL"))
+
+
+def delete_acl_object(store: Store, kind: str, name: str) -> None:
+    """Consul drops the links to a policy, but keeps the ModifyIndex of their owners. A method takes its rules along."""
+    deleted = store.objects.pop(f"{kind}/{name}")
+    for table in (store.objects, store.tokens):
+        for key, item in list(table.items()):
+            links = [link for link in item.get("Policies") or [] if link.get("Name") != deleted.get("Name")]
+            if kind == "policy" and links != (item.get("Policies") or []):
+                table[key] = item if isinstance(item, Foreign) else dict(item)
+                table[key]["Policies"] = links
+            if kind == "auth-method" and item.get("AuthMethod") == name:
+                del table[key]

@@ -69,8 +69,10 @@ class Watcher(Operator):
 
     def confirm(self, preview: dict[str, Any]) -> list[str] | None:
         self._outcomes.announced = preview.get("steps")
+        confirmed = self._world.confirmed
         if self._during_question:
             self._during_question()
+        self._world.confirmed = {*confirmed, *preview.get("adopt", []), *preview.get("prune", [])}
         return super().confirm(preview)
 
 
@@ -91,6 +93,7 @@ class World(Clock):
         self.may_install_blocked = True
         self.may_lose_objects = False  # The operator has confirmed that secondaries copy an empty or older primary.
         self.may_stop_in_dns = False  # The operator has accepted a restart without maintenance.
+        self.confirmed: set[str] = set()  # the objects and risks that the options or the question of the run name
         self.kept_objects: set[str] = set()  # that all secondaries had when the primary was lost
         self.harmed: list[Agent] = []  # that worked before this run, or an earlier try, gave them a bad change
         self.before_step: Callable[[str], None] | None = None
@@ -186,6 +189,7 @@ class World(Clock):
         self.use(bundle)
         self.harmed = self.harmed if is_retry else []
         self.command = options.command
+        self.confirmed = {*options.adopt, *options.prune, *options.accept, "adopt-all" if options.adopt_all else ""}
         self.may_stop_in_dns = "no-maintenance" in options.accept
         self.changed, self.relays, self.round_trips = set(), set(), collections.Counter()
         earlier_runs = {machine.lock.get("run") for machine in self.machines.values()}

@@ -20,10 +20,58 @@ public sealed class ImportObjectsTests
         return ClusterInventory.Create(Hosts, "", live);
     }
 
-    private static ClusterInventory ImportKey(string name, string value)
+    private static ClusterInventory ImportKey(string name, string value) => ImportKeys((name, value));
+
+    private static ClusterInventory ImportKeys(params (string Name, string Value)[] keys)
     {
-        var text = Convert.ToBase64String(Encoding.UTF8.GetBytes(value));
-        return Import(("kv/app?dc=dc2&recurse", $$"""[{"Key": "{{name}}", "Flags": 0, "Value": "{{text}}"}]"""));
+        var items =
+            from key in keys
+            let text = Convert.ToBase64String(Encoding.UTF8.GetBytes(key.Value))
+            select $$"""{"Key": "{{key.Name}}", "Flags": 0, "Value": "{{text}}"}""";
+        return Import(("kv/app?dc=dc2&recurse", $"[{string.Join(", ", items)}]"));
+    }
+
+    [Fact]
+    public void the_states_of_terraform_are_left_out_with_their_chunks_and_locks()
+    {
+        var inventory = ImportKeys(
+            ("app/small", """{"version": 4, "serial": 1, "lineage": "x"}"""),
+            ("app/small/.lock", ""),
+            ("app/small-env:test", """{"serial": 1, "lineage": "x"}"""),
+            ("app/large", """{"current-hash": "ab", "chunks": ["app/large/tfstate.ab/0"]}"""),
+            ("app/large/tfstate.ab/0", "a part"),
+            ("app/new/.lock", ""),
+            ("app/new/.lockinfo", "{}"),
+            ("app/small/region", """{"serial": 1}""")
+        );
+
+        Assert.Equal(1, inventory.Objects);
+        Assert.Contains("app/small/region", inventory.Text, StringComparison.Ordinal);
+        Assert.Contains(inventory.Notes, note => note.Contains("state of Terraform", StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public void keys_with_similar_names_get_different_files()
+    {
+        string[] names = ["a-/b", "a/-b", "a--b", "a/b", "a---b", "a/-/b", "a/B", "a/b-", "a/b/"];
+
+        var inventory = ImportKeys([.. names.Select(name => ("app/" + name, "two\nlines"))]);
+
+        Assert.Equal(names.Length, inventory.Files.Keys.Distinct(StringComparer.OrdinalIgnoreCase).Count());
+    }
+
+    [Fact]
+    public void a_description_loses_the_mark_of_consulgen()
+    {
+        var inventory = Import(
+            ("acl/policies?dc=dc1", """[{"ID": "1"}]"""),
+            ("acl/policy/1?dc=dc1", """{"Name": "a", "Description": "Ours (consulgen p)", "Rules": "acl=\"read\""}"""),
+            ("acl/roles?dc=dc1", """[{"Name": "r", "Description": " (consulgen p)", "Policies": [{"Name": "a"}]}]""")
+        );
+
+        Assert.Equal(2, inventory.Objects);
+        Assert.Contains("Ours", inventory.Text, StringComparison.Ordinal);
+        Assert.DoesNotContain("(consulgen", inventory.Text, StringComparison.Ordinal);
     }
 
     [Theory]

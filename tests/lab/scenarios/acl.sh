@@ -28,12 +28,13 @@ on server2 'runuser -u consul -- cat /etc/consul-apps/billing/token' 2>/dev/null
 change 'second run'
 changed_nothing
 
-title 'changes by hand are repaired'
+title 'changes by hand are repaired, some of them only with a confirmation'
 api server1 "acl/policy/$(id_of policy billing)" -X DELETE >/dev/null
 api server1 "acl/policy/$(id_of policy find)" -X PUT >/dev/null \
     -d '{"Name": "find", "Description": " (consulgen prod)"}'
 [[ ! $has_jwt ]] || api server2 acl/auth-method/sso -X DELETE >/dev/null
-succeeds deploy
+fails '--adopt policy:find' deploy
+succeeds deploy --adopt policy:find
 says 'created policy billing' 'updated policy find' 'updated role operators' 'updated token dc2.server2.app-billing'
 
 title 'a foreign role has our name'

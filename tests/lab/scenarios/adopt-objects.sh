@@ -33,9 +33,9 @@ succeeds apply --check
 title 'a field that somebody has set by hand'
 request config -X PUT -o /dev/null \
     -d '{"Kind": "service-defaults", "Name": "db", "Protocol": "http", "ExternalSNI": "db.example.org"}'
-fails '--accept lost-fields' apply --yes
+fails '--adopt entry:service-defaults/db' apply --yes
 says ExternalSNI
-succeeds apply --yes --accept lost-fields
+succeeds apply --yes --adopt entry:service-defaults/db
 request "acl/role/$(request acl/role/name/team | field ID)" -X PUT -o /dev/null -d '{"Name": "team",
     "Policies": [{"Name": "billing"}, {"Name": "discover"}], "ServiceIdentities": [{"ServiceName": "db"}]}'
 fails 'ServiceIdentities' apply --yes
@@ -74,6 +74,6 @@ CONSUL_HTTP_TOKEN='' fails 'dc1 needs a token' consulgen apply keys.yml --yes
 CONSUL_HTTP_TOKEN=$token succeeds consulgen apply keys.yml --yes
 [[ $(request 'kv/c/a?raw') == b ]]
 CONSUL_HTTP_TOKEN=$token succeeds consulgen apply keys.yml --check
-CONSUL_HTTP_TOKEN=$token succeeds consulgen status keys.yml
+CONSUL_HTTP_TOKEN=$token fails 'The health of dc1 is unknown' consulgen status keys.yml
 sed -i 's|c/a: b|&, d/a: b|' keys.yml
-CONSUL_HTTP_TOKEN=$token fails 'Permission denied' consulgen apply keys.yml --yes
+CONSUL_HTTP_TOKEN=$token fails 'key "d/a"' consulgen apply keys.yml --yes

@@ -5,7 +5,7 @@
 repairs() { # TEXT...
     fails 'from the bundle' apply --check --diff
     says "$@"
-    succeeds apply
+    succeeds apply --adopt-all
     check_promise
 }
 find_id() { grep -oE "\"$1\":\"[^\"]*\"[^}]*$2" | cut -d'"' -f4; } # KEY TEXT AFTER IT
@@ -34,7 +34,7 @@ api server1 config -X PUT -d '{"Kind": "service-defaults", "Name": "web", "Proto
 api server1 operator/keyring -d "{\"Key\": \"$(head -c 32 /dev/urandom | base64)\"}"
 api web2 agent/service/deregister/web -X PUT
 repairs 'policy service-web is missing' 'policy dns differs' 'token dc1.web1.agent differs' \
-    'token snapshots is missing' 'entry service-defaults/web differs' "or have additional keys" \
+    'token snapshots is missing' 'entry service-defaults/web was changed' "or have additional keys" \
     'The catalog lacks web on web2'
 [[ $(api server1 acl/policies) == *foreign* ]]
 

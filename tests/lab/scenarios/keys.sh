@@ -24,14 +24,15 @@ on near systemctl stop services
 eventually resolves_to 10.2.0.1
 on near systemctl start services
 
-title 'changes by hand are repaired'
+title 'changes by hand are overwritten only with a confirmation'
 put far app/database 'by hand'
 put near app/counter 2
 api near kv/app/empty -X DELETE >/dev/null
 query=$(api far query | grep -oP '"ID":"\K[^"]+')
 api far "query/$query" -X PUT -d '{"Name": "DB", "Service": {"Service": "other"}}'
-succeeds launch apply --yes
-says 'dc2: updated key app/database' 'dc1: created key app/empty' 'dc2: updated query db'
+fails '--adopt key:app/database,query:db' launch apply --yes
+succeeds launch apply --yes --adopt key:app/database,query:db
+says 'dc2: saved a snapshot' 'dc2: updated key app/database' 'dc1: created key app/empty' 'dc2: updated query db'
 check_promise
 [[ $(api near 'kv/app/counter?raw') == 2 ]]
 

@@ -106,14 +106,11 @@ eventually are_connected
 restore a1 first
 # Both sides stay active, and the dialer keeps the instance that the snapshot lacks.
 fails 'web' launch status
-if ! succeeds launch apply --yes; then # Whether the leader still sends that instance depends on a race in Consul.
-    # shellcheck disable=SC2016 # The backticks are text.
-    says 'The instances of web in dc2 differ' 'Restart them with `consulgen restart`'
-    if are_connected; then false; fi
-    succeeds launch restart --yes --drain 0 --limit a1,a2,a3
-    succeeds launch apply --yes
-    echo 'It has needed a restart.'
-fi
+# shellcheck disable=SC2016 # The backticks are text.
+fails 'Restart them with `consulgen restart`' launch apply --yes
+says 'The instances of web in dc2 differ' 'the peering stays'
+succeeds launch restart --yes --drain 0 --limit a1,a2,a3
+succeeds launch apply --yes
 are_connected
 repair
 

@@ -27,8 +27,9 @@ internal sealed class ClusterEmitter : ITopologyEmitter
             );
         var owners = ObjectOwners.FindPolicyOwners(acl);
         var policies = acl.Policies.Select(p => (p.Name, (JsonNode?)Describe(p, owners.GetValueOrDefault(p.Name))));
-        var tokens = acl.Tokens.Select(t => (t.Name, (JsonNode?)Describe(t, ClusterSecrets.Locate(t))));
         var definitions = acl.Definitions;
+        var declared = definitions.ApiTokens.Select(t => t.Name).ToHashSet();
+        var tokens = acl.Tokens.Select(t => (t.Name, (JsonNode?)Describe(t, declared.Contains(t.Name))));
         List<(string, string)> parts = [("policies", JsonLines.Format(policies)), ("tokens", JsonLines.Format(tokens))];
         if (!definitions.Roles.IsEmpty)
             parts.Add(("roles", JsonLines.Format(definitions.Roles.Select(r => (r.Name, (JsonNode?)Describe(r))))));
@@ -42,7 +43,11 @@ internal sealed class ClusterEmitter : ITopologyEmitter
     private static string? DescribeOwner(Agent? owner) => owner is null ? null : $"{owner.Datacenter}/{owner.Name}";
 
     private static JsonObject Describe(AclPolicy policy, Agent? owner) =>
-        JsonLines.Map(("description", policy.Purpose), ("owner", DescribeOwner(owner)));
+        JsonLines.Map(
+            ("description", policy.Purpose),
+            ("owner", DescribeOwner(owner)),
+            ("declared", policy.Span.Exists ? true : null)
+        );
 
     private static JsonObject Describe(AclGrant grant)
     {
@@ -54,9 +59,12 @@ internal sealed class ClusterEmitter : ITopologyEmitter
         );
     }
 
-    private static JsonObject Describe(AclToken token, SecretLocation location)
+    /// <param name="isDeclared">False if ConsulGen derives it. The engine repairs those without a question.</param>
+    private static JsonObject Describe(AclToken token, bool isDeclared)
     {
-        var description = ContractWriter.Describe(location)!;
+        var description = ContractWriter.Describe(ClusterSecrets.Locate(token))!;
+        if (isDeclared)
+            description["declared"] = true;
         if (DescribeOwner(ObjectOwners.FindOwner(token)) is { } owner)
             description["owner"] = owner;
         description["policies"] = JsonLines.List(token.Policies);

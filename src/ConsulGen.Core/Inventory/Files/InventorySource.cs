@@ -12,7 +12,16 @@ public sealed partial class InventorySource
     public const string FileName = "deploy/source.json";
 
     /// <summary>Keys that are merged already, or that say nothing new about the cluster that stores it.</summary>
-    private static readonly ImmutableArray<string> SkippedKeys = ["consulgen", "deploy", "extends", "name", "risks"];
+    private static readonly ImmutableArray<string> SkippedKeys =
+    [
+        "consulgen",
+        "deploy",
+        "extends",
+        "id",
+        "imported_from",
+        "name",
+        "risks",
+    ];
 
     private static readonly JsonSerializerOptions Readable = new()
     {

@@ -118,6 +118,7 @@ public sealed class TopologyResolver
             AcceptedRisks = _inventory.Risks,
             Deploy = _inventory.Deploy,
             IsImported = _inventory.IsImported,
+            Identity = _inventory.Identity,
             ConfigEntries = reported.Entries(_inventory),
             KvPairs = [.. _inventory.Datacenters.SelectMany(d => reported.Keys(d, files))],
             PreparedQueries = [.. _inventory.Datacenters.SelectMany(reported.Queries)],

@@ -8,7 +8,7 @@ from ..consul.raft import write_probe
 from ..model.errors import DeployError
 from ..output.preview import confirm_loss, describe_for_planner
 from ..phases.apps import check_restore
-from ..phases.restore import adopt_restored_data, list_removals, upload_snapshot
+from ..phases.restore import INVENTORY_WINS, adopt_restored_data, list_removals, upload_snapshot
 from ..phases.snapshots import download_snapshot, go_on_without_snapshot, take_snapshot
 from ..phases.step import Phase, Step
 from ..phases.survey import survey_again
@@ -21,6 +21,7 @@ def confirm(deployment: Deployment, phases: list[Phase]) -> bool:
     lines = [
         f"This replaces all data of {deployment.datacenters[0]} with {deployment.options.snapshot}. "
         "Newer writes are lost.",
+        INVENTORY_WINS,
         "Lost servers must never come back: delete their machines first.",
         *check_restore(deployment, deployment.datacenters[0]),
     ]

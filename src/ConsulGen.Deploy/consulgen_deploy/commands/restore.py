@@ -9,6 +9,7 @@ from ..output.preview import confirm_loss, describe_for_planner
 from ..phases.apps import check_restore
 from ..phases.contacts import ignore_lost_servers
 from ..phases.records import record_host
+from ..phases.restore import INVENTORY_WINS
 from ..phases.step import Phase
 from ..policy.federation import describe_losses
 from ..policy.host_actions import list_addresses
@@ -58,6 +59,9 @@ def confirm(deployment: Deployment, phases: list[Phase]) -> bool:
         deployment.state[datacenter].unfinished = "restore"
         mark_old_servers_lost(deployment, datacenter, list_unrecorded_servers(deployment, deployment.snapshot))
         lines.append("The servers start empty. Hosts with systemd are fenced off from the old ones.")
+    lines.append(INVENTORY_WINS)
+    if deployment.bundle.read_json(f"cluster/{datacenter}/peerings.json"):
+        lines.append("A peering whose imports are wrong afterwards is replaced. Its imports are missing for seconds.")
     lines += [f"{text}." for text in describe_losses(deployment, datacenter)]
     primary = deployment.contract.primary_of(datacenter)
     if primary in deployment.omitted:

@@ -41,6 +41,9 @@ def run_session(deployment: Deployment) -> None:
         directory = Path(stack.enter_context(tempfile.TemporaryDirectory(prefix="consulgen-")))  # with mode 700
         token = provide_token(deployment, datacenter, stack)
         variables = {**CLEARED, "CONSUL_HTTP_ADDR": deployment.options.api, "CONSUL_HTTP_TOKEN": token}
+        has_no_acls = any(agent.token is TokenStatus.ACLS_OFF for agent in list_agents(deployment, datacenter))
+        if has_no_acls or not (token or deployment.login_of(datacenter).is_given):
+            deployment.show(f"{datacenter} has no ACLs, so the command has all rights, and can also write and delete.")
         if isinstance(transport, Relay):
             stack.enter_context(open_tunnel(deployment, transport, directory / "api"))
             variables["CONSUL_HTTP_ADDR"] = f"unix://{directory}/api"

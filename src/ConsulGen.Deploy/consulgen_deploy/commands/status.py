@@ -24,6 +24,7 @@ from ..model.answer import Answer
 from ..model.contract import Host
 from ..model.errors import ApiError, DeployError, Problem, count, list_names
 from ..model.secrets import parse_certificates
+from ..objects import records
 from ..objects.acl import AclObjects
 from ..objects.changes import Verb
 from ..objects.peerings import Peerings
@@ -131,11 +132,12 @@ def describe_datacenter(deployment: Deployment, datacenter: str) -> Json:
             data.update(
                 describe_pools(deployment, datacenter), failing_checks=list_failing_checks(deployment, datacenter)
             )
+            report_hidden_checks(deployment, datacenter, data)
             if not deployment.login_of(datacenter).is_given:  # It needs the right to register a service.
                 data["mesh_ca"] = describe_mesh_ca(deployment, datacenter)
             report_tokens(deployment, datacenter)
             report_replicas(deployment, datacenter)
-            for change in Peerings().compare(create_scope(deployment, datacenter)):
+            for change in records.compare(create_scope(deployment, datacenter), Peerings()):
                 if change.verb in (Verb.CREATE, Verb.UPDATE):
                     deployment.result.add_error(f"{change}. Run `consulgen apply`.")
     except DeployError as error:
@@ -230,13 +232,26 @@ def describe_raft(deployment: Deployment, datacenter: str) -> Json:
     }
 
 
+def report_hidden_checks(deployment: Deployment, datacenter: str, data: Json) -> None:
+    """Reports it if the token may not read all health checks. No failing one then means unknown. Raises ApiError."""
+    api = deployment.apis[datacenter]
+    if not api.login.is_given or deployment.has_only_clients(datacenter):  # Then only its clients are covered.
+        return
+    missing = [f"`{rule}`" for kind in ("node", "service") for rule in api.find_missing_rights(kind, [""]).values()]
+    if not missing and not api.send(call("GET", "health/state/critical", fields=("Node",)))[0].is_filtered:
+        return
+    cause = f"needs {' and '.join(missing)}" if missing else "has a rule that denies some nodes or services"
+    deployment.result.add_error(f"The health of {datacenter} is unknown, because the token {cause}.")
+    data["failing_checks"] = data["failing_checks"] or None
+
+
 def report_tokens(deployment: Deployment, datacenter: str) -> None:
     """Reports missing or changed policies and tokens.
 
     An agent without its token stays alive, and the catalog keeps its last good checks. Raises DeployError.
     """
-    changes = AclObjects().compare(create_scope(deployment, datacenter))
-    texts = [str(change) for change in changes if not change.is_removal and not change.is_foreign]
+    changes = records.compare(create_scope(deployment, datacenter), AclObjects())
+    texts = [str(one) for one in changes if not one.is_removal and (one.is_changed or not one.is_foreign)]
     if texts:
         deployment.result.add_error(
             f"{'. '.join(texts[:5])}. Agents can't update the catalog without their ACL permissions. Run `consulgen "

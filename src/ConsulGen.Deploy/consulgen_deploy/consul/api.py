@@ -13,6 +13,10 @@ from ..model.log import LOG
 Json = dict[str, Any]
 
 ANONYMOUS = ""  # as a request's token
+MAX_AUTHORIZATIONS = 64  # in one request
+SEE_PERMISSIONS = "ConsulGen's docs/take-over.md lists the required permissions."
+# The rule that a request needs, by the start of its path. Consul 1.7 doesn't name it in its error.
+RIGHTS = {"acl": "acl", "peering": "peering", "session": 'session_prefix ""', "kv": 'key_prefix "consulgen/NAME/"'}
 AGENT_FAILURES = ("No cluster leader", "No known Consul servers", "leadership lost", "error getting client", "EOF")
 
 
@@ -36,6 +40,7 @@ def call(method: str, path: str, *parts: str, **options: Any) -> Request:
 class Response(NamedTuple):
     status: int  # 0 if the agent doesn't answer
     body: Any
+    is_filtered: bool = False  # Consul has left out what the token may not read. Old versions don't say so.
 
     @property
     def ok(self) -> bool:
@@ -147,6 +152,23 @@ class Api:
         name = self.transport.name
         return self._take_bodies(name, requests, self.send_with_any_token(*requests), is_answer)
 
+    def find_missing_rights(self, resource: str, names: list[str]) -> dict[str, str]:
+        """Returns the missing ACL rule for each name that the token may not read. Raises ApiError.
+
+        Consul answers a narrow token with a shorter list, and status 200. So an object that a list lacks is absent only
+        if the token may read its name. resource: such as key. The empty name stands for all.
+        """
+        if not self.login.is_given:
+            return {}
+        questions = [{"Resource": resource, "Segment": name, "Access": "read"} for name in names]
+        parts = [questions[start : start + MAX_AUTHORIZATIONS] for start in range(0, len(names), MAX_AUTHORIZATIONS)]
+        responses = self.send_with_any_token(*(call("POST", "internal/acl/authorize", body=part) for part in parts))
+        for response in responses:
+            if not response.ok and response.status != 401:  # ACLs are off.
+                raise ApiError(f"{self.transport.name}: can't ask for the rights of the token: {response}")
+        denied = [one.get("Segment", "") for part in responses if part.ok for one in part.body if not one["Allow"]]
+        return {name: f'{resource}{"" if name else "_prefix"} "{name}" {{ policy = "read" }}' for name in denied}
+
     def _take_bodies(
         self, name: str, requests: Sequence[Request], responses: list[Response], is_accepted: Callable[[Response], bool]
     ) -> list[Any]:
@@ -154,7 +176,9 @@ class Api:
             if not is_accepted(response):
                 text = f"{name}: {request.method} {request.path} failed: {response}"
                 if self.login.lacks_right([text]):
-                    raise DeployError(f"{text}. ConsulGen's docs/take-over.md lists the required permissions.")
+                    rules = [rule for start, rule in RIGHTS.items() if request.path.startswith(f"/v1/{start}")]
+                    right = f" The token needs `write` for `{rules[0]}`." if rules else ""
+                    raise DeployError(f"{text}.{right} {SEE_PERMISSIONS}")
                 raise ApiError(text)
         return [None if response.status == 404 else response.body for response in responses]
 
@@ -172,6 +196,11 @@ def is_agent_failure(response: Response) -> bool:
     if response.status != 500:
         return response.status == 0
     return any(text in str(response.body) for text in AGENT_FAILURES)
+
+
+def is_refusal(response: Response) -> bool:
+    """Whether Consul has answered a write with an error, so that it has had no effect. A proxy's timeout is none."""
+    return 400 <= response.status <= 500 and not is_agent_failure(response)
 
 
 def is_token_rejected(response: Response) -> bool:

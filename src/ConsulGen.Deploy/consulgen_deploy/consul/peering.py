@@ -4,15 +4,20 @@ A token works only once, a failed attempt still writes the dialer's record, and 
 So only both records together, and the instances on both sides, show that a peering works (run with Consul 1.21.4).
 """
 
+from __future__ import annotations
+
+from collections.abc import Set
 from typing import NamedTuple
 
-from ..model.errors import ApiError, list_names
+from ..model.errors import ApiError
 from .api import Api, Json, Request, call
 
 ACTIVE = "ACTIVE"
 DELETING = "DELETING"
 TERMINATED = "TERMINATED"  # The other side has deleted it. Its tokens never work.
 PROXY_SUFFIX = "-sidecar-proxy"  # An importer gets such a service for each one in the mesh.
+
+Instances = set[tuple[str, str, int, bool]]  # the node, ID and port of each, and whether it is healthy
 
 
 class Side(NamedTuple):
@@ -30,6 +35,10 @@ def read_record(side: Side, peer: Side) -> Json:
     return side.api.read(call("GET", "peering/{}", peer.name))[0] or {}
 
 
+def has_dialed(record: Json) -> bool:
+    return bool(record.get("PeerServerAddresses"))
+
+
 def call_deletion(name: str) -> Request:
     return call("DELETE", "peering/{}", name)
 
@@ -45,20 +54,19 @@ def list_link_problems(one: Side, other: Side) -> list[str]:
     return []
 
 
-def list_import_problems(importer: Side, exporter: Side) -> list[str]:
-    """Returns how the imports differ from the exports, as sentences without a period.
+def find_wrong_imports(importer: Side, exporter: Side, only: Set[str] | None = None) -> dict[str, Instances]:
+    """Returns the imported instances of each service for which they differ from the exported ones.
 
-    After the exporter was restored, both sides can be active with wrong imports.
+    After the exporter was restored, both sides can be active with wrong imports. `only` limits the services.
     """
     exported = list_exports(exporter, importer)
     stream = read_record(importer, exporter).get("StreamStatus") or {}
     imported = {name for name in stream.get("ImportedServices") or [] if not name.endswith(PROXY_SUFFIX)}
-    names = sorted(exported | imported)
-    wanted = dict(zip(sorted(exported), read_instances(exporter.api, sorted(exported), peer="")))
-    found = dict(zip(names, read_instances(importer.api, names, peer=exporter.name)))
-    wrong = [name for name in names if found[name] != wanted.get(name, set())]
-    problem = f"The instances of {list_names(wrong)} in {importer.name} differ from those that {exporter.name} exports"
-    return [problem] if wrong else []
+    names = sorted(exported | imported if only is None else only)
+    exports = [name for name in names if name in exported]
+    wanted = dict(zip(exports, read_instances(exporter.api, exports, peer="")))
+    found = zip(names, read_instances(importer.api, names, peer=exporter.name))
+    return {name: instances for name, instances in found if instances != wanted.get(name, set())}
 
 
 def list_exports(exporter: Side, importer: Side) -> set[str]:
@@ -72,11 +80,8 @@ def list_exports(exporter: Side, importer: Side) -> set[str]:
     return names - {"*", "consul"}
 
 
-def read_instances(api: Api, services: list[str], peer: str) -> list[set[tuple[str, str, int, bool]]]:
-    """Returns, for each service, the node, ID and port of each instance, and whether it is healthy.
-
-    No peer means local ones.
-    """
+def read_instances(api: Api, services: list[str], peer: str) -> list[Instances]:
+    """Returns the instances of each service. No peer means local ones."""
     bodies = api.read(*(call("GET", "health/service/{}?peer={}", name, peer) for name in services))
     return [set(map(describe_instance, body or [])) for body in bodies]
 
@@ -93,8 +98,7 @@ def establish(acceptor: Side, dialer: Side, meta: dict[str, str]) -> None:
     """
     for side, peer in ((acceptor, dialer), (dialer, acceptor)):
         record = read_record(side, peer)
-        has_dialed = bool(record.get("PeerServerAddresses"))
-        if record and (record["State"] in (TERMINATED, DELETING) or has_dialed != (side is dialer)):
+        if record and (record["State"] in (TERMINATED, DELETING) or has_dialed(record) != (side is dialer)):
             side.api.require(call_deletion(peer.name))
             raise ApiError(f"{side.name} is deleting its old peering with {peer.name}")
     [answer] = acceptor.api.require(call("POST", "peering/token", body={"PeerName": dialer.name, "Meta": meta}))

@@ -134,7 +134,7 @@ def write_state(agent: Json, parts: Json, known: Json, run: str) -> List[str]:
 
 
 def send_all(agent: Json, requests: List[Json]) -> List[List[Any]]:
-    """Returns [status, body] for each request. The status is 0 if there is no answer."""
+    """Returns the fields of a Response for each request. The status is 0 if there is no answer."""
     responses: List[List[Any]] = []
     try:
         connection = connect(agent)
@@ -260,7 +260,7 @@ def send(connection: http.client.HTTPConnection, request: Json, headers: Dict[st
         return [response.status, text]
     if request["fields"] and isinstance(value, list):
         value = [{name: item.get(name) for name in request["fields"]} for item in value]
-    return [response.status, value]
+    return [response.status, value, response.getheader("X-Consul-Results-Filtered-By-ACLs") == "true"]
 
 
 # --- Snapshots and copies of data ---

@@ -189,7 +189,7 @@ def restore_and_count(process: "subprocess.Popen[bytes]", path: str, token: str,
     def ask(method: str, endpoint: str, upload: str = "") -> List[Any]:
         request = {"method": method, "path": "/v1/" + endpoint, "token": token, "upload": upload, "timeout": 0}
         request.update(snapshot_name="", fields="")
-        return send_all({"api": "http://127.0.0.1:8500"}, [dict(request, body=None)])[0]
+        return send_all({"api": "http://127.0.0.1:8500"}, [dict(request, body=None)])[0][:2]
 
     def wait_until_ready() -> None:
         """Waits until the temporary agent accepts the token.

@@ -141,6 +141,8 @@ class AcceptedRisk:
 class Contract:
     def __init__(self, data: dict[str, Any]) -> None:
         self.name: str = data["name"]
+        self.id: str = data.get("id", "")  # tells inventories with the same name apart
+        self.imported_from: list[str] = data.get("imported_from", [])  # the start of each ID that the cluster had
         self.is_imported: bool = data.get("imported", False)  # The cluster ran before ConsulGen.
         self.accepted_risks = [AcceptedRisk(**risk) for risk in data["accepted_risks"]]
         # The oldest version from which servers can upgrade to each version.

@@ -14,7 +14,7 @@ import json
 import zlib
 from collections.abc import Iterable
 from dataclasses import dataclass, field, replace
-from typing import Any
+from typing import Any, NamedTuple
 
 from .contract import Host, NamedHost
 from .errors import DeployError
@@ -123,6 +123,15 @@ class RunRecord:
     error: str = ""
 
 
+class ObjectRecord(NamedTuple):
+    """An object in Consul, as a run last wrote or adopted it. See objects/records.py."""
+
+    identity: str = ""  # see Item. An empty one fits each object with its name.
+    stored: str = ""  # the fingerprint of the value that Consul returned. An empty one fits each value.
+    written: str = ""  # Item.source
+    revision: int = 0
+
+
 @dataclass
 class DatacenterState:
     serial: int = 0
@@ -131,11 +140,16 @@ class DatacenterState:
     sources: list[str] = field(default_factory=list)
     first_snapshot: str = ""  # "PATH on HOST", from before a change of the servers that hasn't succeeded yet
     cluster_id: str = ""  # of the secrets directory
+    inventory_id: str = ""  # `id` of the inventory
     hosts: dict[str, HostRecord] = field(default_factory=dict)  # by ID
     attempts: dict[str, Attempt] = field(default_factory=dict)  # by the ID of the host
     secrets: dict[str, SecretHistory] = field(default_factory=dict)  # of a primary datacenter, by reference
     owners: dict[str, str] = field(default_factory=dict)  # the key of the host that owns an object, by KIND:NAME
-    objects: dict[str, dict[str, Any]] = field(default_factory=dict)  # what each kind in objects/ records, by name
+    objects: dict[str, ObjectRecord] = field(default_factory=dict)  # the managed ones, by Item.key
+    intents: dict[str, ObjectRecord] = field(default_factory=dict)  # of the writes that may or may not have happened
+    # Of the objects that are gone, and that a restore can bring back. A released object has an empty list.
+    former_objects: dict[str, list[ObjectRecord]] = field(default_factory=dict)
+    autopilot: dict[str, str] = field(default_factory=dict)  # the settings of the inventory that Consul has got
     pruned: list[str] = field(default_factory=list)  # names of what earlier runs have removed
     lost: dict[str, HostRecord] = field(default_factory=dict)  # servers whose data must never come back, by ID
     unfinished: str = ""  # recover or restore, while a deployment must not take its place
@@ -171,6 +185,10 @@ class DatacenterState:
             state.lost = {name: HostRecord(**item) for name, item in data["lost"].items()}
             state.attempts = {name: Attempt(**item) for name, item in data["attempts"].items()}
             state.secrets = {name: SecretHistory(**item) for name, item in data["secrets"].items()}
+            state.objects = {key: ObjectRecord(*item) for key, item in data["objects"].items()}
+            state.intents = {key: ObjectRecord(*item) for key, item in data["intents"].items()}
+            for key, items in data["former_objects"].items():
+                state.former_objects[key] = [ObjectRecord(*item) for item in items]
             state.restarts = {name: Restart(**item) for name, item in data["restarts"].items()}
             state.history = [RunRecord(**item) for item in data["history"]]
         except (KeyError, TypeError):
@@ -180,8 +198,31 @@ class DatacenterState:
             ) from None
         return state
 
-    def records_of(self, kind: str) -> dict[str, Any]:
-        return self.objects.setdefault(kind, {})
+    def list_object_records(self, key: str) -> list[ObjectRecord]:
+        """Returns the object's record, and then those of the earlier objects with its name."""
+        return ([self.objects[key]] if key in self.objects else []) + self.former_objects.get(key, [])
+
+    def record_object(self, key: str, record: ObjectRecord) -> None:
+        old = self.objects.get(key)
+        if old and old.identity != record.identity:
+            self.retire_object(key)
+        others = [one for one in self.former_objects.pop(key, []) if one.identity != record.identity]
+        if others:
+            self.former_objects[key] = others
+        self.objects[key] = record
+        self.intents.pop(key, None)
+
+    def retire_object(self, key: str) -> None:
+        """Stops managing an object that is gone. Its identity stays known."""
+        record = self.objects.pop(key, None)
+        if record and record.identity:
+            self.former_objects.setdefault(key, []).append(record)
+        self.intents.pop(key, None)
+
+    def release_object(self, key: str) -> None:
+        """Leaves an object to others, so that no restore takes it back."""
+        self.retire_object(key)
+        self.former_objects[key] = []
 
     def note_pruned(self, *names: str) -> None:
         self.pruned = sorted({*self.pruned, *names})

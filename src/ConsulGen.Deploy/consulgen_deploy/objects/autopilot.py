@@ -3,14 +3,15 @@
 from ..consul.api import call
 from ..consul.settings import flatten_config
 from ..model.contract import FILES_KEY
-from .changes import Change, Verb
+from .changes import Item
+from .fields import flatten
 from .kind import ObjectKind, Scope
 
 KIND = "setting"
 
 
 class AutopilotSettings(ObjectKind):
-    """The deployment state has those that were written. One that the inventory drops goes back to its default."""
+    """The settings of autopilot that the inventory has. One that it drops goes back to its default."""
 
     names = (KIND,)
     plural = "autopilot's settings"
@@ -19,33 +20,35 @@ class AutopilotSettings(ObjectKind):
         return False  # A new datacenter reads them from its files.
 
     def expects_changes(self, scope: Scope) -> bool:
-        """Only a server that has restarted with the new files knows the new values."""
+        """Whether the settings have changed. Only a server that has restarted with the new files knows their values."""
         keeps_servers = any(host.is_server and host not in scope.empty_hosts for host in scope.hosts)
         was_running = keeps_servers or bool(scope.state.origin)
-        return was_running and not scope.is_limited and scope.state.records_of(KIND) != read_settings(scope)
+        return was_running and not scope.is_limited and scope.state.autopilot != read_settings(scope)
 
-    def compare(self, scope: Scope) -> list[Change]:
-        """With the configuration of the API's agent, which is a server."""
+    def read(self, scope: Scope) -> list[Item]:
+        """Returns one item. Its wanted values are from the configuration of the API's agent, which is a server."""
         contract = scope.bundle.contract
-        keys = {*read_settings(scope), *scope.state.records_of(KIND)}
+        keys = {*read_settings(scope), *scope.state.autopilot}
         if not keys or scope.is_limited or not contract.has_own_servers(scope.datacenter):
             return []
         agent, stored = scope.api.read(call("GET", "agent/self"), call("GET", "operator/autopilot/configuration"))
-        if contract.server_pool and agent["Meta"].get(FILES_KEY) != contract.server_pool.files:
-            return []  # It has old files, so it doesn't know the values.
-        config = flatten_config(agent)
+        has_old_files = contract.server_pool and agent["Meta"].get(FILES_KEY) != contract.server_pool.files
+        config = {} if has_old_files else flatten_config(agent)
         fields = [key.title().replace("_", "") for key in sorted(keys)]
         wanted = {**stored, **{name: config[f"Autopilot{name}"] for name in fields if f"Autopilot{name}" in config}}
-        request = call("PUT", "operator/autopilot/configuration", body=wanted)
-        return [] if wanted == stored else [Change(Verb.UPDATE, KIND, "autopilot", request)]
+        item = Item(KIND, "autopilot", wanted=flatten(wanted), live=flatten(stored), revision=stored["ModifyIndex"])
+        item.write = call("PUT", "operator/autopilot/configuration?cas={}", str(item.revision), body=wanted)
+        # Each datacenter has these settings from its start, so only a later change by others needs an adoption.
+        item.is_derived = wanted == stored or item.key not in scope.state.objects
+        return [item]
 
-    def record_intent(self, scope: Scope) -> None:
+    def before_changes(self, scope: Scope) -> None:
         for key in read_settings(scope):
-            scope.state.records_of(KIND).setdefault(key, None)
+            scope.state.autopilot.setdefault(key, "")
 
-    def record_matches(self, scope: Scope, changes: list[Change]) -> None:
-        if not changes and not scope.is_limited:
-            scope.state.objects[KIND] = dict(read_settings(scope))
+    def after_changes(self, scope: Scope) -> None:
+        if not scope.is_limited:
+            scope.state.autopilot = dict(read_settings(scope))
 
 
 def read_settings(scope: Scope) -> dict[str, str]:

@@ -1,4 +1,4 @@
-"""A difference between the bundle and an object in Consul, with the request that removes it."""
+"""An object as the bundle and Consul have it, and the change that removes their difference."""
 
 from __future__ import annotations
 
@@ -6,8 +6,10 @@ import enum
 from dataclasses import dataclass, field
 from typing import NamedTuple
 
-from ..consul.api import Api, Request, is_agent_failure
+from ..consul.api import Api, Json, Request, Response, is_agent_failure, is_refusal
 from ..model.errors import ApiError
+
+OUTDATED = "It has changed since it was read"
 
 
 class Verb(enum.Enum):
@@ -35,52 +37,101 @@ class Loss(NamedTuple):
     text: str  # a sentence, without its period
 
 
+@dataclass
+class Item:
+    """One object that the bundle has, or that the deployment state knows. Its values are flat: see fields.py."""
+
+    kind: str  # one of the names of its ObjectKind
+    name: str
+    place: str = ""  # tells objects with the same name apart, such as the two values of a rotated token
+
+    wanted: Json | None = None  # None if the bundle lacks it
+    write: Request | None = None
+    source: str = ""  # the fingerprint of its body, if Consul doesn't return that as it was written
+    is_partial: bool = False  # Consul shows only a part of it, so equal values prove nothing.
+    is_derived: bool = False  # ConsulGen needs it for its own agents, and repairs it without a question.
+
+    live: Json | None = None  # None if Consul lacks it
+    identity: str = ""  # changes if somebody deletes the object and creates another one. Empty if Consul has none.
+    revision: int = 0  # its ModifyIndex, if Consul can return other fields although nobody has written it
+    problems: tuple[str, ...] = ()  # why it needs a repair, although it has the right value
+    missing_right: str = ""  # the ACL rule without which the token can't tell whether Consul has it
+    is_locked: bool = False  # A session holds the key.
+
+    remove: Request | None = None
+    removal: Verb = Verb.DELETE  # With another verb, its removal needs no confirmation.
+    release: Request | None = None  # what removes the mark, if it stays
+    losses: tuple[Loss, ...] = ()  # of its change
+    agent: str = ""  # the key of the host whose own agent must get the requests
+    accessor: str = ""  # of a token
+
+    @property
+    def prune_name(self) -> str:
+        return f"{self.kind}:{self.name}"
+
+    @property
+    def key(self) -> str:
+        """The object's key in the deployment state."""
+        return f"{self.prune_name}\n{self.place}" if self.place else self.prune_name
+
+
 @dataclass(frozen=True)
 class Change:
     verb: Verb
-    kind: str  # one of the names of its ObjectKind
-    name: str
+    item: Item
     request: Request | None  # None if only the deployment state changes
-    agent: str = ""  # the key of the host whose own agent must get the request
-    accessor: str = ""  # of a token that is deleted
-    is_foreign: bool = False  # It exists, and ConsulGen doesn't manage it yet. The operator must adopt it.
-    details: tuple[str, ...] = ()  # of a foreign object: a line for each field that differs
-    losses: tuple[Loss, ...] = ()
-    release: Request | None = None  # of a deletion: what removes the mark instead
-    is_locked: bool = False  # A session holds the key.
+    is_foreign: bool = False  # Somebody else has made or changed the object. The operator must adopt it.
+    is_changed: bool = False  # It is a managed object that somebody else has changed or deleted.
+    lost_value: str = ""  # the fingerprint of the value that the request destroys, if ConsulGen didn't write that
+    details: tuple[str, ...] = ()  # a line for each field in which that value differs
+
+    @property
+    def kind(self) -> str:
+        return self.item.kind
+
+    @property
+    def name(self) -> str:
+        return self.item.name
+
+    @property
+    def prune_name(self) -> str:
+        return self.item.prune_name
 
     @property
     def is_removal(self) -> bool:
         return self.verb in (Verb.DELETE, Verb.EXPIRE)
 
     @property
-    def prune_name(self) -> str:
-        return f"{self.kind}:{self.name}"
+    def accessor(self) -> str:
+        """The accessor ID of the token that it deletes. Empty for other changes."""
+        return self.item.accessor if self.is_removal else ""
 
     def __str__(self) -> str:
         subject = f"The {self.kind} {self.name or 'without a name'}"
         if self.is_foreign:
-            effect = "is overwritten" if self.request else "stays as it is"
-            return f"{subject} exists already. If you adopt it, it {effect}"
-        return "; ".join(self.details) or f"{subject} {STATES[self.verb]}"
-
-
-def adopt(kind: str, name: str, request: Request, details: list[str]) -> Change:
-    """For a foreign object. The request is sent only if there are details, which say what it changes."""
-    if details:
-        return Change(Verb.UPDATE, kind, name, request, is_foreign=True, details=tuple(details))
-    return Change(Verb.ADOPT, kind, name, None, is_foreign=True)
+            state = "was changed outside ConsulGen" if self.is_changed else "exists already"
+            return f"{subject} {state}. If you adopt it, it {'is overwritten' if self.request else 'stays as it is'}"
+        text = "; ".join(self.item.problems) or f"{subject} {STATES[self.verb]}"
+        if self.is_changed:
+            return f"{text}, and was {'deleted' if self.verb is Verb.CREATE else 'changed'} outside ConsulGen"
+        return text
 
 
 @dataclass
 class WriteResult:
     made: list[Change] = field(default_factory=list)
-    rejections: list[str] = field(default_factory=list)  # a sentence for each change that Consul has rejected
+    rejections: list[str] = field(default_factory=list)  # a sentence for each change that has failed
+    refused: list[Change] = field(default_factory=list)  # those of them that have certainly had no effect
     pending: dict[str, str] = field(default_factory=dict)  # what a person must do first, by the object's prune name
+
+    def add(self, other: WriteResult) -> None:
+        self.made += other.made
+        self.rejections += other.rejections
+        self.refused += other.refused
 
 
 def send_changes(api: Api, changes: list[Change]) -> WriteResult:
-    """Repeats rejected changes while others succeed, because objects depend on each other.
+    """Sends the requests. It repeats rejected ones while others succeed, because objects depend on each other.
 
     Raises ApiError if the agent fails.
     """
@@ -89,7 +140,9 @@ def send_changes(api: Api, changes: list[Change]) -> WriteResult:
     while True:
         failed = []
         for change, response in zip(changes, api.send(*(change.request for change in changes if change.request))):
-            if response.ok:
+            if response.body is False:  # from a check-and-set
+                failed.append((change, Response(409, OUTDATED)))
+            elif response.ok:
                 made.append(change)
             else:
                 failed.append((change, response))
@@ -97,5 +150,5 @@ def send_changes(api: Api, changes: list[Change]) -> WriteResult:
         if not made and failed and is_agent_failure(failed[0][1]):
             raise ApiError(texts[0])
         if len(failed) in (0, len(changes)):
-            return WriteResult(made, texts)
+            return WriteResult(made, texts, [change for change, why in failed if is_refusal(why)])
         changes = [change for change, _ in failed]

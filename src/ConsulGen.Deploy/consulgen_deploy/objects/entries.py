@@ -1,26 +1,20 @@
-"""Configuration entries.
-
-Consul adds defaults and renames keys, so the deployment state has two fingerprints for each: of what was written, and
-of what Consul returned then. The second is empty if Consul doesn't have the object. Both are empty for an entry that a
-run was about to write. With the "fields" that Consul returned, a run can tell which ones somebody else has added.
-
-The state also has the CreateIndex of each deleted entry. If Consul has the entry again with that index, a restore has
-brought it back. With another index, it is somebody else's.
-"""
+"""Configuration entries. Consul adds defaults to them, and changes the spelling of some values."""
 
 from __future__ import annotations
+
+import re
+from urllib.parse import urlencode
 
 from ..consul.api import Api, Json, Request, Response, call
 from ..model.bundle import Bundle
 from ..model.contract import fingerprint
 from ..model.errors import ApiError
-from .changes import Change, Verb, WriteResult, adopt, send_changes
-from .fields import describe_differences, find_lost_fields, flatten
+from .changes import Item
+from .fields import count_seconds, fingerprint_fields, flatten, fold
 from .kind import ObjectKind, Scope
 
 KIND = "entry"
-DELETED = "deleted-entry"  # for the records of their "tenancy" and "indexes"
-VOLATILE_KEYS = ("CreateIndex", "ModifyIndex", "Hash", "Status")  # Consul itself changes them.
+DEFAULTED_KEYS = ("weight", "clockskewseconds")  # Consul sets or rounds these (agent/structs/config_entry_*.go).
 # All but exported-services (agent/consul/config_replication.go), and those that only Consul itself writes.
 REPLICATED_KINDS = (
     "api-gateway",
@@ -52,63 +46,56 @@ class ConfigEntries(ObjectKind):
     def is_wanted(self, scope: Scope) -> bool:
         return bool(read_entries(scope.bundle, scope.datacenter))
 
-    def compare(self, scope: Scope) -> list[Change]:
+    def read(self, scope: Scope) -> list[Item]:
         if scope.datacenter in scope.cluster.secondaries:  # It can have records from its time as a primary.
             return []
-        wanted = read_entries(scope.bundle, scope.datacenter)
-        recorded = scope.state.records_of(KIND)
-        # A datacenter that has become the primary one has copied the entries of the old one.
-        copied = {name: one for state in scope.cluster_states for name, one in state.objects.get(KIND, {}).items()}
-        changes = compare_entries(scope.api, wanted, {**copied, **recorded})
-        return changes + list_old_entries(scope.api, wanted, recorded, scope.state.records_of(DELETED))
+        wanted = {
+            (name, find_tenancy(entry)): entry for name, entry in read_entries(scope.bundle, scope.datacenter).items()
+        }
+        items = [Item(KIND, *pair) for pair in dict.fromkeys([*wanted, *scope.list_known(KIND)])]
+        stored, unlisted = list_stored(scope.api, items)
+        # A list leaves out what the token may not read. So only for a deleted entry it is proof enough.
+        needed = [item for item in items if (item.name, item.place) in wanted or scope.manages(item)]
+        others = list({item.key: item for item in [*needed, *unlisted] if item.key not in stored}.values())
+        for item, response in zip(others, scope.api.send_with_any_token(*(call_entry("GET", one) for one in others))):
+            if scope.api.login.lacks_right([str(response)]):
+                item.missing_right = describe_right(item.name)
+            elif exists(item.name, response, is_wanted=(item.name, item.place) in wanted):
+                stored[item.key] = response.body
+        for item in items:
+            body, entry = stored.get(item.key), wanted.get((item.name, item.place))
+            if body:
+                item.live, item.identity = list_fields(body), str(body["CreateIndex"])
+                item.revision = body["ModifyIndex"]
+            if entry:
+                item.wanted, item.source = list_fields(entry), fingerprint(entry)
+                item.write = call("PUT", "config?cas={}", str(item.revision), body=entry)
+            else:
+                item.remove = call_entry("DELETE", item, cas=item.revision)
+        return items
 
-    def write(self, scope: Scope, changes: list[Change]) -> WriteResult:
-        wanted, records = read_entries(scope.bundle, scope.datacenter), scope.state.records_of(KIND)
-        result = send_changes(scope.api, changes)
-        written = {change.name: wanted[change.name] for change in result.made if change.name in wanted}
-        records.update(describe_entries(scope.api, written))
-        return result
+    def fingerprint_intent(self, fields: Json) -> str:
+        kept = {path: value for path, value in fields.items() if value and not fold(path).endswith(DEFAULTED_KEYS)}
+        return fingerprint_fields({path: normalize(value) for path, value in kept.items()})
 
     def read_replicated(self, scope: Scope, api: Api) -> dict[str, str]:
-        known = {**scope.state.records_of(DELETED), **scope.state.records_of(KIND)}
-        records = {name: one for name, one in known.items() if name.startswith(REPLICATED_KINDS)}
-        return {f"{KIND}:{name}": fingerprint_stored(body) for name, body in read_recorded(api, records).items()}
+        items = [Item(KIND, name, place) for name, place in scope.list_known(KIND) if name.startswith(REPLICATED_KINDS)]
+        stored, unlisted = list_stored(api, items)
+        responses = api.send_with_any_token(*(call_entry("GET", item) for item in unlisted))
+        stored.update((item.key, one.body) for item, one in zip(unlisted, responses) if exists(item.name, one))
+        return {one.prune_name: fingerprint_fields(list_fields(stored[one.key])) for one in items if one.key in stored}
 
     def read_foreign_replicated(self, scope: Scope, api: Api) -> dict[str, str]:
         responses = api.send_with_any_token(*(call("GET", "config/{}", kind) for kind in REPLICATED_KINDS))
         lists = [response.body for kind, response in zip(REPLICATED_KINDS, responses) if exists(kind, response)]
         wanted = read_entries(scope.bundle, scope.datacenter)
         found = {name_entry(entry): entry for entries in lists for entry in entries or []}
-        return {f"{KIND}:{name}": fingerprint_stored(entry) for name, entry in found.items() if name not in wanted}
-
-    def record_intent(self, scope: Scope) -> None:
-        records = scope.state.records_of(KIND)
-        for name, entry in read_entries(scope.bundle, scope.datacenter).items():
-            records.setdefault(name, {"written": "", "stored": "", "tenancy": find_tenancy(entry)})
-
-    def record_adoption(self, scope: Scope, change: Change) -> None:
-        """`write` has recorded it."""
-
-    def forget(self, scope: Scope, change: Change) -> None:
-        super().forget(scope, change)
-        if change.verb is Verb.RELEASE:
-            scope.state.records_of(DELETED).pop(change.name, None)
-
-    def record_matches(self, scope: Scope, changes: list[Change]) -> None:
-        records, different = scope.state.records_of(KIND), {change.name for change in changes}
-        wanted = read_entries(scope.bundle, scope.datacenter)
-        unwritten = {name for name, record in records.items() if not record["written"]} - different
-        records.update(describe_entries(scope.api, {name: wanted[name] for name in wanted if name in unwritten}))
-
-    def record_deletions(self, scope: Scope, changes: list[Change]) -> None:
-        recorded, deleted = scope.state.records_of(KIND), scope.state.records_of(DELETED)
-        records = {change.name: recorded[change.name] for change in changes if change.name in recorded}
-        for name, index in read_create_indexes(scope.api, records).items():
-            deleted.setdefault(name, {"tenancy": records[name]["tenancy"], "indexes": []})["indexes"].append(index)
+        foreign = {name: entry for name, entry in found.items() if name not in wanted}
+        return {f"{KIND}:{name}": fingerprint_fields(list_fields(entry)) for name, entry in foreign.items()}
 
 
 def read_entries(bundle: Bundle, datacenter: str) -> Json:
-    """By KIND/NAME, in the order in which Consul accepts them."""
+    """Returns the bundle's entries by KIND/NAME, in the order in which Consul accepts them."""
     entries = bundle.read_directory(f"cluster/{datacenter}/config/").values()
     return {name_entry(entry): entry for entry in entries}
 
@@ -117,103 +104,58 @@ def name_entry(entry: Json) -> str:
     return f"{entry['Kind']}/{entry.get('Name') or entry['Kind']}"
 
 
-def find_tenancy(entry: Json) -> dict[str, str]:
-    """As parameters of a URL."""
-    return {TENANCY_PARAMETERS[key.lower()]: value for key, value in entry.items() if key.lower() in TENANCY_PARAMETERS}
+def find_tenancy(entry: Json) -> str:
+    """Returns the entry's namespace and partition, as the query of a URL."""
+    return urlencode(
+        {TENANCY_PARAMETERS[key.lower()]: entry[key] for key in entry if key.lower() in TENANCY_PARAMETERS}
+    )
 
 
-def call_entry(method: str, name: str, tenancy: dict[str, str]) -> Request:
-    query = "&".join(f"{key}={{}}" for key in tenancy)
-    return call(method, "config/{}?" + query if query else "config/{}", name, *tenancy.values())
+def call_entry(method: str, item: Item, **parameters: int) -> Request:
+    query = "&".join(filter(None, [item.place, urlencode(parameters)]))
+    return call(method, f"config/{{}}?{query}".removesuffix("?"), item.name)
 
 
-def list_stored(api: Api, tenancies: dict[str, dict[str, str]]) -> Json:
-    """Of the entries with these names, KIND/NAME, those that one request for each kind finds.
-
-    A list can fail, and leaves out what the token may not read. So each of the others needs a request of its own.
-    """
-    groups: dict[Request, list[str]] = {}
-    for name, tenancy in tenancies.items():
-        groups.setdefault(call_entry("GET", name.partition("/")[0], tenancy), []).append(name)
-    groups = {request: names for request, names in groups.items() if len(names) > 1}
+def list_stored(api: Api, items: list[Item]) -> tuple[Json, list[Item]]:
+    """Returns the entries that one request for each kind finds, by their keys, and the items whose list has failed."""
+    groups: dict[tuple[str, str], list[Item]] = {}
+    for item in items:
+        groups.setdefault((item.name.partition("/")[0], item.place), []).append(item)
+    responses = api.send_with_any_token(*(call_entry("GET", Item(KIND, *group)) for group in groups))
     stored: Json = {}
-    for names, response in zip(groups.values(), api.send_with_any_token(*groups)):
-        listed = {name_entry(entry): entry for entry in response.body or []} if response.ok else {}
-        stored.update((name, listed[name]) for name in names if name in listed)
-    return stored
+    unlisted = []
+    for (kind, place), response in zip(groups, responses):
+        if response.ok:
+            stored.update((Item(KIND, name_entry(entry), place).key, entry) for entry in response.body or [])
+        else:
+            unlisted += groups[kind, place]
+    return stored, unlisted
 
 
-def read_stored(api: Api, entries: Json) -> Json:
-    """For the bundle's entries, by KIND/NAME. None for one that doesn't exist. Raises ApiError if that is unknown."""
-    tenancies = {name: find_tenancy(entry) for name, entry in entries.items()}
-    stored = list_stored(api, tenancies)
-    others = [name for name in entries if name not in stored]
-    return {**stored, **dict(zip(others, api.read(*(call_entry("GET", name, tenancies[name]) for name in others))))}
-
-
-def read_recorded(api: Api, records: Json) -> Json:
-    """The recorded entries that exist, by KIND/NAME. Raises ApiError unless Consul says of each one whether it does."""
-    stored = list_stored(api, {name: record["tenancy"] for name, record in records.items()})
-    others = [name for name in records if name not in stored]
-    responses = api.send_with_any_token(*(call_entry("GET", name, records[name]["tenancy"]) for name in others))
-    return {**stored, **{name: one.body for name, one in zip(others, responses) if exists(name, one)}}
-
-
-def describe_entries(api: Api, entries: Json) -> Json:
-    """What the deployment state records for each entry, by KIND/NAME."""
-    stored = read_stored(api, entries)
-    return {name: describe_entry(entry, stored[name]) for name, entry in entries.items()}
-
-
-def describe_entry(entry: Json, body: Json | None) -> Json:
-    stored, fields = fingerprint_stored(body) if body else "", list(flatten(body or {}))
-    return {"written": fingerprint(entry), "stored": stored, "fields": fields, "tenancy": find_tenancy(entry)}
-
-
-def fingerprint_stored(body: Json) -> str:
-    return fingerprint({key: body[key] for key in body if key not in VOLATILE_KEYS})
-
-
-def exists(name: str, response: Response) -> bool:
-    """Raises ApiError if the response to a request for that entry doesn't say."""
+def exists(name: str, response: Response, is_wanted: bool = False) -> bool:
+    """Whether the response to a request for that entry has it. Raises ApiError if the response doesn't say."""
     # Another version or edition can reject an old entry's kind or namespace.
-    is_absent = response.status in (400, 404) or "invalid config entry kind" in str(response.body)
-    if not response.ok and not is_absent:
+    is_unknown_kind = response.status == 400 or "invalid config entry kind" in str(response.body)
+    if not response.ok and response.status != 404 and (is_wanted or not is_unknown_kind):
         raise ApiError(f"The configuration entry {name} can't be read: {response}")
     return response.ok
 
 
-def read_create_indexes(api: Api, records: Json) -> dict[str, int]:
-    """Of the entries that exist. Raises ApiError if that is unknown."""
-    return {name: body["CreateIndex"] for name, body in read_recorded(api, records).items()}
-
-
-def compare_entries(api: Api, entries: Json, recorded: Json) -> list[Change]:
-    changes = []
-    stored = read_stored(api, entries)
-    for name, entry in entries.items():
-        request, record, body = call("PUT", "config", body=entry), recorded.get(name, {}), stored[name]
-        if not body:
-            changes.append(Change(Verb.CREATE, KIND, name, request))
-        elif not record.get("written"):
-            details = describe_differences(list_fields(body), list_fields(entry))
-            changes += [adopt(KIND, name, request, details)] if details or not record else []
-        elif (record["written"], record["stored"]) != (fingerprint(entry), fingerprint_stored(body)):
-            losses = find_lost_fields(f"entry {name}", list_fields(body), [*list_fields(entry), *record["fields"]])
-            changes.append(Change(Verb.UPDATE, KIND, name, request, losses=losses))
-    return changes
+def describe_right(name: str) -> str:
+    """Returns the ACL rule that a token needs to read the entry KIND/NAME."""
+    kind, _, service = name.partition("/")
+    if kind == "service-intentions":
+        return f'service "{service}" {{ policy = "read", intentions = "read" }}'
+    is_of_service = kind.startswith("service-") or kind.endswith("-gateway")
+    return f'service "{service}" {{ policy = "read" }}' if is_of_service else 'operator = "read"'
 
 
 def list_fields(entry: Json) -> Json:
-    """The mesh entry has no name in some versions."""
+    """Returns the entry's flat fields. They lack the name, because the mesh entry has none in some versions."""
     return flatten({**entry, "Name": ""})
 
 
-def list_old_entries(api: Api, entries: Json, recorded: Json, deleted: Json) -> list[Change]:
-    changes = []
-    indexes = read_create_indexes(api, deleted)
-    restored = {name: record for name, record in deleted.items() if indexes.get(name) in record["indexes"]}
-    for name, record in {**restored, **recorded}.items():
-        if name not in entries:
-            changes.append(Change(Verb.DELETE, KIND, name, call_entry("DELETE", name, record["tenancy"])))
-    return changes
+def normalize(value: object) -> object:
+    """Returns one spelling of a value. Consul turns 90s into 1m30s, and changes the case of protocols and methods."""
+    text = str(value).lower()
+    return count_seconds(text) if re.fullmatch(r"(\d+(\.\d+)?(ms|[hms]))+", text) else text

@@ -1,22 +1,18 @@
-"""Keys of the KV store. They are written with check-and-set.
+"""Keys of the KV store. They are written with check-and-set."""
 
-Any write without flags resets a key's flags, so they can't mark our keys. The deployment state has their names.
-"""
+from __future__ import annotations
 
 import base64
 import json
 import os
-from collections.abc import Container
-from dataclasses import replace
 
-from ..consul.api import Api, Json, Request, call
-from ..model.errors import ApiError, count, list_names
-from .changes import Change, Verb, WriteResult
-from .fields import show
-from .kind import ObjectKind, Scope, list_intended, record_ownership
+from ..consul.api import Api, Json, Request, call, is_refusal
+from ..model.errors import list_names
+from .changes import Change, Item, WriteResult
+from .kind import ObjectKind, Scope
 
 KIND = "key"
-RELEASED = "released key"  # records of keys that were managed until `once` or --release left them to others
+ONCE = "once"  # the place under which the state notes that a key was only created
 # The limits of a transaction (agent/txn_endpoint.go): 64 operations in Consul 1.7, and 512 KiB of JSON.
 MAX_OPERATIONS = 64
 MAX_BYTES = 500_000
@@ -25,7 +21,7 @@ MIN_GROUP = 8  # if at least this many of them have it.
 
 
 class Keys(ObjectKind):
-    """kv.json has the values by name: of the keys that are `managed`, and of those that are created only `once`."""
+    """The keys of kv.json. It has the values by name: of those that are `managed`, and of those created only `once`."""
 
     names = (KIND,)
     plural = "keys"
@@ -33,35 +29,53 @@ class Keys(ObjectKind):
     def is_wanted(self, scope: Scope) -> bool:
         return any(scope.read_json("kv.json").values())
 
-    def compare(self, scope: Scope) -> list[Change]:
-        wanted, owned = scope.read_json("kv.json"), set(scope.state.records_of(KIND))
-        intended = list_intended(scope.state, KIND)
-        changes = compare_keys(scope.api, wanted.get("managed", {}), wanted.get("once", {}), owned, intended)
-        return [replace(change, is_locked=False) for change in changes] if scope.is_restored else changes
+    def read(self, scope: Scope) -> list[Item]:
+        managed, once = (scope.read_json("kv.json").get(part, {}) for part in ("managed", "once"))
+        wanted = {**managed, **once}
+        names = sorted({*wanted, *(name for name, _ in scope.list_known(KIND))})
+        stored = read_keys(scope.api, names)
+        unreadable = scope.api.find_missing_rights(KIND, [name for name in names if name not in stored])
+        items = []
+        for name in names:
+            if name in once and name in stored:
+                continue
+            item = describe_key(name, wanted.get(name), stored.get(name))
+            item.missing_right = unreadable.get(name, "")
+            if item.live and item.live == item.wanted:  # Nobody has changed a key that had `once` until now.
+                item.is_derived = Item(KIND, name, ONCE).key in scope.state.former_objects
+            item.is_locked &= not scope.is_restoring(scope.datacenter)
+            items.append(item)
+        return items
 
     def write(self, scope: Scope, changes: list[Change]) -> WriteResult:
         return send_in_transactions(scope.api, changes)
 
-    def record_intent(self, scope: Scope) -> None:
-        wanted = {name for part in scope.read_json("kv.json").values() for name in part}
-        names = wanted - scope.state.records_of(KIND).keys()
-        list_intended(scope.state, KIND).update(dict.fromkeys(sorted(names), True))
+    def after_changes(self, scope: Scope) -> None:
+        """Releases the keys that are created only once, because they belong to others from then on."""
+        for name in scope.read_json("kv.json").get("once", {}):
+            scope.state.release_object(Item(KIND, name).key)
+            scope.state.release_object(Item(KIND, name, ONCE).key)
+        for name in scope.read_json("kv.json").get("managed", {}):
+            scope.state.former_objects.pop(Item(KIND, name, ONCE).key, None)
 
-    def forget(self, scope: Scope, change: Change) -> None:
-        super().forget(scope, change)
-        if change.verb is Verb.RELEASE:  # A restore must not take it back.
-            scope.state.records_of(RELEASED)[change.name] = True
 
-    def record_matches(self, scope: Scope, changes: list[Change]) -> None:
-        wanted = scope.read_json("kv.json")
-        managed, once = wanted.get("managed", {}), wanted.get("once", {})
-        released = {*scope.state.records_of(RELEASED), *(once.keys() & scope.state.records_of(KIND).keys())}
-        scope.state.objects[RELEASED] = dict.fromkeys(sorted(released - managed.keys()), True)
-        record_ownership(scope.state, KIND, managed, changes)
+def describe_key(name: str, text: str | None, stored: Json | None) -> Item:
+    """Returns the item for a value of the bundle, and a key in Consul. A write keeps the key's flags."""
+    item = Item(KIND, name)
+    index, flags = (stored["ModifyIndex"], stored["Flags"]) if stored else (0, 0)
+    if stored:
+        item.live = {"Value": base64.b64decode(stored["Value"] or "").decode(errors="surrogateescape")}
+        item.identity, item.is_locked = str(stored["CreateIndex"]), bool(stored.get("Session"))
+    if text is None:
+        item.remove = call_key("delete-cas", name, Index=index)
+    else:
+        item.wanted = {"Value": text}
+        item.write = call_key("cas", name, Value=base64.b64encode(text.encode()).decode(), Index=index, Flags=flags)
+    return item
 
 
 def read_keys(api: Api, names: list[str]) -> Json:
-    """Those that exist, by name. Consul's `get-tree` also returns all keys with longer names."""
+    """Returns the keys that exist, by name. Consul's `get-tree` also returns all keys with longer names."""
     prefixes = shorten_names(names)
 
     def call_all(verb_for_one: str) -> list[Request]:
@@ -72,19 +86,22 @@ def read_keys(api: Api, names: list[str]) -> Json:
         starts = range(0, len(operations), MAX_OPERATIONS)
         return [call("PUT", "txn", body=operations[start : start + MAX_OPERATIONS]) for start in starts]
 
-    try:
-        bodies = api.read(*call_all("get-or-empty"))
-    except ApiError as error:
-        if "unknown KV verb" not in str(error):  # as in old versions
-            raise
-        bodies = api.read(*call_all("get-tree"))
+    responses = api.send_with_any_token(*call_all("get-or-empty"))
+    bodies = [response.body for response in responses]
+    if not all(response.ok for response in responses):
+        # Old versions lack this verb, and take it for a write. `read` reports all other errors.
+        is_old = any(text in str(bodies) for text in ("unknown KV verb", "Permission denied"))
+        bodies = api.read(*call_all("get-tree" if is_old else "get-or-empty"))
     items = {result["KV"]["Key"]: result["KV"] for body in bodies for result in body["Results"] or []}
     return {name: items[name] for name in names if name in items and items[name]["ModifyIndex"]}
 
 
 def shorten_names(names: list[str]) -> dict[str, list[str]]:
-    """Prefixes, each with the names that it stands for. They are as long as MAX_READS allows, so that they cover few
-    keys of others. None leaves its top-level directory, because another one can have all of Vault's data."""
+    """Returns prefixes to read, each with the names that it stands for.
+
+    They are as long as MAX_READS allows, so that they cover few keys of others. None leaves its top-level directory,
+    because another one can have all of Vault's data.
+    """
     reads: list[list[str]] = []
     for length in range(max(map(len, names), default=0), 0, -1):
         groups: dict[str, list[str]] = {}
@@ -96,38 +113,6 @@ def shorten_names(names: list[str]) -> dict[str, list[str]]:
         if len(reads) <= MAX_READS:
             break
     return {os.path.commonprefix(covered): covered for covered in reads}
-
-
-def compare_keys(
-    api: Api, managed: dict[str, str], once: dict[str, str], owned: set[str], intended: Container[str] = ()
-) -> list[Change]:
-    """managed, once: values by name. The latter are only created. owned: the names that earlier runs have written."""
-    wanted = {**managed, **once}
-    stored = read_keys(api, sorted(wanted.keys() | owned))
-    changes = []
-    for name, text in wanted.items():
-        value = base64.b64encode(text.encode()).decode()
-        item = stored.get(name)
-        if item is None:
-            changes.append(Change(Verb.CREATE, KIND, name, call_key("cas", name, Value=value, Index=0)))
-        elif name in managed and (item["Value"] or "") != value:
-            request = call_key("cas", name, Value=value, Index=item["ModifyIndex"], Flags=item["Flags"])
-            change = Change(Verb.UPDATE, KIND, name, request, is_locked=bool(item.get("Session")))
-            if name not in owned:
-                change = replace(change, is_foreign=True, details=describe_value(item["Value"] or "", text))
-            changes.append(change)
-        elif name in managed and name not in owned and name not in intended:
-            changes.append(Change(Verb.ADOPT, KIND, name, None, is_foreign=True))
-    for name in sorted((owned - wanted.keys()) & stored.keys()):
-        request = call_key("delete-cas", name, Index=stored[name]["ModifyIndex"])
-        changes.append(Change(Verb.DELETE, KIND, name, request, is_locked=bool(stored[name].get("Session"))))
-    return changes
-
-
-def describe_value(stored: str, text: str) -> tuple[str, ...]:
-    """stored: in Base64. It isn't shown, because others keep secrets in keys, and the output gets into logs."""
-    data = base64.b64decode(stored)
-    return (f"Value: (hidden, {count(len(data), 'byte')}) -> {show(text)}",)
 
 
 def call_key(verb: str, name: str, **fields: object) -> Request:
@@ -152,4 +137,5 @@ def send_in_transactions(api: Api, changes: list[Change]) -> WriteResult:
             result.made += batch
         else:
             result.rejections.append(f"Can't write {list_names(change.name for change in batch)}: {response}")
+            result.refused += batch if is_refusal(response) else []
     return result

@@ -1,68 +1,44 @@
-"""Prepared queries. They have no check-and-set, and no place for a mark."""
+"""Prepared queries. They have no check-and-set."""
 
-from collections.abc import Container
-
-from ..consul.api import Api, Json, call
-from .changes import Change, Verb, adopt
-from .fields import describe_differences, find_lost_fields, flatten
-from .kind import ObjectKind, Scope, list_intended, record_ownership
+from ..consul.api import Json, call
+from .changes import Item
+from .fields import flatten
+from .kind import ObjectKind, Scope
 
 KIND = "query"
-SERVICE_KEYS = ("Service", "OnlyPassing", "Tags", "NodeMeta", "ServiceMeta", "Near", "Connect")
-FAILOVER_KEYS = ("NearestN", "Datacenters", "Targets")
-# The fields that an inventory can set.
-KNOWN = (
-    "DNS.TTL",
-    "Template",
-    *(f"Service.{key}" for key in SERVICE_KEYS),
-    *(f"Service.Failover[{key}]" for key in FAILOVER_KEYS),
-)
 
 
 class PreparedQueries(ObjectKind):
+    """The queries of queries.json. It has their bodies by name, in lower case."""
+
     names = (KIND,)
     plural = "prepared queries"
 
     def is_wanted(self, scope: Scope) -> bool:
         return bool(scope.read_json("queries.json"))
 
-    def compare(self, scope: Scope) -> list[Change]:
-        owned, intended = set(scope.state.records_of(KIND)), list_intended(scope.state, KIND)
-        return compare_queries(scope.api, scope.read_json("queries.json"), owned, intended)
-
-    def record_intent(self, scope: Scope) -> None:
-        names = scope.read_json("queries.json").keys() - scope.state.records_of(KIND).keys()
-        list_intended(scope.state, KIND).update(dict.fromkeys(sorted(names), True))
-
-    def record_matches(self, scope: Scope, changes: list[Change]) -> None:
-        record_ownership(scope.state, KIND, scope.read_json("queries.json"), changes)
-
-
-def compare_queries(api: Api, wanted: Json, owned: set[str], intended: Container[str]) -> list[Change]:
-    """wanted: bodies by name, in lower case. owned: the names that earlier runs have written."""
-    if not wanted and not owned:
-        return []
-    # Many queries can be without a name, but only one template.
-    listed = [query for query in api.read(call("GET", "query"))[0] or [] if query["Name"] or query["Template"]["Type"]]
-    stored = {query["Name"].lower(): query for query in listed}
-    changes = []
-    for name, body in wanted.items():
-        if name not in stored:
-            changes.append(Change(Verb.CREATE, KIND, name, call("POST", "query", body=body)))
-            continue
-        live, request = flatten_query(stored[name]), call("PUT", "query/{}", stored[name]["ID"], body=body)
-        details = describe_differences(live, flatten_query(body))
-        if name not in owned and (details or name not in intended):
-            changes.append(adopt(KIND, name, request, details))
-        elif details:
-            losses = find_lost_fields(f"query {name}", live, KNOWN)
-            changes.append(Change(Verb.UPDATE, KIND, name, request, losses=losses))
-    for name in sorted((owned - wanted.keys()) & stored.keys()):
-        changes.append(Change(Verb.DELETE, KIND, name, call("DELETE", "query/{}", stored[name]["ID"])))
-    return changes
+    def read(self, scope: Scope) -> list[Item]:
+        wanted = scope.read_json("queries.json")
+        names = list(dict.fromkeys([*wanted, *(name for name, _ in scope.list_known(KIND))]))
+        if not names:
+            return []
+        [listed] = scope.api.read(call("GET", "query"))
+        # Many queries can be without a name, but only one template.
+        stored = {query["Name"].lower(): query for query in listed or [] if query["Name"] or query["Template"]["Type"]}
+        unreadable = scope.api.find_missing_rights(KIND, [name for name in names if name not in stored])
+        items = []
+        for name in names:
+            item, query = Item(KIND, name, missing_right=unreadable.get(name, "")), stored.get(name)
+            method, path = ("PUT", f"query/{query['ID']}") if query else ("POST", "query")
+            if query:
+                item.live, item.identity, item.remove = flatten_query(query), query["ID"], call("DELETE", path)
+            if name in wanted:
+                item.wanted, item.write = flatten_query(wanted[name]), call(method, path, body=wanted[name])
+            items.append(item)
+        return items
 
 
 def flatten_query(query: Json) -> Json:
-    """Consul returns every field, also if it is 0. An update that names a query in another case keeps the query."""
+    """Returns the fields that aren't 0, because Consul returns all. An update can change the case of the name."""
     fields = flatten({**query, "ID": "", "Name": "", "Token": query.get("Token") and "hidden"})
     return {path: value for path, value in fields.items() if value or "Meta[" in path}

@@ -47,7 +47,7 @@ def skip_unchanged_hosts(deployment: Deployment) -> None:
             return False
         return record.hash == compute_hash(deployment, host) and record.fenced == list_fenced(deployment, host)
 
-    registering = {change.agent for change in deployment.list_changes()}
+    registering = {change.item.agent for change in deployment.list_changes()}
     selected = [host for host in deployment.scope if host.key in registering or not may_skip(host)]
     deployment.skipped_hosts = len(deployment.scope) - len(selected)
     deployment.scope = selected

@@ -12,6 +12,7 @@ from ..hosts.relay_client import Inspection, Relay, WrongMachine
 from ..model.contract import Host, name_hosts
 from ..model.errors import DeployError, Problem, ProblemKind, Unreachable, list_names
 from ..model.state import HostRecord
+from ..policy.identity import require_own_state
 from ..policy.leftovers import find_old_hosts, list_machine_names
 from ..run.deployment import Deployment
 from ..run.stores import DiskStore
@@ -50,6 +51,7 @@ def lock_servers(deployment: Deployment, requires_servers: bool) -> None:
     read_old_servers(deployment)
     deployment.old_hosts = find_old_hosts(deployment)
     deployment.note_state_as_saved()
+    require_own_state(deployment)
 
 
 def contact(deployment: Deployment, hosts: list[Host], function: Callable[[Host], None]) -> list[Host]:

@@ -13,7 +13,7 @@ from ..policy.federation import find_old_primary, may_change_keyring
 from ..policy.host_actions import lacks_gossip_key, list_management_tokens, list_pool_tokens
 from ..policy.pools import KeyStep, find_last_key_step, fingerprint_key
 from ..run.deployment import Deployment
-from .objects import compare_objects, decide_deletion, decide_write, needs_write
+from .objects import compare_objects, create_scope, decide_deletion, decide_write, needs_write
 from .step import Step
 
 
@@ -76,10 +76,10 @@ def decide_management_token(deployment: Deployment, datacenter: str) -> Step:
 def create_management_token(deployment: Deployment, datacenter: str) -> None:
     api = deployment.apis[datacenter]
     token = list_management_tokens(deployment, datacenter)[0]
-    mark = acl.create_mark(deployment.contract.name)
+    scope = create_scope(deployment, datacenter)
     is_of_pool = api.login.token in list_pool_tokens(deployment)
     deployment.retry(
-        "the management token to be created", lambda: acl.rotate_management_token(api, token, mark, is_of_pool)
+        "the management token to be created", lambda: acl.rotate_management_token(scope, token, is_of_pool)
     )
     api.login.renew(token)
     deployment.show_consul_change(datacenter, "created the new management token")

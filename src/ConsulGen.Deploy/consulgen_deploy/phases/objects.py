@@ -4,11 +4,12 @@ The phase `credentials` writes those that agents need.
 """
 
 from collections.abc import Iterator
-from dataclasses import replace
 from functools import partial
 
+from ..consul.api import SEE_PERMISSIONS
 from ..model.errors import DeployError, list_names
-from ..objects.changes import Change, Verb, WriteResult
+from ..objects import records
+from ..objects.changes import OUTDATED, Change, Verb, WriteResult
 from ..objects.kind import ObjectKind, Scope, Stage
 from ..objects.table import OBJECT_KINDS
 from ..policy.facts import Facts
@@ -16,7 +17,37 @@ from ..policy.host_actions import accepts_token, stays_up
 from ..policy.leftovers import may_delete_any, select_changes
 from ..policy.ownership import describe_conflicts
 from ..run.deployment import Deployment
+from .snapshots import save_snapshot
 from .step import Step
+
+
+def decide_snapshots(deployment: Deployment) -> Iterator[Step]:
+    """Yields a step for each datacenter in which the run destroys a value that ConsulGen didn't write."""
+    for datacenter, status in deployment.statuses.items():
+        changes = select_changes(deployment, status.changes, deletes=True)
+        if list_unsaved_values(deployment, datacenter, changes):
+            title = f"Take a snapshot of {datacenter}"
+            if not deployment.contract.servers_in(datacenter):
+                title = f"Take no snapshot of {datacenter}, because ConsulGen manages no server that could keep it"
+            yield Step(partial(save_foreign_values, deployment, datacenter, changes), title)
+
+
+def list_unsaved_values(facts: Facts, datacenter: str, changes: list[Change]) -> set[tuple[str, str, str]]:
+    """Returns the values of others that the changes destroy, and that no snapshot of this run has."""
+    if facts.is_restoring(datacenter):  # The restored snapshot has them.
+        return set()
+    return {
+        (datacenter, one.item.key, one.lost_value) for one in changes if one.lost_value
+    } - facts.progress.saved_values
+
+
+def save_foreign_values(deployment: Deployment, datacenter: str, changes: list[Change]) -> None:
+    values = list_unsaved_values(deployment, datacenter, changes)
+    if values and deployment.contract.servers_in(datacenter):
+        save_snapshot(deployment, datacenter, f"{datacenter}-before-overwrite")
+    elif values:
+        deployment.result.notes.append(f"No snapshot has the values of others that this run replaces in {datacenter}.")
+    deployment.progress.saved_values |= values
 
 
 def decide_after_servers(deployment: Deployment) -> Iterator[Step]:
@@ -41,7 +72,8 @@ def decide(deployment: Deployment, stage: Stage) -> Iterator[Step]:
 
 def record_matches(deployment: Deployment, kind: ObjectKind, datacenter: str) -> None:
     changes = deployment.statuses[datacenter].list_changes(*kind.names)
-    kind.record_matches(create_scope(deployment, datacenter), changes)
+    if all(change.is_removal for change in changes):
+        kind.after_changes(create_scope(deployment, datacenter))
 
 
 def create_scope(deployment: Deployment, datacenter: str) -> Scope:
@@ -50,7 +82,8 @@ def create_scope(deployment: Deployment, datacenter: str) -> Scope:
         bundle=deployment.bundle,
         datacenter=datacenter,
         state=deployment.state[datacenter],
-        cluster_states=[deployment.state[name] for name in deployment.contract.cluster_of(datacenter).datacenters],
+        states=deployment.state,
+        save_state=deployment.save_state,
         secrets=deployment.secrets_of(datacenter),
         hosts=hosts,
         empty_hosts=[
@@ -58,12 +91,15 @@ def create_scope(deployment: Deployment, datacenter: str) -> Scope:
         ],
         is_limited=deployment.is_limited,
         has_token=accepts_token(deployment, datacenter),
-        is_restored=deployment.is_restoring(datacenter),
+        is_restoring=deployment.is_restoring,
+        released=deployment.options.release,
+        notes=deployment.result.notes,
         api=deployment.apis[datacenter],
         connect=deployment.api_of,
         apis=deployment.apis,
         changes_servers=changes_servers(deployment),
         wait_until=deployment.wait_until,
+        clock=deployment.clock,
     )
 
 
@@ -75,16 +111,7 @@ def changes_servers(facts: Facts) -> bool:
 def compare_objects(deployment: Deployment, datacenter: str) -> list[Change]:
     """Returns the changes that the datacenter's objects need. Raises ApiError unless Consul answers for all kinds."""
     scope = create_scope(deployment, datacenter)
-    return [change for kind in OBJECT_KINDS for change in compare_kind(deployment, scope, kind)]
-
-
-def compare_kind(deployment: Deployment, scope: Scope, kind: ObjectKind) -> list[Change]:
-    def release(change: Change) -> Change:
-        if change.verb is not Verb.DELETE or change.prune_name not in deployment.options.release:
-            return change
-        return replace(change, verb=Verb.RELEASE, request=change.release, accessor="", is_locked=False, losses=())
-
-    return [release(change) for change in kind.compare(scope)]
+    return [change for kind in OBJECT_KINDS for change in records.compare(scope, kind)]
 
 
 def needs_write(deployment: Deployment, kind: ObjectKind, datacenter: str) -> bool:
@@ -108,7 +135,7 @@ def decide_write(deployment: Deployment, kind: ObjectKind, datacenter: str, is_f
 
 
 def decide_deletion(deployment: Deployment, kind: ObjectKind, datacenter: str) -> Step:
-    """Besides the other changes, it makes the removals that are confirmed."""
+    """Returns the step that makes the confirmed removals, besides the other changes."""
     write = partial(write_objects, deployment, kind, datacenter, deletes=True, is_final=True)
     return Step(write, f"Delete old {kind.plural} in {datacenter}")
 
@@ -119,25 +146,25 @@ def write_objects(deployment: Deployment, kind: ObjectKind, datacenter: str, del
 
 
 def try_to_write(deployment: Deployment, kind: ObjectKind, datacenter: str, deletes: bool, is_final: bool) -> list[str]:
-    """Compares again, because a request that has failed can still have had its effect."""
+    """Returns why Consul has rejected changes. It first compares again, because a failed request can have an effect."""
     scope, status = create_scope(deployment, datacenter), deployment.statuses[datacenter]
-    changes = compare_kind(deployment, scope, kind)
+    changes = records.compare(scope, kind)
     status.replace_changes(kind.names, changes)
     conflicts = list(describe_conflicts(deployment, datacenter, changes))
     if conflicts:
         raise DeployError(*conflicts)
     selected = select_changes(deployment, changes, deletes)
-    deletions = [change for change in selected if change.verb is Verb.DELETE]
-    if deletions:
-        kind.record_deletions(scope, deletions)
-        # If the run is killed, the same command must still be valid.
-        scope.state.note_pruned(*(change.prune_name for change in deletions))
-        deployment.save_state()
+    save_foreign_values(deployment, datacenter, selected)
+    records.record_intents(scope.state, kind, selected)
+    deployment.save_state()
     result = kind.write(scope, selected)
     record_writes(deployment, scope, kind, result)
     if not is_final:
         return []
-    if result.rejections and (not kind.retries_rejections or scope.api.login.lacks_right(result.rejections)):
+    if scope.api.login.lacks_right(result.rejections):
+        raise DeployError(*result.rejections, f"The token needs `write` for these {kind.plural}. {SEE_PERMISSIONS}")
+    is_outdated = any(OUTDATED in text for text in result.rejections)
+    if result.rejections and not kind.retries_rejections and not is_outdated:
         raise DeployError(*result.rejections)
     return result.rejections
 
@@ -145,22 +172,14 @@ def try_to_write(deployment: Deployment, kind: ObjectKind, datacenter: str, dele
 def record_writes(deployment: Deployment, scope: Scope, kind: ObjectKind, result: WriteResult) -> None:
     datacenter = scope.datacenter
     show_changes(deployment, datacenter, result.made)
-    status = deployment.statuses[datacenter]
-    done = {(change.verb, change.prune_name, change.agent) for change in result.made}
-    status.changes = [one for one in status.changes if (one.verb, one.prune_name, one.agent) not in done]
     for name, task in result.pending.items():
         deployment.progress.waiting_objects[datacenter, name] = task
-    for change in result.made:
-        if change.accessor:
-            deployment.progress.revoked_tokens.append(change.name)
-        if change.is_foreign:
-            kind.record_adoption(scope, change)
-        if change.verb in (Verb.DELETE, Verb.RELEASE):
-            kind.forget(scope, change)
-            scope.state.owners.pop(change.prune_name, None)
-        if change.verb is Verb.RELEASE:  # The same command must still be valid.
-            scope.state.note_pruned(change.prune_name)
-    kind.record_matches(scope, status.list_changes(*kind.names))
+    deployment.progress.revoked_tokens += [change.name for change in result.made if change.accessor]
+    records.record_result(scope.state, result)
+    if result.made:
+        written = {change.item.key for change in result.made if change.request}
+        deployment.statuses[datacenter].replace_changes(kind.names, records.compare(scope, kind, written))
+    record_matches(deployment, kind, datacenter)
     deployment.save_state()
 
 

@@ -14,6 +14,7 @@ from functools import partial
 from ..consul.api import Json, call
 from ..consul.federation import create_ca_key, read_mesh_root, replace_ca_key, require_signing
 from ..model.errors import ApiError
+from ..model.state import DatacenterState, ObjectRecord
 from ..objects import acl, entries
 from ..policy.facts import Facts
 from ..policy.federation import find_old_primary
@@ -22,6 +23,7 @@ from ..run.deployment import Deployment
 from . import servers
 from .credentials import decide_management_token
 from .installing import compare_again
+from .objects import create_scope
 from .step import Step
 from .survey import survey_again, survey_datacenter
 
@@ -109,9 +111,16 @@ def inherit_state(deployment: Deployment, datacenter: str, old_primary: str) -> 
             addresses.update(list_addresses(record for record in old.hosts.values() if record.is_server))
             state.secrets = copy.deepcopy(old.secrets or state.secrets)
             state.gossip_key = old.gossip_key or state.gossip_key
-            for kind in (*acl.KINDS, entries.KIND, entries.DELETED):
-                state.records_of(kind).update(copy.deepcopy(old.objects.get(kind, {})))
+            inherit_objects(state, old)
     state.old_primary_servers = sorted({*state.old_primary_servers, *addresses})
+
+
+def inherit_objects(state: DatacenterState, old: DatacenterState) -> None:
+    """Copies the records of the global objects. The new primary's copies can be older, and entries have new indexes."""
+    kinds = tuple(f"{kind}:" for kind in (*acl.KINDS, entries.KIND))
+    state.former_objects.update((key, list(one)) for key, one in old.former_objects.items() if key.startswith(kinds))
+    for key in (key for key in (*old.objects, *old.intents) if key.startswith(kinds)):
+        state.record_object(key, ObjectRecord())
 
 
 def survey_mesh_root(deployment: Deployment, datacenter: str) -> None:
@@ -136,9 +145,9 @@ def disable_bootstrap(deployment: Deployment, datacenter: str) -> None:
 
 
 def try_to_disable_bootstrap(deployment: Deployment, datacenter: str) -> None:
-    api, mark = deployment.apis[datacenter], acl.create_mark(deployment.contract.name)
+    api = deployment.apis[datacenter]
     [token] = api.require(call("GET", "acl/token/self", token=derive_bootstrap_token(deployment, datacenter)))
-    acl.mark_as_old_management_token(api, token["AccessorID"], mark)
+    acl.record_management_tokens(create_scope(deployment, datacenter), [token["AccessorID"]])
     acl.close_bootstrap(api)
 
 

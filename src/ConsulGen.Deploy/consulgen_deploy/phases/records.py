@@ -9,7 +9,6 @@ from ..consul.origin import Origin, call_origin
 from ..consul.raft import find_ip, find_peer
 from ..model.contract import Host, parse_version
 from ..model.state import HostRecord, SecretHistory
-from ..objects.owned import publish_owned
 from ..objects.table import OBJECT_KINDS
 from ..policy.approvals import is_takeover, is_unused
 from ..policy.federation import find_copied_datacenter
@@ -73,8 +72,6 @@ def record_origin(deployment: Deployment, datacenter: str) -> None:
     if origin != status.origin:
         request = call_origin(name, origin)
         deployment.retry(f"{datacenter} to accept a write", lambda: deployment.apis[datacenter].read(request))
-    scope = create_scope(deployment, datacenter)
-    deployment.retry(f"{datacenter} to accept a write", lambda: publish_owned(scope))
 
 
 def record_result(deployment: Deployment) -> None:
@@ -115,6 +112,7 @@ def record_intent(deployment: Deployment) -> None:
         if not deployment.state[datacenter].sources or is_unused(deployment, datacenter) or datacenter in takeovers:
             deployment.state[datacenter].sources = [deployment.bundle.read_source()]
         deployment.state[datacenter].cluster_id = deployment.secrets_of(datacenter).cluster_id
+        deployment.state[datacenter].inventory_id = deployment.contract.id
         if datacenter in deployment.statuses and has_lost_all_data(deployment, datacenter):
             deployment.state[datacenter].origin = ""
         record_peers(deployment, datacenter)
@@ -124,7 +122,7 @@ def record_intent(deployment: Deployment) -> None:
             deployment.state[datacenter].unfinished = ""  # The operator has given it up.
     for datacenter in deployment.apis:
         for kind in OBJECT_KINDS:
-            kind.record_intent(create_scope(deployment, datacenter))
+            kind.before_changes(create_scope(deployment, datacenter))
     for cluster in deployment.clusters:
         record_secrets(deployment, cluster.primary_datacenter)
     deployment.save_state(repairs_copies=True)

@@ -14,7 +14,7 @@ from ..consul.raft import find_peer
 from ..model.contract import name_hosts
 from ..model.errors import ApiError, TimedOut, Unreachable, list_names
 from ..model.state import DatacenterState, HostRecord
-from ..objects.table import OBJECT_KINDS
+from ..objects.services import KIND as SERVICE
 from ..policy.federation import needs_primary_for_election
 from ..policy.host_actions import is_leader
 from ..policy.leftovers import list_names_for, list_replaced, may_remove
@@ -188,8 +188,8 @@ def forget_record(deployment: Deployment, record: HostRecord) -> None:
     state = deployment.state[record.datacenter]
     state.hosts.pop(record.id, None)
     state.attempts.pop(record.id, None)
-    for kind in OBJECT_KINDS:
-        kind.forget_host(state, record.name)
+    for key in [key for key in state.objects if key.startswith(f"{SERVICE}:") and key.endswith(f"\n{record.name}")]:
+        state.retire_object(key)
     state.note_pruned(*list_names_for(record.key))
     if record.datacenter not in deployment.contract.datacenters and not state.hosts:
         # A new datacenter with this name has nothing to do with the old one.

@@ -6,9 +6,9 @@ from functools import partial
 from ..consul.api import Api, call
 from ..consul.members import call_members, is_alive, parse_members
 from ..model.contract import Host, name_hosts
-from ..model.errors import list_names
+from ..model.errors import ApiError, DeployError, list_names
+from ..model.state import DatacenterState, ObjectRecord
 from ..objects.acl import close_bootstrap
-from ..objects.owned import adopt_owned
 from ..policy.facts import Facts
 from ..policy.federation import find_old_primary
 from ..policy.host_actions import is_up, list_management_tokens
@@ -19,12 +19,12 @@ from ..run.deployment import Deployment
 from . import promotion, servers
 from .apps import list_steps_after
 from .installing import compare_again
-from .objects import create_scope
 from .records import record_host
 from .snapshots import decide_snapshot, provide_on_server
 from .step import Step
-from .survey import ask_agents, survey_again
+from .survey import ask_agents, create_kv_store, survey_again
 
+INVENTORY_WINS = "The objects of the inventory then get its values, whoever has written those of the snapshot."
 CLIENTS_JOINED = 5  # They tell the other clients.
 CLIENTS_TRIED = 10  # of a snapshot. Each one that is gone takes ten seconds.
 
@@ -150,15 +150,34 @@ def adopt_restored_data(deployment: Deployment, datacenter: str, left_over: set[
 
     What ConsulGen has deleted since the snapshot goes again. What was left over before still needs confirmation.
     """
-    deployment.retry(f"{datacenter} to answer", lambda: adopt_owned(create_scope(deployment, datacenter)))
+    deployment.retry(f"{datacenter} to answer", lambda: trust_restored_objects(deployment, datacenter))
     survey_again(deployment, datacenter)
     origin = deployment.statuses[datacenter].origin
     deployment.state[datacenter].origin = origin.id if origin else ""
+    deployment.state[datacenter].inventory_id = deployment.contract.id
     deployment.state[datacenter].primary = origin.primary if origin else ""
     deployment.save_state(repairs_copies=True)
     if find_old_primary(deployment, datacenter) and deployment.login_of(datacenter).token:
         deployment.retry("ACL bootstrap to be disabled", lambda: close_bootstrap(deployment.apis[datacenter]))
     deployment.confirmed.prune |= list_removals(deployment, datacenter) - left_over
+
+
+def trust_restored_objects(deployment: Deployment, datacenter: str) -> None:
+    """Makes the records accept the identities and values that the restore has brought back. Raises ApiError.
+
+    The snapshot has a copy of the deployment state of its time. So new machines also know which objects were managed.
+    """
+    state, store = deployment.state[datacenter], create_kv_store(deployment, deployment.contract.primary_of(datacenter))
+    try:
+        part = store.load(store.read_head()).get(datacenter)
+        restored = DatacenterState.decode(part) if part else None
+    except ApiError:
+        raise
+    except DeployError:  # The copy is forged, or from another cluster or version.
+        restored = None
+    unknown = [key for key in restored.objects if key not in state.former_objects] if restored else []
+    for key in [*state.objects, *unknown]:
+        state.record_object(key, ObjectRecord())
 
 
 def end_restore(deployment: Deployment, datacenter: str) -> None:

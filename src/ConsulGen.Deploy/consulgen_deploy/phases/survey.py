@@ -8,13 +8,14 @@ from ..consul.federation import BUILT_IN_CA
 from ..consul.keyring import Keyring, read_keyring
 from ..consul.members import call_members, parse_members, parse_node_meta, read_catalog_members
 from ..consul.origin import call_origin, parse_origin
-from ..consul.raft import parse_peers, read_peers
+from ..consul.raft import find_ip, parse_peers, read_peers
 from ..model.contract import Cluster
 from ..model.errors import ApiError, DeployError, TimedOut
 from ..model.secrets import parse_certificates
 from ..policy.external import find_awaited_secrets, find_running_old_hosts
 from ..policy.federation import find_old_primary, may_change_keyring
 from ..policy.host_actions import list_pool_tokens, list_token_obstacles
+from ..policy.identity import require_own_cluster, require_own_state
 from ..policy.leftovers import find_old_hosts
 from ..policy.observations import AgentStatus, DatacenterStatus, TokenStatus
 from ..policy.voters import describe_full_disks
@@ -266,6 +267,7 @@ def read_kv_state(deployment: Deployment, datacenter: str, server_node: str) -> 
         deployment.copied_states.add(datacenter)
     else:
         deployment.note_state_as_saved()
+        identify_cluster(deployment, datacenter)
     if deployment.contract.is_external:
         deployment.awaited_secrets = find_awaited_secrets(deployment, datacenter)
 
@@ -283,6 +285,23 @@ def merge_kv_state(deployment: Deployment, cluster: Cluster, store: KvStore, is_
     elif head and not is_copy(head):  # Runs without SSH have written it since. A forged one doesn't count.
         with contextlib.suppress(DeployError):
             deployment.state.merge(store.load(head), other_clusters)
+
+
+def identify_cluster(deployment: Deployment, datacenter: str) -> None:
+    """Raises DeployError if the datacenter or its state isn't the inventory's, and ApiError if it doesn't answer."""
+    if deployment.lock.replaces_others:  # The run has just restored a snapshot, which can be of another cluster.
+        return
+    require_own_state(deployment)
+    if deployment.state[datacenter].serial or datacenter in deployment.lost_states:
+        return
+    api = deployment.apis[datacenter]
+    servers, voters = api.read(
+        call("GET", "catalog/service/consul", fields=("Node", "ID")), call("GET", "status/peers")
+    )
+    [roots] = api.send_with_any_token(call("GET", "connect/ca/roots"))  # It fails without a service mesh.
+    ids = {server["ID"] for server in servers or []} | ({roots.body["TrustDomain"]} if roots.ok else set())
+    names = {server["Node"].lower() for server in servers or []}
+    require_own_cluster(deployment, datacenter, ids, names, set(map(find_ip, voters or [])))
 
 
 def survey_again(deployment: Deployment, datacenter: str) -> None:

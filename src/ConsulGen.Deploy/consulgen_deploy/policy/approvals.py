@@ -98,7 +98,7 @@ def find_unknown_inventory(facts: Facts, datacenter: str) -> Iterator[str]:
     hosts = [host for host in facts.hosts if host.datacenter == datacenter]
     has_agents = any(facts.reports[host.key].has_data or facts.reports[host.key].is_installed for host in hosts)
     has_servers = any(facts.inspections[host.key].has_data for host in facts.list_reachable_servers(datacenter))
-    # Only an object with ConsulGen's mark is deleted or updated without a state. So the KV store has lost that.
+    # Only the policies of ConsulGen's own agents are updated without a record. So the KV store has lost the state.
     changes = facts.statuses[datacenter].list_changes("policy", "role") if datacenter in facts.statuses else []
     has_objects = any(change.verb is not Verb.CREATE and not change.is_foreign for change in changes)
     if has_agents or has_servers or has_objects or datacenter in facts.lost_states:

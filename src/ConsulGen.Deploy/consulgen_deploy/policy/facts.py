@@ -39,6 +39,7 @@ class Progress:
     repaired: set[str] = field(default_factory=set)  # datacenters that had no leader, and have one now
     revoked_tokens: list[str] = field(default_factory=list)  # their names
     snapshots: dict[str, str] = field(default_factory=dict)  # "PATH on HOST", by datacenter
+    saved_values: set[tuple[str, str, str]] = field(default_factory=set)  # see phases/objects.py
     # What a person must do before an object can be written, by its datacenter and its prune name.
     waiting_objects: dict[tuple[str, str], str] = field(default_factory=dict)
 

@@ -9,7 +9,6 @@ from ..model.options import Options
 from ..model.state import HostRecord, identify
 from ..objects.changes import Change, Verb
 from ..objects.kind import ObjectKind
-from ..objects.table import OBJECT_KINDS
 from .external import keeps_old_token
 from .facts import Facts
 from .observations import Difference, DifferenceKind, describe_change
@@ -107,7 +106,7 @@ def may_delete(facts: Facts, change: Change) -> bool:
         return False
     owner = find_owner(facts, change)
     names = {change.prune_name} | (list_names_for(owner) if owner else set())
-    is_confirmed = facts.options.prune_all and not is_owned_by_omitted(facts, change)
+    is_confirmed = facts.options.prune_all and not change.is_changed and not is_owned_by_omitted(facts, change)
     return change.verb is Verb.EXPIRE or is_confirmed or bool(names & facts.confirmed.prune)
 
 
@@ -124,7 +123,7 @@ def select_changes(facts: Facts, changes: list[Change], deletes: bool) -> list[C
 
     If `deletes` is true, it adds the confirmed removals. It returns none for an unreachable agent.
     """
-    possible = [change for change in changes if not change.agent or change.agent in facts.reports]
+    possible = [change for change in changes if not change.item.agent or change.item.agent in facts.reports]
     return [change for change in possible if not change.is_removal or (deletes and may_delete(facts, change))]
 
 
@@ -160,8 +159,7 @@ def list_unknown_names(facts: Facts) -> list[str]:
         known |= list_names_for(record.key)
     for name, datacenter in facts.state.datacenters.items():
         known.update(datacenter.pruned, datacenter.owners)
-        for kind in OBJECT_KINDS:
-            known |= kind.list_recorded(datacenter)
+        known.update(key.partition("\n")[0] for key in (*datacenter.objects, *datacenter.former_objects))
         for record in datacenter.hosts.values():
             known.update([record.name, record.key, f"datacenter:{name}"])
     known.update(change.prune_name for change in facts.list_changes())
@@ -193,4 +191,7 @@ def may_delete_any(facts: Facts, datacenter: str, kind: ObjectKind) -> bool:
 
 def describe_leftovers(options: Options, leftovers: list[Leftover]) -> str:
     option = options.spell("prune", dict.fromkeys(leftover.name for leftover in leftovers))
-    return "".join(f"{leftover.difference.text}.\n" for leftover in leftovers) + f"To remove them, add {option}"
+    text = "".join(f"{leftover.difference.text}.\n" for leftover in leftovers) + f"To remove them, add {option}"
+    objects = [one.name for one in leftovers if one.needs_confirmation and one.name == one.difference.subject]
+    objects = [name for name in dict.fromkeys(objects) if ":" in name]
+    return f"{text}\nTo keep the objects, add {options.spell('release', objects)}" if objects else text

@@ -121,7 +121,7 @@ class DifferenceKind(str, enum.Enum):
     OUTDATED = "outdated"  # The subject is the key of a host, or a datacenter, that doesn't run the bundle yet.
     OLD_HOST = "old-host"  # The subject is its key.
     OBJECT = "object"  # The subject is its prune name.
-    OWNERSHIP = "ownership"  # The object with this prune name is adopted or released, and not created or deleted.
+    OWNERSHIP = "ownership"  # The object with this prune name is released, or has a value of others.
 
 
 @dataclass(frozen=True)
@@ -134,5 +134,6 @@ class Difference:
 
 
 def describe_change(change: Change) -> Difference:
-    kind = DifferenceKind.OWNERSHIP if change.is_foreign or change.verb is Verb.RELEASE else DifferenceKind.OBJECT
+    concerns_others = change.is_foreign or change.lost_value or change.verb is Verb.RELEASE
+    kind = DifferenceKind.OWNERSHIP if concerns_others else DifferenceKind.OBJECT
     return Difference(kind, change.prune_name, str(change), change.details, change.verb.value)

@@ -6,7 +6,7 @@ from ..consul.members import ALIVE
 from ..model.errors import list_names
 from ..model.options import IN_USE, UNKNOWN_USE
 from ..model.state import abbreviate_accessor
-from ..objects.changes import Change, Loss
+from ..objects.changes import Change, Item, Loss, Verb
 from ..objects.services import KIND as SERVICE
 from .facts import Facts
 from .leftovers import find_owner, select_changes
@@ -23,7 +23,7 @@ def list_adoptions(facts: Facts) -> list[str]:
 def list_losses(facts: Facts, changes: list[Change]) -> list[Loss]:
     """Returns what others would lose through the changes that the run would make."""
     selected = select_changes(facts, changes, deletes=True)
-    losses = [loss for change in selected for loss in change.losses]
+    losses = [loss for change in selected if change.verb is not Verb.RELEASE for loss in change.item.losses]
     return losses + [loss for change in selected if change.accessor for loss in find_registrations(facts, change)]
 
 
@@ -40,9 +40,9 @@ def find_registrations(facts: Facts, token: Change) -> Iterator[Loss]:
     """
     users = []
     for host in facts.hosts:
-        external = facts.state[host.datacenter].objects.get(SERVICE, {})  # The run registers these again.
+        external = facts.state[host.datacenter].objects  # The run registers these again.
         names = facts.reports[host.key].registrations.get(abbreviate_accessor(token.accessor), [])
-        users += [f"{name} on {host.name}" for name in names if f"{host.name}/{name}" not in external]
+        users += [f"{name} on {host.name}" for name in names if Item(SERVICE, name, host.name).key not in external]
     if users:
         text = (
             f"The old token {token.name} was used to register {list_names(users)}. Register them again with another "
@@ -70,7 +70,8 @@ def describe_locks(facts: Facts, changes: list[Change]) -> Iterator[str]:
 
     A write doesn't respect a lock, and a deletion would let a second holder in.
     """
-    names = [change.name for change in select_changes(facts, changes, deletes=True) if change.is_locked]
+    selected = select_changes(facts, changes, deletes=True)
+    names = [change.name for change in selected if change.request and change.item.is_locked]
     if names:
         yield (
             f"A session has locked {list_names(names)}. Stop the application that holds the lock, or set `once: true` "

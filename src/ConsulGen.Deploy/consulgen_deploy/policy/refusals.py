@@ -23,6 +23,7 @@ from ..model.state import abbreviate_accessor
 from . import federation, leaderless
 from .facts import Facts
 from .host_actions import lacks_gossip_key, list_agents, list_changed_checks, list_server_addresses
+from .identity import find_other_inventory
 from .leftovers import describe_leftovers, list_leftovers, list_replaced, list_unknown_names, may_delete
 from .lost import find_unfenced_servers
 from .observations import TokenStatus
@@ -31,6 +32,7 @@ from .pool_refusals import find_missing_pool_confirmation, find_pool_refusals, l
 from .promotion import find_promotion_refusals
 from .trust import find_lost_trust
 
+COPIES_LOSE = "Its copies of the managed global objects get the values of the inventory."
 # The key in Host.security and of `consulgen transition`, the name of the risk, and a title.
 PHASED_CHANGES = (
     ("gossip", "gossip-encryption-changed", "Gossip encryption"),
@@ -44,6 +46,7 @@ def find_refusals(facts: Facts) -> Iterator[str | Problem]:
         yield from find_unfinished_command(facts, datacenter)
         yield from find_wrong_agents(facts, datacenter)
         yield from find_wrong_secrets(facts, datacenter)
+        yield from find_other_inventory(facts, datacenter)
         yield from find_risks(facts, datacenter)
         yield from leaderless.find_refusals(facts, datacenter)
         yield from find_pool_refusals(facts, datacenter)
@@ -210,7 +213,7 @@ def list_risks(facts: Facts, datacenter: str) -> Iterator[tuple[str, list[Host],
     old_primary = federation.find_old_primary(facts, datacenter)
     if old_primary:
         text = f"{datacenter} would become the primary datacenter in place of {old_primary}. It lacks the keys, local "
-        yield PRIMARY_CHANGED, servers, f"{text}tokens and auth methods that only {old_primary} has."
+        yield PRIMARY_CHANGED, servers, f"{text}tokens and auth methods that only {old_primary} has. {COPIES_LOSE}"
     running = [host for host in servers if host.key in facts.agents and facts.agents[host.key].security]
     for kind, name, title in PHASED_CHANGES:
         steps = [host.security[kind] - find_running_phase(facts, host, kind) for host in running]
