@@ -73,6 +73,6 @@ internal sealed class CheckRun(AuditCheck check, ObservedDatacenter datacenter, 
         Report(message, help, AuditFinding.Datacenters, [datacenter.Name], severity);
 
     /// <summary>Reports a setting of one agent.</summary>
-    public void Report(string message, string help, ObservedAgent agent) =>
-        Report(message, help, "configured on", [agent.Name]);
+    public void Report(string message, string help, ObservedAgent agent, Severity? severity = null) =>
+        Report(message, help, "configured on", [agent.Name], severity);
 }

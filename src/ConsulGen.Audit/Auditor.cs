@@ -36,7 +36,7 @@ public static class Auditor
 
         var split = findings
             .SelectMany(f => f.Objects.Select(name => (Finding: f, Name: name)))
-            .ToLookup(f => ignored.Contains(f.Finding.Check) || ignored.Contains($"{f.Finding.Check}:{f.Name}"));
+            .ToLookup(f => IsIgnored(f.Finding.Check, f.Name));
         var shownGaps = gaps.Where(g => !ignored.Contains(g.Check));
         return new AuditReport(cluster, Combine(split[false]), Combine(split[true]), Combine(shownGaps))
         {
@@ -47,6 +47,10 @@ public static class Auditor
             ],
             Steps = [.. steps.Select(s => s.Hop.To)],
         };
+
+        // A description can follow the name, in parentheses.
+        bool IsIgnored(string check, string name) =>
+            ignored.Contains(check) || ignored.Contains($"{check}:{name.Split(" (")[0]}");
 
         AuditFinding Qualify(AuditFinding finding, ObservedDatacenter datacenter) =>
             finding.Kind == AuditFinding.Datacenters

@@ -13,7 +13,7 @@ internal abstract class LintCheck(string name) : AuditCheck(name)
     {
         var findings = new List<(string, string)>();
         _rule.Check(topology, (_, message, help, _) =>
-            findings.Add((message.ToString(), AgentFileFindings.AdaptHelp(Name, help) ?? help))
+            findings.Add((message.ToString(), AgentFileFindings.AdaptHelp(Name, message.ToString(), help) ?? help))
         );
         return findings;
     }
@@ -88,6 +88,20 @@ internal sealed class ReleaseCheck(string rule) : LintCheck(rule)
             foreach (var (message, help) in Lint(ClusterModel.Create(same.Take(1))))
                 run.Report(message, help, "agents", same.SelectMany(h => h.Names));
     }
+}
+
+/// <summary>Applies the lint rule of that name to the cluster's auth methods.</summary>
+internal sealed class ExpiringNomadTokens() : LintCheck("nomad-tokens-expire")
+{
+    internal override void Check(ObservedDatacenter datacenter, CheckRun run) =>
+        run.Report(
+            $"The tokens of an auth method for Nomad expire. {NomadTokensExpire.Effect}",
+            "Remove `MaxTokenTTL`. Then restart the jobs, so that they get tokens that last.",
+            "auth methods",
+            from method in run.Read(datacenter.AuthMethods) ?? []
+            where method.TokensExpire && NomadTokensExpire.IsForNomad(method.Name, method.Claims)
+            select method.Name
+        );
 }
 
 /// <summary>The bugs of the lint rule <c>known-bad-release</c>, each with all agents that it affects.</summary>

@@ -58,7 +58,7 @@ REASONS = {
         list_unsaved_servers report_gossip can_fence_servers find_old_primary list_obstacles
         inspect_promotion inherit_state use_temporary_settings find_promotion_refusals""",
     "It asks Consul about all members, so that includes the machines of pools.": """
-        find_registrations await_catalog find_catalog_errors report_servers await_other_instances""",
+        find_registrations await_catalog find_catalog_errors report_servers await_other_instances find_mismatches""",
     "It can't know this without SSH, and docs/pools.md says so.": """
         list_expired_servers list_certificates find_free_bytes report_replicas""",
     "It can't know from which inventory a machine is, if no run has recorded its files.": "find_unknown_inventory",

@@ -22,7 +22,7 @@ class RoundTrips(Case):
 
     def test_status(self) -> None:
         self.succeeds(self.story.deploy(command="status"), "healthy")
-        self.assert_at_most(commands=3, requests=35)
+        self.assert_at_most(commands=3, requests=40)
 
     def test_a_deployment_without_a_change(self) -> None:
         self.succeeds(self.story.deploy(), "nothing to do")

@@ -16,9 +16,10 @@ internal sealed class ClusterImport(ImportOptions options, CliContext context)
 
     public int ImportFromApi()
     {
-        var (cluster, settings) = (ClusterReader.Read(context), new ConnectionSettings(context.Variable));
+        var cluster = ClusterReader.Read(context, isForAudit: false);
+        var settings = new ConnectionSettings(context.Variable);
         using var client = ApiClient.ForAddress(settings, context);
-        var live = new LiveObjects(paths => Task.WhenAll(paths.Select(p => Get(client, p))).Result, NameDirectory());
+        var live = CreateReader(paths => Task.WhenAll(paths.Select(p => Get(client, p))).Result, []);
         var (local, primary) = (cluster.Datacenters[0], ClusterInventory.FindPrimary(cluster));
         var hasAcls = local.Agents[0].Settings.Value!["acl.enabled"] == "true";
         var reached = cluster.Datacenters.ToLookup(d => (d.Members.Value?.Count ?? d.RaftPeers.Value?.Count) > 0);
@@ -94,14 +95,14 @@ internal sealed class ClusterImport(ImportOptions options, CliContext context)
             Output = Path.Join(directory, "output"),
             Rest = options.Rest,
         };
-        var live = compilation.HasErrors ? Fail("The inventory has errors.") : ReadObjects(reading);
+        var live = compilation.HasErrors ? Fail("The inventory has errors.") : ReadObjects(reading, import.Secrets);
         var relative = Path.GetRelativePath(InventoryDirectory, hosts).Replace('\\', '/');
         root = ClusterInventory.AddDeploy(import.Root, ("ansible_inventory", ScalarValue.From(relative)));
         root = ClusterInventory.AddIdentity(root, new(InventoryId.Choose(options.Output), []));
         return Finish(ClusterInventory.Create(root, import.Comment, live), live);
     }
 
-    private LiveObjects ReadObjects(ImportOptions.Reading reading)
+    private LiveObjects ReadObjects(ImportOptions.Reading reading, IEnumerable<string> secrets)
     {
         using var workspace = Workspace.Open(reading, context);
         var (topology, launcher) = (workspace.Topology, new Launcher(workspace, reading, context));
@@ -110,7 +111,7 @@ internal sealed class ClusterImport(ImportOptions options, CliContext context)
         LiveObjects? live = null;
         launcher.Read = read =>
         {
-            live = new LiveObjects(read, NameDirectory());
+            live = CreateReader(read, secrets);
             live.Read(
                 [.. PrimaryDatacenter.First(topology).Select(d => d.Name)],
                 options.Kv,
@@ -119,6 +120,21 @@ internal sealed class ClusterImport(ImportOptions options, CliContext context)
         };
         var result = launcher.Run("read");
         return result.Errors is [var error, ..] ? Fail(error.Text) : live!;
+    }
+
+    /// <param name="secrets">Those in the agents' files.</param>
+    private LiveObjects CreateReader(ApiReader read, IEnumerable<string> secrets)
+    {
+        string?[] own =
+        [
+            ConnectionSettings.ReadToken(context.Variable),
+            context.Variable("CONSUL_HTTP_AUTH")?.Split(':', 2).ElementAtOrDefault(1),
+        ];
+        return new LiveObjects(read, NameDirectory())
+        {
+            Secrets = new SecretGuess(secrets.Concat(own.OfType<string>())),
+            SkipsValues = options.NamesOnly,
+        };
     }
 
     private static LiveObjects Fail(string cause) =>
@@ -172,11 +188,16 @@ internal sealed class ClusterImport(ImportOptions options, CliContext context)
             context.Note("If ConsulGen manages an object that is left out now, keep it with `apply --release NAME`.");
         foreach (var problem in live.Problems)
             context.Error.WriteLine("consulgen: " + SafeText.Sanitize(problem));
-        var todos = inventory.Text.Contains(TodoComments.Mark, StringComparison.Ordinal)
-            ? "resolve the to-dos, and "
-            : "";
-        var next = options.Output is { } file ? $" Next, {todos}run: {Shell.Line("consulgen", "apply", file)}" : "";
-        context.Note($"Imported {Quantity.Format(inventory.Objects, "object")}.{next}");
+        context.Note($"Imported {Quantity.Format(inventory.Objects, "object")}.");
+        var files = inventory.Files.Count > 0 ? $" and the files in {NameDirectory()}" : "";
+        if (inventory.Objects > 0)
+            context.Note(
+                $"ConsulGen can only guess which values are secret. Read {options.Output ?? "the inventory"}{files} "
+                    + "before you commit."
+                    + (options.Kv.Any() && !options.NamesOnly ? " To import no values of keys, add --names-only." : "")
+            );
+        if (options.Output is { } file)
+            ImportCommand.NoteNextStep($"run: {Shell.Line("consulgen", "apply", file)}", inventory.Text, file, context);
         return live.Problems.Count > 0 ? ExitCode.GateFails : ExitCode.Ok;
     }
 

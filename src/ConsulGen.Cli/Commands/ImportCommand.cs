@@ -21,6 +21,9 @@ internal sealed class ImportOptions : CommandOptions, IStartsAnsible
     [Option("kv", MetaValue = "PREFIX", HelpText = "Also import the keys below this prefix. You can repeat it.")]
     public IEnumerable<string> Kv { get; set; } = [];
 
+    [Option("names-only", HelpText = "With --kv, read no values, and list the keys in a comment.")]
+    public bool NamesOnly { get; set; }
+
     [Option(
         'o',
         "output",
@@ -50,6 +53,8 @@ internal static class ImportCommand
             throw new InputException("Use either --api or --hosts for a running cluster, or name a PATH with files.");
         if ((options.Api && options.Verify) || (options.Paths.Any() && options.Kv.Any()))
             throw new InputException("--verify needs --hosts or a PATH, and --kv needs --api or --hosts.");
+        if (options.NamesOnly && !options.Kv.Any())
+            throw new InputException("--names-only needs --kv.");
         if (options.Paths.Any())
             return Import(options, ImportInput.From(options.Paths), collected: null, context);
         // The secrets directory is named after the file.
@@ -90,7 +95,7 @@ internal static class ImportCommand
             WriteNotes(import, input, context);
             context.Error.WriteLine($"Imported {Quantity.Format(import.Hosts, "host")}. {Summary(import.Count)}");
             if (options is { Output: { } file, Hosts: null })
-                context.Error.WriteLine(NextStep(import, options, file));
+                NoteSecretsStep(import, options, file, context);
         }
 
         if (options.Verify)
@@ -104,13 +109,23 @@ internal static class ImportCommand
         return isComplete ? code : ExitCode.GateFails;
     }
 
-    private static string NextStep(ImportResult import, ImportOptions options, string file)
+    private static void NoteSecretsStep(ImportResult import, ImportOptions options, string file, CliContext context)
     {
         var from = options.Paths.ToList() is [var only] && Directory.Exists(only) ? only : "DIRECTORY";
         var secrets = "secrets/" + Path.GetFileNameWithoutExtension(file);
-        return (import.Inventory.Contains(TodoComments.Mark, StringComparison.Ordinal) ? "Resolve the to-dos. " : "")
-            + "Next, take over the cluster's secrets: "
-            + Shell.Line("consulgen", "secrets", file, "-o", secrets, "--from", from);
+        var command = Shell.Line("consulgen", "secrets", file, "-o", secrets, "--from", from);
+        NoteNextStep($"take over the cluster's secrets: {command}", import.Inventory, file, context);
+    }
+
+    /// <summary>Prints the next step. The inventory's to-dos come before it, because they block it.</summary>
+    public static void NoteNextStep(string step, string inventory, string file, CliContext context)
+    {
+        var todos = inventory.Split('\n').SelectMany(line => line.Split(TodoComments.Mark).Skip(1)).ToList();
+        if (todos.Count > 0)
+            context.Note($"Next, resolve these to-dos in {file}, and delete their comments:");
+        foreach (var todo in todos)
+            context.Note("  -" + todo);
+        context.Note($"{(todos.Count > 0 ? "After that" : "Next")}, {step}");
     }
 
     private static string Summary(ImportCount count) =>

@@ -20,9 +20,14 @@ internal static class DriftList
             from host in preview.Hosts
             let isPlanned = planned.Contains(host.Key) && !host.IsDrift
             where !isPlanned || host.Drift.Count > 0
-            group host.Name by (host.IsNew, Effect: Describe(host, isPlanned)) into names
+            let hidden = isPlanned ? "" : ListHiddenSentences(host)
+            group host.Name by (host.IsNew, Effect: Describe(host, isPlanned), hidden) into names
+            let lines = names.Key.hidden.Split('\n', StringSplitOptions.RemoveEmptyEntries)
             let kind = names.Key.IsNew ? DifferenceKind.Added : DifferenceKind.Changed
-            select new Change(kind, "host", [.. names], HostNames.Short(names), names.Key.Effect);
+            select new Change(kind, "host", [.. names], HostNames.Short(names), names.Key.Effect)
+            {
+                Details = [.. lines.Select(line => ("", line))],
+            };
         // The plan implies the secrets of added and removed hosts.
         var renewals = secrets?.Changes.Where(change => change.Action is not ("created" or "deleted")) ?? [];
         var objects = changes.SelectMany(change => change.PruneNames).ToHashSet(StringComparer.Ordinal);
@@ -80,6 +85,10 @@ internal static class DriftList
         var type = $"{(difference.Verb == "create" ? "missing" : "different")} {parts[0]}";
         return change with { Type = type, Names = [parts[1]], PruneNames = [difference.Subject] };
     }
+
+    /// <summary>Returns a line for each detail that the host's line would only count, unless it names a file.</summary>
+    private static string ListHiddenSentences(HostDifference host) =>
+        host.IsNew ? "" : string.Join('\n', host.Details.Skip(MaxDetails).Where(detail => !detail.StartsWith('/')));
 
     /// <param name="isPlanned">Whether the plan shows the changes of its files.</param>
     private static string Describe(HostDifference host, bool isPlanned)

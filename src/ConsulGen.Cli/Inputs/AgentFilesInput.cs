@@ -43,6 +43,8 @@ internal static class AgentFilesInput
             throw new InputException($"--fix changes only inventories, and {path} has agents' files.");
         foreach (var note in import.Notes.Where(n => n.Finding is { Rule: ImportRules.Todo, Span.Exists: true }))
             context.Note($"{note.Position}This check can be incomplete. {note.Finding.Message}");
+        foreach (var note in import.Notes.Where(n => n.Finding.Rule == ImportRules.SeveralAgents))
+            context.Note($"{note.Position}{note.Finding.Message} {note.Finding.Help}");
         if (release is null && import.Agents.Any(host => host.Consul["version"] is null))
             context.Note("The files don't show the release of Consul. To name yours, add --consul-version.");
         return compilation;

@@ -44,6 +44,9 @@ internal sealed class ApiClient : IDisposable
         _http = new HttpClient(handler) { BaseAddress = new Uri(url, "v1/"), Timeout = Timeout.InfiniteTimeSpan };
     }
 
+    /// <summary>The URL without its path, or the path of the socket.</summary>
+    public string Name => _name;
+
     /// <summary>The chain that the HTTPS port showed. Empty before the first request, and without TLS.</summary>
     public IReadOnlyList<Certificate> Certificates { get; private set; } = [];
 
@@ -75,10 +78,11 @@ internal sealed class ApiClient : IDisposable
     public Task<T> Get<T>(string path, bool sendsToken = true) => Send<T>(new(HttpMethod.Get, path), sendsToken);
 
     /// <summary>For answers with free-form JSON, whose texts the parser hasn't decoded yet.</summary>
+    /// <param name="closes">Whether to close the connection, so that a load balancer chooses an agent anew.</param>
     /// <inheritdoc cref="Get{T}"/>
-    public async Task<TResult> Get<T, TResult>(string path, Func<T, TResult> convert)
+    public async Task<TResult> Get<T, TResult>(string path, Func<T, TResult> convert, bool closes = false)
     {
-        var answer = await Get<T>(path);
+        var answer = await Send<T>(new(HttpMethod.Get, path) { Headers = { ConnectionClose = closes } }, true);
         try
         {
             return convert(answer);

@@ -14,6 +14,9 @@ internal sealed record AskedAgent(
 {
     public const string NoServerAnswers = "No server answers over verified TLS. Set CONSUL_HTTP_ADDR to one of them.";
 
+    public const string BehindLoadBalancer =
+        "CONSUL_HTTP_ADDR leads to several agents, so their answers can't be told apart. Set it to each in turn.";
+
     private const int UsualHttpsPort = 8501;
 
     /// <remarks>No tag tells a member's HTTPS port, so this assumes that of the agent at the given address.</remarks>

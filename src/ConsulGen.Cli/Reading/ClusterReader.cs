@@ -5,10 +5,14 @@ namespace ConsulGen.Cli;
 /// <summary>Reads a running cluster through the agent at the given address, and through its Raft peers.</summary>
 internal static class ClusterReader
 {
+    /// <summary>If a load balancer picks one of two agents at random, 1 run in 64 sees only one.</summary>
+    private const int Probes = 6;
+
+    /// <param name="isForAudit">False skips what takes time, and makes an outage an exception.</param>
     /// <exception cref="InputException">
     /// The agent can't be reached, rejects the token, or doesn't show its settings and all members.
     /// </exception>
-    public static ObservedCluster Read(CliContext context)
+    public static ObservedCluster Read(CliContext context, bool isForAudit = true)
     {
         var settings = new ConnectionSettings(context.Variable);
         if (settings.ExposesSecrets)
@@ -20,7 +24,7 @@ internal static class ClusterReader
         using var client = ApiClient.ForAddress(settings, context);
         try
         {
-            return Task.Run(() => Read(client, settings, context)).GetAwaiter().GetResult();
+            return Task.Run(() => Read(client, settings, context, isForAudit)).GetAwaiter().GetResult();
         }
         catch (ApiException e)
         {
@@ -28,23 +32,42 @@ internal static class ClusterReader
         }
     }
 
-    private static async Task<ObservedCluster> Read(ApiClient client, ConnectionSettings settings, CliContext context)
+    private static async Task<ObservedCluster> Read(
+        ApiClient client,
+        ConnectionSettings settings,
+        CliContext context,
+        bool isForAudit
+    )
     {
         var time = context.Clock.GetUtcNow();
-        var entry = new Entry(client, await ReadSelf(client, settings), settings, context);
+        IReadOnlyList<AgentInfo> agents;
+        try
+        {
+            agents = await ReadSelf(client, settings);
+        }
+        catch (OutageException e)
+        {
+            var unknown = ObservedDatacenter.CreateUnknown(client.Name, e.Leader, e.Message);
+            return isForAudit
+                ? new(ObservedCluster.CurrentFormat, time, [unknown]) { ConfigEntries = new(Problem: e.Message) }
+                : throw new ApiException($"{e.Message} {e.Leader.Problem}".TrimEnd());
+        }
+
+        var entry = new Entry(client, agents, settings, context, isForAudit);
         var local = new DatacenterReader(entry, entry.Self.Datacenter);
         var reading = local.Read();
-        var others = (await ListDatacenters(client, reading)).Where(name => name != entry.Self.Datacenter);
-        var remote = Task.WhenAll(
-            others.Order(StringComparer.Ordinal).Select(n => new DatacenterReader(entry, n).Read())
-        );
-        var first = await reading;
-        if (first.Members.Problem is { } problem)
-            throw new ApiException($"Can't read the cluster's members. {problem}{SuggestPolicy(settings)}");
-        return new ObservedCluster(ObservedCluster.CurrentFormat, time, [first, .. await remote])
-        {
-            ConfigEntries = local.ConfigEntries,
-        };
+        // Consul doesn't list a primary datacenter that it has lost.
+        var names = (await ListDatacenters(client, reading)).Append(entry.Self.Settings["primary_datacenter"]);
+        var others = names.OfType<string>().Except([entry.Self.Datacenter]).Order(StringComparer.Ordinal);
+        var remote = Task.WhenAll(others.Select(name => new DatacenterReader(entry, name).Read()));
+        ObservedDatacenter[] all = [await reading, .. await remote];
+        // During an outage, the report names that, and not what follows from it.
+        var hasOutage = Array.Exists(all, d => d.Leader.Value is null or "") && !local.LacksRights;
+        if (all[0].Members.Problem is { } problem && !(hasOutage && isForAudit))
+            throw new ApiException(
+                $"Can't read the cluster's members. {problem}{(hasOutage ? "" : SuggestPolicy(settings))}"
+            );
+        return new ObservedCluster(ObservedCluster.CurrentFormat, time, all) { ConfigEntries = local.ConfigEntries };
     }
 
     /// <remarks>Any server knows them, also without a leader.</remarks>
@@ -63,18 +86,27 @@ internal static class ClusterReader
         }
     }
 
-    private static async Task<AgentInfo> ReadSelf(ApiClient client, ConnectionSettings settings)
+    /// <summary>Returns the agents that answer at the given address, in the order of their names.</summary>
+    /// <exception cref="OutageException">The agent can't look up the token.</exception>
+    private static async Task<IReadOnlyList<AgentInfo>> ReadSelf(ApiClient client, ConnectionSettings settings)
     {
         try
         {
-            return await AgentInfo.Read(client);
+            var first = await AgentInfo.Read(client, closes: true);
+            var probes = Enumerable.Range(0, Probes).Select(_ => AgentInfo.Read(client, closes: true));
+            var more = await Task.WhenAll(probes);
+            return Array.TrueForAll(more, agent => agent.Datacenter == first.Datacenter)
+                ? [.. more.Prepend(first).DistinctBy(a => a.Name).OrderBy(a => a.Name, StringComparer.Ordinal)]
+                : throw new ApiException("CONSUL_HTTP_ADDR leads to several datacenters. Set it to one agent.");
         }
         catch (ApiException e) when (TokenRights.IsUnknownToken(e))
         {
+            await RequireServers(client, settings);
             throw new ApiException("Consul rejects the token. Check CONSUL_HTTP_TOKEN_FILE or CONSUL_HTTP_TOKEN.");
         }
         catch (ApiException e) when (e.Says("Permission denied"))
         {
+            await RequireServers(client, settings);
             var problem = settings.Token is null
                 ? "There is no token."
                 : TokenRights.DescribeMissing(AclResource.Agent);
@@ -90,13 +122,54 @@ internal static class ClusterReader
         }
     }
 
+    /// <summary>An agent that can't look up a token answers as if the token were unknown, or lacked a right.</summary>
+    /// <exception cref="OutageException">That is the case.</exception>
+    private static async Task RequireServers(ApiClient client, ConnectionSettings settings)
+    {
+        var leader = new Answer<string>();
+        try
+        {
+            leader = new(await client.Get<string>("status/leader?stale", sendsToken: false));
+            if (leader.Value is not "" && settings.Token is not null)
+                await client.Get<AclLinks>("acl/token/self");
+        }
+        catch (ApiException e) when (e.Status == HttpStatusCode.InternalServerError)
+        {
+            var cause = leader.Value is null ? "" : "The primary datacenter has the token. ";
+            throw new OutageException(new(Problem: cause + e.Message));
+        }
+        catch (ApiException e) when (e.Status is not null)
+        {
+            return;
+        }
+
+        if (leader.Value is "" && settings.Token is not null)
+            throw new OutageException(leader);
+    }
+
     private static string SuggestPolicy(ConnectionSettings settings) =>
         settings.Token is null
             ? " Set CONSUL_HTTP_TOKEN_FILE. For the token's policy, run: consulgen audit --policy"
             : " For the required policy, run: consulgen audit --policy";
 
     /// <summary>The agent at the given address.</summary>
-    internal sealed record Entry(ApiClient Client, AgentInfo Self, ConnectionSettings Settings, CliContext Context);
+    /// <param name="Agents">More than one if the address is that of a load balancer.</param>
+    internal sealed record Entry(
+        ApiClient Client,
+        IReadOnlyList<AgentInfo> Agents,
+        ConnectionSettings Settings,
+        CliContext Context,
+        bool IsForAudit
+    )
+    {
+        public AgentInfo Self => Agents[0];
+    }
+
+    private sealed class OutageException(Answer<string> leader)
+        : Exception("The agent can't look up the token while the servers are unavailable.")
+    {
+        public Answer<string> Leader { get; } = leader;
+    }
 }
 
 /// <summary>What an agent says about itself.</summary>
@@ -104,7 +177,8 @@ internal static class ClusterReader
 internal sealed record AgentInfo(string Name, string Datacenter, bool IsServer, int MemberCount, AgentSettings Settings)
 {
     /// <exception cref="ApiException">The answer is missing, or has an unknown form.</exception>
-    public static Task<AgentInfo> Read(ApiClient client) => client.Get<JsonElement, AgentInfo>("agent/self", Parse);
+    public static Task<AgentInfo> Read(ApiClient client, bool closes = false) =>
+        client.Get<JsonElement, AgentInfo>("agent/self", Parse, closes);
 
     private static AgentInfo Parse(JsonElement json) =>
         AgentSettings.TextAt(json, "Config.NodeName") is { } name

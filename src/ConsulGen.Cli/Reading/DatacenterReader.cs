@@ -10,14 +10,23 @@ internal sealed class DatacenterReader(ClusterReader.Entry entry, string name)
 {
     private const string NoLeader = "There is no leader.";
 
+    /// <summary>Consul shows its last complete interval of 10 seconds, so a NaN is gone after 20.</summary>
+    private const int MetricsAttempts = 9;
+
+    private static readonly TimeSpan MetricsPause = TimeSpan.FromSeconds(3);
+
+    private static readonly string[] Disabled = [" must be enabled", "is required for auth methods"];
+
     /// <summary>Certificates have private keys, and Consul derives bound gateways from the other entries.</summary>
     private static readonly string[] SkippedKinds = ["inline-certificate", "bound-api-gateway"];
 
     private readonly ApiClient _client = entry.Client;
     private readonly bool _isLocal = name == entry.Self.Datacenter;
     private readonly string _datacenterQuery = "?dc=" + Uri.EscapeDataString(name);
+    private readonly SecondLook _secondLook = new(entry.Context, entry.Self.MemberCount);
     private string _query = "";
     private bool _hasLeader;
+    private CatalogComparison _catalog = null!;
     private TokenRights _rights = TokenRights.Without("");
     private GrantReader _grants = null!;
 
@@ -30,6 +39,9 @@ internal sealed class DatacenterReader(ClusterReader.Entry entry, string name)
     /// <summary>Set by <see cref="Read"/>, in the datacenter of the given address.</summary>
     public Answer<IReadOnlyList<JsonObject>> ConfigEntries { get; private set; } = new();
 
+    /// <summary>Whether Consul has said that the token can't read all nodes. Set by <see cref="Read"/>.</summary>
+    public bool LacksRights { get; private set; }
+
     /// <exception cref="ApiException">The connection to the given address failed.</exception>
     public async Task<ObservedDatacenter> Read()
     {
@@ -38,21 +50,23 @@ internal sealed class DatacenterReader(ClusterReader.Entry entry, string name)
         // Without a leader, other reads would fail after several seconds.
         _query = _datacenterQuery + (_hasLeader ? "" : "&stale");
         _grants = new GrantReader(_client, name, _query);
-        var rights =
-            leader.Problem is { } unreachable && !_isLocal
-                ? new(Problem: unreachable)
-                : await Ask(() => TokenRights.Read(_client, _grants, _query));
+        _catalog = new CatalogComparison(_client, _query, _secondLook);
+        if (leader.Problem is { } unreachable && !_isLocal)
+            return ObservedDatacenter.CreateUnknown(name, leader, unreachable);
+        var rights = await Ask(() => TokenRights.Read(_client, _grants, _query));
         _rights = rights.Value ?? TokenRights.Without(rights.Problem!);
+        LacksRights = rights.Value?.FindProblem(AclResource.Node) is not null;
 
         var peers = (await Get<RaftConfiguration>("operator/raft/configuration", AclResource.Operator)).Select(c =>
             c.Servers
         );
+        var mixed = entry.Agents.Count > 1 ? AskedAgent.BehindLoadBalancer : null;
         List<AskedAgent> asked = _isLocal
-            ? [new AskedAgent(entry.Self.Name, entry.Self.IsServer, _client, entry.Self)]
+            ? [.. entry.Agents.Select(agent => new AskedAgent(agent.Name, agent.IsServer, _client, agent, mixed))]
             : [];
         try
         {
-            var others = (peers.Value ?? []).Where(p => !_isLocal || p.Node != entry.Self.Name);
+            var others = (peers.Value ?? []).Where(p => !asked.Exists(a => a.Name == p.Node && a.Problem is null));
             var connecting = Task.WhenAll(others.Select(p => AskedAgent.Connect(entry, name, p)));
             // Only an agent without ACLs needs the members to know what to ask for.
             if (!_rights.HasAcls)
@@ -63,8 +77,16 @@ internal sealed class DatacenterReader(ClusterReader.Entry entry, string name)
             var nearest = asked.Where(r => r.Self is not null).OrderBy(r => !r.IsServer).FirstOrDefault();
             var members = await ReadMembers(nearest);
             var peerings = ReadPeerings(nearest);
-            var agents = Task.WhenAll(asked.Select(r => ReadAgent(r, peers.Value ?? [], members.Value ?? [])));
-            var missing = await CompareServers(asked.FindAll(a => a is { IsServer: true, Self: not null }));
+            // A server behind a load balancer may also have answered at its own address.
+            var best = asked.GroupBy(r => r.Name).Select(same => same.MinBy(r => r.Problem is not null)!);
+            var agents = Task.WhenAll(best.Select(r => ReadAgent(r, peers.Value ?? [], members.Value ?? [])));
+            var (nodes, listed) = ((await lists).Nodes, members.Value!);
+            var unknown = nodes.Problem ?? members.Problem;
+            var mismatches = Compare(() => _catalog.CompareMembers(nodes.Value!, listed, nearest!.Client!), unknown);
+            var agentless = Compare(() => _catalog.ListAgentlessChecks(nodes.Value!, listed), unknown);
+            var stalled = FindStalledServers((await lists).Autopilot);
+            var direct = asked.FindAll(a => a is { IsServer: true, Self: not null, Problem: null });
+            var missing = await CompareServers(direct);
             return await lists with
             {
                 Members = members,
@@ -73,6 +95,9 @@ internal sealed class DatacenterReader(ClusterReader.Entry entry, string name)
                     .. (await agents).Select(a => a.IsServer && peers.Value?.Count > 1 ? AddMissing(a, missing) : a),
                 ],
                 Peerings = UnlessDisabled(await peerings),
+                Mismatches = await mismatches,
+                AgentlessChecks = await agentless,
+                StalledServers = await stalled,
             };
         }
         finally
@@ -102,7 +127,8 @@ internal sealed class DatacenterReader(ClusterReader.Entry entry, string name)
     private static ObservedAgent AddMissing(ObservedAgent server, Answer<ILookup<string, string>> missing) =>
         server with
         {
-            MissingData = server.Settings.Problem is { } problem
+            // The same reasons keep a server out of both comparisons.
+            MissingData = (server.Settings.Problem ?? server.Mismatches.Problem) is { } problem
                 ? new(Problem: problem)
                 : missing.Select<IReadOnlyList<string>>(all => [.. all[server.Name]]),
         };
@@ -111,13 +137,13 @@ internal sealed class DatacenterReader(ClusterReader.Entry entry, string name)
     {
         var tokens = AskAcl(() => _client.Get<IReadOnlyList<ObservedToken>>("acl/tokens" + _query));
         var nodes = GetList<IReadOnlyList<CatalogNode>>("catalog/nodes", AclResource.Node);
-        var critical = GetList<IReadOnlyList<CriticalCheck>>(
+        var critical = GetList<IReadOnlyList<ObservedCheck>>(
             "health/state/critical",
             AclResource.Node,
             AclResource.Service
         );
         var services = GetList<IReadOnlyDictionary<string, JsonElement>>("catalog/services", AclResource.Service);
-        var roles = AskAcl(() => _client.Get<IReadOnlyList<ObservedRole>>("acl/roles" + _query));
+        var methods = AskAcl(ReadAuthMethods);
         var anonymous = AskAcl(_grants.ReadAnonymous);
         var replication = AskAcl(() => _client.Get<AclReplication>("acl/replication" + _query));
         var autopilot = _hasLeader
@@ -131,38 +157,119 @@ internal sealed class DatacenterReader(ClusterReader.Entry entry, string name)
         if (_isLocal)
             ConfigEntries = await Ask(ReadConfigEntries, FindListProblem(AclResource.Service, AclResource.Operator));
         var isPrimary = (await replication).Value?.Enabled is not true;
-        return new ObservedDatacenter(name)
+        var own = (await tokens).Select(all => all.Where(t => isPrimary || t.Local));
+        return ObservedDatacenter.CreateUnknown(name, leader, "It wasn't read.") with
         {
-            Leader = leader,
-            Members = new(),
             RaftPeers = peers,
-            Agents = [],
             Autopilot = await autopilot,
             Nodes = await nodes,
             Services = (await services).Select<IReadOnlyList<string>>(all =>
                 [.. all.Keys.Order(StringComparer.Ordinal)]
             ),
             CriticalChecks = await critical,
-            Tokens = (await tokens).Select(all => Summarize(all.Where(t => isPrimary || t.Local))),
-            Roles = await roles,
+            Tokens = own.Select(Summarize),
+            PrivilegedTokens = await FindPrivilegedTokens(own),
+            AuthMethods = UnlessDisabled(await methods),
             AnonymousGrants = await anonymous,
             Replication = await replication,
             MeshCertificates = UnlessDisabled(await mesh),
             Intentions = UnlessDisabled(await intentions),
-            Peerings = new(),
         };
     }
 
-    /// <summary>Servers without the service mesh or without peering answer with an error.</summary>
+    private async Task<Answer<IReadOnlyList<PrivilegedToken>>> FindPrivilegedTokens(
+        Answer<IEnumerable<ObservedToken>> tokens
+    )
+    {
+        if (tokens.Value is not { } all || !entry.IsForAudit)
+            return new(Problem: tokens.Problem);
+        var roles = await Get<IReadOnlyList<ObservedRole>>("acl/roles", AclResource.Acl);
+        var secrets = new SecretGuess(entry.Settings.Token is { } token ? [token] : []);
+        return roles.Value is null
+            ? new(Problem: roles.Problem)
+            : await new PrivilegedTokenFinder(_grants, roles.Value, secrets).Find(all);
+    }
+
+    private async Task<IReadOnlyList<ObservedAuthMethod>> ReadAuthMethods()
+    {
+        var listed = await _client.Get<IReadOnlyList<AuthMethodInfo>>("acl/auth-methods" + _query);
+        var methods = await Task.WhenAll(
+            from method in listed
+            where method.Type == "jwt"
+            select _client.Get<AuthMethodInfo>($"acl/auth-method/{Uri.EscapeDataString(method.Name)}{_query}")
+        );
+        return
+        [
+            .. methods.Select(m => new ObservedAuthMethod(
+                m.Name,
+                GoDuration.Seconds(m.MaxTokenTtl ?? "0s") > 0,
+                [.. m.Config?.ClaimMappings?.Keys ?? []]
+            )),
+        ];
+    }
+
+    /// <summary>Autopilot tolerates 250 missing entries, which can take a quiet datacenter an hour to write.</summary>
+    private async Task<Answer<IReadOnlyList<string>>> FindStalledServers(Answer<AutopilotHealth> autopilot)
+    {
+        if (autopilot.Value is not { } first || !entry.IsForAudit)
+            return new(Problem: autopilot.Problem);
+        var index = first.Servers.FirstOrDefault(s => s.Leader)?.LastIndex;
+        var path = "operator/autopilot/health" + _query;
+        return await Ask(() =>
+            _secondLook.Confirm(
+                ListBehind(first.Servers.Where(s => s.Healthy)),
+                async () => ListBehind((await _client.Get<AutopilotHealth>(path)).Servers)
+            )
+        );
+
+        IEnumerable<string> ListBehind(IEnumerable<ServerHealth> servers) =>
+            servers.Where(s => s.SerfStatus == "alive" && s.LastIndex < index).Select(s => s.Name);
+    }
+
+    /// <summary>Runs a comparison with the catalog, unless its answers would be incomplete.</summary>
+    private async Task<Answer<T>> Compare<T>(Func<Task<T>> compare, string? problem)
+        where T : class
+    {
+        problem ??= _hasLeader ? FindListProblem(AclResource.Node, AclResource.Service) : NoLeader;
+        try
+        {
+            return problem is not null ? new(Problem: problem) : new(entry.IsForAudit ? await compare() : null);
+        }
+        catch (ApiException e)
+        {
+            return new(Problem: e.Message);
+        }
+    }
+
+    /// <summary>Consul can't encode a gauge that is NaN, as some are after a start or an election.</summary>
+    private async Task<AgentMetrics> ReadMetrics(ApiClient client)
+    {
+        for (var attempt = 1; ; attempt++)
+        {
+            try
+            {
+                return await client.Get<AgentMetrics>("agent/metrics");
+            }
+            catch (ApiException e) when (e.Says("NaN") && attempt < MetricsAttempts && entry.IsForAudit)
+            {
+                await Task.Delay(MetricsPause, entry.Context.Clock);
+            }
+        }
+    }
+
+    /// <summary>Servers without the service mesh, peering or token replication answer with an error.</summary>
     private static Answer<T> UnlessDisabled<T>(Answer<T> answer)
         where T : class =>
-        answer.Problem?.Contains(" must be enabled", StringComparison.Ordinal) is true ? new() : answer;
+        Array.Exists(Disabled, text => answer.Problem?.Contains(text, StringComparison.Ordinal) is true)
+            ? new()
+            : answer;
 
     private static TokenList Summarize(IEnumerable<ObservedToken> tokens)
     {
         var byLogin = tokens.ToLookup(t => t.AuthMethod is { Length: > 0 });
         var lasting = byLogin[true].Where(t => t.ExpirationTime is null).CountBy(t => t.AuthMethod!).ToDictionary();
-        return new TokenList([.. byLogin[false]], new SortedDictionary<string, int>(lasting, StringComparer.Ordinal));
+        var created = byLogin[false].Select(token => token with { Description = null });
+        return new TokenList([.. created], new SortedDictionary<string, int>(lasting, StringComparer.Ordinal));
     }
 
     /// <summary>The agent has no ACLs, but the servers behind it can have them. Null if they don't.</summary>
@@ -208,7 +315,7 @@ internal sealed class DatacenterReader(ClusterReader.Entry entry, string name)
 
         async Task<Peering> CountImports(Peering peering)
         {
-            if (peering.State == "ACTIVE")
+            if (peering.State == "ACTIVE" && !peering.IsSilent(entry.Context.Clock.GetUtcNow()))
                 return peering;
             var path = "internal/ui/services?peer=" + Uri.EscapeDataString(peering.Name);
             var imports = await Ask(
@@ -266,13 +373,15 @@ internal sealed class DatacenterReader(ClusterReader.Entry entry, string name)
                     agent.Problem ?? _aclProblem ?? _rights.FindProblem(AclResource.Acl),
                     client
                 );
-        var gauges = AskServer(() => client.Get<AgentMetrics>("agent/metrics"), AclResource.Agent);
+        var gauges = AskServer(() => ReadMetrics(client), AclResource.Agent);
+        var mismatches = Compare(() => _catalog.CompareAgent(client, agent.Name), agent.Problem);
         var host = AskServer(() => client.Get<HostInfo>("agent/host"), AclResource.Operator);
-        var https = agent.Self is null ? [] : client.Certificates;
+        var https = agent.Problem is not null ? [] : client.Certificates;
         var served = await rpc;
         return new ObservedAgent(agent.Name, agent.IsServer)
         {
-            Settings = new(agent.Self?.Settings, agent.Problem),
+            Settings = new(agent.Self?.Settings, agent.Self is null ? agent.Problem : null),
+            Mismatches = await mismatches,
             DefaultGrants = await grants,
             Certificates = https.Count == 0 ? served : new([.. https.Union(served.Value ?? [])], served.Problem),
             Gauges = (await gauges).Select(m => new ServerGauges(

@@ -30,6 +30,17 @@ internal sealed class GrantReader(ApiClient client, string datacenter, string qu
             ? await Resolve(token)
             : [];
 
+    /// <exception cref="ApiException">The policy can't be read or interpreted.</exception>
+    public async Task<IEnumerable<Grant>> ReadPolicy(AclLink link)
+    {
+        if (PolicyGrants.FromBuiltIn(link) is { } builtIn)
+            return builtIn;
+        var policy = await GetOnce(_policies, "policy", link);
+        if (policy.Datacenters is [_, ..] only && !only.Contains(datacenter))
+            return [];
+        return PolicyGrants.FromPolicy(link, policy.Rules) ?? throw Unknown($"the policy \"{link.Name}\"");
+    }
+
     /// <summary>Null if the request has no token, not even the agent's default token.</summary>
     private static async Task<AclLinks?> FindSelf(ApiClient agent, string query, bool sendsToken)
     {
@@ -50,14 +61,6 @@ internal sealed class GrantReader(ApiClient client, string datacenter, string qu
     private Task<T> GetOnce<T>(ConcurrentDictionary<string, Lazy<Task<T>>> known, string kind, AclLink link) =>
         known.GetOrAdd(link.Id, id => new(() => client.Get<T>($"acl/{kind}/{Uri.EscapeDataString(id)}{query}"))).Value;
 
-    private async Task<IEnumerable<Grant>> ReadPolicy(AclLink link)
-    {
-        var policy = await GetOnce(_policies, "policy", link);
-        if (policy.Datacenters is [_, ..] only && !only.Contains(datacenter))
-            return [];
-        return PolicyGrants.FromPolicy(link, policy.Rules) ?? throw Unknown($"the policy \"{link.Name}\"");
-    }
-
     /// <exception cref="ApiException">A policy can't be read or interpreted.</exception>
     private async Task<IReadOnlyList<Grant>> Resolve(AclLinks token)
     {
@@ -66,7 +69,7 @@ internal sealed class GrantReader(ApiClient client, string datacenter, string qu
         AclLinks[] all = [token, .. await Task.WhenAll((token.Roles ?? []).Select(r => GetOnce(_roles, "role", r)))];
         var grants = new List<Grant>();
         foreach (var link in all.SelectMany(a => a.Policies ?? []).Distinct())
-            grants.AddRange(PolicyGrants.FromBuiltIn(link) ?? await ReadPolicy(link));
+            grants.AddRange(await ReadPolicy(link));
         foreach (var identity in all.SelectMany(a => (a.ServiceIdentities ?? []).Concat(a.NodeIdentities ?? [])))
             grants.Add(
                 identity.ServiceName is { } service

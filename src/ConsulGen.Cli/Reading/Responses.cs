@@ -29,6 +29,28 @@ internal sealed record TemplatedPolicy(string TemplateName, TemplateVariables? T
 
 internal sealed record TemplateVariables(string Name = "");
 
+/// <param name="Ports">Since Consul 1.22, a service can have several.</param>
+internal sealed record ServiceInstance(
+    string Id,
+    int Port = 0,
+    string Address = "",
+    IReadOnlyList<JsonElement>? Ports = null
+);
+
+internal sealed record NodeServices(IReadOnlyList<ServiceInstance>? Services = null);
+
+internal sealed record CheckStatus(string CheckId, string Status, string ServiceId);
+
+/// <param name="MaxTokenTtl">Only a single read is known to have it, and <paramref name="Config"/>.</param>
+internal sealed record AuthMethodInfo(
+    string Name,
+    string Type,
+    string? MaxTokenTtl = null,
+    AuthMethodConfig? Config = null
+);
+
+internal sealed record AuthMethodConfig(IReadOnlyDictionary<string, string>? ClaimMappings = null);
+
 /// <summary>A token or a role.</summary>
 /// <param name="Rules">Only a legacy token has its own.</param>
 internal sealed record AclLinks(
@@ -44,6 +66,12 @@ internal sealed record AclLinks(
 [JsonSourceGenerationOptions(GenerationMode = JsonSourceGenerationMode.Metadata)]
 [JsonSerializable(typeof(AclLinks))]
 [JsonSerializable(typeof(PolicyText))]
+[JsonSerializable(typeof(NodeServices))]
+[JsonSerializable(typeof(IReadOnlyDictionary<string, ServiceInstance>))]
+[JsonSerializable(typeof(IReadOnlyDictionary<string, CheckStatus>))]
+[JsonSerializable(typeof(IReadOnlyList<CheckStatus>))]
+[JsonSerializable(typeof(IReadOnlyList<AuthMethodInfo>))]
+[JsonSerializable(typeof(IReadOnlyList<ObservedRole>))]
 [JsonSerializable(typeof(AgentMetrics))]
 [JsonSerializable(typeof(CaRoots))]
 [JsonSerializable(typeof(HostInfo))]

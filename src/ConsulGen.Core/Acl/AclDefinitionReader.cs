@@ -80,6 +80,9 @@ public sealed partial class AclDefinitionReader
 
     private void CheckReferences(Topology topology)
     {
+        // An imported cluster has policies and roles that its inventory doesn't manage.
+        if (topology.IsImported)
+            return;
         var definitions = topology.AclDefinitions;
         var policies = definitions.Policies.Select(p => p.Name).ToHashSet();
         policies.UnionWith(AclDefinitions.BuiltInPolicies.Select(p => p.Name));

@@ -150,8 +150,21 @@ public sealed class AclRuleReader
             Severity.Error,
             span,
             $"Consul ignores the unknown {kind} `{word.Truncate()}`, so it grants nothing.",
-            Suggestion.DescribeChoices(word, known)
+            Suggest(word, known)
         );
+
+    /// <summary>Compares the words without <c>_prefix</c>, which would make unrelated resources look alike.</summary>
+    private static string Suggest(string word, string[] known)
+    {
+        if (word.Split("_prefix") is not [var stem, ""])
+            return Suggestion.DescribeChoices(word, known);
+        return Suggestion.For(stem, known) switch
+        {
+            null => $"Use one of {string.Join(", ", known)}.",
+            var kind when Kinds.Contains(kind) => $"Did you mean {kind}_prefix?",
+            var other => $"Did you mean {other}? It has no names, and takes only an access level.",
+        };
+    }
 
     /// <summary>Repeated blocks are a list.</summary>
     private static ImmutableArray<Value> Items(Value value) => value is ListValue list ? list.Items : [value];

@@ -1,7 +1,7 @@
 namespace ConsulGen.Core;
 
 /// <summary>An agent's directories on its host, and their owners.</summary>
-internal static class AgentPaths
+internal static partial class AgentPaths
 {
     public static ImmutableArray<HostDirectory> Directories(Agent agent)
     {
@@ -23,10 +23,34 @@ internal static class AgentPaths
         {
             var place = StandardDirectories.OwnerOf(path);
             if (place == DirectoryOwner.Program)
-                directories.Add(new HostDirectory(path, "0750", owner, install.Group));
+                directories.Add(new HostDirectory(path, ModeOf(agent, path), owner, install.Group));
             else if (place == DirectoryOwner.System && owner == "root")
                 directories.Add(new HostDirectory(path, "", owner, owner));
         }
+    }
+
+    /// <summary>
+    /// Returns the mode of one of the agent's directories. Other users may enter it only to reach a socket that
+    /// <c>unix_sockets</c> opens to them.
+    /// </summary>
+    public static string ModeOf(Agent agent, string directory)
+    {
+        // At each start, systemd gives all directories below /run the same mode.
+        if (StandardDirectories.IsBelow(directory, "/run"))
+        {
+            if (agent.Systemd.Map("Service").Text("RuntimeDirectoryMode") is { } own && OctalMode().IsMatch(own))
+                return own.PadLeft(4, '0');
+            directory = "/run";
+        }
+
+        var sockets = agent.Config.Map("unix_sockets");
+        var isForOthers =
+            sockets.Text("mode") is [.., '2' or '3' or '6' or '7'] || (sockets["group"] ?? sockets["user"]) is not null;
+        var hasSocket = AgentFiles
+            .WrittenFiles(agent)
+            .Where(file => !file.Key.StartsWith("audit.", StringComparison.Ordinal))
+            .Any(file => StandardDirectories.IsBelow(StandardDirectories.Current(file.Path), directory));
+        return isForOthers && hasSocket ? "0751" : "0750";
     }
 
     /// <summary>Root owns the file. The token of backups can read all tokens, so the agent must not read it.</summary>
@@ -53,4 +77,7 @@ internal static class AgentPaths
         paths.Sort(StringComparer.Ordinal);
         return [.. paths];
     }
+
+    [GeneratedRegex(@"^0?[0-7]{3}\z")]
+    private static partial Regex OctalMode();
 }

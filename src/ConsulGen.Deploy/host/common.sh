@@ -31,6 +31,7 @@ needs_binary=''       # the playbook must copy it first
 
 # What differs.
 changed=() removed=()
+changed_directories=() # those that exist, and get another owner or mode
 problems=()               # differences that aren't files
 drift=()                  # differences that no change of the bundle explains
 declare -A stale_units=() # extra units that must start or restart

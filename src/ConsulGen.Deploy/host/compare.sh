@@ -46,7 +46,11 @@ compare_files() {
 
 compare_directory() { # PATH ATTRIBUTES
     [[ $2 != "${attributes[$1]}" && ! (-L $root$1 && $1 == "$data_dir") ]] || return 0
-    if [[ ${installed[node]-} || ($is_takeover && $2) ]]; then
+    # A rollback runs as root, and must follow no link that the owner of a directory further up could put there.
+    if [[ $2 && ! -L $root$1 && -O $root${1%/*}/.. ]]; then changed_directories+=("$1"); fi
+    if [[ $is_takeover && $2 ]]; then
+        add_problem "the directory $1 changes, which can lock other users out: $(describe_attributes "$@")"
+    elif [[ ${installed[node]-} ]]; then
         add_problem "the directory $1 needs another owner or mode"
     fi
 }
@@ -65,7 +69,7 @@ compare_file() { # PATH ATTRIBUTES
     fi
 }
 
-describe_attributes() { # PATH ATTRIBUTES, of a file that has the right content
+describe_attributes() { # PATH ATTRIBUTES: prints how they differ from the wanted ones
     local mode owner group new_mode new_owner new_group text=''
     read -r mode owner group <<<"$2"
     read -r new_mode new_owner new_group <<<"${attributes[$1]}"

@@ -70,7 +70,7 @@ save_undo() { # an archive of the old files, with a list of what else a rollback
             root='' staged_path "$path" staged
             echo "new_file=$staged"
         done
-        for path in "${touched[@]}"; do
+        for path in "${changed_directories[@]}" "${touched[@]}"; do
             if [[ -e $root$path || -L $root$path ]]; then old+=(".$path"); else echo "new_file=$path"; fi
         done
     } >"$root$list"

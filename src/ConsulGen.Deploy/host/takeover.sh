@@ -76,6 +76,8 @@ list_old_service_files() { # its unit and drop-ins, or the file of its program
     done
 }
 
+defines_services() { grep -qsE '(^|[{,[:space:]])"?(service|check)s?"?[[:space:]]*[:={]' "$1"; } # FILE, in HCL or JSON
+
 list_old_files() { # Consul would merge them with ours, or they would start it in the old way.
     local path files=() old=()
     if [[ $has_service_manager && $old_service_manager != commands ]]; then
@@ -93,7 +95,11 @@ list_old_files() { # Consul would merge them with ours, or they would start it i
     done
     if [[ ${kinds[$config_dir]-} ]]; then old+=("$root$config_dir"/{,.}*.{hcl,json}); fi
     for path in "${old[@]#"$root"}"; do
-        if [[ ! ${kinds[$path]-} && ! -d $root$path ]]; then removed+=("$path"); fi
+        [[ ! ${kinds[$path]-} && ! -d $root$path ]] || continue
+        removed+=("$path")
+        if [[ $path == "$config_dir"/* ]] && defines_services "$root$path"; then
+            add_problem "the services and checks of $path stop working, unless the inventory has them"
+        fi
     done
     if [[ $old_service_manager/$old_service != "$service_manager/$service" ]]; then
         add_problem "the $old_service_manager service $old_service will be stopped and disabled"
@@ -139,7 +145,8 @@ archive_old_files() { # at the first run: all that it replaces or removes, also 
         if [[ -e $root$path && ${kinds[$path]-} != link ]]; then old_files+=(".$path"); fi
     done
     [[ ${old_files[*]} ]] || return 0
-    tar -C "$root/" --format=posix -cf "$work_dir/before" "${old_files[@]}"
+    tar -C "$root/" --format=posix --no-recursion -cf "$work_dir/before" "${changed_directories[@]/#/.}" \
+        "${old_files[@]}"
     mv --backup=numbered "$work_dir/before" "$root$archive"
     report old_files "$archive" "$node: its old files are in $root$archive"
 }

@@ -207,7 +207,9 @@ internal sealed class AgentFinder
         var sorted = files.Sort((a, b) => string.CompareOrdinal(a.Path, b.Path));
         var roles = sorted.Where(f => f.Stem is "server" or "client").ToList();
         var whole = roles.Count > 1 ? roles : sorted.Where(f => f.IsComplete).ToList();
-        if (roles.Count < 2 && !AreSeveral(whole))
+        // Consul reads all files of this directory. Only a second `server` shows that they are alternatives.
+        var isOne = Path.GetFileName(directory) == "consul.d" && sorted.Count(f => f.Config["server"] is not null) < 2;
+        if (isOne || (roles.Count < 2 && !AreSeveral(whole)))
         {
             if (whole is [var first, .. var others] && first.Config["data_dir"] is not null)
                 foreach (var other in others.Where(f => f.Config["data_dir"] is not null))
@@ -221,6 +223,13 @@ internal sealed class AgentFinder
             return [new FoundAgent(place, place.Name, sorted)];
         }
 
+        _findings.Add(
+            ImportRules.SeveralAgents,
+            new SourceSpan(whole[0].Source, 1, 1, 1),
+            $"ConsulGen guesses that {HostNames.Short(whole.Select(f => Path.GetFileName(f.Path).Truncate()))} "
+                + "configure different agents.",
+            "If one agent reads them all, add its unit or command line to the files."
+        );
         var shared = sorted.Except(whole).ToList();
         foreach (var file in shared)
             ReportOwners(file, whole.Count);

@@ -211,6 +211,18 @@ internal sealed class HostReader(FindingBag findings)
                 $"{name} runs with `-dev`, so it loses its data when it stops. In the inventory, it keeps its data.",
                 "If you need it only for tests, don't import it."
             );
+        var kept = host.Consul.Text("config_dir") ?? "/etc/consul.d";
+        foreach (var path in agent.Launch?.Command.Paths ?? [])
+            if (NamePatterns.IsAbsolutePath(path) && path != kept && !IsFile(agent, path))
+                _hostNotes.Add(
+                    (
+                        ImportRules.Todo,
+                        $"Files that applications write to {path.Truncate()} stop working after the takeover, because "
+                            + $"the new unit reads only {kept.Truncate()}. This affects",
+                        "Let the applications register through the API, or manage their services in the inventory.",
+                        name
+                    )
+                );
         // Units name the user.
         if (!host.IsWindows && agent.Launch?.Name is null && agent.Facts.IsEmpty)
             Assume(
@@ -233,8 +245,8 @@ internal sealed class HostReader(FindingBag findings)
         var install = new List<(string, Value)>();
         // A takeover moves the other files out of this directory, so it must be the agent's own.
         var directory = (agent.Launch?.Command.Paths ?? [])
-            .OrderBy(IsFile)
-            .Select(p => IsFile(p) ? ImportPath.ParentOf(p) : p)
+            .OrderBy(p => IsFile(agent, p))
+            .Select(p => IsFile(agent, p) ? ImportPath.ParentOf(p) : p)
             .Append(agent.Location.OnHost ?? "")
             .FirstOrDefault(d =>
                 NamePatterns.IsAbsolutePath(d)
@@ -259,10 +271,11 @@ internal sealed class HostReader(FindingBag findings)
         if (agent.Facts.Text("user") is { } user)
             ofUnit = Merge.Maps(ofUnit.Without("user", "group"), UnitReader.Owner(user, agent.Facts.Text("group")));
         return Merge.Maps(MapValue.Derived(install), ofUnit);
-
-        bool IsFile(string path) =>
-            AgentCommand.IsConfigFile(path) || agent.Files.Any(f => f.Path.EndsWith(path, StringComparison.Ordinal));
     }
+
+    /// <summary>Tells whether a path of the agent's command is a file, and not a directory.</summary>
+    private static bool IsFile(FoundAgent agent, string path) =>
+        AgentCommand.IsConfigFile(path) || agent.Files.Any(f => f.Path.EndsWith(path, StringComparison.Ordinal));
 
     private string DatacenterOf(MapValue config)
     {

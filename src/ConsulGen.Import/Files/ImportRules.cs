@@ -17,6 +17,9 @@ public static class ImportRules
     /// <summary>A value that follows from other files.</summary>
     public const string Assumed = "assumed";
 
+    /// <summary>The guess that files in one directory belong to different agents.</summary>
+    public const string SeveralAgents = "several-agents";
+
     /// <summary>A secret that was replaced by a reference.</summary>
     public const string Secret = "secret-by-reference";
 
@@ -36,7 +39,7 @@ public static class ImportRules
         rule switch
         {
             ConfigText.SyntaxRule or Limits.Rule => Severity.Error,
-            Secret or Assumed or SetHere or OtherFile or Overridden => Severity.Info,
+            Secret or Assumed or SeveralAgents or SetHere or OtherFile or Overridden => Severity.Info,
             _ => Severity.Warning,
         };
 }

@@ -6,35 +6,78 @@ public static partial class AgentFileFindings
     private const string JoinServers = "Set `retry_join` to the addresses of all servers of the agent's datacenter.";
     private const string ExpectServers = "Set `bootstrap_expect` to the number of servers, on all servers.";
     private const string MoveToRole = "Set it only on agents with the other role.";
-    private const string SetGossipKey = "Set `encrypt` on all agents to one key from `consul keygen`.";
 
     /// <summary>For rules whose own help relies on ConsulGen. That of others ends before it mentions it.</summary>
     private static readonly Dictionary<string, string> Helps = new(StringComparer.Ordinal)
     {
-        ["acl-off"] = "Set `acl.enabled: true` and `acl.default_policy: deny` on all agents, and give them tokens.",
         ["address-of-another-host"] = "Use an address of this host.",
         ["advertise-address-guessed"] = "Set `advertise_addr` to the address that other agents use.",
         ["agent-without-acl"] = "Turn on ACLs on these agents too. If the servers deny by default, give each a token.",
-        ["api-unencrypted"] = "Set `ports.https`, and set `addresses.http` to 127.0.0.1.",
+        ["api-unencrypted"] = "Set `ports.https`, and move the callers there. Then set `addresses.http` to 127.0.0.1.",
         ["api-without-acl"] = "Turn on ACLs with `default_policy: deny`, or let the API listen only on 127.0.0.1.",
         ["auto-encrypt-role"] = MoveToRole,
         ["auto-encrypt-without-token"] = "Set `acl.tokens.agent` to a token with `node:write` for this node.",
         ["bootstrap-expect-count"] = ExpectServers,
         ["bootstrap-expect-differs"] = ExpectServers,
         ["datacenter-not-joined"] = "Add servers of the other datacenters to `retry_join_wan`.",
-        ["gossip-unencrypted"] = SetGossipKey,
-        ["invalid-gossip-key"] = SetGossipKey,
+        ["invalid-gossip-key"] = "Set `encrypt` on all agents to one key from `consul keygen`.",
         ["join-other-datacenter"] = JoinServers,
         ["key-not-for-role"] = MoveToRole,
         ["no-servers"] = JoinServers,
         ["path-collision"] = "Give each agent its own address, or its own paths.",
         ["retry-join-unreachable"] = JoinServers,
-        ["rpc-unencrypted"] = "Give all agents certificates. Then turn on `verify_outgoing` and `verify_incoming`.",
         ["single-join-address"] = JoinServers,
         ["token-not-for-role"] = MoveToRole,
         ["vault-path-shared"] = "Give each datacenter its own path.",
         ["wan-address-unreachable"] = "Set `advertise_addr_wan` to an address that other datacenters can reach.",
     };
+
+    /// <summary>
+    /// The same for rules with several causes, each with words of its message. The steps keep a running cluster up.
+    /// </summary>
+    private static readonly (string Rule, string Cause, string Help)[] HelpsByCause =
+    [
+        (
+            "acl-off",
+            "without ACLs",
+            "Set `acl.enabled: true` with `acl.default_policy: allow` on all agents. Give the agents and applications "
+                + "tokens, and then change the policy to `deny`."
+        ),
+        ("acl-off", "`default_policy`", "Give all agents and applications tokens. Then set `default_policy: deny`."),
+        (
+            "gossip-unencrypted",
+            "join the cluster",
+            "Set `encrypt` on all agents to one key from `consul keygen`. In a running cluster, begin with "
+                + "`encrypt_verify_outgoing` and `encrypt_verify_incoming` off, and turn them on in this order."
+        ),
+        (
+            "gossip-unencrypted",
+            "still send",
+            "Turn on `encrypt_verify_outgoing` on all agents. After that, turn on `encrypt_verify_incoming`."
+        ),
+        (
+            "gossip-unencrypted",
+            "still accept",
+            "When all agents have `encrypt_verify_outgoing`, remove `encrypt_verify_incoming: false`, and restart them."
+        ),
+        (
+            "rpc-unencrypted",
+            "without verified TLS",
+            "Give all agents certificates. Then turn on `verify_outgoing` and `verify_server_hostname`. When all "
+                + "agents have these, turn on `verify_incoming`."
+        ),
+        (
+            "rpc-unencrypted",
+            "without a certificate",
+            "When all agents have certificates and `verify_outgoing`, turn on `verify_incoming` on the servers."
+        ),
+        (
+            "rpc-unencrypted",
+            "`verify_server_hostname`",
+            "Give each server a certificate with the name `server.DATACENTER.DOMAIN`, which no client's certificate "
+                + "may have. Then turn on `verify_server_hostname` on all agents."
+        ),
+    ];
 
     /// <summary>Combines the findings of hosts that repeat a mistake, and rewrites their help.</summary>
     internal static ImmutableArray<Finding> Adapt(ImmutableArray<Finding> findings, ImmutableArray<ImportedHost> hosts)
@@ -53,8 +96,11 @@ public static partial class AgentFileFindings
     }
 
     /// <summary>A rule's help without the advice that needs an inventory. Null if nothing is left.</summary>
-    public static string? AdaptHelp(string rule, string? help)
+    public static string? AdaptHelp(string rule, string message, string? help)
     {
+        foreach (var row in HelpsByCause)
+            if (row.Rule == rule && message.Contains(row.Cause, StringComparison.Ordinal))
+                return row.Help;
         // A later sentence can depend on the one before it.
         var sentences = SentenceGap().Split(help ?? "").TakeWhile(s => !InventoryTerm().IsMatch(s));
         return Helps.GetValueOrDefault(rule) ?? (string.Join(' ', sentences) is [_, ..] rest ? rest : null);
@@ -67,7 +113,7 @@ public static partial class AgentFileFindings
         return first with
         {
             Message = others is [var next, ..] ? $"{first.Message} The same applies to {next}{more}." : first.Message,
-            Help = AdaptHelp(first.Rule, first.Help),
+            Help = AdaptHelp(first.Rule, first.Message, first.Help),
         };
     }
 

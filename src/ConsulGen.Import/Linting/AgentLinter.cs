@@ -53,10 +53,13 @@ public sealed class AgentLinter
         if (import.Hosts == 0 && findings.Findings.Count == 0)
             return null;
 
-        var hosts = Assumptions.AddReleases(import.Agents, new FindingBag(), release);
+        // What a file with a syntax error sets is unknown, so nothing can be said about the agents that may read it.
+        var broken = all.Where(f => f.Rule == ConfigText.SyntaxRule).Select(f => f.Span.Path).Distinct().ToList();
+        var readable = import.Agents.RemoveAll(host => broken.Exists(path => MayRead(host.Found, path)));
+        var hosts = Assumptions.AddReleases(readable, new FindingBag(), release);
         var skipped = OfInventories;
         // A file with a syntax error can hide a server.
-        if (!ShowsAllServers(hosts) || all.Exists(f => f.Rule == ConfigText.SyntaxRule))
+        if (!ShowsAllServers(hosts) || broken.Count > 0)
             skipped = skipped.Union(OfClusters).Union(OfAddresses);
         if (!hosts.All(h => Address.IsIP(h.Address)))
             skipped = skipped.Union(OfAddresses);
@@ -66,6 +69,11 @@ public sealed class AgentLinter
         var compilation = Compilation.ForAgentFiles(root, import.Files, findings, skipped, profile);
         return compilation with { Findings = AgentFileFindings.Adapt(compilation.Findings, hosts) };
     }
+
+    /// <summary>Tells whether a file is beside the agent's files, or elsewhere on its machine.</summary>
+    private static bool MayRead(FoundAgent agent, string path) =>
+        agent.Files.Any(f => f.DirectoryPath == ImportPath.ParentOf(path))
+        || agent.Location.Host == ImportPath.FromPath(ImportPath.ParentOf(path)).Host;
 
     /// <summary>Servers can share a file that has no address, and a directory can lack some servers.</summary>
     private static bool ShowsAllServers(ImmutableArray<ImportedHost> hosts) =>

@@ -20,6 +20,7 @@ public sealed record AgentSettings(string Version, bool EncryptsGossip, IReadOnl
         ("acl.enable_token_replication", "ACLTokenReplication"),
         ("acl.enabled", "ACLsEnabled"),
         ("addresses.dns", "DNSAddrs"),
+        ("addresses.grpc", "GRPCAddrs"),
         ("addresses.grpc_tls", "GRPCTLSAddrs"),
         ("addresses.http", "HTTPAddrs"),
         ("addresses.https", "HTTPSAddrs"),

@@ -44,16 +44,52 @@ public sealed record RaftPeer(string Node, string Address, bool Voter);
 
 public sealed record AutopilotHealth(int FailureTolerance, IReadOnlyList<ServerHealth> Servers);
 
-public sealed record ServerHealth(string Name, string SerfStatus, bool Healthy, string Version = "");
+/// <param name="LastIndex">Of its Raft log, when autopilot last asked it. That happens every two seconds.</param>
+public sealed record ServerHealth(
+    string Name,
+    string SerfStatus,
+    bool Healthy,
+    bool Leader,
+    long LastIndex,
+    string Version = ""
+);
 
 /// <param name="Id">Empty for most external nodes.</param>
-public sealed record CatalogNode(string Node, string Id, NodeMeta? Meta = null);
+/// <param name="TaggedAddresses">
+/// Null until the node's agent has synced, because the leader registers a member without them (1.7.3 and 1.21.4).
+/// </param>
+public sealed record CatalogNode(string Node, string Id, NodeMeta? Meta = null, NodeAddresses? TaggedAddresses = null)
+{
+    /// <summary>Whether a tool such as consul-k8s or consul-ecs updates and removes its services.</summary>
+    [JsonIgnore]
+    public bool IsOrchestrated => Meta is { Synthetic: "true" } or { Source: not null };
+
+    [JsonIgnore]
+    public bool IsExternal => Meta?.External == "true";
+}
+
+public sealed record NodeAddresses(string? Lan = null);
 
 /// <param name="External">"true" marks a node without an agent, by the convention of consul-esm.</param>
-public sealed record NodeMeta([property: JsonPropertyName("external-node")] string? External = null);
+/// <param name="Source">Set by tools that copy another catalog, such as that of Kubernetes.</param>
+/// <param name="Segment">Each agent sets it. It is empty outside the network segments of Consul Enterprise.</param>
+public sealed record NodeMeta(
+    [property: JsonPropertyName("external-node")] string? External = null,
+    [property: JsonPropertyName("synthetic-node")] string? Synthetic = null,
+    [property: JsonPropertyName("external-source")] string? Source = null,
+    [property: JsonPropertyName("consul-network-segment")] string? Segment = null
+);
 
 /// <param name="ServiceId">Empty for a check of the node.</param>
-public sealed record CriticalCheck(string Node, string ServiceId, string ServiceName);
+/// <param name="Definition">Tells consul-esm how to run the check. The checks of agents have an empty one.</param>
+public sealed record ObservedCheck(
+    string Node,
+    string ServiceId,
+    string ServiceName,
+    CheckDefinition? Definition = null
+);
+
+public sealed record CheckDefinition(string? Interval = null);
 
 public sealed record DiskUsage(double UsedPercent);
 
@@ -63,10 +99,13 @@ public sealed record AclLink(string Id, string Name)
     public const string Management = "00000000-0000-0000-0000-000000000001";
 }
 
+/// <param name="Description">Only a <see cref="PrivilegedToken"/> keeps it.</param>
 public sealed record ObservedToken(
     string AccessorId,
+    string? Description = null,
     IReadOnlyList<AclLink>? Policies = null,
     IReadOnlyList<AclLink>? Roles = null,
+    IReadOnlyList<TemplateLink>? TemplatedPolicies = null,
     string? AuthMethod = null,
     DateTimeOffset? ExpirationTime = null,
     bool Local = false,
@@ -76,7 +115,13 @@ public sealed record ObservedToken(
     public const string Anonymous = "00000000-0000-0000-0000-000000000002";
 }
 
-public sealed record ObservedRole(string Id, IReadOnlyList<AclLink>? Policies = null);
+public sealed record TemplateLink(string TemplateName);
+
+public sealed record ObservedRole(
+    string Id,
+    IReadOnlyList<AclLink>? Policies = null,
+    IReadOnlyList<TemplateLink>? TemplatedPolicies = null
+);
 
 /// <param name="LastSuccess">The year 1 if there was none. The same holds for <paramref name="LastError"/>.</param>
 public sealed record AclReplication(bool Enabled, bool Running, DateTimeOffset LastSuccess, DateTimeOffset LastError);
@@ -89,8 +134,26 @@ public sealed record ObservedIntention(
     string? SourcePeer = null
 );
 
-/// <param name="State">Only <c>ACTIVE</c> is connected.</param>
+/// <param name="State">Only <c>ACTIVE</c> can be connected.</param>
+/// <param name="StreamStatus">Null before Consul 1.14.</param>
 /// <param name="PassingImports">
 /// Not from the same answer: the number of imported services that look healthy. Null if they weren't read.
 /// </param>
-public sealed record Peering(string Name, string State, int? PassingImports = null);
+public sealed record Peering(
+    string Name,
+    string State,
+    PeeringActivity? StreamStatus = null,
+    int? PassingImports = null
+)
+{
+    /// <summary>Heartbeats come every 15 seconds. The rest allows for a clock that differs from ours.</summary>
+    private static readonly TimeSpan MaxSilence = TimeSpan.FromMinutes(5);
+
+    /// <summary>Tells whether the peer has sent nothing for a long time. False if that is unknown.</summary>
+    public bool IsSilent(DateTimeOffset now) =>
+        StreamStatus is { } stream
+        && !(now - stream.LastHeartbeat < MaxSilence)
+        && !(now - stream.LastReceive < MaxSilence);
+}
+
+public sealed record PeeringActivity(DateTimeOffset? LastHeartbeat = null, DateTimeOffset? LastReceive = null);

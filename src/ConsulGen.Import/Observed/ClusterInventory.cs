@@ -87,7 +87,10 @@ public sealed record ClusterInventory(string Text, Dictionary<string, string> Fi
             live.Tokens.Count == 0
                 ? []
                 : ["These tokens stay as they are:", .. Limit(live.Tokens).Select(t => "- " + t)];
-        var lines = live.Problems.Concat(notes).Concat(tokens).Select(line => SafeText.Sanitize(line) + "\n");
+        var keys = live.KeyNames.Select(name => "- " + name).ToList();
+        if (keys.Count > 0)
+            keys.Insert(0, "These keys stay as they are. To manage one, add it below `kv`:");
+        var lines = live.Problems.Concat([.. notes, .. tokens, .. keys]).Select(line => SafeText.Sanitize(line) + "\n");
         return new(Write(hosts, objects, comment + string.Concat(lines)), ListFiles(objects), objects.Count, notes);
     }
 

@@ -31,6 +31,13 @@ public sealed partial class LiveObjects(ApiReader read, string? directory)
         ("/initialize", "Patroni"),
     ];
 
+    public SecretGuess Secrets { get; init; } = new([]);
+
+    /// <summary>Whether to read only the names of keys, into <see cref="KeyNames"/>.</summary>
+    public bool SkipsValues { get; init; }
+
+    internal List<string> KeyNames { get; } = [];
+
     internal List<LiveObject> Objects { get; } = [];
 
     /// <summary>The title of each object that isn't imported, with the reason.</summary>
@@ -78,11 +85,25 @@ public sealed partial class LiveObjects(ApiReader read, string? directory)
             var paths = prefixes.Select(p =>
                 string.Join('/', p.TrimStart('/').Split('/').Select(Uri.EscapeDataString))
             );
+            if (SkipsValues)
+            {
+                ReadKeyNames([.. paths.Select(p => $"kv/{p}{Query(datacenter)}&keys")], place);
+                continue;
+            }
+
             var keys = List("the keys" + place, [.. paths.Select(p => $"kv/{p}{Query(datacenter)}&recurse")]);
             if (keys.Count == 0 && prefixes.Any())
                 LeftOut.Add(("keys" + place, "there are none with this prefix, or the token can't list them"));
             AddKeys([.. keys.DistinctBy(key => $"{key["Key"]}")], level, place);
         }
+    }
+
+    private void ReadKeyNames(IReadOnlyList<string> paths, string place)
+    {
+        var answers = read(paths);
+        Problems.AddRange(answers.Where(a => a.Problem is not null).Select(a => $"Can't read the keys. {a.Problem}"));
+        var names = answers.SelectMany(a => a.Value?.AsArray() ?? []).Select(name => $"{name}{place}");
+        KeyNames.AddRange(names.Distinct());
     }
 
     private static string Query(string datacenter) => "?dc=" + Uri.EscapeDataString(datacenter);
@@ -296,7 +317,7 @@ public sealed partial class LiveObjects(ApiReader read, string? directory)
                 $"{key["Session"]}".Length > 0 ? "a program has locked it"
                 : $"{key["Flags"]}" != "0" ? "it has flags, which an inventory can't set"
                 : !System.Text.Unicode.Utf8.IsValid(bytes) || NotText().IsMatch(text) ? "its value isn't plain text"
-                : name.Split('/').Any(SecretNames.IsName) || SecretWord().IsMatch(name) || LooksSecret(text) ? Secret
+                : Secrets.IsInKey(name, text) ? Secret
                 : null;
             var path = $"{directory}/kv{(level is [_, var datacenter] ? "/" + datacenter : "")}/{NameFile(name)}";
             var body = hasFile
@@ -322,7 +343,7 @@ public sealed partial class LiveObjects(ApiReader read, string? directory)
             Objects.Add(new LiveObject(title, path, body) { FileText = fileText });
     }
 
-    private static bool HasSecret(Value value) =>
+    private bool HasSecret(Value value) =>
         value switch
         {
             MapValue map => map.Entries.Any(e =>
@@ -332,12 +353,7 @@ public sealed partial class LiveObjects(ApiReader read, string? directory)
             _ => LooksSecret($"{value}"),
         };
 
-    private static bool LooksSecret(string text) =>
-        SecretNames.ContainsSecret(text)
-        || SecretForm().IsMatch(text)
-        || Field()
-            .Matches(text)
-            .Any(field => SecretNames.IsName(field.Groups[1].Value) || field.Groups[1].Value == "secret");
+    private bool LooksSecret(string text) => Secrets.IsIn(text);
 
     /// <summary>Without the empty values that mean nothing, and without what Consul sets itself.</summary>
     private static MapValue Convert(JsonObject json, bool isFree = false, bool dropsZero = false)
@@ -410,18 +426,4 @@ public sealed partial class LiveObjects(ApiReader read, string? directory)
     /// <summary>Control characters, and the byte order mark, which a file would lose.</summary>
     [GeneratedRegex(@"[\p{Cc}-[\t\r\n]]|\A\uFEFF")]
     private static partial Regex NotText();
-
-    [GeneratedRegex("secret|credential", RegexOptions.IgnoreCase | RegexOptions.CultureInvariant)]
-    private static partial Regex SecretWord();
-
-    /// <summary>A private key, a JWT, a token of Vault or Consul, a key of AWS, or a gossip key.</summary>
-    [GeneratedRegex(
-        @"PRIVATE KEY-----|\beyJ[\w-]{8,}\.eyJ|\bhv[sb]\.[\w-]{20}|\bAKIA[A-Z0-9]{16}"
-            + @"|\A\s*([0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}|[A-Za-z0-9+/]{22,}={1,2})\s*\z"
-    )]
-    private static partial Regex SecretForm();
-
-    /// <summary>The name of a field with a text, in JSON, YAML, HCL or an INI file.</summary>
-    [GeneratedRegex("""(?<![\w/-])([\w-]{4,64})["']?[ \t]*[:=][ \t]*["']?[^\s"'{\[$]""")]
-    private static partial Regex Field();
 }

@@ -7,7 +7,7 @@ namespace ConsulGen.Import;
 /// <param name="Datacenters">That of the agent at the given address comes first.</param>
 public sealed record ObservedCluster(int Format, DateTimeOffset Time, IReadOnlyList<ObservedDatacenter> Datacenters)
 {
-    public const int CurrentFormat = 1;
+    public const int CurrentFormat = 2;
 
     /// <summary>All datacenters share them. See <see cref="ObservedEntries"/> for what is left out.</summary>
     public required Answer<IReadOnlyList<JsonObject>> ConfigEntries { get; init; }
@@ -42,12 +42,25 @@ public sealed record ObservedDatacenter(string Name)
 
     public required Answer<IReadOnlyList<string>> Services { get; init; }
 
-    public required Answer<IReadOnlyList<CriticalCheck>> CriticalChecks { get; init; }
+    public required Answer<IReadOnlyList<ObservedCheck>> CriticalChecks { get; init; }
+
+    /// <summary>The passing checks of services on nodes that are neither members nor orchestrated.</summary>
+    public required Answer<IReadOnlyList<ObservedCheck>> AgentlessChecks { get; init; }
+
+    /// <summary>Where the catalog's nodes differ from the members.</summary>
+    public required Answer<IReadOnlyList<Mismatch>> Mismatches { get; init; }
+
+    /// <summary>The followers that autopilot calls healthy, but that didn't reach an index of the leader.</summary>
+    public required Answer<IReadOnlyList<string>> StalledServers { get; init; }
 
     /// <summary>In a secondary datacenter, only its local tokens.</summary>
     public required Answer<TokenList> Tokens { get; init; }
 
-    public required Answer<IReadOnlyList<ObservedRole>> Roles { get; init; }
+    /// <summary>Those of <see cref="Tokens"/> that can write ACLs. With a problem too, there can be more.</summary>
+    public required Answer<IReadOnlyList<PrivilegedToken>> PrivilegedTokens { get; init; }
+
+    /// <summary>The auth methods of the type jwt.</summary>
+    public required Answer<IReadOnlyList<ObservedAuthMethod>> AuthMethods { get; init; }
 
     public required Answer<IReadOnlyList<Grant>> AnonymousGrants { get; init; }
 
@@ -59,7 +72,62 @@ public sealed record ObservedDatacenter(string Name)
     public required Answer<IReadOnlyList<ObservedIntention>> Intentions { get; init; }
 
     public required Answer<IReadOnlyList<Peering>> Peerings { get; init; }
+
+    /// <summary>Creates a datacenter that has the same problem in all answers but the leader.</summary>
+    public static ObservedDatacenter CreateUnknown(string name, Answer<string> leader, string problem) =>
+        new(name)
+        {
+            Leader = leader,
+            Members = new(Problem: problem),
+            RaftPeers = new(Problem: problem),
+            Agents = [],
+            Autopilot = new(Problem: problem),
+            Nodes = new(Problem: problem),
+            Services = new(Problem: problem),
+            CriticalChecks = new(Problem: problem),
+            AgentlessChecks = new(Problem: problem),
+            Mismatches = new(Problem: problem),
+            StalledServers = new(Problem: problem),
+            Tokens = new(Problem: problem),
+            PrivilegedTokens = new(Problem: problem),
+            AuthMethods = new(Problem: problem),
+            AnonymousGrants = new(Problem: problem),
+            Replication = new(Problem: problem),
+            MeshCertificates = new(Problem: problem),
+            Intentions = new(Problem: problem),
+            Peerings = new(Problem: problem),
+        };
 }
+
+/// <summary>A difference between the catalog and an agent that lasted longer than a sync takes.</summary>
+/// <param name="Name">Of a node, or the ID of a service or check.</param>
+public sealed record Mismatch(MismatchKind Kind, string Name);
+
+[JsonConverter(typeof(JsonStringEnumConverter<MismatchKind>))]
+public enum MismatchKind
+{
+    /// <summary>A live member that has never written its node.</summary>
+    NeverSynced,
+
+    /// <summary>A node that an agent has written, which is no longer a member.</summary>
+    AgentGone,
+
+    /// <summary>A service or check that only its agent has.</summary>
+    NotInCatalog,
+
+    /// <summary>A service or check that its agent no longer has.</summary>
+    OnlyInCatalog,
+
+    /// <summary>A check with another status in the catalog, or a service with another address or port.</summary>
+    Outdated,
+}
+
+/// <param name="Description">Empty if it has none, or if it seems to contain a secret.</param>
+/// <param name="WritesAllKeys">False for a token with a purpose such as snapshots or replication.</param>
+public sealed record PrivilegedToken(string AccessorId, string Description, bool WritesAllKeys);
+
+/// <param name="Claims">The claims of a JWT that it maps.</param>
+public sealed record ObservedAuthMethod(string Name, bool TokensExpire, IReadOnlyList<string> Claims);
 
 /// <summary>What only an agent itself can tell.</summary>
 public sealed record ObservedAgent(string Name, bool IsServer)
@@ -73,6 +141,9 @@ public sealed record ObservedAgent(string Name, bool IsServer)
     /// That of the RPC port and those of its CAs, and the same for HTTPS if the agent was asked there.
     /// </summary>
     public required Answer<IReadOnlyList<Certificate>> Certificates { get; init; }
+
+    /// <summary>Where its services and checks differ from the catalog.</summary>
+    public required Answer<IReadOnlyList<Mismatch>> Mismatches { get; init; }
 
     public required Answer<ServerGauges> Gauges { get; init; }
 

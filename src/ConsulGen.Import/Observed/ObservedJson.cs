@@ -38,9 +38,7 @@ public static class ObservedJson
             // The parser doesn't decode the texts of free-form JSON, so a broken one would fail later.
             foreach (var entry in cluster?.ConfigEntries.Value ?? [])
                 entry.ToJsonString();
-            return cluster is { Format: ObservedCluster.CurrentFormat, Datacenters: [{ Members.Value: not null }, ..] }
-                ? cluster
-                : null;
+            return cluster is { Format: ObservedCluster.CurrentFormat, Datacenters: [_, ..] } ? cluster : null;
         }
         catch (Exception e) when (e is JsonException or InvalidOperationException or ArgumentException)
         {

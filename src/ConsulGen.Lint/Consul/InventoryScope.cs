@@ -21,6 +21,9 @@ internal static class InventoryScope
         ShowsAllDatacenters(topology)
         && topology.Agents.All(a => a.IsManaged && a.Apps.All(app => app.Preset == AppPreset.Envoy));
 
+    /// <summary>False for an imported cluster, which keeps the objects that you delete from its inventory.</summary>
+    public static bool ShowsAllObjects(Topology topology) => !topology.IsImported;
+
     /// <summary>False if the datacenter's servers are elsewhere, or if something else configures them.</summary>
     public static bool ShowsServers(Datacenter datacenter) =>
         !datacenter.Servers.IsEmpty && datacenter.Servers.All(s => s.IsManaged);

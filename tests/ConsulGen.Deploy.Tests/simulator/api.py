@@ -165,7 +165,11 @@ class Call:
         if what == "connect":
             return OK if self.datacenter.can_sign() else (500, "CA is uninitialized")
         if what == "services":
-            return 200, dict(services)
+            return 200, {**{name: {"Service": name} for name in self.agent.loaded.host.services}, **services}
+        if what == "checks":
+            statuses = {f"service:{name}": check.status for name, check in self.agent.checks.items()}
+            statuses.update({"_node_maintenance": "critical"} if self.agent.data.maintenance else {})
+            return 200, {name: {"CheckID": name, "Status": status} for name, status in statuses.items()}
         if what == "service" and names[0] == "register":
             if not isinstance(self.body.get("Port", 0), int):
                 return 400, "Request decode failed"

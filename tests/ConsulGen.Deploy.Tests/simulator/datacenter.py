@@ -250,6 +250,7 @@ class Datacenter:
                 node["Services"] = {name: {"Service": name} for name in names}
                 node["Services"].update(agent.data.external_services)
                 node["Meta"] = agent.loaded.meta
+                node["TaggedAddresses"] = {"lan": agent.host.address}
                 node["Maintenance"] = agent.data.maintenance
                 node["Checks"] = {service: check.status for service, check in agent.checks.items()}
 

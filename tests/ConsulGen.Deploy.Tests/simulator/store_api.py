@@ -42,7 +42,8 @@ class StoreCall(Call):
             node = nodes.get(name.lower())
             return 200, node and {"Node": {"ID": node["ID"]}, "Services": node["Services"]}
         selected = [key for key, node in nodes.items() if what == "nodes" or name in node["Services"]]
-        return 200, [{"Node": key, "ModifyIndex": 1, **nodes[key]} for key in selected]
+        unsynced = {"ModifyIndex": 1, "Meta": None, "TaggedAddresses": None}
+        return 200, [{"Node": key, **unsynced, **nodes[key]} for key in selected]
 
     def answer_health(self, what: str, name: str) -> Answer:
         nodes = self.open_store().nodes

@@ -64,6 +64,7 @@ public sealed class LiveAuditTests
         var secrets = answers.Values.SelectMany(a =>
             Regex.Matches(a.Body, @"planted|(?<=""SecretID"":"")[-0-9a-f]{36}")
         );
+        Assert.Contains("(laptop of Ann)", outputs[0].Out, StringComparison.Ordinal);
         Assert.Contains(secrets, secret => secret.Value != "planted");
         Assert.All(secrets, secret => Assert.DoesNotContain(secret.Value, printed, StringComparison.Ordinal));
         Assert.Equal(
@@ -320,7 +321,7 @@ public sealed class LiveAuditTests
         agents.Kill("acceptor");
         var report = WaitForFindings(agents, variables, ["peering-down"], $"peering-{version}");
         Assert.Contains(
-            "A peering is FAILING, but 1 imported service still looks healthy.",
+            "A peering is FAILING. 1 imported service still looks healthy.",
             $"{report}",
             StringComparison.Ordinal
         );
@@ -393,7 +394,7 @@ public sealed class LiveAuditTests
                     ca.ExportCertificatePem()
                 )}}, private_key = {{Quote(ca.KeyPem())}} } }
                 checks {
-                  name = "login", http = "http://127.0.0.1:1/?planted-query", interval = "1h"
+                  name = "login", http = "http://127.0.0.1:1/?planted-query", interval = "1h", token = "{{Root}}"
                   header { Authorization = ["planted-header"] }
                 }
                 """
@@ -416,8 +417,10 @@ public sealed class LiveAuditTests
         agents.Call(
             "s1",
             "acl/token",
-            """{"Description": "planted-text", "Policies": [{"Name": "global-management"}]}"""
+            """{"Description": "for CI, password=planted", "Policies": [{"Name": "global-management"}]}"""
         );
+        agents.Call("s1", "acl/policy", """{"Name": "harmless", "Rules": "acl = \"write\""}""");
+        agents.Call("s1", "acl/token", """{"Description": "laptop of Ann", "Policies": [{"Name": "harmless"}]}""");
         agents.Call("s1", "acl/token", """{"Roles": [{"Name": "admins"}]}""");
         agents.Call("s1", "kv/app/password", "planted-value");
         agents.Call(
@@ -460,6 +463,7 @@ public sealed class LiveAuditTests
             "orphaned-services",
             "remote-exec-enabled",
             "rpc-unencrypted",
+            "script-checks-over-api",
             "script-checks-without-token",
             "single-server",
         ];
@@ -503,7 +507,7 @@ public sealed class LiveAuditTests
             agents.Call("s1", "acl/login", login, "POST");
     }
 
-    private static string CreateToken(LoopbackAgents agents, string rules, string agent = "s1", string? secret = null)
+    internal static string CreateToken(LoopbackAgents agents, string rules, string agent = "s1", string? secret = null)
     {
         var name = "p" + Convert.ToHexStringLower(RandomNumberGenerator.GetBytes(4));
         agents.Call(agent, "acl/policy", $$"""{"Name": "{{name}}", "Rules": {{Quote(rules)}}}""");

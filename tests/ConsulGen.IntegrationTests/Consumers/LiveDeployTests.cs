@@ -102,6 +102,7 @@ public sealed class LiveDeployTests(ITestOutputHelper log)
     [LabTheory("dig", "unbound")]
     [ConsulSince("1.21.4", "pools", "pools")]
     [ConsulSince("1.21.4", "pools-mixed", "pools-mixed")]
+    [ConsulSince("1.21.4", "pools-proxy", "pools-proxy")]
     [ConsulSince("1.21.4", "pools-reboot", "pools")]
     [ConsulSince("1.21.4", "pools-restore", "pools")]
     [ConsulSince("1.21.4", "pools-rotation", "pools")]

@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Diagnostics;
 
 namespace ConsulGen.Tests.Consumers;
@@ -8,7 +9,7 @@ internal sealed class LoopbackAgents(string version) : IDisposable
     /// <summary>The management token. All secrets of these tests contain the word "planted".</summary>
     public const string Root = "planted-management-token";
 
-    private readonly Dictionary<string, (Process Process, string Address)> _agents = [];
+    private readonly ConcurrentDictionary<string, (Process Process, string Address)> _agents = [];
     private readonly HttpClient _http = new(new SocketsHttpHandler { UseProxy = false });
     private readonly string _network = $"127.{Random.Shared.Next(100, 250)}.{Random.Shared.Next(250)}.";
 
@@ -26,6 +27,8 @@ internal sealed class LoopbackAgents(string version) : IDisposable
             """;
 
     public string AddressOf(string name) => _agents[name].Address;
+
+    public int ProcessOf(string name) => _agents[name].Process.Id;
 
     /// <param name="settings">In HCL.</param>
     /// <param name="launcher">A command that gets Consul's command line as its arguments.</param>

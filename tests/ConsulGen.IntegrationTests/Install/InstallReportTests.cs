@@ -111,6 +111,26 @@ public sealed class InstallReportTests : IDisposable
     }
 
     [ConsumerFact("bash")]
+    public void a_takeover_names_services_that_stop_and_modes_that_change_and_a_rollback_restores_the_modes()
+    {
+        const UnixFileMode Open = (UnixFileMode)0b111_101_101;
+        _host.Write("/opt/consul/serf/local.snapshot", "");
+        _host.Write("/etc/consul.d/shop.json", """{"service": {"name": "shop"}}""");
+        _host.Write("/etc/consul.d/old.hcl", "enable_central_service_config = true");
+        File.SetUnixFileMode(_host.Root + "/opt/consul", Open);
+
+        var problems = string.Join('\n', Check("problem"));
+        Assert.Matches("the directory /opt/consul changes, .*mode 755 -> 750", problems);
+        Assert.Matches("services and checks of /etc/consul.d/shop.json stop working", problems);
+        Assert.DoesNotContain("old.hcl", problems, StringComparison.Ordinal);
+
+        Succeed("apply", "--keep-rollback");
+        Assert.NotEqual(Open, File.GetUnixFileMode(_host.Root + "/opt/consul"));
+        Succeed("rollback");
+        Assert.Equal(Open, File.GetUnixFileMode(_host.Root + "/opt/consul"));
+    }
+
+    [ConsumerFact("bash")]
     public void says_whether_only_the_firewall_changes()
     {
         const string Client = "dc1: { clients: { hosts: { c1: { address: 10.0.7.7 } } },";

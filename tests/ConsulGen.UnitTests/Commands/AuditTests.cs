@@ -7,6 +7,8 @@ public sealed class AuditTests : IDisposable
 {
     private const string ReadsKeyX = """{"Source":"a","Kind":"key","Access":"read","Label":"x"}""";
 
+    private const string Settings = "0.Agents.0.Settings.Value.Values.";
+
     private static readonly string Recordings = Path.Join(Cases.DirectoryPath, "audit");
 
     private readonly ScratchDirectory _directory = new();
@@ -77,6 +79,28 @@ public sealed class AuditTests : IDisposable
         """[{"Name":"p","State":"PENDING"}]"""
     )]
     [InlineData(
+        "peering-down",
+        "0.Peerings.Value",
+        """[{"Name":"p","State":"ACTIVE","StreamStatus":{"LastHeartbeat":"NOW+0","LastReceive":"NOW-1"}}]""",
+        """[{"Name":"p","State":"ACTIVE","StreamStatus":{"LastReceive":"NOW-1"}}]"""
+    )]
+    [InlineData("rpc-unencrypted", Settings + "tls.internal_rpc.verify_server_hostname", "\"true\"", "\"false\"")]
+    [InlineData("acl-off", Settings + "acl.down_policy", "\"deny\"", "\"allow\"")]
+    [InlineData("script-checks-over-api", Settings + "enable_script_checks", "\"false\"", "\"true\"")]
+    [InlineData("old-tls-version", Settings + "tls.https.tls_min_version", "\"TLSv1_2\"", "\"TLSv1_1\"")]
+    [InlineData(
+        "default-token-privileged",
+        "0.Agents.0.DefaultGrants.Value",
+        """[{"Source":"a","Kind":"service","Access":"write","Label":"web-","IsPrefix":true}]""",
+        """[{"Source":"a","Kind":"service","Access":"write","Label":"","IsPrefix":true}]"""
+    )]
+    [InlineData(
+        "nomad-tokens-expire",
+        "0.AuthMethods.Value",
+        """[{"Name":"jobs","TokensExpire":true,"Claims":["repository"]}]""",
+        """[{"Name":"jobs","TokensExpire":true,"Claims":["nomad_job_id"]}]"""
+    )]
+    [InlineData(
         "anonymous-token-reads-keys",
         "0.AnonymousGrants.Value",
         $$"""[{{ReadsKeyX}}, {"Source":"b","Kind":"key","Access":"deny","Label":"x"}]""",
@@ -142,6 +166,31 @@ public sealed class AuditTests : IDisposable
 
         static AuditReport Check(JsonNode cluster) =>
             Auditor.Run(ObservedJson.Parse(Encoding.UTF8.GetBytes(cluster.ToJsonString()))!, new HashSet<string>());
+    }
+
+    [Theory]
+    [InlineData("encrypt_verify_incoming", "remove `encrypt_verify_incoming: false`")]
+    [InlineData("encrypt_verify_outgoing", "Turn on `encrypt_verify_outgoing`")]
+    [InlineData("tls.internal_rpc.verify_incoming", "turn on `verify_incoming` on the servers")]
+    [InlineData("tls.internal_rpc.verify_server_hostname", "certificate with the name `server.DATACENTER.DOMAIN`")]
+    public void each_cause_has_its_own_help(string setting, string help)
+    {
+        var file = Edit(PathOf("federation-1.21.4"), c => Set(c["Datacenters"]!, Settings + setting, "false"));
+        Assert.Contains(help, Tool.Run("audit", file).Out, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("1.7.3")]
+    [InlineData("1.21.4")]
+    public void an_outage_gets_no_advice_that_needs_a_leader(string version) =>
+        Assert.DoesNotMatch("remove-peer|tokens.replication", Tool.Run("audit", PathOf("outage-" + version)).Out);
+
+    [Fact]
+    public void replication_is_not_blamed_while_the_primary_datacenter_is_off()
+    {
+        var file = Edit(PathOf("federation-1.21.4"), c => c["Datacenters"]![0]!["Leader"]!["Value"] = "");
+        var report = Tool.Run("audit", file).Out;
+        Assert.Matches("Not checked: acl-replication-stalled on dc2. .* dc1 is unavailable", report);
     }
 
     [Fact]
@@ -270,7 +319,10 @@ public sealed class AuditTests : IDisposable
     /// <param name="path">Names and indexes with dots. The index after the last one adds an item.</param>
     private static void Set(JsonNode node, string path, JsonNode value)
     {
-        var steps = path.Split('.');
+        // The name of a setting has dots of its own.
+        string[] steps = path.Split(".Values.") is [var start, var key]
+            ? [.. start.Split('.'), "Values", key]
+            : path.Split('.');
         foreach (var step in steps[..^1])
             node = (int.TryParse(step, out var index) ? node[index] : node[step])!;
         if (!int.TryParse(steps[^1], out var last))

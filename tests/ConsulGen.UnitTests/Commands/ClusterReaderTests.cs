@@ -39,7 +39,7 @@ public sealed class ClusterReaderTests : IDisposable
         {
             for (var i = 0; i < 500; i++)
             {
-                var copy = list[0]!.DeepClone();
+                var copy = list.AsArray()[^1]!.DeepClone();
                 copy[name] = $"copy{i}";
                 copy["Tags"]?["role"] = "node";
                 list.AsArray().Add(copy);
@@ -100,6 +100,65 @@ public sealed class ClusterReaderTests : IDisposable
     }
 
     [Fact]
+    public void a_policy_for_each_client_needs_a_limited_number_of_requests()
+    {
+        using var consul = new RecordedConsul();
+        consul.Faults["acl/policy/agent"] = stream => StandInServer.Send(stream, 200, """{"Rules": ""}""");
+        for (var i = 0; i < 500; i++)
+        {
+            var token = $$"""{"AccessorID": "{{i}}", "Policies": [{"ID": "agent{{i}}", "Name": "web{{i}}"}]}""";
+            consul["acl/tokens"].AsArray().Add(JsonNode.Parse(token));
+        }
+
+        Assert.Matches("Not checked: many-management-tokens. Tokens use 5", consul.Audit().Out);
+        Assert.Equal(20, consul.Server.Requests.Count(r => r.Path.Contains("policy/agent", StringComparison.Ordinal)));
+    }
+
+    [Theory]
+    [InlineData(1, false)]
+    [InlineData(4, false)]
+    [InlineData(99, true)]
+    public void a_difference_from_the_catalog_counts_only_if_it_lasts(int looks, bool isReported)
+    {
+        using var consul = new RecordedConsul();
+        var count = 0;
+        consul.Faults["agent/services"] = stream =>
+            StandInServer.Send(stream, 200, ++count <= looks ? """{"web": {"ID": "web"}}""" : "{}");
+
+        Assert.Equal(isReported, consul.Audit().Out.Contains("services and checks: s1/web", StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public void metrics_with_a_nan_are_read_again()
+    {
+        using var consul = new RecordedConsul();
+        var (count, metrics) = (0, consul["agent/metrics"].ToJsonString());
+        consul.Faults["agent/metrics"] = stream =>
+            ++count < 5
+                ? StandInServer.Send(stream, 500, "json: unsupported value: NaN")
+                : StandInServer.Send(stream, 200, metrics);
+
+        Assert.Contains("warning  large-kv-store", consul.Audit().Out, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void the_agents_behind_a_load_balancer_keep_their_own_settings()
+    {
+        using var consul = new RecordedConsul();
+        var other = consul["agent/self"].DeepClone();
+        (other["Config"]!["NodeName"], other["DebugConfig"]!["DisableRemoteExec"]) = ("a1", true);
+        var (count, answers) = (0, (string[])[other.ToJsonString(), consul["agent/self"].ToJsonString()]);
+        consul.Faults["agent/self"] = stream =>
+            StandInServer.Send(stream, 200, answers[Interlocked.Increment(ref count) % 2]);
+
+        var report = consul.Audit().Out;
+
+        Assert.Matches("remote-exec-enabled\n.*\n +configured on: s1\n", report);
+        Assert.Matches("Not checked: .* on a1, s1. CONSUL_HTTP_ADDR leads to several agents", report);
+        Assert.DoesNotContain("error    default-token-privileged", report, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void a_refused_request_is_not_checked()
     {
         using var consul = new RecordedConsul();
@@ -157,7 +216,7 @@ public sealed class ClusterReaderTests : IDisposable
         (consul.Variables["CONSUL_HTTP_AUTH"], consul.Variables["CONSUL_HTTP_SSL_VERIFY"]) = ("user:planted", "false");
 
         Assert.Matches(
-            "remote-script-checks, .* on s2. The certificate of .* is not from a trusted CA",
+            "Not checked: .* on s2. The certificate of .* is not from a trusted CA",
             consul.Audit().Out
         );
         Assert.Empty(peer.Server.Requests);

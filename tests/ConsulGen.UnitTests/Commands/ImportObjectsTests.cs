@@ -9,13 +9,19 @@ public sealed class ImportObjectsTests
         ("datacenters", MapValue.InOrder(("dc1", MapValue.Empty), ("dc2", MapValue.Empty)))
     );
 
-    private static ClusterInventory Import(params (string Path, string Json)[] answers)
+    private static ClusterInventory Import(params (string Path, string Json)[] answers) => Import(false, answers);
+
+    private static ClusterInventory Import(bool skipsValues, params (string Path, string Json)[] answers)
     {
         var known = answers.ToDictionary(a => a.Path, a => a.Json);
         var live = new LiveObjects(
             paths => [.. paths.Select(p => new Answer<JsonNode>(JsonNode.Parse(known.GetValueOrDefault(p, "[]"))))],
             "files"
-        );
+        )
+        {
+            Secrets = new SecretGuess(["planted-in-use"]),
+            SkipsValues = skipsValues,
+        };
         live.Read(["dc1", "dc2"], ["app"], hasAcls: true);
         return ClusterInventory.Create(Hosts, "", live);
     }
@@ -82,6 +88,28 @@ public sealed class ImportObjectsTests
     [InlineData("app/settings", "{\"apiKey\": \"planted\"}")]
     [InlineData("app/id", "0a1b2c3d-0000-4000-8000-000000000000")]
     [InlineData("app/tls", "-----BEGIN EC PRIVATE KEY-----\nplanted")]
+    [InlineData("app/db/pw", "planted")]
+    [InlineData("app/db/pwd", "planted")]
+    [InlineData("app/dbPassword2", "planted")]
+    [InlineData("app/stripe_key", "planted")]
+    [InlineData("app/session/salt", "planted")]
+    [InlineData("app/cache", "redis://:planted@cache:6379")]
+    [InlineData("app/db", "postgres://app:plan/ted@db/app")]
+    [InlineData("app/db", "Server=db;Uid=app;Pwd=planted;")]
+    [InlineData("app/db", "app:planted@tcp(db:3306)/app")]
+    [InlineData("app/db", "jdbc:mysql://db/app?user=app&password=planted")]
+    [InlineData("app/db", "<db><password>planted</password></db>")]
+    [InlineData("app/settings", "db.pass = planted")]
+    [InlineData("app/settings", "export JWT_SECRET=planted")]
+    [InlineData("app/settings", "{\"config\": \"{\\\"pw\\\": \\\"planted\\\"}\"}")]
+    [InlineData("app/header", "Bearer plantedplanted")]
+    [InlineData("app/users", "admin:$apr1$planted$planted")]
+    [InlineData("app/git", "ghp_" + "plantedplantedplanted")]
+    [InlineData("app/alerts", "https://hooks.slack.com/services/planted")]
+    [InlineData("app/errors", "https://plantedplantedplanted@sentry.example/1")]
+    [InlineData("app/mail", "0123456789abcdef0123456789abcdef")]
+    [InlineData("app/seed", "x7Kq2mZ9vB4nR8tL1wYc5HdF")]
+    [InlineData("app/note", "ask with planted-in-use")]
     public void a_key_that_looks_secret_is_named_and_left_out(string name, string value)
     {
         var inventory = ImportKey(name, value);
@@ -94,6 +122,10 @@ public sealed class ImportObjectsTests
     [Theory]
     [InlineData("True")]
     [InlineData("0640")]
+    [InlineData("https://shop.example.org:8443/v2/Orders?page=1")]
+    [InlineData("postgres://app@db.service.consul:5432/app")]
+    [InlineData("org.example.billing.InvoiceNumberGeneratorV2")]
+    [InlineData("{\"cache_key\": \"orders\", \"password_file\": \"/run/db\", \"timeout\": 30}")]
     [InlineData("${HOME} and $${HOME}")]
     [InlineData("two\r\nlines: ${x}")]
     public void a_value_stays_as_it_is_in_its_own_datacenter(string value)
@@ -106,6 +138,19 @@ public sealed class ImportObjectsTests
             read: (path, _) => new FileResult(new SourceText(path, inventory.Files[path]))
         );
         Assert.Equal([("dc2", value)], compilation.Topology!.KvPairs.Select(pair => (pair.Datacenter, pair.Value)));
+    }
+
+    [Fact]
+    public void can_list_the_names_of_keys_without_their_values()
+    {
+        var inventory = Import(
+            skipsValues: true,
+            ("kv/app?dc=dc2&keys", """["app/a"]"""),
+            ("kv/app?dc=dc2&recurse", """[{"Key": "app/a", "Flags": 0, "Value": "eA=="}]""")
+        );
+
+        Assert.Equal(0, inventory.Objects);
+        Assert.Contains("# - app/a in dc2\n", inventory.Text, StringComparison.Ordinal);
     }
 
     [Theory]

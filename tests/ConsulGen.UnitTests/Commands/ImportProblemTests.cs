@@ -47,6 +47,43 @@ public class ImportProblemTests
         Assert.NotNull(Import(("a.hcl", Server)).WithKnownRelease.Compilation.Build());
 
     [Fact]
+    public void a_directory_that_the_new_unit_does_not_read_is_a_to_do_and_the_next_step()
+    {
+        using var scratch = new ScratchDirectory();
+        scratch.Write("old/oak/etc/consul.d/a.hcl", Server);
+        scratch.Write("old/oak/srv/app/consul.d/shop.json", """{"service": {"name": "shop", "port": 80}}""");
+        scratch.Write(
+            "old/oak/etc/systemd/system/consul.service",
+            "[Service]\nExecStart=/usr/bin/consul agent -config-dir=/etc/consul.d -config-dir=/srv/app/consul.d\n"
+        );
+
+        var notes = CurrentDirectory.Run(scratch.Path, "import", "old", "-o", "prod.yml").Error;
+
+        Has("consulgen:todo Files that applications write to /srv/app/consul.d", File.ReadAllText(scratch["prod.yml"]));
+        Assert.Matches("\nNext, resolve these to-dos in prod.yml.*\n  - Files that .*\n.*\nAfter that, take", notes);
+    }
+
+    [Theory]
+    [InlineData("", "", "0750")]
+    [InlineData("mode = \"0660\"", "", "0750")]
+    [InlineData("mode = \"0666\"", "", "0751")]
+    [InlineData("mode = \"0660\" group = \"1001\"", "", "0751")]
+    [InlineData("", "RuntimeDirectoryMode=0775", "0775")]
+    public void those_who_may_use_a_socket_can_enter_its_directory(string socket, string directive, string mode)
+    {
+        var import = Import(
+            ("a.hcl", $"{Server}addresses {{ http = \"unix:///run/consul/http.sock\" }} unix_sockets {{ {socket} }}"),
+            ("consul.service", $"[Service]\nUser=consul\nExecStart=/usr/bin/consul agent -config-dir=.\n{directive}")
+        );
+
+        var text = string.Concat(import.WithKnownRelease.Compilation.Build()!.Files.Select(f => f.Content.Text));
+
+        Assert.Matches($"\nRuntimeDirectoryMode=0?{mode[1..]}\n", text);
+        Has($"directory={mode} consul consul /run/consul\n", text);
+        Has("directory=0750 consul consul /srv/consul\n", text);
+    }
+
+    [Fact]
     public void one_token_with_several_purposes_is_one_secret()
     {
         const string Token = "\"5f0c1a6e-3b7d-4c58-9e21-7a4d8b6f0c33\"";

@@ -50,6 +50,35 @@ public sealed class LintAgentFilesTests : IDisposable
     }
 
     [Theory]
+    [InlineData("consul.d", "", false)]
+    [InlineData("consul.d", "server = false", true)]
+    [InlineData("configs", "", true)]
+    public void files_are_one_agent_or_the_guess_is_named(string directory, string role, bool areSeveral)
+    {
+        _scratch.Write($"a/{directory}/consul.hcl", "data_dir = \"/opt/consul\" bind_addr = \"10.0.0.1\"");
+        _scratch.Write($"a/{directory}/server.hcl", "server = true bootstrap_expect = 1 client_addr = \"0.0.0.0\"");
+        _scratch.Write($"a/{directory}/client.hcl", "enable_script_checks = true " + role);
+
+        var result = Lint("a");
+
+        Assert.Equal(!areSeveral, result.Out.Contains("remote-script-checks", StringComparison.Ordinal));
+        Assert.Equal(areSeveral, Regex.IsMatch(result.Error, "guesses that client.hcl, server.hcl"));
+    }
+
+    [Fact]
+    public void an_agent_with_an_unreadable_file_gets_only_the_syntax_error()
+    {
+        const string open = "client_addr = \"0.0.0.0\"";
+        _scratch.Write("hosts/s1/open.hcl", open);
+        _scratch.Write("hosts/s2/open.hcl", open);
+        _scratch.Write("hosts/s2/acl.hcl", "retry_join = [{{ members }}]\nacl { enabled = true }");
+
+        var findings = Regex.Matches(Lint("hosts").Out, @"(?m)^hosts/(\w+).*?: \w+ ([\w-]+):");
+
+        Assert.Equal(["s1 api-without-acl", "s2 config-syntax"], findings.Select(f => $"{f.Groups[1]} {f.Groups[2]}"));
+    }
+
+    [Theory]
     [InlineData("", "Type=notify", "s/consul.service:3:1: warning override-breaks-agent")]
     [InlineData("retry_join = [\"a\", \"b\"]", "Type=notify", null)]
     [InlineData("retry_join = [\"a\", \"b\"]", "WatchdogSec=30", "3:1: warning override-breaks-agent")]

@@ -34,7 +34,8 @@ internal sealed class RecordedConsul : IDisposable
     public JsonNode this[string path] =>
         _answers.First(a => a.Key.StartsWith("/v1/" + path, StringComparison.Ordinal)).Value.Body!;
 
-    public ProgramResult Audit(params string[] options) => Tool.RunIn(Variables, ["audit", .. options]);
+    public ProgramResult Audit(params string[] options) =>
+        Tool.RunIn(Variables, ["audit", .. options], new ImpatientClock());
 
     public void Dispose() => Server.Dispose();
 
@@ -47,5 +48,12 @@ internal sealed class RecordedConsul : IDisposable
             return fault(stream);
         var (status, body) = _answers.GetValueOrDefault(request.Key, (404, "not recorded"));
         return StandInServer.Send(stream, status, status == 200 ? body!.ToJsonString() : $"{body}");
+    }
+
+    /// <summary>Shortens the pauses before a second look, but not the timeout of a request.</summary>
+    private sealed class ImpatientClock : TimeProvider
+    {
+        public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period) =>
+            base.CreateTimer(callback, state, dueTime.TotalSeconds is > 0 and < 30 ? dueTime / 1000 : dueTime, period);
     }
 }

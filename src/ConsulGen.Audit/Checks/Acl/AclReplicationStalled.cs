@@ -15,15 +15,21 @@ internal sealed class AclReplicationStalled : AuditCheck
             .Where(a => a.IsServer)
             .Select(a => a.Settings.Value?["primary_datacenter"])
             .FirstOrDefault(name => name is not null);
-        var isStalled = replication.Enabled
-            ? !replication.Running
-                || replication.LastError > replication.LastSuccess
-                || run.Now - replication.LastSuccess > Patience
-            : primary is not null && primary != datacenter.Name;
-        if (isStalled)
+        // A leader replicates, and it asks the leader of the primary datacenter.
+        var ends = run.Model.Cluster.Datacenters.Where(d => d.Name == primary || d.Name == datacenter.Name);
+        var isSecondary = replication.Enabled || (primary is not null && primary != datacenter.Name);
+        if (isSecondary && ends.FirstOrDefault(d => d.Leader.Value is null or "") is { } down)
+            run.Skip($"ACLs can't replicate while {down.Name} is unavailable.");
+        else if (isSecondary && IsStalled(replication, run.Now))
             run.Report(
                 "ACLs don't replicate from the primary datacenter. Revoked rights still work, and new ones fail.",
                 "Give the servers a valid `acl.tokens.replication` with `acl = \"write\"`, and read the leader's log."
             );
     }
+
+    private static bool IsStalled(AclReplication replication, DateTimeOffset now) =>
+        !replication.Enabled
+        || !replication.Running
+        || replication.LastError > replication.LastSuccess
+        || now - replication.LastSuccess > Patience;
 }

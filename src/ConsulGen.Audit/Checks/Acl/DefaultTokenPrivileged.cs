@@ -8,15 +8,21 @@ internal sealed class DefaultTokenPrivileged : AuditCheck
                 or { Kind: "key", CoversAll: true }
                 or { Kind: "operator" or "mesh", Access: "write" };
 
+    /// <summary>Such a token can replace any service or node, release any lock, or stop any agent.</summary>
+    private static bool WritesAll(Grant grant) =>
+        grant.CoversAll && (grant.Access == "write" || grant.Intentions == "write");
+
     internal override void Check(ObservedDatacenter datacenter, CheckRun run)
     {
         foreach (var (agent, grants) in run.ReadEach(a => a.DefaultGrants))
-            if (grants.Allowing().FirstOrDefault(IsPrivileged) is { } grant)
+            if (grants.Allowing().Where(g => IsPrivileged(g) || WritesAll(g)).MaxBy(IsPrivileged) is { } grant)
                 run.Report(
                     $"Requests without a token get the agent's default token, which has `{grant.Kind}` access through "
                         + $"the policy \"{grant.Source}\".",
-                    "Give applications their own tokens, and let the default token read only services and nodes.",
-                    agent
+                    "Give applications, and the services in the agent's files, their own tokens. Then let the default "
+                        + "token read only services and nodes.",
+                    agent,
+                    IsPrivileged(grant) ? Severity.Error : Severity.Warning
                 );
     }
 }

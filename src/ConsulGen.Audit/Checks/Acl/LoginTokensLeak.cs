@@ -14,7 +14,7 @@ internal sealed class LoginTokensLeak : AuditCheck
         foreach (var (method, count) in logins.Where(l => l.Value > limit))
             run.Report(
                 $"An auth method has {count:N0} tokens that never expire.",
-                "Delete those of workloads that have ended. Let workloads log out, or set `MaxTokenTTL`.",
+                "Delete only those of workloads that have ended, and find out why these don't log out.",
                 "auth methods",
                 [method]
             );

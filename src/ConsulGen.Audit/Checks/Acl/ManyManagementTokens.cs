@@ -3,25 +3,23 @@ namespace ConsulGen.Audit;
 internal sealed class ManyManagementTokens : AuditCheck
 {
     private const int MaxTokens = 2;
+    private const int UsualServers = 5;
 
     internal override void Check(ObservedDatacenter datacenter, CheckRun run)
     {
-        if (run.Read(datacenter.Tokens) is not { } tokens || run.Read(datacenter.Roles) is not { } roles)
+        if (run.Read(datacenter.PrivilegedTokens) is not { } tokens)
             return;
-        var managing = roles.Where(r => Manages(r.Policies)).Select(r => r.Id).ToHashSet();
-        var found = tokens
-            .Created.Where(t => t.ExpirationTime is null)
-            .Where(t => Manages(t.Policies) || t.Roles?.Any(r => managing.Contains(r.Id)) is true)
-            .Select(t => t.AccessorId)
-            .ToList();
-        if (found.Count > MaxTokens)
+        // Snapshots need `acl = "write"`, and so does each server that replicates tokens.
+        var secondaries = run.Model.Cluster.Datacenters.Where(d => d.Name != datacenter.Name);
+        var required = 1 + secondaries.Sum(d => d.RaftPeers.Value?.Count ?? UsualServers);
+        var excused = Math.Min(required, tokens.Count(t => !t.WritesAllKeys));
+        if (tokens.Count - excused > MaxTokens)
             run.Report(
-                $"{found.Count} tokens have the policy `global-management`, and never expire.",
-                "Keep one for emergencies and one for automation. Give people and applications narrower policies.",
+                $"{tokens.Count} tokens can write ACLs, so they can get any right. They never expire.",
+                "Keep one for emergencies, one for automation, and those for snapshots, replication and logins. Give "
+                    + "people and applications narrower policies.",
                 "tokens",
-                found.Order(StringComparer.Ordinal)
+                tokens.Select(t => t.Description.Length > 0 ? $"{t.AccessorId} ({t.Description})" : t.AccessorId)
             );
-
-        static bool Manages(IReadOnlyList<AclLink>? policies) => policies?.Any(p => p.Id == AclLink.Management) is true;
     }
 }

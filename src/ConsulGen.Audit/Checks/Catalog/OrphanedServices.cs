@@ -7,9 +7,14 @@ internal sealed class OrphanedServices : AuditCheck
 
     internal override void Check(ObservedDatacenter datacenter, CheckRun run)
     {
-        if (run.Read(datacenter.CriticalChecks) is not { } critical)
+        if (run.Read(datacenter.CriticalChecks) is not { } critical || run.Read(datacenter.Nodes) is not { } nodes)
             return;
-        var instances = critical.Where(c => c.ServiceId.Length > 0).Distinct().ToList();
+        // There, a critical instance is a pod that isn't ready.
+        var orchestrated = nodes.Where(n => n.IsOrchestrated).Select(n => n.Node).ToHashSet();
+        var instances = critical
+            .Where(c => c.ServiceId.Length > 0 && !orchestrated.Contains(c.Node))
+            .DistinctBy(c => (c.Node, c.ServiceId))
+            .ToList();
         run.Report(
             $"Nodes have {MinPile} or more critical instances of one service, probably of workloads that have ended.",
             "Deregister them on their agents, and set `deregister_critical_service_after` in their checks.",
@@ -19,11 +24,9 @@ internal sealed class OrphanedServices : AuditCheck
                 .Where(c => c.Value >= MinPile)
                 .Select(c => c.Key.ServiceName)
         );
-        if (run.Read(datacenter.Nodes) is not { } nodes || run.Read(datacenter.Members) is not { } members)
+        if (run.Read(datacenter.Members) is not { } members)
             return;
-        var owned = members
-            .Select(m => m.Name)
-            .Concat(nodes.Where(n => n.Meta?.External == "true").Select(n => n.Node));
+        var owned = members.Select(m => m.Name).Concat(nodes.Where(n => n.IsExternal).Select(n => n.Node));
         run.Report(
             "Nodes without an agent have critical services. Nothing updates or removes them.",
             "Remove them through `/v1/catalog/deregister`, or mark them with the node meta `external-node: true`.",

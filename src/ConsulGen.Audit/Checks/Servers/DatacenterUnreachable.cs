@@ -7,7 +7,7 @@ internal sealed class DatacenterUnreachable : AuditCheck
         if (datacenter.Leader.Problem is { } problem)
             run.Report(
                 $"No server answers. {problem}",
-                "Check that the servers run, and that other agents can reach their RPC port."
+                "Check that the servers run, and that the agent at CONSUL_HTTP_ADDR can reach their RPC port."
             );
     }
 }

@@ -10,7 +10,10 @@ internal sealed class DeadRaftPeer : AuditCheck
         var alive = members.Where(m => m is { IsServer: true, IsAlive: true }).Select(m => m.Name).ToHashSet();
         run.Report(
             "Raft peers are not alive, but they still count for the quorum.",
-            "Start them. If they are gone for good, run: consul operator raft remove-peer -address ADDRESS",
+            run.Read(datacenter.Leader) is { Length: > 0 }
+                ? "Start them. If they are gone for good, run: consul operator raft remove-peer -address ADDRESS"
+                : "Start them, and keep the other servers and their data. If most are gone for good, recover the "
+                    + "quorum with `consulgen recover`, or with a `peers.json`.",
             "servers",
             peers.Where(p => p.Voter && !alive.Contains(p.Node)).Select(p => p.Node == "(unknown)" ? p.Address : p.Node)
         );

@@ -15,5 +15,11 @@ internal sealed class FollowerLags : AuditCheck
                 .Select(s => s.Name)
                 .Order(StringComparer.Ordinal)
         );
+        run.Report(
+            "Servers store no new writes, although autopilot calls them healthy. They add no failure tolerance.",
+            "Check whether their disks are full, frozen or read-only. Until then, restart no other server.",
+            "servers",
+            (run.Read(datacenter.StalledServers) ?? []).Order(StringComparer.Ordinal)
+        );
     }
 }

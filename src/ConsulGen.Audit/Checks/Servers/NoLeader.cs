@@ -5,9 +5,19 @@ internal sealed class NoLeader : AuditCheck
     internal override void Check(ObservedDatacenter datacenter, CheckRun run)
     {
         if (run.Read(datacenter.Leader) is "")
-            run.Report(
-                "The servers have no leader. All writes and most reads fail.",
-                "Start the stopped servers, until a majority of the Raft peers runs."
-            );
+            run.Report("The servers have no leader. All writes and most reads fail.", Advise(datacenter));
+    }
+
+    private static string Advise(ObservedDatacenter datacenter)
+    {
+        var alive = (datacenter.Members.Value ?? []).Where(m => m.IsAlive).Select(m => m.Name).ToHashSet();
+        return datacenter.RaftPeers.Value?.Where(p => p.Voter).ToList() switch
+        {
+            [] => "They have never elected one. Check that as many servers as `bootstrap_expect` have joined each "
+                + "other, and that they can reach each other's RPC port.",
+            { } voters when voters.Count(p => alive.Contains(p.Node)) > voters.Count / 2 =>
+                "Most of them are alive. Check that they can reach each other's RPC port, and write to their disks.",
+            _ => "Start the stopped servers, until a majority of the Raft peers runs.",
+        };
     }
 }

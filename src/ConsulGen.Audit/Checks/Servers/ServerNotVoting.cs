@@ -6,6 +6,12 @@ internal sealed class ServerNotVoting : AuditCheck
     {
         if (run.Read(datacenter.RaftPeers) is not { } peers || run.Read(datacenter.Members) is not { } members)
             return;
+        if (run.Read(datacenter.Leader) is not { Length: > 0 })
+        {
+            run.Skip("There is no leader.");
+            return;
+        }
+
         // Only one server in each redundancy zone is a voter.
         if (datacenter.Agents.Any(a => a.Settings.Value?["autopilot.redundancy_zone_tag"] is not null))
             return;

@@ -64,6 +64,8 @@ internal sealed class SystemdModel(Agent agent)
     public IEnumerable<string> RuntimeDirectories =>
         _written.Where(path => path.StartsWith(Run, StringComparison.Ordinal)).Select(path => path[Run.Length..]);
 
+    public string RuntimeDirectoryMode => AgentPaths.ModeOf(agent, "/run");
+
     public bool HasSandbox => agent.Install.HasSandbox;
 
     public bool UsesHome => Uses(Homes);

@@ -11,6 +11,7 @@ from ..consul.federation import read_mesh_root, require_signing
 from ..consul.keyring import read_keyring
 from ..consul.members import (
     ALIVE,
+    FAILED,
     LEFT,
     Members,
     call_members,
@@ -43,6 +44,7 @@ from ..policy.refusals import describe_unfinished
 from ..policy.voters import describe_full_disks, describe_missing_voters, find_free_bytes, list_voting_servers
 from ..run.deployment import Deployment
 from .backups import list_backups
+from .catalog_status import find_stalled_servers, report_catalog, report_silent_peerings
 from .pool_status import describe_pools, find_pool_backup
 
 EXPIRY_WARNING = datetime.timedelta(days=30)
@@ -137,6 +139,8 @@ def describe_datacenter(deployment: Deployment, datacenter: str) -> Json:
                 data["mesh_ca"] = describe_mesh_ca(deployment, datacenter)
             report_tokens(deployment, datacenter)
             report_replicas(deployment, datacenter)
+            report_catalog(deployment, datacenter)
+            report_silent_peerings(deployment, datacenter)
             for change in records.compare(create_scope(deployment, datacenter), Peerings()):
                 if change.verb in (Verb.CREATE, Verb.UPDATE):
                     deployment.result.add_error(f"{change}. Run `consulgen apply`.")
@@ -221,6 +225,11 @@ def describe_raft(deployment: Deployment, datacenter: str) -> Json:
     peers = read_peers(deployment.apis[datacenter])
     if deployment.contract.is_primary(datacenter):
         read_kv_state(deployment, datacenter, peers[0].node)
+    stalled = find_stalled_servers(deployment, datacenter, peers)
+    if stalled:
+        names = list_names(sorted(stalled))
+        deployment.result.add_error(f"These servers store no new writes: {names}. Check their disks.")
+    peers = [peer for peer in peers if peer.node not in stalled]
     healthy = [peer for peer in peers if peer.is_voter and peer.is_healthy]
     deployment.result.errors += map(Problem, describe_missing_voters(deployment, datacenter, peers))
     missing = [host for host in list_voting_servers(deployment, datacenter) if not find_peer(healthy, host)]
@@ -339,6 +348,10 @@ def count_members(deployment: Deployment, datacenter: str, members: Members) -> 
             f"repair the hosts, run: {deployment.options.spell_command('apply')}"
         )
     deployment.result.errors += map(Problem, describe_missing_agents(deployment, datacenter, members))
+    others = {host.node for host in deployment.contract.unmanaged if not host.managed and not host.optional}
+    failed = [member.name for member in members.values() if member.status == FAILED and member.name in others]
+    if failed and not deployment.has_only_clients(datacenter):
+        deployment.result.add_error(f"These unmanaged hosts have failed: {list_names(failed)}. Start their agents.")
     present = [member for member in members.values() if member.status != LEFT]
     return dict(collections.Counter((member.status == ALIVE and member.version) or member.status for member in present))
 

@@ -19,6 +19,7 @@ STATUSES = {1: ALIVE, 2: LEAVING, 3: LEFT, 4: FAILED}  # serf's MemberStatus
 # The WAN pool suspects a server for up to 180 s if few others can confirm it (memberlist's DefaultWANConfig), and
 # probing it takes time too. When three of six servers were lost, it took 210 s.
 WAN_FAILURE_SECONDS = 300
+SEGMENT_KEY = "consul-network-segment"  # Each agent puts it into its node meta. It is empty outside of segments.
 
 
 @dataclass(frozen=True)

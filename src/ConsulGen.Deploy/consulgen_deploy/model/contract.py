@@ -95,9 +95,6 @@ class Pool:
     def key(self) -> str:
         return f"{self.datacenter}/{self.name}"
 
-    def has_node(self, name: str) -> bool:
-        return name.lower().startswith(self.prefix.lower())
-
 
 @dataclass(eq=False)
 class Cluster:

@@ -7,8 +7,8 @@ import enum
 from collections.abc import Iterator
 from typing import NamedTuple
 
-from ..consul.members import ALIVE, Members
-from ..model.contract import FILES_KEY, SECRETS_KEY, Pool, fingerprint
+from ..consul.members import ALIVE, SEGMENT_KEY, Member, Members
+from ..model.contract import FILES_KEY, POOL_KEY, SECRETS_KEY, Pool, fingerprint
 from ..model.errors import count, list_names
 from ..model.options import HOSTS_HAVE_SECRETS, STORE_HAS_BOTH_KEYS, STORE_HAS_NEW_KEY
 from .external import keeps_old_gossip_key
@@ -38,9 +38,18 @@ def has_pools(facts: Facts, datacenter: str) -> bool:
     return any(list_pools(facts, name) for name in facts.contract.cluster_of(datacenter).datacenters)
 
 
+def is_in_pool(pool: Pool, member: Member, node_meta: dict[str, dict[str, str]]) -> bool:
+    """Whether the member is a machine of the pool. Names decide only until its agent has written its node meta."""
+    meta = node_meta.get(member.name.lower(), {})
+    if POOL_KEY in meta or SEGMENT_KEY in meta:
+        return meta.get(POOL_KEY) == pool.name
+    return member.name.lower().startswith(pool.prefix.lower()) and member.is_server == bool(pool.size)
+
+
 def list_meta(pool: Pool, members: Members, node_meta: dict[str, dict[str, str]]) -> list[dict[str, str]]:
     """Returns the node metadata of each machine that is alive. It is empty until the agent has registered."""
-    return [node_meta.get(name, {}) for name, one in members.items() if one.status == ALIVE and pool.has_node(name)]
+    alive = {name: member for name, member in members.items() if member.status == ALIVE}
+    return [node_meta.get(name, {}) for name, member in alive.items() if is_in_pool(pool, member, node_meta)]
 
 
 def compute_secrets_version(facts: Facts, pool: Pool) -> str:
@@ -96,18 +105,17 @@ def describe_store_update(pool: Pool) -> str:
 
 def list_pending(facts: Facts) -> Iterator[str]:
     for pool in facts.contract.pools:
-        members = facts.statuses[pool.datacenter].members if pool.datacenter in facts.statuses else {}
-        old = [
-            one.name
-            for one in members.values()
-            if one.is_server and one.status == ALIVE and not pool.has_node(one.name)
-        ]
+        status = facts.statuses.get(pool.datacenter)
+        if status is None:
+            continue
+        servers = [one for one in status.members.values() if one.is_server and one.status == ALIVE]
+        old = [one.name for one in servers if not is_in_pool(pool, one, status.node_meta)]
         if old and pool.size:
             yield (
                 f"Replace the old servers {list_names(old)} one at a time. {describe_store_update(pool)}. Then start a "
                 "machine from the new image, wait for `consul-ready` on it, and run `consul leave` on one old server."
             )
-        elif pool.datacenter in facts.statuses:
+        else:
             yield from describe_tasks(pool, count_machines(facts, pool, list_surveyed_meta(facts, pool)))
     for cluster in facts.clusters:
         datacenter = cluster.primary_datacenter
@@ -119,12 +127,9 @@ def list_unknown_members(facts: Facts, datacenter: str) -> list[str]:
     """Returns the members that are alive, and are neither hosts nor machines of a pool."""
     known = {host.node.lower() for host in facts.contract.all_hosts}
     known |= {record.node.lower() for record in (*facts.old_hosts, *facts.running_old_hosts.values())}
-    pools = list_pools(facts, datacenter)
-    return [
-        member.name
-        for name, member in facts.statuses[datacenter].members.items()
-        if name not in known and member.status == ALIVE and not any(pool.has_node(name) for pool in pools)
-    ]
+    pools, status = list_pools(facts, datacenter), facts.statuses[datacenter]
+    others = [member for name, member in status.members.items() if name not in known and member.status == ALIVE]
+    return [one.name for one in others if not any(is_in_pool(pool, one, status.node_meta) for pool in pools)]
 
 
 def fingerprint_key(facts: Facts, datacenter: str) -> str:

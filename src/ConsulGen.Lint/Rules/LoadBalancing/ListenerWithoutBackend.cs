@@ -11,8 +11,11 @@ internal sealed class ListenerWithoutBackend : LintRule
                     $"This listener has no backend, because the port `{listener.Name.Name}` is off on all "
                         + $"{listener.Role.Key} in {balancer.Datacenter}. "
                         + $"{(balancer.IsHaproxy ? "haproxy rejects its connections" : "nginx doesn't start")}.",
-                    $"Set `ports.{listener.Name.Name}: {listener.Name.Standard}` on the {listener.Role.Key}, or remove "
-                        + $"the listener."
+                    listener.Name.Name == "grpc" && topology.Agents.All(a => a.Version.Has(Feature.GrpcTlsPort))
+                        ? "Forward `grpc_tls` instead, or remove the listener. `ports.grpc` would work too, but it "
+                            + "sends tokens and keys without TLS."
+                        : $"Set `ports.{listener.Name.Name}: {listener.Name.Standard}` on the {listener.Role.Key}, or "
+                            + $"remove the listener."
                 );
     }
 }

@@ -28,7 +28,8 @@ public sealed class ConfigEntryConflict : LintRule
                 "Consul rejects this entry",
                 isComplete: false,
                 // Entries in the files of servers may set protocols too.
-                hasAllProtocols: datacenter.Servers.All(s => s.BootstrapEntries is null),
+                hasAllProtocols: InventoryScope.ShowsAllObjects(topology)
+                    && datacenter.Servers.All(s => s.BootstrapEntries is null),
                 report
             );
     }

@@ -9,7 +9,7 @@ internal sealed class UpstreamDenied : MeshRule
         foreach (var datacenter in topology.Datacenters)
             CheckTraefik(topology, datacenter, report);
         var set = EntrySet.FromTopology(topology);
-        if (!set.FindAll("service-intentions").Any())
+        if (!set.FindAll("service-intentions").Any() || !InventoryScope.ShowsAllObjects(topology))
             return;
         foreach (var datacenter in topology.Datacenters)
         {
@@ -76,7 +76,8 @@ internal sealed class UpstreamDenied : MeshRule
             var (called, start) = (name.Truncate(), "Traefik can't call this service through the mesh");
             if (!apps.Exists(app => app.Settings.Flag("mesh") is true))
                 report(span, $"{start}, because it gets no certificate.", "Set `mesh: true` for the app `traefik`.");
-            if (new Intentions(topology, datacenter).For("traefik", name).Allows is false)
+            var intention = new Intentions(topology, datacenter).For("traefik", name);
+            if (intention.Allows is false && InventoryScope.ShowsAllObjects(topology))
                 report(span, $"{start}, because no intention lets it in.", SuggestIntention("traefik", called));
         }
     }

@@ -27,7 +27,8 @@ internal sealed class DuplicateNodeName() : LintRule(isConfigurable: false)
                     continue;
                 }
 
-                if (host is not Agent agent)
+                // The machines of a pool get their names at boot.
+                if (host is not Agent { Pool: null } agent)
                     continue;
                 var span = agent.Config["node_name"] is { Span.Exists: true } name ? name.Span : host.Span;
                 if (!nodes.TryAdd(agent.NodeName, span))

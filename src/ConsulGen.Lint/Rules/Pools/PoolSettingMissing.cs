@@ -42,24 +42,11 @@ internal sealed class PoolSettingMissing() : LintRule(isConfigurable: false)
                 $"{HostList.Summarize(alone)} can't join, because the addresses of the servers aren't known.",
                 "Set the datacenter's `agent.retry_join` to a DNS name of all servers, or to cloud discovery."
             );
-        if (servers.Pool.Api is not { } api)
+        if (servers.Pool.Api is null)
             report(
                 servers.Span,
                 "`consulgen apply` can't reach a pool of servers over SSH.",
                 "Set `deploy.api` to their API, such as `https://consul.example.org:8501`."
-            );
-        // A loopback address is the end of a tunnel.
-        else if (!api.IsLoopback && (servers.Ports.Https.IsOff || Listening.IsLocalOnly(servers, "https")))
-            report(
-                servers.Span,
-                "`deploy.api` can't reach the servers, because they accept no HTTPS from other machines.",
-                "Set `tls: { https: true }`, and `agent: { client_addr: 0.0.0.0 }` for the servers."
-            );
-        else if (!api.IsLoopback && servers.Firewall is { } firewall && !firewall.Allowed.Any(a => a.Port == "https"))
-            report(
-                firewall.Span.SpanOr(servers),
-                "`deploy.api` can't reach the servers, because their firewall blocks HTTPS.",
-                "Add the network of the machine that deploys to `firewall.allow.https`."
             );
     }
 }

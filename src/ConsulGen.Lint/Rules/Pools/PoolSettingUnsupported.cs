@@ -2,6 +2,8 @@ namespace ConsulGen.Lint;
 
 internal sealed class PoolSettingUnsupported() : LintRule(isConfigurable: false, reportsList: true)
 {
+    private const string AllVote = "`consul-ready` and `consul-retire` require that each server is a voter";
+
     public override void Check(Topology topology, Report report)
     {
         foreach (var datacenter in topology.Datacenters)
@@ -25,10 +27,14 @@ internal sealed class PoolSettingUnsupported() : LintRule(isConfigurable: false,
             Reject(agent.Config["node_name"], "node_name", "each machine picks its name, or has it in `values`");
         if (agent.NodeId is not null)
             Reject(agent.Config["node_id"], "node_id", "each machine needs its own ID");
-        if (!agent.KeepsKeyring)
+        if (agent.Gossip.HasKey && !agent.KeepsKeyring)
             Reject(agent.Config["disable_keyring_file"], "disable_keyring_file", "a rotation needs both keys at boot");
-        if (agent is { IsServer: true, Acl.FirstToken: { } token })
+        if (agent is { IsServer: true, Acl: { IsOn: true, FirstToken: { } token } })
             Reject(token, "initial_management", "its servers get a management token of their own");
+        if (agent.IsServer && Autopilot.ZoneTagOf(agent) is not null)
+            Reject(agent.Config.At("autopilot", "redundancy_zone_tag"), "redundancy_zone_tag", AllVote);
+        if (agent.IsServer && !Voters.MayVote(agent))
+            Reject(agent.Config["read_replica"] ?? agent.Config["non_voting_server"], "read_replica", AllVote);
         if (!agent.IsServer && pool.Source["size"] is { } size)
             Reject(size, "size", "a pool of clients can have any number of machines");
         if (!agent.IsServer && StopBehavior.FindLeaveSignal(agent) is null)
@@ -53,6 +59,8 @@ internal sealed class PoolSettingUnsupported() : LintRule(isConfigurable: false,
     /// <summary>Only a machine fills in its values, so nothing that lives in Consul can have them.</summary>
     private static void CheckStandIns(Agent agent, Pool pool, Report report)
     {
+        if (!agent.Acl.IsOn)
+            return;
         foreach (var app in agent.Apps)
             if (pool.FindStandIn(app.RenderAcl(agent)) is not null || HasStandIns(app.RenderPolicy(agent)))
                 report(
@@ -63,7 +71,7 @@ internal sealed class PoolSettingUnsupported() : LintRule(isConfigurable: false,
                         : "Set the app's `url` to an address that doesn't change, such as a load balancer's."
                 );
         foreach (var name in agent.Services.Select(s => s.Definition["name"]).OfType<ScalarValue>())
-            if (agent.Acl.IsOn && HasStandIns($" \"{name.Text}\" "))
+            if (HasStandIns($" \"{name.Text}\" "))
                 report(
                     agent.SpanOf(name),
                     $"The token of {pool.Name} can't register a service whose name a machine gets only at boot.",
@@ -92,15 +100,6 @@ internal sealed class PoolSettingUnsupported() : LintRule(isConfigurable: false,
                 agent.Span,
                 $"The pool {agent.Name} can't register the external service {external.Service.Id}.",
                 "Set `registered_by` to one of the `hosts`."
-            );
-        var prefix = agent.Pool!.Prefix;
-        var others = topology.Agents.Where(a => a.Pool?.Name != agent.Name);
-        if (others.FirstOrDefault(a => a.NodeName.StartsWith(prefix, StringComparison.OrdinalIgnoreCase)) is { } other)
-            report(
-                other.Span,
-                $"All node names that begin with `{prefix}` belong to the pool {agent.Name}. Its token could "
-                    + $"overwrite the node and the health checks of {other.Name}.",
-                "Rename one of them."
             );
     }
 }

@@ -5,7 +5,7 @@ internal sealed class TokenForOtherNode : LintRule
     public override void Check(Topology topology, Report report)
     {
         var unnamed = topology.Agents.Where(a => a.Pool is null && !DefinitionKeys.IsSet(a.Config, "node_name"));
-        foreach (var agent in unnamed)
+        foreach (var agent in unnamed.Where(a => a.Acl.IsOn))
             if (agent.Acl.TokenFor("agent") is SecretValue token && !topology.Secrets.ContainsKey(token.Name))
                 report(
                     agent.SpanOf(agent.DeclaredConfig["node_name"]),

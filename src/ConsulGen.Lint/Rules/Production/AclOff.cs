@@ -19,5 +19,16 @@ internal sealed class AclOff() : LocalRule(isForProduction: true)
                     + "change nearly everything.",
                 "Set `acl: { default_policy: deny }` when all clients have tokens."
             );
+        foreach (var agent in datacenter.Agents.Where(a => a.Acl.DeniesByDefault))
+        {
+            var policy = agent.Config.At("acl", "down_policy") ?? agent.Config["acl_down_policy"];
+            if (policy is ScalarValue { Text: "allow" })
+                report(
+                    agent.SpanOf(policy),
+                    "`down_policy` allows each request whose token the agent can't look up. During an outage, any "
+                        + "made-up token has full access.",
+                    "Remove `down_policy`. Agents then keep using the tokens that they have cached."
+                );
+        }
     }
 }

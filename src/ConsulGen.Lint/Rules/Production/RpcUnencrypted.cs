@@ -26,6 +26,18 @@ internal sealed class RpcUnencrypted() : LocalRule(isForProduction: true)
                     + $"send requests.",
                 "Set `tls: { verify: full }` when all agents have certificates."
             );
+        var trusting = datacenter
+            .Agents.Where(a => a.Tls.VerifyServerHostname is null && !a.Automatic.RequestsConfiguration)
+            .Except(plain)
+            .ToList();
+        if (trusting.Count > 0)
+            report(
+                SpanOf(trusting, datacenter, "verify_server_hostname"),
+                $"{AgentNames.Describe(trusting, datacenter)} {(trusting.Count == 1 ? "accepts" : "accept")} any "
+                    + $"certificate of the CA as a server's, because `verify_server_hostname` is off. Whoever has a "
+                    + $"client's certificate can join as a server, and gets all data and tokens.",
+                "Set `tls: { verify: full }` when each server's certificate has the name `server.DATACENTER.DOMAIN`."
+            );
     }
 
     /// <summary>The position of the setting, or of the agent or datacenter if it is missing.</summary>

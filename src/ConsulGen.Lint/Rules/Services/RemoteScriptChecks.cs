@@ -5,13 +5,17 @@ internal sealed class RemoteScriptChecks : AgentRule
 {
     private const string Local = "enable_local_script_checks";
 
+    /// <summary>Finds a port at which anyone on the network can register a check. Null if there is none.</summary>
+    public static string? FindOpenPort(Agent agent) =>
+        agent.Acl.DeniesByDefault || agent.Config.At("http_config", "allow_write_http_from") is not null
+            ? null
+            : ((string[])["http", "https"]).FirstOrDefault(port => Listening.IsOpen(agent, port));
+
     protected override void Check(Agent agent, Report report)
     {
         if (agent.Config["enable_script_checks"] is not ScalarValue { Kind: ScalarKind.Boolean, Text: "true" } setting)
             return;
-        if (agent.Acl.DeniesByDefault || agent.Config.At("http_config", "allow_write_http_from") is not null)
-            return;
-        if (((ImmutableArray<string>)["http", "https"]).FirstOrDefault(p => Listening.IsOpen(agent, p)) is not { } port)
+        if (FindOpenPort(agent) is not { } port)
             return;
         report(
             setting.Span.SpanOr(agent),

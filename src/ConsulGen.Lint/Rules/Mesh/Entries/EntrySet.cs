@@ -20,7 +20,7 @@ internal sealed class EntrySet(IReadOnlyList<EntryFields> entries, bool isComple
         new(
             [.. topology.AllConfigEntries.Select(e => new EntryFields(e.Body))],
             isComplete: false,
-            hasAllProtocols: !topology.ConfigEntries.IsEmpty
+            hasAllProtocols: !topology.ConfigEntries.IsEmpty && InventoryScope.ShowsAllObjects(topology)
         );
 
     /// <summary>

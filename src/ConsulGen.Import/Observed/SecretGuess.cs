@@ -1,0 +1,81 @@
+namespace ConsulGen.Import;
+
+/// <summary>
+/// Guesses whether a text from a running cluster has a secret. A wrong yes only leaves an object unmanaged, and a wrong
+/// no puts a secret into Git. So it says yes more often than <see cref="SecretNames"/>, which blocks builds.
+/// </summary>
+/// <param name="known">Secrets that have no telling form, such as the token in use.</param>
+public sealed partial class SecretGuess(IEnumerable<string> known)
+{
+    /// <summary>A shorter secret would also be found in ordinary words.</summary>
+    private const int MinKnownLength = 4;
+
+    private readonly string[] _known = [.. known.Where(secret => secret.Length >= MinKnownLength)];
+
+    /// <summary>Tells whether the name or the value of a key in the KV store suggests a secret.</summary>
+    public bool IsInKey(string name, string value) =>
+        name.Split('/').Any(part => SecretNames.IsName(part) || SecretDirectory().IsMatch(part))
+        || IsSecretName(name)
+        || IsIn(value)
+        || SingleValue().IsMatch(value);
+
+    /// <summary>Tells whether the description of a token suggests a secret. Any UUID there can be a token.</summary>
+    public bool IsInDescription(string text) => IsIn(text) || text.Split(' ', ':', '=', '(', ')').Any(IsIn);
+
+    public bool IsIn(string text) =>
+        _known.Any(secret => text.Contains(secret, StringComparison.Ordinal))
+        || SecretNames.ContainsSecret(text)
+        || KnownForm().IsMatch(text)
+        || Field().Matches(text).Any(field => IsSecretName(field.Groups["name"].Value))
+        || LongWord().Matches(text).Any(word => LooksRandom(word.Value));
+
+    private static bool IsSecretName(string name) =>
+        SecretNames.IsName(name) || SecretEnding().IsMatch(JsonNamingPolicy.SnakeCaseLower.ConvertName(name));
+
+    /// <summary>Tells whether upper case, lower case and digits alternate more often than in a name.</summary>
+    private static bool LooksRandom(string word)
+    {
+        var kinds = word.Where(char.IsAsciiLetterOrDigit).Select(char.GetUnicodeCategory).ToList();
+        var changes = kinds.Zip(kinds.Skip(1)).Count(pair => pair.First != pair.Second);
+        return kinds.Distinct().Count() == 3 && changes * 5 > kinds.Count * 2;
+    }
+
+    [GeneratedRegex("secret|credential|passw|^creds$", RegexOptions.IgnoreCase | RegexOptions.CultureInvariant)]
+    private static partial Regex SecretDirectory();
+
+    /// <summary>The last word of a name in lower case, as in <c>db/pw</c> or <c>stripe_key</c>.</summary>
+    [GeneratedRegex(
+        @"(passw(or)?d|secret|token|apikey|(^|[\W_])(pw|pwd|pass|psk|pin|auth|bearer|creds?|credentials?|salt|pepper"
+            + @"|dsn|webhook|hmac|totp)|(?<!public|pub|cache|partition|routing|sort|primary|tag)[\W_]key)\d*\z"
+    )]
+    private static partial Regex SecretEnding();
+
+    /// <summary>The name of a field with a text, in JSON, YAML, HCL, XML, an INI file or a connection string.</summary>
+    [GeneratedRegex(
+        """(?<![\w/-])(?<name>[\w-]{2,64})\\?["']?[ \t]*[:=][ \t]*\\?["']?[^\s"'{\[$\\]|<(?<name>[\w-]{2,64})>[^<\s]"""
+    )]
+    private static partial Regex Field();
+
+    /// <summary>
+    /// A private key, a password in an address, an HTTP credential, a password's hash, a JWT, the tokens of well-known
+    /// services, or a whole text that is a token of Consul or a gossip key.
+    /// </summary>
+    [GeneratedRegex(
+        @"PRIVATE KEY( BLOCK)?-----|\bLS0tLS1CRUdJTi|AGE-SECRET-KEY-"
+            + @"|://[^/\s:@]{0,99}:(?!\$\{)[^\s@]{1,200}@|://\w{16,200}@|\w:[^\s@:]{1,200}@(tcp|unix)\("
+            + @"|[?&](key|sig|signature|code)=[^\s&$]|\b(Bearer|Basic) [\w+/.=-]{12}"
+            + @"|\$(2[aby]|apr1|argon2id?|[156y])\$[^\s$]{1,99}\$|\beyJ[\w-]{8,999}\.eyJ"
+            + @"|\b(hv[sbr]\.|gh[pousr]_|github_pat_|glpat-|xox[a-z]-|[sr]k_(live|test)_|sk-|whsec_|SG\.|npm_|pypi-"
+            + @"|dop_v1_|AIza)[\w-]{16}|\bs\.[A-Za-z0-9]{24}\b|\bA[KS]IA[A-Z0-9]{16}"
+            + @"|hooks\.slack\.com/|/api/webhooks/|\.webhook\.office\.com/"
+            + @"|\A\s*([0-9a-fA-F]{8}(-[0-9a-fA-F]{4}){3}-[0-9a-fA-F]{12}|[A-Za-z0-9+/]{22,}={1,2})\s*\z"
+    )]
+    private static partial Regex KnownForm();
+
+    /// <summary>A value that is only hex digits, as many API keys are, or a user with a password.</summary>
+    [GeneratedRegex(@"\A\s*([0-9a-fA-F]{32,}|[\w.-]+:(?!//)[^\s@:]+@[\w.-]+(:\d+)?(/\S*)?)\s*\z")]
+    private static partial Regex SingleValue();
+
+    [GeneratedRegex("[A-Za-z0-9+/_-]{20,}")]
+    private static partial Regex LongWord();
+}

@@ -1,0 +1,30 @@
+namespace ConsulGen.Lint;
+
+/// <remarks>github.com/hashicorp/nomad issue 24354. Tried with Consul 1.21.4.</remarks>
+public sealed class NomadTokensExpire : LintRule
+{
+    public const string Effect =
+        "Nomad never logs in again, so the catalog keeps the last status of its services after their tokens expire. A "
+        + "failing service stays healthy.";
+
+    /// <summary>Tells whether an auth method is for Nomad's workloads.</summary>
+    /// <param name="claims">The keys of its <c>ClaimMappings</c>.</param>
+    public static bool IsForNomad(string name, IEnumerable<string> claims) =>
+        name.StartsWith("nomad-workloads", StringComparison.Ordinal)
+        || claims.Any(claim => claim.TrimStart('/').StartsWith("nomad_", StringComparison.Ordinal));
+
+    public override void Check(Topology topology, Report report)
+    {
+        foreach (var method in topology.AclDefinitions.AuthMethods.DistinctBy(m => m.Name))
+            if (
+                method.Body["max_token_ttl"] is ScalarValue ttl
+                && GoDuration.Seconds(ttl.Text) > 0
+                && IsForNomad(method.Name, method.Body.Map("config").Map("ClaimMappings").Entries.Select(e => e.Key))
+            )
+                report(
+                    ttl.Span,
+                    $"The tokens of the auth method `{method.Name.Truncate()}` expire. {Effect}",
+                    "Remove `max_token_ttl`. Then restart the jobs, so that they get tokens that last."
+                );
+    }
+}
