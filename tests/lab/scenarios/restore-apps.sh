@@ -9,7 +9,7 @@ has_row() { [[ $(sql "$1" 'select max(n) from writes') == "$2" ]]; }
 is_in_catalog() { api app1 health/service/web | grep -q '"Service"'; }
 
 PATH=$HOME/consul/$(sed -n 's/^version=//p' hosts/dc1/app1/install.conf):$PATH
-edit 's/, traefik: {}//'
+edit 's/, traefik: {}//' 's|^deploy: {|& ansible_inventory: ~/hosts.ini,|'
 install_programs server1 10.0.0.1 nomad
 install_programs app1 10.0.1.1 nomad vault
 install_programs app2 10.0.1.2 nomad vault
@@ -31,7 +31,7 @@ eventually get app1:4646/.well-known/jwks.json
 succeeds deploy
 
 title 'after a backup, Vault gets a new key, Patroni switches over, and a job starts'
-succeeds launch exec --token management -- consul snapshot save "$HOME/backup.snap"
+api server1 snapshot >"$HOME/backup.snap"
 vault_call sys/rotate -X POST
 eventually has_row app2 1
 eventually get app1:8008/switchover -m 40 -d '{"leader": "app1", "candidate": "app2"}'
@@ -47,7 +47,7 @@ on app2 'systemctl stop patroni'
 eventually eval "! api app1 'kv/service/main/members/?keys'"
 succeeds launch restore "$HOME/backup.snap" --yes --accept data-lost
 says 'nomad alloc stop' 'Start Vault on app1, app2' 'Start Patroni on the primary'
-succeeds bash -c "$(grep -oP 'takes over: \K.*' "$output" | tail -n 1)"
+succeeds env -C "$HOME" bash -c "$(grep -oP 'takes over: \K.*' "$output" | tail -n 1)"
 on app1 'systemctl start vault'
 on app2 'systemctl start patroni'
 eventually get app2:8008/primary
