@@ -30,13 +30,13 @@ internal static class NewWarnings
             return [warning];
         var earlier = KnownIssueMatch.Find(old).Select(match => match.Issue).ToHashSet();
         return from match in KnownIssueMatch.Find(next).Where(m => m.Span == warning.Span).DistinctBy(m => m.Issue)
-            where !earlier.Contains(match.Issue)
-            where !risks.Exists(risk => risk.Message.EndsWith(match.Issue.Effect, StringComparison.Ordinal))
-            select warning with
-            {
-                Message = match.Message,
-                Help = match.Issue.Fix(match.Agent, match.Datacenter, next),
-            };
+               where !earlier.Contains(match.Issue)
+               where !risks.Exists(risk => risk.Message.EndsWith(match.Issue.Effect, StringComparison.Ordinal))
+               select warning with
+               {
+                   Message = match.Message,
+                   Help = match.Issue.Fix(match.Agent, match.Datacenter, next),
+               };
     }
 }
 

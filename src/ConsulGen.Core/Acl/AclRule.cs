@@ -107,8 +107,8 @@ public sealed class AclRuleReader
             }
 
             foreach (var entry in map.Entries)
-            foreach (var body in Items(entry.Value))
-                ReadBody(resource, entry with { Value = body });
+                foreach (var body in Items(entry.Value))
+                    ReadBody(resource, entry with { Value = body });
         }
     }
 

@@ -31,7 +31,7 @@ eventually get app1:4646/.well-known/jwks.json
 succeeds deploy
 
 title 'after a backup, Vault gets a new key, Patroni switches over, and a job starts'
-api server1 snapshot >"$HOME/backup.snap"
+api app1 snapshot >"$HOME/backup.snap"
 vault_call sys/rotate -X POST
 eventually has_row app2 1
 eventually get app1:8008/switchover -m 40 -d '{"leader": "app1", "candidate": "app2"}'
