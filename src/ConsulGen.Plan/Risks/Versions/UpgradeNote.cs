@@ -215,7 +215,7 @@ public sealed record UpgradeNote(
             Feature.KeyNamesValidated,
             Severity.Info,
             a => a.IsServer && a.Config.Flag("disable_kv_key_validation") is not true,
-            "It refuses some key names.",
+            $"Consul {Feature.KeyNamesValidated.Since} refuses some key names.",
             "If `consul kv get -keys -separator=` lists keys with `%20`, `/../` or a space at an end, rename them, or "
                 + "set `disable_kv_key_validation`."
         ),
