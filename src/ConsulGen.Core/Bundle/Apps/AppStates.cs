@@ -6,7 +6,7 @@ public static class AppStates
     public static JsonArray Describe(Topology topology) =>
         [.. AppPreset.All.Values.Where(preset => !preset.State.IsEmpty).Select(preset => Describe(preset, topology))];
 
-    private static JsonNode Describe(AppPreset preset, Topology topology)
+    private static JsonObject Describe(AppPreset preset, Topology topology)
     {
         var instances =
             from agent in topology.Agents
