@@ -20,7 +20,9 @@ says() { for text; do grep -qF -- "$text" "$output" || { echo "expected: $text" 
 never_says() { ! grep -E -- "$1" "$output"; }
 
 changed_nothing() {
-    says 'is up to date' && ! grep -vE '^(Note|Pending): |compared|waiting for|is up to date|web UI|^$' "$output"
+    local findings='^[^ ]+:[0-9]+:[0-9]+: |^[ 0-9]+\| |^  help: ' # of the build
+    says 'is up to date' &&
+        ! grep -vE "$findings|^(Note|Pending): |compared|waiting for|is up to date|web UI|^$" "$output"
 }
 
 change() { # TITLE [SED EXPRESSION...] [-- OPTION OF apply...]
