@@ -389,7 +389,7 @@ class Restores(Case):
         self.story.run_backup()
         self.write("bad")
         self.fails(self.story.restore(accept=set()), "Newer writes are lost", "consulgen_accept=data-lost")
-        self.succeeds(self.story.restore(), "before-restore", "Restart the applications")
+        self.succeeds(self.story.restore(), "before-restore", "Restart other programs")
         self.assertEqual(self.list_keys(), ["good"])
 
     def test_a_retired_token_gets_back_in_and_is_deleted_again(self) -> None:

@@ -117,9 +117,9 @@ internal sealed class SecretsDirectory : IDisposable
     }
 
     /// <summary>Writes files and directories to the disk. For many, one sync of the file system is faster.</summary>
-    private void Sync(IReadOnlyCollection<string> paths, string parent)
+    private void Sync(string[] paths, string parent)
     {
-        if (!FlushesFiles || (paths.Count > ManyFiles && NativeMethods.TrySync(parent, wholeFileSystem: true)))
+        if (!FlushesFiles || (paths.Length > ManyFiles && NativeMethods.TrySync(parent, wholeFileSystem: true)))
             return;
         foreach (var path in paths.Append(parent))
             NativeMethods.TrySync(path, wholeFileSystem: false);

@@ -42,7 +42,7 @@ write_key bad
 fails 'add --accept data-lost' launch restore "$backup" --yes
 succeeds answer y launch restore "$backup"
 cat "$output"
-says before-restore 'are valid again' 'Restart the applications'
+says before-restore 'are valid again' 'Restart other programs'
 check_promise
 have_keys precious server1 server2 server3
 for token in "${old_tokens[@]}"; do
