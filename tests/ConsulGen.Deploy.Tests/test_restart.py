@@ -68,14 +68,19 @@ class Restarts(Case):
     def test_the_next_run_goes_on_after_a_host_that_did_not_return(self) -> None:
         machine = self.story.find_machine("web1")
         machine.boot_seconds = 1000
-        self.fails(self.story.restart(reboot=True), "web1 didn't come back")
-        self.fails(self.story.restart(reboot=True), "web1 hasn't come back", "Nothing was changed")
+        self.fails(self.story.restart(reboot=True, after="undrain"), "web1 didn't come back")
+        self.fails(self.story.restart(reboot=True, after="undrain"), "web1 hasn't come back", "Nothing was changed")
         self.story.wait(1000)
         self.fails(self.story.deploy(command="status"), "web1 may still be in maintenance")
         self.succeeds(self.story.deploy(), "Pending: web1 may still be in maintenance")
         outcomes = self.story.restart(reboot=True, after="undrain")
         self.assertEqual(list_steps(outcomes), ["Reboot web1", "Reboot web2"])
         self.assertEqual((machine.boots, machine.commands, self.list_in_maintenance()), (1, ["undrain"], {}))
+
+    def test_another_job_skips_no_host(self) -> None:
+        self.story.restart(fault_at_step=(5, "unreachable", "web1"))
+        self.story.heal()
+        self.succeeds(self.story.restart(before="patch"), "5 hosts restarted")
 
     def test_what_was_done_days_ago_does_not_count(self) -> None:
         self.story.restart(fault_at_step=(5, "unreachable", "web1"))

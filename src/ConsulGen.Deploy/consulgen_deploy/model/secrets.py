@@ -197,11 +197,16 @@ class Secrets:
         return self._read_table(name)
 
 
+# The extensions 2.5.29.14 and 2.5.29.35 in DER, up to the first four bytes of the identifier (RFC 5280, 4.2.1).
+SUBJECT_KEY_ID = rb"\x06\x03\x55\x1d\x0e\x04.\x04.(....)"
+AUTHORITY_KEY_ID = rb"\x06\x03\x55\x1d\x23\x04.\x30.\x80.(....)"
+
+
 class Certificate(NamedTuple):
     key: str  # a fingerprint of the public key. A renewed CA keeps it.
     expires: str  # in UTC, such as 2027-01-31T12:00:00Z
-    subject: str  # a short fingerprint of its name
-    issuer: str  # the same for the name of its CA
+    key_id: str  # the start of its subject key identifier, in hex. Empty if it has none.
+    issuer: str  # the same for the CA that has signed it. All our CAs have the same name.
 
 
 def parse_certificates(pem: str) -> list[Certificate]:
@@ -211,17 +216,22 @@ def parse_certificates(pem: str) -> list[Certificate]:
         try:
             data = base64.b64decode(text)
             fields = split_der(split_der(data)[0])
-            # RFC 5280: the version (optional), serial number and algorithm come first.
-            issuer, validity, subject, key = fields[3:7] if fields[0][0] == 0xA0 else fields[2:6]
+            # RFC 5280: the version (optional), serial number, algorithm and issuer come first.
+            validity, _, key = fields[4:7] if fields[0][0] == 0xA0 else fields[3:6]
             end = split_der(validity)[1][2:].decode()
             if len(end) == len("YYMMDDHHMMSSZ"):
                 end = ("19" if end >= "50" else "20") + end
             expires = datetime.datetime.strptime(end, "%Y%m%d%H%M%S%z").strftime("%Y-%m-%dT%H:%M:%SZ")
-            names = [hashlib.sha256(name).hexdigest()[:8] for name in (subject, issuer)]
-            certificates.append(Certificate(hashlib.sha256(key).hexdigest(), expires, *names))
+            ids = [find_key_id(fields[-1], pattern) for pattern in (SUBJECT_KEY_ID, AUTHORITY_KEY_ID)]
+            certificates.append(Certificate(hashlib.sha256(key).hexdigest(), expires, *ids))
         except (IndexError, ValueError):
             continue
     return certificates
+
+
+def find_key_id(extensions: bytes, pattern: bytes) -> str:
+    match = re.search(pattern, extensions, re.DOTALL)
+    return match[1].hex() if match else ""
 
 
 def list_public_keys(pem: str) -> set[str]:

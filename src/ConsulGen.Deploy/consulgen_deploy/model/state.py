@@ -53,7 +53,7 @@ class HostRecord(NamedHost):
     agent_token: str = ""  # its accessor ID
     tokens: list[str] = field(default_factory=list)  # see abbreviate_accessor. A change adds its tokens in advance.
     expires: str = ""  # when its first certificate expires
-    trusts: list[str] = field(default_factory=list)  # the subjects of its CAs: see secrets.Certificate
+    trusts: list[str] = field(default_factory=list)  # the key IDs of its CAs: see secrets.Certificate
     issuer: str = ""  # of its own certificate
 
     @property

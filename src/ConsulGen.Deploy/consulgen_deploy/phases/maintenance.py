@@ -14,6 +14,7 @@ from .host_changes import require_all
 from .installing import run_without_files
 
 REASON = "consulgen restart"  # as in host/restart.sh
+ALIAS_SECONDS = 60  # An alias check can notice the end of a maintenance this late (agent/checks/alias.go).
 
 
 def read_reasons(deployment: Deployment, agents: list[Host]) -> dict[Host, str]:
@@ -50,7 +51,8 @@ def end_maintenance(deployment: Deployment, agents: list[Host]) -> None:
     switch(deployment, agents, False, find_obstacles)
     deployment.wait_until("maintenance mode to end", find_obstacles)
     if FAILING_CHECKS not in deployment.options.accept:
-        deployment.wait_until("the alias checks to pass", lambda: list_failing_aliases(deployment, agents))
+        seconds = deployment.options.timeout + ALIAS_SECONDS
+        deployment.wait_until("the alias checks to pass", lambda: list_failing_aliases(deployment, agents), seconds)
 
 
 def list_failing_aliases(deployment: Deployment, agents: list[Host]) -> list[str]:

@@ -15,7 +15,7 @@ def read_certificates(facts: Facts, host: Host, path: str) -> list[Certificate]:
 
 
 def list_trusted(facts: Facts, host: Host) -> list[str]:
-    return sorted({one.subject for one in read_certificates(facts, host, facts.settings_of(host).ca_file)})
+    return sorted({one.key_id for one in read_certificates(facts, host, facts.settings_of(host).ca_file)})
 
 
 def find_issuer(facts: Facts, host: Host) -> str:
