@@ -4,7 +4,7 @@ namespace ConsulGen.Core;
 public static class AppStates
 {
     public static JsonArray Describe(Topology topology) =>
-        [.. AppPreset.All.Values.Where(preset => !preset.State.IsEmpty).Select(preset => Describe(preset, topology))];
+        new([.. AppPreset.All.Values.Where(p => !p.State.IsEmpty).Select(p => Describe(p, topology))]);
 
     private static JsonObject Describe(AppPreset preset, Topology topology)
     {
