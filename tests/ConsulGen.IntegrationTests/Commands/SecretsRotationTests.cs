@@ -47,11 +47,12 @@ public sealed class SecretsRotationTests : SecretsFixture
     }
 
     [Fact]
-    public void only_a_cluster_with_its_state_in_the_kv_store_has_a_state_key()
+    public void a_cluster_has_the_state_key_before_it_switches_to_the_api()
     {
         Succeed(Secured, "--new-cluster");
-        Assert.DoesNotContain("state.key", Files().Keys);
-        Says("created     state.key", Succeed("deploy: { api: 'https://10.0.0.1:8501' }\n" + Secured).Out);
+        var key = Read("state.key");
+        Succeed("deploy: { api: 'https://10.0.0.1:8501' }\n" + Secured);
+        Assert.Equal(key, Read("state.key"));
     }
 
     [Theory]

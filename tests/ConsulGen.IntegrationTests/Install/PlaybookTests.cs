@@ -3,11 +3,16 @@ namespace ConsulGen.Tests.Install;
 /// <summary>The playbook without a cluster. <c>LiveDeployTests</c> runs it on one.</summary>
 public sealed class PlaybookTests : IDisposable
 {
-    private static readonly string Inventory = Repository.PathOf("tests/lab/scenarios/prod.yml");
-
     private readonly ScratchDirectory _directory = new();
 
-    public PlaybookTests() => Assert.Equal(0, Tool.Run("build", Inventory, "-o", _directory.Path).ExitCode);
+    public PlaybookTests()
+    {
+        var text = File.ReadAllText(Repository.PathOf("tests/lab/scenarios/prod.yml"));
+        Inventory = _directory.Write("prod.yml", text + "deploy: { vendor: true }\n");
+        Assert.Equal(0, Tool.Run("build", Inventory, "-o", _directory.Path).ExitCode);
+    }
+
+    private string Inventory { get; }
 
     public void Dispose() => _directory.Dispose();
 

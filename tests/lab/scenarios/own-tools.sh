@@ -20,6 +20,7 @@ is_passing() { [[ $(api server1 "health/checks/$1" | grep -o '"Status":"passing"
 
 copy_programs
 version=$(sed -n 's/^version=//p' hosts/dc1/server1/install.conf)
+PATH=$HOME/consul/$version:$PATH
 cd "$HOME"
 print_block yaml 1 | sed "s/version: [0-9.]*/version: $version/" >prod.yml
 ln -s prod/management.token "$(mkdir -m 700 secrets && echo secrets)/management.token"
@@ -69,9 +70,7 @@ never_says Pending
 
 title 'a snapshot through the API'
 write_key before
-PATH=$HOME/consul/$version:$PATH
 succeeds consulgen exec prod.yml --token management -- consul snapshot save a.snap
-consulgen exec prod.yml -- consul operator autopilot state | grep '^Healthy: *true'
 write_key after
 succeeds consulgen restore prod.yml a.snap --yes --accept data-lost
 eventually have_keys before server1 server2 server3

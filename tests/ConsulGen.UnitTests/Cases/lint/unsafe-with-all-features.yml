@@ -4,7 +4,7 @@ consul: { version: 2.1.0 }
 tls: true
 acl: true
 agent:
-  acl: { down_policy: allow }
+  acl: { down_policy: allow, enable_key_list_policy: true }
   tls: { internal_rpc: { verify_server_hostname: false } }
 datacenters:
   dc1:
