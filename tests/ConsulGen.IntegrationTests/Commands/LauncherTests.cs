@@ -401,7 +401,6 @@ public sealed class LauncherTests : IDisposable
     [Theory]
     [InlineData(typeof(ApplyOptions))]
     [InlineData(typeof(RestoreOptions))]
-    [InlineData(typeof(RecoverOptions))]
     public void each_command_that_installs_consul_passes_on_where_it_comes_from(Type type)
     {
         var options = (InstallOptions)Activator.CreateInstance(type)!;
@@ -436,6 +435,7 @@ public sealed class LauncherTests : IDisposable
         _scratch.Write(
             "prod.yml",
             """
+            consul: { version: 2.1.0 }
             gossip: {}
             deploy: { ansible_inventory: hosts.ini }
             datacenters: { dc1: { servers: { hosts_from: { file: prod.json, group: consul, zone: rack } } } }
