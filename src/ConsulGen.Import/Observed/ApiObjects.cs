@@ -42,7 +42,16 @@ public sealed record MemberTags(
 /// <param name="Address">The IP address and the RPC port.</param>
 public sealed record RaftPeer(string Node, string Address, bool Voter);
 
-public sealed record AutopilotHealth(int FailureTolerance, IReadOnlyList<ServerHealth> Servers);
+public sealed record AutopilotHealth(int FailureTolerance)
+{
+    /// <summary>Empty in the first seconds of a leader, when Consul 1.7.3 sends null.</summary>
+    [System.Diagnostics.CodeAnalysis.AllowNull]
+    public IReadOnlyList<ServerHealth> Servers
+    {
+        get => field ?? [];
+        init;
+    }
+}
 
 /// <param name="LastIndex">Of its Raft log, when autopilot last asked it. That happens every two seconds.</param>
 public sealed record ServerHealth(
