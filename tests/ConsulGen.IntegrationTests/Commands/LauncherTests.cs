@@ -26,6 +26,8 @@ public sealed class LauncherTests : IDisposable
 
         """;
 
+    private const string Vendored = "deploy: { vendor: true }\n" + Inventory;
+
     private const string SecondDatacenter = """
           dc2:
             servers: { hosts: { far1: { address: 10.2.0.1 } } }
@@ -90,6 +92,7 @@ public sealed class LauncherTests : IDisposable
     [ConsumerFact("python3")]
     public void no_command_deploys_a_blocked_change_until_its_risk_is_accepted()
     {
+        _scratch.Write("prod.yml", Vendored);
         Start();
         Edit("log_level: INFO", "domain: corp");
 
@@ -119,8 +122,9 @@ public sealed class LauncherTests : IDisposable
     [ConsumerFact("python3")]
     public void the_playbook_needs_the_approval_that_plan_prints_for_exactly_this_change()
     {
+        _scratch.Write("prod.yml", Vendored);
         Start();
-        _scratch.Write("old.yml", Inventory);
+        _scratch.Write("old.yml", Vendored);
         Edit("INFO", "WARN");
         var approval = Regex.Match(Launch(["plan", "old.yml", "prod.yml"]).Out, @"consulgen_approval=\w+").Value;
         Assert.NotEmpty(approval);

@@ -35,19 +35,19 @@ public sealed class LiveObjectTests
         using var staging = new LoopbackAgents(version);
         agents.Start("s1", Alone);
         staging.Start("s1", Alone);
-        agents.Call("s1", "kv/a/key", "1");
-        agents.Call("s1", "kv/b/key", "2");
+        agents.Call("s1", "kv/a/color", "1");
+        agents.Call("s1", "kv/b/color", "2");
         staging.Call("s1", "kv/ready", "1");
         var (first, second) = (agents.Directory["a/prod.yml"], agents.Directory["b/prod.yml"]);
 
         Import(agents, first, "a/");
-        Expect(0, "adopted key a/key", agents, "apply", first, "--yes", "--adopt-all");
+        Expect(0, "adopted key a/color", agents, "apply", first, "--yes", "--adopt-all");
         Import(agents, second, "b/");
         Expect(1, "Another inventory", agents, "apply", second, "--yes", "--adopt-all", "--prune-all");
 
-        agents.Call("s1", "kv/a/key", """{"password": "planted"}""");
+        agents.Call("s1", "kv/a/color", """{"password": "planted"}""");
         Assert.Contains("--release", Import(agents, first, "a/"), StringComparison.Ordinal);
-        Expect(1, "--release key:a/key", agents, "apply", first, "--yes");
+        Expect(1, "--release key:a/color", agents, "apply", first, "--yes");
         Expect(0, "has all rights", agents, "exec", first, "--", "true");
 
         // As if a tunnel led to another cluster now, whose server has the same name.
@@ -55,7 +55,7 @@ public sealed class LiveObjectTests
             .Replace($"//{agents.AddressOf("s1")}:", $"//{staging.AddressOf("s1")}:", StringComparison.Ordinal);
         File.WriteAllText(second, api);
         Expect(1, "--accept other-cluster", agents, "apply", second, "--yes");
-        Assert.Equal(404, staging.Send("s1", "GET", "/v1/kv/b/key", null, null).Status);
+        Assert.Equal(404, staging.Send("s1", "GET", "/v1/kv/b/color", null, null).Status);
     }
 
     [ConsulTheory("python3")]
@@ -64,7 +64,7 @@ public sealed class LiveObjectTests
     {
         using var agents = new LoopbackAgents(version);
         agents.Start("s1", Alone + LoopbackAgents.Acl());
-        agents.Call("s1", "kv/a/key", "1");
+        agents.Call("s1", "kv/a/color", "1");
         var inventory = agents.Directory["prod.yml"];
         Import(agents, inventory, "a/");
         const string Rules = """
@@ -76,7 +76,7 @@ public sealed class LiveObjectTests
         agents.Call("s1", "acl/policy", new JsonObject { ["Name"] = "keys", ["Rules"] = Rules }.ToJsonString());
         var token = $"{agents.Call("s1", "acl/token", """{"Policies": [{"Name": "keys"}]}""")!["SecretID"]}";
 
-        Expect(0, "adopted key a/key", Start(agents, token, "apply", inventory, "--yes", "--adopt-all"));
+        Expect(0, "adopted key a/color", Start(agents, token, "apply", inventory, "--yes", "--adopt-all"));
         Expect(1, "is unknown, because the token needs `service_prefix", Start(agents, token, "status", inventory));
         var before = File.ReadAllText(inventory);
         Expect(1, "stays as it is", Start(agents, token, "import", "--api", "-o", inventory, "--force"));
