@@ -82,6 +82,7 @@ class SimulatedMachine(Machine):
         if subcommand == "reboot":
             self.is_on, self.boots_at = False, self.world.now + self.boot_seconds
         elif subcommand == "restart":
+            self.world.restarted.add(self)
             self.world.sleep(2)
             self.start(unit)
 

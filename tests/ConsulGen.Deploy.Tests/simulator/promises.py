@@ -23,12 +23,13 @@ from .writer import Foreign
 def check_untouched_agents(world: World, bundle: Bundle, working_before: list[Agent]) -> None:
     """A run that fails must not harm the hosts that it hasn't changed."""
     wanted = {(host.key, host.identity) for host in bundle.contract.all_hosts}
-    working = {(agent.machine, agent.host.key) for agent in world.list_working_agents()}  # A repair restarts one.
+    working = world.list_working_agents()
+    restarted = {agent.host.key for agent in working if agent.machine in world.restarted}
     for agent in working_before:
         datacenter = world.datacenter_of(agent.host)
         is_untouched = agent.machine not in world.changed and (agent.host.key, agent.host.identity) in wanted
         # A partition can have moved the leader to where the agent can't follow.
-        works = (agent.machine, agent.host.key) in working
+        works = agent in working or agent.host.key in restarted
         if is_untouched and not works and datacenter.find_leader() and not world.cut_links:
             raise BrokenPromise(f"{agent.name} worked before the run, wasn't changed, and doesn't work now")
 

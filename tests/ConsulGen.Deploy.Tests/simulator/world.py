@@ -88,6 +88,7 @@ class World(Clock):
         self.snapshot_count = 0
         self.cut_links: set[tuple[str, str]] = set()  # The first address can't open a connection to the second.
         self.changed: set[Machine] = set()  # on which the last run has installed something
+        self.restarted: set[Machine] = set()  # by `install.sh restart`, in this run
         self.relays: set[Machine] = set()  # on which the last run has started one
         self.round_trips: collections.Counter[str] = collections.Counter()  # of the last run: see Machine._connect
         self.may_install_blocked = True
@@ -191,6 +192,7 @@ class World(Clock):
         self.command = options.command
         self.confirmed = {*options.adopt, *options.prune, *options.accept, "adopt-all" if options.adopt_all else ""}
         self.may_stop_in_dns = "no-maintenance" in options.accept
+        self.restarted = set()
         self.changed, self.relays, self.round_trips = set(), set(), collections.Counter()
         earlier_runs = {machine.lock.get("run") for machine in self.machines.values()}
         self._commands_left = killed_after
