@@ -2,7 +2,11 @@
 
 from __future__ import annotations
 
+from dataclasses import replace
+from unittest import mock
+
 from simulator import commits
+from simulator.world import Watcher
 from test_stories import Case
 
 from consulgen_deploy.model.apps import AppKind
@@ -36,6 +40,17 @@ class Apps(Case):
         )
         self.write_keys({"db/main/leader": None, "db/main/members/a": None})
         self.succeeds(self.story.restore(snapshot=backup, apps=[DATABASE]), "consul kv delete -recurse db/main/")
+
+    def test_the_preview_of_a_deployment_names_a_leader_whose_agent_restarts(self) -> None:
+        self.write_keys({"db/main/leader": "1"})
+        apps = [replace(DATABASE, instances=[{"datacenter": "dc1", "prefix": "db/main/", "hosts": ["web1", "web2"]}])]
+        with mock.patch.object(Watcher, "confirm", return_value=None) as confirm:
+            for limit, count in (({"web1"}, 1), ({"web2"}, 0)):
+                self.story.deploy(commits.RESTART, limit=limit, apps=apps, asks=True)
+                handovers = confirm.call_args[0][0]["handovers"]
+                self.assertEqual(
+                    [text.partition(":")[0] for text in handovers], ["web1 leads Base at db/main/"] * count
+                )
 
     def test_a_deployment_keeps_the_last_healthy_instance(self) -> None:
         agents = self.story.world.datacenters["dc1"].agents

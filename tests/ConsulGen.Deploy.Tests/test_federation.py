@@ -11,7 +11,10 @@ from simulator.model import BrokenPromise
 from simulator.world import Outcomes
 from test_stories import DIRECTORY, Case
 
-from consulgen_deploy.phases import survey
+from consulgen_deploy.model.bundle import Bundle
+from consulgen_deploy.model.contract import Contract
+from consulgen_deploy.model.errors import DeployError
+from consulgen_deploy.phases import secondaries, survey
 from consulgen_deploy.phases.survey import ask_agent
 
 BASE, RESTART, OTHER_ENTRIES, ONE_MORE_CLIENT, REPLACED_SERVER = commits.FEDERATED
@@ -43,6 +46,33 @@ class Federation(Case):
         for host in DC1:
             self.story.fail("disk_lost", host)
         self.story.allow_loss()
+
+
+class UnmanagedPrimary(Federation):
+    def test_a_run_for_it_alone_uses_the_state_on_the_servers_of_the_others(self) -> None:
+        bundle = Bundle(self.story.load(ONE_MORE_CLIENT).root)
+        data = bundle.read_json("deploy/contract.json")
+        for host in data["hosts"]:
+            host["managed"] = host["name"] not in DC1
+        bundle.contract = Contract(data)
+
+        def run(limit: set[str] | None = None, **values: object) -> Outcomes:
+            return self.story.world.run(bundle, self.story.create_options(ONE_MORE_CLIENT, 0, values), limit)
+
+        self.succeeds(run(datacenter={"dc1"}))
+        self.succeeds(run({"web1"}))
+        self.succeeds(run(command="restart", datacenter={"dc1"}), "3 hosts restarted")
+        self.succeeds(run(command="status", history=True), "restart  succeeded")
+        self.switch_off([*DC2, "third1"])
+        self.fails(run(datacenter={"dc1"}), "The deployment state is on the servers of dc2", "Nothing was changed")
+
+
+class Restarts(Federation):
+    def test_one_datacenter_restarts_while_another_one_is_off(self) -> None:
+        self.switch_off(DC2)
+        self.story.wait(40)
+        self.fails(self.story.deploy(ONE_MORE_CLIENT, command="restart"), "consulgen_datacenter=dc1,dc3")
+        self.succeeds(self.story.deploy(ONE_MORE_CLIENT, command="restart", datacenter={"dc1"}), "6 hosts restarted")
 
 
 class ForwardingAgent(Federation):
@@ -285,6 +315,21 @@ class LostPrimary(Federation):
         self.succeeds(self.story.deploy(commits.PROMOTED), "nothing to do")
         for server in [*DC2, "third1"]:
             self.assertEqual(self.story.find_machine(server).fenced, {"10.0.0.1", "10.0.0.2", "10.0.0.3"})
+
+    def test_a_repeated_promotion_asks_about_what_a_secondary_has_copied_since_the_first_try(self) -> None:
+        self.story.cut_off(DC1)
+        self.story.make_policy()
+        self.story.lose_primary(DC1, "off")
+        with mock.patch.object(secondaries, "save_secondary", side_effect=DeployError("The run has failed.")):
+            self.fails(self.story.deploy(commits.PROMOTED, **self.PROMOTE), "The run has failed")
+        self.story.heal()
+        self.story.world.cut_links = {(f"10.2.0.{far}", f"10.0.0.{old}") for far in (1, 3, 4) for old in (1, 2, 3)}
+        self.story.wait(30)
+        self.story.lose_primary(DC1, "off")
+        outcomes = self.story.deploy(commits.PROMOTED, **self.PROMOTE)
+        self.fails(outcomes, "dc3 will replicate from dc2", "such as policy:hand-made", "Nothing was changed")
+        accepted = {**self.PROMOTE, "accept": {"primary-datacenter-changed", "data-lost"}}
+        self.succeeds(self.story.deploy(commits.PROMOTED, **accepted))
 
     def test_a_promotion_also_rotates_the_management_token(self) -> None:
         self.succeeds(self.story.deploy(ONE_MORE_CLIENT, generation=1))

@@ -30,8 +30,6 @@ VISIBLE_RISKS = {"version-downgraded", "upgrade-skips-stops", "acl-enforced", "a
 DISAGREEMENTS = {
     # The plan reloads the agents, but their files stay the same once the values of the secrets are in them.
     "renamed-secret": "The plan has [('c1', 'reloaded')",
-    # The old key also turned on token replication, which only a restart ends. Consul can reload both keys.
-    "renamed-key-of-renamed-secret": "The plan has [('s1', 'restarted')",
     # Its ACLs deny everything, and it has no management token for the engine.
     "upgrade-to-policies": "The old inventory doesn't deploy.",
 }

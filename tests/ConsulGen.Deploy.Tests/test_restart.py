@@ -2,14 +2,18 @@
 
 from __future__ import annotations
 
+from contextlib import AbstractContextManager
 from dataclasses import replace
+from typing import Any
 from unittest import mock
 
 from simulator import commits
+from simulator.model import Agent, Check, Installation
 from simulator.world import Outcomes
 from test_stories import Case
 
 from consulgen_deploy.hosts.machines import NoPython
+from consulgen_deploy.phases import maintenance
 
 
 def list_steps(outcomes: Outcomes) -> list[str]:
@@ -39,6 +43,43 @@ class Restarts(Case):
     def test_a_client_needs_no_python(self) -> None:
         with mock.patch.object(self.story.find_machine("web1"), "run_relay", side_effect=NoPython("web1")):
             self.succeeds(self.story.restart(), "5 hosts restarted")
+
+    def measure_restart(self, host: str, variant: commits.Variant = commits.BASE, **options: Any) -> float:
+        start = self.story.world.now
+        self.succeeds(self.story.restart(variant, limit={host}, **options), "1 host restarted")
+        return self.story.world.now - start
+
+    def test_only_a_host_with_a_service_drains_unless_the_option_says_so(self) -> None:
+        server = self.story.world.datacenters["dc1"].servers[0]
+        with mock.patch.object(maintenance, "DRAIN_SECONDS", 500):
+            self.assertLess(self.measure_restart(server.name), 500)
+            self.assertGreater(self.measure_restart(server.name, drain=500), 500)
+            self.assertGreater(self.measure_restart("web1"), 500)
+            server.data.external_services["own"] = {"Service": "registered-by-an-application"}
+            self.story.wait(2)
+            self.assertGreater(self.measure_restart(server.name), 500)
+
+    def test_the_gate_ends_when_the_checks_have_run_and_not_before(self) -> None:
+        slow = next(one for one in commits.VARIANTS if one.has_slow_check and not one.is_bad)
+        self.story = type(self.story)(self.story.directory)
+        self.succeeds(self.story.deploy(slow, new_cluster=True))
+        self.story.wait(40)
+        name = slow.clients[0]
+        reload = Agent.reload
+
+        def restart_with(seconds: int, passes: bool) -> AbstractContextManager[object]:
+            """The check starts as passing, as with `status: passing`, so the catalog shows nothing of the restart."""
+
+            def load(agent: Agent, loaded: Installation) -> None:
+                reload(agent, loaded)
+                agent.checks["web"] = Check("passing", agent.world.now + seconds, 30, passes)
+
+            return mock.patch.object(Agent, "reload", load)
+
+        with restart_with(1, passes=True):
+            self.assertLess(self.measure_restart(name, slow, drain=0), 30)
+        with restart_with(29, passes=False):
+            self.fails(self.story.restart(slow, limit={name}), f"{name} fails the health check")
 
     def test_a_condition_selects_hosts(self) -> None:
         self.assertEqual(list_steps(self.story.restart(only_if="on 10.0.1.2")), ["Restart web2"])

@@ -39,7 +39,7 @@ internal sealed class Launcher(Workspace workspace, LauncherOptions options, Cli
         using var hangUp = PosixSignalRegistration.Create(PosixSignal.SIGHUP, NoteHangUp);
         using var engine = new EngineProcess();
         (string, JsonNode?)[] own = [("command", command), ("log", options.Log), ("default_log", FindDefaultLog())];
-        if (command is "restore" or "recover" or "restart")
+        if (command is "restore" or "recover" or "restart" or "deploy")
             own = [.. own, ("apps", AppStates.Describe(workspace.Topology))];
         engine.Start(workspace, options, [.. own, .. options.ListVariables()], arguments);
         return context.Progress.Pause(() => Converse(engine));

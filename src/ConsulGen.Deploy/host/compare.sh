@@ -28,7 +28,8 @@ compare_files() {
     done < <(cd "$root/" && stat -c '%a %u %g /%n' -- "${paths[@]#/}" 2>/dev/null)
     for path in "${paths[@]}"; do
         line=${found[$path]-}
-        if [[ $EUID != 0 && $line ]]; then line=${attributes[$path]}; fi # Others can't give files away.
+        # Others can't give files away, so only the mode counts.
+        if [[ $EUID != 0 && $line ]]; then line="${line%% *} ${attributes[$path]#* }"; fi
         case ${kinds[$path]} in
             link) [[ $(readlink "$root$path") == "${sources[$path]}" ]] || changed+=("$path") ;;
             directory | parent) compare_directory "$path" "$line" ;;

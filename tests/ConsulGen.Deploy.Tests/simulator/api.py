@@ -158,6 +158,9 @@ class Call:
 
     def answer_agent(self, what: str, *names: str) -> Answer:
         services = self.agent.data.external_services
+        is_own = self.agent.host.is_server or self.token == self.agent.loaded.agent_token
+        if what in ("checks", "maintenance") and not is_own:
+            raise BrokenPromise(f"{self.agent.name} got another token than its own")
         if what == "self":
             return 200, self.describe_agent()
         if what == "members":
@@ -167,9 +170,12 @@ class Call:
         if what == "services":
             return 200, {**{name: {"Service": name} for name in self.agent.loaded.host.services}, **services}
         if what == "checks":
-            statuses = {f"service:{name}": check.status for name, check in self.agent.checks.items()}
-            statuses.update({"_node_maintenance": "critical"} if self.agent.data.maintenance else {})
-            return 200, {name: {"CheckID": name, "Status": status} for name, status in statuses.items()}
+            results = {f"service:{name}": (one.status, one.output) for name, one in self.agent.checks.items()}
+            results.update({"_node_maintenance": ("critical", "")} if self.agent.data.maintenance else {})
+            return 200, {
+                name: {"CheckID": name, "Status": status, "Output": output, "Type": "http"}
+                for name, (status, output) in results.items()
+            }
         if what == "service" and names[0] == "register":
             if not isinstance(self.body.get("Port", 0), int):
                 return 400, "Request decode failed"
@@ -178,8 +184,6 @@ class Call:
         elif what == "service":
             del services[names[1]]
         elif what == "maintenance":
-            if not self.agent.host.is_server and self.token != self.agent.loaded.agent_token:
-                raise BrokenPromise(f"{self.agent.name} got another token than its own")
             self.agent.set_maintenance(self.query["reason"] if self.query["enable"] == "true" else "")
         elif what == "leave":
             with self.world.keeping_quorum(self.datacenter, f"{self.agent.name} left"):

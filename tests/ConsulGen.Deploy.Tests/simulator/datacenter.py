@@ -237,7 +237,7 @@ class Datacenter:
         for agent in self.agents:
             for check in agent.checks.values():
                 if now >= check.next_run:
-                    check.status = "passing" if check.passes else "critical"
+                    check.status = check.output = "passing" if check.passes else "critical"
                     check.next_run = now + check.interval
             member = self.members.get(agent.name)
             if member is None or member.status != 1 or member.node_id != agent.data.node_id:

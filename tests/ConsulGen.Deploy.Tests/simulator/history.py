@@ -27,7 +27,8 @@ from .world import Outcomes, World, load_bundle
 
 TIMEOUT = 45  # seconds. It is longer than the slowest check.
 SECRET_VALUES = (0, 1, 2, 2, 3)  # by generation. Dropping the previous values changes none.
-HOST_FAULTS = ("off", "unreachable", "slow", "blocks_raft", "unmounted", "disk_lost", "stopped", "start_fails")
+DISK_FAULTS = ("unmounted", "disk_lost", "read_only", "hung")
+HOST_FAULTS = ("off", "unreachable", "slow", "blocks_raft", "stopped", "start_fails", *DISK_FAULTS)
 
 
 @dataclass(frozen=True)
@@ -202,7 +203,7 @@ class Story:
         """The operator does what the run says about a removed host that it couldn't reach: it stays off for good."""
         for machine in installed:
             for name, unit in list(machine.units.items()):
-                is_reachable = machine.is_on and machine.has_ssh
+                is_reachable = machine.is_on and machine.has_ssh and not machine.disk_fault
                 if not is_reachable and f"{unit.installed.host.name}: removed" in outcomes.lines:
                     abandon(machine, name)
 
@@ -225,6 +226,8 @@ class Story:
             machine.snapshots.clear()
             machine.unmounted.clear()
             machine.state, machine.lock = {}, {}
+        if fault in ("read_only", "hung"):
+            machine.disk_fault = fault
         machine.has_ssh &= fault != "unreachable"
         machine.blocks_raft |= fault == "blocks_raft"
         machine.failing_starts += fault == "start_fails"
@@ -236,7 +239,7 @@ class Story:
         for machine in self.world.machines.values():
             if not host or machine is self.find_machine(host):
                 machine.has_ssh, machine.blocks_raft, machine.delay = True, False, 0
-                machine.failing_starts = 0
+                machine.failing_starts, machine.disk_fault = 0, ""
                 machine.data = {**machine.unmounted, **machine.data}
                 machine.unmounted = {}
                 machine.power_on()

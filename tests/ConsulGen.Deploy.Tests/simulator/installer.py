@@ -30,6 +30,10 @@ class SimulatedMachine(Machine):
         options = {word[2:]: following for word, following in zip(words, words[1:]) if word.startswith("--")}
         conf = self.world.parse_conf(files["install.conf"])
         unit = self._find_unit(conf["unit"][0], f"{conf['datacenter'][0]}/{conf['node'][0]}")
+        if arguments[0] == "remove" and self.disk_fault == "read_only" and "dry-run" not in options and unit:
+            self.stop_for_engine(unit)
+        if "dry-run" not in options:
+            self._require_disk()
         if arguments[0] in ("stop", "start", "log") and (unit is None or is_other_host(unit.installed, conf)):
             lines = ["summary not installed"]
         elif arguments[0] in ("fence", "reset", "stop", "start"):

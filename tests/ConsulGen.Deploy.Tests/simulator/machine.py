@@ -79,6 +79,7 @@ class Machine:
         self.is_on = True
         self.has_ssh = True
         self.blocks_raft = False
+        self.disk_fault = ""  # read_only or hung. Its agents keep running, but a server stores nothing.
         self.failing_starts = 0  # the number of starts with new files that will fail
         self.delay = 0.0  # seconds for each command
 
@@ -168,10 +169,17 @@ class Machine:
             raise Unreachable(f"{self.address} is unreachable: Connection timed out")
         self.world.sleep(0.1 + self.delay)
 
+    def _require_disk(self) -> None:
+        """Raises what the engine makes of the answers of relay.py and install.sh."""
+        if self.disk_fault:
+            self.world.sleep(relay.DISK_SECONDS if self.disk_fault == "hung" else 0)
+            raise Unreachable(f"{self.address} can't write to its disk: {self.disk_fault}")
+
     # --- The port of the engine ---
 
     def copy_binary(self, source: Path, checksum: str, destination: str) -> None:
         self._connect()
+        self._require_disk()
 
     def run_command(self, command: str) -> CommandResult:
         """Only `false` fails, and `on ADDRESS` on other machines."""
@@ -195,6 +203,8 @@ class Machine:
         if request["operation"] == "inspect" and request["agent"]["address"] != self.address:
             return {"lacks_address": True}
         action, holder = request["lock_action"], request["holder"]
+        if action or request["operation"] != "send_all":
+            self._require_disk()
         if action and not relay.may_use_lock(self.lock, holder, action, self.world.now):
             return {"locked_by": self.lock and {**self.lock, "expires_in": int(self.lock["expires"] - self.world.now)}}
         if action:

@@ -140,6 +140,7 @@ class Check:
     next_run: float
     interval: float
     passes: bool
+    output: str = ""  # of its last run
 
 
 class Agent:
@@ -177,7 +178,8 @@ class Agent:
             interval = max(1, checks["seconds"] - 10)
             status = old[service].status if service in old else "critical"
             next_run = self.world.now + self.world.random.uniform(0, interval)
-            self.checks[service] = Check(status, next_run, interval, not loaded.contains(BREAKS_CHECK))
+            output = old[service].output if service in old else ""
+            self.checks[service] = Check(status, next_run, interval, not loaded.contains(BREAKS_CHECK), output)
 
     def set_maintenance(self, reason: str) -> None:
         """An empty reason ends it. As in Consul, an earlier reason stays."""
@@ -215,6 +217,8 @@ class Agent:
         if self is other:
             return True
         if self.is_broken or other.is_broken or self.machine.blocks_raft or other.machine.blocks_raft:
+            return False
+        if any(agent.host.is_server and agent.machine.disk_fault for agent in (self, other)):
             return False
         if not self.can_dial(other):
             return False

@@ -41,10 +41,13 @@ sessions() {
 }
 before=$(sessions)
 ask vault get app1:8200/v1/sys/health
+askers=($!)
 ask patroni sql app1 'insert into writes values (1)'
+askers+=($!)
 edit 's/^agent: {/& disable_coordinates: true,/'
 during 'every agent restarts' deploy
-grep -q '3 hosts changed' "$LAB/run/event"
+[[ $(grep -c 'consul restarted' "$LAB/run/event") == 3 ]]
+grep 'app1 leads Vault' "$LAB/run/event"
 [[ $(sessions) == "$before" ]]
 get app1:8200/v1/sys/health >/dev/null
 sql app1 'insert into writes values (2)'
@@ -69,18 +72,30 @@ while sleep 2; do for host in app1 app2; do unseal $host 2>/dev/null || :; done;
 reboot_with() { # APPLICATION HOST
     local commands guide=${BASH_SOURCE[0]%/*}/../../../docs/restart.md
     mapfile -t commands < <(grep "^| $1 | \`" "$guide" | grep -oP "\| \`\K[^\`]+")
-    succeeds launch restart --reboot --yes --drain 1 --limit "$2" --after "${commands[1]}" \
-        --handover "${commands[0]}"
+    succeeds launch restart --reboot --yes --limit "$2" --after "${commands[1]}" --handover "${commands[0]}"
 }
 
-reboot_with Patroni app1
+resolves() { [[ $(on server1 "dig +short +time=1 +tries=1 -p 8600 @127.0.0.1 $1.service.consul") == 10.* ]]; } # NAME
+
+hand_over() { # APPLICATION HOST NAME: DNS has the name again long before the host is back
+    kill "${askers[@]}"
+    rm "$LAB"/run/*.answers
+    ask "$3" resolves "$3"
+    askers=($!)
+    eventually test -s "$LAB/run/$3.answers"
+    during "a reboot with the leader of $1" reboot_with "$1" "$2" | tee "$HOME/gap"
+    says "$2 leads $1"
+    awk '{ exit $(NF - 1) >= 15 }' "$HOME/gap"
+}
+
+hand_over Patroni app1 primary.main
 get app2:8008/primary >/dev/null
 get app1:8008/replica >/dev/null
 [[ $(sql app2 'select max(n) from writes') == 2 ]]
 
 eventually eval 'get app1:8200/v1/sys/health || get app2:8200/v1/sys/health'
 if get app1:8200/v1/sys/health &>/dev/null; then active=app1 standby=app2; else active=app2 standby=app1; fi
-reboot_with Vault "$active"
+hand_over Vault "$active" active.vault
 get "$standby:8200/v1/sys/health" -o /dev/null
 get "$active:8200/v1/sys/health?standbyok=true" -o /dev/null
 

@@ -47,5 +47,4 @@ prepare
 succeeds apply --prune server3,web1
 [[ $(api server1 status/peers) == *10.0.0.4* && $(api server1 status/peers) != *10.0.0.3* ]]
 [[ ! $(on web1 'pgrep -x consul') ]]
-is_gone() { [[ $(api server1 catalog/nodes) != *web1* ]]; }
-eventually is_gone
+[[ $(api server1 catalog/nodes) != *web1* ]]

@@ -74,6 +74,21 @@ eventually test -s sleeper
 kill -KILL $! "$(<sleeper)"
 eventually is_nothing_left
 
+title "the session's server crashes"
+server=$(leader server1)
+rm -f started
+session -- sh -c 'touch started; until [ -e crashed ]; do sleep 1; done
+    for _ in $(seq 20); do timeout 5 consul catalog nodes && exit; sleep 1; done; exit 1' &>"$output" &
+eventually test -e started
+crash "$server"
+touch crashed
+wait $!
+says client2
+never_says "wasn't deleted"
+start "$server"
+eventually is_nothing_left
+eventually launch status
+
 title 'status'
 succeeds launch status
 cat "$output"

@@ -1,5 +1,6 @@
 # shellcheck shell=bash source=common.sh
-# Power cuts on real file systems, during and after changes. CUTS is the number of those at random moments.
+# Power cuts on real file systems, during and after changes. CUTS is the number of those at random moments. With newer
+# versions in CONSUL_BIN_DIR, some hit an upgrade.
 . "${BASH_SOURCE[0]%/*}/common.sh"
 
 hosts=(server1 server2 server3 web1)
@@ -9,9 +10,28 @@ come_back() { # HOST...: by themselves
     for host; do eventually api "$host" 'kv/?keys&consistent'; done
 }
 
+cut_during() { # WHAT SECONDS: of one host or of all servers, at a random moment of the first SECONDS of a deployment
+    local victims=("${hosts[RANDOM % 4]}") moment=$((1 + RANDOM % $2)).$((RANDOM % 10)) host running=() run
+    if ((RANDOM % 2)); then victims=(server1 server2 server3); fi
+    title "a cut of ${victims[*]} after $moment s of $1"
+    prepare
+    apply --timeout 20 &>"$HOME/interrupted" &
+    run=$!
+    sleep "$moment"
+    for host in "${hosts[@]}"; do
+        if [[ -e $LAB/run/deployed ]] || on "$host" 'pgrep -x consul' &>/dev/null; then running+=("$host"); fi
+    done
+    cut_power "${victims[@]}"
+    wait $run || :
+    for host in "${running[@]}"; do eventually on "$host" 'curl -s 127.0.0.1:8500/v1/status/leader'; done
+    [[ ! -e $LAB/run/deployed ]] || come_back "${hosts[@]}"
+    succeeds deploy --take-lock --prune-all
+}
+
 edit '/web2:/d'
 use_real_disks "${hosts[@]}"
-change 'a cut just after the first start'
+cut_during 'the first start' 25
+title 'a cut just after a successful run'
 cut_power "${hosts[@]}"
 come_back "${hosts[@]}"
 succeeds apply
@@ -39,18 +59,23 @@ for host in server2 web1; do
 done
 succeeds deploy
 
-for ((cut = 1; cut <= ${CUTS:-2}; cut++)); do
-    victims=("${hosts[RANDOM % 4]}") seconds=$((5 + RANDOM % 40))
-    if ((cut % 3 == 0)); then victims=(server1 server2 server3); fi
-    title "a cut of ${victims[*]} after $seconds s of a restart"
-    edit '/^  ports:/d' "/^agent:/a\\  ports: { dns: $((8600 + cut)) }"
-    prepare
-    apply --timeout 20 &>"$HOME/interrupted" &
-    sleep $seconds
-    cut_power "${victims[@]}"
-    wait $! || :
-    come_back "${hosts[@]}"
-    succeeds deploy --take-lock
+version=$(sed -n 's/^version=//p' hosts/dc1/web1/install.conf)
+for ((cut = 2; cut <= ${CUTS:-5}; cut++)); do
+    next=$(find "$HOME/consul" -mindepth 1 -maxdepth 1 -printf '%f\n' | sort -V | sed "0,/^$version$/d" | sed -n 1p)
+    if ((cut % 4 == 0)); then
+        edit "s/rack: [a-z0-9]*/rack: r$cut/"
+        cut_during 'a reload' 10
+    elif ((cut % 4 == 1)); then
+        rotate --rotate gossip.key
+        cut_during 'a gossip rotation' 12
+    elif ((cut % 4 == 2)) && [[ $next ]]; then
+        edit "s/version: $version/version: $next/"
+        version=$next
+        cut_during "an upgrade to $next" 40
+    else
+        edit '/^  ports:/d' "/^agent:/a\\  ports: { dns: $((8600 + cut)) }"
+        cut_during 'a restart' 35
+    fi
 done
 check_writes web1
 on server1 'for file in /var/lib/consulgen/snapshots/*.snap; do consul snapshot inspect $file >/dev/null || exit; done'

@@ -14,13 +14,14 @@ public static class RestartHash
     }
 
     /// <summary>
-    /// Turning TLS or gossip encryption on or off needs a restart, whatever its keys are. Another gossip key needs
-    /// none, because the keyring is rotated.
+    /// Turning TLS, gossip encryption or token replication on or off needs a restart, whatever its keys are. Another
+    /// gossip key needs none, because the keyring is rotated.
     /// </summary>
     private static CommonPart HashCommonPart(Agent agent)
     {
         var settings = Describe(agent, agent.Config.Without([.. AlikeAgents.OwnKeys, "encrypt"]));
-        return new(new Content($"{settings}TLS: {agent.Tls.IsOn}, gossip key: {agent.Gossip.HasKey}").Hash);
+        var switches = (agent.Tls.IsOn, agent.Gossip.HasKey, agent.IsServer && agent.Acl.ReplicatesTokens);
+        return new(new Content($"{settings}{switches}").Hash);
     }
 
     private static string Describe(Agent agent, MapValue config) =>

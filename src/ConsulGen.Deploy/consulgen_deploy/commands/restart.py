@@ -30,7 +30,7 @@ from ..phases.host_changes import (
     require_all,
 )
 from ..phases.installing import check_host, describe_log, run_without_files
-from ..phases.maintenance import end_maintenance, start_maintenance
+from ..phases.maintenance import drain, end_maintenance, start_maintenance
 from ..phases.replicas import repair_replicas
 from ..phases.servers import find_rank
 from ..phases.snapshots import decide_snapshot
@@ -303,8 +303,7 @@ def await_quorum(deployment: Deployment, hosts: list[Host]) -> None:
 
 def stop_and_start(deployment: Deployment, hosts: list[Host]) -> None:
     options = deployment.options
-    deployment.environment.operator.show_wait(f"draining for {options.drain} s")
-    deployment.clock.sleep(options.drain)
+    drain(deployment, [host for host in hosts if host.is_agent])
     run_hook(deployment, hosts, "--before", options.before)
     record_progress(deployment, hosts, boots=options.reboot)
     deployment.verify_lock()

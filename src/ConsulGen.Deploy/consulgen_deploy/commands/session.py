@@ -5,9 +5,10 @@ import contextvars
 import re
 import socket
 import tempfile
+import threading
 import uuid
 from collections.abc import Iterator
-from concurrent.futures import ThreadPoolExecutor
+from concurrent.futures import Future, ThreadPoolExecutor
 from pathlib import Path
 
 from ..consul.api import call
@@ -21,6 +22,7 @@ from ..policy.observations import TokenStatus
 from ..run.deployment import Deployment
 
 TOKEN_SECONDS = 12 * 3600  # Consul allows 24 hours by default.
+DELETION_SECONDS = 60  # The session can have lost its server, and the others need an election.
 REPLICATION_SECONDS = 45  # An agent remembers for 30 that a policy is missing.
 # Unlike builtin/global-read-only, it exists in old versions too, and can't read the gossip key.
 READ_RULES = 'acl = "read"\noperator = "read"\n' + "".join(
@@ -45,7 +47,7 @@ def run_session(deployment: Deployment) -> None:
         if has_no_acls or not (token or deployment.login_of(datacenter).is_given):
             deployment.show(f"{datacenter} has no ACLs, so the command has all rights, and can also write and delete.")
         if isinstance(transport, Relay):
-            stack.enter_context(open_tunnel(deployment, transport, directory / "api"))
+            stack.enter_context(keep_tunnel(deployment, datacenter, transport, directory / "api"))
             variables["CONSUL_HTTP_ADDR"] = f"unix://{directory}/api"
         elif not deployment.contract.is_primary(datacenter):
             deployment.show(f"`deploy.api` leads to another datacenter. Pass -datacenter={datacenter} to consul.")
@@ -85,8 +87,9 @@ def create_read_token(deployment: Deployment, datacenter: str, stack: contextlib
     description = "For one run of consulgen exec"
 
     def delete(kind: str, identifier: str) -> None:
+        request = call("DELETE", "acl/{}/{}", kind, identifier)
         try:
-            deployment.retry("its deletion", lambda: api.require(call("DELETE", "acl/{}/{}", kind, identifier)), 10)
+            deployment.retry("its deletion", lambda: api.require(request), DELETION_SECONDS)
         except DeployError as error:
             deployment.result.notes.append(f"The temporary {kind} {identifier} wasn't deleted: {error}")
 
@@ -110,8 +113,32 @@ def create_read_token(deployment: Deployment, datacenter: str, stack: contextlib
 
 
 @contextlib.contextmanager
-def open_tunnel(deployment: Deployment, relay: Relay, path: Path) -> Iterator[None]:
-    """Forwards the Unix socket at this path to a server's API.
+def keep_tunnel(deployment: Deployment, datacenter: str, first: Relay, path: Path) -> Iterator[None]:
+    """Opens a tunnel to the first server. Whenever the tunnel ends, the next server takes over."""
+    others = [deployment.relays[host.key] for host in deployment.list_reachable_servers(datacenter)]
+    has_session_ended = threading.Event()
+
+    def fail_over(serving: Future[None]) -> None:
+        for relay in (relay for relay in others if relay is not first):
+            while not serving.done():
+                if has_session_ended.wait(0.1):
+                    return
+            with contextlib.suppress(DeployError):
+                serving = tunnels.enter_context(open_tunnel(deployment, relay, path))
+                deployment.apis[datacenter].prefer(relay)
+
+    with contextlib.ExitStack() as tunnels, ThreadPoolExecutor(1) as pool:
+        serving = tunnels.enter_context(open_tunnel(deployment, first, path))
+        pool.submit(contextvars.copy_context().run, fail_over, serving)
+        try:
+            yield
+        finally:
+            has_session_ended.set()
+
+
+@contextlib.contextmanager
+def open_tunnel(deployment: Deployment, relay: Relay, path: Path) -> Iterator[Future[None]]:
+    """Forwards the Unix socket at this path to a server's API. Provides a future that ends with the tunnel.
 
     The relay ends with the first connection, and so also if this process is killed. Raises DeployError.
     """
@@ -120,7 +147,7 @@ def open_tunnel(deployment: Deployment, relay: Relay, path: Path) -> Iterator[No
         while not serving.done():
             with socket.socket(socket.AF_UNIX) as first:
                 if is_greeted(first, path):
-                    yield
+                    yield serving
                     return
             deployment.clock.sleep(0.1)
         serving.result()

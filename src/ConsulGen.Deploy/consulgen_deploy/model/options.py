@@ -5,7 +5,7 @@ import re
 import shlex
 from collections.abc import Callable, Iterable, Sequence, Set
 from dataclasses import dataclass, fields
-from typing import Any
+from typing import Any, Optional
 
 from .apps import AppKind
 from .errors import DeployError
@@ -79,7 +79,7 @@ class Options:
     handover: str = ""
     before: str = ""
     after: str = ""
-    drain: int = 10  # seconds
+    drain: Optional[int] = None  # seconds. None drains only hosts with services.
     token: str = ""  # for exec: its name
     commit: str = ""  # for the history. It ends with -dirty if there are uncommitted changes.
     log: str = ""  # the path of the log
@@ -88,7 +88,7 @@ class Options:
     default_log: str = ""  # for a run that changes something. It is kept only after a failure.
     inventory_arguments: str = "INVENTORY"  # its path and the options for its secrets, quoted for a shell
     output_arguments: str = ""  # the option for the bundle's directory, unless that is the default
-    apps: Sequence[AppKind] = ()  # for restore, recover and restart
+    apps: Sequence[AppKind] = ()  # for the commands that can interrupt them
     asks: bool = False  # A person confirms the preview, with its removals and new datacenters.
     # What Ansible's own options set:
     is_check: bool = False  # Nothing is written, not even the lock.

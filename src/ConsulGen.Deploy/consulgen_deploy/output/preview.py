@@ -7,6 +7,7 @@ from ..hosts.installer import Action
 from ..model.contract import Host
 from ..model.errors import DeployError, count
 from ..model.options import DATA_LOST
+from ..phases.apps import describe_handovers
 from ..phases.step import Phase, list_titles
 from ..phases.survey import survey_datacenter
 from ..policy.approvals import is_takeover, list_deployed_sources, list_sources_by_datacenter
@@ -92,6 +93,7 @@ def list_harmless_risks(facts: Facts) -> list[str]:
 
 def create_preview(deployment: Deployment, phases: list[Phase]) -> dict[str, Any]:
     hosts = [host for host in deployment.hosts if find_action(deployment, host) is not Action.NONE]
+    restarting = [host for host in hosts if find_action(deployment, host) is Action.RESTART]
     leftovers = [] if deployment.is_limited else list_leftovers(deployment)
     differences = list_all_differences(deployment) + [leftover.difference for leftover in leftovers]
     return {
@@ -104,6 +106,7 @@ def create_preview(deployment: Deployment, phases: list[Phase]) -> dict[str, Any
         "steps": list_titles(deployment, phases),
         "adopt": list_adoptions(deployment),
         "losses": [loss._asdict() for loss in list_all_losses(deployment)],
+        "handovers": list(describe_handovers(deployment, restarting)),
         "takeovers": [name for name in deployment.datacenters if is_takeover(deployment, name)],
         "new_datacenters": [name for name in deployment.datacenters if is_new_datacenter(deployment, name)],
         **describe_for_planner(deployment),

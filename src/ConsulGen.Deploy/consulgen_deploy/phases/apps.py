@@ -9,7 +9,7 @@ from ..consul.api import Api, call
 from ..model.apps import App, AppKind, list_declared
 from ..model.contract import Host
 from ..model.errors import ApiError, DeployError, list_names
-from ..model.options import APPS_RUNNING
+from ..model.options import APPS_RUNNING, Options
 from ..run.deployment import Deployment
 
 LIST_SECONDS = 60  # for the names of all keys
@@ -127,8 +127,12 @@ def describe_handovers(deployment: Deployment, hosts: list[Host]) -> Iterator[st
         nodes = {session["ID"]: session["Node"] for session in sessions or []}
         for app in apps:
             for node in names.keys() & read_holders(api, app.prefix + app.kind.lock, nodes):
-                gap = (
-                    app.kind.handover if deployment.options.handover else "it has no DNS answer during the maintenance"
-                )
-                advice = "" if deployment.options.handover else " To hand over before that, add --handover."
-                yield f"{names[node]} leads {app}: {gap}.{advice}"
+                yield f"{names[node]} leads {app}: {describe_gap(deployment.options, app)}."
+
+
+def describe_gap(options: Options, app: App) -> str:
+    if options.command != "restart":
+        return "it has no DNS answer from the restart of its agent until its health check has passed"
+    if options.handover:
+        return app.kind.handover
+    return "it has no DNS answer during the maintenance. To hand over before that, add --handover"

@@ -34,7 +34,9 @@ def check_inputs(deployment: Deployment) -> None:
 def lock_servers(deployment: Deployment, requires_servers: bool) -> None:
     """Locks the servers, and reads the state. Without `requires_servers`, the caller deals with unreachable ones."""
     log_in_as_guest(deployment)
-    contacts = [host for datacenter in deployment.datacenters for host in list_contacts(deployment, datacenter)]
+    keepers = list_state_keepers(deployment)
+    names = [name for name in deployment.contract.datacenters if name in deployment.datacenters or name in keepers]
+    contacts = [host for datacenter in names for host in list_contacts(deployment, datacenter)]
     contacts = contact(deployment, contacts, lambda host: deployment.machine_of(host).start_relay())
     # All runs start with the same agent, so that one of two concurrent runs gets all locks.
     for hosts in (contacts[:1], contacts[1:]) if deployment.lock.holder else (contacts,):
@@ -43,6 +45,7 @@ def lock_servers(deployment: Deployment, requires_servers: bool) -> None:
         omit_unreachable(deployment)
     for datacenter in deployment.datacenters:
         connect_datacenter(deployment, datacenter)
+    read_kept_state(deployment, keepers, requires_servers)
     for datacenter in deployment.datacenters:
         ignore_lost_servers(deployment, datacenter)
         if requires_servers:
@@ -52,6 +55,37 @@ def lock_servers(deployment: Deployment, requires_servers: bool) -> None:
     deployment.old_hosts = find_old_hosts(deployment)
     deployment.note_state_as_saved()
     require_own_state(deployment)
+
+
+def list_state_keepers(deployment: Deployment) -> list[str]:
+    """Returns the datacenters that the run leaves out, although only their servers have the state of the others."""
+    contract, keepers = deployment.contract, []
+    for cluster in contract.clusters if deployment.options.command != "exec" else []:
+        covered = deployment.list_covered(cluster)
+        if covered and not any(map(contract.servers_in, covered)):
+            keepers += [name for name in cluster.datacenters if contract.servers_in(name)]
+    return keepers
+
+
+def read_kept_state(deployment: Deployment, keepers: list[str], is_required: bool) -> None:
+    """Reads the state from these datacenters, and lets the run save it there. It changes nothing else in them."""
+    contract = deployment.contract
+    for name in keepers:
+        servers, reachable = contract.servers_in(name), deployment.list_reachable_servers(name)
+        if len(reachable) >= compute_quorum(len(servers)):
+            relays = [deployment.relays[host.key] for host in reachable]
+            deployment.stores[name] = DiskStore(deployment.environment.machines, relays, len(servers))
+            merge_states(deployment, reachable)
+    for name in keepers if is_required else []:
+        if deployment.stores.keys().isdisjoint(contract.cluster_of(name).datacenters):
+            raise DeployError(f"The deployment state is on the servers of {name}. Make most of them reachable.")
+
+
+def merge_states(deployment: Deployment, agents: list[Host]) -> None:
+    """Takes what is newer in their copies. The servers of one cluster have no say in the state of another one."""
+    for host in agents:
+        others = set(deployment.contract.datacenters) - set(deployment.contract.cluster_of(host.datacenter).datacenters)
+        deployment.state.merge(deployment.inspections[host.key].state, others)
 
 
 def contact(deployment: Deployment, hosts: list[Host], function: Callable[[Host], None]) -> list[Host]:
@@ -96,7 +130,7 @@ def describe_other_datacenters(deployment: Deployment) -> list[str]:
     """Returns the advice to go on without the datacenters that have unreachable servers."""
     damaged = {deployment.contract.hosts[key].datacenter for key in deployment.unreachable}
     others = [name for name in deployment.datacenters if name not in damaged]
-    if not others or deployment.options.command != "deploy":
+    if not others or deployment.options.command not in ("deploy", "restart"):
         return []
     return [f"To change only {list_names(others)}, add {deployment.options.spell('datacenter', others)}."]
 
@@ -132,7 +166,6 @@ def require_servers(deployment: Deployment, datacenter: str) -> None:
 
 
 def connect_datacenter(deployment: Deployment, datacenter: str) -> None:
-    cluster = deployment.contract.cluster_of(datacenter)
     contacts = [host for host in list_contacts(deployment, datacenter) if host.key in deployment.inspections]
     relays = [deployment.relays[host.key] for host in contacts]
     transports: list[Transport] = list(relays)
@@ -154,11 +187,8 @@ def connect_datacenter(deployment: Deployment, datacenter: str) -> None:
             transports, deployment.login_of(datacenter), deployment.options.request_seconds
         )
         deployment.connected.append(datacenter)
-    # The servers of one cluster have no say in the state of another one.
-    other_clusters = set(deployment.contract.datacenters) - set(cluster.datacenters)
-    for host in contacts:
-        if datacenter in deployment.stores:
-            deployment.state.merge(deployment.inspections[host.key].state, other_clusters)
+    if datacenter in deployment.stores:
+        merge_states(deployment, contacts)
 
 
 def log_in_as_guest(deployment: Deployment) -> None:

@@ -46,10 +46,7 @@ def list_unpruned(facts: Facts) -> list[HostRecord]:
 
 
 def is_changed(facts: Facts, host: Host) -> bool:
-    """Whether this run has changed the host.
-
-    In a preview: whether its earlier phases will. In a preview: by its earlier phases.
-    """
+    """Whether this run has changed the host. In a preview: whether its earlier phases will."""
     return host.key in facts.progress.applied or needs_change(facts, host)
 
 

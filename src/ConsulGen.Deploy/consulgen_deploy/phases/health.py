@@ -23,6 +23,7 @@ Check = dict[str, Any]  # of /v1/health/node
 
 CHECK_FIELDS = ("CheckID", "Name", "Status", "ServiceName", "Output", "Type", "CreateIndex")
 MAINTENANCE_CHECK = "_node_maintenance"  # It is critical, and says nothing about health.
+AGENT_CHECKS = (MAINTENANCE_CHECK, "serfHealth")  # No agent runs these.
 GOSSIP_SECONDS = 10  # After this time, a join has reached all members.
 
 
@@ -183,7 +184,7 @@ class HealthGate:
         # The catalog keeps the last status of a check until it has run again, at a random moment of its interval.
         has_new_entries = bool(attempt and all(check["CreateIndex"] > attempt.checks_index for check in checks))
         seconds = self._count_seconds_to_run(host, has_new_entries)
-        if self._deployment.clock.seconds() - self._start < seconds:
+        if self._deployment.clock.seconds() - self._start < seconds and not self._has_reported_results(host, checks):
             return Problem(f"{host.name} hasn't run its health checks since the change")
         if seconds and not host.is_server and (obstacle := self._ping_servers(host)):
             return obstacle
@@ -192,6 +193,22 @@ class HealthGate:
             if check in gated or (is_new and check["Output"]):
                 self._deployment.result.pending.append(f"{describe_check(host, check)}. Start or fix that service.")
         return None
+
+    def _has_reported_results(self, host: Host, checks: list[Check]) -> bool:
+        """Whether the restarted agent has run each of its checks, and the catalog has these results.
+
+        An agent starts a check without output. Only a TTL check gets its old one back (agent.go, loadCheckState).
+        """
+        if self._reports[host].action is not Action.RESTART or not self._deployment.settings_of(host).api["api"]:
+            return False
+        try:
+            [own] = self._deployment.own_api_of(host).require(call("GET", "agent/checks"))
+        except (ApiError, NoPython):
+            return False
+        own.pop(MAINTENANCE_CHECK, None)
+        results = {name: check["Status"] for name, check in own.items() if check["Output"] and check["Type"] != "ttl"}
+        listed = {one["CheckID"]: one["Status"] for one in checks if one["CheckID"] not in AGENT_CHECKS}
+        return len(results) == len(own) and results == listed
 
     def _ping_servers(self, client: Host) -> Problem | None:
         """Asks the client itself whether it reaches the servers, and returns the problem if not.

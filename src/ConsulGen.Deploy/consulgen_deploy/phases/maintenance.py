@@ -1,7 +1,6 @@
 """Takes agents out of DNS with Consul's maintenance mode, which outlives a restart, and puts them back."""
 
 from collections.abc import Callable
-from dataclasses import replace
 
 from ..consul.api import call
 from ..hosts.machines import NoPython
@@ -14,6 +13,7 @@ from .host_changes import require_all
 from .installing import run_without_files
 
 REASON = "consulgen restart"  # as in host/restart.sh
+DRAIN_SECONDS = 10
 ALIAS_SECONDS = 60  # An alias check can notice the end of a maintenance this late (agent/checks/alias.go).
 
 
@@ -40,6 +40,23 @@ def start_maintenance(deployment: Deployment, agents: list[Host]) -> list[Host]:
         if reason != REASON:
             deployment.result.notes.append(f"{host.name} stays in maintenance, which was enabled outside ConsulGen.")
     return [host for host in agents if reasons.get(host, REASON) == REASON]
+
+
+def drain(deployment: Deployment, agents: list[Host]) -> None:
+    """Gives those who have looked up the agents' services the time to finish. Raises DeployError."""
+    seconds = deployment.options.drain
+    if seconds is None:
+        names = deployment.retry("the catalog to answer", lambda: read_services(deployment, agents))
+        seconds = DRAIN_SECONDS if names - {"consul"} else 0  # Agents and load balancers don't look servers up.
+    if seconds:
+        deployment.environment.operator.show_wait(f"draining for {seconds} s")
+        deployment.clock.sleep(seconds)
+
+
+def read_services(deployment: Deployment, agents: list[Host]) -> set[str]:
+    """Returns the names of the agents' services, also of those that applications have registered. Raises ApiError."""
+    nodes = [deployment.apis[host.datacenter].read(call("GET", "catalog/node/{}", host.node))[0] for host in agents]
+    return {service["Service"] for node in nodes if node for service in (node["Services"] or {}).values()}
 
 
 def end_maintenance(deployment: Deployment, agents: list[Host]) -> None:
@@ -71,14 +88,11 @@ def switch(deployment: Deployment, agents: list[Host], is_on: bool, find_obstacl
     def run(host: Host) -> None:
         if not deployment.settings_of(host).api["api"]:
             raise DeployError(f"{host.name} has no HTTP API, which maintenance mode requires.")
-        reference = deployment.settings_of(host).agent_token
-        token = deployment.secrets_of(host.datacenter).get(reference) if reference else ""
-        # Only servers may see the management token.
-        request = call("PUT", "agent/maintenance?enable={}&reason={}", str(is_on).lower(), REASON)
+        api = deployment.own_api_of(host)
         try:
-            deployment.api_of(host).require(request if host.is_server else replace(request, token=token))
+            api.require(call("PUT", "agent/maintenance?enable={}&reason={}", str(is_on).lower(), REASON))
         except NoPython:  # In Consul 1.7, `consul maint` also needs agent:read, which the token lacks.
-            run_without_files(deployment, host, ["drain" if is_on else "undrain"], token)
+            run_without_files(deployment, host, ["drain" if is_on else "undrain"], api.login.token)
 
     try:
         require_all(deployment.for_each(agents, run))

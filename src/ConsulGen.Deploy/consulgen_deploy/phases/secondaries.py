@@ -9,7 +9,7 @@ from functools import partial
 
 from ..consul.api import Login
 from ..model.contract import name_hosts
-from ..policy.federation import describe_federation, list_unsaved_secondaries, reports_leader
+from ..policy.federation import describe_federation, find_old_primary, list_unsaved_secondaries, reports_leader
 from ..policy.host_actions import accepts_token
 from ..run.deployment import Deployment
 from .federation import list_missing_tokens, read_foreign_objects, survey_federation
@@ -26,7 +26,9 @@ def inspect_federation(deployment: Deployment) -> None:
             # Only now is it known whether the members of all datacenters can be asked.
             update_keyring(deployment, cluster.primary_datacenter)
         state = deployment.state[cluster.primary_datacenter]
-        deployment.confirmed.secondaries.update(state.unsaved_secondaries)
+        # During a promotion, a secondary can have copied more from the old primary since the last run has asked.
+        if not find_old_primary(deployment, cluster.primary_datacenter):
+            deployment.confirmed.secondaries.update(state.unsaved_secondaries)
         state.unsaved_secondaries = list_unsaved_secondaries(deployment, cluster)
         for name in cluster.secondaries:
             if name in deployment.federation and name in deployment.statuses:

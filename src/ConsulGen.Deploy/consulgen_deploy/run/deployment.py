@@ -8,7 +8,7 @@ from collections.abc import Callable
 from dataclasses import dataclass, field
 from typing import TypeVar
 
-from ..consul.api import Api, Transport
+from ..consul.api import Api, Login, Transport
 from ..hosts.machines import Machine, Machines
 from ..hosts.relay_client import Lock, LockLost, Relay, create_lock_holder
 from ..model.bundle import Bundle
@@ -96,6 +96,13 @@ class Deployment(Facts):
         """Returns the API of this agent only. `apis` has one for each datacenter, which uses any agent that works."""
         transport: Transport = self.relay_of(host)
         return Api([transport], self.login_of(host.datacenter), self.options.request_seconds)
+
+    def own_api_of(self, host: Host) -> Api:
+        """Returns the API of this agent with a token that it may see. Only servers may see the management token."""
+        if host.is_server:
+            return self.api_of(host)
+        reference = self.settings_of(host).agent_token
+        return Api([self.relay_of(host)], Login(self.secrets_of(host.datacenter).get(reference) if reference else ""))
 
     def for_each(self, hosts: list[Host], function: Callable[[Host], Outcome]) -> dict[Host, Outcome | DeployError]:
         """Machines work at the same time, and the hosts of one machine one after the other."""
@@ -187,7 +194,7 @@ class Deployment(Facts):
                 shown = obstacles[0]
                 self.environment.operator.show_wait(self.hide_secrets(shown))
             # A server that answers slowly gets more time for its own work.
-            self.clock.sleep(min(3, max(0.5 if waited < 15 else 1, self.clock.seconds() - asked_at)))
+            self.clock.sleep(min(3, max(0.25 if waited < 15 else 1, self.clock.seconds() - asked_at)))
 
     def poll_hosts(self, hosts: list[Host], ask: Callable[[Host], str], seconds: float = 0) -> dict[Host, Problem]:
         """Asks each host until it returns no obstacle and raises none. Returns those left after the timeout."""
