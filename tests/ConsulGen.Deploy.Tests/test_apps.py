@@ -10,11 +10,13 @@ from simulator.world import Watcher
 from test_stories import Case
 
 from consulgen_deploy.model.apps import AppKind
+from consulgen_deploy.model.errors import ApiError
+from consulgen_deploy.phases import apps, restore
 
 DATABASE = AppKind(
     title="Base",
     loss="loses rows",
-    key="initialize",
+    keys=["initialize", "config"],
     lock="leader",
     running="members/",
     before=["Note the primary{holder}.", "Stop it on {hosts}."],
@@ -31,7 +33,8 @@ class Apps(Case):
 
     def test_a_restore_waits_until_an_application_that_the_cluster_shows_has_stopped(self) -> None:
         backup = self.story.run_backup()
-        self.write_keys({"db/main/initialize": None, "db/main/leader": "1", "db/main/members/a": "1"})
+        self.write_keys({"db/main/initialize": None, "db/main/config": None})
+        self.write_keys({"db/main/leader": "1", "db/main/members/a": "1"})
         self.fails(
             self.story.restore(snapshot=backup, apps=[DATABASE]),
             "Base at db/main/ runs, and loses rows.",
@@ -41,12 +44,31 @@ class Apps(Case):
         self.write_keys({"db/main/leader": None, "db/main/members/a": None})
         self.succeeds(self.story.restore(snapshot=backup, apps=[DATABASE]), "consul kv delete -recurse db/main/")
 
+    def test_keys_that_only_resemble_an_application_get_no_advice_to_delete_them(self) -> None:
+        backup = self.story.run_backup()
+        names = ["shop/initialize", "safe/keyring", "safe/secret/initialize", "safe/secret/config"]
+        self.write_keys(dict.fromkeys(names))
+        safe = AppKind(title="Safe", loss="loses secrets", keys=["keyring"], after=["Unseal it."])
+        outcomes = self.story.restore(snapshot=backup, apps=[DATABASE, safe])
+        self.succeeds(outcomes, "Safe at safe/", "Unseal it.")
+        self.assertNotIn("kv delete", outcomes.text)
+
+    def test_a_restore_refuses_if_it_can_not_look_or_an_application_starts_after_the_question(self) -> None:
+        backup = self.story.run_backup()
+        with mock.patch.object(apps, "survey_apps", side_effect=ApiError("It takes too long")):
+            self.fails(self.story.restore(snapshot=backup, apps=[DATABASE]), "apps-running", "Nothing was changed")
+        keys = {"db/initialize": None, "db/config": None, "db/members/a": "1"}
+        with mock.patch.object(restore, "join_clients", lambda *_: self.write_keys(keys)):
+            outcomes = self.story.restore(snapshot=backup, apps=[DATABASE])
+        self.fails(outcomes, "Base at db/ runs")
+        self.assertNotIn("dc1: restored", outcomes.text)
+
     def test_the_preview_of_a_deployment_names_a_leader_whose_agent_restarts(self) -> None:
         self.write_keys({"db/main/leader": "1"})
-        apps = [replace(DATABASE, instances=[{"datacenter": "dc1", "prefix": "db/main/", "hosts": ["web1", "web2"]}])]
+        kinds = [replace(DATABASE, instances=[{"datacenter": "dc1", "prefix": "db/main/", "hosts": ["web1", "web2"]}])]
         with mock.patch.object(Watcher, "confirm", return_value=None) as confirm:
             for limit, count in (({"web1"}, 1), ({"web2"}, 0)):
-                self.story.deploy(commits.RESTART, limit=limit, apps=apps, asks=True)
+                self.story.deploy(commits.RESTART, limit=limit, apps=kinds, asks=True)
                 handovers = confirm.call_args[0][0]["handovers"]
                 self.assertEqual(
                     [text.partition(":")[0] for text in handovers], ["web1 leads Base at db/main/"] * count

@@ -108,6 +108,12 @@ class Promises(Case):
 
         return mock.patch.object(StoreCall, "authorize", refuse)
 
+    def test_a_server_that_loses_its_data_during_the_run_does_not_start_empty(self) -> None:
+        self.story.fail("stopped", "server2")
+        self.story.fail("stopped", "server3")
+        outcomes = self.story.deploy(commits.RESTART, fault_at_step=(1, "unmounted", "server2"))
+        self.fails(outcomes, "server2 has lost its data during this run")
+
     def test_a_rate_limit_is_no_answer(self) -> None:
         with self.refusing(
             ("config/service-defaults", "config/service-defaults/web"), 429, "rate limit exceeded, try again later"

@@ -81,6 +81,16 @@ class Restarts(Case):
         with restart_with(29, passes=False):
             self.fails(self.story.restart(slow, limit={name}), f"{name} fails the health check")
 
+    def test_a_host_with_a_read_only_disk_reboots_first(self) -> None:
+        for name in ("server2", "web2"):
+            machine = self.story.fail("read_only", name)
+            self.story.wait(30)
+            self.fails(self.story.restart(), "can't write to its disk")
+            outcomes = self.story.restart(reboot=True, limit={name, "server1"})
+            self.succeeds(outcomes, "2 hosts rebooted")
+            self.assertEqual([title for title in list_steps(outcomes) if "Reboot" in title][0], f"Reboot {name}")
+            self.assertEqual((machine.boots, machine.disk_fault), (1, ""))
+
     def test_a_condition_selects_hosts(self) -> None:
         self.assertEqual(list_steps(self.story.restart(only_if="on 10.0.1.2")), ["Restart web2"])
         self.succeeds(self.story.restart(only_if="false"), "0 hosts restarted")

@@ -3,7 +3,11 @@ namespace ConsulGen.Tests.Support;
 /// <summary>A test that needs installed programs. It is skipped with a message if one is missing.</summary>
 internal sealed class ConsumerFactAttribute : FactAttribute, IDeclaresPrograms
 {
-    public ConsumerFactAttribute(params string[] programs) => (Declared, Skip) = (programs, Programs.Missing(programs));
+    public ConsumerFactAttribute(params string[] programs) => (Declared, Skip) = (programs, FindSkipReason(programs));
+
+    /// <summary>Other programs than bash take most of the time of a test run, so only long runs start them.</summary>
+    public static string? FindSkipReason(string[] programs) =>
+        Programs.Missing(programs) ?? (Fuzz.IsLong || programs is [] or ["bash"] ? null : Fuzz.SkipReason);
 
     public IReadOnlyList<string> Declared { get; }
 }
@@ -12,7 +16,7 @@ internal sealed class ConsumerFactAttribute : FactAttribute, IDeclaresPrograms
 internal sealed class ConsumerTheoryAttribute : TheoryAttribute, IDeclaresPrograms
 {
     public ConsumerTheoryAttribute(params string[] programs) =>
-        (Declared, Skip) = (programs, Programs.Missing(programs));
+        (Declared, Skip) = (programs, ConsumerFactAttribute.FindSkipReason(programs));
 
     public IReadOnlyList<string> Declared { get; }
 }

@@ -9,9 +9,7 @@ internal sealed class LongFactAttribute : FactAttribute, IDeclaresPrograms
     public LongFactAttribute(params string[] programs)
     {
         Declared = programs;
-        Skip = Fuzz.IsLong
-            ? TestMachine.Lacks(Needs.Linux) ?? Programs.Missing(programs)
-            : "takes long: set CONSULGEN_FUZZ=100, as CI does";
+        Skip = Fuzz.IsLong ? TestMachine.Lacks(Needs.Linux) ?? Programs.Missing(programs) : Fuzz.SkipReason;
     }
 
     public IReadOnlyList<string> Declared { get; }

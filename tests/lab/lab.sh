@@ -155,13 +155,14 @@ cut_power() { # HOST...
 for path in sys.argv[1:]: fcntl.ioctl(os.open(path, os.O_RDONLY), 0x8004587D, struct.pack("I", 2))' "${@/#/$LAB/}"
     for host; do kill -KILL "$(<"$LAB/run/$host.pid")"; done
     for host; do power_off "$host"; done
-    for host; do
-        until umount "$LAB/$host" 2>/dev/null; do sleep 0.1; done
-        # Other hosts can still have the dead file system mounted. A copy gets a new one.
-        cp --sparse=always "$LAB/images/$host" "$LAB/images/copy" && mv "$LAB/images/copy" "$LAB/images/$host" || return
-        mount_disk "$host" && boot "$host" || return
-    done
+    for host; do mount_again "$host" && boot "$host" || return; done
     for host; do wait_for "$host" || return; done
+}
+
+mount_again() { # HOST that is off
+    until umount "$LAB/$1" 2>/dev/null; do sleep 0.1; done
+    # Other hosts can still have the dead file system mounted. A copy gets a new one.
+    cp --sparse=always "$LAB/images/$1" "$LAB/images/copy" && mv "$LAB/images/copy" "$LAB/images/$1" && mount_disk "$1"
 }
 
 make_read_only() { sync -f "$LAB/$1" && mount -o remount,abort "$LAB/$1"; } # HOST: as ext4 does after an I/O error
@@ -478,7 +479,7 @@ ip address add 10.255.255.254/32 dev lab
 ip route add default dev lab
 export -f deploy apply start_hosts add_host add_machine on unplug plug crash stop power_off start boot wait_for
 export -f leader ask keep_closed list_open_ports during prepare playbook check_promise edit api copy_programs
-export -f use_real_disks mount_disk cut_power make_read_only freeze thaw fill
+export -f use_real_disks mount_disk mount_again cut_power make_read_only freeze thaw fill
 export -f note_inventory list_approvals serve_downloads root_of make_system launch list_service_ports
 add_machine bastion 10.255.255.253 && start_hosts && wait_for bastion || exit
 bash "$@"

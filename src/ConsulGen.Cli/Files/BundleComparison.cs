@@ -45,7 +45,7 @@ internal sealed class BundleComparison
             var at = survey.Index.IndexOf(path);
             if (at < 0)
                 stale.Add(path);
-            if (at >= 0 && files[at].Sha256 == hash && !survey.Suspects.Contains(path))
+            if (at >= 0 && files[at].Sha256 == hash && !survey.Suspects.ContainsKey(path))
                 isSettled[at] = true;
             else
                 _formerHashes[path] = hash;
@@ -74,11 +74,16 @@ internal sealed class BundleComparison
             .. _toWrite
                 .GroupBy(file => file.Part, file => file.Path)
                 .Select<IGrouping<int, string>, Func<IEnumerable<BundleFile>>>(part =>
-                    part.Key == BundleIndex.PartOfManifest
-                        ? () => [Survey.Index.Manifest]
-                        : () => Survey.Bundle.Part(part.Key).IntersectBy(part, file => file.Path)
+                    part.Key == BundleIndex.PartOfManifest ? () => [Survey.Index.Manifest]
+                    : part.All(path => Survey.Suspects.GetValueOrDefault(path) is not null)
+                        ? () => part.Select(path => Survey.Suspects[path]!)
+                    : () => Survey.Bundle.Part(part.Key).IntersectBy(part, file => file.Path)
                 ),
         ];
+
+    /// <summary>Whether an old file has this path, so that its directory exists. False for the manifest.</summary>
+    public bool Replaces(string path) =>
+        path != Manifest.FileName && _changes.GetValueOrDefault(path) == ChangeKind.Changed;
 
     /// <summary>Without the manifest, which is replaced in one step.</summary>
     public List<string> ListFilesToDelete() => [.. _dropped.Where(path => path != Manifest.FileName)];

@@ -6,13 +6,15 @@ namespace ConsulGen.Cli;
 /// </summary>
 internal sealed class BundleSurvey
 {
+    private const int MaxKeptBytes = 32 << 20;
+
     /// <param name="onFile">Is called for each file, from several threads.</param>
     public BundleSurvey(Bundle bundle, BundleDirectory place, Action? onFile)
     {
         place.Check();
         (Bundle, Place) = (bundle, place);
         var directory = new LinkFreeDirectory(place.DirectoryPath);
-        var isFree = place.IsFree;
+        var (isFree, bytes) = (place.IsFree, 0L);
         Index = bundle.Index(files =>
         {
             foreach (var file in files)
@@ -21,9 +23,9 @@ internal sealed class BundleSurvey
                 onFile?.Invoke();
             }
 
-            if (isFree || !directory.Holds(files))
+            foreach (var file in isFree ? files : directory.ListMissing(files))
                 lock (Suspects)
-                    Suspects.UnionWith(files.Select(file => file.Path));
+                    Suspects[file.Path] = (bytes += file.Content.Bytes.Length) <= MaxKeptBytes ? file : null;
         });
         RelativePath.CheckDirectories(Index);
         HasManifest = directory.Holds([Index.Manifest]);
@@ -35,8 +37,8 @@ internal sealed class BundleSurvey
 
     public BundleIndex Index { get; }
 
-    /// <summary>The paths of all files in parts that differ, without the manifest.</summary>
-    public HashSet<string> Suspects { get; } = [];
+    /// <summary>The files that differ by path, without the manifest. Null for those that don't fit in memory.</summary>
+    public Dictionary<string, BundleFile?> Suspects { get; } = [];
 
     /// <summary>Whether the manifest on disk is the same.</summary>
     public bool HasManifest { get; }

@@ -1,3 +1,5 @@
+using System.Collections.Concurrent;
+
 namespace ConsulGen.Cli;
 
 /// <summary>Writes new files next to the bundle, so that a full disk changes nothing, and then moves them in.</summary>
@@ -28,14 +30,29 @@ internal sealed class StagingDirectory(BundleDirectory place, Bundle bundle)
     public void WriteChanges(BundleComparison comparison)
     {
         CreateRoot();
-        ParallelWork.ForEach(comparison.ListPartsToWrite(), part => Write(part()));
+        // A replacement waits in the root, because creating its directories would take longer than writing it.
+        var replacements = new ConcurrentBag<(string Staged, string Path)>();
+        var count = 0;
+        ParallelWork.ForEach(comparison.ListPartsToWrite(), part => Write(part().Select(Place)));
         ParallelWork.ForEach(comparison.ListFilesToDelete(), path => File.Delete(Path.Join(_target, path)));
         foreach (var path in comparison.ListDirectoriesToDelete())
             Directory.Delete(Path.Join(_target, path));
         var manifest = Path.Join(_directory, Manifest.FileName);
         if (File.Exists(manifest))
             File.Move(manifest, Path.Join(_target, Manifest.FileName), overwrite: true);
+        ParallelWork.ForEach(replacements.ToArray(), file =>
+            File.Move(Path.Join(_directory, file.Staged), Path.Join(_target, file.Path))
+        );
         MoveEntries(_directory, _target);
+
+        BundleFile Place(BundleFile file)
+        {
+            if (!comparison.Replaces(file.Path))
+                return file;
+            var staged = FormattableString.Invariant($".replacement-{Interlocked.Increment(ref count)}");
+            replacements.Add((staged, file.Path));
+            return file with { Path = staged };
+        }
     }
 
     private static void MoveEntries(string from, string to) =>

@@ -38,11 +38,14 @@ create_work_dir() {
     mkdir "$work_dir"
 }
 
-# The files of such a host can't change. But its agent can stop, so that the cluster can do without it.
+# The files of such a host can't change. But it can reboot, and its agent can stop.
 run_without_disk() {
-    if [[ $subcommand == remove && ! ${option[dry-run]-} && $write_error != *answered* ]]; then
+    if [[ $subcommand == reboot ]]; then
+        run_reboot
+        return
+    elif [[ $subcommand == remove && ! ${option[dry-run]-} ]]; then
         use_record
-        if [[ $has_service_manager && $service_manager != nginx ]]; then control stop &>/dev/null || true; fi
+        if [[ $has_service_manager && $service_manager != nginx ]]; then (try_to_write control stop) || true; fi
     elif [[ $subcommand == remove && ${option[dry-run]-} ]]; then
         run_remove
         return

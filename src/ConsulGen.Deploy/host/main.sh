@@ -385,8 +385,7 @@ main() {
     check_requirements
     lock_state
     if [[ -e $undo && ! $write_error && $subcommand != check && ! ${option[dry-run]-} ]]; then
-        # The last run was killed. An archive that a power cut has damaged is of no use.
-        if [[ -s $undo ]] && tar -tf "$undo" &>/dev/null; then roll_back || true; else rm -f "$undo"; fi
+        if may_undo_killed_run; then roll_back || true; else rm -f "$undo"; fi
     fi
     read_record
     check_address

@@ -14,9 +14,10 @@ run_drain() { set_maintenance -enable -reason 'consulgen restart'; }
 run_undrain() { set_maintenance -disable; }
 
 # A client that leaves can register a service again without its maintenance check, and does so when it comes back.
+# One that can't write isn't in maintenance, so it must leave.
 kill_client() {
     find_process
-    if [[ $role == client && $process ]]; then kill -KILL "${process%:*}"; fi
+    if [[ $role == client && $process && ! $write_error ]]; then kill -KILL "${process%:*}"; fi
 }
 
 run_restart() {

@@ -90,8 +90,38 @@ restore_extra_units() { # NAMES RECORD ADDRESSES: the record has their firewall
     done
 }
 
+# An archive that a power cut has damaged is of no use. And the boot after a cut can have finished an upgrade.
+may_undo_killed_run() {
+    local linked process
+    local -A saved=()
+    [[ -s $undo ]] && tar -tf "$undo" &>/dev/null || return 1
+    read_settings <(tar -xOf "$undo" ".$STATE_DIR/$unit.new/list") saved
+    [[ $has_service_manager && $binary && ${saved[version]-} ]] && has_raft_data "$data_dir" || return 0
+    find_process
+    linked=$(version_of "$binary")
+    [[ $process == "${saved[process]}" || ! $linked || ${linked%.*} == "${saved[version]%.*}" ]]
+}
+
+restore_files() { # from the undo archive. After a power cut, each file is the old one or the new one.
+    local name staged directories=() names=() staged_files=() i
+    while IFS= read -r name; do
+        if [[ $name == */ ]]; then
+            directories+=("$name")
+        else
+            staged_path "${name#.}" staged
+            names+=("$name") staged_files+=("$staged")
+        fi
+    done < <(tar --quoting-style=literal -tf "$undo" | sort -u)
+    local extract=(tar -C "$root/" --no-recursion --no-unquote -xpf "$undo")
+    (umask 022 && "${extract[@]}" "${directories[@]}") || return
+    (umask 022 && "${extract[@]}" --transform 's|[^/]*$|.&.new|S' "${names[@]}") || return
+    sync_paths "${staged_files[@]}"
+    for i in "${!names[@]}"; do mv -fT "${staged_files[i]}" "$root${names[i]#.}" || return; done
+    sync_paths "${names[@]#.}"
+}
+
 roll_back() { # to the old files, and to the service as it was with them. False if that doesn't run.
-    local path service_manager service action=restart status=0 restored
+    local path service_manager service action=restart status=0
     local -A saved=()
     read_settings <(tar -xOf "$undo" ".$STATE_DIR/$unit.new/list") saved
     service_manager=${saved[new_service_manager]-} service=${saved[new_service]-}
@@ -112,9 +142,7 @@ roll_back() { # to the old files, and to the service as it was with them. False 
         if [[ $path ]]; then rm -f "$root$path"; fi
     done <<<"${saved[new_file]-}"
     remove_empty_directories "${saved[new_directory]-}"
-    (umask 022 && tar -C "$root/" -xpf "$undo") || fail "the old files could not be restored. They are in $undo."
-    mapfile -t restored < <(tar -tf "$undo")
-    sync_paths "${restored[@]#.}"
+    restore_files || fail "the old files could not be restored. They are in $undo."
     if [[ ${saved[keyring]-} == reset ]]; then as_agent_user "${saved[data_dir]}" tar -x <"$work_dir/keyring"; fi
     if [[ $has_service_manager ]]; then
         service_manager=${saved[service_manager]} service=${saved[service]}

@@ -19,9 +19,30 @@ control() { # pid|stop|disable|reload|restart, or: log SECONDS
         *:log) journalctl -u "$service" --since "-$2s" -o cat --no-pager ;;
         # A server exits with 1 when it is stopped. systemd would list it as failed even after its unit is gone.
         *:disable) systemctl disable --now "$service" && { systemctl reset-failed "$service" || true; } ;;
-        *:restart) enable_service && systemctl restart "$service" ;;
+        *:restart) enable_service && restart_unit ;;
         *) systemctl "$1" "$service" ;;
     esac
+}
+
+# A client announces its leave within a second. Then it waits three more, only to answer the probes of members that
+# haven't heard of it (LeavePropagateDelay of Serf). The new process answers those, so a second signal ends that wait.
+restart_unit() {
+    local process leaving _
+    find_process
+    leaving=$process
+    if [[ $role != client || ! $leaving ]]; then
+        systemctl restart "$service"
+        return
+    fi
+    systemctl restart --no-block "$service" || return
+    # Units that need the agent stop first. Then it leaves in its own time.
+    if [[ $(systemctl show -p SubState --value "$service") == stop-sigterm ]]; then
+        for _ in {1..10}; do
+            if [[ $process == "$leaving" ]]; then sleep 0.1 && find_process "${leaving%:*}"; fi
+        done
+        if [[ $process == "$leaving" ]]; then kill -TERM "${leaving%:*}" || true; fi
+    fi
+    systemctl start "$service" # waits for the restart
 }
 
 run_service_command() { # start|stop|pid|log. A host that leaves or gets another service manager has it in its record.

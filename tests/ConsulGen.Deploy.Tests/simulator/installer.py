@@ -30,9 +30,9 @@ class SimulatedMachine(Machine):
         options = {word[2:]: following for word, following in zip(words, words[1:]) if word.startswith("--")}
         conf = self.world.parse_conf(files["install.conf"])
         unit = self._find_unit(conf["unit"][0], f"{conf['datacenter'][0]}/{conf['node'][0]}")
-        if arguments[0] == "remove" and self.disk_fault == "read_only" and "dry-run" not in options and unit:
+        if arguments[0] == "remove" and self.disk_fault and "dry-run" not in options and unit:
             self.stop_for_engine(unit)
-        if "dry-run" not in options:
+        if "dry-run" not in options and arguments[0] != "reboot":
             self._require_disk()
         if arguments[0] in ("stop", "start", "log") and (unit is None or is_other_host(unit.installed, conf)):
             lines = ["summary not installed"]
@@ -79,12 +79,14 @@ class SimulatedMachine(Machine):
             if one.agent:
                 datacenter = self.world.datacenter_of(one.agent.host)
                 node = datacenter.log.store.nodes.get(one.agent.name, {}) if datacenter.log else {}
-                if one.installed.host.services and node.get("Maintenance") == "" and not self.world.may_stop_in_dns:
+                leaves = bool(self.disk_fault) and not one.agent.host.is_server
+                is_in_dns = one.installed.host.services and node.get("Maintenance") == "" and not leaves
+                if is_in_dns and not self.world.may_stop_in_dns:
                     raise BrokenPromise(f"{one.agent.name} was stopped while it was in DNS")
                 with self.world.keeping_quorum(datacenter, f"{one.agent.name} was restarted"):
-                    self.stop(one.agent)
+                    self.stop(one.agent, leaves)
         if subcommand == "reboot":
-            self.is_on, self.boots_at = False, self.world.now + self.boot_seconds
+            self.is_on, self.boots_at, self.disk_fault = False, self.world.now + self.boot_seconds, ""
         elif subcommand == "restart":
             self.world.restarted.add(self)
             self.world.sleep(2)

@@ -16,7 +16,7 @@ from typing import TYPE_CHECKING, Any
 
 from consulgen_deploy.hosts import relay
 from consulgen_deploy.hosts.machines import CommandResult, needs_own_process
-from consulgen_deploy.model.errors import Unreachable
+from consulgen_deploy.model.errors import CantWrite, Unreachable
 from consulgen_deploy.model.state import Parts
 
 from .model import Agent, BrokenPromise, Data, Installation, RaftPeer, Store
@@ -173,7 +173,7 @@ class Machine:
         """Raises what the engine makes of the answers of relay.py and install.sh."""
         if self.disk_fault:
             self.world.sleep(relay.DISK_SECONDS if self.disk_fault == "hung" else 0)
-            raise Unreachable(f"{self.address} can't write to its disk: {self.disk_fault}")
+            raise CantWrite(f"{self.address} can't write to its disk: {self.disk_fault}")
 
     # --- The port of the engine ---
 

@@ -499,7 +499,7 @@ public sealed class LauncherTests : IDisposable
 
     private ProgramResult Launch(string[] arguments, params (string, string)[] environment)
     {
-        const string Script = "#!/bin/sh\nexec python3 -X pycache_prefix=cache -m simulator.playbook \"$@\"\n";
+        const string Script = "#!/bin/sh\nexec python3 -m simulator.playbook \"$@\"\n";
         var script = _scratch.Write("bin/ansible-playbook", Script);
         File.SetUnixFileMode(script, (UnixFileMode)0b111_000_000);
         return Execute([.. Tool.Program, .. arguments], environment);
@@ -513,7 +513,12 @@ public sealed class LauncherTests : IDisposable
             // Tests that a shell has started in the background would pass on that they ignore these signals.
             [OperatingSystem.IsLinux() ? "--default-signal=INT,HUP" : "--", "sh", "-c", Wrapper, "sh", .. command],
             directory: _scratch.Path,
-            environment: [("PYTHONPATH", string.Join(':', modules.Select(Repository.PathOf))), .. environment]
+            environment:
+            [
+                ("PYTHONPATH", string.Join(':', modules.Select(Repository.PathOf))),
+                ("PYTHONPYCACHEPREFIX", Engine.EngineFixture.BytecodeDirectory),
+                .. environment,
+            ]
         );
     }
 }

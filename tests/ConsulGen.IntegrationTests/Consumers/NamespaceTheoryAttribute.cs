@@ -22,7 +22,9 @@ internal class NamespaceTheoryAttribute : TheoryAttribute, IDeclaresPrograms
     public NamespaceTheoryAttribute(params string[] programs)
     {
         _programs = ["unshare", "nsenter", "ip", .. programs];
-        Skip = Programs.Missing(_programs) ?? (Allowed.Value ? null : "this user can't create network namespaces");
+        Skip =
+            ConsumerFactAttribute.FindSkipReason(_programs)
+            ?? (Allowed.Value ? null : "this user can't create network namespaces");
     }
 
     public IReadOnlyList<string>? Declared => OfRoot || _programs.Contains("chroot") ? null : _programs;

@@ -14,6 +14,9 @@ public sealed class EngineFixture : IDisposable
 
     public static string TestDirectory { get; } = Repository.PathOf("tests/ConsulGen.Deploy.Tests");
 
+    /// <summary>All tests share it, because compiling the engine takes longer than most of its runs.</summary>
+    public static string BytecodeDirectory { get; } = Repository.PathOf("artifacts/pycache");
+
     /// <summary>The directory with the bundles and secrets of the simulator. The first call builds them.</summary>
     public string SimulatorBundles => _simulatorBundles.Value;
 
@@ -40,7 +43,7 @@ public sealed class EngineFixture : IDisposable
     {
         var ran = Run.Program(
             "python3",
-            ["-X", $"pycache_prefix={_scratch["cache"]}", .. arguments],
+            ["-X", $"pycache_prefix={BytecodeDirectory}", .. arguments],
             directory: TestDirectory,
             minutes: 60,
             environment: [("PYTHONPATH", Repository.PathOf("src/ConsulGen.Deploy")), ("ENGINE_FIXTURES", Root)]

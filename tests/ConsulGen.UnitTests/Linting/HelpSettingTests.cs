@@ -52,14 +52,17 @@ public sealed partial class HelpSettingTests
         // Without TLS, a port can only be opened as it is. The help must say so.
         if (help.Contains("This opens", StringComparison.Ordinal) && !yaml.Contains("tls", StringComparison.Ordinal))
             known.Add("api-unencrypted");
-        var results = (
+        var results =
             from place in Enumerable.Range(0, Load(yaml).AllNodes.OfType<YamlMappingNode>().Count())
             from prefix in (string[])["", "agent."]
             let findings = Lint(Apply(yaml, place, prefix, ListSettings(help)))
-            select findings.FindAll(f => f.Rule == rule || (!known.Contains(f.Rule) && IsHarmful(f)))
-        ).ToList();
-        var best = results.MinBy(found => found.Count + (found.Exists(f => f.Severity == Severity.Error) ? 10 : 0))!;
-        Assert.True(best.Count == 0, $"After \"{help}\":\n{RulePage.Render(best)}");
+            select findings.FindAll(f => f.Rule == rule || (!known.Contains(f.Rule) && IsHarmful(f)));
+        if (results.All(found => found.Count > 0))
+        {
+            var best = results.MinBy(found => found.Count + (found.Exists(f => f.Severity == Severity.Error) ? 10 : 0));
+            Assert.Fail($"After \"{help}\":\n{RulePage.Render(best!)}");
+        }
+
         return help;
     }
 

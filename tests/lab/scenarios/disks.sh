@@ -38,13 +38,27 @@ freeze web1
 fails "hasn't answered" timeout 150 bash -c 'apply --timeout 10'
 thaw web1
 
-title 'a read-only server and client can be replaced and removed'
+title 'a snapshot that does not fit leaves nothing behind'
+for host in server1 server2 server3; do on $host 'mkdir -p /var/lib/consulgen/snapshots
+    mount -t tmpfs -o size=4k tmpfs /var/lib/consulgen/snapshots'; done
+fails 'No space left on device' launch restart --yes --limit server1
+says no-snapshot
+for host in server1 server2 server3; do on $host '! ls /var/lib/consulgen/snapshots/part &&
+    umount /var/lib/consulgen/snapshots'; done
+
+title 'a read-only server reboots'
 make_read_only server3
-make_read_only web1
 fails "server3 can't write to its disk: Read-only file system" launch status
+{ power_off server3 && mount_again server3 && boot server3; } & # the firmware
+succeeds launch restart --reboot --yes --limit server3
+succeeds launch status
+
+title 'a hung server can be replaced, and a read-only client removed'
+freeze server3
+make_read_only web1
 edit 's/server3: { address: 10.0.0.3/server4: { address: 10.0.0.4/' '/web1:/d'
 prepare
 succeeds apply --prune server3,web1
 [[ $(api server1 status/peers) == *10.0.0.4* && $(api server1 status/peers) != *10.0.0.3* ]]
-[[ ! $(on web1 'pgrep -x consul') ]]
+on web1 '! pgrep -x consul'
 [[ $(api server1 catalog/nodes) != *web1* ]]

@@ -25,7 +25,7 @@ policy: |
 state:
   title: Patroni
   prefix: "{{ namespace }}/{{ scope }}/"
-  key: initialize
+  keys: [initialize, config]
   lock: leader
   running: members/
   handover: the primary has no DNS answer until a replica has taken over

@@ -25,7 +25,7 @@ policy: |
 state:
   title: Vault
   prefix: '{% if storage == "consul" %}{{ path }}{% endif %}'
-  key: core/keyring
+  keys: [core/keyring]
   lock: core/lock
   running: core/lock
   handover: its active node has no DNS answer until a standby has taken over

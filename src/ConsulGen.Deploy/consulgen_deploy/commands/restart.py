@@ -155,12 +155,13 @@ def refuse(deployment: Deployment) -> None:
 def find_down_servers(deployment: Deployment, datacenter: str, interrupted: list[Host]) -> Iterator[str]:
     """Yields why the datacenter is too damaged for a restart.
 
-    The server at which the last run has stopped may be down, because this run starts it.
+    The server at which the last run has stopped may be down, because this run starts it. So may one that
+    can't write, if this run reboots it.
     """
     if datacenter not in deployment.statuses or deployment.state[datacenter].unfinished:
         yield f"{datacenter} has no leader, or its recovery hasn't finished. Run `consulgen status`."
         return
-    ignored = [host for host in interrupted if host.key in deployment.reports]
+    ignored = [host for host in deployment.hosts if host in interrupted or host.key in deployment.bad_disks]
     peers = deployment.retry(f"{datacenter} to answer", lambda: read_peers(deployment.apis[datacenter]))
     texts = describe_missing_voters(deployment, datacenter, peers, ignored)
     for host in deployment.contract.servers_in(datacenter):  # Autopilot takes some seconds to notice.
@@ -187,8 +188,8 @@ def list_groups(deployment: Deployment) -> list[list[Host]]:
         servers = [host for host in deployment.hosts if host.is_server and host.datacenter == datacenter]
         batches += [[host] for host in sorted(servers, key=lambda host: find_rank(deployment, host, []))]
     batches += create_batches(deployment, [host for host in deployment.hosts if not host.is_server])
-    interrupted = set(list_interrupted(deployment))
-    batches.sort(key=interrupted.isdisjoint)
+    first = {*list_interrupted(deployment), *(host for host in deployment.hosts if host.key in deployment.bad_disks)}
+    batches.sort(key=first.isdisjoint)
     if not deployment.options.reboot:
         return batches
     machines: dict[str, list[Host]] = {}
@@ -245,7 +246,7 @@ def restart_hosts(deployment: Deployment, hosts: list[Host]) -> None:
     run_hook(deployment, stopping, "--handover", deployment.options.handover)
     record_progress(deployment, stopping)
     try:
-        drained = start_maintenance(deployment, agents)
+        drained = start_maintenance(deployment, [host for host in agents if host.key not in deployment.bad_disks])
         if stopping:
             stop_and_start(deployment, stopping)
         run_hook(deployment, hosts, "--after", deployment.options.after)

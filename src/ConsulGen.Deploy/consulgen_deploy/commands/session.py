@@ -2,6 +2,7 @@
 
 import contextlib
 import contextvars
+import itertools
 import re
 import socket
 import tempfile
@@ -15,7 +16,7 @@ from ..consul.api import call
 from ..hosts.relay_client import Relay
 from ..model.errors import DeployError, list_names
 from ..objects.acl import MANAGEMENT
-from ..phases.federation import connect_to_leader
+from ..phases.federation import connect_to_leader, list_working_servers
 from ..phases.survey import ask_agents
 from ..policy.host_actions import list_agents
 from ..policy.observations import TokenStatus
@@ -114,18 +115,18 @@ def create_read_token(deployment: Deployment, datacenter: str, stack: contextlib
 
 @contextlib.contextmanager
 def keep_tunnel(deployment: Deployment, datacenter: str, first: Relay, path: Path) -> Iterator[None]:
-    """Opens a tunnel to the first server. Whenever the tunnel ends, the next server takes over."""
-    others = [deployment.relays[host.key] for host in deployment.list_reachable_servers(datacenter)]
+    """Opens a tunnel to the first server. Whenever the tunnel ends, it tries the servers in turn."""
+    others = [deployment.relays[host.key] for host in list_working_servers(deployment, datacenter)]
+    relays = itertools.cycle([*(relay for relay in others if relay is not first), first])
     has_session_ended = threading.Event()
 
     def fail_over(serving: Future[None]) -> None:
-        for relay in (relay for relay in others if relay is not first):
-            while not serving.done():
-                if has_session_ended.wait(0.1):
-                    return
-            with contextlib.suppress(DeployError):
-                serving = tunnels.enter_context(open_tunnel(deployment, relay, path))
-                deployment.apis[datacenter].prefer(relay)
+        while not has_session_ended.wait(0.5):
+            if serving.done():
+                relay = next(relays)
+                with contextlib.suppress(DeployError):
+                    serving = tunnels.enter_context(open_tunnel(deployment, relay, path))
+                    deployment.apis[datacenter].prefer(relay)
 
     with contextlib.ExitStack() as tunnels, ThreadPoolExecutor(1) as pool:
         serving = tunnels.enter_context(open_tunnel(deployment, first, path))

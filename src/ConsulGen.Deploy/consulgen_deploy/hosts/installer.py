@@ -8,7 +8,7 @@ from pathlib import Path
 from ..model.answer import Answer
 from ..model.bundle import Bundle
 from ..model.contract import Host
-from ..model.errors import DeployError, Unreachable
+from ..model.errors import CantWrite, DeployError
 from ..model.secrets import Secrets
 from ..model.state import HostRecord
 from .machines import Machine
@@ -175,5 +175,5 @@ def run_installer(machine: Machine, name: str, arguments: list[str], files: dict
     if result.exit_code in (0, DIFFERS) and report.summary:
         return report
     cause = result.error.strip() or f"install.sh failed with exit code {result.exit_code}."
-    error = Unreachable if result.exit_code == CANT_WRITE else DeployError
+    error = CantWrite if result.exit_code == CANT_WRITE else DeployError
     raise error(cause if cause.startswith(f"{name}: ") else f"{name}: {cause}")

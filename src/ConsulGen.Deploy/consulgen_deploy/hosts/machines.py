@@ -19,7 +19,7 @@ from pathlib import Path
 from typing import Any, NamedTuple, Protocol, TypeVar
 
 from ..model.contract import Contract, Host
-from ..model.errors import DeployError, Unreachable, list_names
+from ..model.errors import CantWrite, DeployError, Unreachable, list_names
 from ..model.log import LOG
 from .channel import Channel
 from .relay import ANSWER, mask
@@ -130,7 +130,7 @@ set -e
 umask 022
 echo "$3  $1" | sha256sum -c --quiet
 mkdir -p "${2%/*}"
-install -m 0755 "$1" "$2.new"
+install -m 0755 "$1" "$2.new" || { rm -f "$2.new"; exit 1; }
 sync "$2.new"
 mv -f "$2.new" "$2"
 install -d -m 0700 /var/lib/consulgen
@@ -138,7 +138,7 @@ echo "$2" >>/var/lib/consulgen/programs
 sync "${2%/*}" /var/lib/consulgen/programs /var/lib/consulgen
 """
 
-COPY_SNAPSHOT = 'umask 077 && mkdir -p "${2%/*}" && cp "$1" "$2"'
+COPY_SNAPSHOT = 'umask 077 && mkdir -p "${2%/*}" && cp "$1" "$2" || { rm -f "$2"; exit 1; }'
 
 # Red Hat Enterprise Linux 8 has only platform-python.
 FIND_PYTHON = "$(command -v python3 || command -v /usr/libexec/platform-python || echo python3)"
@@ -172,6 +172,8 @@ class ShellMachine:
         return result
 
     def run_command(self, command: str) -> CommandResult:
+        if self._hang:  # The command that hangs still has the connection.
+            raise Unreachable(self._hang)
         # With input, it gets no terminal, on which a pager could wait, and a refusal of sudo isn't its exit code.
         result = self._shell.run(f"sh -c {shlex.quote(command)} </dev/null", b"\n")
         LOG.info("%s: a command has exit code %d", self._shell.name, result.exit_code)
@@ -202,7 +204,7 @@ class ShellMachine:
         if "disk_error" in answer:
             text = f"{self._shell.name} can't write to its disk: {answer['disk_error']}"
             self._hang = text if answer.get("hangs") else ""
-            raise Unreachable(text)
+            raise CantWrite(text)
         if "error" in answer:
             raise DeployError(f"{self._shell.name}: {answer['error']}")
         return answer

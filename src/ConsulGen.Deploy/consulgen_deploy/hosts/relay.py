@@ -21,7 +21,7 @@ import sys
 import tempfile
 import threading
 import time
-from typing import IO, Any, Callable, Dict, List, Optional
+from typing import IO, Any, Callable, Dict, Iterator, List, Optional
 
 Json = Dict[str, Any]
 
@@ -269,17 +269,29 @@ def send(connection: http.client.HTTPConnection, request: Json, headers: Dict[st
 def save_snapshot(response: http.client.HTTPResponse, name: str) -> str:
     """Saves the downloaded snapshot, and returns its path. An absolute name is the path itself."""
     part = name if os.path.isabs(name) else prepare_copy()
-    with open(part, "wb") as file:
-        for block in iter(lambda: response.read(BLOCK_SIZE), b""):
-            WATCHDOG.allow(TIMEOUT_SECONDS)
-            file.write(block)
-    WATCHDOG.allow(UPLOAD_SECONDS)
-    with gzip.open(part) as archive, open(os.devnull, "wb") as nowhere:
-        shutil.copyfileobj(archive, nowhere)  # fails if the download was cut
+    with removed_after_failure(part):
+        with open(part, "wb") as file:
+            for block in iter(lambda: response.read(BLOCK_SIZE), b""):
+                WATCHDOG.allow(TIMEOUT_SECONDS)
+                file.write(block)
+        WATCHDOG.allow(UPLOAD_SECONDS)
+        with gzip.open(part) as archive, open(os.devnull, "wb") as nowhere:
+            shutil.copyfileobj(archive, nowhere)  # fails if the download was cut
     if part != name:
         return keep_copy(part, name + ".snap")
     sync(part, os.path.dirname(part))
     return part
+
+
+@contextlib.contextmanager
+def removed_after_failure(path: str) -> Iterator[None]:
+    """Deletes the unfinished file. It would look like a backup, and can have filled the disk."""
+    try:
+        yield
+    except BaseException:
+        with contextlib.suppress(OSError):
+            os.remove(path)
+        raise
 
 
 def prepare_copy() -> str:

@@ -32,6 +32,7 @@ from .relay import (
     connect,
     keep_copy,
     prepare_copy,
+    removed_after_failure,
     send_all,
     sync,
 )
@@ -45,7 +46,7 @@ GREETING_SECONDS = 15
 def copy_data(agent: Json, name: str) -> str:
     """Saves the server's Raft data and node ID in an archive. Returns its path."""
     part = prepare_copy()
-    with tarfile.open(part, "w") as archive:
+    with removed_after_failure(part), tarfile.open(part, "w") as archive:
         for item in ("raft", "node-id"):
             if os.path.exists(os.path.join(agent["data_dir"], item)):
                 archive.add(os.path.join(agent["data_dir"], item), item)
@@ -232,14 +233,18 @@ def serve_tunnel(agent: Json, path: str) -> None:
             first = listener.accept()[0]
             first.sendall(b"\n")
             while first not in select.select([listener, first], [], [])[0]:
-                threading.Thread(target=forward, args=(listener.accept()[0], agent), daemon=True).start()
+                threading.Thread(target=forward, args=(listener.accept()[0], agent, first), daemon=True).start()
         finally:
             os.remove(path)
 
 
-def forward(client: socket.socket, agent: Json) -> None:
+def forward(client: socket.socket, agent: Json, first: socket.socket) -> None:
     with client, contextlib.suppress(*CONNECTION_ERRORS), contextlib.closing(connect(agent)) as connection:
-        connection.connect()
+        try:
+            connection.connect()
+        except (ConnectionRefusedError, FileNotFoundError):  # The agent has stopped, so the tunnel ends.
+            first.shutdown(socket.SHUT_RDWR)
+            return
         other_end = {client: connection.sock, connection.sock: client}
         while True:
             for source in select.select(list(other_end), [], [])[0]:

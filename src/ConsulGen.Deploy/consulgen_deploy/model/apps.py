@@ -17,7 +17,7 @@ class AppKind:
     loss: str  # what a restore does to it, as the rest of a sentence
     instances: Sequence[dict[str, Any]] = ()  # those of the inventory, each with datacenter, prefix and hosts
     service: str = ""  # Its name in the catalog shows that it is there.
-    key: str = ""  # So does this key, below any prefix.
+    keys: Sequence[str] = ()  # So do all of these keys together, below any prefix.
     lock: str = ""  # the key of its leader, below that prefix
     running: str = ""  # It runs while a session holds a key that starts with this, below that prefix.
     handover: str = ""  # what users notice when its leader stops

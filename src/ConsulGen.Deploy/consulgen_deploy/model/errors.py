@@ -42,6 +42,10 @@ class Unreachable(DeployError):
     """Commands can't run on a machine."""
 
 
+class CantWrite(Unreachable):
+    """A machine's disk is read-only or full, or hangs."""
+
+
 class ApiError(DeployError):
     """An agent doesn't answer, or rejects a request. Waiting can help."""
 

@@ -4,11 +4,12 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterator, Sequence
+from functools import partial
 
 from ..consul.api import Api, call
 from ..model.apps import App, AppKind, list_declared
 from ..model.contract import Host
-from ..model.errors import ApiError, DeployError, list_names
+from ..model.errors import ApiError, DeployError, TimedOut, list_names
 from ..model.options import APPS_RUNNING, Options
 from ..run.deployment import Deployment
 
@@ -19,11 +20,15 @@ TERRAFORM_KEY = re.compile(r"tfstate|terraform|-env:|/\.lockinfo$")  # Only its 
 def check_restore(deployment: Deployment, datacenter: str) -> list[str]:
     """Returns the lines for the question of a restore. Raises DeployError if it would damage a running application."""
     apps, lines = list_declared(deployment.options.apps, datacenter), []
+    accept = deployment.options.spell_accept(APPS_RUNNING)
     is_known = datacenter in deployment.statuses and not deployment.state[datacenter].unfinished
     if datacenter in deployment.statuses:
+        survey = partial(survey_apps, deployment.apis[datacenter], deployment.options.apps, apps)
         try:
-            lines = survey_apps(deployment.apis[datacenter], deployment.options.apps, apps)
-        except ApiError as error:
+            lines = deployment.retry("the keys and sessions of applications", survey)
+        except TimedOut as error:
+            if APPS_RUNNING not in deployment.options.accept:
+                raise DeployError(f"{error} To restore anyway, add {accept}.") from None
             is_known, lines = False, [f"Can't look for applications: {error}"]
     deployment.progress.restored_apps = apps
     running = [app for app in apps if app.is_running]
@@ -34,7 +39,7 @@ def check_restore(deployment: Deployment, datacenter: str) -> list[str]:
                     *(f"{app} runs, and {app.kind.loss}." for app in running),
                     "Take these steps:",
                     *list_steps(deployment, datacenter, running, "Run this command again."),
-                    f"To restore while they run, add {deployment.options.spell_accept(APPS_RUNNING)}.",
+                    f"To restore while they run, add {accept}.",
                 ]
             )
         )
@@ -62,9 +67,12 @@ def survey_apps(api: Api, kinds: Sequence[AppKind], apps: list[App]) -> list[str
     keys = listed.body if listed.ok else []
     services, sessions = api.read(call("GET", "catalog/services"), call("GET", "session/list"))
     for kind in kinds:
-        prefixes = {key.removesuffix(kind.key) for key in keys if kind.key and key.endswith(f"/{kind.key}")}
+        found = [{key.removesuffix(own) for key in keys if key.endswith(f"/{own}")} for own in kind.keys]
+        prefixes = set.intersection(*found) if found else set()
         prefixes |= {""} if kind.service in (services or {}) else set()
         apps += [App(kind, prefix) for prefix in sorted(prefixes - {app.prefix for app in apps if app.kind is kind})]
+    # The names of Vault's secrets can look like the keys of anything.
+    apps[:] = [app for app in apps if app.hosts or not any(is_inside(app, other) for other in apps)]
     nodes = {session["ID"]: session["Node"] for session in sessions or []}
     for app in apps:
         if app.kind.running:
@@ -83,6 +91,10 @@ def survey_apps(api: Api, kinds: Sequence[AppKind], apps: list[App]) -> list[str
             f"Programs on {list_names(sorted(holders))} have sessions. They lose their locks, and may not notice."
         )
     return lines
+
+
+def is_inside(app: App, other: App) -> bool:
+    return bool(other.prefix) and app.prefix != other.prefix and app.prefix.startswith(other.prefix)
 
 
 def read_holders(api: Api, prefix: str, nodes: dict[str, str]) -> list[str]:

@@ -2,16 +2,19 @@
 
 from __future__ import annotations
 
+import contextlib
 from collections.abc import Iterator, Sequence
 from functools import partial
 
 from ..consul.members import WAN_FAILURE_SECONDS, deregister_nodes, force_leave
 from ..consul.raft import find_peer
 from ..model.contract import Host, name_hosts
+from ..model.errors import ApiError
 from ..model.state import HostRecord
 from ..policy.host_actions import is_new
 from ..policy.leftovers import list_replaced
 from ..run.deployment import Deployment
+from .federation import list_working_servers
 from .quorum import await_quorum_without
 from .step import Step
 
@@ -55,8 +58,20 @@ def forget_members(deployment: Deployment, datacenter: str, agents: Sequence[Hos
     """Waits until the datacenter has missed them, and removes them from its gossip pools and Raft. Raises TimedOut."""
     has_servers = any(agent.is_server for agent in agents)
     seconds = max(deployment.options.timeout, WAN_FAILURE_SECONDS if has_servers else 0)
-    leave = partial(force_leave, deployment.apis[datacenter], datacenter, agents)
-    deployment.wait_until("the old agents to leave", leave, seconds)
+    deployment.wait_until("the old agents to leave", partial(try_to_forget, deployment, datacenter, agents), seconds)
+
+
+def try_to_forget(deployment: Deployment, datacenter: str, agents: Sequence[Host | HostRecord]) -> list[str]:
+    """Returns what a server still knows about the agents. Raises ApiError.
+
+    Each server has its own list of members. With an outdated one, a leader registers a removed client again, and any
+    server fails to read the keyring of a removed datacenter.
+    """
+    obstacles = force_leave(deployment.apis[datacenter], datacenter, agents)
+    for server in [] if obstacles else list_working_servers(deployment, datacenter):
+        with contextlib.suppress(ApiError):  # The gates of later steps deal with a server that has stopped.
+            obstacles += force_leave(deployment.api_of(server), datacenter, agents)
+    return obstacles
 
 
 def forget_node_ids(deployment: Deployment, hosts: list[Host]) -> None:

@@ -2,7 +2,7 @@
 
 from ..hosts.installer import Report
 from ..model.contract import Host
-from ..model.errors import DeployError, Problem, Unreachable, count, list_names
+from ..model.errors import CantWrite, DeployError, Problem, Unreachable, count, list_names
 from ..policy.host_actions import compute_hash
 from ..policy.lost import list_fenced
 from ..run.deployment import Deployment
@@ -21,6 +21,9 @@ def compare_hosts(deployment: Deployment) -> None:
             deployment.reports[host.key] = outcome
             if deployment.state.is_lost(host):
                 outcome.anticipate_reset()
+        elif isinstance(outcome, CantWrite) and deployment.options.reboot:
+            deployment.bad_disks.add(host.key)
+            deployment.reports[host.key] = Report("has_data yes")  # It boots with the files of its record.
         elif not isinstance(outcome, Unreachable) or host.is_server:
             errors += outcome.problems
         else:

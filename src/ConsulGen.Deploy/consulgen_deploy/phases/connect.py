@@ -10,7 +10,7 @@ from ..hosts.client_tokens import ClientTokens
 from ..hosts.direct import DirectTransport, read_operator_token
 from ..hosts.relay_client import Inspection, Relay, WrongMachine
 from ..model.contract import Host, name_hosts
-from ..model.errors import DeployError, Problem, ProblemKind, Unreachable, list_names
+from ..model.errors import CantWrite, DeployError, Problem, ProblemKind, Unreachable, list_names
 from ..model.state import HostRecord
 from ..policy.identity import require_own_state
 from ..policy.leftovers import find_old_hosts, list_machine_names
@@ -93,6 +93,8 @@ def contact(deployment: Deployment, hosts: list[Host], function: Callable[[Host]
     for host, outcome in deployment.for_each(hosts, function).items():
         if isinstance(outcome, Unreachable):
             deployment.unreachable[host.key] = str(outcome)
+            if isinstance(outcome, CantWrite) and deployment.options.reboot:
+                deployment.bad_disks.add(host.key)
         elif isinstance(outcome, DeployError):
             raise outcome
     return [host for host in hosts if host.key not in deployment.unreachable]
@@ -155,7 +157,7 @@ def require_servers(deployment: Deployment, datacenter: str) -> None:
             f"run `consulgen recover`.",
             *others,
         )
-    if any(host in deployment.scope for host in missing):
+    if any(host in deployment.scope and host.key not in deployment.bad_disks for host in missing):
         limit = " To change other hosts, use --limit." if deployment.options.command == "deploy" else ""
         raise DeployError(
             *causes,

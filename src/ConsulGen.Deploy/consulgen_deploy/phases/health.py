@@ -10,6 +10,7 @@ from ..consul.members import Members, ask_to_refute_leave, call_members, describ
 from ..consul.raft import find_peer, has_applied, read_peers, write_probe
 from ..hosts.installer import Action, Report
 from ..hosts.machines import NoPython
+from ..hosts.relay_client import LockLost
 from ..model.answer import Answer
 from ..model.contract import Host, name_hosts
 from ..model.errors import ApiError, DeployError, Problem, ProblemKind, TimedOut, Unreachable
@@ -197,16 +198,20 @@ class HealthGate:
     def _has_reported_results(self, host: Host, checks: list[Check]) -> bool:
         """Whether the restarted agent has run each of its checks, and the catalog has these results.
 
-        An agent starts a check without output. Only a TTL check gets its old one back (agent.go, loadCheckState).
+        An agent starts a check without output. Only a TTL check gets its old one back (agent.go, loadCheckState). A
+        warning can be the first of the failures that make a check critical.
         """
         if self._reports[host].action is not Action.RESTART or not self._deployment.settings_of(host).api["api"]:
             return False
         try:
             [own] = self._deployment.own_api_of(host).require(call("GET", "agent/checks"))
-        except (ApiError, NoPython):
+        except LockLost:
+            raise
+        except DeployError:  # A client needs no Python.
             return False
         own.pop(MAINTENANCE_CHECK, None)
-        results = {name: check["Status"] for name, check in own.items() if check["Output"] and check["Type"] != "ttl"}
+        final = [check for check in own.values() if check["Type"] != "ttl" and check["Status"] != "warning"]
+        results = {check["CheckID"]: check["Status"] for check in final if check["Output"]}
         listed = {one["CheckID"]: one["Status"] for one in checks if one["CheckID"] not in AGENT_CHECKS}
         return len(results) == len(own) and results == listed
 

@@ -109,6 +109,9 @@ def allow_rejoin(deployment: Deployment, servers: list[Host]) -> None:
 def start_agents(deployment: Deployment, hosts: list[Host], is_new: bool) -> None:
     options = {}
     for host in hosts:
+        # An empty server votes for any other one, also for one that lacks acknowledged writes.
+        if host.is_server and has_data(deployment, host) and not deployment.relay_of(host).inspect().has_data:
+            raise DeployError(f"{host.name} has lost its data during this run. Check its volume, and deploy again.")
         # Where ACLs have worked, it would become a second management token that no later run recognizes.
         record = deployment.state.find_record(host)
         may_lack_token = not stays_up(deployment, host) and not (record and record.node_id and record.agent_token)

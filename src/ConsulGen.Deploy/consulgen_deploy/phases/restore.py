@@ -17,7 +17,7 @@ from ..policy.observations import Snapshot
 from ..policy.pools import list_pools
 from ..run.deployment import Deployment
 from . import promotion, servers
-from .apps import list_steps_after
+from .apps import check_restore, list_steps_after
 from .installing import compare_again
 from .records import record_host
 from .snapshots import decide_snapshot, provide_on_server
@@ -113,6 +113,7 @@ def require_restarts(deployment: Deployment, snapshot: Snapshot) -> None:
 
 def upload_snapshot(deployment: Deployment, datacenter: str, api: Api, path: str, name: str) -> None:
     """Restores the snapshot. Its path is on the machine that sends the requests of this API."""
+    check_restore(deployment, datacenter)  # An application can have started since the question.
     deployment.retry("the snapshot to be restored", lambda: api.require(call("PUT", "snapshot", upload=path)))
     deployment.show_consul_change(datacenter, f"restored {name}")
     deployment.result.pending += list_steps_after(deployment, datacenter, deployment.progress.restored_apps)

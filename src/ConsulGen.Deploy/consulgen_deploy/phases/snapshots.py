@@ -1,6 +1,7 @@
 """Saves a snapshot before servers change, and copies one to a server."""
 
 import contextlib
+import errno
 import os
 from collections.abc import Callable, Iterator
 from functools import partial
@@ -9,7 +10,7 @@ from pathlib import Path
 from ..consul.api import Api, call
 from ..consul.raft import write_probe
 from ..hosts.direct import DirectTransport
-from ..hosts.relay import DIRECTORY
+from ..hosts.relay import DIRECTORY, removed_after_failure
 from ..model.errors import ApiError, DeployError, TimedOut
 from ..model.options import NO_SNAPSHOT
 from ..policy.differences import describe_gaps
@@ -55,7 +56,8 @@ def save_on_server(deployment: Deployment, datacenter: str, name: str) -> None:
     file = name or (f"{datacenter}-retry" if state.first_snapshot else datacenter)
     [response] = api.send_with_any_token(call("GET", "snapshot", snapshot_name=file))
     if not response.ok:
-        raise ApiError(f"{server} can't save a snapshot: {response}")
+        error = TimedOut if f"[Errno {errno.ENOSPC}]" in str(response) else ApiError  # A retry would fill it again.
+        raise error(f"{server} can't save a snapshot: {response}")
     place = "this machine" if isinstance(api.transport, DirectTransport) else server
     deployment.progress.snapshots[datacenter] = f"{response.body} on {place}"
     if not name and not state.first_snapshot:
@@ -69,11 +71,8 @@ def download_snapshot(api: Api, endpoint: str, path: str) -> None:
     Raises OSError or ApiError.
     """
     os.close(os.open(path, os.O_CREAT | os.O_EXCL, 0o600))
-    try:
+    with removed_after_failure(path):
         api.require(call("GET", endpoint, snapshot_name=path))
-    except BaseException:
-        os.remove(path)  # It would look like a backup.
-        raise
 
 
 def take_snapshot(deployment: Deployment, datacenter: str, save: Callable[[], None]) -> None:

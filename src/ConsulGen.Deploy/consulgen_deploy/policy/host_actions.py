@@ -216,7 +216,8 @@ def needs_own_step(facts: Facts, host: Host) -> bool:
 
 
 def is_up(facts: Facts, host: Host) -> bool:
-    return bool(facts.agents[host.key].leader) and find_action(facts, host) is not Action.START
+    agent = facts.agents.get(host.key)
+    return bool(agent and agent.leader) and find_action(facts, host) is not Action.START
 
 
 def is_leader(facts: Facts, server: Host | HostRecord) -> bool:
