@@ -2,11 +2,12 @@
 
 from __future__ import annotations
 
+import random
 from contextlib import AbstractContextManager
 from dataclasses import replace
 from unittest import mock
 
-from simulator import commits
+from simulator import commits, writer
 from simulator.api import Refused
 from simulator.datacenter import Datacenter
 from simulator.store_api import StoreCall
@@ -113,6 +114,12 @@ class Promises(Case):
         self.story.fail("stopped", "server3")
         outcomes = self.story.deploy(commits.RESTART, fault_at_step=(1, "unmounted", "server2"))
         self.fails(outcomes, "server2 has lost its data during this run")
+
+    def test_a_restore_saves_the_values_of_others_that_it_overwrites_before_the_upload(self) -> None:
+        backup = self.story.run_backup()
+        choice = next(n for n in range(100) if random.Random(n).choice(writer.NAMES) == "policy:billing")
+        self.story.write_by_hand("change", choice)
+        self.succeeds(self.story.restore(commits.OTHER_KEYS, snapshot=backup, prune_all=True), "before-overwrite")
 
     def test_a_rate_limit_is_no_answer(self) -> None:
         with self.refusing(

@@ -19,6 +19,7 @@ from consulgen_deploy.consul.api import call
 from consulgen_deploy.objects import table
 from consulgen_deploy.objects.changes import Item
 from consulgen_deploy.objects.kind import ObjectKind, Scope
+from consulgen_deploy.phases import finish
 from consulgen_deploy.policy.approvals import compute_approval
 
 SERVERS = ("server1", "server2", "server3")
@@ -119,6 +120,11 @@ class Unknown(Case):
         self.story.world.datacenters["dc1"].stuck_leaving.add("web3")
         self.succeeds(self.story.deploy(commits.ONE_MORE_CLIENT))
         self.assertEqual(self.story.world.datacenters["dc1"].stuck_leaving, set())
+
+    def test_a_leave_that_arrives_after_the_gate_is_refuted_too(self) -> None:
+        stuck = self.story.world.datacenters["dc1"].stuck_leaving
+        with mock.patch.object(finish, "finish_servers", lambda *_: stuck.add("web1")):
+            self.succeeds(self.story.deploy(commits.RESTART))
 
     def test_the_last_server_that_an_unreachable_firewall_admits_stays(self) -> None:
         self.succeeds(self.story.deploy(commits.MOVED_SERVER, prune_all=True))

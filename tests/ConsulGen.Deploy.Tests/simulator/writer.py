@@ -74,7 +74,8 @@ def check_losses(world: World, before: list[Foreign], store: Store) -> None:
     left = [id(item) for item in list_foreign(store)]
     for item in (item for item in before if id(item) not in left and not item.is_restored):
         name = item.name or f"the clone of {item['Description']}"
-        if name not in world.confirmed and not (item.name and "adopt-all" in world.confirmed and is_there(store, item)):
+        adopts = "adopt-all" in world.confirmed or world.command == "restore"  # Its question says so.
+        if name not in world.confirmed and not (item.name and adopts and is_there(store, item)):
             raise BrokenPromise(f"the value of others for {name} was lost without a confirmation")
         snapshots = (one for machine in world.machines.values() for one in machine.snapshots.values())
         if "no-snapshot" not in world.confirmed and not any(item in list(list_foreign(one)) for one in snapshots):

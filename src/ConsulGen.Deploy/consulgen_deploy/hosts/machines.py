@@ -161,6 +161,7 @@ class ShellMachine:
         self._shell = shell
         self._show_wait = show_wait
         self._hang = ""  # why the run sends nothing more to this machine
+        self._disk_hang = ""  # the same for the relay only. install.sh can still stop the agent.
         self._relay_command = f"{shell.python or FIND_PYTHON} -I -c {shlex.quote(START_RELAY)}"
         self._channel: Channel | None = None  # to a relay that keeps running
         self._channel_lock = threading.RLock()
@@ -195,6 +196,8 @@ class ShellMachine:
             self._channel = self._shell.open_channel(self._relay_command, format_start(["relay"], None))
 
     def run_relay(self, request: dict[str, Any]) -> dict[str, Any]:
+        if self._disk_hang:
+            raise CantWrite(self._disk_hang)
         request = {**request, "mask_key": os.urandom(32).hex()}
         operation, is_tunnel = request["operation"], request["operation"] == "serve_tunnel"
         send = partial(self._send_to_relay, request)
@@ -203,7 +206,7 @@ class ShellMachine:
         answer: dict[str, Any] = json.loads(mask(masked, request["mask_key"]))
         if "disk_error" in answer:
             text = f"{self._shell.name} can't write to its disk: {answer['disk_error']}"
-            self._hang = text if answer.get("hangs") else ""
+            self._disk_hang = text if answer.get("hangs") else ""
             raise CantWrite(text)
         if "error" in answer:
             raise DeployError(f"{self._shell.name}: {answer['error']}")

@@ -34,7 +34,7 @@ def decide_snapshots(deployment: Deployment) -> Iterator[Step]:
 
 def list_unsaved_values(facts: Facts, datacenter: str, changes: list[Change]) -> set[tuple[str, str, str]]:
     """Returns the values of others that the changes destroy, and that no snapshot of this run has."""
-    if facts.is_restoring(datacenter):  # The restored snapshot has them.
+    if facts.is_restoring(datacenter) and facts.state[datacenter].unfinished:  # The restored snapshot has them.
         return set()
     return {
         (datacenter, one.item.key, one.lost_value) for one in changes if one.lost_value

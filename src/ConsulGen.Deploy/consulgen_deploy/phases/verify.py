@@ -3,6 +3,7 @@
 from collections.abc import Iterator
 from functools import partial
 
+from ..consul.members import ask_to_refute_leave
 from ..consul.raft import has_applied
 from ..hosts.installer import Action
 from ..model.contract import Cluster, Host
@@ -44,6 +45,10 @@ def verify_datacenter(deployment: Deployment, datacenter: str) -> None:
             obstacles = survey_with_token(deployment, datacenter)
         if obstacles:
             return obstacles
+        if not is_fresh and datacenter in deployment.statuses:  # The leave of a restart can arrive after its gate.
+            changed = [host for host in deployment.hosts if host.key in deployment.progress.applied]
+            nodes = [host.node for host in changed if host.datacenter == datacenter]
+            ask_to_refute_leave(deployment.apis[datacenter], deployment.statuses[datacenter].members, nodes)
         primary = deployment.contract.primary_of(datacenter)
         if not is_fresh and primary != datacenter and primary in deployment.apis:
             ask_datacenter(deployment, primary)
