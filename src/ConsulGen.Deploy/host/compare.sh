@@ -213,7 +213,8 @@ report_differences() { # [would]
     for problem in "${problems[@]}"; do report problem "$problem" "$problem"; done
     for problem in "${drift[@]}"; do report drift "$problem"; done
     if [[ $config_dir && -e $root$config_dir/initial-management.json ]]; then report initial_token yes; fi
-    if [[ ${installed[firewall]-} == "${conf[firewall]-}" ]] && contains "$rules" "${changed[@]}"; then
+    if [[ ${installed[firewall]-}/${installed[unit]-} == "${conf[firewall]-}/$unit" ]] &&
+        contains "$rules" "${changed[@]}"; then
         report firewall rules
         if [[ ${#changed[@]} == 1 && ! ${removed[*]}${problems[*]} && $required_action == none ]]; then
             report firewall only

@@ -196,7 +196,7 @@ class SimulatedMachine(Machine):
         if wanted.get("backup"):
             lines.append("has_backup yes" if unit.has_backup else "backup unproven")
         rules, firewall = wanted.get("firewall_rules"), self.firewalls.get(wanted.get("unit"))
-        if rules in changed and installed.get("firewall") == wanted.get("firewall"):
+        if rules in changed and all(installed.get(name) == wanted.get(name) for name in ("firewall", "unit")):
             lines += ["firewall rules", "firewall only"] if is_alone and len(changed) == 1 else ["firewall rules"]
         elif firewall and (
             firewall.has_dropped_admitted or ",".join(firewall.admitted) != request.options.get("admit", "")

@@ -255,6 +255,9 @@ class Machine:
     ) -> dict[str, str]:
         return {"pem": self.served_certificate or unit.installed.files.get(tls.get("cert", ""), b"").decode()}
 
+    def _relay_remove_file(self, unit: Unit | None, data_dir: str, path: str) -> None:
+        del self.snapshots[path]
+
     def _relay_copy_data(self, unit: Unit | None, data_dir: str, name: str) -> str:
         return f"/var/lib/consulgen/snapshots/{name}.tar"
 

@@ -6,7 +6,7 @@ import contextlib
 
 from ..consul.api import call
 from ..consul.raft import Peer, is_peer, read_peers
-from ..model.contract import Host
+from ..model.contract import Host, parse_version
 from ..model.errors import DeployError
 from ..policy.federation import needs_primary_for_election
 from ..run.deployment import Deployment
@@ -42,11 +42,16 @@ def find_successors(deployment: Deployment, servers: list[Host]) -> list[Peer] |
 
 
 def shorten_replay(deployment: Deployment, server: Host) -> None:
-    """Makes a server whose start can skip entries save its own snapshot, so that it has little to replay.
+    """Makes a server save its own snapshot, so that it has little to replay, if a replay could give it other data.
 
-    That also makes what it lacks permanent, so compare it first. If this fails, the next comparison finds a loss.
+    A start can skip entries. And another minor version can apply them differently: Consul 1.17 assigns virtual IPs
+    for the configuration entries of 1.15. The snapshot also makes what the server lacks permanent, so compare it
+    first. If this fails, the next comparison finds a loss.
     """
-    if server.skips_entries and server.key in deployment.relays and server not in deployment.missing_data:
+    running = deployment.reports[server.key].running_version
+    is_upgrade = running and parse_version(running)[:2] != parse_version(server.version)[:2]
+    can_save = server.is_server and server.key in deployment.relays and server not in deployment.missing_data
+    if can_save and (server.skips_entries or is_upgrade):
         with contextlib.suppress(DeployError):
             [path] = deployment.api_of(server).read(call("GET", "snapshot?stale", snapshot_name="own"))
             deployment.relay_of(server).remove_file(path)
