@@ -59,6 +59,17 @@ class WaysOut(Case):
         self.story.find_machine("server1").units["consul"].installed.conf = {"data_dir": ["/opt/consul"]}
         self.fails(self.story.recover(), "can't control server1", "Nothing was changed")
 
+    def test_an_old_server_that_only_replicates_stays_until_the_new_ones_vote(self) -> None:
+        self.story.fail("unmounted", "server1")
+        self.story.wait(30)
+        self.story.find_machine("server3").units["consul"].agent.data.keyring = ["another key"]
+        datacenter = self.story.world.datacenters["dc1"]
+        datacenter.become_leader(self.story.find_machine("server2").units["consul"].agent)
+        self.story.wait(10)
+        outcomes = self.story.deploy(commits.ALL_NEW_SERVERS, prune_all=True)
+        self.succeeds(outcomes)
+        self.assertLess(outcomes.text.index("Add server4"), outcomes.text.index("Remove server3"))
+
     def test_a_move_that_never_started_can_be_reverted(self) -> None:
         self.story.break_snapshots()
         self.fails(self.story.deploy(commits.MOVED_SERVER, prune_all=True), "can't save a snapshot")

@@ -106,7 +106,8 @@ copy_programs() { # faster than through SSH
         version=$(sed -n 's/^version=//p' "$conf") binary=$(sed -n 's/^binary=//p' "$conf")-$version
         machine=$(grep -lFx "$(sed -n 's/^address=//p' "$conf")" "$LAB"/run/*.address) machine=${machine##*/}
         [[ ! $version || ! -e $LAB/run/${machine%.address}.pid || ! -e $HOME/consul/$version ]] ||
-            on "${machine%.address}" "[[ -e $binary ]] || install -D -m 755 /dev/stdin $binary" \
+            on "${machine%.address}" \
+                "[[ -e $binary ]] || { install -D -m 755 /dev/stdin $binary && sync -f $binary; }" \
                 <"$HOME/consul/$version/consul" || return
     done
 }

@@ -164,7 +164,11 @@ class Datacenter:
     def _check_fences(self) -> None:
         """Consul would make such a server a healthy voter with other data."""
         for lost in (server for server in self.servers if server.has_abandoned_data):
+            current = [one for one in self.servers if one.data.log and not one.has_abandoned_data]
             for other in self.servers:
+                # An empty server that was given up too is as harmless as the other lost ones.
+                if other.data.log is None and any(other.host.address in one.machine.fenced for one in current):
+                    continue
                 if not other.has_abandoned_data and lost.can_replicate(other):
                     raise BrokenPromise(f"{lost.name} reaches {other.name} with the data from before a disaster")
 

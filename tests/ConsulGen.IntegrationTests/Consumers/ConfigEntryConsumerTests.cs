@@ -5,23 +5,25 @@ namespace ConsulGen.Tests.Consumers;
 /// <summary><c>consul validate</c> and lint agree about each configuration entry in a case with all kinds.</summary>
 public class ConfigEntryConsumerTests
 {
-    /// <summary>Explained differences, by release and entry.</summary>
-    private static readonly Dictionary<(string Version, string Entry), string> Explained = new()
+    /// <summary>The entries about which they are meant to differ in this release, each with the reason.</summary>
+    private static IEnumerable<string> ListExplained(ConsulVersion release)
     {
-        [("1.6", """{"kind":"service-defaults","name":"web","protocol":["http"]}""")] =
-            "later releases take the item of a list of one",
-        [("1.7", """{"kind":"service-defaults","name":"web","protocol":["http"]}""")] = "the same",
-        [("1.8", """{"kind":"terminating-gateway","name":"web","services":[{}]}""")] =
-            "an empty map is no item of a list to these releases",
-        [("1.10", """{"kind":"terminating-gateway","name":"web","services":[{}]}""")] =
-            "an empty map is no item of a list to these releases",
-        [("1.12", """{"kind":"terminating-gateway","name":"web","services":[{}]}""")] =
-            "an empty map is no item of a list to these releases",
-        [("1.18", """{"kind":"terminating-gateway","name":"web","services":[{}]}""")] =
-            "an empty map is no item of a list to these releases",
-        [("1.21", """{"kind":"terminating-gateway","name":"web","services":[{}]}""")] =
-            "an empty map is no item of a list to these releases",
-    };
+        // Later releases take the item of a list of one.
+        if (release >= new ConsulVersion(1, 6, 0) && release < new ConsulVersion(1, 8, 0))
+            yield return """{"kind":"service-defaults","name":"web","protocol":["http"]}""";
+        // Consul drops an empty map from a list, so the gateway would lack the service that you meant.
+        if (release >= new ConsulVersion(1, 8, 0))
+            yield return """{"kind":"terminating-gateway","name":"web","services":[{}]}""";
+        // The keys of entries are known up to one release. In later ones, an unknown key may be a new one.
+        if (release > EntryKeys.Instance.ReadUpTo)
+        {
+            yield return """{"kind":"mesh","name":"mesh"}""";
+            yield return """{"kind":"service-router","name":"web","routes":[{"match":{"http":{"query_param":"""
+                + """[{"exact":"x","name":"x","prefix":"y"}]}}}]}""";
+            yield return """{"kind":"terminating-gateway","name":"web","services":"""
+                + """[{"CAFile":"/a","meta":{},"name":"api"}]}""";
+        }
+    }
 
     public static TheoryData<string> Versions => ConsulBinaries.Versions;
 
@@ -33,8 +35,7 @@ public class ConfigEntryConsumerTests
         // The release doesn't have the key yet.
         if (!AllowedValues.ConfigEntryKinds.KnownTo(release).Any())
             return;
-        var line = FormattableString.Invariant($"{release.Major}.{release.Minor}");
-        var (differences, explained) = (new ConcurrentBag<string>(), new ConcurrentBag<(string, string)>());
+        var (differences, explained) = (new ConcurrentBag<string>(), new ConcurrentBag<string>());
         using var directory = new ScratchDirectory();
         var entries = Entries();
         Assert.True(entries.Count > 100);
@@ -56,8 +57,8 @@ public class ConfigEntryConsumerTests
                 .ToList();
             if ((ran.ExitCode == 0) == (errors.Count == 0))
                 return;
-            if (Explained.ContainsKey((line, entries[i])))
-                explained.Add((line, entries[i]));
+            if (ListExplained(release).Contains(entries[i]))
+                explained.Add(entries[i]);
             else
                 differences.Add(
                     $"{entries[i]}\n  validate: {ran.Out}{ran.Error}\n  lint: {string.Join(" | ", errors)}"
@@ -65,7 +66,7 @@ public class ConfigEntryConsumerTests
         });
 
         Assert.True(differences.IsEmpty, string.Join("\n", differences.Order(StringComparer.Ordinal)));
-        Assert.Equal(Explained.Keys.Where(k => k.Version == line).Order(), explained.Order());
+        Assert.Equal(ListExplained(release).Order(), explained.Order());
     }
 
     private static List<string> Entries()

@@ -5,13 +5,13 @@
 
 has_answer() { [[ $(on web1 'dig +short +time=1 +tries=1 -p 8600 @127.0.0.1 web.service.consul') == 10.0.1.1 ]]; }
 
-check_cluster() { # VERSION SERVICE
+check_cluster() { # VERSION SERVICE TEXT-OF-THE-LOCK
     local host
     for host in server1 server2 server3 web1; do api "$host" agent/self | grep "\"Version\":\"$1\"" >/dev/null; done
     eventually servers_agree "$2"
     cat "$HOME/eventually"
     for host in server1 server2 server3; do
-        api "$host" 'kv/locks/leader?stale' | grep "$session" >/dev/null
+        api "$host" 'kv/locks/leader?stale' | grep "$3" >/dev/null
         api "$host" 'config/service-intentions/web?stale' | grep shop >/dev/null
         api "$host" 'catalog/connect/web?stale' | grep web-sidecar-proxy >/dev/null
     done
@@ -37,7 +37,7 @@ for next in "${later[@]}"; do
     edit "s/version: $version/version: $next/"
     during "$next" succeeds deploy --prune-all
     snapshot=$(grep -oP 'saved a snapshot on \S+ as \K\S+' "$output")
-    check_cluster "$next" "before-${next//./-}-10"
+    check_cluster "$next" "before-${next//./-}-10" "$session"
     previous=$version version=$next
 done
 check_writes web1
@@ -50,5 +50,7 @@ prepare
 succeeds launch restore --list
 says "${snapshot##*/}"
 succeeds launch restore "$(grep -oP "\S*${snapshot##*/}" "$output" | head -n 1)" --yes --accept data-lost --prune-all
-check_cluster "$previous" "before-${version//./-}-10"
+# The session ends with the old ID of its node, as the command has warned.
+says 'hold its locks'
+check_cluster "$previous" "before-${version//./-}-10" locks/leader
 [[ $(api server1 'kv/?keys&separator=/') != *after-the-upgrade* ]]

@@ -28,5 +28,6 @@ title 'dc1 comes back as a new secondary'
 cp "$HOME/with-dc1.yml" "$INVENTORY"
 succeeds launch apply --yes --new-cluster
 cat "$output"
+rm "$HOME"/certificates/old-* # A new secondary copies only the active root (agent/consul/leader_connect_ca.go).
 check_federation b1 a1 c1
 check_promise

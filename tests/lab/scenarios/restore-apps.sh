@@ -31,8 +31,9 @@ eventually get app1:4646/.well-known/jwks.json
 succeeds deploy
 
 title 'after a backup, Vault gets a new key, Patroni switches over, and a job starts'
-api app1 snapshot >"$HOME/backup.snap"
-vault_call sys/rotate -X POST
+back_up() { api app1 snapshot >"$HOME/backup.snap"; }
+eventually back_up
+eventually vault_call sys/rotate -X POST
 eventually has_row app2 1
 eventually get app1:8008/switchover -m 40 -d '{"leader": "app1", "candidate": "app2"}'
 eventually sql app2 'insert into writes values (2)'
@@ -58,8 +59,8 @@ for allocation in $(nomad alloc status -address http://10.0.1.1:4646 -t '{{range
 done
 
 title 'nothing is lost'
-eventually vault_call secret/old
-grep -q 'before the backup' "$HOME/eventually"
+has_old_secret() { vault_call secret/old | grep 'before the backup'; } # A standby answers with a redirect.
+eventually has_old_secret
 has_row app2 2
 eventually has_row app1 2
 eventually is_in_catalog

@@ -17,7 +17,8 @@ MAX_AUTHORIZATIONS = 64  # in one request
 SEE_PERMISSIONS = "ConsulGen's docs/take-over.md lists the required permissions."
 # The rule that a request needs, by the start of its path. Consul 1.7 doesn't name it in its error.
 RIGHTS = {"acl": "acl", "peering": "peering", "session": 'session_prefix ""', "kv": 'key_prefix "consulgen/NAME/"'}
-AGENT_FAILURES = ("No cluster leader", "No known Consul servers", "leadership lost", "error getting client", "EOF")
+NO_LEADER = ("No cluster leader", "leadership lost", "leader not found")
+AGENT_FAILURES = (*NO_LEADER, "No known Consul servers", "error getting client", "EOF")
 
 
 @dataclass(frozen=True)

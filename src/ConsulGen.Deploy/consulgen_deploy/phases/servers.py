@@ -19,7 +19,7 @@ from dataclasses import replace
 from functools import partial
 
 from ..consul.members import is_alive
-from ..consul.raft import find_peer, is_peer
+from ..consul.raft import compute_quorum, find_peer, is_peer
 from ..hosts.installer import Action
 from ..model.contract import Host
 from ..model.state import HostRecord
@@ -77,7 +77,7 @@ def decide(deployment: Deployment, datacenter: str) -> Iterator[Step]:
         return
     changing = [host for host in deployment.contract.servers_in(datacenter) if needs_own_step(deployment, host)]
     old = [r for r in deployment.old_hosts if r.datacenter == datacenter and r.is_server and may_remove(deployment, r)]
-    dead = [record for record in old if not is_working(deployment, record)]
+    dead = [record for record in old if is_dispensable(deployment, record)]
     replaced = {host: [r for r in list_replaced(deployment, host) if r not in dead] for host in changing}
     changing.sort(key=lambda host: find_rank(deployment, host, replaced[host]))
     # The leader goes last, so that there is only one election.
@@ -112,9 +112,14 @@ def decide_change(deployment: Deployment, server: Host) -> Step:
     return Step(change, f"{verbs.get(action, 'Change')} {server.name}{outage}")
 
 
-def is_working(deployment: Deployment, record: HostRecord) -> bool:
+def is_dispensable(deployment: Deployment, record: HostRecord) -> bool:
+    """Whether the old server has failed, and the quorum doesn't need it. One that can't gossip may still replicate."""
     status = deployment.statuses[record.datacenter]
-    return is_alive(status.members, record.node) and find_peer(status.peers, record) is not None
+    if find_peer(status.peers, record) is None:
+        return True
+    voters = [peer for peer in status.peers if peer.is_voter]
+    alive = [peer for peer in voters if is_alive(status.members, peer.node)]
+    return not is_alive(status.members, record.node) and len(alive) >= compute_quorum(len(voters))
 
 
 def is_broken_and_alone(deployment: Deployment, server: Host) -> bool:
