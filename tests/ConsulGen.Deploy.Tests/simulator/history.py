@@ -286,7 +286,9 @@ class Story:
         suggested = re.search(r"consulgen_lost=(\S*[^\s.])", outcomes.text)
         lost = set(suggested[1].split(",")) if suggested else set()
         self.allow_loss()
-        return self.deploy(variant, generation, **{"lost": lost, **options})
+        outcomes = self.deploy(variant, generation, **{"lost": lost, **options})
+        silent = re.findall(r"(\w+) doesn't report its last Raft index", outcomes.text)
+        return self.deploy(variant, generation, **{**options, "lost": {*lost, *silent}}) if silent else outcomes
 
     def restore(self, variant: Variant = BASE, generation: int = 0, **options: Any) -> Outcomes:
         self.allow_loss()

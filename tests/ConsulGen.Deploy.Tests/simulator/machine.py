@@ -218,10 +218,11 @@ class Machine:
 
     def _relay_inspect(self, unit: Unit | None, data_dir: str) -> dict[str, Any]:
         data = self.data.get(data_dir)
+        users = [one.installed for one in self.units.values() if one.installed.get("data_dir") == data_dir]
         return {
             "cluster": unit.installed.get("cluster") if unit else "",
             "cluster_id": unit.installed.cluster_id if unit else "",
-            "has_data": bool(data and (unit is None or unit.installed.host.is_server)),
+            "has_data": bool(data) and all(one.host.is_server for one in users),
             "written_at": "2027-01-01 00:00:00",
             "node_id": data.node_id if data else "",
             "stopped_seconds": int(self.world.now - data.last_seen) if data and data.last_seen is not None else 0,

@@ -131,11 +131,10 @@ on "$full" 'systemctl stop consul && mv /opt/consul /opt/data && mkdir /opt/cons
     mount -t tmpfs -o size=400m tmpfs /opt/consul && cp -a /opt/data/. /opt/consul && systemctl start consul'
 eventually launch status
 on "$full" '! cat /dev/zero >/opt/consul/filler 2>/dev/null'
-fails "$full has only 0 MB of free space" launch status
-cat "$output"
+fails "$full can't write to its disk: No space left on device" launch status
+on "$full" 'truncate -s -20M /opt/consul/filler'
 launch apply --check &>"$output" || :
-cat "$output"
-says "$full has only 0 MB of free space"
+says "$full has only" 'MB of free space'
 on "$full" 'rm /opt/consul/filler && systemctl restart consul'
 eventually launch status
 

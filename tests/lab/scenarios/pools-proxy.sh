@@ -8,7 +8,7 @@ start_client() { # POOL N: cN at 10.0.1.N, with the name that AWS would give it
 }
 
 title 'nginx in front of the servers'
-openssl req -x509 -newkey rsa:2048 -nodes -keyout proxy-key.pem -out proxy.pem -days 2 -subj /CN=proxy \
+openssl req -x509 -newkey rsa:2048 -nodes -keyout proxy-key.pem -out proxy.pem -days 365 -subj /CN=proxy \
     -addext subjectAltName=IP:10.255.255.254 2>/dev/null
 cat >nginx.conf <<END
 pid $HOME/nginx.pid;

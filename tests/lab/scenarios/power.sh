@@ -66,6 +66,7 @@ for ((cut = 2; cut <= ${CUTS:-5}; cut++)); do
         edit "s/rack: [a-z0-9]*/rack: r$cut/"
         cut_during 'a reload' 10
     elif ((cut % 4 == 1)); then
+        rotate --drop-previous gossip.key
         rotate --rotate gossip.key
         cut_during 'a gossip rotation' 12
     elif ((cut % 4 == 2)) && [[ $next ]]; then
