@@ -245,7 +245,8 @@ class Mutations(unittest.TestCase):
         self.notices("hosts.relay.list_conflicts", lambda *_: [], "has overwritten a state", first_seed=48)
 
     def test_without_the_rule_for_unknown(self) -> None:
-        self.notices("policy.refusals.find_tokens_in_use", lambda facts: [], "wasn't changed, and doesn't work now")
+        broken_promise = "wasn't changed, and doesn't work now"
+        self.notices("policy.refusals.find_tokens_in_use", lambda facts: [], broken_promise, first_seed=77)
 
     def test_without_the_records_of_values(self) -> None:
         self.notices("objects.records.is_unchanged", lambda *_: True, "value of others", first_seed=6)
