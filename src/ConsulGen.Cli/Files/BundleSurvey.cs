@@ -23,7 +23,7 @@ internal sealed class BundleSurvey
                 onFile?.Invoke();
             }
 
-            foreach (var file in isFree ? files : directory.ListMissing(files))
+            foreach (var file in isFree ? files : directory.ListDiffering(files))
                 lock (Suspects)
                     Suspects[file.Path] = (bytes += file.Content.Bytes.Length) <= MaxKeptBytes ? file : null;
         });

@@ -10,24 +10,24 @@ internal sealed class LinkFreeDirectory(string directory)
     private readonly string _directory = Path.GetFullPath(directory);
 
     /// <summary>Whether all files exist with their content and mode. False if one can't be read.</summary>
-    public bool Holds(IReadOnlyList<BundleFile> files) => ListMissing(files) is [];
+    public bool Holds(IReadOnlyList<BundleFile> files) => ListDiffering(files) is [];
 
     /// <summary>The files that don't exist with their content and mode. All of them after a link or an error.</summary>
-    public IReadOnlyList<BundleFile> ListMissing(IReadOnlyList<BundleFile> files)
+    public IReadOnlyList<BundleFile> ListDiffering(IReadOnlyList<BundleFile> files)
     {
         try
         {
-            var (previous, missing) = ("", new List<BundleFile>());
+            var (previous, differing) = ("", new List<BundleFile>());
             foreach (var file in files)
             {
                 if (RelativePath.ParentsExcept(file.Path, previous).Any(IsLink))
                     return files;
                 if (!Holds(file))
-                    missing.Add(file);
+                    differing.Add(file);
                 previous = file.Path;
             }
 
-            return missing;
+            return differing;
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {

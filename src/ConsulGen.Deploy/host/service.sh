@@ -26,6 +26,7 @@ control() { # pid|stop|disable|reload|restart, or: log SECONDS
 
 # A client announces its leave within a second. Then it waits three more, only to answer the probes of members that
 # haven't heard of it (LeavePropagateDelay of Serf). The new process answers those, so a second signal ends that wait.
+# If it comes too early, the others only miss the leave: to them, the agent has paused for a moment.
 restart_unit() {
     local process leaving _
     find_process

@@ -130,11 +130,12 @@ def keep_tunnel(deployment: Deployment, datacenter: str, first: Relay, path: Pat
 
     with contextlib.ExitStack() as tunnels, ThreadPoolExecutor(1) as pool:
         serving = tunnels.enter_context(open_tunnel(deployment, first, path))
-        pool.submit(contextvars.copy_context().run, fail_over, serving)
+        watching = pool.submit(contextvars.copy_context().run, fail_over, serving)
         try:
             yield
         finally:
             has_session_ended.set()
+        watching.result()
 
 
 @contextlib.contextmanager

@@ -37,6 +37,7 @@ UPLOAD_SECONDS = 20 * 60  # Consul answers when it has restored the snapshot.
 CONNECTION_ERRORS = (OSError, EOFError, ValueError, http.client.HTTPException)
 DISK_SECONDS = 20  # for one small write
 DISK_ERRORS = (errno.EROFS, errno.ENOSPC, errno.EDQUOT, errno.EIO)
+INSUFFICIENT_STORAGE = 507  # the status of a snapshot that the disk refuses. Consul never answers with it.
 BLOCK_SIZE = 1 << 20
 RPC_TLS = b"\x03"  # the first byte of a connection that continues with TLS (agent/pool/conn.go of Consul)
 
@@ -252,7 +253,12 @@ def send(connection: http.client.HTTPConnection, request: Json, headers: Dict[st
         connection.request(request["method"], request["path"], body, headers)
     response = connection.getresponse()
     if response.status == 200 and request["snapshot_name"]:
-        return [200, save_snapshot(response, request["snapshot_name"])]
+        try:
+            return [200, save_snapshot(response, request["snapshot_name"])]
+        except OSError as error:
+            if error.errno not in DISK_ERRORS:
+                raise
+            return [INSUFFICIENT_STORAGE, error.strerror]
     text = response.read().decode("utf-8", "replace").strip()
     try:
         value = json.loads(text)

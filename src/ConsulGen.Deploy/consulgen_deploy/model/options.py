@@ -88,7 +88,7 @@ class Options:
     default_log: str = ""  # for a run that changes something. It is kept only after a failure.
     inventory_arguments: str = "INVENTORY"  # its path and the options for its secrets, quoted for a shell
     output_arguments: str = ""  # the option for the bundle's directory, unless that is the default
-    apps: Sequence[AppKind] = ()  # for the commands that can interrupt them
+    apps: Sequence[AppKind] = ()  # what ConsulGen knows about Vault, Patroni and the other presets
     asks: bool = False  # A person confirms the preview, with its removals and new datacenters.
     # What Ansible's own options set:
     is_check: bool = False  # Nothing is written, not even the lock.

@@ -1,7 +1,6 @@
 """Saves a snapshot before servers change, and copies one to a server."""
 
 import contextlib
-import errno
 import os
 from collections.abc import Callable, Iterator
 from functools import partial
@@ -10,8 +9,8 @@ from pathlib import Path
 from ..consul.api import Api, call
 from ..consul.raft import write_probe
 from ..hosts.direct import DirectTransport
-from ..hosts.relay import DIRECTORY, removed_after_failure
-from ..model.errors import ApiError, DeployError, TimedOut
+from ..hosts.relay import DIRECTORY, INSUFFICIENT_STORAGE, removed_after_failure
+from ..model.errors import ApiError, CantWrite, DeployError, TimedOut
 from ..model.options import NO_SNAPSHOT
 from ..policy.differences import describe_gaps
 from ..policy.host_actions import is_leader, servers_have_bundle
@@ -55,9 +54,10 @@ def save_on_server(deployment: Deployment, datacenter: str, name: str) -> None:
     # The snapshot from before the first attempt can be the only way back, so retries must not replace it.
     file = name or (f"{datacenter}-retry" if state.first_snapshot else datacenter)
     [response] = api.send_with_any_token(call("GET", "snapshot", snapshot_name=file))
+    if response.status == INSUFFICIENT_STORAGE:
+        raise CantWrite(f"{server} can't save a snapshot: {response.body}.")
     if not response.ok:
-        error = TimedOut if f"[Errno {errno.ENOSPC}]" in str(response) else ApiError  # A retry would fill it again.
-        raise error(f"{server} can't save a snapshot: {response}")
+        raise ApiError(f"{server} can't save a snapshot: {response}")
     place = "this machine" if isinstance(api.transport, DirectTransport) else server
     deployment.progress.snapshots[datacenter] = f"{response.body} on {place}"
     if not name and not state.first_snapshot:
@@ -76,10 +76,10 @@ def download_snapshot(api: Api, endpoint: str, path: str) -> None:
 
 
 def take_snapshot(deployment: Deployment, datacenter: str, save: Callable[[], None]) -> None:
-    """Calls `save` until it raises no ApiError. Raises DeployError if that takes too long."""
+    """Calls `save` until it raises no ApiError. Raises DeployError if that takes too long, or the disk fails."""
     try:
         deployment.retry("a snapshot to be saved", save, seconds=1 if NO_SNAPSHOT in deployment.options.accept else 0)
-    except TimedOut as error:
+    except (CantWrite, TimedOut) as error:
         go_on_without_snapshot(deployment, datacenter, str(error))
 
 
