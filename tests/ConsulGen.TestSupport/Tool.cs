@@ -11,6 +11,9 @@ internal static class Tool
     public static IReadOnlyList<string> Program =>
         Native is { } native ? [native] : ["dotnet", "exec", typeof(CommandRunner).Assembly.Location];
 
+    /// <summary><see cref="Program"/>, quoted for a shell.</summary>
+    public static string Command => string.Join(' ', Program.Select(word => $"'{word}'"));
+
     public static ProgramResult Run(params string[] args) => RunWith("", args);
 
     /// <summary>Runs with these environment variables. A clock works only in this process.</summary>

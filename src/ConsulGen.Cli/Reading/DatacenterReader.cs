@@ -71,6 +71,8 @@ internal sealed class DatacenterReader(ClusterReader.Entry entry, string name)
             // Only an agent without ACLs needs the members to know what to ask for.
             if (!_rights.HasAcls)
                 _aclProblem = await FindAclProblem(asked.Concat(await connecting), peers.Problem);
+            // The comparisons with the catalog wait only for the nodes, and not for the other lists.
+            var readingNodes = GetList<IReadOnlyList<CatalogNode>>("catalog/nodes", AclResource.Node);
             var lists = ReadLists(leader, peers);
             asked.AddRange((await connecting).OrderBy(r => r.Name, StringComparer.Ordinal));
             // A server sees members that clients don't, such as the second one with the same ID.
@@ -80,7 +82,7 @@ internal sealed class DatacenterReader(ClusterReader.Entry entry, string name)
             // A server behind a load balancer may also have answered at its own address.
             var best = asked.GroupBy(r => r.Name).Select(same => same.MinBy(r => r.Problem is not null)!);
             var agents = Task.WhenAll(best.Select(r => ReadAgent(r, peers.Value ?? [], members.Value ?? [])));
-            var (nodes, listed) = ((await lists).Nodes, members.Value!);
+            var (nodes, listed) = (await readingNodes, members.Value!);
             var unknown = nodes.Problem ?? members.Problem;
             var mismatches = Compare(() => _catalog.CompareMembers(nodes.Value!, listed, nearest!.Client!), unknown);
             var agentless = Compare(() => _catalog.ListAgentlessChecks(nodes.Value!, listed), unknown);
@@ -90,6 +92,7 @@ internal sealed class DatacenterReader(ClusterReader.Entry entry, string name)
             return await lists with
             {
                 Members = members,
+                Nodes = nodes,
                 Agents =
                 [
                     .. (await agents).Select(a => a.IsServer && peers.Value?.Count > 1 ? AddMissing(a, missing) : a),
@@ -136,7 +139,6 @@ internal sealed class DatacenterReader(ClusterReader.Entry entry, string name)
     private async Task<ObservedDatacenter> ReadLists(Answer<string> leader, Answer<IReadOnlyList<RaftPeer>> peers)
     {
         var tokens = AskAcl(() => _client.Get<IReadOnlyList<ObservedToken>>("acl/tokens" + _query));
-        var nodes = GetList<IReadOnlyList<CatalogNode>>("catalog/nodes", AclResource.Node);
         var critical = GetList<IReadOnlyList<ObservedCheck>>(
             "health/state/critical",
             AclResource.Node,
@@ -162,7 +164,6 @@ internal sealed class DatacenterReader(ClusterReader.Entry entry, string name)
         {
             RaftPeers = peers,
             Autopilot = await autopilot,
-            Nodes = await nodes,
             Services = (await services).Select<IReadOnlyList<string>>(all =>
                 [.. all.Keys.Order(StringComparer.Ordinal)]
             ),

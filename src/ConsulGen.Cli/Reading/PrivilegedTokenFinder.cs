@@ -30,7 +30,12 @@ internal sealed class PrivilegedTokenFinder(GrantReader reader, IEnumerable<Obse
             .Take(MaxPolicies)
             .ToList();
         var problems = await Task.WhenAll(chosen.Select(ReadRules));
-        var found = lasting.Select(Describe).OfType<PrivilegedToken>();
+        // Weighing the rules of each token would take a tenth of the audit.
+        var aboutAcls = _rules.Where(p => p.Value.Any(g => g.Kind == AclResource.Acl)).Select(p => p.Key).ToHashSet();
+        var suspects = lasting.Where(t =>
+            t is { Roles: [_, ..] } or { TemplatedPolicies: [_, ..] } || (t.Policies ?? []).Any(aboutAcls.Contains)
+        );
+        var found = suspects.Select(Describe).OfType<PrivilegedToken>();
         return new(
             [.. found.OrderBy(t => t.AccessorId, StringComparer.Ordinal)],
             chosen.Count < linked.Count

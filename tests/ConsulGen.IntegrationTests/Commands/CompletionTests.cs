@@ -2,6 +2,7 @@ namespace ConsulGen.Tests.Commands;
 
 /// <summary>Real shells read the completions, and real man programs read the manual page.</summary>
 [System.Runtime.Versioning.UnsupportedOSPlatform("windows")]
+[Trait("Category", "Process")]
 public sealed class CompletionTests : IDisposable
 {
     private readonly ScratchDirectory _scratch = new();
@@ -10,10 +11,7 @@ public sealed class CompletionTests : IDisposable
     {
         _scratch.Write("inventory one.yml", "");
         Directory.CreateDirectory(_scratch["inventories"]);
-        var tool = Tool.Native is { } native
-            ? $"'{native}'"
-            : $"dotnet exec '{Path.Join(AppContext.BaseDirectory, "consulgen.dll")}'";
-        var program = _scratch.Write("bin/consulgen", $"#!/bin/sh\nexec {tool} \"$@\"\n");
+        var program = _scratch.Write("bin/consulgen", $"#!/bin/sh\nexec {Tool.Command} \"$@\"\n");
         File.SetUnixFileMode(program, UnixFileMode.UserRead | UnixFileMode.UserExecute);
     }
 

@@ -9,6 +9,7 @@ namespace ConsulGen.Tests.Commands;
 /// </summary>
 [SupportedOSPlatform("linux")]
 [SuppressMessage("Globalization", "CA1307", Justification = "xunit compares text ordinally.")]
+[Trait("Category", "Process")]
 public sealed class LauncherTests : IDisposable
 {
     private const string Inventory = """
@@ -58,8 +59,7 @@ public sealed class LauncherTests : IDisposable
         var init = Succeeds(Launch(["init"]));
         DocPage.CheckExcerpt("README.md", "consulgen init", init.Out + init.Error);
 
-        string[] apply = [.. Tool.Program.Select(word => $"'{word}'"), "apply", "inventory.yml"];
-        var screen = Succeeds(Execute(["sh", "-c", OnTerminal, "sh", .. apply], [])).Out;
+        var screen = Succeeds(Execute(["sh", "-c", OnTerminal, "sh", Tool.Command, "apply inventory.yml"], [])).Out;
 
         // The terminal may have echoed the answer before the question.
         var lines = Regex.Replace(screen, @"\[y/N\] y?", "[y/N] y\n").Replace('\r', '\n');
@@ -516,7 +516,7 @@ public sealed class LauncherTests : IDisposable
             environment:
             [
                 ("PYTHONPATH", string.Join(':', modules.Select(Repository.PathOf))),
-                ("PYTHONPYCACHEPREFIX", Engine.EngineFixture.BytecodeDirectory),
+                .. Engine.EngineFixture.BytecodeVariables,
                 .. environment,
             ]
         );

@@ -47,7 +47,7 @@ public class OfflineTests
     [InlineData("build inventories/production.yml --check")]
     public void builds_the_committed_bundle_without_a_network(string command)
     {
-        var line = $"cd '{Repository.Root}' && exec {StreamTests.Command} {command}";
+        var line = $"cd '{Repository.Root}' && exec {Tool.Command} {command}";
         var ran = NamespaceTheoryAttribute.Bash(
             $"[[ ! -s /proc/self/net/route || $(wc -l </proc/self/net/route) == 1 ]] || exit 99; {line}"
         );

@@ -1,6 +1,7 @@
 namespace ConsulGen.Tests.Commands;
 
 /// <summary><c>plan --base</c> reads the whole old inventory from Git, or fails.</summary>
+[Trait("Category", "Process")]
 public sealed class PlanBaseTests : IDisposable
 {
     private const string Hosts = """

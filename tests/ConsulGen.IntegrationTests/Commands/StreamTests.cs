@@ -1,6 +1,7 @@
 namespace ConsulGen.Tests.Commands;
 
 /// <summary>How the program uses its standard streams, which needs a separate process.</summary>
+[Trait("Category", "Process")]
 public sealed class StreamTests : IDisposable
 {
     private const string Inventory =
@@ -30,7 +31,7 @@ public sealed class StreamTests : IDisposable
     public void a_closed_pipe_prints_no_error()
     {
         // The output is larger than a pipe's buffer.
-        var ran = Run.Program("sh", ["-c", Command + " schema | head -n 1"], directory: DirectoryPath());
+        var ran = Run.Program("sh", ["-c", Tool.Command + " schema | head -n 1"], directory: DirectoryPath());
 
         Assert.Equal(("{\n", ""), (ran.Out, ran.Error));
     }
@@ -53,7 +54,7 @@ public sealed class StreamTests : IDisposable
         foreach (var command in commands)
         {
             // The reader ends before the command starts.
-            var line = $"{{ sleep 0.05; {Command} {command}; echo $? >code; }} 2>errors | :";
+            var line = $"{{ sleep 0.05; {Tool.Command} {command}; echo $? >code; }} 2>errors | :";
             var alone = Shell(command);
             var piped = Run.Program("sh", ["-c", line], directory: directory);
             Assert.Equal((0, ""), Code(piped));
@@ -76,7 +77,7 @@ public sealed class StreamTests : IDisposable
         Assert.Equal(
             (0, "OK: 3 hosts, no problems.\n"),
             Code(
-                Run.Program("bash", ["-c", $"exec {Command} lint <(sleep 0.2; cat x.yml)"], directory: DirectoryPath())
+                Run.Program("bash", ["-c", $"exec {Tool.Command} lint <(sleep 0.2; cat x.yml)"], directory: DirectoryPath())
             )
         );
         Assert.Equal((0, "OK: 3 hosts, no problems.\n"), Code(Shell("lint /dev/stdin < x.yml")));
@@ -89,7 +90,7 @@ public sealed class StreamTests : IDisposable
         {
             var ran = Run.Program(
                 "script",
-                ["-qec", $"env -u NO_COLOR {environment} {Command} lint x.yml", "/dev/null"],
+                ["-qec", $"env -u NO_COLOR {environment} {Tool.Command} lint x.yml", "/dev/null"],
                 directory: DirectoryPath("99")
             );
             Assert.Equal(isColoured, ran.Out.Contains('\u001b', StringComparison.Ordinal));
@@ -122,12 +123,8 @@ public sealed class StreamTests : IDisposable
 
     private static (int, string) Code(ProgramResult ran) => (ran.ExitCode, ran.Error);
 
-    /// <summary>The words that start the program in a shell.</summary>
-    internal static string Command =>
-        Tool.Native is { } native ? $"'{native}'" : $"dotnet exec '{typeof(CommandRunner).Assembly.Location}'";
-
     private ProgramResult Shell(string line) =>
-        Run.Program("sh", ["-c", $"exec {Command} {line}"], directory: DirectoryPath());
+        Run.Program("sh", ["-c", $"exec {Tool.Command} {line}"], directory: DirectoryPath());
 
     private string DirectoryPath(string version = "2.1.0")
     {

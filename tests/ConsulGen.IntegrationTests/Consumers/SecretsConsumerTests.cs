@@ -4,6 +4,7 @@ namespace ConsulGen.Tests.Consumers;
 
 /// <summary>openssl checks the certificates of <c>consulgen secrets</c>.</summary>
 [SupportedOSPlatform("linux")]
+[Trait("Category", "Process")]
 public sealed class SecretsConsumerTests : IDisposable
 {
     private const string Extensions = """

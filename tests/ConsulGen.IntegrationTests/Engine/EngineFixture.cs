@@ -14,8 +14,9 @@ public sealed class EngineFixture : IDisposable
 
     public static string TestDirectory { get; } = Repository.PathOf("tests/ConsulGen.Deploy.Tests");
 
-    /// <summary>All tests share it, because compiling the engine takes longer than most of its runs.</summary>
-    public static string BytecodeDirectory { get; } = Repository.PathOf("artifacts/pycache");
+    /// <summary>The tests share Python's bytecode. Compiling takes longer than most runs of the engine.</summary>
+    public static IReadOnlyList<(string, string)> BytecodeVariables { get; } =
+        [("PYTHONPYCACHEPREFIX", Repository.PathOf("artifacts/pycache")), ("PYTHONDONTWRITEBYTECODE", "")];
 
     /// <summary>The directory with the bundles and secrets of the simulator. The first call builds them.</summary>
     public string SimulatorBundles => _simulatorBundles.Value;
@@ -43,10 +44,15 @@ public sealed class EngineFixture : IDisposable
     {
         var ran = Run.Program(
             "python3",
-            ["-X", $"pycache_prefix={BytecodeDirectory}", .. arguments],
+            arguments,
             directory: TestDirectory,
             minutes: 60,
-            environment: [("PYTHONPATH", Repository.PathOf("src/ConsulGen.Deploy")), ("ENGINE_FIXTURES", Root)]
+            environment:
+            [
+                ("PYTHONPATH", Repository.PathOf("src/ConsulGen.Deploy")),
+                ("ENGINE_FIXTURES", Root),
+                .. BytecodeVariables,
+            ]
         );
         Assert.True(ran.ExitCode == 0, ran.Out + ran.Error);
         return ran.Out;

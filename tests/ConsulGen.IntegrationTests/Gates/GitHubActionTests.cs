@@ -1,6 +1,7 @@
 namespace ConsulGen.Tests.Gates;
 
 /// <summary>Runs the steps of <c>action.yml</c> like GitHub, with a fake GitHub client.</summary>
+[Trait("Category", "Process")]
 public sealed partial class GitHubActionTests
 {
     private static readonly YamlMapping Action = YamlReader.Read(

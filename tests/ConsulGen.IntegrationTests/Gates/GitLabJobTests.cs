@@ -3,6 +3,7 @@ namespace ConsulGen.Tests.Gates;
 /// <summary>
 /// Runs the script of <c>packaging/gitlab-ci.yml</c> like a runner, with a fake curl instead of GitLab.
 /// </summary>
+[Trait("Category", "Process")]
 public sealed class GitLabJobTests
 {
     private const string Token = "glpat-hidden";

@@ -1,6 +1,7 @@
 namespace ConsulGen.Tests.Gates;
 
 /// <summary>pre-commit runs the hooks of <c>.pre-commit-hooks.yaml</c> with an installed consulgen.</summary>
+[Trait("Category", "Process")]
 public sealed class PreCommitTests
 {
     [ConsumerFact("git", "pre-commit")]

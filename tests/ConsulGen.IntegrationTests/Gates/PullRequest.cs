@@ -14,10 +14,7 @@ internal sealed class PullRequest : IDisposable
     public PullRequest()
     {
         Directory.CreateDirectory(Bin);
-        var tool = Tool.Native is { } native
-            ? $"'{native}'"
-            : $"dotnet exec '{Path.Join(AppContext.BaseDirectory, "consulgen.dll")}'";
-        AddProgram("consulgen", $"exec {tool} \"$@\"");
+        AddProgram("consulgen", $"exec {Tool.Command} \"$@\"");
         _scratch.Write(
             "origin/inventories/prod.yml",
             Servers + "        \"server[1:3]\": { address: \"10.0.0.[1:3]\" }\n"

@@ -6,6 +6,7 @@ namespace ConsulGen.Tests.Security;
 /// Kills builds of 300 hosts at random moments. Afterwards, all files belong to either the old or the new bundle, and
 /// the next build completes it.
 /// </summary>
+[Trait("Category", "Process")]
 public sealed class BuildKillTests : IDisposable
 {
     private readonly ScratchDirectory _scratch = new();

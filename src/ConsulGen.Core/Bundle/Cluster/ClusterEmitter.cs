@@ -7,8 +7,17 @@ namespace ConsulGen.Core;
 internal sealed class ClusterEmitter : ITopologyEmitter
 {
     public IEnumerable<BundleFile> Emit(Topology topology) =>
+        [.. topology.RequiredSecrets.Clusters.Where(HasAcl).SelectMany(EmitAcl), .. EmitOthers(topology)];
+
+    /// <summary>Doesn't create the list of tokens, which has one for each host.</summary>
+    public static bool HasFiles(Topology topology) =>
+        topology.RequiredSecrets.Clusters.Any(HasAcl) || EmitOthers(topology).Length > 0;
+
+    private static bool HasAcl(ClusterSecrets cluster) =>
+        cluster.Acl is { } acl && (!acl.IsEmpty || cluster.ManagementToken is not null);
+
+    private static BundleFile[] EmitOthers(Topology topology) =>
         [
-            .. topology.RequiredSecrets.Clusters.SelectMany(EmitAcl),
             .. EmitEntries(topology),
             .. EmitServices(topology),
             .. topology.KvPairs.GroupBy(pair => pair.Datacenter).Select(EmitKeys),
@@ -18,8 +27,7 @@ internal sealed class ClusterEmitter : ITopologyEmitter
 
     private static IEnumerable<BundleFile> EmitAcl(ClusterSecrets cluster)
     {
-        if (cluster.Acl is not { } acl || (acl.IsEmpty && cluster.ManagementToken is null))
-            yield break;
+        var acl = cluster.Acl!;
         foreach (var policy in acl.Policies)
             yield return new BundleFile(
                 $"cluster/{acl.Primary}/policies/{policy.Name}.hcl",

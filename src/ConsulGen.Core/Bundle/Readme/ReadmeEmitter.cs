@@ -109,7 +109,7 @@ internal sealed class ReadmeModel(Topology topology)
             (string Path, bool Exists)[] parts =
             [
                 ("secrets.json", _managed.DistinctAgents.Any(a => a.IsDeployed && !SecretSplit.SecretsOf(a).IsEmpty)),
-                ("cluster", new ClusterEmitter().Emit(topology).Any()),
+                ("cluster", ClusterEmitter.HasFiles(topology)),
                 ("install.sh", _managed.Hosts.Any() && (topology.Deploy.Vendor || topology.Pools.Any())),
                 ("deploy/site.yml", topology.Deploy.Vendor && IsDeployable),
                 ("prometheus/rules", topology.Monitoring is { Alerts: true }),
