@@ -38,6 +38,16 @@ create_work_dir() {
     mkdir "$work_dir"
 }
 
+kill_agent() { # without its service manager, which can hang on the disk too
+    local process file
+    for process in /proc/[0-9]*; do
+        [[ $process/exe -ef ${installed[binary]} ]] || continue
+        for file in "$process"/fd/*; do
+            if [[ $file -ef ${installed[data_dir]}/serf/local.snapshot ]]; then kill -KILL "${process##*/}" || true; fi
+        done
+    done
+}
+
 # The files of such a host can't change. But it can reboot, and its agent can stop.
 run_without_disk() {
     if [[ $subcommand == reboot ]]; then
@@ -46,6 +56,7 @@ run_without_disk() {
     elif [[ $subcommand == remove && ! ${option[dry-run]-} ]]; then
         use_record
         if [[ $has_service_manager && $service_manager != nginx ]]; then (try_to_write control stop) || true; fi
+        if [[ ${installed[data_dir]-} ]]; then kill_agent; fi
     elif [[ $subcommand == remove && ${option[dry-run]-} ]]; then
         run_remove
         return

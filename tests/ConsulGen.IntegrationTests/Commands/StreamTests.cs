@@ -74,12 +74,9 @@ public sealed class StreamTests : IDisposable
     [MachineFact(Needs.Unix)]
     public void pipes_of_the_shell_are_read()
     {
-        Assert.Equal(
-            (0, "OK: 3 hosts, no problems.\n"),
-            Code(
-                Run.Program("bash", ["-c", $"exec {Tool.Command} lint <(sleep 0.2; cat x.yml)"], directory: DirectoryPath())
-            )
-        );
+        var line = $"exec {Tool.Command} lint <(sleep 0.2; cat x.yml)";
+        var ran = Run.Program("bash", ["-c", line], directory: DirectoryPath());
+        Assert.Equal((0, "OK: 3 hosts, no problems.\n"), Code(ran));
         Assert.Equal((0, "OK: 3 hosts, no problems.\n"), Code(Shell("lint /dev/stdin < x.yml")));
     }
 

@@ -141,7 +141,7 @@ public sealed class LiveDeployTests(ITestOutputHelper log)
     public void an_upgrade_loses_no_write(string old, string version) => Run("upgrade", old, $"NEXT={version}");
 
     [LabTheory("mkfs.ext4", "fsfreeze", "/dev/loop-control")]
-    [ConsulSince("1.7.3", "disks")]
+    [ConsulSince("1.21.4", "disks")]
     [ConsulSince("1.7.3", "power")]
     public void real_disks_lose_nothing_and_block_nothing(string version, string scenario) => Run(scenario, version);
 

@@ -53,11 +53,24 @@ fails "server3 can't write to its disk: Read-only file system" launch status
 succeeds launch restart --reboot --yes --limit server3
 succeeds launch status
 
-title 'a hung server can be replaced, and a read-only client removed'
-freeze server3
-make_read_only web1
+title 'a hung leader is named, and the advice works'
+api server1 "operator/raft/transfer-leader?id=$(on server3 'cat /opt/consul/node-id')" -X POST &>/dev/null || :
+is_leader() { [[ $(leader server1) == "$1" ]]; }
+eventually is_leader server3
 edit 's/server3: { address: 10.0.0.3/server4: { address: 10.0.0.4/' '/web1:/d'
 prepare
+freeze server3
+api server1 kv/stuck -X PUT -m 2 &>/dev/null || :
+fails "server3 is the leader of dc1, and can't write to its disk" apply --prune server3,web1
+on server3 'pkill -KILL -x consul'
+eventually write_key elected
+thaw server3
+eventually has_key server3 elected
+
+title 'a hung server can be replaced, and a read-only client removed'
+freeze server3
+on server3 'systemctl start consul-backup' &>/dev/null & # Creating its private /tmp makes systemd hang too.
+make_read_only web1
 succeeds apply --prune server3,web1
 [[ $(api server1 status/peers) == *10.0.0.4* && $(api server1 status/peers) != *10.0.0.3* ]]
 on web1 '! pgrep -x consul'

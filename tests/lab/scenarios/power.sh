@@ -10,14 +10,17 @@ come_back() { # HOST...: by themselves
     for host; do eventually api "$host" 'kv/?keys&consistent'; done
 }
 
-cut_during() { # WHAT SECONDS: of one host or of all servers, at a random moment of the first SECONDS of a deployment
+cut_during() { # WHAT SECONDS: of one host or of all servers, at a random moment of a run's first SECONDS of changes
     local victims=("${hosts[RANDOM % 4]}") moment=$((1 + RANDOM % $2)).$((RANDOM % 10)) host running=() run
     if ((RANDOM % 2)); then victims=(server1 server2 server3); fi
     title "a cut of ${victims[*]} after $moment s of $1"
     prepare
+    : >"$HOME/interrupted"
     apply --timeout 20 &>"$HOME/interrupted" &
     run=$!
+    until grep -q compared "$HOME/interrupted" || [[ ! -d /proc/$run ]]; do sleep 0.1; done
     sleep "$moment"
+    grep '^[A-Z]' "$HOME/interrupted" | tail -n 1 # the step that it hits
     for host in "${hosts[@]}"; do
         if [[ -e $LAB/run/deployed ]] || on "$host" 'pgrep -x consul' &>/dev/null; then running+=("$host"); fi
     done
@@ -64,11 +67,11 @@ for ((cut = 2; cut <= ${CUTS:-5}; cut++)); do
     next=$(find "$HOME/consul" -mindepth 1 -maxdepth 1 -printf '%f\n' | sort -V | sed "0,/^$version$/d" | sed -n 1p)
     if ((cut % 4 == 0)); then
         edit "s/rack: [a-z0-9]*/rack: r$cut/"
-        cut_during 'a reload' 10
+        cut_during 'a reload' 6
     elif ((cut % 4 == 1)); then
         rotate --drop-previous gossip.key
         rotate --rotate gossip.key
-        cut_during 'a gossip rotation' 12
+        cut_during 'a gossip rotation' 8
     elif ((cut % 4 == 2)) && [[ $next ]]; then
         edit "s/version: $version/version: $next/"
         version=$next

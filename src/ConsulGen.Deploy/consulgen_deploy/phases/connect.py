@@ -93,7 +93,7 @@ def contact(deployment: Deployment, hosts: list[Host], function: Callable[[Host]
     for host, outcome in deployment.for_each(hosts, function).items():
         if isinstance(outcome, Unreachable):
             deployment.unreachable[host.key] = str(outcome)
-            if isinstance(outcome, CantWrite) and deployment.options.reboot:
+            if isinstance(outcome, CantWrite):
                 deployment.bad_disks.add(host.key)
         elif isinstance(outcome, DeployError):
             raise outcome
@@ -157,7 +157,8 @@ def require_servers(deployment: Deployment, datacenter: str) -> None:
             f"run `consulgen recover`.",
             *others,
         )
-    if any(host in deployment.scope and host.key not in deployment.bad_disks for host in missing):
+    rebooting = deployment.bad_disks if deployment.options.reboot else set()
+    if any(host in deployment.scope and host.key not in rebooting for host in missing):
         limit = " To change other hosts, use --limit." if deployment.options.command == "deploy" else ""
         raise DeployError(
             *causes,
@@ -222,6 +223,9 @@ def read_old_servers(deployment: Deployment) -> None:
             try:
                 machine.start_relay()
                 return relay, relay.lock_and_inspect()
+            except CantWrite:
+                deployment.bad_disks.add(record.id)
+                break
             except Unreachable:
                 break
             except WrongMachine:

@@ -115,7 +115,7 @@ class Facts:
         self.connected: list[str] = []  # the datacenters in which it can send requests to an agent
         self.inspections: dict[str, Inspection] = {}  # of the agents whose API it uses. Old servers have their ID.
         self.unreachable: dict[str, str] = {}  # why it can't use the others
-        self.bad_disks: set[str] = set()  # hosts that can't write, and that the run reboots all the same
+        self.bad_disks: set[str] = set()  # those that can't write. Only --reboot goes on with them.
         self.agents: dict[str, AgentStatus] = {}
         self.statuses: dict[str, DatacenterStatus] = {}  # only of datacenters with a leader
         self.federation: dict[str, FederationStatus] = {}  # only of clusters with several datacenters

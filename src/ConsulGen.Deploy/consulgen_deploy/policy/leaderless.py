@@ -108,6 +108,12 @@ def find_refusals(facts: Facts, datacenter: str) -> Iterator[str]:
         yield from find_empty_cluster(facts, datacenter)
         return
     servers = facts.contract.servers_in(datacenter)
+    if stuck := find_stuck_leader(facts, datacenter):
+        yield (
+            f"{stuck} is the leader of {datacenter}, and can't write to its disk. So {datacenter} stores nothing, and "
+            "elects no other leader. Kill Consul there with SIGKILL, or switch the machine off. Then deploy again."
+        )
+        return
     if not all(host.key in facts.reports for host in servers):
         yield f"{datacenter} has no leader. Deploy without --limit."
         return
@@ -130,6 +136,15 @@ def find_refusals(facts: Facts, datacenter: str) -> Iterator[str]:
                 f"{host.name} runs without its data, and could elect a server that lacks acknowledged writes. Stop "
                 f"Consul there. If {facts.settings_of(host).data_dir} is on a volume, mount it."
             )
+
+
+def find_stuck_leader(facts: Facts, datacenter: str) -> str:
+    """Returns the name of a leader that can't write, or an empty text. Its heartbeats need no disk."""
+    servers = facts.contract.servers_in(datacenter)
+    leaders = {facts.agents[host.key].leader for host in servers if host.key in facts.agents} - {""}
+    names = [host.name for host in servers if host.key in facts.bad_disks and host.raft in leaders]
+    names += [record.name for record in facts.old_hosts if record.id in facts.bad_disks and record.raft in leaders]
+    return list_names(names)
 
 
 def describe_lost_quorum(facts: Facts, datacenter: str, lost: list[Host], intact: int, expected: int) -> str:
