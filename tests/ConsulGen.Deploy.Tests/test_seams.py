@@ -19,7 +19,7 @@ from consulgen_deploy.consul.api import call
 from consulgen_deploy.objects import table
 from consulgen_deploy.objects.changes import Item
 from consulgen_deploy.objects.kind import ObjectKind, Scope
-from consulgen_deploy.phases import finish, removal
+from consulgen_deploy.phases import finish
 from consulgen_deploy.policy.approvals import compute_approval
 
 SERVERS = ("server1", "server2", "server3")
@@ -115,14 +115,6 @@ class Unknown(Case):
         self.fails(self.story.deploy(prune={"web3"}), "If Consul still runs at 10.0.1.3, stop it")
         self.story.fail("off", "web3")
         self.succeeds(self.story.deploy(prune={"web3"}), "web3: removed")
-
-    def test_a_removed_client_that_the_catalog_has_again_is_removed_again(self) -> None:
-        self.succeeds(self.story.deploy(commits.ONE_MORE_CLIENT))
-        nodes = self.story.world.datacenters["dc1"].log.store.nodes
-        late, forget = {"web3": {**nodes["web3"], "LacksSerfHealth": True}}, removal.forget_record
-        with mock.patch.object(removal, "forget_record", lambda *one: (forget(*one), nodes.update(late))):
-            self.succeeds(self.story.deploy(prune={"web3"}))
-        self.assertNotIn("web3", nodes)
 
     def test_a_new_agent_that_is_listed_as_leaving_is_made_to_join_again(self) -> None:
         self.story.world.datacenters["dc1"].stuck_leaving.add("web3")

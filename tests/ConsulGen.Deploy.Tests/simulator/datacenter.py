@@ -237,8 +237,7 @@ class Datacenter:
     def _update_catalog(self, leader: Agent, store: Store) -> None:
         now = self.world.now
         for name in [name for name in store.nodes if name not in self.members or self.members[name].status == 3]:
-            if not store.nodes[name].get("LacksSerfHealth"):  # The leader reaps only nodes with that check.
-                del store.nodes[name]
+            del store.nodes[name]
         for agent in self.agents:
             for check in agent.checks.values():
                 if now >= check.next_run:

@@ -3,7 +3,7 @@
 . "${BASH_SOURCE[0]%/*}/common.sh"
 
 use_real_disks server3 web1
-trap 'thaw server3 2>/dev/null; thaw web1 2>/dev/null' EXIT
+trap 'thaw server3 2>/dev/null || :; thaw web1 2>/dev/null || :' EXIT
 change 'first start'
 
 title 'the log has each request, and no secret'

@@ -171,17 +171,6 @@ def forget_agents(deployment: Deployment, datacenter: str, records: list[HostRec
         deployment.statuses[datacenter].members.pop(record.node.lower(), None)
 
 
-def forget_returned_clients(deployment: Deployment, datacenter: str) -> list[str]:
-    """Removes the clients that this run has removed, and that the catalog has again. Returns a sentence for each."""
-    contract = deployment.contract
-    wanted = {host.node.lower() for host in contract.all_hosts if host.datacenter == datacenter}
-    unwanted = deployment.statuses[datacenter].node_ids.keys() - wanted if contract.servers_in(datacenter) else set()
-    clients = [one for one in deployment.progress.removed if one.datacenter == datacenter and not one.is_server]
-    returned = [record for record in clients if record.node.lower() in unwanted]
-    forget_agents(deployment, datacenter, returned)
-    return [f"The catalog still has {record.name}" for record in returned]
-
-
 def forget_remote_servers(deployment: Deployment, datacenter: str, records: list[HostRecord]) -> None:
     """Removes the old servers of other datacenters from this one's WAN pool.
 

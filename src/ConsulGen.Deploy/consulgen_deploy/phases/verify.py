@@ -16,7 +16,6 @@ from .federation import replicate_again, survey_federation
 from .host_changes import await_proxies, record_open_tasks
 from .installing import check_host
 from .quorum import ReplicationCheck
-from .removal import forget_returned_clients
 from .step import Step
 from .survey import ask_agents, ask_datacenter, survey_with_token
 
@@ -43,7 +42,7 @@ def verify_datacenter(deployment: Deployment, datacenter: str) -> None:
     def find_obstacles() -> list[str]:
         obstacles = list_lagging(deployment, check, servers) if servers else []
         if not obstacles and not is_fresh:
-            obstacles = survey_with_token(deployment, datacenter) or forget_returned_clients(deployment, datacenter)
+            obstacles = survey_with_token(deployment, datacenter)
         if obstacles:
             return obstacles
         if not is_fresh and datacenter in deployment.statuses:  # The leave of a restart can arrive after its gate.
