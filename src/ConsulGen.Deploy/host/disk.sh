@@ -39,9 +39,10 @@ create_work_dir() {
 }
 
 kill_agent() { # without its service manager, which can hang on the disk too
-    local process file
+    local process name file
     for process in /proc/[0-9]*; do
-        [[ $process/exe -ef ${installed[binary]} ]] || continue
+        read -r name 2>/dev/null <"$process/comm" || continue
+        [[ ${installed[binary]##*/} == "$name"* ]] || continue # The kernel keeps 15 characters of the name.
         for file in "$process"/fd/*; do
             if [[ $file -ef ${installed[data_dir]}/serf/local.snapshot ]]; then kill -KILL "${process##*/}" || true; fi
         done
@@ -56,7 +57,7 @@ run_without_disk() {
     elif [[ $subcommand == remove && ! ${option[dry-run]-} ]]; then
         use_record
         if [[ $has_service_manager && $service_manager != nginx ]]; then (try_to_write control stop) || true; fi
-        if [[ ${installed[data_dir]-} ]]; then kill_agent; fi
+        if [[ ${installed[data_dir]-} && ! $root ]]; then kill_agent; fi
     elif [[ $subcommand == remove && ${option[dry-run]-} ]]; then
         run_remove
         return

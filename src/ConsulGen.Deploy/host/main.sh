@@ -166,7 +166,7 @@ require_agent_token() { # An agent without a valid token stays alive, but the ca
     if [[ $answer == *'ACL support disabled'* ]]; then
         return
     elif [[ $answer == *'response code: 403'* ]]; then
-        report_summary "Consul rejects the agent's token. To create it, run 'consulgen apply' with this inventory."
+        report_summary "Consul rejects the agent's token. Run 'consulgen apply', and install this host's latest files."
     else
         report_summary "can't tell whether Consul accepts the agent's token"
     fi

@@ -32,7 +32,7 @@ succeeds deploy
 title 'a hung disk ends the run'
 freeze server3
 fails server3 timeout 150 bash -c 'apply --timeout 10'
-says "server3 can't write to its disk"
+says "server3 can't write to its disk" 'Kill Consul there'
 thaw server3
 freeze web1
 fails "hasn't answered" timeout 150 bash -c 'apply --timeout 10'

@@ -142,6 +142,8 @@ def require_servers(deployment: Deployment, datacenter: str) -> None:
     missing = [host for host in servers if host.key in deployment.unreachable]
     causes = [Problem(f"{deployment.unreachable[host.key]}.", subject=host.key) for host in missing]
     others = describe_other_datacenters(deployment)
+    if any(host.key in deployment.bad_disks for host in missing):
+        others.append("A leader whose disk hangs stays the leader, and stores nothing. Kill Consul there with SIGKILL.")
     counting = [host for host in servers if not deployment.state.is_lost(host)]
     if missing and len(missing) == len(servers):
         raise DeployError(
