@@ -48,7 +48,7 @@ REASONS = {
         list_unknown_names find_running_old_hosts spell_restart""",
     "It is about servers that a run stops or changes. In a pool, consul-retire proves the quorum.": """
         had_data list_expected_voters servers_have_bundle list_server_addresses
-        list_server_problems find_foreign_servers""",
+        list_server_problems find_foreign_servers find_stuck_leader""",
     "A pool of servers has its own workflow for `recover` and `restore`.": """
         list_backups show_backups choose_datacenter choose_snapshot list_unrecorded_servers list_affected_servers
         recover.decide finish_recovery has_leader list_datacenters_of_lost examine_datacenter find_obstacle""",
