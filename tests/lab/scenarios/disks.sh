@@ -2,6 +2,13 @@
 # Disks that are full, read-only or hung block nothing, and each message says what is wrong.
 . "${BASH_SOURCE[0]%/*}/common.sh"
 
+is_leader() { [[ $(leader server1) == "$1" ]]; } # HOST
+
+make_leader() { # HOST
+    is_leader "$1" || api server1 "operator/raft/transfer-leader?id=$(on "$1" 'cat /opt/consul/node-id')" -X POST
+    eventually is_leader "$1"
+}
+
 use_real_disks server3 web1
 trap 'thaw server3 2>/dev/null || :; thaw web1 2>/dev/null || :' EXIT
 change 'first start'
@@ -46,7 +53,8 @@ says no-snapshot
 for host in server1 server2 server3; do on $host '! ls /var/lib/consulgen/snapshots/part &&
     umount /var/lib/consulgen/snapshots'; done
 
-title 'a read-only server reboots'
+title 'a read-only leader reboots'
+make_leader server3
 make_read_only server3
 fails "server3 can't write to its disk: Read-only file system" launch status
 { power_off server3 && mount_again server3 && boot server3; } & # the firmware
@@ -54,9 +62,7 @@ succeeds launch restart --reboot --yes --limit server3
 succeeds launch status
 
 title 'a hung leader is named, and the advice works'
-api server1 "operator/raft/transfer-leader?id=$(on server3 'cat /opt/consul/node-id')" -X POST &>/dev/null || :
-is_leader() { [[ $(leader server1) == "$1" ]]; }
-eventually is_leader server3
+make_leader server3
 edit 's/server3: { address: 10.0.0.3/server4: { address: 10.0.0.4/' '/web1:/d'
 prepare
 freeze server3

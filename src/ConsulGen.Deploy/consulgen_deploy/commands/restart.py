@@ -5,6 +5,7 @@ The deployment state records each host before its maintenance starts, and again 
 
 from __future__ import annotations
 
+import contextlib
 from collections.abc import Iterator
 from functools import partial
 
@@ -13,7 +14,7 @@ from ..hosts.installer import Action, Report
 from ..hosts.relay_client import LockLost
 from ..model.answer import Answer
 from ..model.contract import Host, fingerprint, group_by_datacenter, name_hosts
-from ..model.errors import DeployError, count, list_names
+from ..model.errors import DeployError, TimedOut, count, list_names
 from ..model.options import NO_MAINTENANCE, OUTAGE
 from ..model.state import Restart, identify
 from ..output.preview import ask_operator
@@ -36,6 +37,7 @@ from ..phases.servers import find_rank
 from ..phases.snapshots import decide_snapshot
 from ..phases.step import Phase, Step, list_titles
 from ..phases.stopping import prepare_stop, shorten_replay
+from ..phases.survey import ELECTION_SECONDS
 from ..policy.differences import describe_gaps
 from ..policy.facts import Facts
 from ..policy.federation import find_unsafe_election
@@ -162,6 +164,7 @@ def find_down_servers(deployment: Deployment, datacenter: str, interrupted: list
         yield f"{datacenter} has no leader, or its recovery hasn't finished. Run `consulgen status`."
         return
     ignored = [host for host in deployment.hosts if host in interrupted or host.key in deployment.bad_disks]
+    await_autopilot(deployment, datacenter)
     peers = deployment.retry(f"{datacenter} to answer", lambda: read_peers(deployment.apis[datacenter]))
     texts = describe_missing_voters(deployment, datacenter, peers, ignored)
     for host in deployment.contract.servers_in(datacenter):  # Autopilot takes some seconds to notice.
@@ -170,6 +173,17 @@ def find_down_servers(deployment: Deployment, datacenter: str, interrupted: list
             texts.append(f"{host.name} doesn't answer, or reports no leader.")
     if texts:
         yield f"{' '.join(texts)} Nothing restarts while a server is down. Bring it back, or run `consulgen apply`."
+
+
+def await_autopilot(deployment: Deployment, datacenter: str) -> None:
+    """Waits while autopilot calls even the leader unhealthy, as it does for some seconds after an election."""
+
+    def find_obstacles() -> list[str]:
+        leaders = [peer for peer in read_peers(deployment.apis[datacenter]) if peer.is_leader]
+        return [f"Autopilot hasn't noticed that {peer.node} leads" for peer in leaders if not peer.is_healthy]
+
+    with contextlib.suppress(TimedOut):
+        deployment.wait_until("autopilot", find_obstacles, ELECTION_SECONDS)
 
 
 def differs(facts: Facts, host: Host, is_interrupted: bool) -> bool:
