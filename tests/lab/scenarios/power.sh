@@ -20,7 +20,7 @@ cut_during() { # WHAT SECONDS: of one host or of all servers, at a random moment
     run=$!
     until grep -q compared "$HOME/interrupted" || [[ ! -d /proc/$run ]]; do sleep 0.1; done
     sleep "$moment"
-    grep '^[A-Z]' "$HOME/interrupted" | tail -n 1 # the step that it hits
+    grep '^[A-Z]' "$HOME/interrupted" | tail -n 1 || : # the step that it hits
     for host in "${hosts[@]}"; do
         if [[ -e $LAB/run/deployed ]] || on "$host" 'pgrep -x consul' &>/dev/null; then running+=("$host"); fi
     done
