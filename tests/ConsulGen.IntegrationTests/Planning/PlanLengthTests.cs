@@ -36,7 +36,8 @@ public sealed class PlanLengthTests
             Assert.True(plan is { ExitCode: 3, Lines: { Length: <= MaxLines } }, plan.Out + plan.Error);
             Assert.StartsWith("Safe.", plan.Out, StringComparison.Ordinal);
             // The pattern names each changed host for Ansible, so it can't be shortened like a sentence.
-            var lines = plan.Lines.Select(line => line.Replace(directory.Path, "", StringComparison.Ordinal));
+            var path = "inventories/eu"; // The length of the temporary directory differs between machines.
+            var lines = plan.Lines.Select(line => line.Replace(directory.Path, path, StringComparison.Ordinal));
             Assert.All(lines, line => Assert.InRange(line.Length, 0, 200));
         }
 
