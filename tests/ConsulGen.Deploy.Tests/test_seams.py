@@ -19,7 +19,7 @@ from consulgen_deploy.consul.api import call
 from consulgen_deploy.objects import table
 from consulgen_deploy.objects.changes import Item
 from consulgen_deploy.objects.kind import ObjectKind, Scope
-from consulgen_deploy.phases import finish
+from consulgen_deploy.phases import connect, finish
 from consulgen_deploy.policy.approvals import compute_approval
 
 SERVERS = ("server1", "server2", "server3")
@@ -158,6 +158,14 @@ class Failures(Case):
         self.assertIn(first[2], self.story.find_machine(first[1]).snapshots)
         self.succeeds(self.story.deploy())
         self.assertNotIn("retry", self.story.deploy(commits.RESTART).text)
+
+    def test_only_a_leader_with_a_bad_disk_is_to_be_killed(self) -> None:
+        self.story.fail("hung", "server2")
+        with mock.patch.object(connect, "find_leader", return_value="10.0.0.2:8300"):  # The model elects another one.
+            self.fails(self.story.deploy(), "server2 is the leader of dc1", "SIGKILL")
+        outcomes = self.story.deploy()
+        self.fails(outcomes, "can't write to its disk")
+        self.assertNotIn("SIGKILL", outcomes.text)
 
     def test_a_start_that_fails_stops_the_run_with_its_cause(self) -> None:
         self.story.fail("start_fails", "web1")

@@ -162,6 +162,16 @@ class Snapshots(Case):
         self.assertEqual(run.result.notes, ["dc1 was changed without a snapshot. The disk is full."])
         self.assertEqual(list(self.directory.glob("pool.snap*")), [])
 
+    def test_a_download_to_a_full_disk_fails_at_once(self):
+        run = self.deployment
+        run.options = Options(snapshot=str(self.directory / "pool.snap"))
+        run.apis["dc1"] = api = mock.Mock()
+        api.read.return_value = [True, [{"ModifyIndex": 1}], True]
+        api.send.side_effect = [[Response(507, "No space left on device")]]
+        with self.refuses("Can't create .*: No space left on device.*no-snapshot"):
+            pool_restore.save_current_data(run, "dc1")
+        self.assertEqual(list(self.directory.glob("pool.snap*")), [])
+
 
 class MeshCa(unittest.TestCase):
     def compare(self, token, status=200):

@@ -37,9 +37,10 @@ on web1 'rm /filler'
 succeeds deploy
 
 title 'a hung disk ends the run'
+make_leader server1
 freeze server3
-fails server3 timeout 150 bash -c 'apply --timeout 10'
-says "server3 can't write to its disk" 'Kill Consul there'
+fails "server3 can't write to its disk" timeout 150 bash -c 'apply --timeout 10'
+never_says SIGKILL
 thaw server3
 freeze web1
 fails "hasn't answered" timeout 150 bash -c 'apply --timeout 10'

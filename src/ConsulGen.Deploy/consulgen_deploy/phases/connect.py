@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable
 
 from ..consul.api import Api, Transport
-from ..consul.raft import compute_quorum
+from ..consul.raft import compute_quorum, find_leader
 from ..hosts.client_tokens import ClientTokens
 from ..hosts.direct import DirectTransport, read_operator_token
 from ..hosts.relay_client import Inspection, Relay, WrongMachine
@@ -13,6 +13,7 @@ from ..model.contract import Host, name_hosts
 from ..model.errors import CantWrite, DeployError, Problem, ProblemKind, Unreachable, list_names
 from ..model.state import HostRecord
 from ..policy.identity import require_own_state
+from ..policy.leaderless import describe_stuck_leader
 from ..policy.leftovers import find_old_hosts, list_machine_names
 from ..run.deployment import Deployment
 from ..run.stores import DiskStore
@@ -142,8 +143,9 @@ def require_servers(deployment: Deployment, datacenter: str) -> None:
     missing = [host for host in servers if host.key in deployment.unreachable]
     causes = [Problem(f"{deployment.unreachable[host.key]}.", subject=host.key) for host in missing]
     others = describe_other_datacenters(deployment)
-    if any(host.key in deployment.bad_disks for host in missing):
-        others.append("A leader whose disk hangs stays the leader, and stores nothing. Kill Consul there with SIGKILL.")
+    for host in missing if datacenter in deployment.apis else []:
+        if host.key in deployment.bad_disks and host.raft and host.raft == find_leader(deployment.apis[datacenter]):
+            others.append(describe_stuck_leader(host.name, datacenter))
     counting = [host for host in servers if not deployment.state.is_lost(host)]
     if missing and len(missing) == len(servers):
         raise DeployError(

@@ -72,7 +72,11 @@ def download_snapshot(api: Api, endpoint: str, path: str) -> None:
     """
     os.close(os.open(path, os.O_CREAT | os.O_EXCL, 0o600))
     with removed_after_failure(path):
-        api.require(call("GET", endpoint, snapshot_name=path))
+        [response] = api.send(call("GET", endpoint, snapshot_name=path))
+        if response.status == INSUFFICIENT_STORAGE:
+            raise OSError(None, response.body)
+        if not response.ok:
+            raise ApiError(f"{api.transport.name} can't save a snapshot: {response}")
 
 
 def take_snapshot(deployment: Deployment, datacenter: str, save: Callable[[], None]) -> None:

@@ -109,10 +109,7 @@ def find_refusals(facts: Facts, datacenter: str) -> Iterator[str]:
         return
     servers = facts.contract.servers_in(datacenter)
     if stuck := find_stuck_leader(facts, datacenter):
-        yield (
-            f"{stuck} is the leader of {datacenter}, and can't write to its disk. So {datacenter} stores nothing, and "
-            "elects no other leader. Kill Consul there with SIGKILL, or switch the machine off. Then deploy again."
-        )
+        yield describe_stuck_leader(stuck, datacenter)
         return
     if not all(host.key in facts.reports for host in servers):
         yield f"{datacenter} has no leader. Deploy without --limit."
@@ -145,6 +142,13 @@ def find_stuck_leader(facts: Facts, datacenter: str) -> str:
     names = [host.name for host in servers if host.key in facts.bad_disks and host.raft in leaders]
     names += [record.name for record in facts.old_hosts if record.id in facts.bad_disks and record.raft in leaders]
     return list_names(names)
+
+
+def describe_stuck_leader(name: str, datacenter: str) -> str:
+    return (
+        f"{name} is the leader of {datacenter}, and can't write to its disk. So {datacenter} stores nothing, and "
+        "elects no other leader. Kill Consul there with SIGKILL, or switch the machine off. Then deploy again."
+    )
 
 
 def describe_lost_quorum(facts: Facts, datacenter: str, lost: list[Host], intact: int, expected: int) -> str:
