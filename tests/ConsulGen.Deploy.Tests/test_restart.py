@@ -91,6 +91,13 @@ class Restarts(Case):
             self.assertEqual([title for title in list_steps(outcomes) if "Reboot" in title][0], f"Reboot {name}")
             self.assertEqual((machine.boots, machine.disk_fault), (1, ""))
 
+    def test_a_reboot_after_a_disk_has_failed_during_a_restart_ends_the_maintenance(self) -> None:
+        with mock.patch("consulgen_deploy.commands.restart.drain", lambda *_: self.story.fail("read_only", "web2")):
+            self.fails(self.story.restart(limit={"web2"}), "may still be in maintenance mode")
+        self.assertEqual(list(self.list_in_maintenance()), ["web2"])
+        self.succeeds(self.story.restart(reboot=True, limit={"web2"}), "1 host rebooted")
+        self.assertEqual(self.list_in_maintenance(), {})
+
     def test_a_condition_selects_hosts(self) -> None:
         self.assertEqual(list_steps(self.story.restart(only_if="on 10.0.1.2")), ["Restart web2"])
         self.succeeds(self.story.restart(only_if="false"), "0 hosts restarted")

@@ -260,7 +260,7 @@ def restart_hosts(deployment: Deployment, hosts: list[Host]) -> None:
     run_hook(deployment, stopping, "--handover", deployment.options.handover)
     record_progress(deployment, stopping)
     try:
-        drained = start_maintenance(deployment, [host for host in agents if host.key not in deployment.bad_disks])
+        drained = start_maintenance(deployment, agents)
         if stopping:
             stop_and_start(deployment, stopping)
         run_hook(deployment, hosts, "--after", deployment.options.after)

@@ -28,14 +28,18 @@ def read_reasons(deployment: Deployment, agents: list[Host]) -> dict[Host, str]:
 
 
 def start_maintenance(deployment: Deployment, agents: list[Host]) -> list[Host]:
-    """Returns the agents without those for which somebody else has started it. Raises DeployError."""
+    """Returns the agents without those for which somebody else has started it. Raises DeployError.
+
+    An agent with a bad disk can't start it, but an interrupted run may have done that before.
+    """
+    writable = [host for host in agents if host.key not in deployment.bad_disks]
     reasons = deployment.retry("the catalog to answer", lambda: read_reasons(deployment, agents))
 
     def find_obstacles() -> list[str]:
         reasons.update(read_reasons(deployment, agents))
-        return [f"{host.name} is not in maintenance in the catalog" for host in agents if host not in reasons]
+        return [f"{host.name} is not in maintenance in the catalog" for host in writable if host not in reasons]
 
-    switch(deployment, agents, True, find_obstacles)
+    switch(deployment, writable, True, find_obstacles)
     for host, reason in reasons.items():
         if reason != REASON:
             deployment.result.notes.append(f"{host.name} stays in maintenance, which was enabled outside ConsulGen.")
