@@ -36,7 +36,7 @@ class Keys(KeyCase):
     def test_a_changed_key_needs_an_adoption_and_a_snapshot_unless_it_is_only_created(self) -> None:
         self.put("app/rack", "by hand")
         self.put("app/counter", "2", session="held")
-        self.fails(self.story.deploy(), "consulgen_adopt=key:app/rack", "Nothing was changed")
+        self.fails(self.story.deploy(), "consulgen_adopt=key:app/rack", "`once: true`", "Nothing was changed")
         self.story.break_snapshots()
         self.fails(self.story.deploy(adopt={"key:app/rack"}), "consulgen_accept=no-snapshot")
         self.story.heal()

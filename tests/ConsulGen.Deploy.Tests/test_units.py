@@ -212,6 +212,17 @@ class LargeState(unittest.TestCase):
         self.assertEqual(DatacenterState.decode(store.load(store.read_head())["dc1"]), state["dc1"])
         with self.assertRaisesRegex(errors.DeployError, "wasn't written by ConsulGen with these secrets"):
             KvStore(api, "large", "another key", run.lock, Options()).load(store.read_head())
+        store.unlock()
+
+        unsigned = KvStore(api, "unsigned", "", run.lock, Options())
+        unsigned.lock("server1")
+        unsigned.save({"dc1": DatacenterState().encode()})
+        with self.assertRaisesRegex(errors.DeployError, "has no signature.*accept=unsigned-state"):
+            KvStore(api, "unsigned", "key", run.lock, Options()).load(unsigned.read_head())
+        accepting = Options(accept={"unsigned-state"})
+        self.assertIn("dc1", KvStore(api, "unsigned", "key", run.lock, accepting).load(unsigned.read_head()))
+        with self.assertRaisesRegex(errors.DeployError, "wasn't written by ConsulGen"):
+            KvStore(api, "large", "another key", run.lock, accepting).load(store.read_head())
 
 
 class Members(unittest.TestCase):

@@ -210,6 +210,8 @@ internal sealed class ApplyCommand(ApplyOptions options, Workspace workspace, Cl
             question += $" This takes over the running agents of {HostNames.Short(preview.Takeovers)}.";
         if (preview.Adopt.Count > 0)
             question += $" This adopts {Quantity.Format(preview.Adopt.Count, "existing object")}.";
+        if (preview.Overwrites > 0)
+            question += $" This overwrites {preview.Overwrites} of them.";
         if (preview.Losses.Count > 0)
             question += $" This accepts {Quantity.Format(preview.Losses.Count, "warning")}.";
         if (preview.Prune.Count > 0)

@@ -56,6 +56,9 @@ internal sealed class EngineMessage
     /// <summary>Of a preview: the names of the objects that others have made, and that the inventory has too.</summary>
     public List<string> Adopt { get; set; } = [];
 
+    /// <summary>Of a preview: how many objects of <see cref="Adopt"/> lose the value that they have.</summary>
+    public int Overwrites { get; set; }
+
     /// <summary>Of a preview: what its steps do, or may do, to things that ConsulGen doesn't manage.</summary>
     public List<Loss> Losses { get; set; } = [];
 

@@ -27,7 +27,7 @@ public sealed partial class SecretGuess(IEnumerable<string> known)
         || SecretNames.ContainsSecret(text)
         || KnownForm().IsMatch(text)
         || Field().Matches(text).Any(field => IsSecretName(field.Groups["name"].Value))
-        || LongWord().Matches(text).Any(word => LooksRandom(word.Value));
+        || LongWord().Matches(PublicPem().Replace(text, "")).Any(word => LooksRandom(word.Value));
 
     private static bool IsSecretName(string name) =>
         SecretNames.IsName(name) || SecretEnding().IsMatch(JsonNamingPolicy.SnakeCaseLower.ConvertName(name));
@@ -75,6 +75,10 @@ public sealed partial class SecretGuess(IEnumerable<string> known)
     /// <summary>A value that is only hex digits, as many API keys are, or a user with a password.</summary>
     [GeneratedRegex(@"\A\s*([0-9a-fA-F]{32,}|[\w.-]+:(?!//)[^\s@:]+@[\w.-]+(:\d+)?(/\S*)?)\s*\z")]
     private static partial Regex SingleValue();
+
+    /// <summary>Looks random, but is made to be shown, as in an auth method.</summary>
+    [GeneratedRegex(@"-----BEGIN (CERTIFICATE|(RSA )?PUBLIC KEY)-----[A-Za-z0-9+/=\s]*-----END")]
+    private static partial Regex PublicPem();
 
     [GeneratedRegex("[A-Za-z0-9+/_-]{20,}")]
     private static partial Regex LongWord();

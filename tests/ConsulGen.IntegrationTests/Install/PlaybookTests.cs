@@ -32,6 +32,24 @@ public sealed class PlaybookTests : IDisposable
         Assert.True(ran.ExitCode == 0, ran.Out + ran.Error);
     }
 
+    [ConsumerFact("ansible-playbook")]
+    public void it_fails_without_a_host_to_deploy()
+    {
+        const string External = "deploy: { vendor: true, hosts: external, api: \"https://10.0.0.1:8501\" }";
+        _directory.Write("prod.yml", File.ReadAllText(Inventory).Replace("deploy: { vendor: true }", External));
+        Assert.Equal(0, Tool.Run("build", Inventory, "-o", _directory.Path).ExitCode);
+
+        var ran = Run.Program(
+            "ansible-playbook",
+            ["-i", "server1,", "deploy/site.yml"],
+            directory: _directory["prod"],
+            environment: [("HOME", _directory.Path), ("LC_ALL", "C.UTF-8")]
+        );
+
+        Assert.NotEqual(0, ran.ExitCode);
+        Assert.Contains("deploy.hosts", ran.Out + ran.Error, StringComparison.Ordinal);
+    }
+
     /// <summary>Python writes its cache beside the plugins.</summary>
     [Fact]
     public void a_run_leaves_the_bundle_up_to_date()

@@ -109,6 +109,7 @@ public sealed class ImportObjectsTests
     [InlineData("app/errors", "https://plantedplantedplanted@sentry.example/1")]
     [InlineData("app/mail", "0123456789abcdef0123456789abcdef")]
     [InlineData("app/seed", "x7Kq2mZ9vB4nR8tL1wYc5HdF")]
+    [InlineData("app/ca", "-----BEGIN CERTIFICATE-----\nAA==\n-----END CERTIFICATE-----\nx7Kq2mZ9vB4nR8tL1wYc5HdF")]
     [InlineData("app/note", "ask with planted-in-use")]
     public void a_key_that_looks_secret_is_named_and_left_out(string name, string value)
     {
@@ -128,6 +129,7 @@ public sealed class ImportObjectsTests
     [InlineData("{\"cache_key\": \"orders\", \"password_file\": \"/run/db\", \"timeout\": 30}")]
     [InlineData("${HOME} and $${HOME}")]
     [InlineData("two\r\nlines: ${x}")]
+    [InlineData("-----BEGIN PUBLIC KEY-----\nx7Kq2mZ9vB4nR8tL1wYc5HdF\n-----END PUBLIC KEY-----\n")]
     public void a_value_stays_as_it_is_in_its_own_datacenter(string value)
     {
         var inventory = ImportKey("app/a", value);

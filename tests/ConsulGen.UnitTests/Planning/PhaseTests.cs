@@ -86,11 +86,22 @@ public sealed class PhaseTests
     [Theory]
     [InlineData(0, 3)]
     [InlineData(1, 3)]
-    [InlineData(3, 1)]
     public void a_skipped_phase_of_gossip_leads_to_the_transition(int from, int to) =>
         Assert.Contains(
             "`consulgen transition gossip-encryption old.yml new.yml -o phases`",
             Plan("gossip-encryption-changed", from, to, Agents).Risks.Single(d => d.Severity == Severity.Error).Help,
+            StringComparison.Ordinal
+        );
+
+    /// <summary><c>transition</c> only turns encryption on.</summary>
+    [Theory]
+    [InlineData("gossip-encryption-changed", 3, 0)]
+    [InlineData("gossip-encryption-changed", 3, 1)]
+    [InlineData("tls-changed", 3, 0)]
+    public void a_skipped_phase_on_the_way_back_names_the_phases(string what, int from, int to) =>
+        Assert.StartsWith(
+            "Use one change per phase: turn off",
+            Plan(what, from, to, Agents).Risks.Single(d => d.Severity == Severity.Error).Help,
             StringComparison.Ordinal
         );
 

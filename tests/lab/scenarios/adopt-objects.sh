@@ -26,7 +26,7 @@ fails '--adopt policy:a,policy:b,entry:service-defaults/db' apply --yes
 says 'Rules[operator]: "read" -> "write"' 'Protocol: "grpc" -> "http"' 'Nothing was changed'
 fails 'entry:service-defaults/db' apply --yes --adopt policy:a,policy:b
 succeeds answer y consulgen apply prod.yml
-says 'This adopts 3 existing objects' 'Protocol: "grpc" -> "http"'
+says 'This adopts 3 existing objects. This overwrites 2 of them.' 'Protocol: "grpc" -> "http"'
 [[ $(request acl/policy/name/a | field ID) == "$id" ]]
 succeeds apply --check
 

@@ -12,6 +12,7 @@ for program in ansible-playbook ansible-vault ssh; do ln -s /bin/false "bin/$pro
 echo password >vault-password && export ANSIBLE_VAULT_PASSWORD_FILE=$HOME/vault-password
 
 title 'a policy and an entry'
+edit '/^deploy:/d'
 edit 's/^name: prod/name: shop\nmanaged: false\ndeploy: { api: "https:\/\/10.0.0.1:8501", secrets: encrypted }/' \
     's/^acl: .*/acl: { policies: { app: { key_prefix: { app\/: write } } } }/' \
     '$a\config_entries: [{ kind: service-defaults, name: web, protocol: http }]'

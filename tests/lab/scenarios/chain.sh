@@ -27,7 +27,8 @@ without_restart change 'remove a client' -- --prune web2
 
 without_restart change 'remove a service' '/api: { port/d' -- --prune policy:service-api
 without_restart change 'add two servers' "$(add_server server4 10.0.0.4)" "$(add_server server5 10.0.0.5)"
-without_restart change 'remove two servers' '/server[12]:/d' -- --prune server1,server2
+without_restart change 'remove two servers' '/server[12]:/d' -- --prune server1,server2 \
+    --accept failure-tolerance-lowered
 without_restart change 'replace a server' 's/server4: { address: 10.0.0.4/server6: { address: 10.0.0.6/' \
     -- --prune server4
 
@@ -46,7 +47,8 @@ succeeds deploy --prune server6
 change 'rename a client' 's/web3:/app3:/' 's/10.0.1.3 }/10.0.1.3, ansible_name: web3 }/' -- --prune web3
 change 'a client becomes a server' '/app3:/d' "$(add_server app3 '10.0.1.3, ansible_name: web3')" \
     "$(add_server server8 10.0.0.8)" -- --prune app3,policy:service-api
-change 'remove them again' '/app3:/d' '/server8:/d' "$(add_client web4 10.0.1.4)" -- --prune-all
+change 'remove them again' '/app3:/d' '/server8:/d' "$(add_client web4 10.0.1.4)" \
+    -- --prune-all --accept failure-tolerance-lowered
 
 title 'rotate the gossip key while a client is off'
 stop web4

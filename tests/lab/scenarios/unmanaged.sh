@@ -14,7 +14,7 @@ edit 's/^name: prod/name: shop/' 's/^    servers:/&\n      managed: false/' '$a\
 succeeds consulgen secrets "$INVENTORY" -o "$HOME/secrets" --from "$HOME/theirs"
 deploy_clients() { prepare && succeeds apply "$@"; }
 instances() { api server1 catalog/service/web | grep -oP '"Node":"\K\w+' | paste -sd ' '; }
-deploy_clients
+deploy_clients --adopt entry:service-defaults/web # The other team has written it.
 [[ $(instances) == 'web1 web2' ]]
 
 title 'they restart, and one is removed'

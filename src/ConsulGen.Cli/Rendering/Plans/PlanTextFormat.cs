@@ -34,7 +34,7 @@ internal sealed class PlanTextFormat(bool color, TextWriter output)
             yield return command;
         if (plan.Deployment is { } deployment)
             yield return deployment.Command;
-        if (plan is { Approval: { } approval, Change.New: { IsDeployable: true, Deploy.Vendor: true } })
+        if (plan is { Approval: { } approval, Change.New: { Deploy.Vendor: true } next } && next.SshHosts.Any())
             yield return $"# If you run the playbook yourself, add -e consulgen_approval={approval}";
     }
 

@@ -96,7 +96,7 @@ def decide_write(state: DatacenterState, item: Item) -> Change | None:
         is_foreign=not item.is_derived,
         is_changed=record is not None,
         lost_value="" if is_equal else stored,
-        details=item.problems or tuple(describe_differences(item.live, item.wanted)),
+        details=item.problems or (*describe_differences(item.live, item.wanted), *item.advice),
     )
 
 

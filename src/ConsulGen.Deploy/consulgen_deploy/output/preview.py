@@ -105,6 +105,7 @@ def create_preview(deployment: Deployment, phases: list[Phase]) -> dict[str, Any
         "differences": [asdict(difference) for difference in differences],
         "steps": list_titles(deployment, phases),
         "adopt": list_adoptions(deployment),
+        "overwrites": len({one.prune_name for one in deployment.list_changes() if one.is_foreign and one.lost_value}),
         "losses": [loss._asdict() for loss in list_all_losses(deployment)],
         "handovers": list(describe_handovers(deployment, restarting)),
         "takeovers": [name for name in deployment.datacenters if is_takeover(deployment, name)],

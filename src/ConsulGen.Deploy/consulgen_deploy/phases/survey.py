@@ -241,7 +241,10 @@ def create_kv_store(deployment: Deployment, datacenter: str) -> KvStore:
     secrets = deployment.secrets_of(datacenter)
     key = secrets.get(SIGNING_KEY) if secrets.has(SIGNING_KEY) else ""
     store = KvStore(deployment.apis[datacenter], deployment.contract.name, key, deployment.lock, deployment.options)
-    store.accepts_unsigned = secrets.is_first
+    # `import --hosts` saves the secrets before their first run. No server has got them until the takeover.
+    servers = [deployment.inspections[host.key] for host in deployment.list_reachable_servers(datacenter)]
+    is_takeover = bool(servers) and all(server.has_data and not server.cluster for server in servers)
+    store.accepts_unsigned = secrets.is_first or (deployment.contract.is_imported and is_takeover)
     return store
 
 

@@ -13,7 +13,7 @@ from ..hosts.machines import Machines
 from ..hosts.relay import parse_parts
 from ..hosts.relay_client import Lock, Locked, LockLost, Relay
 from ..model.errors import DeployError, Unreachable
-from ..model.options import STATE_LOST, Options
+from ..model.options import STATE_LOST, UNSIGNED_STATE, Options
 from ..model.state import Parts
 
 CHUNK_LENGTH = 400_000  # Consul's limit for a value is 512 KiB.
@@ -74,7 +74,7 @@ class KvStore:
     def __init__(self, api: Api, bundle_name: str, signing_key: str, lock: Lock, options: Options) -> None:
         self._api = api
         self._prefix = f"consulgen/{bundle_name}"
-        self._signing_key = signing_key
+        self._key = signing_key
         self._options = options
         self._lock = lock
         self._session = ""
@@ -96,7 +96,7 @@ class KvStore:
         With it, a run notices when all disks have lost the state, and a run without SSH can go on from there.
         """
         head, text = self.read_head(), json.dumps(parts)
-        if not is_copy(head) or head.get("signature") != sign(self._signing_key, text):
+        if not is_copy(head) or head.get("signature") != sign(self._key, text):
             head = self._write_chunks(text, slot=0 if head.get("slot") == 1 else 1)
             self._api.read(call("PUT", "kv/{}/state", self._prefix, body={**head, "place": "disks"}))
 
@@ -112,12 +112,19 @@ class KvStore:
         [items] = self._api.read(call("GET", "kv/{}/state/{}/?recurse", self._prefix, str(self._slot)))
         chunks = [decode_value(item) for item in sorted(items or [], key=lambda item: str(item["Key"]))]
         text = "".join(chunk for chunk in chunks if isinstance(chunk, str))
-        keys = [self._signing_key, ""] if self.accepts_unsigned else [self._signing_key]
-        if any(hmac.compare_digest(sign(key, text).encode(), str(head["signature"]).encode()) for key in keys):
+        signature = str(head["signature"]).encode()
+        is_ours, is_unsigned = (hmac.compare_digest(sign(key, text).encode(), signature) for key in (self._key, ""))
+        if is_ours or (is_unsigned and (self.accepts_unsigned or UNSIGNED_STATE in self._options.accept)):
             self._parts = parse_parts(text)
             return self._parts
         if STATE_LOST in self._options.accept:
             return {}
+        if is_unsigned:
+            raise DeployError(
+                f"The deployment state in the KV store below {self._prefix}/ has no signature. If this is the first "
+                f"run with secrets, add {self._options.spell_accept(UNSIGNED_STATE)}. Otherwise somebody else has "
+                f"written it. To rebuild it from the hosts, add {self._options.spell_accept(STATE_LOST)}."
+            )
         raise DeployError(
             f"The deployment state in the KV store below {self._prefix}/ wasn't written by ConsulGen with these "
             f"secrets. To rebuild it from the hosts, add {self._options.spell_accept(STATE_LOST)}."
@@ -140,7 +147,7 @@ class KvStore:
             chunk = text[start : start + CHUNK_LENGTH]
             requests.append(call("PUT", "kv/{}/state/{}/{}", self._prefix, str(slot), f"{number:04}", body=chunk))
         self._api.read(*requests)
-        return {"slot": slot, "signature": sign(self._signing_key, text), "run": self._lock.run_id}
+        return {"slot": slot, "signature": sign(self._key, text), "run": self._lock.run_id}
 
     def verify_lock(self) -> None:
         self._lock.require()

@@ -50,10 +50,7 @@ internal sealed class GossipEncryptionChanged : RiskRule
                 $"{AgentCount.Describe(changed, "agent")} {which} will change from {conflict.Old.Name} to "
                     + $"{conflict.New.Name} in one step. Restarted agents couldn't gossip with the other agents, so "
                     + $"the cluster would split until all have restarted.",
-                GossipPhase.SkipsPhase(conflict.Old, conflict.New)
-                    ? "Use one change per phase. `consulgen transition gossip-encryption old.yml new.yml -o phases` "
-                        + "writes an inventory for each change."
-                    : "Set `encrypt_verify_outgoing` to true before `encrypt_verify_incoming`.",
+                DescribePhases(conflict.Old, conflict.New),
                 changed.Select(a => a.Name)
             );
             return true;
@@ -69,6 +66,17 @@ internal sealed class GossipEncryptionChanged : RiskRule
                 changed.Select(a => a.Name)
             );
         return false;
+    }
+
+    private static string DescribePhases(GossipPhase old, GossipPhase next)
+    {
+        if (!GossipPhase.SkipsPhase(old, next))
+            return "Set `encrypt_verify_outgoing` to true before `encrypt_verify_incoming`.";
+        return next.Step < old.Step
+            ? "Use one change per phase: turn off `encrypt_verify_incoming`, then `encrypt_verify_outgoing`, and then "
+                + "remove the key."
+            : "Use one change per phase. `consulgen transition gossip-encryption old.yml new.yml -o phases` writes an "
+                + "inventory for each change.";
     }
 
     private static int Strictness(GossipPhase phase) =>

@@ -6,6 +6,14 @@ namespace ConsulGen.Plan;
 /// </summary>
 internal sealed class TlsChanged : RiskRule
 {
+    private const string TurnOnInPhases =
+        "Use one change per phase: certificates, then `verify_outgoing`, then `verify_incoming`. "
+        + "`consulgen transition tls old.yml new.yml -o phases` writes an inventory for each change.";
+
+    private const string TurnOffInPhases =
+        "Use one change per phase: turn off `verify_incoming`, then `verify_outgoing`, and then remove the "
+        + "certificates.";
+
     private static readonly ImmutableArray<string> Keys =
     [
         "verify_incoming",
@@ -74,18 +82,18 @@ internal sealed class TlsChanged : RiskRule
                         ? "certificate files"
                         : PhaseOf(RpcTls.FromAgent(after))
                 );
+            var weakens = Step(RpcTls.FromAgent(after)) < Step(RpcTls.FromAgent(before));
             if (conflicts is [var conflict, ..])
                 report(
                     Severity.Error,
                     first.SpanOf([.. Keys]),
                     $"{what} in one step. {conflict}",
-                    "Use one change per phase: certificates, then `verify_outgoing`, then `verify_incoming`. "
-                        + "`consulgen transition tls old.yml new.yml -o phases` writes an inventory for each change.",
+                    weakens ? TurnOffInPhases : TurnOnInPhases,
                     changed.Select(a => a.Name)
                 );
             else
                 report(
-                    Step(RpcTls.FromAgent(after)) < Step(RpcTls.FromAgent(before)) ? Severity.Warning : Severity.Info,
+                    weakens ? Severity.Warning : Severity.Info,
                     first.SpanOf([.. Keys]),
                     $"{what}. The agents stay connected"
                         + (
