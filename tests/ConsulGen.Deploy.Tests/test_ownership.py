@@ -128,6 +128,7 @@ class TokensOfClients(unittest.TestCase):
             return [Response(200, [{"Name": request.token}]) for request in requests]
 
         transport = ClientTokens(mock.Mock(send=send), {"a": "a", "b": "b"})
-        requests = [replace(call("GET", path), token="a") for path in ("agent/members", "health/node/b", "kv/x")]
+        paths = ("agent/members", "health/service/web", "health/node/b", "kv/x")
+        requests = [replace(call("GET", path), token="a") for path in paths]
         names = [[item["Name"] for item in response.body] for response in transport.send(requests)]
-        self.assertEqual(names, [["a", "b"], ["b"], ["a"]])
+        self.assertEqual(names, [["a", "b"], ["a", "b"], ["b"], ["a"]])

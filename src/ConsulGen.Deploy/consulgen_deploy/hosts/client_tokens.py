@@ -5,7 +5,13 @@ from dataclasses import replace
 from ..consul.api import Request, Response, Transport
 
 NODE_PATHS = ("/v1/catalog/node/", "/v1/health/node/")
-LIST_PATHS = ("/v1/agent/members", "/v1/catalog/nodes", "/v1/catalog/service/", "/v1/health/state/")
+LIST_PATHS = (
+    "/v1/agent/members",
+    "/v1/catalog/nodes",
+    "/v1/catalog/service/",
+    "/v1/health/state/",
+    "/v1/health/service/",
+)
 
 
 class ClientTokens:
