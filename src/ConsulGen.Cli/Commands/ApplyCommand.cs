@@ -216,8 +216,13 @@ internal sealed class ApplyCommand(ApplyOptions options, Workspace workspace, Cl
             question += $" This accepts {Quantity.Format(preview.Losses.Count, "warning")}.";
         if (preview.Prune.Count > 0)
             question += $" This removes {HostNames.Short(preview.Prune)}.";
+        if (DeletesObjects(preview))
+            question += " To keep an object in Consul, answer no, and name it with --release.";
         return question;
     }
+
+    private static bool DeletesObjects(EngineMessage preview) =>
+        preview.Prune.Exists(name => name.Contains(':', StringComparison.Ordinal));
 
     /// <summary>The options that confirm the same as the question.</summary>
     private string DescribeOptions(EngineMessage preview)
@@ -232,8 +237,7 @@ internal sealed class ApplyCommand(ApplyOptions options, Workspace workspace, Cl
         var risks = preview.Losses.Select(l => l.Risk).Concat(preview.Takeovers.Select(_ => PlanGate.UnknownInventory));
         if (risks.Any())
             words.AddRange(["--accept", string.Join(',', risks.Union(options.AcceptedRisks))]);
-        var hasObjects = preview.Prune.Exists(name => name.Contains(':', StringComparison.Ordinal));
-        var keep = hasObjects ? " To keep an object, name it with --release instead of --prune." : "";
+        var keep = DeletesObjects(preview) ? " To keep an object, name it with --release instead of --prune." : "";
         return $"To apply these changes, add {Shell.Line(words)}.{keep}";
     }
 }

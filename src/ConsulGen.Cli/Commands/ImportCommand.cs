@@ -152,6 +152,8 @@ internal static class ImportCommand
             context.Note("ConsulGen starts and stops agents in its own way:");
         foreach (var change in verification.Expected)
             context.Note("  " + SafeText.Sanitize(change));
+        if (gaps.Count == 0 && !differences.Any())
+            context.Note("The inventory has the same settings as the agents.");
         if (gaps.Count > 0)
             context.Error.WriteLine("consulgen: The comparison is incomplete.");
         foreach (var gap in gaps)
@@ -222,7 +224,7 @@ internal static class ImportCommand
         catch (IOException) when (Path.Exists(path))
         {
             throw new InputException(
-                $"{path} already exists. Use --force to overwrite it, or --verify to compare it with " + "the files."
+                $"{path} already exists. Use --force to overwrite it, or --verify to compare it with the files."
             );
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)

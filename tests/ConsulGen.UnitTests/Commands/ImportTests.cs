@@ -55,7 +55,7 @@ public class ImportTests
         Assert.Equal(2, CurrentDirectory.Run(scratch.Path, "import", "old", "-o", "new.yml").ExitCode);
         scratch.Write("new.yml", Regex.Replace(File.ReadAllText(scratch["new.yml"]), "# consulgen:todo .*", ""));
         Assert.Equal(
-            new ProgramResult(0, "", ""),
+            new ProgramResult(0, "", "The inventory has the same settings as the agents.\n"),
             CurrentDirectory.Run(scratch.Path, "import", "old", "-o", "new.yml", "--verify")
         );
         var edited = File.ReadAllText(scratch["new.yml"]).Replace("WARN", "INFO", StringComparison.Ordinal);

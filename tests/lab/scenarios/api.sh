@@ -43,6 +43,7 @@ title 'a removal'
 edit '/^config_entries/d'
 fails '--prune entry:service-defaults/web' consulgen apply "$INVENTORY" --yes
 succeeds answer y consulgen apply "$INVENTORY"
+says 'name it with --release'
 never_says 'is left over'
 [[ $(api server1 config/service-defaults/web 2>&1 || :) == *404* ]]
 

@@ -44,7 +44,8 @@ def list_hosts(variables: Variables, kind: str) -> list[str]:
     if not names:  # Ansible would skip the play, and report success.
         raise AnsibleError(
             "The playbook deploys through SSH, and this inventory has no host for that. Run `consulgen apply`. To "
-            "let the playbook install your hosts, remove `deploy.hosts: external` or `managed: false`."
+            "let the playbook install your hosts, remove `deploy.hosts: external` or `managed: false`, and run "
+            "`consulgen prepare`."
         )
     # Ansible needs about 25 ms for each host of a play. Only --limit, earlier plays and the recap require all of them.
     if variables.get("consulgen_launcher") and not context.CLIARGS.get("subset"):

@@ -70,7 +70,7 @@ def describe_key(name: str, text: str | None, stored: Json | None) -> Item:
         item.remove = call_key("delete-cas", name, Index=index)
     else:
         item.wanted = {"Value": text}
-        item.advice = ("If an application writes this key, remove it from the inventory, or set `once: true`.",)
+        item.advice = ("If an application writes this key, give it `once: true`. Then it stays as it is.",)
         item.write = call_key("cas", name, Value=base64.b64encode(text.encode()).decode(), Index=index, Flags=flags)
     return item
 
