@@ -36,7 +36,7 @@ public sealed class PlaybookTests : IDisposable
     public void it_fails_without_a_host_to_deploy()
     {
         const string External = "deploy: { vendor: true, hosts: external, api: \"https://10.0.0.1:8501\" }";
-        _directory.Write("prod.yml", File.ReadAllText(Inventory).Replace("deploy: { vendor: true }", External));
+        _directory.Write("prod.yml", File.ReadAllText(Repository.PathOf("tests/lab/scenarios/prod.yml")) + External);
         Assert.Equal(0, Tool.Run("build", Inventory, "-o", _directory.Path).ExitCode);
 
         var ran = Run.Program(
