@@ -55,24 +55,50 @@ public static partial class Manifest
     {
         try
         {
-            using var document = JsonDocument.Parse(bytes.Span.StartsWith("\ufeff"u8) ? bytes[3..] : bytes);
-            if (document.RootElement.GetProperty("format").GetInt32() != FormatVersion)
-                return false;
-            foreach (var file in document.RootElement.GetProperty("files").EnumerateObject())
+            // A JsonDocument would need twice the memory of the bytes.
+            var reader = new Utf8JsonReader(bytes.Span.StartsWith("\ufeff"u8) ? bytes.Span[3..] : bytes.Span);
+            var (format, hasFiles) = (0, false);
+            reader.Read();
+            while (ReadKey(ref reader) is { } key)
             {
-                var (path, hash) = (file.Name, file.Value.GetProperty("sha256").GetString());
-                if (hash is null || !IsInside(path))
-                    return false;
-                onFile(path, hash);
+                var isFiles = key == "files" && reader.TokenType == JsonTokenType.StartObject;
+                hasFiles |= isFiles;
+                if (isFiles)
+                    ReadFiles(ref reader, onFile);
+                else if (key == "format")
+                    format = reader.GetInt32();
+                else
+                    reader.Skip();
             }
 
-            return true;
+            return format == FormatVersion && hasFiles && !reader.Read();
         }
-        catch (Exception e)
-            when (e is JsonException or KeyNotFoundException or InvalidOperationException or FormatException)
+        catch (Exception e) when (e is JsonException or InvalidOperationException or FormatException)
         {
             return false;
         }
+    }
+
+    private static void ReadFiles(ref Utf8JsonReader reader, Action<string, string> onFile)
+    {
+        while (ReadKey(ref reader) is { } path)
+        {
+            string? hash = null;
+            var isObject = reader.TokenType == JsonTokenType.StartObject;
+            while (isObject && ReadKey(ref reader) is { } key)
+                if (key == "sha256")
+                    hash = reader.GetString();
+                else
+                    reader.Skip();
+            onFile(IsInside(path) ? path : throw new JsonException(), hash ?? throw new JsonException());
+        }
+    }
+
+    /// <summary>Moves to the value of the next key. Null at the end of the object.</summary>
+    private static string? ReadKey(ref Utf8JsonReader reader)
+    {
+        var key = reader.Read() && reader.TokenType == JsonTokenType.PropertyName ? reader.GetString() : null;
+        return key is not null && reader.Read() ? key : null;
     }
 
     /// <summary>Most paths contain nothing to escape.</summary>
