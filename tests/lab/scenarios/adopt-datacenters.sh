@@ -32,7 +32,7 @@ succeeds answer y consulgen apply prod.yml
 says 'dc2: The key app/database'
 never_says 'snapshot|Restart'
 check_adoption
-says 'members         unknown' # An agent knows only those of its own datacenter.
+says 'members         unknown' "catalog of dc2 wasn't checked" # An agent knows only those of its own datacenter.
 
 title 'the same inventory, through a server of dc2'
 sed -i "s|$url|$far|" prod.yml

@@ -53,7 +53,7 @@ succeeds consulgen prepare staging.yml
 commit
 succeeds bash -e deploy-on-merge.sh
 cat "$output"
-(($(grep -vc "waiting for" "$output") <= 12)) # A busy machine adds such lines.
+(($(wc -l <"$output") <= 15))
 
 title "an old commit can't remove it"
 git checkout -q HEAD^

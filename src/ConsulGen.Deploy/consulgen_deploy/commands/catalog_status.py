@@ -39,6 +39,8 @@ def confirm(deployment: Deployment, suspects: Suspects, look: Callable[[], Suspe
 def report_catalog(deployment: Deployment, datacenter: str) -> None:
     """Reports where the catalog differs from the members and from the servers. Raises ApiError."""
     if deployment.is_remote(datacenter):  # An agent knows only the members of its own datacenter.
+        text = f"The catalog of {datacenter} wasn't checked, because `deploy.api` leads to another datacenter."
+        deployment.result.notes.append(text)
         return
     look = partial(find_mismatches, deployment, datacenter)
     found = confirm(deployment, look(), look)

@@ -74,7 +74,7 @@ class KvStore:
     def __init__(self, api: Api, bundle_name: str, signing_key: str, lock: Lock, options: Options) -> None:
         self._api = api
         self._prefix = f"consulgen/{bundle_name}"
-        self._key = signing_key
+        self._signing_key = signing_key
         self._options = options
         self._lock = lock
         self._session = ""
@@ -96,7 +96,7 @@ class KvStore:
         With it, a run notices when all disks have lost the state, and a run without SSH can go on from there.
         """
         head, text = self.read_head(), json.dumps(parts)
-        if not is_copy(head) or head.get("signature") != sign(self._key, text):
+        if not is_copy(head) or head.get("signature") != sign(self._signing_key, text):
             head = self._write_chunks(text, slot=0 if head.get("slot") == 1 else 1)
             self._api.read(call("PUT", "kv/{}/state", self._prefix, body={**head, "place": "disks"}))
 
@@ -113,7 +113,8 @@ class KvStore:
         chunks = [decode_value(item) for item in sorted(items or [], key=lambda item: str(item["Key"]))]
         text = "".join(chunk for chunk in chunks if isinstance(chunk, str))
         signature = str(head["signature"]).encode()
-        is_ours, is_unsigned = (hmac.compare_digest(sign(key, text).encode(), signature) for key in (self._key, ""))
+        is_ours = hmac.compare_digest(sign(self._signing_key, text).encode(), signature)
+        is_unsigned = sign("", text).encode() == signature
         if is_ours or (is_unsigned and (self.accepts_unsigned or UNSIGNED_STATE in self._options.accept)):
             self._parts = parse_parts(text)
             return self._parts
@@ -147,7 +148,7 @@ class KvStore:
             chunk = text[start : start + CHUNK_LENGTH]
             requests.append(call("PUT", "kv/{}/state/{}/{}", self._prefix, str(slot), f"{number:04}", body=chunk))
         self._api.read(*requests)
-        return {"slot": slot, "signature": sign(self._key, text), "run": self._lock.run_id}
+        return {"slot": slot, "signature": sign(self._signing_key, text), "run": self._lock.run_id}
 
     def verify_lock(self) -> None:
         self._lock.require()
