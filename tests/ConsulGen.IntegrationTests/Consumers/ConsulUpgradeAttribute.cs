@@ -15,6 +15,7 @@ internal sealed class ConsulUpgradeAttribute : DataAttribute
         ["1.8.4", "1.10.11"],
         ["1.10.11", "1.12.9"],
         ["1.18.2", "1.21.4"],
+        ["1.21.4", "1.22.7"],
         ["1.21.4", "2.0.4"],
     ];
 

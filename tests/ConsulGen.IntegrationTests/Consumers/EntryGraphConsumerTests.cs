@@ -83,6 +83,9 @@ public class EntryGraphConsumerTests
             while (agent.StandardOutput.ReadLineAsync(limit.Token).AsTask().GetAwaiter().GetResult() is { } line)
             {
                 last = line;
+                // Consul 1.22 asks its own API for this, and tries again if that doesn't listen yet.
+                if (line.Contains("failed to determine if dual-stack mode is enabled", StringComparison.Ordinal))
+                    continue;
                 if (line.Contains("failed to establish leadership", StringComparison.Ordinal))
                     return (false, line);
                 // A new leader logs this first.

@@ -237,7 +237,9 @@ public sealed class LiveFailureTests(ITestOutputHelper log)
             wait_for_voters
             for _ in {1..9}; do
                 [[ $(leader w1) != $leader ]] || break
-                on $(leader w1) 'systemctl restart consul'
+                # An emulated server rarely wins an election, so it gets the leadership if this Consul can transfer it.
+                api w1 "operator/raft/transfer-leader?id=$(on $leader 'cat /opt/consul/node-id')" -X POST ||
+                    on $(leader w1) 'systemctl restart consul'
                 wait_for_voters
             done
             [[ $(leader w1) == $leader ]]

@@ -20,9 +20,6 @@ public sealed class EngineTests(EngineFixture engine) : IClassFixture<EngineFixt
         }
     }
 
-    private static string Deployments =>
-        Environment.GetEnvironmentVariable("CONSULGEN_DEPLOYMENTS") ?? (Fuzz.IsLong ? "300" : "20");
-
     [ConsumerTheory("python3")]
     [MemberData(nameof(PythonTests))]
     public void passes(string module, string test)
@@ -36,14 +33,13 @@ public sealed class EngineTests(EngineFixture engine) : IClassFixture<EngineFixt
     }
 
     [ConsumerFact("python3")]
-    public void keeps_its_promises_in_the_simulator() => Simulate("--deployments", Deployments);
+    public void keeps_its_promises_in_the_simulator() => Simulate(Fuzz.IsLong ? "300" : "20");
 
     [ConsumerFact("python3")]
-    public void keeps_its_promises_with_pools() => Simulate("--deployments", Deployments, "--pools");
+    public void keeps_its_promises_with_pools() => Simulate(Fuzz.IsLong ? "300" : "20", "--pools");
 
     [ConsumerFact("python3")]
-    public void keeps_its_promises_with_three_datacenters() =>
-        Simulate("--deployments", Fuzz.IsLong ? "60" : "10", "--federation");
+    public void keeps_its_promises_with_three_datacenters() => Simulate(Fuzz.IsLong ? "60" : "10", "--federation");
 
     /// <summary>Each as <c>Class.method</c>. Reads the source, because tests are also listed without Python.</summary>
     private static IEnumerable<string> ListTests(string module)
@@ -56,6 +52,10 @@ public sealed class EngineTests(EngineFixture engine) : IClassFixture<EngineFixt
                 yield return $"{className}.{line.Split('(')[0].Split(' ')[^1]}";
     }
 
-    private void Simulate(params string[] options) =>
-        engine.RunPython(["-m", "simulator", engine.SimulatorBundles, .. options]);
+    /// <summary><c>CONSULGEN_DEPLOYMENTS</c> replaces the number of deployments.</summary>
+    private void Simulate(string deployments, params string[] options)
+    {
+        deployments = Environment.GetEnvironmentVariable("CONSULGEN_DEPLOYMENTS") ?? deployments;
+        engine.RunPython(["-m", "simulator", engine.SimulatorBundles, "--deployments", deployments, .. options]);
+    }
 }
