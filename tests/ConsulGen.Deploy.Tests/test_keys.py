@@ -73,6 +73,15 @@ class Keys(KeyCase):
         self.assertNotIn("theirs", outcomes.text)
         self.succeeds(self.story.deploy(commits.OTHER_KEYS, prune_all=True, adopt_all=True))
 
+    def test_the_refusal_ends_with_what_an_adoption_overwrites(self) -> None:
+        self.succeeds(self.story.deploy(commits.OTHER_KEYS, prune_all=True))
+        self.succeeds(self.story.deploy(release={"query:web", "key:app/database"}, prune_all=True))
+        self.put("app/database", "theirs")
+        self.assertRegex(
+            self.story.deploy(commits.OTHER_KEYS, prune_all=True).text,
+            r"(?s)query web exists already. If you adopt it, it stays as it is.*app/database .* is overwritten",
+        )
+
     def test_a_key_that_appears_during_the_run_is_not_overwritten(self) -> None:
         story, bundle = self.story, self.story.load(commits.OTHER_KEYS)
         story.world.before_step = lambda title: self.put("app/database", "theirs")

@@ -34,7 +34,6 @@ public static class PlanText
     {
         var judgment = Judgment(plan);
         var task = plan.Change.Old.Datacenters.IsEmpty ? "starts a new cluster" : "deploys this change";
-        var installsHosts = plan.Change.New.Deploy.HasExternalHosts && plan.Stages.Any(s => !s.Hosts.IsEmpty);
         return plan.Verdict switch
         {
             _ when plan.IsDeletion => "The inventory was deleted, but its cluster keeps running.",
@@ -42,7 +41,8 @@ public static class PlanText
             Verdict.Blocked when !plan.Errors.IsEmpty =>
                 $"Blocked: the new inventory has {Quantity.Format(plan.Errors.Length, "error")}.",
             Verdict.Blocked => "Blocked: this change would break the running cluster.",
-            _ when installsHosts => $"{judgment} Your tools install the hosts, and `consulgen apply` does the rest.",
+            _ when NeedsOwnTools(plan) =>
+                $"{judgment} Your tools install the hosts, and `consulgen apply` does the rest.",
             Verdict.ManualTasks => $"{judgment} `consulgen apply` {task}, and you must also do something by hand.",
             _ => $"{judgment} `consulgen apply` {task}.",
         };
@@ -91,10 +91,16 @@ public static class PlanText
             );
     }
 
-    /// <summary>A line for each stage. Reloads share one, and so do actions in the cluster.</summary>
+    /// <summary>
+    /// A line for each stage. Reloads share one, and so do actions in the cluster. If the team's own tools install the
+    /// hosts, it has only their stages, because <c>apply</c> can't run between them.
+    /// </summary>
     public static IEnumerable<string> Order(ChangePlan plan)
     {
-        for (var rest = plan.Stages.ToList(); rest.Count > 0;)
+        var stages = NeedsOwnTools(plan)
+            ? plan.Stages.Where(s => !s.Hosts.IsEmpty || s.Action is StageAction.Snapshot or StageAction.OpenFirewalls)
+            : plan.Stages;
+        for (var rest = stages.ToList(); rest.Count > 0;)
         {
             var line = rest.TakeWhile((stage, i) => i == 0 || SharesLine(rest[0], stage)).ToList();
             var words = string.Join(", then ", line.Select(stage => Describe(stage, plan)));
@@ -159,6 +165,9 @@ public static class PlanText
             )
         );
     }
+
+    private static bool NeedsOwnTools(ChangePlan plan) =>
+        plan.Change.New.Deploy.HasExternalHosts && plan.Stages.Any(s => !s.Hosts.IsEmpty);
 
     private static string Describe(Stage stage, ChangePlan plan)
     {

@@ -35,6 +35,9 @@ on server1 '! grep -rqF -f - /etc/consul.d consulgen' <secrets/management.token
 eventually consulgen status prod.yml
 succeeds consulgen status prod.yml
 says 'https://10.0.0.1:8501)'
+audit=$(grep -oP 'To compare the data .* run: \K.*' "$output")
+bash -c "$audit" &>"$output" || [[ $? == 1 ]] # It may have findings.
+says '3 servers'
 fails 'needs SSH' consulgen restart prod.yml
 
 title 'ping fails without the token of the agent'
@@ -53,7 +56,10 @@ on web1 consulgen/install.sh ping
 title 'a setting that needs a restart'
 start_writer web1
 edit '/^gossip:/i agent: { ports: { dns: 8601 } }'
+leader=$(leader web1)
 follow_guide 4
+[[ $(grep -oP '^server\d(?=: reaches)' "$output" | tail -n 1) == "$leader" ]]
+consul snapshot inspect before.snap >/dev/null
 for host in "${hosts[@]}"; do api "$host" agent/self | grep '"DNSPort":8601' >/dev/null; done
 check_writes server1
 

@@ -271,7 +271,8 @@ def report_tokens(deployment: Deployment, datacenter: str) -> None:
 def report_replicas(deployment: Deployment, datacenter: str) -> None:
     """Reports the servers whose own data differs. Raises DeployError."""
     if not deployment.list_reachable_servers(datacenter):
-        deployment.result.notes.append(f"To compare the data of the servers of {datacenter}, run: consulgen audit")
+        audit = deployment.options.spell_command("exec", "--", "consulgen", "audit")
+        deployment.result.notes.append(f"To compare the data of the servers of {datacenter}, run: {audit}")
     for server, names in compare_servers(deployment, datacenter, seconds=CATCH_UP_SECONDS).items():
         repair = deployment.options.spell_command("apply")
         text = f"{describe_gaps(server, names)}. Its next snapshot makes that permanent. To repair it, run: {repair}"

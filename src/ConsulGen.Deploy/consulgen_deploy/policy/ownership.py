@@ -87,6 +87,7 @@ def describe_unconfirmed(facts: Facts, datacenter: str, changes: list[Change]) -
     foreign = [change for change in changes if change.is_foreign and change.prune_name not in facts.confirmed.adopt]
     if foreign and not options.adopt_all:
         names = list(dict.fromkeys(change.prune_name for change in foreign))
+        foreign.sort(key=lambda change: change.request is not None)  # A terminal shows the end of a long list.
         lines = [line for change in foreign for line in (f"{change}.", *(f"  {text}" for text in change.details))]
         option = options.spell("adopt", names) if len(names) <= 20 else options.spell("adopt_all")
         yield "\n".join([*([] if options.is_check else lines), f"To let ConsulGen manage these objects, add {option}"])
