@@ -66,12 +66,12 @@ public class InstallTests
         );
 
         Assert.Equal(
-            """
+            $"""
             consul did not start
             cannot assign requested address
             the old files are back
             tables: 0, files: 0
-            server1: 9 files changed, consul started
+            server1: {9 + CountSocketFiles(version)} files changed, consul started
             the old files are back
             wrong address: active, old files, new process
             Failed reloading tls configuration
@@ -167,10 +167,10 @@ public class InstallTests
         );
 
         Assert.Equal(
-            """
+            $"""
             server1: this machine does not have the address 10.79.0.2. If the files are for it, use --force.
-            server1: 2 files would be changed, consul would be started
-            server1: 2 files would be changed, consul would be started
+            server1: {2 + CountSocketFiles(version)} files would be changed, consul would be started
+            server1: {2 + CountSocketFiles(version)} files would be changed, consul would be started
 
             """,
             said
@@ -579,9 +579,9 @@ public class InstallTests
 
         Assert.False(said.Contains("wrong without", StringComparison.Ordinal), said);
         Assert.Equal(
-            """
+            $"""
             8
-            server1: 9 files changed, consul started
+            server1: {9 + CountSocketFiles(version)} files changed, consul started
             +log_level = "DEBUG"
             server1: 1 file changed, consul reloaded
             server1: rolled back
@@ -591,6 +591,10 @@ public class InstallTests
             said
         );
     }
+
+    /// <summary>The files of <c>consul-bind-address.socket</c>, which a server under systemd has since 1.22.</summary>
+    private static int CountSocketFiles(string version) =>
+        ConsulVersion.Parse(version) >= ConsulVersion.Parse("1.22.0") ? 3 : 0;
 
     private static string Inventory(string version, string manager, string address, string agent = "") =>
         $$"""
