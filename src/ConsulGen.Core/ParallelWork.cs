@@ -12,34 +12,8 @@ public static class ParallelWork
     /// <summary>The number of small actions for which a thread is worthwhile.</summary>
     private const int Portion = 64;
 
-    /// <summary>WebAssembly has one thread, which can't wait for another.</summary>
-    private static bool IsSingleThreaded => OperatingSystem.IsBrowser();
-
     // More threads would only wait for the file system or memory.
     private static readonly ParallelOptions Few = new() { MaxDegreeOfParallelism = 4 };
-
-    /// <summary>
-    /// Runs both actions, in parallel if <paramref name="inParallel"/>. Rethrows the first exception.
-    /// </summary>
-    public static void Invoke(bool inParallel, Action first, Action second)
-    {
-        if (!inParallel || IsSingleThreaded)
-        {
-            first();
-            second();
-            return;
-        }
-
-        var beside = Task.Run(first);
-        try
-        {
-            second();
-        }
-        finally
-        {
-            beside.GetAwaiter().GetResult();
-        }
-    }
 
     public static void ForEach<T>(IReadOnlyList<T> items, Action<T> action) => For(items.Count, i => action(items[i]));
 
@@ -48,7 +22,7 @@ public static class ParallelWork
     /// them.</param>
     public static void For(int count, Action<int> action, int portion = Portion)
     {
-        if (count <= portion || IsSingleThreaded)
+        if (count <= portion)
         {
             for (var i = 0; i < count; i++)
                 action(i);

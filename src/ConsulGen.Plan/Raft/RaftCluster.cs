@@ -28,13 +28,6 @@ public sealed class RaftCluster
     /// <summary>False without voters.</summary>
     public bool HasQuorum => Voters > 0 && RunningVoters >= Quorum;
 
-    /// <summary>How many more voters can fail. Negative without a quorum.</summary>
-    public int Tolerance => RunningVoters - Quorum;
-
-    public static RaftCluster WithVoters(IEnumerable<string> voters) =>
-        voters.Aggregate(Empty, (cluster, voter) => cluster.With(voter, new RaftServer(IsVoter: true, IsRunning: true))
-        );
-
     /// <summary>A cluster in which these servers run.</summary>
     public static RaftCluster WithVoters(IEnumerable<Agent> servers, Func<Agent, string> name)
     {

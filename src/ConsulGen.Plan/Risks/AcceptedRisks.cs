@@ -1,7 +1,7 @@
 namespace ConsulGen.Plan;
 
 /// <param name="Until">The last day of the acceptance, such as <c>2027-01-31</c>. Null if it has no end.</param>
-public sealed record AcceptedRisk(Risk Risk, SourceSpan Span, string Reason, string? Until);
+public sealed record AcceptedRisk(Risk Risk, string Reason, string? Until);
 
 /// <summary>Applies the inventory's <c>risks</c>.</summary>
 internal static class AcceptedRisks
@@ -19,7 +19,7 @@ internal static class AcceptedRisks
         {
             var matching = acceptances.Where(a => Covers(a, risk)).ToList();
             if (matching.Find(a => !IsExpired(a, today)) is { } valid)
-                accepted.Add(new AcceptedRisk(risk, valid.Span, valid.Reason, valid.Until));
+                accepted.Add(new AcceptedRisk(risk, valid.Reason, valid.Until));
             else
                 remaining.Add(
                     matching is [{ } expired, ..]

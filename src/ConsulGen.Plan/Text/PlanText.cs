@@ -74,7 +74,7 @@ public static class PlanText
             .Select(same => ToFinding(same.First(), same.Count() - 1));
         foreach (var finding in plan.Errors.Concat(risks).Concat(plan.NewWarnings).OrderByDescending(f => f.Severity))
             yield return new(Describe(finding.Severity), finding, finding.Help is null ? null : ("help", finding.Help));
-        foreach (var (risk, _, reason, until) in plan.Accepted)
+        foreach (var (risk, reason, until) in plan.Accepted)
             yield return new(
                 "accepted " + Describe(risk.Severity),
                 ToFinding(risk, 0),

@@ -40,7 +40,7 @@ public class LateNetworkTests
 
         // Agents try again every 30 seconds.
         cluster.Until(() => "three members", () => cluster.Agents.Keys.All(h => cluster.Alive(h) == 3));
-        cluster.Await(RaftCluster.WithVoters(cluster.Agents.Keys));
+        cluster.AwaitVoters();
     }
 
     private static void Link(LiveCluster cluster, string host, string state)

@@ -118,15 +118,16 @@ internal sealed class LiveCluster : IDisposable
             : null;
 
     /// <summary>
-    /// Waits until the cluster has exactly these voters and a leader, and autopilot reports the expected failure
+    /// Waits until the cluster has a leader, all agents are voters, and autopilot reports the expected failure
     /// tolerance.
     /// </summary>
-    public void Await(RaftCluster cluster)
+    public void AwaitVoters()
     {
-        var voters = cluster.Servers.Where(s => s.Value.IsVoter).Select(s => s.Key).ToList();
+        var voters = Agents.Keys.Order(StringComparer.Ordinal).ToList();
+        var tolerance = new Quorum(voters.Count).Tolerance;
         var shown = "";
         Until(
-            () => $"the voters {string.Join(' ', voters)} with tolerance {cluster.Tolerance}, but: {shown}",
+            () => $"the voters {string.Join(' ', voters)} with tolerance {tolerance}, but: {shown}",
             () =>
             {
                 var (peers, health) = (Get("operator/raft/configuration"), Get("operator/autopilot/health"));
@@ -142,7 +143,7 @@ internal sealed class LiveCluster : IDisposable
                     && servers.Count == voters.Count
                     && servers.Count(s => (bool)s!["Leader"]!) == 1
                     && (bool)health["Healthy"]!
-                    && (int)health["FailureTolerance"]! == cluster.Tolerance;
+                    && (int)health["FailureTolerance"]! == tolerance;
             }
         );
     }
@@ -171,7 +172,7 @@ internal sealed class LiveCluster : IDisposable
             Install(bundle, host);
         foreach (var host in Agents.Keys)
             Start(host);
-        Await(RaftCluster.WithVoters(Agents.Keys));
+        AwaitVoters();
     }
 
     /// <summary>Writes keys to any of these hosts until the cluster stops.</summary>

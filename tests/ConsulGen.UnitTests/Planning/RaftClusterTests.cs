@@ -13,7 +13,7 @@ public class RaftClusterTests
     {
         var cluster = Of(voters);
 
-        Assert.Equal((quorum, tolerance, true), (cluster.Quorum, cluster.Tolerance, cluster.HasQuorum));
+        Assert.Equal((quorum, tolerance, true), (cluster.Quorum, new Quorum(voters).Tolerance, cluster.HasQuorum));
     }
 
     [Fact]
@@ -54,5 +54,8 @@ public class RaftClusterTests
         Assert.Equal(keeps, Of(voters).Stop("1").HasQuorum);
 
     private static RaftCluster Of(int voters) =>
-        RaftCluster.WithVoters(Enumerable.Range(1, voters).Select(v => FormattableString.Invariant($"{v}")));
+        Enumerable
+            .Range(1, voters)
+            .Select(number => FormattableString.Invariant($"{number}"))
+            .Aggregate(RaftCluster.Empty, (cluster, name) => cluster.Join(name).Promote(name));
 }

@@ -21,7 +21,7 @@ internal sealed record ContentRead(ScalarValue Name, string Directory, SourceTex
 /// The files that an inventory names: bases, lists of hosts, templates and policies. Each path is relative to the file
 /// that contains it.
 /// </summary>
-/// <param name="read">Null where there are no files, as in a browser.</param>
+/// <param name="read">Null if the inventory is only a text in memory.</param>
 public sealed class ReferencedFiles(FileReader? read)
 {
     private readonly Dictionary<(string Path, string? Directory), FileResult> _results = [];

@@ -217,10 +217,11 @@ public sealed class TopologyResolver
     private static void RunOnTwoThreads(int count, Action<int, int> action)
     {
         var middle = count < WorthThreads ? count : count / 2;
-        ParallelWork.Invoke(middle < count, () => Do(0, 0, middle), () => Do(1, middle, count));
+        ParallelWork.For(middle < count ? 2 : 1, RunHalf, portion: 1);
 
-        void Do(int half, int from, int to)
+        void RunHalf(int half)
         {
+            var (from, to) = half == 0 ? (0, middle) : (middle, count);
             for (var i = from; i < to; i++)
                 action(half, i);
         }

@@ -2,9 +2,8 @@ namespace ConsulGen.Lint;
 
 /// <summary>A service that an ingress or API gateway calls.</summary>
 /// <param name="Gateway">The name of the gateway's service, which is also its identity in the mesh.</param>
-/// <param name="Kind">For messages: <c>ingress gateway</c> or <c>API gateway</c>.</param>
 /// <param name="Service">The item of the entry that names the service.</param>
-internal sealed record GatewayLink(string Gateway, string Kind, EntryFields Service)
+internal sealed record GatewayLink(string Gateway, EntryFields Service)
 {
     public string Name => Service.Text("name");
 
@@ -13,12 +12,12 @@ internal sealed record GatewayLink(string Gateway, string Kind, EntryFields Serv
         var ofIngress =
             from entry in set.FindAll("ingress-gateway")
             from service in entry.Items("listeners").SelectMany(l => l.Items("services"))
-            select new GatewayLink(entry.Text("name"), "ingress gateway", service);
+            select new GatewayLink(entry.Text("name"), service);
         var ofRoutes =
             from route in set.FindAll("http-route", "tcp-route")
             from parent in route.Items("parents")
             from service in ServicesOf(route)
-            select new GatewayLink(parent.Text("name"), "API gateway", service);
+            select new GatewayLink(parent.Text("name"), service);
         return ofIngress.Concat(ofRoutes).Where(l => l.Name is not ("" or "*") && !EntrySet.IsElsewhere(l.Service));
     }
 
