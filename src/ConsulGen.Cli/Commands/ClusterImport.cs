@@ -130,8 +130,10 @@ internal sealed class ClusterImport(ImportOptions options, CliContext context)
             ConnectionSettings.ReadToken(context.Variable),
             context.Variable("CONSUL_HTTP_AUTH")?.Split(':', 2).ElementAtOrDefault(1),
         ];
+        var earlier = File.Exists(options.Output) ? FindingReport.Compile(options.Output, context, lint: false) : null;
         return new LiveObjects(read, NameDirectory())
         {
+            EarlierKeys = earlier?.Topology?.KvPairs ?? [],
             Secrets = new SecretGuess(secrets.Concat(own.OfType<string>())),
             SkipsValues = options.NamesOnly,
         };

@@ -36,6 +36,9 @@ public sealed partial class LiveObjects(ApiReader read, string? directory)
     /// <summary>Whether to read only the names of keys, into <see cref="KeyNames"/>.</summary>
     public bool SkipsValues { get; init; }
 
+    /// <summary>The keys of the inventory that the import replaces. Its author has chosen them.</summary>
+    public ImmutableArray<KvPair> EarlierKeys { get; init; } = [];
+
     internal List<string> KeyNames { get; } = [];
 
     internal List<LiveObject> Objects { get; } = [];
@@ -55,7 +58,7 @@ public sealed partial class LiveObjects(ApiReader read, string? directory)
     {
         try
         {
-            ReadAll(datacenters, prefixes, hasAcls);
+            ReadAll(datacenters, [.. prefixes.Select(prefix => prefix.TrimStart('/'))], hasAcls);
         }
         catch (Exception e) when (e is FormatException or InvalidCastException or InvalidOperationException)
         {
@@ -63,7 +66,7 @@ public sealed partial class LiveObjects(ApiReader read, string? directory)
         }
     }
 
-    private void ReadAll(IReadOnlyList<string> datacenters, IEnumerable<string> prefixes, bool hasAcls)
+    private void ReadAll(IReadOnlyList<string> datacenters, List<string> prefixes, bool hasAcls)
     {
         var primary = Query(datacenters[0]);
         if (hasAcls)
@@ -82,9 +85,7 @@ public sealed partial class LiveObjects(ApiReader read, string? directory)
             var place = datacenters.Count > 1 ? " in " + datacenter : "";
             foreach (var query in List("the prepared queries" + place, "query" + Query(datacenter)))
                 AddQuery(query, level, place);
-            var paths = prefixes.Select(p =>
-                string.Join('/', p.TrimStart('/').Split('/').Select(Uri.EscapeDataString))
-            );
+            var paths = prefixes.Select(p => string.Join('/', p.Split('/').Select(Uri.EscapeDataString)));
             if (SkipsValues)
             {
                 ReadKeyNames([.. paths.Select(p => $"kv/{p}{Query(datacenter)}&keys")], place);
@@ -92,9 +93,9 @@ public sealed partial class LiveObjects(ApiReader read, string? directory)
             }
 
             var keys = List("the keys" + place, [.. paths.Select(p => $"kv/{p}{Query(datacenter)}&recurse")]);
-            if (keys.Count == 0 && prefixes.Any())
+            if (keys.Count == 0 && prefixes.Count > 0)
                 LeftOut.Add(("keys" + place, "there are none with this prefix, or the token can't list them"));
-            AddKeys([.. keys.DistinctBy(key => $"{key["Key"]}")], level, place);
+            AddKeys([.. keys.DistinctBy(key => $"{key["Key"]}")], prefixes, datacenter, level, place);
         }
     }
 
@@ -283,8 +284,10 @@ public sealed partial class LiveObjects(ApiReader read, string? directory)
         Add($"query \"{name}\"{place}", [.. level, "prepared_queries", name], EscapedPlaceholders.Escape(body), reason);
     }
 
-    private void AddKeys(List<JsonObject> keys, string[] level, string place)
+    private void AddKeys(List<JsonObject> keys, List<string> prefixes, string datacenter, string[] level, string place)
     {
+        var earlier = EarlierKeys.Where(pair => pair.Datacenter == datacenter).ToDictionary(pair => pair.Key);
+        var newPrefixes = prefixes.FindAll(p => !earlier.Keys.Any(key => key.StartsWith(p, StringComparison.Ordinal)));
         var owned = (
             from key in keys.Select(key => $"{key["Key"]}")
             from storage in StorageKeys
@@ -309,7 +312,9 @@ public sealed partial class LiveObjects(ApiReader read, string? directory)
                 continue;
             }
 
-            var text = Encoding.UTF8.GetString(bytes);
+            var isWanted = earlier.ContainsKey(name) || newPrefixes.Exists(p => name.AsSpan().StartsWith(p));
+            var isCreatedOnce = earlier.GetValueOrDefault(name) is { IsCreatedOnce: true };
+            var text = isCreatedOnce ? earlier[name].Value : Encoding.UTF8.GetString(bytes);
             var hasFile =
                 directory is not null
                 && (text.Length > MaxInlineValue || text.Contains('\n', StringComparison.Ordinal));
@@ -318,11 +323,18 @@ public sealed partial class LiveObjects(ApiReader read, string? directory)
                 : $"{key["Flags"]}" != "0" ? "it has flags, which an inventory can't set"
                 : !System.Text.Unicode.Utf8.IsValid(bytes) || NotText().IsMatch(text) ? "its value isn't plain text"
                 : Secrets.IsInKey(name, text) ? Secret
+                : !isWanted ? "the old inventory has only other keys with this prefix. To add one, name it with --kv"
                 : null;
-            var path = $"{directory}/kv{(level is [_, var datacenter] ? "/" + datacenter : "")}/{NameFile(name)}";
+            var path = $"{directory}/kv{(level.Length > 0 ? "/" + datacenter : "")}/{NameFile(name)}";
             var body = hasFile
                 ? MapValue.InOrder(("file", ScalarValue.From(path)))
                 : EscapedPlaceholders.Escape(ScalarValue.From(text));
+            if (isCreatedOnce)
+            {
+                var source = body as MapValue ?? MapValue.InOrder(("value", body));
+                body = Append(source, [("once", ScalarValue.From(true))]);
+            }
+
             Add($"key {name}{place}", [.. level, "kv", name], body, reason, hasFile ? text : null);
         }
 

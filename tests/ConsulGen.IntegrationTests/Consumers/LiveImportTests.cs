@@ -43,6 +43,37 @@ public sealed class LiveImportTests(ITestOutputHelper log)
         Assert.InRange(Math.Min(rules.Count, count), 10, int.MaxValue);
     }
 
+    [ConsulTheory]
+    [ConsulSince("1.7.3")]
+    public void a_second_import_keeps_the_choice_of_keys(string version)
+    {
+        using var agents = new LoopbackAgents(version);
+        agents.Start("s1", $"server = true\nbootstrap_expect = 1\n{Acl()}");
+        foreach (var key in (string[])["app/mode", "app/counter", "app/long", "app/job", "app/named", "new/size"])
+            agents.Call("s1", "kv/" + key, "live");
+        var inventory = agents.Directory.Write(
+            "prod.yml",
+            $$"""
+            consul: { version: {{version}} }
+            deploy: { api: "http://127.0.0.1:8500" }
+            datacenters: { dc1: {} }
+            kv: { app/mode: old, app/counter: { value: first, once: true }, app/long: { value: "a\nb", once: true } }
+            """
+        );
+        string[] prefixes = ["--kv", "/app/", "--kv", "app/named", "--kv", "new/"];
+
+        var import = Tool.RunIn(ListVariables(agents), ["import", "--api", "-o", inventory, "--force", .. prefixes]);
+
+        Assert.Contains("Left out key app/job.", import.Error, StringComparison.Ordinal);
+        Assert.Equal(0, Tool.Run("build", inventory, "-o", agents.Directory["output"]).ExitCode);
+        var keys = JsonNode.Parse(File.ReadAllText(agents.Directory["output/prod/cluster/dc1/kv.json"]))!;
+        Assert.Equal("""{"app/counter":"first","app/long":"a\nb"}""", keys["once"]?.ToJsonString());
+        Assert.Equal("""{"app/mode":"live","app/named":"live","new/size":"live"}""", keys["managed"]?.ToJsonString());
+    }
+
+    private static Dictionary<string, string> ListVariables(LoopbackAgents agents) =>
+        new() { ["CONSUL_HTTP_ADDR"] = agents.AddressOf("s1") + ":8500", ["CONSUL_HTTP_TOKEN"] = Root };
+
     /// <summary>The files below <c>cluster</c> of each inventory without errors, in the order of writing.</summary>
     private static IEnumerable<string[]> ListBundles(ScratchDirectory directory)
     {
@@ -65,12 +96,7 @@ public sealed class LiveImportTests(ITestOutputHelper log)
     private static void ImportAndCompare(LoopbackAgents agents, int count)
     {
         var inventory = agents.Directory["imported.yml"];
-        Dictionary<string, string> variables = new()
-        {
-            ["CONSUL_HTTP_ADDR"] = agents.AddressOf("s1") + ":8500",
-            ["CONSUL_HTTP_TOKEN"] = Root,
-        };
-        var import = Tool.RunIn(variables, ["import", "--api", "-o", inventory, "--force"]);
+        var import = Tool.RunIn(ListVariables(agents), ["import", "--api", "-o", inventory, "--force"]);
         var text = import.Error + File.ReadAllText(inventory);
         Assert.True(import.ExitCode == 0 && text.Contains($"Imported {count} object", StringComparison.Ordinal), text);
 
