@@ -30,36 +30,35 @@ public sealed record Deployment(ImmutableArray<string> Prune, bool StartsCluster
             words.Add("--new-cluster");
         else if (prune.IsEmpty && !change.New.Deploy.HasExternalHosts && LeavesMostHostsAlone(change))
             words.Add("--changed");
-        return new Deployment(prune, starts, createsSecrets, Shell.Line(words))
-        {
-            ExportCommands = [.. ListExportCommands(change, inventory, createsSecrets, prune.IsEmpty)],
-        };
+        var deployment = new Deployment(prune, starts, createsSecrets, Shell.Line(words));
+        return deployment with { ExportCommands = [.. deployment.ListExportCommands(change, inventory)] };
     }
 
-    private static IEnumerable<string> ListExportCommands(
-        TopologyChange change,
-        string inventory,
-        bool createsSecrets,
-        bool prunesNothing
-    )
+    private IEnumerable<string> ListExportCommands(TopologyChange change, string inventory)
     {
         if (!change.New.Deploy.HasExternalHosts)
             yield break;
         var updates = change.Hosts.Where(h => h.Host.IsDeployed).Select(h => h.Update).ToHashSet();
-        if (updates.Contains(HostUpdate.Remove))
-            yield return "# Run `install.sh remove` on the hosts that go, on one server at a time.";
+        var (adds, removes) = (updates.Contains(HostUpdate.Add), updates.Contains(HostUpdate.Remove));
         if (updates.IsSubsetOf([HostUpdate.None, HostUpdate.Remove]))
+        {
+            if (removes)
+                yield return "# Run `install.sh remove` on the removed hosts, on one server at a time.";
             yield break;
+        }
 
         // The first leader with ACLs creates the management token from a file.
         var needsToken = change.New.Agents.Any(HasAcls) && !change.Old.Agents.Any(HasAcls);
         if (!change.New.RequiredSecrets.IsEmpty)
-            yield return Shell.Line("consulgen", "secrets", inventory) + (createsSecrets ? " --new-cluster" : "");
-        if (!needsToken && !createsSecrets && change.Datacenters.All(d => d.IsLive) && prunesNothing)
-            yield return Shell.Line("consulgen", "apply", inventory) + " # creates the tokens that the new files use";
+            yield return Shell.Line("consulgen", "secrets", inventory) + (CreatesSecrets ? " --new-cluster" : "");
+        // Hosts may still use what the command prunes, but a new host can't work without its token.
+        if (!needsToken && !CreatesSecrets && change.Datacenters.All(d => d.IsLive) && (Prune.IsEmpty || adds))
+            yield return Command + " # creates the tokens that the new files use";
         var export = Shell.Line("consulgen", "export", inventory, "-o", "export");
         yield return needsToken ? export + " --new-cluster" : export;
-        yield return "# Install the changed hosts, in the order of this plan.";
+        yield return removes
+            ? "# In the order of this plan, install the changed hosts, and run `install.sh remove` on the removed ones."
+            : "# Install the changed hosts, in the order of this plan.";
 
         static bool HasAcls(Agent agent) => agent.IsServer && agent.Acl.IsOn;
     }

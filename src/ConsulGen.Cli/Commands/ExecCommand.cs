@@ -6,7 +6,7 @@ using CommandLine;
 namespace ConsulGen.Cli;
 
 [Example("consulgen exec prod.yml -- consul members")]
-[Example("consulgen exec prod.yml --token management -- consul snapshot save prod.snap")]
+[Example("consulgen exec prod.yml --token management -- consul snapshot save ~/prod.snap")]
 [Example("consulgen exec prod.yml")]
 [CommandGroup("Run a cluster")]
 [Verb("exec", HelpText = "Run the command after --, or your shell, with the variables that lead to the cluster.")]

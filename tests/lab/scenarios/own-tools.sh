@@ -16,6 +16,8 @@ count_keys() {
     api server1 operator/keyring | grep -oP '"Keys":\{\K[^}]*' | tr , '\n' | cut -d '"' -f 2 | sort -u | wc -l
 }
 
+has_voters() { [[ $(api server2 operator/raft/configuration | grep -o '"Voter":true' | wc -l) == "$1" ]]; } # COUNT
+
 is_passing() { [[ $(api server1 "health/checks/$1" | grep -o '"Status":"passing"' | wc -l) == 2 ]]; } # SERVICE
 
 copy_programs
@@ -88,6 +90,25 @@ says 'Consul still runs on web2'
 on web2 consulgen/install.sh ping
 follow_guide 6
 [[ ! -e export/web2 && $(api server1 catalog/nodes) != *web2* && $(api server1 acl/tokens) != *web2* ]]
+
+title "the server at deploy.api is replaced by the plan's commands"
+cp prod.yml deployed.yml
+echo 'name: prod' >>deployed.yml
+edit 's/\[1:3\]/[2:4]/g'
+succeeds consulgen plan deployed.yml prod.yml
+says 'server1 will stop answering'
+edit 's/10.0.0.1:8501/10.0.0.2:8501/'
+consulgen plan deployed.yml prod.yml | sed -n '/^Apply/,$s/^  //p' | sed 's/apply prod.yml/& --yes/' >commands
+add_host server4 10.0.0.4
+on server4 "install -m 755 /dev/stdin /usr/local/bin/consul-$version" <"consul/$version/consul"
+succeeds bash -e -c "$(print_block sh 1; sed '/^#/,$d' commands; echo install_host server4)"
+eventually on server4 consulgen/install.sh ping
+eventually has_voters 4
+on server1 'consulgen/install.sh ping && consulgen/install.sh remove'
+succeeds bash -e -c "$(print_block sh 1); install_host server2; install_host server3; install_host web1"
+succeeds bash -e -c "$(sed '1,/^#/d' commands)"
+has_voters 3
+[[ $(api server2 catalog/nodes) != *server1* && $(api server2 acl/tokens) != *server1* ]]
 
 title 'a switch to SSH and back keeps the record'
 rm bin/ansible-*

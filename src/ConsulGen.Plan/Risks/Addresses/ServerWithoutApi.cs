@@ -9,6 +9,7 @@ internal sealed class ServerWithoutApi : RiskRule
     {
         if (change.Hosts.All(h => h.Update < HostUpdate.Files))
             return;
+        CheckDeployApi(change, report);
         foreach (var datacenter in change.Datacenters)
         {
             var servers = datacenter
@@ -24,5 +25,24 @@ internal sealed class ServerWithoutApi : RiskRule
                     servers.Select(a => a.Name)
                 );
         }
+    }
+
+    /// <summary>Reports only a warning, because a proxy can take over the address.</summary>
+    private static void CheckDeployApi(TopologyChange change, Report report)
+    {
+        var deploy = change.New.Deploy;
+        if (!deploy.HasExternalHosts || !Uri.TryCreate(deploy.Api, UriKind.Absolute, out var api))
+            return;
+        if (change.Old.Agents.FirstOrDefault(Answers) is { } agent && !change.New.Agents.Any(Answers))
+            report(
+                Severity.Warning,
+                deploy.ExternalSpan,
+                $"{agent.Name} will stop answering at `deploy.api`, so `apply` and `status` can't reach the cluster.",
+                "Set `deploy.api` to a load balancer, or to a server that keeps its API open to other machines.",
+                [agent.Name]
+            );
+
+        bool Answers(Agent a) =>
+            a.Address == api.IdnHost && a.Ports[api.Scheme].Number == api.Port && !Listening.IsLocalOnly(a, api.Scheme);
     }
 }
