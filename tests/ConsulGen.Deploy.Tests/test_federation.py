@@ -68,6 +68,15 @@ class UnmanagedPrimary(Federation):
 
 
 class Restarts(Federation):
+    def test_a_server_that_the_wan_pool_lists_as_leaving_is_made_to_join_again(self) -> None:
+        for datacenter, server in [("dc1", "server2"), ("dc2", "far3")]:
+            stuck = self.story.world.datacenters[datacenter].stuck_leaving
+            stuck.add(f"{server}.{datacenter}")
+            self.story.deploy(ONE_MORE_CLIENT, is_check=True)
+            self.assertTrue(stuck)
+            self.succeeds(self.story.deploy(ONE_MORE_CLIENT))
+            self.assertFalse(stuck)
+
     def test_one_datacenter_restarts_while_another_one_is_off(self) -> None:
         self.switch_off(DC2)
         self.story.wait(40)

@@ -232,7 +232,7 @@ class Call:
                     tags = {"build": f"{host.version}:abc", "id": member.node_id, "role": role, "port": "8300"}
                     name = f"{host.node}.{datacenter.name}" if is_wan else host.node
                     status = member.find_wan_status(self.world.now) if is_wan else member.status
-                    if host.node in datacenter.stuck_leaving:
+                    if name in datacenter.stuck_leaving:
                         status = 2
                     members.append({"Name": name, "Addr": host.address, "Status": status, "Tags": tags})
         return members

@@ -161,5 +161,24 @@ def ask_to_refute_leave(api: Api, members: Members, nodes: Iterable[str]) -> Non
     api.send(*(call("PUT", "agent/force-leave/{}", node) for node in leaving))
 
 
+def ask_to_refute_wan_leave(api: Api, wan_members: Members, servers: Iterable[Host]) -> bool:
+    """Makes running servers that the WAN pool lists as leaving join it again. Returns whether there were any.
+
+    Autopilot causes that during a slow restart: see findings/consul-restarted-server-stays-leaving.sh.
+    api: of the servers' datacenter. Before Consul 1.11, only the request for its LAN pool reaches the WAN pool.
+    """
+    requests = []
+    for server in servers:
+        member = wan_members.get(f"{server.node}.{server.datacenter}".lower())
+        if member is None or member.status != LEAVING:
+            continue
+        if can_force_leave_wan(wan_members):
+            requests.append(call("PUT", "agent/force-leave/{}?wan=1", member.name))
+        else:
+            requests.append(call("PUT", "agent/force-leave/{}", server.node))
+    api.send(*requests)
+    return bool(requests)
+
+
 def deregister_nodes(api: Api, nodes: Iterable[str]) -> None:
     api.require(*(call("PUT", "catalog/deregister", body={"Node": node}) for node in nodes))

@@ -3,7 +3,7 @@
 from collections.abc import Iterator
 from functools import partial
 
-from ..consul.members import ask_to_refute_leave
+from ..consul.members import ask_to_refute_leave, ask_to_refute_wan_leave
 from ..consul.raft import has_applied
 from ..hosts.installer import Action
 from ..model.contract import Cluster, Host
@@ -18,6 +18,8 @@ from .installing import check_host
 from .quorum import ReplicationCheck
 from .step import Step
 from .survey import ask_agents, ask_datacenter, survey_with_token
+
+WAN_GOSSIP_SECONDS = 3  # The WAN pool gossips twice a second (memberlist's DefaultWANConfig).
 
 
 def decide(deployment: Deployment) -> Iterator[Step]:
@@ -52,6 +54,10 @@ def verify_datacenter(deployment: Deployment, datacenter: str) -> None:
         primary = deployment.contract.primary_of(datacenter)
         if not is_fresh and primary != datacenter and primary in deployment.apis:
             ask_datacenter(deployment, primary)
+        if not is_fresh and primary in deployment.statuses:
+            wan_members = deployment.statuses[primary].wan_members
+            if ask_to_refute_wan_leave(deployment.apis[datacenter], wan_members, servers):
+                deployment.clock.sleep(WAN_GOSSIP_SECONDS)  # Another request would override the server's answer.
         return [difference.text for difference in list_differences(deployment, datacenter)]
 
     try:
