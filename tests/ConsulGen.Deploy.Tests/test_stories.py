@@ -308,6 +308,15 @@ class Recoveries(Case):
         self.fails(self.story.deploy(limit={"server2"}), "Deploy without --limit")
         self.succeeds(self.story.deploy(changed=True), "Move the old data of server2, server3 aside")
 
+    def test_the_later_of_two_recoveries_wins(self) -> None:
+        for lost in [("server2", "server3"), ("server1", "server2")]:
+            self.story.heal()
+            self.lose(*lost)
+            self.story.wait(60)
+            self.succeeds(self.story.recover(), "accepts writes again")
+        self.story.heal()
+        self.succeeds(self.story.deploy(), "Move the old data of server1, server2 aside")
+
     def test_a_new_server_is_fenced_off_from_a_lost_one_that_was_pruned(self) -> None:
         self.lose("server1")
         self.lose("server2", fault="disk_lost")

@@ -165,9 +165,12 @@ def record_lost_servers(deployment: Deployment) -> None:
 
     Until now, a deployment could undo everything. From here on, no run trusts them, and this command must finish.
     """
+    # A lost server can be the survivor of an earlier recovery, and have made the same leap. The later one must win.
+    milliseconds = int(deployment.clock.read_unix_time() * 1000)
     for recovery in deployment.recoveries:
-        deployment.state[recovery.datacenter].unfinished = "recover"
-        deployment.state[recovery.datacenter].serial += SERIAL_LEAP
+        state = deployment.state[recovery.datacenter]
+        state.unfinished = "recover"
+        state.serial = max(state.serial, milliseconds) + SERIAL_LEAP
     deployment.save_state()
 
 
