@@ -112,10 +112,11 @@ class Story:
         options = self.create_options(variant, generation, {"asks": bool(colleague), **values})
         self.world.before_step = before_step
         installed = {machine for machine in self.world.machines.values() if machine.units}
+        rebooting = {machine for machine in installed if machine.boots_at is not None}
         working = self.world.list_working_agents(reach_leader=True)
         outcomes = self.world.run(bundle, options, limit, killed_after, during_question=during_question)
         self.log.append(outcomes.text)
-        self._note_abandoned(installed, outcomes)
+        self._note_abandoned(installed, rebooting, outcomes)
         if options.is_check or options.command not in ("deploy", "restore"):
             return outcomes
         if failed:  # The fault can have come after the last check.
@@ -199,12 +200,16 @@ class Story:
         own = [self.world.machine_of(host) for name in names for host in bundle.contract.servers_in(name)]
         return bool(with_state) and not any(machine in with_state for machine in own)
 
-    def _note_abandoned(self, installed: set[SimulatedMachine], outcomes: Outcomes) -> None:
+    def _note_abandoned(
+        self, installed: set[SimulatedMachine], rebooting: set[SimulatedMachine], outcomes: Outcomes
+    ) -> None:
         """The operator does what the run says about a removed host that it couldn't reach: it stays off for good."""
         for machine in installed:
             for name, unit in list(machine.units.items()):
                 is_reachable = machine.is_on and machine.has_ssh and not machine.disk_fault
-                if not is_reachable and f"{unit.installed.host.name}: removed" in outcomes.lines:
+                host = unit.installed.host
+                was_missed = machine in rebooting and f"data of {host.name} stay on its disk" in outcomes.text
+                if (was_missed or not is_reachable) and f"{host.name}: removed" in outcomes.lines:
                     abandon(machine, name)
 
     def fail(self, fault: str, host: str) -> SimulatedMachine | None:
