@@ -138,6 +138,17 @@ class Deployments(Case):
         self.succeeds(self.story.deploy(commits.AUTOPILOT), "updated setting autopilot")
         self.succeeds(self.story.deploy(), "updated setting autopilot")
 
+    def test_a_client_that_becomes_a_server_is_not_asked_for_the_servers_settings(self) -> None:
+        variants = [one for one in commits.VARIANTS if one.sets_autopilot and not one.is_bad]
+        before = next(one for one in variants if "app3" in one.clients and "app3" not in one.servers)
+        after = next(one for one in variants if "app3" in one.servers)
+        story = Story(DIRECTORY)
+        self.succeeds(story.deploy(before, new_cluster=True))
+        story.wait(40)
+        preview = story.deploy(after, is_check=True, prune_all=True).text
+        self.assertIn("app3", preview)
+        self.assertNotIn("autopilot", preview)
+
     def test_old_node_ids_are_repaired_after_a_restore(self) -> None:
         self.story.save_backup()
         self.story.fail("disk_lost", "server1")

@@ -43,8 +43,11 @@ class AutopilotSettings(ObjectKind):
         return [item]
 
     def before_changes(self, scope: Scope) -> None:
-        for key in read_settings(scope):
-            scope.state.autopilot.setdefault(key, "")
+        """Marks the values that change as unknown, in case the run ends early and the change is reverted."""
+        wanted, recorded = read_settings(scope), scope.state.autopilot
+        for key in sorted({*wanted, *recorded}):
+            if wanted.get(key) != recorded.get(key):
+                recorded[key] = ""
 
     def after_changes(self, scope: Scope) -> None:
         if not scope.is_limited:

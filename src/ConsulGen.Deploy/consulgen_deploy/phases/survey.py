@@ -81,6 +81,10 @@ def ask_agents(deployment: Deployment, datacenter: str, waits_for_election: bool
 
     statuses = deployment.in_parallel(ask, apis)
     deployment.agents.update(zip(host_keys, statuses))
+    for api, status in zip(apis, statuses):
+        # A client that becomes a server still has a client's settings.
+        if not status.is_server and deployment.contract.servers_in(datacenter):
+            deployment.apis[datacenter].avoid(api.transport)
     for api, status in sorted(zip(apis, statuses), key=lambda pair: bool(pair[1].error)):  # Silent ones come last.
         if not status.leader or status.is_denied:
             deployment.apis[datacenter].avoid(api.transport)
@@ -125,7 +129,8 @@ def ask_agent(deployment: Deployment, datacenter: str, api: Api, election_second
     is_guest = api.login.is_given and status.token is TokenStatus.ACCEPTED  # It needs no right for the agent.
     status.is_denied = agent.status == 403 and not is_guest
     status.is_elsewhere = agent.ok and agent.body["Config"]["Datacenter"].lower() != datacenter.lower()
-    if agent.ok and "raft" in agent.body["Stats"] and not status.is_elsewhere:
+    status.is_server = agent.ok and "raft" in agent.body["Stats"] and not status.is_elsewhere
+    if status.is_server:
         status.security = settings.describe_security(agent.body)
         status.primary = settings.find_primary(agent.body)
         config = settings.flatten_config(agent.body)

@@ -33,6 +33,7 @@ class AgentStatus:
     token: TokenStatus = TokenStatus.UNKNOWN
     is_denied: bool = False  # It needs a token that the run doesn't have.
     is_elsewhere: bool = False  # It is in another datacenter, and forwards requests, as the one at `deploy.api` can.
+    is_server: bool = False  # It runs as a server of this datacenter. Only then are the fields below set.
     security: dict[str, int] = field(default_factory=dict)  # like Host.security
     ca_keys: set[str] = field(default_factory=set)
     ca_expires: str = ""  # when the last certificate of its CA file does
