@@ -125,12 +125,11 @@ internal sealed class ClusterImport(ImportOptions options, CliContext context)
     /// <param name="secrets">Those in the agents' files.</param>
     private LiveObjects CreateReader(ApiReader read, IEnumerable<string> secrets)
     {
-        string?[] own =
-        [
-            ConnectionSettings.ReadToken(context.Variable),
-            context.Variable("CONSUL_HTTP_AUTH")?.Split(':', 2).ElementAtOrDefault(1),
-        ];
+        var password = context.Variable("CONSUL_HTTP_AUTH")?.Split(':', 2).ElementAtOrDefault(1);
+        string?[] own = [ConnectionSettings.ReadToken(context.Variable), password];
         var earlier = File.Exists(options.Output) ? FindingReport.Compile(options.Output, context, lint: false) : null;
+        if (earlier is { Topology: null } && options.Kv.Any())
+            throw new DeployException($"Can't read which keys {options.Output} has.", "Fix it, or delete it.");
         return new LiveObjects(read, NameDirectory())
         {
             EarlierKeys = earlier?.Topology?.KvPairs ?? [],

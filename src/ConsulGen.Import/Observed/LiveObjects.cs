@@ -287,6 +287,7 @@ public sealed partial class LiveObjects(ApiReader read, string? directory)
     private void AddKeys(List<JsonObject> keys, List<string> prefixes, string datacenter, string[] level, string place)
     {
         var earlier = EarlierKeys.Where(pair => pair.Datacenter == datacenter).ToDictionary(pair => pair.Key);
+        HashSet<string> named = [.. earlier.Keys, .. prefixes];
         var newPrefixes = prefixes.FindAll(p => !earlier.Keys.Any(key => key.StartsWith(p, StringComparison.Ordinal)));
         var owned = (
             from key in keys.Select(key => $"{key["Key"]}")
@@ -312,7 +313,7 @@ public sealed partial class LiveObjects(ApiReader read, string? directory)
                 continue;
             }
 
-            var isWanted = earlier.ContainsKey(name) || newPrefixes.Exists(p => name.AsSpan().StartsWith(p));
+            var isWanted = named.Contains(name) || newPrefixes.Exists(p => name.AsSpan().StartsWith(p));
             var isCreatedOnce = earlier.GetValueOrDefault(name) is { IsCreatedOnce: true };
             var text = isCreatedOnce ? earlier[name].Value : Encoding.UTF8.GetString(bytes);
             var hasFile =

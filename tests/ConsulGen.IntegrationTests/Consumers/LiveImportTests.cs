@@ -49,7 +49,7 @@ public sealed class LiveImportTests(ITestOutputHelper log)
     {
         using var agents = new LoopbackAgents(version);
         agents.Start("s1", $"server = true\nbootstrap_expect = 1\n{Acl()}");
-        foreach (var key in (string[])["app/mode", "app/counter", "app/long", "app/job", "app/named", "new/size"])
+        foreach (var key in (string[])["app/mode", "app/counter", "app/long", "app/job", "app/mod", "new/size"])
             agents.Call("s1", "kv/" + key, "live");
         var inventory = agents.Directory.Write(
             "prod.yml",
@@ -60,7 +60,7 @@ public sealed class LiveImportTests(ITestOutputHelper log)
             kv: { app/mode: old, app/counter: { value: first, once: true }, app/long: { value: "a\nb", once: true } }
             """
         );
-        string[] prefixes = ["--kv", "/app/", "--kv", "app/named", "--kv", "new/"];
+        string[] prefixes = ["--kv", "/app/", "--kv", "app/mod", "--kv", "new/"];
 
         var import = Tool.RunIn(ListVariables(agents), ["import", "--api", "-o", inventory, "--force", .. prefixes]);
 
@@ -68,7 +68,13 @@ public sealed class LiveImportTests(ITestOutputHelper log)
         Assert.Equal(0, Tool.Run("build", inventory, "-o", agents.Directory["output"]).ExitCode);
         var keys = JsonNode.Parse(File.ReadAllText(agents.Directory["output/prod/cluster/dc1/kv.json"]))!;
         Assert.Equal("""{"app/counter":"first","app/long":"a\nb"}""", keys["once"]?.ToJsonString());
-        Assert.Equal("""{"app/mode":"live","app/named":"live","new/size":"live"}""", keys["managed"]?.ToJsonString());
+        Assert.Equal("""{"app/mod":"live","app/mode":"live","new/size":"live"}""", keys["managed"]?.ToJsonString());
+
+        File.AppendAllText(inventory, "kv: [\n");
+        var broken = File.ReadAllText(inventory);
+        import = Tool.RunIn(ListVariables(agents), ["import", "--api", "-o", inventory, "--force", .. prefixes]);
+        Assert.Contains("Can't read which keys", import.Error, StringComparison.Ordinal);
+        Assert.Equal(broken, File.ReadAllText(inventory));
     }
 
     private static Dictionary<string, string> ListVariables(LoopbackAgents agents) =>
