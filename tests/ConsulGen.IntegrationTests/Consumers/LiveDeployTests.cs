@@ -45,6 +45,7 @@ public sealed class LiveDeployTests(ITestOutputHelper log)
     public void a_cluster_is_recovered_and_restored(string version) => Run("recover", version);
 
     [LabTheory("script", "dig")]
+    [ConsulSince("1.21.4", "recover-twice")]
     [ConsulSince("1.21.4", "restore")]
     [ConsulSince("1.21.4", "survivors")]
     public void other_disasters_end_well(string version, string scenario) => Run(scenario, version);
