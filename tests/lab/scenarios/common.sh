@@ -74,7 +74,10 @@ eventually() { # COMMAND...: within WITHIN seconds, by default 90
     done
 }
 
-write_key() { [[ $(api web1 "kv/$1" -X PUT -d x) == true ]]; } # KEY
+write_key() { # KEY
+    api web1 status/leader &>/dev/null || : # See findings/consul-first-write-after-server-restart.sh.
+    [[ $(api web1 "kv/$1" -X PUT -d x) == true ]]
+}
 
 has_key() { [[ $(api "$1" "kv/$2?stale") ]]; } # HOST KEY: a server answers from its own data
 

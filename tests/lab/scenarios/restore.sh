@@ -37,8 +37,8 @@ succeeds launch apply --yes
 rotate --drop-previous management.token
 rotate --drop-previous dc1.web1.agent
 succeeds launch apply --yes
-api web1 kv/precious -X DELETE >/dev/null
 write_key bad
+[[ $(api web1 kv/precious -X DELETE) == true ]]
 fails 'add --accept data-lost' launch restore "$backup" --yes
 succeeds answer y launch restore "$backup"
 cat "$output"
