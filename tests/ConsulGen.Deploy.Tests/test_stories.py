@@ -149,6 +149,13 @@ class Deployments(Case):
         self.assertIn("app3", preview)
         self.assertNotIn("autopilot", preview)
 
+    def test_an_unreachable_client_keeps_a_server_that_it_has_no_fence_against(self) -> None:
+        self.story.fail("unmounted", "server1")
+        self.story.fail("disk_lost", "server2")
+        self.succeeds(self.story.recover())
+        self.story.fail("read_only", "web2")
+        self.fails(self.story.deploy(commits.ALL_NEW_SERVERS, prune_all=True), "web2, and would remove the last server")
+
     def test_old_node_ids_are_repaired_after_a_restore(self) -> None:
         self.story.save_backup()
         self.story.fail("disk_lost", "server1")

@@ -320,7 +320,7 @@ def find_tokens_in_use(facts: Facts) -> Iterator[str]:
 def find_stranded_hosts(facts: Facts) -> Iterator[str]:
     """Yields a refusal if the run would remove the last server that an unreachable host knows.
 
-    An unreachable host keeps its old firewall rules, so it needs one of the servers that it knows.
+    An unreachable host keeps its old firewall rules and fences, so it needs one of the servers that both allow.
     """
     if facts.is_limited or OLD_MACHINES in facts.options.accept:
         return
@@ -328,13 +328,18 @@ def find_stranded_hosts(facts: Facts) -> Iterator[str]:
     names = []
     for host in (host for host in facts.scope if host.is_agent and host.key not in facts.reports):
         record = facts.state.find_record(host)
-        known = set(record.servers if record else ())
-        if known & running and known.isdisjoint(list_server_addresses(facts.contract, host.datacenter)):
+        if record is None or not (record.servers or record.fenced):
+            continue
+        staying = set(list_server_addresses(facts.contract, host.datacenter))
+        admitted = set(record.servers) if record.servers else running | staying
+        known = admitted - set(record.fenced)
+        if known & running and known.isdisjoint(staying):
             names.append(host.name)
     if names:
         yield (
-            f"This run can't reach {list_names(names)}, and would remove the last server that the firewall there "
-            f"allows. Make the hosts reachable. To go on anyway, add {facts.options.spell_accept(OLD_MACHINES)}."
+            f"This run can't reach {list_names(names)}, and would remove the last server that the firewall and the "
+            "fences there allow. Make the hosts reachable. To go on anyway, add "
+            f"{facts.options.spell_accept(OLD_MACHINES)}."
         )
 
 
