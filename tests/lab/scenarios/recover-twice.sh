@@ -22,7 +22,15 @@ title 'all come back'
 start server1
 start server2
 eventually has_key server1 earlier
-succeeds launch apply --yes
+
+title 'server3 must stay while an unreachable client has fences against the others'
+unplug web2
+edit 's/server3: { address: 10.0.0.3 }/server4: { address: 10.0.0.4 }/'
+fails "can't reach web2, and would remove the last server" deploy --prune server3
+
+title 'the client is back, and the later recovery counts'
+plug web2
+succeeds launch apply --yes --prune server3
 says 'old data of server1, server2 aside'
 check_promise
-have_keys later server1 server2 server3
+have_keys later server1 server2 server4
