@@ -156,6 +156,22 @@ class Deployments(Case):
         self.story.fail("read_only", "web2")
         self.fails(self.story.deploy(commits.ALL_NEW_SERVERS, prune_all=True), "web2, and would remove the last server")
 
+    def test_a_client_that_still_sends_with_a_removed_gossip_key_joins_again(self) -> None:
+        [data] = self.story.find_machine("web1").data.values()
+        data.keyring.insert(0, "a removed key")
+        self.story.wait(40)
+        self.succeeds(self.story.deploy(), "Restart web1")
+
+    def test_the_preview_expects_old_gossip_keys_on_a_client_with_fences(self) -> None:
+        self.story.fail("off", "server1")
+        self.story.fail("off", "server2")
+        self.succeeds(self.story.recover())
+        self.story.heal()
+        [data] = self.story.find_machine("web1").data.values()
+        data.keyring.insert(0, "a removed key")
+        self.story.wait(40)
+        self.assertIn("Remove old gossip keys", self.story.deploy(asks=True).announced or [])
+
     def test_old_node_ids_are_repaired_after_a_restore(self) -> None:
         self.story.save_backup()
         self.story.fail("disk_lost", "server1")

@@ -21,7 +21,8 @@
 # Options of check and apply:
 #   --restart          restart a running server too, if it needs that: one server at a time
 #   --repair ACTION    reload or restart the service although its files are right
-#   --keyring ACTION   if the agent's keyring lacks the gossip key: keep it, or reset it with a restart
+#   --keyring ACTION   if the agent's keyring lacks the gossip key: keep it, or reset it with a restart.
+#                      primary also resets it if the agent has the key, but encrypts with another
 #   --admit A,B        let these addresses through the firewall until the next run (also for firewall)
 # Options of one subcommand:
 #   --diff             check: show the differences of files

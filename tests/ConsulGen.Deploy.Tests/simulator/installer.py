@@ -222,9 +222,10 @@ class SimulatedMachine(Machine):
 
     def _resets_keyring(self, request: Request, installed: Installation) -> bool:
         data = self.data.get(installed.get("data_dir"))
-        if data is None or not data.keyring or request.options.get("keyring") != "reset":
+        action = request.options.get("keyring", "keep")
+        if data is None or not data.keyring or action == "keep":
             return False
-        return request.wanted.gossip_key not in data.keyring
+        return request.wanted.gossip_key not in (data.keyring[:1] if action == "primary" else data.keyring)
 
     def _run_apply(self, request: Request, unit: Unit | None) -> None:
         action = self._run_check(request, unit)

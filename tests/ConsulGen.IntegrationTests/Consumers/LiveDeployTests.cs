@@ -27,6 +27,7 @@ public sealed class LiveDeployTests(ITestOutputHelper log)
     [ConsulSince("1.7.3", "drift")]
     [ConsulSince("1.7.3", "interrupt")]
     [ConsulSince("1.7.3", "leaving")]
+    [ConsulSince("1.7.3", "missed-key")]
     [ConsulSince("1.7.3", "open")]
     [ConsulSince("1.21.4", "own-tools")]
     [ConsulSince("1.7.3", "refusals")]

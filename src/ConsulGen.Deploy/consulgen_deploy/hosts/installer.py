@@ -36,12 +36,14 @@ class InstallOptions:
     restart: bool = False
     force: bool = False
     resets_keyring: bool = False
+    needs_primary_key: bool = False  # It also resets a keyring that has the gossip key, but encrypts with another.
     repair: Action = Action.NONE
     admit: tuple[str, ...] = ()
     with_initial_token: bool = False  # The archive has the management token.
 
     def to_arguments(self) -> list[str]:
-        arguments = ["--keyring", "reset" if self.resets_keyring else "keep", *format_admit(self.admit)]
+        reset = "primary" if self.needs_primary_key else "reset"
+        arguments = ["--keyring", reset if self.resets_keyring else "keep", *format_admit(self.admit)]
         if self.restart:
             arguments.append("--restart")
         if self.force:

@@ -20,6 +20,7 @@ from ..policy.host_actions import (
     list_management_tokens,
     list_server_addresses,
     list_token_accessors,
+    needs_primary_key,
 )
 from ..policy.trust import find_issuer, list_trusted
 from ..run.deployment import Deployment
@@ -36,7 +37,11 @@ def create_options(
 ) -> InstallOptions:
     options = create_install_options(deployment, host, deployment.old_hosts)
     return replace(
-        options, restart=may_restart, repair=find_repair(deployment, host), with_initial_token=with_initial_token
+        options,
+        restart=may_restart,
+        repair=find_repair(deployment, host),
+        needs_primary_key=needs_primary_key(deployment, host),
+        with_initial_token=with_initial_token,
     )
 
 

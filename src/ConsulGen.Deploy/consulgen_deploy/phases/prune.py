@@ -6,7 +6,7 @@ from functools import partial
 from ..consul import keyring
 from ..objects.table import OBJECT_KINDS
 from ..policy.differences import describe_keyring
-from ..policy.host_actions import covers_keyring
+from ..policy.host_actions import covers_keyring, may_hide_gossip_keys
 from ..policy.leftovers import may_delete_any
 from ..policy.pools import KeyStep, find_last_key_step
 from ..run.deployment import Deployment
@@ -28,8 +28,11 @@ def decide(deployment: Deployment) -> Iterator[Step]:
         if deployment.statuses[datacenter].keyring.error:  # The run may have repaired the cause since.
             yield Step(partial(update_keyring, deployment, datacenter))
         may_remove = find_last_key_step(deployment, datacenter) is KeyStep.REMOVE_OLD
+        title = "Remove old gossip keys"
+        if may_remove and may_hide_gossip_keys(deployment, datacenter):
+            yield Step(partial(update_keyring, deployment, datacenter), afterwards=title)
         if may_remove and describe_keyring(deployment, datacenter):
-            yield Step(partial(remove_gossip_keys, deployment, datacenter), "Remove old gossip keys")
+            yield Step(partial(remove_gossip_keys, deployment, datacenter), title)
 
 
 def remove_gossip_keys(deployment: Deployment, datacenter: str) -> None:

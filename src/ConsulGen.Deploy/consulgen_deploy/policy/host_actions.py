@@ -174,8 +174,27 @@ def lacks_gossip_key(facts: Facts, datacenter: str) -> bool:
     return any(facts.statuses[name].keyring.lacks(facts.gossip_key_of(datacenter)) for name in names)
 
 
+def may_hide_gossip_keys(facts: Facts, datacenter: str) -> bool:
+    """Whether an agent with fences needs a repair. Its keyring may only show once they are lifted."""
+    cluster = facts.contract.cluster_of(datacenter)
+    hosts = [host for host in facts.hosts if host.datacenter in cluster.datacenters and facts.reports[host.key].fenced]
+    return bool(cluster.gossip_key) and any(find_repair(facts, host) is Action.RESTART for host in hosts)
+
+
 def has_recorded_other_key(facts: Facts, datacenter: str) -> bool:
     return facts.state[facts.contract.primary_of(datacenter)].gossip_key not in ("", fingerprint_key(facts, datacenter))
+
+
+def needs_primary_key(facts: Facts, host: Host) -> bool:
+    """Whether the host starts anyway, in a cluster that encrypts with the bundle's gossip key.
+
+    If it was away when the others switched, it may have that key, and still send with one that they have removed.
+    """
+    primary = facts.contract.primary_of(host.datacenter)
+    if primary not in facts.statuses or find_action(facts, host) not in (Action.START, Action.RESTART):
+        return False
+    is_only_key = facts.statuses[primary].keyring.keys == {facts.gossip_key_of(primary)}
+    return is_only_key or facts.state[primary].gossip_key == fingerprint_key(facts, primary)
 
 
 def create_install_options(facts: Facts, host: Host, admitted: Iterable[HostRecord]) -> InstallOptions:
