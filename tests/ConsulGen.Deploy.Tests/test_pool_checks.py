@@ -62,6 +62,7 @@ REASONS = {
     "It can't know this without SSH, and docs/pools.md says so.": """
         list_expired_servers list_certificates find_free_bytes report_replicas""",
     "It can't know from which inventory a machine is, if no run has recorded its files.": "find_unknown_inventory",
+    "A pool's machine has no fences.": "may_hide_gossip_keys",
 }
 
 
