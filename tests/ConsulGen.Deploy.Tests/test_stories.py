@@ -162,6 +162,14 @@ class Deployments(Case):
         self.story.wait(40)
         self.succeeds(self.story.deploy(), "Restart web1")
 
+    def test_a_limited_run_keeps_the_gossip_key_of_a_killed_rotation(self) -> None:
+        for name in ("server1", "server2", "server3", "web1", "web2"):
+            [data] = self.story.find_machine(name).data.values()
+            data.keyring.insert(0, "a newer key")
+        [data] = self.story.fail("stopped", "web1").data.values()
+        self.succeeds(self.story.deploy(limit={"web1"}), "Start web1")
+        self.assertEqual("a newer key", data.keyring[0])
+
     def test_the_preview_expects_old_gossip_keys_on_a_client_with_fences(self) -> None:
         self.story.fail("off", "server1")
         self.story.fail("off", "server2")

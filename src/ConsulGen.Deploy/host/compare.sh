@@ -163,7 +163,7 @@ compare_keyring() {
     local stored key=${conf[gossip_key]-}
     if [[ ${conf[gossip_secret]-} ]]; then key=${secrets[${conf[gossip_secret]}]}; fi
     read_text "$root${old_data_dir:-/nonexistent}/serf/local.keyring" stored
-    if [[ ${option[keyring]-} == primary ]]; then
+    if [[ ${option[keyring]-} == switch ]]; then
         stored=${stored%%,*} # The agent encrypts with its first key.
         option[keyring]=reset
     fi

@@ -22,7 +22,7 @@
 #   --restart          restart a running server too, if it needs that: one server at a time
 #   --repair ACTION    reload or restart the service although its files are right
 #   --keyring ACTION   if the agent's keyring lacks the gossip key: keep it, or reset it with a restart.
-#                      primary also resets it if the agent has the key, but encrypts with another
+#                      switch also resets it if the agent has the key, but encrypts with another
 #   --admit A,B        let these addresses through the firewall until the next run (also for firewall)
 # Options of one subcommand:
 #   --diff             check: show the differences of files

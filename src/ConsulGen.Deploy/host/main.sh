@@ -348,7 +348,7 @@ parse_arguments() {
         fi
     done
     [[ ${option[repair]-reload} == @(reload|restart) ]] || fail '--repair needs reload or restart' 2
-    [[ ${option[keyring]-keep} == @(keep|reset|primary) ]] || fail '--keyring needs keep, reset or primary' 2
+    [[ ${option[keyring]-keep} == @(keep|reset|switch) ]] || fail '--keyring needs keep, reset or switch' 2
     if [[ ($subcommand == admit || ${option[admit]+given}) && ${option[admit]-} != +([0-9a-fA-F:.,/]) ]]; then
         fail 'name the IP addresses to admit, such as 10.0.0.1,10.0.0.2' 2
     fi

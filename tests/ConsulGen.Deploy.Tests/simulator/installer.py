@@ -225,7 +225,7 @@ class SimulatedMachine(Machine):
         action = request.options.get("keyring", "keep")
         if data is None or not data.keyring or action == "keep":
             return False
-        return request.wanted.gossip_key not in (data.keyring[:1] if action == "primary" else data.keyring)
+        return request.wanted.gossip_key not in (data.keyring[:1] if action == "switch" else data.keyring)
 
     def _run_apply(self, request: Request, unit: Unit | None) -> None:
         action = self._run_check(request, unit)

@@ -29,21 +29,27 @@ class Action(enum.Enum):
     START = "start"
 
 
+class KeyringAction(enum.Enum):
+    """What install.sh does with an agent's keyring. A reset needs a restart."""
+
+    KEEP = "keep"
+    RESET = "reset"  # if it lacks the gossip key
+    SWITCH = "switch"  # also resets it if it has the key, but the agent encrypts with another
+
+
 @dataclass(frozen=True)
 class InstallOptions:
     """The options of `install.sh check`, `apply` and `firewall`. Its --help explains them."""
 
     restart: bool = False
     force: bool = False
-    resets_keyring: bool = False
-    needs_primary_key: bool = False  # It also resets a keyring that has the gossip key, but encrypts with another.
+    keyring: KeyringAction = KeyringAction.KEEP
     repair: Action = Action.NONE
     admit: tuple[str, ...] = ()
     with_initial_token: bool = False  # The archive has the management token.
 
     def to_arguments(self) -> list[str]:
-        reset = "primary" if self.needs_primary_key else "reset"
-        arguments = ["--keyring", reset if self.resets_keyring else "keep", *format_admit(self.admit)]
+        arguments = ["--keyring", self.keyring.value, *format_admit(self.admit)]
         if self.restart:
             arguments.append("--restart")
         if self.force:

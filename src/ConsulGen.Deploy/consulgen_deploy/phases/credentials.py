@@ -96,6 +96,7 @@ def install_gossip_key(deployment: Deployment, datacenter: str, last_step: KeySt
     else:
         deployment.retry("all members to use the gossip key", lambda: keyring.use_key(api, key))
         deployment.state[datacenter].gossip_key = fingerprint_key(deployment, datacenter)
+        deployment.progress.switched_keyrings.add(datacenter)
     if status.keyring.lacks(key):
         deployment.show_consul_change(datacenter, "installed the new gossip key")
     status.keyring = keyring.Keyring(status.keyring.keys | {key})

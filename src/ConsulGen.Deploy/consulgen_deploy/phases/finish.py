@@ -4,7 +4,7 @@ from collections.abc import Iterator
 from dataclasses import replace
 from functools import partial
 
-from ..hosts.installer import Action, Report
+from ..hosts.installer import Action, KeyringAction, Report
 from ..model.contract import Host, name_hosts
 from ..model.errors import DeployError, count, list_names
 from ..model.state import HostRecord
@@ -74,7 +74,8 @@ def finish_servers(deployment: Deployment, servers: list[Host]) -> None:
     """Removes the file with the management token, loads the final firewall rules, and saves a backup."""
 
     def finish(host: Host) -> Report:
-        options = replace(create_install_options(deployment, host, list_unpruned(deployment)), resets_keyring=False)
+        options = create_install_options(deployment, host, list_unpruned(deployment))
+        options = replace(options, keyring=KeyringAction.KEEP)
         if host.key in deployment.progress.with_initial_token:
             # The reload registers its services at once, now that their tokens exist.
             options = replace(options, repair=Action.RELOAD)

@@ -6,7 +6,7 @@ from collections.abc import Mapping
 from dataclasses import replace
 
 from ..consul.api import call
-from ..hosts.installer import Action, InstallOptions, Report
+from ..hosts.installer import Action, InstallOptions, KeyringAction, Report
 from ..model.clock import format_utc_now
 from ..model.contract import Host, group_by_datacenter
 from ..model.errors import ApiError, DeployError, Problem, ProblemKind, Unreachable
@@ -20,7 +20,7 @@ from ..policy.host_actions import (
     list_management_tokens,
     list_server_addresses,
     list_token_accessors,
-    needs_primary_key,
+    needs_key_switch,
 )
 from ..policy.trust import find_issuer, list_trusted
 from ..run.deployment import Deployment
@@ -36,12 +36,10 @@ def create_options(
     deployment: Deployment, host: Host, may_restart: bool, with_initial_token: bool = False
 ) -> InstallOptions:
     options = create_install_options(deployment, host, deployment.old_hosts)
+    if options.keyring is KeyringAction.RESET and needs_key_switch(deployment, host):
+        options = replace(options, keyring=KeyringAction.SWITCH)
     return replace(
-        options,
-        restart=may_restart,
-        repair=find_repair(deployment, host),
-        needs_primary_key=needs_primary_key(deployment, host),
-        with_initial_token=with_initial_token,
+        options, restart=may_restart, repair=find_repair(deployment, host), with_initial_token=with_initial_token
     )
 
 

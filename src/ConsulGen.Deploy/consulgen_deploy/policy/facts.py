@@ -37,6 +37,7 @@ class Progress:
     consul_changes: int = 0
     restored_apps: list[App] = field(default_factory=list)  # those that get older data
     repaired: set[str] = field(default_factory=set)  # datacenters that had no leader, and have one now
+    switched_keyrings: set[str] = field(default_factory=set)  # primaries whose members were told to use the gossip key
     revoked_tokens: list[str] = field(default_factory=list)  # their names
     snapshots: dict[str, str] = field(default_factory=dict)  # "PATH on HOST", by datacenter
     saved_values: set[tuple[str, str, str]] = field(default_factory=set)  # see phases/objects.py

@@ -7,7 +7,7 @@ from collections.abc import Iterable
 
 from ..consul.members import describe_membership
 from ..consul.raft import find_ip, find_peer
-from ..hosts.installer import Action, InstallOptions
+from ..hosts.installer import Action, InstallOptions, KeyringAction
 from ..model.contract import Contract, Host, fingerprint
 from ..model.state import HostRecord, abbreviate_accessor, identify
 from ..objects.acl import derive_accessor
@@ -185,16 +185,17 @@ def has_recorded_other_key(facts: Facts, datacenter: str) -> bool:
     return facts.state[facts.contract.primary_of(datacenter)].gossip_key not in ("", fingerprint_key(facts, datacenter))
 
 
-def needs_primary_key(facts: Facts, host: Host) -> bool:
+def needs_key_switch(facts: Facts, host: Host) -> bool:
     """Whether the host starts anyway, in a cluster that encrypts with the bundle's gossip key.
 
     If it was away when the others switched, it may have that key, and still send with one that they have removed.
+    The key in the state proves nothing: a rotation can have been killed before it was recorded.
     """
     primary = facts.contract.primary_of(host.datacenter)
     if primary not in facts.statuses or find_action(facts, host) not in (Action.START, Action.RESTART):
         return False
     is_only_key = facts.statuses[primary].keyring.keys == {facts.gossip_key_of(primary)}
-    return is_only_key or facts.state[primary].gossip_key == fingerprint_key(facts, primary)
+    return is_only_key or primary in facts.progress.switched_keyrings
 
 
 def create_install_options(facts: Facts, host: Host, admitted: Iterable[HostRecord]) -> InstallOptions:
@@ -205,7 +206,7 @@ def create_install_options(facts: Facts, host: Host, admitted: Iterable[HostReco
     return InstallOptions(
         force="ca-changed" in facts.options.accept,
         # Until the keyring is rotated, it lacks the new key on every host. That is no reason for a restart.
-        resets_keyring=not lacks_gossip_key(facts, host.datacenter),
+        keyring=KeyringAction.KEEP if lacks_gossip_key(facts, host.datacenter) else KeyringAction.RESET,
         admit=list_admitted(facts, host, admitted),
     )
 
