@@ -180,6 +180,16 @@ class Deployments(Case):
         self.story.wait(40)
         self.assertIn("Remove old gossip keys", self.story.deploy(asks=True).announced or [])
 
+    def test_the_preview_of_an_empty_start_has_the_removal_of_old_servers(self) -> None:
+        for name in ("server1", "server2", "server3"):
+            self.story.fail("unmounted", name)
+        self.story.world.datacenters["dc1"].may_lose_data = True
+        outcomes = self.story.deploy(
+            commits.REPLACED_SERVER, new_cluster=True, prune_all=True, accept={"data-lost"}, asks=True
+        )
+        self.succeeds(outcomes, "server1: removed")
+        self.assertIn("Remove server1", outcomes.announced or [])
+
     def test_old_node_ids_are_repaired_after_a_restore(self) -> None:
         self.story.save_backup()
         self.story.fail("disk_lost", "server1")

@@ -1,7 +1,7 @@
 """Adds, restarts and removes the servers of a datacenter that has a leader, one at a time.
 
 A server restarts if `install.sh check` has reported that its new files need that, or if it doesn't work as its files
-say. After one snapshot, `decide` orders the servers by Rank. For each, `change_server` does this:
+say. After one snapshot, the servers are ordered by Rank. For each, `change_server` does this:
 
 1. The other servers must replicate a new write, and be a quorum of those that should vote (quorum.py).
 2. A leader hands over its leadership.
@@ -33,6 +33,7 @@ from ..policy.host_actions import (
     needs_own_step,
     stays_up,
 )
+from ..policy.leaderless import is_new_datacenter
 from ..policy.leftovers import list_replaced, may_remove
 from ..run.deployment import Deployment
 from .catalog import decide_repairs
@@ -62,21 +63,30 @@ class Rank(enum.IntEnum):
 
 def decide_primaries(deployment: Deployment) -> Iterator[Step]:
     for datacenter in deployment.datacenters:
-        if deployment.contract.is_primary(datacenter) and datacenter in deployment.statuses:
+        if deployment.contract.is_primary(datacenter):
             yield from decide(deployment, datacenter)
 
 
 def decide_secondaries(deployment: Deployment) -> Iterator[Step]:
     for datacenter in deployment.datacenters:
-        if not deployment.contract.is_primary(datacenter) and datacenter in deployment.statuses:
+        if not deployment.contract.is_primary(datacenter):
             yield from decide(deployment, datacenter)
 
 
 def decide(deployment: Deployment, datacenter: str) -> Iterator[Step]:
     if deployment.contract.is_external:
         return
-    changing = [host for host in deployment.contract.servers_in(datacenter) if needs_own_step(deployment, host)]
     old = [r for r in deployment.old_hosts if r.datacenter == datacenter and r.is_server and may_remove(deployment, r)]
+    if datacenter in deployment.statuses:
+        yield from decide_with_leader(deployment, datacenter, old)
+    elif old and is_new_datacenter(deployment, datacenter):  # in the preview of an empty start
+        yield decide_snapshot(deployment, datacenter)
+        for record in old:
+            yield from decide_removal(deployment, [record])
+
+
+def decide_with_leader(deployment: Deployment, datacenter: str, old: list[HostRecord]) -> Iterator[Step]:
+    changing = [host for host in deployment.contract.servers_in(datacenter) if needs_own_step(deployment, host)]
     dead = [record for record in old if is_dispensable(deployment, record)]
     replaced = {host: [r for r in list_replaced(deployment, host) if r not in dead] for host in changing}
     changing.sort(key=lambda host: find_rank(deployment, host, replaced[host]))
