@@ -167,6 +167,15 @@ class Failures(Case):
         self.fails(outcomes, "can't write to its disk")
         self.assertNotIn("SIGKILL", outcomes.text)
 
+    def test_commands_say_that_the_only_survivor_of_a_recovery_hangs(self) -> None:
+        self.story.fail("unmounted", "server1")
+        self.story.fail("unmounted", "server2")
+        self.succeeds(self.story.recover())
+        self.story.fail("hung", "server3")
+        for command in ("deploy", "status", "restart", "exec", "restore", "destroy"):
+            with self.subTest(command):
+                self.fails(self.story.deploy(command=command), "can't write to its disk")
+
     def test_a_start_that_fails_stops_the_run_with_its_cause(self) -> None:
         self.story.fail("start_fails", "web1")
         outcomes = self.story.deploy(commits.RESTART)

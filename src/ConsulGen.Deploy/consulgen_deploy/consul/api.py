@@ -92,6 +92,9 @@ class Api:
 
     @property
     def transport(self) -> Transport:
+        """Raises ApiError if all were removed."""
+        if not self._transports:
+            raise ApiError("No reachable server is still a part of the cluster")
         return self._transports[0]
 
     def add(self, transport: Transport) -> None:
@@ -108,7 +111,7 @@ class Api:
         self._transports.sort(key=lambda other: other is transport)
 
     def send(self, *requests: Request) -> list[Response]:
-        """Sends the requests in one round trip. Raises ApiError only if the agent's machine is unreachable."""
+        """Sends the requests in one round trip. Raises ApiError only if it reaches no agent's machine."""
         if not requests:
             return []
         transport = self.transport

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import contextlib
 from collections.abc import Callable
 
 from ..consul.api import Api, Transport
@@ -10,7 +11,7 @@ from ..hosts.client_tokens import ClientTokens
 from ..hosts.direct import DirectTransport, read_operator_token
 from ..hosts.relay_client import Inspection, Relay, WrongMachine
 from ..model.contract import Host, name_hosts
-from ..model.errors import CantWrite, DeployError, Problem, ProblemKind, Unreachable, list_names
+from ..model.errors import ApiError, CantWrite, DeployError, Problem, ProblemKind, Unreachable, list_names
 from ..model.state import HostRecord
 from ..policy.identity import require_own_state
 from ..policy.leaderless import describe_stuck_leader
@@ -143,9 +144,11 @@ def require_servers(deployment: Deployment, datacenter: str) -> None:
     missing = [host for host in servers if host.key in deployment.unreachable]
     causes = [Problem(f"{deployment.unreachable[host.key]}.", subject=host.key) for host in missing]
     others = describe_other_datacenters(deployment)
-    for host in missing if datacenter in deployment.apis else []:
-        if host.key in deployment.bad_disks and host.raft and host.raft == find_leader(deployment.apis[datacenter]):
-            others.append(describe_stuck_leader(host.name, datacenter))
+    with_bad_disk = [host for host in missing if host.key in deployment.bad_disks and host.raft]
+    if with_bad_disk and datacenter in deployment.apis:
+        with contextlib.suppress(ApiError):  # The causes matter more than this advice.
+            leader = find_leader(deployment.apis[datacenter])
+            others += [describe_stuck_leader(host.name, datacenter) for host in with_bad_disk if host.raft == leader]
     counting = [host for host in servers if not deployment.state.is_lost(host)]
     if missing and len(missing) == len(servers):
         raise DeployError(
