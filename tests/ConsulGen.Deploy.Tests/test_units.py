@@ -205,7 +205,7 @@ class LargeState(unittest.TestCase):
         run = Deployment(story.load(commits.BASE), Options(secrets=str(FIXTURES / "secrets0")), environment)
         api = run.api_of(run.contract.hosts["dc1/server1"])
         store = KvStore(api, "large", "key", run.lock, Options())
-        store.lock("server1")
+        store.lock()
         part = state["dc1"].encode()
         store.save({"dc1": part})
         self.assertGreater(len(part["data"]), 2 * CHUNK_LENGTH)
@@ -215,7 +215,7 @@ class LargeState(unittest.TestCase):
         store.unlock()
 
         unsigned = KvStore(api, "unsigned", "", run.lock, Options())
-        unsigned.lock("server1")
+        unsigned.lock()
         unsigned.save({"dc1": DatacenterState().encode()})
         with self.assertRaisesRegex(errors.DeployError, "has no signature.*accept=unsigned-state"):
             KvStore(api, "unsigned", "key", run.lock, Options()).load(unsigned.read_head())
@@ -223,6 +223,16 @@ class LargeState(unittest.TestCase):
         self.assertIn("dc1", KvStore(api, "unsigned", "key", run.lock, accepting).load(unsigned.read_head()))
         with self.assertRaisesRegex(errors.DeployError, "wasn't written by ConsulGen"):
             KvStore(api, "large", "another key", run.lock, accepting).load(store.read_head())
+
+
+class KvLock(unittest.TestCase):
+    def test_its_session_belongs_to_the_leader(self) -> None:
+        servers = [{"Node": "dead", "Address": "fd00::1"}, {"Node": "leader", "Address": "fd00::2"}]
+        api = mock.Mock()
+        api.read.side_effect = [["[fd00::2]:8300", servers], [{"ID": "a session"}], [True]]
+        KvStore(api, "prod", "", mock.Mock(), Options()).lock()
+        [creation] = api.read.call_args_list[1].args
+        self.assertEqual("leader", creation.body["Node"])
 
 
 class Members(unittest.TestCase):

@@ -20,6 +20,8 @@ has_voters() { [[ $(api server2 operator/raft/configuration | grep -o '"Voter":t
 
 is_passing() { [[ $(api server1 "health/checks/$1" | grep -o '"Status":"passing"' | wc -l) == 2 ]]; } # SERVICE
 
+leader_has_session() { [[ $(api server1 "session/node/$(leader web1)") == *consulgen* ]]; }
+
 copy_programs
 version=$(sed -n 's/^version=//p' hosts/dc1/server1/install.conf)
 PATH=$HOME/consul/$version:$PATH
@@ -82,6 +84,16 @@ succeeds consulgen exec prod.yml --token management -- consul snapshot save a.sn
 write_key after
 succeeds consulgen restore prod.yml a.snap --yes --accept data-lost
 eventually have_keys before server1 server2 server3
+
+title "the lock's session is on the leader, because a dead server would take it along"
+if [[ $(leader web1) == server1 ]]; then api server1 operator/raft/transfer-leader -X POST >/dev/null; fi
+eventually consulgen status prod.yml
+edit '/^gossip:/i config_entries: [{ kind: service-defaults, name: db, protocol: tcp }]'
+{
+    eventually leader_has_session
+    echo y
+} | succeeds script --quiet --return --command 'consulgen apply prod.yml' /dev/null
+api server1 config/service-defaults/db >/dev/null
 
 title 'a removed client keeps its token while it runs'
 edit '/web2:/d'

@@ -82,7 +82,7 @@ def read_state(deployment: Deployment, datacenter: str) -> None:
     if not servers and deployment.contract.is_primary(datacenter):
         if datacenter not in deployment.apis or not any(agent.leader for agent in ask_agents(deployment, datacenter)):
             raise DeployError(f"The history is in the KV store of {datacenter}, and no agent there reports a leader.")
-        read_kv_state(deployment, datacenter, "")  # It takes no lock, so it needs no server.
+        read_kv_state(deployment, datacenter)
 
 
 def format_run(run: RunRecord) -> list[str]:

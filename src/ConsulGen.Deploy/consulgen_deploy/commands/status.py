@@ -216,7 +216,7 @@ def describe_raft(deployment: Deployment, datacenter: str) -> Json:
             f"The token can't see the voters of {datacenter}. That requires `operator` permissions."
         )
         if deployment.contract.is_primary(datacenter):
-            read_kv_state(deployment, datacenter, "")
+            read_kv_state(deployment, datacenter)
         return {"leader": api.read(call("GET", path), call("GET", "status/leader"))[1]}
     try:
         api.read(call("GET", path))
@@ -224,7 +224,7 @@ def describe_raft(deployment: Deployment, datacenter: str) -> Json:
         raise ApiError(f"No leader of {datacenter} answers a consistent read. {error}") from None
     peers = read_peers(deployment.apis[datacenter])
     if deployment.contract.is_primary(datacenter):
-        read_kv_state(deployment, datacenter, peers[0].node)
+        read_kv_state(deployment, datacenter)
     stalled = find_stalled_servers(deployment, datacenter, peers)
     if stalled:
         names = list_names(sorted(stalled))

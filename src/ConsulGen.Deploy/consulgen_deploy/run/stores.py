@@ -8,7 +8,7 @@ from collections.abc import Callable
 from typing import Any, Protocol
 
 from ..consul.api import Api, call
-from ..consul.raft import compute_quorum
+from ..consul.raft import compute_quorum, find_ip
 from ..hosts.machines import Machines
 from ..hosts.relay import parse_parts
 from ..hosts.relay_client import Lock, Locked, LockLost, Relay
@@ -160,14 +160,17 @@ class KvStore:
         if head != self._head and head.get("run") != self._lock.run_id:
             self._lock.lose(f"Another run has changed {self._prefix}/state in the KV store")
 
-    def lock(self, node: str) -> None:
-        """Takes the lock with a session.
+    def lock(self) -> None:
+        """Takes the lock with a session. Raises Locked.
 
-        `node` is a server, or empty if the run knows none. A session ends when its node leaves. Raises Locked.
+        A session ends when its node leaves the catalog, as a dead server soon does. So its node is the leader. By
+        default it is the asked agent, which can be in another datacenter.
         """
-        if not node:  # Consul would take the asked agent, which can be in another datacenter.
-            [servers] = self._api.read(call("GET", "catalog/service/consul", fields=("Node",)))
-            node = servers[0]["Node"] if servers else ""
+        leader, servers = self._api.read(
+            call("GET", "status/leader"), call("GET", "catalog/service/consul", fields=("Node", "Address"))
+        )
+        servers = sorted(servers or [], key=lambda server: server["Address"] != find_ip(leader or ""))
+        node: str = servers[0]["Node"] if servers else ""
         body = {"Name": "consulgen", "Node": node, "Checks": [], "TTL": f"{LOCK_SECONDS}s", "LockDelay": "1ms"}
         body = {key: value for key, value in body.items() if value != ""}
         [session] = self._api.read(call("PUT", "session/create", body={**body, "Behavior": "delete"}))
