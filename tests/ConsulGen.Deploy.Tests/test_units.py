@@ -227,9 +227,12 @@ class LargeState(unittest.TestCase):
 
 class KvLock(unittest.TestCase):
     def test_its_session_belongs_to_the_leader(self) -> None:
-        servers = [{"Node": "dead", "Address": "fd00::1"}, {"Node": "leader", "Address": "fd00::2"}]
+        servers = [
+            {"Node": "dead", "Address": "fd00::1", "TaggedAddresses": None},
+            {"Node": "leader", "Address": "192.0.2.2", "TaggedAddresses": {"lan": "fd00::2"}},
+        ]
         api = mock.Mock()
-        api.read.side_effect = [["[fd00::2]:8300", servers], [{"ID": "a session"}], [True]]
+        api.read.side_effect = [[servers, "[fd00::2]:8300"], [{"ID": "a session"}], [True]]
         KvStore(api, "prod", "", mock.Mock(), Options()).lock()
         [creation] = api.read.call_args_list[1].args
         self.assertEqual("leader", creation.body["Node"])

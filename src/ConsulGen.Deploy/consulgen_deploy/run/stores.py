@@ -166,10 +166,11 @@ class KvStore:
         A session ends when its node leaves the catalog, as a dead server soon does. So its node is the leader. By
         default it is the asked agent, which can be in another datacenter.
         """
-        leader, servers = self._api.read(
-            call("GET", "status/leader"), call("GET", "catalog/service/consul", fields=("Node", "Address"))
+        servers, leader = self._api.read(
+            call("GET", "catalog/service/consul", fields=("Node", "Address", "TaggedAddresses")),
+            call("GET", "status/leader"),
         )
-        servers = sorted(servers or [], key=lambda server: server["Address"] != find_ip(leader or ""))
+        servers = sorted(servers or [], key=lambda server: find_lan_address(server) != find_ip(leader or ""))
         node: str = servers[0]["Node"] if servers else ""
         body = {"Name": "consulgen", "Node": node, "Checks": [], "TTL": f"{LOCK_SECONDS}s", "LockDelay": "1ms"}
         body = {key: value for key, value in body.items() if value != ""}
@@ -187,6 +188,11 @@ class KvStore:
     def unlock(self) -> None:
         if self._session:
             self._api.read(call("PUT", "session/destroy/{}", self._session))
+
+
+def find_lan_address(node: dict[str, Any]) -> str:
+    """Returns it also with `translate_wan_addrs`, where an agent of another datacenter replaces `Address`."""
+    return str((node["TaggedAddresses"] or {}).get("lan", node["Address"]))
 
 
 def is_copy(head: dict[str, Any]) -> bool:
