@@ -340,6 +340,25 @@ class LostPrimary(Federation):
         accepted = {**self.PROMOTE, "accept": {"primary-datacenter-changed", "data-lost"}}
         self.succeeds(self.story.deploy(commits.PROMOTED, **accepted))
 
+    def test_a_promotion_keeps_objects_whose_only_record_is_lost(self) -> None:
+        self.succeeds(self.story.deploy(REPLACED_SERVER, datacenter={"dc1"}, prune_all=True))
+        self.story.wait(10)
+        self.story.lose_primary(DC1, "disk_lost")
+        outcomes = self.story.deploy(commits.PROMOTED, **self.PROMOTE)
+        self.succeeds(outcomes)
+        self.assertRegex(outcomes.text, r"These tokens stay valid.* needs: [\da-f-]+ \(dc1.server4.agent\)\.")
+        self.assertTrue(self.has_token("dc2", "dc1.server4"))
+        self.assertFalse(self.story.find_machine("far1").admits(self.story.find_machine("server4").address))
+
+    def test_a_promotion_deletes_an_entry_whose_deletion_the_secondary_has_missed(self) -> None:
+        self.succeeds(self.story.deploy(OTHER_ENTRIES, prune_all=True))
+        self.story.cut_off(DC1)
+        self.succeeds(self.story.deploy(BASE, datacenter={"dc1"}, prune_all=True, accept={"unknown-use"}))
+        self.story.lose_primary(DC1, "stopped")
+        outcomes = self.story.deploy(commits.PROMOTED, **self.PROMOTE)
+        self.succeeds(outcomes, "dc2: deleted entry service-defaults/db")
+        self.assertNotIn("stay valid", outcomes.text)
+
     def test_a_promotion_also_rotates_the_management_token(self) -> None:
         self.succeeds(self.story.deploy(ONE_MORE_CLIENT, generation=1))
         self.story.lose_primary(DC1, "off")

@@ -62,6 +62,7 @@ class Story:
         self.snapshot: Store | None = None
         self.sources: set[str] = set()  # of all inventories that a run has tried
         self.before_restart: list[Agent] = []  # the processes from before the first try of a restart
+        self.unshared: set[str] = set()  # hosts and objects that only the state on the servers of dc1 knows
         self.failed: set[SimulatedMachine] = set()  # that ever had a fault
 
     def load(self, variant: Variant) -> Bundle:
@@ -114,7 +115,12 @@ class Story:
         installed = {machine for machine in self.world.machines.values() if machine.units}
         rebooting = {machine for machine in installed if machine.boots_at is not None}
         working = self.world.list_working_agents(reach_leader=True)
+        before = self._list_hosts_and_objects()
         outcomes = self.world.run(bundle, options, limit, killed_after, during_question=during_question)
+        if options.datacenter == {"dc1"}:
+            self.unshared |= self._list_hosts_and_objects() - before
+        elif self.unshared and self._is_state_shared():
+            self.unshared.clear()
         self.log.append(outcomes.text)
         self._note_abandoned(installed, rebooting, outcomes)
         if options.is_check or options.command not in ("deploy", "restore"):
@@ -130,6 +136,18 @@ class Story:
             left_out = re.search(r"This run skipped (.*?)\.", outcomes.text)
             self._check_success(bundle, options, generation, limit, set(left_out[1].split(", ")) if left_out else set())
         return outcomes
+
+    def _list_hosts_and_objects(self) -> set[str]:
+        """The keys of the installed hosts, and of the global objects in dc1."""
+        hosts = {unit.installed.host.key for machine in self.world.machines.values() for unit in machine.units.values()}
+        log = self.world.datacenters["dc1"].log if "dc1" in self.world.datacenters else None
+        return hosts.union(log.store.entries, log.store.objects, log.store.tokens) if log else hosts
+
+    def _is_state_shared(self) -> bool:
+        """Whether a server of dc2 has the newest record of dc1."""
+        serials = {one: one.state.get("dc1", {}).get("serial", 0) for one in self.world.machines.values()}
+        servers = self.world.datacenters["dc2"].servers if "dc2" in self.world.datacenters else []
+        return any(serials[server.machine] == max(serials.values()) for server in servers)
 
     def create_options(self, variant: Variant, generation: int, values: dict[str, Any]) -> Options:
         """As the planner does, the operator approves each change that isn't blocked."""
@@ -325,6 +343,8 @@ class Story:
         """What all secondaries have must survive a promotion."""
         for name in servers:
             self.fail(fault, name)
+        if fault in ("off", "disk_lost"):
+            self.world.unrecorded |= self.unshared
         stores = [one.log.store for name, one in self.world.datacenters.items() if name != "dc1" and one.log]
         common = set.intersection(*(set(store.objects) for store in stores))
         self.world.kept_objects = {key for key in common if key.startswith(HAND_MADE)}

@@ -80,7 +80,7 @@ def list_differences(
         for unit in machine.units.values():
             host = unit.installed.host
             is_checked = limit is None and machine not in ignored and host.datacenter not in omitted
-            if is_checked and (host.key, host.identity) not in wanted:
+            if is_checked and (host.key, host.identity) not in wanted and host.key not in world.unrecorded:
                 yield f"{host.name} is still installed"
 
 
@@ -132,7 +132,7 @@ def compare_cluster(
                 yield f"{name} has the voters {sorted(voters)}"
         entries = read_entries(bundle, cluster.primary_datacenter if name in cluster.secondaries else name)
         stored = datacenter.log.store.entries if datacenter.log else {}
-        stored = {key: entry for key, entry in stored.items() if key in entries or not isinstance(entry, Foreign)}
+        stored = {key: entry for key, entry in stored.items() if key in entries or is_managed(world, key, entry)}
         if datacenter.log is None or stored != entries:
             yield f"{name} has other entries"
             continue
@@ -146,13 +146,20 @@ def compare_cluster(
         queries = bundle.read_json(f"cluster/{name}/queries.json").values()
         if any(services.get(query["Name"]) != query["Service"] for query in queries):
             yield f"{name} has other prepared queries"
-        yield from (f"{name}: {text}" for text in compare_acl(bundle, cluster, secrets, store, omitted))
+        yield from (f"{name}: {text}" for text in compare_acl(world, bundle, cluster, secrets, store, omitted))
         primary = world.datacenters[cluster.primary_datacenter].log
         if leader and primary and (store.mesh_root != primary.store.mesh_root or not datacenter.can_sign()):
             yield f"{name} doesn't sign with the mesh CA of the primary"
 
 
-def compare_acl(bundle: Bundle, cluster: Cluster, secrets: Secrets, store: Store, omitted: Set[str]) -> Iterator[str]:
+def is_managed(world: World, key: str, item: object) -> bool:
+    """A run deletes only what a record says that it has made."""
+    return not isinstance(item, Foreign) and key not in world.unrecorded
+
+
+def compare_acl(
+    world: World, bundle: Bundle, cluster: Cluster, secrets: Secrets, store: Store, omitted: Set[str]
+) -> Iterator[str]:
     acl = bundle.read_acl(cluster)
     if not acl:
         return
@@ -163,6 +170,8 @@ def compare_acl(bundle: Bundle, cluster: Cluster, secrets: Secrets, store: Store
         token["SecretID"]: token["Description"] for token in store.tokens.values() if not isinstance(token, Foreign)
     }
     allowed |= {secret for secret, name in found.items() if name.partition(".")[0] in omitted}
+    unrecorded = [token for key, token in store.tokens.items() if key in world.unrecorded]
+    allowed |= {token["SecretID"] for token in unrecorded if not token["Description"].startswith("management")}
     if not wanted <= set(found):
         yield "tokens are missing"
     if set(found) - allowed:
@@ -171,7 +180,7 @@ def compare_acl(bundle: Bundle, cluster: Cluster, secrets: Secrets, store: Store
     keys = [
         key
         for key in keys
-        if not isinstance(store.objects[key], Foreign) or store.objects[key]["Name"] in acl["policies"]
+        if is_managed(world, key, store.objects[key]) or store.objects[key]["Name"] in acl["policies"]
     ]
     if {store.objects[key]["Name"] for key in keys} != set(acl["policies"]):
         yield "the cluster has other policies"

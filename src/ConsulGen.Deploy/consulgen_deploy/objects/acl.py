@@ -77,6 +77,17 @@ class AclObjects(ObjectKind):
             if not find_id(stored).startswith(BUILT_IN) and find_id(stored) != own
         }
 
+    def list_unrecorded_tokens(self, scope: Scope) -> list[str]:
+        """Returns "ACCESSOR (NAME)" for each global token with ConsulGen's label that no run would ever delete."""
+        known = {item.accessor for item in self.read(scope)}
+        found = []
+        for prune_name, kind, stored in self._list_global_objects(scope, scope.api):
+            name = remove_mark(scope, stored.get("Description"))
+            has_mark = stored.get("Description") == add_mark(scope, name) and name not in (MANAGEMENT, ANONYMOUS_NAME)
+            if kind == "token" and has_mark and not prune_name and find_id(stored) not in known:
+                found.append(f"{find_id(stored)} ({name})")
+        return found
+
     def replicate_again(self, scope: Scope, names: set[str]) -> None:
         """Writes the objects again, as they are.
 

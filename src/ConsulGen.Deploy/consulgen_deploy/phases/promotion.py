@@ -16,6 +16,7 @@ from ..consul.federation import create_ca_key, read_mesh_root, replace_ca_key, r
 from ..model.errors import ApiError
 from ..model.state import DatacenterState, ObjectRecord
 from ..objects import acl, entries
+from ..objects.fields import fingerprint_fields
 from ..policy.facts import Facts
 from ..policy.federation import find_old_primary
 from ..policy.host_actions import list_addresses, list_agents, list_management_tokens
@@ -88,6 +89,7 @@ def inspect_promotion(deployment: Deployment) -> None:
     """
     for datacenter in (name for name in list_promoted(deployment) if name in deployment.statuses):
         inherit_state(deployment, datacenter, find_old_primary(deployment, datacenter))
+        deployment.retry(f"{datacenter} to answer", partial(inspect_copies, deployment, datacenter))
         survey_datacenter(deployment, datacenter)
         survey_mesh_root(deployment, datacenter)
     for cluster in deployment.clusters:  # A former primary that comes back has no secondaries to wait for.
@@ -121,6 +123,22 @@ def inherit_objects(state: DatacenterState, old: DatacenterState) -> None:
     state.former_objects.update((key, list(one)) for key, one in old.former_objects.items() if key.startswith(kinds))
     for key in (key for key in (*old.objects, *old.intents) if key.startswith(kinds)):
         state.record_object(key, ObjectRecord())
+
+
+def inspect_copies(deployment: Deployment, datacenter: str) -> None:
+    """Finds the new primary's copies that no inherited record fits. Raises ApiError."""
+    scope = create_scope(deployment, datacenter)
+    # It can have missed the deletion of an entry. Its copy has another index, so only the value shows whose it is.
+    for item in entries.ConfigEntries().read(scope):
+        former = [record.stored for record in scope.state.former_objects.get(item.key, [])]
+        if item.live is not None and not scope.manages(item) and fingerprint_fields(item.live) in former:
+            scope.state.record_object(item.key, ObjectRecord(item.identity, fingerprint_fields(item.live)))
+    tokens = acl.AclObjects().list_unrecorded_tokens(scope)
+    if tokens:
+        scope.notes.append(
+            "These tokens stay valid. They are clones, or their record was lost with the old primary. Delete those "
+            f"that nobody needs: {', '.join(tokens)}."
+        )
 
 
 def survey_mesh_root(deployment: Deployment, datacenter: str) -> None:
