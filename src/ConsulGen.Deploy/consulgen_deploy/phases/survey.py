@@ -199,7 +199,7 @@ def ask_datacenter(deployment: Deployment, datacenter: str) -> None:
         )
         peers = parse_peers(raft)
     if is_primary and datacenter not in deployment.statuses:
-        read_kv_state(deployment, datacenter)
+        read_kv_state(deployment, datacenter, next((peer.node for peer in peers if peer.is_leader), ""))
     keyring = survey_keyring(deployment, datacenter)
     needs_catalog = deployment.contract.is_external and deployment.is_remote(datacenter)
     deployment.statuses[datacenter] = DatacenterStatus(
@@ -253,7 +253,7 @@ def create_kv_store(deployment: Deployment, datacenter: str) -> KvStore:
     return store
 
 
-def read_kv_state(deployment: Deployment, datacenter: str) -> None:
+def read_kv_state(deployment: Deployment, datacenter: str, leader: str = "") -> None:
     """Reads the deployment state from the KV store, and locks it there.
 
     Without managed servers, the lock and the state are in the KV store. Otherwise it has only a copy.
@@ -265,7 +265,7 @@ def read_kv_state(deployment: Deployment, datacenter: str) -> None:
     is_on_disks = any(deployment.contract.servers_in(name) for name in cluster.datacenters)
     if not is_on_disks and datacenter not in deployment.stores and deployment.lock.holder:
         try:
-            store.lock()
+            store.lock(leader)
         except DeployError:
             store.unlock()
             raise

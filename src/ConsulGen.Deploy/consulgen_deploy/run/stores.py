@@ -160,18 +160,13 @@ class KvStore:
         if head != self._head and head.get("run") != self._lock.run_id:
             self._lock.lose(f"Another run has changed {self._prefix}/state in the KV store")
 
-    def lock(self) -> None:
-        """Takes the lock with a session. Raises Locked.
+    def lock(self, leader: str = "") -> None:
+        """Takes the lock with a session. Raises Locked, and ApiError until the leader is in the catalog.
 
-        A session ends when its node leaves the catalog, as a dead server soon does. So its node is the leader. By
-        default it is the asked agent, which can be in another datacenter.
+        A session ends when its node leaves the catalog, as a dead server soon does. So its node is the leader.
+        leader: its node name from Raft, if the token may read that. After a restore, the catalog has the old servers.
         """
-        servers, leader = self._api.read(
-            call("GET", "catalog/service/consul", fields=("Node", "Address", "TaggedAddresses")),
-            call("GET", "status/leader"),
-        )
-        servers = sorted(servers or [], key=lambda server: find_lan_address(server) != find_ip(leader or ""))
-        node: str = servers[0]["Node"] if servers else ""
+        node = leader or self._find_leader_in_catalog()
         body = {"Name": "consulgen", "Node": node, "Checks": [], "TTL": f"{LOCK_SECONDS}s", "LockDelay": "1ms"}
         body = {key: value for key, value in body.items() if value != ""}
         [session] = self._api.read(call("PUT", "session/create", body={**body, "Behavior": "delete"}))
@@ -184,6 +179,15 @@ class KvStore:
                 if not locked.may_take_over and not self._lock.replaces_others:
                     raise locked
                 self._api.read(call("PUT", "session/destroy/{}", items[0]["Session"]))
+
+    def _find_leader_in_catalog(self) -> str:
+        """Returns its node name, or else any server's. The asked agent can be in another datacenter."""
+        servers, leader = self._api.read(
+            call("GET", "catalog/service/consul", fields=("Node", "Address", "TaggedAddresses")),
+            call("GET", "status/leader"),
+        )
+        servers = sorted(servers or [], key=lambda server: find_lan_address(server) != find_ip(leader or ""))
+        return str(servers[0]["Node"]) if servers else ""
 
     def unlock(self) -> None:
         if self._session:
