@@ -18,6 +18,7 @@ from consulgen_deploy.consul.members import Member
 from consulgen_deploy.model.bundle import Bundle
 from consulgen_deploy.model.contract import Host
 from consulgen_deploy.policy.pool_refusals import find_early_upgrade
+from consulgen_deploy.policy.pools import POOL_KEY, count_machines
 from consulgen_deploy.run.operator import Operator
 
 
@@ -33,6 +34,13 @@ class PoolOfServers(Case):
         self.story.replace_servers()
         self.story.back_up()
         self.fails(self.story.status(), "or its data is lost", "No backup of the deployed data")
+
+    def test_a_machine_without_node_meta_counts_only_if_its_name_tells_its_pool(self) -> None:
+        [workers] = [pool for pool in self.story.bundle.contract.pools if not pool.size]
+        facts = mock.Mock()
+        for prefix, machines in (("search-", 2), (workers.prefix, 1), (f"{workers.prefix}large-", 1), ("", 1)):
+            facts.contract.pools = [workers, replace(workers, name="search", prefix=prefix)]
+            self.assertEqual(machines, count_machines(facts, workers, [{}, {POOL_KEY: workers.name}]).machines)
 
     def test_restart_says_to_replace_the_machines(self) -> None:
         self.fails(self.story.run(command="restart"), "Replace its machines, one at a time", "Nothing was changed")

@@ -7,6 +7,9 @@ start_client() { # POOL N: cN at 10.0.1.N, with the name that AWS would give it
     boot_from "$1" "c$2" "10.0.1.$2"
 }
 
+# A machine counts once its agent has written its node meta.
+has_two_api_machines() { succeeds launch status && grep -E 'pool api +2 machines, 0 with old files' "$output"; }
+
 title 'nginx in front of the servers'
 openssl req -x509 -newkey rsa:2048 -nodes -keyout proxy-key.pem -out proxy.pem -days 365 -subj /CN=proxy \
     -addext subjectAltName=IP:10.255.255.254 2>/dev/null
@@ -43,8 +46,7 @@ await_ready c1 c2
 fails 'No machine of search has joined' launch status
 start_client search 3
 await_ready c3
-eventually succeeds launch status
-grep -E 'pool api +2 machines, 0 with old files' "$output"
+eventually has_two_api_machines
 grep -E 'pool search +1 machine, 0 with old files' "$output"
 
 title 'audit notices the proxy, and finds the catalog true'

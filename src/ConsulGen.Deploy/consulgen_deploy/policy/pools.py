@@ -56,7 +56,16 @@ def compute_secrets_version(facts: Facts, pool: Pool) -> str:
     return facts.secrets_of(pool.datacenter).compute_version(pool.secrets)
 
 
+def shares_names(facts: Facts, pool: Pool) -> bool:
+    """Whether a node name can fit both this pool and another one."""
+    others = [one for one in list_pools(facts, pool.datacenter) if one != pool and bool(one.size) == bool(pool.size)]
+    prefix = pool.prefix.lower()
+    return any(prefix.startswith(one.prefix.lower()) or one.prefix.lower().startswith(prefix) for one in others)
+
+
 def count_machines(facts: Facts, pool: Pool, metas: list[dict[str, str]]) -> PoolStatus:
+    if shares_names(facts, pool):  # A machine that may be another pool's must not hide that this one is empty.
+        metas = [meta for meta in metas if POOL_KEY in meta]
     version = compute_secrets_version(facts, pool)
     return PoolStatus(
         machines=len(metas),
