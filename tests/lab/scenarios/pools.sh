@@ -5,6 +5,7 @@
 has_instances() { [[ $(on w1 'dig +short +tcp -p 8600 @127.0.0.1 web.service.consul' | wc -l) == "$1" ]]; }
 is_gone() { [[ $(api w1 catalog/nodes) != *"$1"* ]]; }
 has_logged() { [[ $(on "$1" 'journalctl -u consul-boot') == *"$2"* ]]; }
+find_agent() { on "$1" 'pgrep -x -u consul consul || :'; } # The rejoin unit runs the same program, as root.
 
 start_cluster
 api s1 config/service-defaults/web | grep -q '"Protocol":"http"'
@@ -25,7 +26,8 @@ boot_from workers w1 10.0.1.1
 await_boot w1
 eventually has_logged w1 "Can't get the secrets: \`curl\` exited with 22"
 eventually on w1 'systemctl is-active multi-user.target'
-on w1 '! systemctl start consul && ! pgrep -x consul && ! consul-ready' &>/dev/null
+on w1 '! systemctl start consul && ! consul-ready' &>/dev/null
+[[ ! $(find_agent w1) ]]
 mv "$store/away" "$store/workers"
 await_ready w1
 on w1 'sudo -u deploy grep -qE "^[0-9a-f-]{36}$" /etc/consul-apps/shop/token'
@@ -60,7 +62,9 @@ eventually has_instances 6
 
 title 'a client retires'
 node=$(node_of w5)
-on w5 'consul-retire && ! pgrep -x consul && ! consul-ready' 2>/dev/null
+[[ $(find_agent w5) ]]
+on w5 'consul-retire && ! consul-ready' 2>/dev/null
+[[ ! $(find_agent w5) ]]
 eventually is_gone "$node"
 delete w5 w4
 
