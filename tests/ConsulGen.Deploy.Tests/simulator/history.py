@@ -121,6 +121,8 @@ class Story:
             self.unshared |= self._list_hosts_and_objects() - before
         elif self.unshared and self._is_state_shared():
             self.unshared.clear()
+        for listed in re.findall(r"These tokens stay valid.*", outcomes.text):
+            self.world.listed_tokens.update(re.findall(r"(\S+) \(", listed))
         self.log.append(outcomes.text)
         self._note_abandoned(installed, rebooting, outcomes)
         if options.is_check or options.command not in ("deploy", "restore"):

@@ -170,7 +170,7 @@ def compare_acl(
         token["SecretID"]: token["Description"] for token in store.tokens.values() if not isinstance(token, Foreign)
     }
     allowed |= {secret for secret, name in found.items() if name.partition(".")[0] in omitted}
-    unrecorded = [token for key, token in store.tokens.items() if key in world.unrecorded]
+    unrecorded = [token for key, token in store.tokens.items() if key in world.unrecorded & world.listed_tokens]
     allowed |= {token["SecretID"] for token in unrecorded if not token["Description"].startswith("management")}
     if not wanted <= set(found):
         yield "tokens are missing"

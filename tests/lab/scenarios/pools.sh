@@ -5,7 +5,6 @@
 has_instances() { [[ $(on w1 'dig +short +tcp -p 8600 @127.0.0.1 web.service.consul' | wc -l) == "$1" ]]; }
 is_gone() { [[ $(api w1 catalog/nodes) != *"$1"* ]]; }
 has_logged() { [[ $(on "$1" 'journalctl -u consul-boot') == *"$2"* ]]; }
-find_agent() { on "$1" 'pgrep -x -u consul consul || :'; } # The rejoin unit runs the same program, as root.
 
 start_cluster
 api s1 config/service-defaults/web | grep -q '"Protocol":"http"'
@@ -26,8 +25,7 @@ boot_from workers w1 10.0.1.1
 await_boot w1
 eventually has_logged w1 "Can't get the secrets: \`curl\` exited with 22"
 eventually on w1 'systemctl is-active multi-user.target'
-on w1 '! systemctl start consul && ! consul-ready' &>/dev/null
-[[ ! $(find_agent w1) ]]
+on w1 '! systemctl start consul && ! pgrep -x consul && ! consul-ready' &>/dev/null
 mv "$store/away" "$store/workers"
 await_ready w1
 on w1 'sudo -u deploy grep -qE "^[0-9a-f-]{36}$" /etc/consul-apps/shop/token'
@@ -62,9 +60,8 @@ eventually has_instances 6
 
 title 'a client retires'
 node=$(node_of w5)
-[[ $(find_agent w5) ]]
-on w5 'consul-retire && ! consul-ready' 2>/dev/null
-[[ ! $(find_agent w5) ]]
+find_agent="pgrep -f '[a]gent -config-dir'" # The rejoin unit runs the same program, with another subcommand.
+on w5 "$find_agent && consul-retire && ! $find_agent && ! consul-ready" 2>/dev/null
 eventually is_gone "$node"
 delete w5 w4
 
