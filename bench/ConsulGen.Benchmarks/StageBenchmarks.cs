@@ -1,4 +1,9 @@
 using BenchmarkDotNet.Attributes;
+using ConsulGen.Core.Bundles;
+using ConsulGen.Core.Formats;
+using ConsulGen.Core.Inventories;
+using ConsulGen.Core.Text;
+using ConsulGen.Core.Topologies;
 
 namespace ConsulGen.Benchmarks;
 

@@ -1,3 +1,5 @@
+using ConsulGen.Core.Text;
+
 namespace ConsulGen.Audit;
 
 /// <summary>Looks for one problem in each datacenter of a running cluster. Checks have no state.</summary>
@@ -34,10 +36,8 @@ internal sealed class CheckRun(AuditCheck check, ObservedDatacenter datacenter, 
     {
         if (answer.Problem is not null)
             Skip(answer.Problem, agent);
-        (_hasSeenData, _hasMissedData) = (
-            _hasSeenData || answer.Value is not null,
-            _hasMissedData || answer.Value is null
-        );
+        _hasSeenData = _hasSeenData || answer.Value is not null;
+        _hasMissedData = _hasMissedData || answer.Value is null;
         return answer.Value;
     }
 

@@ -1,10 +1,20 @@
+using ConsulGen.Core.Consul;
+using ConsulGen.Core.Inventories;
+using ConsulGen.Core.Text;
+
 namespace ConsulGen.Audit;
 
 /// <summary>Runs all checks on an observed cluster. It depends on nothing else, not even on the clock.</summary>
 public static class Auditor
 {
     /// <summary>Loads the tables that <see cref="Run"/> would load on first use. Thread-safe.</summary>
-    public static void LoadTables() => _ = (LevelKey.All, AgentKeys.Instance, CheckCatalog.All, KnownIssue.All);
+    public static void LoadTables()
+    {
+        _ = LevelKey.All;
+        _ = AgentKeys.Instance;
+        _ = CheckCatalog.All;
+        _ = KnownIssue.All;
+    }
 
     /// <param name="ignored">
     /// Names of checks, and <c>CHECK:OBJECT</c> for single objects. In a federation, an object is
@@ -15,10 +25,13 @@ public static class Auditor
     {
         var model = new ClusterModel(cluster);
         var steps = target is { } version ? UpgradeStep.Find(model, version) : [];
-        var (findings, gaps, passed) = (new List<AuditFinding>(), new List<Gap>(), new List<string>());
+        var findings = new List<AuditFinding>();
+        var gaps = new List<Gap>();
+        var passed = new List<string>();
         foreach (var check in CheckCatalog.All.Concat(steps))
         {
-            var (before, applies) = ((findings.Count, gaps.Count), false);
+            var before = (findings.Count, gaps.Count);
+            var applies = false;
             foreach (var datacenter in cluster.Datacenters)
             {
                 var run = new CheckRun(check, datacenter, model);
@@ -57,10 +70,14 @@ public static class Auditor
                 ? finding
                 : finding with { Objects = [.. finding.Objects.Select(name => Locate(name, datacenter)!)] };
 
-        string? Locate(string? name, ObservedDatacenter datacenter) =>
-            cluster.Datacenters.Count == 1 ? name
-            : name is null ? datacenter.Name
-            : $"{datacenter.Name}/{name}";
+        string? Locate(string? name, ObservedDatacenter datacenter)
+        {
+            if (cluster.Datacenters.Count == 1)
+                return name;
+            if (name is null)
+                return datacenter.Name;
+            return $"{datacenter.Name}/{name}";
+        }
     }
 
     /// <summary>The worst come first, and within a severity those of the catalog's first checks.</summary>

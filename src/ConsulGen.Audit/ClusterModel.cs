@@ -1,3 +1,9 @@
+using ConsulGen.Core.Consul;
+using ConsulGen.Core.Formats;
+using ConsulGen.Core.Inventories;
+using ConsulGen.Core.Text;
+using ConsulGen.Core.Topologies;
+
 namespace ConsulGen.Audit;
 
 /// <summary>An observed cluster as topologies, which lint rules, known bugs and upgrade notes can check.</summary>
@@ -103,17 +109,7 @@ internal sealed class ClusterModel(ObservedCluster cluster)
         {
             if (AgentKeys.Instance.Find(path) is not { } key || IsDefault(key, text, host))
                 continue;
-            Set(
-                config,
-                key.Names.AsSpan(),
-                key.Type.StartsWith("list", StringComparison.Ordinal)
-                        ? new JsonArray([.. text.Split(' ').Select(i => (JsonNode)i)])
-                    : key.Type == "bool" ? text == "true"
-                    : key.Type is "int" or "uint" or "float"
-                    && long.TryParse(text, CultureInfo.InvariantCulture, out var number)
-                        ? number
-                    : text
-            );
+            Set(config, key.Names.AsSpan(), ToJson(text, key.Type));
             // Consul hides whether this one is set.
             if (key.Name == "cert_file")
                 Set(config, [.. key.Names[..^1], "key_file"], "hidden");
@@ -139,7 +135,12 @@ internal sealed class ClusterModel(ObservedCluster cluster)
     private static void Set(JsonObject map, ReadOnlySpan<string> path, JsonNode value)
     {
         foreach (var name in path[..^1])
-            map = map[name] as JsonObject ?? (JsonObject)(map[name] = new JsonObject());
+        {
+            if (map[name] is not JsonObject)
+                map[name] = new JsonObject();
+            map = map[name]!.AsObject();
+        }
+
         map[path[^1]] = value;
     }
 
@@ -162,6 +163,18 @@ internal sealed class ClusterModel(ObservedCluster cluster)
             ),
             _ => new YamlScalar(Span, node?.ToJsonString() ?? "null", plain: true),
         };
+
+    /// <param name="type">The type in the table of keys. The items of a list are separated by spaces.</param>
+    private static JsonNode ToJson(string text, string type)
+    {
+        if (type.StartsWith("list", StringComparison.Ordinal))
+            return new JsonArray([.. text.Split(' ').Select(item => (JsonNode)item)]);
+        if (type == "bool")
+            return text == "true";
+        if (type is "int" or "uint" or "float" && long.TryParse(text, CultureInfo.InvariantCulture, out var number))
+            return number;
+        return text;
+    }
 }
 
 /// <param name="Settings">Null if they are unknown. The topology then has Consul's defaults.</param>

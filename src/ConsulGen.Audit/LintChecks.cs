@@ -1,3 +1,7 @@
+using ConsulGen.Core.Consul;
+using ConsulGen.Core.Text;
+using ConsulGen.Core.Topologies;
+
 namespace ConsulGen.Audit;
 
 /// <summary>Runs a lint rule on a running cluster, with its severity for production. The rule has the page.</summary>
@@ -28,11 +32,12 @@ internal sealed partial class SettingsCheck(string rule) : LintCheck(rule)
             foreach (var (message, help) in Lint(run.Model.CreateAlone(agent, datacenter)))
             {
                 // Without their names and addresses, agents with the same mistake share one finding.
-                var shared = Word()
-                    .Replace(message, word => word.Value == ClusterModel.LoneName
-                            ? (word.Index == 0 ? "The agent" : "the agent")
-                        : word.Value == settings["advertise_addr"] ? "its own address"
-                        : word.Value);
+                var shared = Word().Replace(message, word =>
+                {
+                    if (word.Value == ClusterModel.LoneName)
+                        return word.Index == 0 ? "The agent" : "the agent";
+                    return word.Value == settings["advertise_addr"] ? "its own address" : word.Value;
+                });
                 run.Report(shared, help, agent);
             }
     }

@@ -1,3 +1,7 @@
+using ConsulGen.Core.Consul;
+using ConsulGen.Core.Text;
+using ConsulGen.Core.Topologies;
+
 namespace ConsulGen.Audit;
 
 /// <summary>What breaks at one step of an upgrade, by the knowledge that <c>plan</c> uses for an inventory.</summary>
@@ -25,10 +29,8 @@ internal sealed class UpgradeStep(UpgradeHop hop) : AuditCheck(CheckName)
             CheckNote(note, datacenter, [.. older.Where(a => !a.Agent.Version.Has(note.Release))], run);
         foreach (var (host, agent, modeled) in older)
         {
-            var (before, after) = (
-                WithVersion(agent, agent.Version > Hop.From ? agent.Version : Hop.From),
-                WithVersion(agent, Hop.To)
-            );
+            var before = WithVersion(agent, agent.Version > Hop.From ? agent.Version : Hop.From);
+            var after = WithVersion(agent, Hop.To);
             foreach (var change in DefaultChanges.All.Where(d => host.Settings is not null && d.Affects(before, after)))
                 run.Report(
                     $"The default of `{change.Key}` changes from {change.In(before.Version)} to {change.In(Hop.To)}. "

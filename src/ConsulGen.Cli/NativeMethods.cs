@@ -50,7 +50,8 @@ internal static class NativeMethods
         if (OperatingSystem.IsWindows())
             return start();
         var (block, setMask) = OperatingSystem.IsLinux() ? (0, 2) : (1, 3); // SIG_BLOCK and SIG_SETMASK
-        var (interrupt, before) = (new ulong[16], new ulong[16]);
+        var interrupt = new ulong[16];
+        var before = new ulong[16];
         interrupt[0] = 0b11; // SIGHUP is 1, and SIGINT is 2
         _ = SetSignalMask(block, interrupt, before);
         try
@@ -69,9 +70,11 @@ internal static class NativeMethods
         {
             const int ReadOnly = 0; // O_RDONLY
             using var handle = new SafeFileHandle(Open(Terminated(path), ReadOnly), ownsHandle: true);
-            return handle.IsInvalid ? -1
-                : wholeFileSystem ? SyncFileSystem(handle)
-                : SyncFile(handle);
+            if (handle.IsInvalid)
+                return -1;
+            if (wholeFileSystem)
+                return SyncFileSystem(handle);
+            return SyncFile(handle);
         });
 
     /// <param name="signal">SIGHUP or SIGTERM, whose numbers are the same on all systems.</param>

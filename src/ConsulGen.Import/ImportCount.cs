@@ -1,3 +1,6 @@
+using ConsulGen.Core.Formats;
+using ConsulGen.Core.Text;
+
 namespace ConsulGen.Import;
 
 /// <summary>What became of the settings that an import read.</summary>
@@ -64,7 +67,8 @@ public sealed record ImportCount(int Settings, int Files, int ToCheck)
 
     private static (int All, int Lost) CountFlags(IEnumerable<Launch> launches, ImmutableArray<ImportedHost> hosts)
     {
-        var (flags, lost) = (0, 0);
+        var flags = 0;
+        var lost = 0;
         var started = hosts
             .Where(h => h.Found.Launch is not null)
             .ToLookup(h => h.Found.Launch!, (IEqualityComparer<Launch>)ReferenceEqualityComparer.Instance);

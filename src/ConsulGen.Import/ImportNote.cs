@@ -1,3 +1,6 @@
+using ConsulGen.Core.Inventories;
+using ConsulGen.Core.Text;
+
 namespace ConsulGen.Import;
 
 /// <summary>A message about an import. Equal messages for several hosts are combined.</summary>

@@ -1,3 +1,7 @@
+using ConsulGen.Core.Formats;
+using ConsulGen.Core.Text;
+using ConsulGen.Core.Topologies;
+
 namespace ConsulGen.Import;
 
 /// <summary>
@@ -12,7 +16,14 @@ public sealed class ImportResult
         MapValue root,
         ImmutableArray<ImportNote> notes,
         ImportCount count
-    ) => (Files, Agents, Root, Notes, Count) = (files, agents, root, notes, count);
+    )
+    {
+        Files = files;
+        Agents = agents;
+        Root = root;
+        Notes = notes;
+        Count = count;
+    }
 
     public IReadOnlyCollection<SourceText> Files { get; }
 

@@ -1,3 +1,5 @@
+using ConsulGen.Core.Text;
+
 namespace ConsulGen.Lint;
 
 /// <summary>Applies fixes to a file.</summary>

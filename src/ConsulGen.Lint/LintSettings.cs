@@ -1,3 +1,6 @@
+using ConsulGen.Core.Formats;
+using ConsulGen.Core.Text;
+
 namespace ConsulGen.Lint;
 
 /// <summary>The inventory's <c>lint</c> block: ignored rules with their reasons, and other severities.</summary>
@@ -87,8 +90,23 @@ public sealed class Suppressions
     private readonly Dictionary<(SourceText? Source, int Line, string Rule), SourceSpan> _comments = [];
     private readonly HashSet<SourceSpan> _used = [];
 
-    /// <summary>Reports comments without a known rule or a reason.</summary>
-    public static Suppressions Read(IEnumerable<SourceSpan> comments, FindingBag findings)
+    /// <summary>Reads the comments of YAML files, and reports those without a known rule or a reason.</summary>
+    public static Suppressions FromYaml(IEnumerable<SourceText> files, FindingBag findings) =>
+        Read(files.SelectMany(file => YamlComments.With(file, Mark)), findings);
+
+    /// <summary>Reads the comments of HCL files, and reports those without a known rule or a reason.</summary>
+    public static Suppressions FromAgentFiles(IEnumerable<SourceText> files, FindingBag findings)
+    {
+        var comments =
+            from file in files
+            from line in Enumerable.Range(1, file.LineCount)
+            let start = file.Line(line).IndexOf("# " + Mark, StringComparison.Ordinal)
+            where start >= 0
+            select new SourceSpan(file, line, start + 1, file.Line(line).Length - start);
+        return Read(comments, findings);
+    }
+
+    private static Suppressions Read(IEnumerable<SourceSpan> comments, FindingBag findings)
     {
         var suppressions = new Suppressions();
         foreach (var comment in comments)

@@ -1,3 +1,6 @@
+using ConsulGen.Core.Text;
+using ConsulGen.Core.Topologies;
+
 namespace ConsulGen.Lint;
 
 /// <summary>Runs all rules, and combines their findings with those of earlier stages.</summary>
@@ -110,8 +113,11 @@ public static class Linter
     /// <summary>
     /// Combines equal findings of hosts that share a value. It keeps the fix only if all have the same.
     /// </summary>
-    private static Finding Combine(IGrouping<Finding, Finding> same) =>
-        same.First() is var first && same.All(f => f.Fix == first.Fix) ? first : first with { Fix = null };
+    private static Finding Combine(IGrouping<Finding, Finding> same)
+    {
+        var first = same.First();
+        return same.All(f => f.Fix == first.Fix) ? first : first with { Fix = null };
+    }
 
     private static IEnumerable<Finding> LimitPerPosition(IGrouping<(string Rule, SourceSpan Span), Finding> place)
     {

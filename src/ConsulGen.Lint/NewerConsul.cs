@@ -1,7 +1,12 @@
+using ConsulGen.Core.Consul;
+using ConsulGen.Core.Formats;
+using ConsulGen.Core.Text;
+using ConsulGen.Core.Topologies;
+
 namespace ConsulGen.Lint;
 
-/// <summary>A team must never wait for ConsulGen, so the unknown words of a newer Consul are warnings.</summary>
-internal static class NewerConsul
+/// <summary>Turns the unknown words of a newer Consul into warnings, so that no team waits for ConsulGen.</summary>
+public static class NewerConsul
 {
     private const string Rule = "unknown-to-known-releases";
 

@@ -1,3 +1,5 @@
+using ConsulGen.Core.Text;
+
 namespace ConsulGen.Lint;
 
 /// <summary>The purpose of a cluster, which changes the severity of some rules.</summary>

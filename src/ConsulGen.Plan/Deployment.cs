@@ -1,3 +1,6 @@
+using ConsulGen.Core.Formats;
+using ConsulGen.Core.Topologies;
+
 namespace ConsulGen.Plan;
 
 /// <summary>How to apply a change.</summary>
@@ -39,7 +42,8 @@ public sealed record Deployment(ImmutableArray<string> Prune, bool StartsCluster
         if (!change.New.Deploy.HasExternalHosts)
             yield break;
         var updates = change.Hosts.Where(h => h.Host.IsDeployed).Select(h => h.Update).ToHashSet();
-        var (adds, removes) = (updates.Contains(HostUpdate.Add), updates.Contains(HostUpdate.Remove));
+        var adds = updates.Contains(HostUpdate.Add);
+        var removes = updates.Contains(HostUpdate.Remove);
         if (updates.IsSubsetOf([HostUpdate.None, HostUpdate.Remove]))
         {
             if (removes)

@@ -1,3 +1,9 @@
+using ConsulGen.Core.Bundles;
+using ConsulGen.Core.Formats;
+using ConsulGen.Core.Inventories;
+using ConsulGen.Core.Text;
+using ConsulGen.Core.Topologies;
+
 namespace ConsulGen.Plan;
 
 /// <summary>When a person must act.</summary>
@@ -133,19 +139,22 @@ internal static class ManualTasks
 
     private static IEnumerable<string> ForPrometheus(TopologyChange change)
     {
-        var (old, next) = (PrometheusFiles(change.Old).ToList(), PrometheusFiles(change.New).ToList());
+        var old = PrometheusFiles(change.Old).ToList();
+        var next = PrometheusFiles(change.New).ToList();
         var changed = next.Except(old).Select(f => $"`{f.Path}`").ToList();
         if (old.Count > 0 && next.Count == 0)
             yield return "Remove the cluster's jobs and alerts from Prometheus.";
-        else if (ListSecretFiles(next).Except(ListSecretFiles(old)).Any())
+        else if (changed.Count > 0 && NeedsNewCredentials(change))
             yield return "Copy `prometheus/` and its secrets to Prometheus as the bundle's README shows, "
                 + "and reload it.";
         else if (changed.Count > 0)
             yield return $"Copy {string.Join(", ", changed)} to Prometheus, and reload it.";
+    }
 
-        // Such as the line `ca_file: /etc/prometheus/consul-ca.pem`.
-        static IEnumerable<string> ListSecretFiles(List<BundleFile> files) =>
-            files.SelectMany(f => f.Text.Split('\n')).Where(line => line.Contains("_file:", StringComparison.Ordinal));
+    private static bool NeedsNewCredentials(TopologyChange change)
+    {
+        var old = PrometheusEmitter.ListCredentialFiles(change.Old);
+        return PrometheusEmitter.ListCredentialFiles(change.New).Except(old).Any();
     }
 
     private static IEnumerable<BundleFile> PrometheusFiles(Topology topology) =>

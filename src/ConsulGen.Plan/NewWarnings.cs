@@ -1,3 +1,6 @@
+using ConsulGen.Core.Text;
+using ConsulGen.Core.Topologies;
+
 namespace ConsulGen.Plan;
 
 /// <summary>Finds the warnings of <c>lint</c> that a change introduces.</summary>
@@ -12,7 +15,7 @@ internal static class NewWarnings
         foreach (var warning in next.Findings.Where(f => f.Severity == Severity.Warning))
         {
             var key = (warning.Rule, gist.Extract(warning.Message));
-            if (warning.Rule == "known-bad-release")
+            if (RuleCatalog.All[warning.Rule] is KnownBadRelease)
                 added.AddRange(ListNewBugs(warning, old?.Topology, next.Topology!, risks));
             else if (known.GetValueOrDefault(key) > 0)
                 known[key]--;
@@ -31,7 +34,7 @@ internal static class NewWarnings
         var earlier = KnownIssueMatch.Find(old).Select(match => match.Issue).ToHashSet();
         return from match in KnownIssueMatch.Find(next).Where(m => m.Span == warning.Span).DistinctBy(m => m.Issue)
                where !earlier.Contains(match.Issue)
-               where !risks.Exists(risk => risk.Message.EndsWith(match.Issue.Effect, StringComparison.Ordinal))
+               where !risks.Exists(risk => risk.Issue == match.Issue)
                select warning with
                {
                    Message = match.Message,

@@ -1,3 +1,6 @@
+using ConsulGen.Core.Inventories;
+using ConsulGen.Core.Text;
+
 namespace ConsulGen.Plan;
 
 /// <summary>Creates the plan of a change.</summary>
@@ -43,7 +46,8 @@ public static class Planner
         };
         if (plan.Verdict == Verdict.Blocked)
             return plan;
-        var (deployed, wanted) = (old?.Source?.Text, next.Source!);
+        var deployed = old?.Source?.Text;
+        var wanted = next.Source!;
         var tasks = ManualTasks.Find(change, found, canBuild).ToLookup(t => t.Timing, t => t.Text);
         return plan with
         {
@@ -72,8 +76,8 @@ public static class Planner
     {
         var risks = new List<Risk>();
         foreach (var rule in RiskCatalog.Rules.Where(rule => !settings.HarmlessRisks.Contains(rule.Name)))
-            check(rule, (level, span, message, help, hosts) =>
-                risks.Add(new Risk(rule.Name, level, span, message, help, [.. hosts.Distinct()]))
+            check(rule, (level, span, message, help, hosts, issue) =>
+                risks.Add(new Risk(rule.Name, level, span, message, help, [.. hosts.Distinct()]) { Issue = issue })
             );
         return risks;
     }
@@ -145,11 +149,19 @@ public sealed record ChangePlan(TopologyChange Change, ImmutableArray<Risk> Risk
     /// <summary>Whether the inventory was deleted.</summary>
     public bool IsDeletion { get; init; }
 
-    public Verdict Verdict =>
-        !Errors.IsEmpty || Risks.Any(r => r.Severity == Severity.Error) ? Verdict.Blocked
-        : !Before.IsEmpty || !After.IsEmpty ? Verdict.ManualTasks
-        : Changes.IsEmpty ? Verdict.NoChange
-        : Verdict.Safe;
+    public Verdict Verdict
+    {
+        get
+        {
+            if (!Errors.IsEmpty || Risks.Any(r => r.Severity == Severity.Error))
+                return Verdict.Blocked;
+            if (!Before.IsEmpty || !After.IsEmpty)
+                return Verdict.ManualTasks;
+            if (Changes.IsEmpty)
+                return Verdict.NoChange;
+            return Verdict.Safe;
+        }
+    }
 }
 
 /// <summary>Whether and how a change can be applied.</summary>

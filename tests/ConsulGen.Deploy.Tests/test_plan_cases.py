@@ -25,7 +25,7 @@ from consulgen_deploy.policy.approvals import compute_approval
 
 CASES = Path(os.environ["ENGINE_FIXTURES"], "plan")
 # The risks whose cause the engine can see in the running cluster.
-VISIBLE_RISKS = {"version-downgraded", "upgrade-skips-stops", "acl-enforced", "all-servers-replaced"}
+VISIBLE_RISKS = {"version-downgraded", "upgrade-skips-versions", "acl-enforced", "all-servers-replaced"}
 # The cases that don't agree, with the start of their disagreement. The test fails if one of them starts to agree.
 DISAGREEMENTS = {
     # The plan reloads the agents, but their files stay the same once the values of the secrets are in them.

@@ -57,7 +57,7 @@ internal static class Inputs
     public static Compilation CompileWithAge(string yaml, string name = "inventory")
     {
         var files = Array.FindAll(ExampleFiles, file => yaml.Contains(file.Path, StringComparison.Ordinal));
-        var compilation = Compilation.Run(
+        var compilation = CompileFiles(
             [new SourceText("inventory.yml", yaml)],
             name,
             read: files.Length == 0 ? null : (path, _) => new(Array.Find(files, f => f.Path == path), "There is none."),
@@ -67,7 +67,7 @@ internal static class Inputs
     }
 
     public static Compilation CompileFile(string path) =>
-        Compilation.Run(
+        CompileFiles(
             [new SourceText(Path.GetFileName(path), File.ReadAllText(path))],
             Path.GetFileNameWithoutExtension(path)
         );
@@ -98,4 +98,11 @@ internal static class Inputs
             $"{finding.Span.Line}:{finding.Span.Column}: {severity} {finding.Rule}: {finding.Message}"
         );
     }
+
+    public static Compilation CompileFiles(
+        IReadOnlyList<SourceText> sources,
+        string name,
+        Profile profile = Profile.Default,
+        FileReader? read = null
+    ) => InventoryCompiler.Compile(new InventoryFiles(sources, name, read), new CompileOptions { Profile = profile });
 }

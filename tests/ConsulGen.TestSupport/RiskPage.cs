@@ -55,5 +55,5 @@ internal sealed class RiskPage(string path) : ExamplePage(path)
     public static string Word(Severity level) => level.ToString().ToLowerInvariant();
 
     public static Compilation Compile(string path, string yaml) =>
-        Inputs.AllowMissingVersion(Compilation.Run([new SourceText(path, yaml)], "inventory"), yaml);
+        Inputs.AllowMissingVersion(Inputs.CompileFiles([new SourceText(path, yaml)], "inventory"), yaml);
 }

@@ -1,6 +1,10 @@
 using CommandLine;
+using ConsulGen.Core.Formats;
+using ConsulGen.Core.Inventories;
+using ConsulGen.Core.Text;
+using ConsulGen.Core.Topologies;
 
-namespace ConsulGen.Cli;
+namespace ConsulGen.Cli.Commands;
 
 [Example("consulgen apply prod.yml")]
 [Example("consulgen apply prod.yml --check --diff")]
@@ -126,7 +130,7 @@ internal sealed class ApplyCommand(ApplyOptions options, Workspace workspace, Cl
         var compared = isExternal ? "the objects in Consul" : Quantity.Format(preview.Compared, "host");
         context.Note($"{workspace.Topology.Name}: compared {compared} with the inventory{skipped}");
         var gate = PlanGate.Create(preview, workspace, options, context);
-        var format = new PlanTextFormat(FindingReport.UseColor(options.Color, context), context.Out);
+        var format = new PlanTextFormat(context.UseColor(options.Color), context.Out);
         if (gate.Approvals is null)
             format.Write(gate.Plan!);
         else

@@ -1,6 +1,8 @@
 using CommandLine;
+using ConsulGen.Core.Consul;
+using ConsulGen.Core.Text;
 
-namespace ConsulGen.Cli;
+namespace ConsulGen.Cli.Commands;
 
 [Example("consulgen audit")]
 [Example("consulgen audit --save cluster.json")]
@@ -56,7 +58,8 @@ internal static class AuditCommand
         if (options.Format is not ("text" or "json" or "markdown"))
             return context.RefuseFormat(options.Format, "text", "json", "markdown");
         var (threshold, failsIfNotChecked) = ParseFailOn(options.FailOn);
-        var (ignored, target) = (ParseIgnored(options.Ignore), ParseTarget(options.To));
+        var ignored = ParseIgnored(options.Ignore);
+        var target = ParseTarget(options.To);
         if (options.Save is not null)
             LinkPolicy.CheckToWrite(options.Save);
 
@@ -73,7 +76,7 @@ internal static class AuditCommand
         else if (options.Format == "markdown")
             AuditFormats.WriteMarkdown(report, context.Out);
         else
-            new AuditTextFormat(report, FindingReport.UseColor(options.Color, context), context).Write();
+            new AuditTextFormat(report, context.UseColor(options.Color), context).Write();
         return report.Findings.Any(f => f.Severity >= threshold) || (failsIfNotChecked && !report.NotChecked.IsEmpty)
             ? ExitCode.GateFails
             : ExitCode.Ok;
@@ -117,10 +120,12 @@ internal static class AuditCommand
         return ignored;
     }
 
-    private static ConsulVersion? ParseTarget(string? text) =>
-        text is null ? null
-        : ConsulVersion.Parse(text) is { } version && ReleaseLine.Find(version) is not null ? version
-        : throw new InputException(
-            $"--to needs a Consul version that ConsulGen knows, such as {ConsulVersion.Newest}."
-        );
+    private static ConsulVersion? ParseTarget(string? text)
+    {
+        if (text is null)
+            return null;
+        if (ConsulVersion.Parse(text) is { } version && ReleaseLine.Find(version) is not null)
+            return version;
+        throw new InputException($"--to needs a Consul version that ConsulGen knows, such as {ConsulVersion.Newest}.");
+    }
 }

@@ -1,4 +1,6 @@
-namespace ConsulGen.Cli;
+using ConsulGen.Core.Text;
+
+namespace ConsulGen.Cli.Commands;
 
 /// <summary>
 /// Findings that existed when a repository started to use ConsulGen. Lint hides them and reports only new ones. A
@@ -19,7 +21,8 @@ internal sealed partial class Baseline
 
     private Baseline(string path, ImmutableSortedDictionary<string, int> counts)
     {
-        (_path, _counts) = (path, counts);
+        _path = path;
+        _counts = counts;
         _directory = LinkPolicy.NameOf(Path.GetDirectoryName(Path.GetFullPath(path)) ?? ".");
     }
 
@@ -47,7 +50,7 @@ internal sealed partial class Baseline
                 .EnumerateObject()
                 .ToImmutableSortedDictionary(
                     f => f.Name,
-                    f => f.Value.GetInt32() is > 0 and var count ? count : throw new FormatException(),
+                    f => f.Value.GetInt32() > 0 ? f.Value.GetInt32() : throw new FormatException(),
                     StringComparer.Ordinal
                 );
             return new Baseline(path, counts);
@@ -116,12 +119,11 @@ internal sealed partial class Baseline
 
     /// <summary>Something that isn't a file, such as standard input, keeps its name.</summary>
     private string ToRelativePath(string path) =>
-        _files.TryGetValue(path, out var known)
-            ? known
-            : _files[path] =
-                File.Exists(path) && InputFile.IsFile(path)
-                    ? Path.GetRelativePath(_directory, LinkPolicy.NameOf(path)).Replace('\\', '/')
-                    : path;
+        _files.GetOrAdd(path, _ =>
+            File.Exists(path) && InputFile.IsFile(path)
+                ? Path.GetRelativePath(_directory, LinkPolicy.NameOf(path)).Replace('\\', '/')
+                : path
+        );
 
     [GeneratedRegex("[0-9]+:[0-9]+|line [0-9]+", RegexOptions.CultureInvariant)]
     private static partial Regex Position();

@@ -1,6 +1,8 @@
 using CommandLine;
+using ConsulGen.Core.Bundles;
+using ConsulGen.Core.Text;
 
-namespace ConsulGen.Cli;
+namespace ConsulGen.Cli.Commands;
 
 [Example("consulgen build prod.yml")]
 [Example("consulgen build prod.yml --check")]
@@ -27,16 +29,19 @@ internal static class BuildCommand
     {
         context.Progress.Begin("Checking the inventory");
         _ = Task.Run(BundleBuilder.LoadTemplates);
-        return BaseInventory
-            .Resolve(options.Inventory, [], context, options.Profile)
-            .Max(found => Build(found.Inventory, options, context));
+        var input = InventoryInput.Read(options.Inventory, context);
+        var compilation = InventoryCompiler.Compile(input, new CompileOptions { Profile = options.Profile });
+        var exitCode = ExitCode.Ok;
+        foreach (var found in BaseInventory.Expand(options.Inventory, compilation, others: [], context))
+            exitCode = Math.Max(exitCode, Build(found.Inventory, options, context));
+        return exitCode;
     }
 
     private static int Build(Compilation compilation, BuildOptions options, CliContext context)
     {
         var code = FindingReport.Write(
             [compilation],
-            new TextFormat(FindingReport.UseColor(options, context)),
+            new TextFormat(context.UseColor(options.Color)),
             options,
             context
         );

@@ -1,8 +1,11 @@
 using System.Diagnostics;
 using System.Net;
 using System.Runtime.InteropServices;
+using ConsulGen.Core.Formats;
+using ConsulGen.Core.Text;
+using ConsulGen.Core.Topologies;
 
-namespace ConsulGen.Cli;
+namespace ConsulGen.Cli.Commands;
 
 /// <summary><c>import --api</c> and <c>import --hosts</c>. They change nothing in the cluster.</summary>
 internal sealed class ClusterImport(ImportOptions options, CliContext context)
@@ -20,7 +23,8 @@ internal sealed class ClusterImport(ImportOptions options, CliContext context)
         var settings = new ConnectionSettings(context.Variable);
         using var client = ApiClient.ForAddress(settings, context);
         var live = CreateReader(paths => Task.WhenAll(paths.Select(p => Get(client, p))).Result, []);
-        var (local, primary) = (cluster.Datacenters[0], ClusterInventory.FindPrimary(cluster));
+        var local = cluster.Datacenters[0];
+        var primary = ClusterInventory.FindPrimary(cluster);
         var hasAcls = local.Agents[0].Settings.Value!["acl.enabled"] == "true";
         var reached = cluster.Datacenters.ToLookup(d => (d.Members.Value?.Count ?? d.RaftPeers.Value?.Count) > 0);
         live.Problems.AddRange(reached[false].Select(d => $"Can't read {d.Name}. {d.RaftPeers.Problem}"));
@@ -48,10 +52,8 @@ internal sealed class ClusterImport(ImportOptions options, CliContext context)
         var registrations = Array.ConvertAll(signals, signal => PosixSignalRegistration.Create(signal, _ => Delete()));
         try
         {
-            var (playbook, collected) = (
-                Path.Join(directory.FullName, "collect.yml"),
-                Path.Join(directory.FullName, "hosts")
-            );
+            var playbook = Path.Join(directory.FullName, "collect.yml");
+            var collected = Path.Join(directory.FullName, "hosts");
             File.WriteAllText(playbook, CollectedHost.Playbook);
             var variables = new JsonObject { ["consulgen_collected"] = collected }.ToJsonString();
             string[] arguments = ["-i", options.Hosts!, playbook, "-e", variables, .. options.Rest];
@@ -81,11 +83,12 @@ internal sealed class ClusterImport(ImportOptions options, CliContext context)
     public int ImportFromHosts(ImportResult import, string directory)
     {
         // Neither a to-do nor a mistake of the running cluster matters for reading it.
-        var (draft, hosts) = (Path.Join(directory, _name + ".yml"), Path.GetFullPath(options.Hosts!));
+        var draft = Path.Join(directory, _name + ".yml");
+        var hosts = Path.GetFullPath(options.Hosts!);
         var root = ClusterInventory.AddDeploy(import.Root, ("ansible_inventory", ScalarValue.From(hosts)));
         root = ClusterInventory.IgnoreRules(root, "only to read the cluster", f => f.Severity == Severity.Error);
         File.WriteAllText(draft, YamlWriter.Write(root));
-        var compilation = FindingReport.Compile(draft, context);
+        var compilation = InventoryCompiler.Compile(InventoryInput.Read(draft, context));
         if (compilation.Topology is { } topology)
             TakeOverSecrets(topology, Path.Join(directory, "hosts"));
 
@@ -105,7 +108,8 @@ internal sealed class ClusterImport(ImportOptions options, CliContext context)
     private LiveObjects ReadObjects(ImportOptions.Reading reading, IEnumerable<string> secrets)
     {
         using var workspace = Workspace.Open(reading, context);
-        var (topology, launcher) = (workspace.Topology, new Launcher(workspace, reading, context));
+        var topology = workspace.Topology;
+        var launcher = new Launcher(workspace, reading, context);
         if (topology.RequiredSecrets.Clusters.Length > 1)
             return Fail("The hosts belong to several clusters.");
         LiveObjects? live = null;
@@ -127,7 +131,9 @@ internal sealed class ClusterImport(ImportOptions options, CliContext context)
     {
         var password = context.Variable("CONSUL_HTTP_AUTH")?.Split(':', 2).ElementAtOrDefault(1);
         string?[] own = [ConnectionSettings.ReadToken(context.Variable), password];
-        var earlier = File.Exists(options.Output) ? FindingReport.Compile(options.Output, context, lint: false) : null;
+        var earlier = File.Exists(options.Output)
+            ? InventoryCompiler.Compile(InventoryInput.Read(options.Output, context), new() { Lint = false })
+            : null;
         if (earlier is { Topology: null } && options.Kv.Any())
             throw new DeployException($"Can't read which keys {options.Output} has.", "Fix it, or delete it.");
         return new LiveObjects(read, NameDirectory())
@@ -145,13 +151,7 @@ internal sealed class ClusterImport(ImportOptions options, CliContext context)
     {
         if (topology.RequiredSecrets.IsEmpty)
             return;
-        var secrets = new SecretsOptions { Inventory = options.Output!, From = collected };
-        using var run = new SecretsRun(
-            secrets,
-            Duration.Parse(SecretsOptions.DefaultRenewal)!.Value,
-            topology,
-            context
-        );
+        using var run = new SecretsRun(new SecretsRequest(options.Output!) { From = collected }, topology, context);
         run.Try(() => run.Update(isRepeatable: true));
         run.Try(run.Save);
         if (run.Problems.Count > 0)

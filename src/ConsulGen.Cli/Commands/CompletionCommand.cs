@@ -1,6 +1,7 @@
 using CommandLine;
+using ConsulGen.Core.Text;
 
-namespace ConsulGen.Cli;
+namespace ConsulGen.Cli.Commands;
 
 [Example("source <(consulgen completion bash)")]
 [CommandGroup("Tools")]
@@ -41,7 +42,8 @@ internal static class CompletionCommand
             return Suggest(argument);
         if (current.StartsWith('-'))
             return Describe(command.Options);
-        var values = before.Zip(before.Skip(1)).Count(w => ArgumentOf(w.First) is null && w.Second is not ['-', _, ..]);
+        static bool IsOption(string word) => word.StartsWith('-') && word != "-";
+        var values = before.Zip(before.Skip(1)).Count(w => ArgumentOf(w.First) is null && !IsOption(w.Second));
         return Suggest(command.Value(values)?.Argument);
 
         ArgumentUsage? ArgumentOf(string word) =>

@@ -1,6 +1,7 @@
 using CommandLine;
+using ConsulGen.Core.Text;
 
-namespace ConsulGen.Cli;
+namespace ConsulGen.Cli.Commands;
 
 [Example("consulgen destroy staging.yml")]
 [CommandGroup("Run a cluster")]
@@ -21,7 +22,8 @@ internal static class DestroyCommand
         using var workspace = Workspace.Open(options, context);
         workspace.RequireSsh("destroy", "Run `install.sh remove` on each host.");
         var launcher = new Launcher(workspace, options, context);
-        var (name, hosts) = (workspace.Topology.Name, workspace.Topology.DeployedHosts.Select(h => h.Name));
+        var name = workspace.Topology.Name;
+        var hosts = workspace.Topology.DeployedHosts.Select(h => h.Name);
         if (workspace.Topology.Pools.Any() && !hosts.Any())
             throw new InputException($"{name} has only pools. Delete their machines with the tool that started them.");
         var question =

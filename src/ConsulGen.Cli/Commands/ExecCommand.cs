@@ -3,7 +3,7 @@ using System.Diagnostics;
 using System.Runtime.InteropServices;
 using CommandLine;
 
-namespace ConsulGen.Cli;
+namespace ConsulGen.Cli.Commands;
 
 [Example("consulgen exec prod.yml -- consul members")]
 [Example("consulgen exec prod.yml --token management -- consul snapshot save ~/prod.snap")]

@@ -1,6 +1,9 @@
 using CommandLine;
+using ConsulGen.Core.Consul;
+using ConsulGen.Core.Inventories;
+using ConsulGen.Core.Text;
 
-namespace ConsulGen.Cli;
+namespace ConsulGen.Cli.Commands;
 
 [Example("consulgen explain even-server-count")]
 [Example("consulgen explain acl.tokens.agent")]

@@ -1,6 +1,10 @@
 using CommandLine;
+using ConsulGen.Core.Bundles;
+using ConsulGen.Core.Formats;
+using ConsulGen.Core.Text;
+using ConsulGen.Core.Topologies;
 
-namespace ConsulGen.Cli;
+namespace ConsulGen.Cli.Commands;
 
 [Example("consulgen export prod.yml -o export")]
 [Example("consulgen export prod.yml server1 -o export")]
@@ -35,23 +39,23 @@ internal static class ExportCommand
     {
         if (options.Output is "" || options.Secrets is "" || options.VaultPasswordFile is "")
             throw new InputException("--output, --secrets or --vault-password-file is empty.");
-        var inventory = FindingReport.Compile(options.Inventory, context);
+        var inventory = InventoryCompiler.Compile(InventoryInput.Read(options.Inventory, context));
         if (inventory.Topology is not { } topology || inventory.HasErrors)
         {
-            new TextFormat(FindingReport.UseColor(ColorMode.Auto, context)).Write([inventory], context.Out);
+            new TextFormat(context.UseColor(ColorMode.Auto)).Write([inventory], context.Out);
             context.Note("The inventory has errors. Nothing was written.");
             return inventory.Topology is null ? ExitCode.Usage : ExitCode.GateFails;
         }
 
         var export = new HostExport(topology);
         var hosts = SelectHosts(topology, options);
-        var secretsOptions = new SecretsOptions
+        var request = new SecretsRequest(options.Inventory)
         {
-            Inventory = options.Inventory,
+            RenewBefore = TimeSpan.Zero,
             Output = options.Secrets,
             VaultPasswordFile = options.VaultPasswordFile,
         };
-        using var secrets = new SecretsRun(secretsOptions, renewBefore: TimeSpan.Zero, topology, context);
+        using var secrets = new SecretsRun(request, topology, context);
         var files = new List<BundleFile>();
         secrets.Try(secrets.Check);
         if (secrets.Problems.Count == 0)
@@ -121,7 +125,7 @@ internal static class ExportCommand
 
     private static DeployException DescribeProblems(SecretsRun secrets)
     {
-        var lines = SecretsCommand.DescribeProblems(secrets).ToList();
+        var lines = SecretsReport.DescribeProblems(secrets).ToList();
         var advice = secrets.Clusters.Exists(c => c.Store.Index is null)
             ? $"If the cluster never ran, create its secrets: {secrets.Command("--new-cluster")}"
             : $"To update the secrets, run: {secrets.Command()}";

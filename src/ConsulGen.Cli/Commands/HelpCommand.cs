@@ -1,6 +1,6 @@
 using CommandLine;
 
-namespace ConsulGen.Cli;
+namespace ConsulGen.Cli.Commands;
 
 [Verb("help", HelpText = "Show help for a command.")]
 internal sealed class HelpOptions : CommandOptions

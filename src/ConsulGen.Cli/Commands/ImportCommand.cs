@@ -1,6 +1,9 @@
 using CommandLine;
+using ConsulGen.Core.Formats;
+using ConsulGen.Core.Inventories;
+using ConsulGen.Core.Text;
 
-namespace ConsulGen.Cli;
+namespace ConsulGen.Cli.Commands;
 
 [Example("consulgen import --api --kv app/ -o prod.yml")]
 [Example("consulgen import --hosts hosts.ini -o prod.yml")]
@@ -82,7 +85,7 @@ internal static class ImportCommand
         }
 
         if (options.Verify && !options.Force && options.Output is { } edited && File.Exists(edited))
-            return Verify(import, input, FindingReport.Compile(edited, context), context);
+            return Verify(import, input, InventoryCompiler.Compile(InventoryInput.Read(edited, context)), context);
         var isComplete = input.Unread.Count == 0 && import.Notes.All(n => n.Finding.Severity != Severity.Error);
         var isTakeover = collected is not null && !options.Verify;
         // Standard output stays the same for the same files.
@@ -99,12 +102,12 @@ internal static class ImportCommand
         }
 
         if (options.Verify)
-            return Verify(
-                import,
-                input,
-                Compilation.Run([new SourceText(options.Output ?? "imported.yml", import.Inventory)], "imported"),
-                context
-            );
+        {
+            var imported = InventoryFiles.FromText(options.Output ?? "imported.yml", import.Inventory);
+            var compilation = InventoryCompiler.Compile(imported with { DefaultName = "imported" });
+            return Verify(import, input, compilation, context);
+        }
+
         var code = isTakeover ? new ClusterImport(options, context).ImportFromHosts(import, collected!) : ExitCode.Ok;
         return isComplete ? code : ExitCode.GateFails;
     }
@@ -146,7 +149,8 @@ internal static class ImportCommand
         var verification = ImportVerification.Run(import, topology);
         var differences = verification.Differences;
         List<string> gaps = [.. input.Unread, .. verification.Gaps];
-        if (compilation.Findings.Count(f => f.Rule == TodoComments.Rule) is > 0 and var todos)
+        var todos = compilation.Findings.Count(f => f.Rule == TodoComments.Rule);
+        if (todos > 0)
             gaps.Insert(0, $"The inventory has {Quantity.Format(todos, "open to-do")}.");
         if (!verification.Expected.IsEmpty)
             context.Note("ConsulGen starts and stops agents in its own way:");

@@ -1,6 +1,9 @@
 using CommandLine;
+using ConsulGen.Core.Consul;
+using ConsulGen.Core.Formats;
+using ConsulGen.Core.Text;
 
-namespace ConsulGen.Cli;
+namespace ConsulGen.Cli.Commands;
 
 [Example("consulgen init cluster --preset ha-lb")]
 [CommandGroup("Start")]

@@ -1,6 +1,9 @@
 using CommandLine;
+using ConsulGen.Core.Inventories;
+using ConsulGen.Core.Text;
+using ConsulGen.Core.Topologies;
 
-namespace ConsulGen.Cli;
+namespace ConsulGen.Cli.Commands;
 
 [Example("consulgen inspect prod.yml --host server1")]
 [CommandGroup("Explore")]
@@ -25,7 +28,8 @@ internal static class InspectCommand
         if (options.Format is not ("text" or "json"))
             return context.RefuseFormat(options.Format, "text", "json");
         // The output is right whatever the rules report, and for 10,000 hosts they take half of the time.
-        var compilation = FindingReport.Compile(options.Inventory, context, lint: false);
+        var input = InventoryInput.Read(options.Inventory, context);
+        var compilation = InventoryCompiler.Compile(input, new CompileOptions { Lint = false });
         if (compilation.Topology is not { } topology)
         {
             new TextFormat(color: false).Write([compilation], context.Out);

@@ -1,6 +1,9 @@
 using System.Security.Cryptography;
+using ConsulGen.Core.Formats;
+using ConsulGen.Core.Inventories;
+using ConsulGen.Core.Text;
 
-namespace ConsulGen.Cli;
+namespace ConsulGen.Cli.Commands;
 
 /// <summary>The <c>id</c> that <c>init</c> and <c>import</c> write.</summary>
 internal static class InventoryId

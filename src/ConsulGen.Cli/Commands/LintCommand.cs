@@ -1,6 +1,9 @@
 using CommandLine;
+using ConsulGen.Core.Consul;
+using ConsulGen.Core.Text;
+using ConsulGen.Core.Topologies;
 
-namespace ConsulGen.Cli;
+namespace ConsulGen.Cli.Commands;
 
 [Example("consulgen lint prod.yml")]
 [Example("consulgen lint prod.yml --profile production --fail-on warning")]
@@ -44,7 +47,7 @@ internal static class LintCommand
     {
         if (!options.Inventories.Any())
             options.Inventories = [CommandOptions.DefaultInventory];
-        var format = FindingsFormats.Find(options.Format, FindingReport.UseColor(options, context));
+        var format = FindingsFormats.Find(options.Format, context.UseColor(options.Color));
         if (format is null)
             return context.RefuseFormat(options.Format, FindingsFormats.Names);
         if (options.WriteBaseline && options.Baseline is null)
@@ -97,13 +100,18 @@ internal static class LintCommand
             try
             {
                 if (AgentFilesInput.Matches(path, context))
-                    action(AgentFilesInput.Lint(path, options, context));
-                else if (options.ConsulVersion is not null)
+                {
+                    action(LintAgentFiles(path, options, context));
+                    continue;
+                }
+
+                if (options.ConsulVersion is not null)
                     throw new InputException($"--consul-version is for agents' files. In {path}, set consul.version.");
-                else
-                    foreach (var found in BaseInventory.Resolve(path, options.Inventories, context, options.Profile))
-                        if (done.Add(LinkPolicy.NameOf(found.Path)))
-                            action(found.Inventory);
+                var input = InventoryInput.Read(path, context);
+                var compilation = InventoryCompiler.Compile(input, new CompileOptions { Profile = options.Profile });
+                foreach (var found in BaseInventory.Expand(path, compilation, options.Inventories, context))
+                    if (done.Add(LinkPolicy.NameOf(found.Path)))
+                        action(found.Inventory);
             }
             catch (InputException e)
             {
@@ -113,6 +121,33 @@ internal static class LintCommand
         }
 
         return isComplete;
+    }
+
+    /// <exception cref="InputException">A file can't be read, or the directory has no agent.</exception>
+    private static Compilation LintAgentFiles(string path, LintOptions options, CliContext context)
+    {
+        var release = ConsulVersion.Parse(options.ConsulVersion ?? "");
+        if (release is null && options.ConsulVersion is not null)
+            throw new InputException($"--consul-version needs three numbers, such as {ConsulVersion.Recommended}.");
+        var input = ImportInput.From([path]);
+        if (input.Unread is [var reason, ..])
+            throw new InputException(reason);
+        var import = ImportResult.FromFiles(input.Files);
+        var compilation = AgentLinter.Run(import, release, options.Profile)
+            ?? throw new InputException(
+                File.Exists(path)
+                    ? $"{path} doesn't configure an agent by itself. Name its directory."
+                    : $"{path} has no *.yml or *.yaml files, and no files of agents."
+            );
+        if (options.Fix)
+            throw new InputException($"--fix changes only inventories, and {path} has agents' files.");
+        foreach (var note in import.Notes.Where(n => n.Finding is { Rule: ImportRules.Todo, Span.Exists: true }))
+            context.Note($"{note.Position}This check can be incomplete. {note.Finding.Message}");
+        foreach (var note in import.Notes.Where(n => n.Finding.Rule == ImportRules.SeveralAgents))
+            context.Note($"{note.Position}{note.Finding.Message} {note.Finding.Help}");
+        if (release is null && import.Agents.Any(host => host.Consul["version"] is null))
+            context.Note("The files don't show the release of Consul. To name yours, add --consul-version.");
+        return compilation;
     }
 
     private static void ReportSuccess(

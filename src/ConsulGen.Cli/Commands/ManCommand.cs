@@ -1,6 +1,6 @@
 using CommandLine;
 
-namespace ConsulGen.Cli;
+namespace ConsulGen.Cli.Commands;
 
 [Example("consulgen man >consulgen.1")]
 [CommandGroup("Tools")]

@@ -1,6 +1,7 @@
 using CommandLine;
+using ConsulGen.Core.Formats;
 
-namespace ConsulGen.Cli;
+namespace ConsulGen.Cli.Commands;
 
 [Example("consulgen plan old.yml prod.yml")]
 [Example("consulgen plan --base HEAD prod.yml")]
@@ -100,12 +101,20 @@ internal static class PlanCommand
             .SelectMany(pattern => git.Expand(Path.TrimEndingDirectorySeparator(pattern)).DefaultIfEmpty(pattern))
             .ToList();
         foreach (var path in paths)
-            if (Path.Exists(path) || git.Compile(path) is not { } old)
-                foreach (var found in BaseInventory.Resolve(path, paths, context))
-                    pairs.Add(new Pair(found.Path, git.Compile(found.Path), found.Inventory, git.Abbreviate(path)));
-            // A deleted base is no deleted cluster.
-            else if (!old.IsIncomplete || old.Topology!.Hosts.Any())
-                pairs.Add(new Pair(path, old, null));
+        {
+            if (!Path.Exists(path) && git.Compile(path) is { } old)
+            {
+                // A deleted base is no deleted cluster.
+                if (!old.IsIncomplete || old.Topology!.Hosts.Any())
+                    pairs.Add(new Pair(path, old, null));
+                continue;
+            }
+
+            var compilation = InventoryCompiler.Compile(InventoryInput.Read(path, context));
+            foreach (var found in BaseInventory.Expand(path, compilation, paths, context))
+                pairs.Add(new Pair(found.Path, git.Compile(found.Path), found.Inventory, git.Abbreviate(path)));
+        }
+
         pairs = [.. pairs.DistinctBy(pair => Path.GetFullPath(pair.Path))];
 
         // A moved file is still the same cluster.
@@ -135,7 +144,8 @@ internal static class PlanCommand
         plan = plan is null ? null : plan with { Base = pair.Commit };
         if (isList && plan is { Verdict: Verdict.NoChange, NewWarnings.IsEmpty: true })
             return plan.Verdict;
-        var (color, output) = (FindingReport.UseColor(options.Color, context), context.Out);
+        var color = context.UseColor(options.Color);
+        var output = context.Out;
         if (isList)
             output.Write(options.Format == "markdown" ? $"\n# {Markdown.Code(pair.Path)}\n\n" : $"\n{pair.Path}\n");
         if (plan is null)

@@ -1,6 +1,6 @@
 using CommandLine;
 
-namespace ConsulGen.Cli;
+namespace ConsulGen.Cli.Commands;
 
 [Example("consulgen prepare prod.yml")]
 [CommandGroup("Check and build")]
@@ -16,9 +16,9 @@ internal static class PrepareCommand
     public static int Run(PrepareOptions options, CliContext context)
     {
         using var workspace = Workspace.Prepare(options, _ => options.NewCluster, context);
-        new TextFormat(FindingReport.UseColor(options.Color, context)).Write([workspace.Inventory], context.Out);
+        new TextFormat(context.UseColor(options.Color)).Write([workspace.Inventory], context.Out);
         workspace.Save();
-        foreach (var (action, subject) in SecretsCommand.Describe(workspace.Secrets?.Changes ?? []))
+        foreach (var (action, subject) in SecretsReport.Describe(workspace.Secrets?.Changes ?? []))
             context.Out.WriteLine($"{action,-10}  {subject}");
         context.Out.Flush();
         var saved = workspace.DescribeSaved(mayCommit: true);

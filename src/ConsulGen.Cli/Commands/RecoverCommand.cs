@@ -1,6 +1,6 @@
 using CommandLine;
 
-namespace ConsulGen.Cli;
+namespace ConsulGen.Cli.Commands;
 
 [Example("consulgen recover prod.yml")]
 [Example("consulgen recover prod.yml --lost server2,server3")]

@@ -1,6 +1,6 @@
 using CommandLine;
 
-namespace ConsulGen.Cli;
+namespace ConsulGen.Cli.Commands;
 
 [Example("consulgen restart prod.yml")]
 [Example("consulgen restart prod.yml --reboot --limit web1")]

@@ -1,6 +1,7 @@
 using CommandLine;
+using ConsulGen.Core.Text;
 
-namespace ConsulGen.Cli;
+namespace ConsulGen.Cli.Commands;
 
 [Example("consulgen restore prod.yml --list")]
 [Example("consulgen restore prod.yml backup.snap --check")]
@@ -66,7 +67,7 @@ internal static class RestoreCommand
         ImmutableArray<string>? Confirm(EngineMessage preview)
         {
             var gate = PlanGate.Create(preview, workspace, options, context);
-            var format = new PlanTextFormat(FindingReport.UseColor(options.Color, context), context.Out);
+            var format = new PlanTextFormat(context.UseColor(options.Color), context.Out);
             if (gate.Plan is { } plan)
             {
                 context.Out.Write("`restore` also deploys the inventory, which differs from the deployed one:\n\n");

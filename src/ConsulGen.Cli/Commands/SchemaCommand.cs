@@ -1,6 +1,7 @@
 using CommandLine;
+using ConsulGen.Core.Inventories;
 
-namespace ConsulGen.Cli;
+namespace ConsulGen.Cli.Commands;
 
 [Example("consulgen schema >inventory.schema.json")]
 [CommandGroup("Reference")]

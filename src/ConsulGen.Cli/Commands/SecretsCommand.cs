@@ -1,6 +1,8 @@
 using CommandLine;
+using ConsulGen.Core.Formats;
+using ConsulGen.Core.Topologies;
 
-namespace ConsulGen.Cli;
+namespace ConsulGen.Cli.Commands;
 
 [Example("consulgen secrets prod.yml --new-cluster")]
 [Example("consulgen secrets prod.yml --rotate gossip.key")]
@@ -10,8 +12,6 @@ namespace ConsulGen.Cli;
 [Verb("secrets", HelpText = "Create, renew or rotate certificates, the gossip key and ACL tokens.")]
 internal sealed class SecretsOptions : CommandOptions
 {
-    public const string DefaultRenewal = "30d";
-
     [Value(0, MetaName = "INVENTORY", Default = DefaultInventory, HelpText = InventoryHelp)]
     public string Inventory { get; set; } = DefaultInventory;
 
@@ -41,19 +41,15 @@ internal sealed class SecretsOptions : CommandOptions
 
     [Option(
         "renew-before",
-        Default = DefaultRenewal,
+        Default = SecretsRequest.DefaultRenewal,
         MetaValue = "TIME",
         HelpText = "Renew certificates that expire within this time."
     )]
-    public string RenewBefore { get; set; } = DefaultRenewal;
+    public string RenewBefore { get; set; } = SecretsRequest.DefaultRenewal;
 }
 
 internal static class SecretsCommand
 {
-    /// <summary>More names or problems than this are only counted.</summary>
-    private const int MaxNames = 4;
-    private const int MaxProblems = 10;
-
     public static int Run(SecretsOptions options, CliContext context)
     {
         var lifetime = CertificateAuthority.CertificateLifetime;
@@ -81,7 +77,7 @@ internal static class SecretsCommand
                 $"There is no file {options.Inventory}. Did you mean {InventoryInput.DefaultPath}?"
             );
 
-        var compilation = FindingReport.Compile(options.Inventory, context);
+        var compilation = InventoryCompiler.Compile(InventoryInput.Read(options.Inventory, context));
         if (compilation.Topology is not { } topology || compilation.HasErrors)
         {
             context.Error.WriteLine(
@@ -100,7 +96,18 @@ internal static class SecretsCommand
             return ExitCode.Ok;
         }
 
-        using var run = new SecretsRun(options, renewBefore, topology, context);
+        var request = new SecretsRequest(options.Inventory)
+        {
+            Output = options.Output,
+            NewCluster = options.NewCluster,
+            From = options.From,
+            Check = options.Check,
+            Rotate = options.Rotate,
+            DropPrevious = options.DropPrevious,
+            VaultPasswordFile = options.VaultPasswordFile,
+            RenewBefore = renewBefore,
+        };
+        using var run = new SecretsRun(request, topology, context);
         if (options.Show is { } name)
             run.Try(() => context.Out.Write(run.Show(name) + "\n"));
         else if (options.Check)
@@ -126,21 +133,6 @@ internal static class SecretsCommand
         return ExitCode.Ok;
     }
 
-    /// <summary>Each kind of change in a line, such as <c>("created", "certificate of web1")</c>.</summary>
-    public static IEnumerable<(string Action, string Subject)> Describe(IEnumerable<SecretsRun.Change> changes)
-    {
-        foreach (var group in changes.GroupBy(c => c with { Name = "" }, c => c.Name))
-        {
-            var (cluster, action, kind, _, reason) = group.Key;
-            var what =
-                group.First() == "" ? kind
-                : group.Count() <= MaxNames ? $"{kind} of {string.Join(", ", group)}"
-                : Quantity.Format(group.Count(), kind);
-            var place = cluster == "" ? "" : $" in {cluster}";
-            yield return (action, $"{what}{place}{(reason is null ? "" : $": {reason}")}");
-        }
-    }
-
     private static void CheckInsideRepository(string directory, string inventory)
     {
         try
@@ -153,24 +145,16 @@ internal static class SecretsCommand
         }
     }
 
-    /// <summary>The lines of the first problems.</summary>
-    public static IEnumerable<string> DescribeProblems(SecretsRun run)
-    {
-        var problems = run.Problems.Distinct().ToList();
-        var lines = problems.Take(MaxProblems).SelectMany(problem => problem.Split('\n'));
-        return problems.Count > MaxProblems ? lines.Append($"And {problems.Count - MaxProblems} more.") : lines;
-    }
-
     private static void PrintProblems(SecretsRun run, CliContext context)
     {
-        foreach (var line in DescribeProblems(run))
+        foreach (var line in SecretsReport.DescribeProblems(run))
             context.Error.WriteLine(line.StartsWith(' ') ? line : $"consulgen: {line}");
-        context.Note(run.Options.Check ? $"To update the secrets, run: {run.Command()}" : "Nothing was changed.");
+        context.Note(run.Request.Check ? $"To update the secrets, run: {run.Command()}" : "Nothing was changed.");
     }
 
     private static void PrintChanges(SecretsRun run, CliContext context)
     {
-        foreach (var (action, subject) in Describe(run.Changes))
+        foreach (var (action, subject) in SecretsReport.Describe(run.Changes))
             context.Out.WriteLine($"{action,-10}  {subject}");
         context.Out.Flush();
         var expiry = run.Clusters.SelectMany(c => c.Store.Entries.Values).Min(e => e.Expires);
@@ -183,7 +167,7 @@ internal static class SecretsCommand
     private static void PrintNextSteps(SecretsRun run, CliContext context)
     {
         var forgotten = run.Clusters.SelectMany(c => c.Dropped).Count(reference => !IsKeptInCluster(reference));
-        var again = run.Options.NewCluster ? "" : " again";
+        var again = run.Request.NewCluster ? "" : " again";
         if (run.Changes.Count > 0)
             context.Note(run.IsEncrypted ? $"Commit {run.DirectoryPath}." : $"Back up {run.DirectoryPath}{again}.");
         if (run.Changes.Count > forgotten)
@@ -194,7 +178,7 @@ internal static class SecretsCommand
         {
             var entries = cluster.Store.Entries;
             var rotated = cluster.Rotatable.Where(s => entries.GetValueOrDefault(s.Reference)?.Previous is not null);
-            foreach (var (reference, name) in rotated.Take(MaxProblems))
+            foreach (var (reference, name) in rotated.Take(SecretsReport.MaxProblems))
             {
                 var isHalfway = reference == SecretFiles.Ca && entries.ContainsKey(SecretFiles.NextCaKey);
                 context.Note(

@@ -1,6 +1,6 @@
 using CommandLine;
 
-namespace ConsulGen.Cli;
+namespace ConsulGen.Cli.Commands;
 
 [Example("consulgen status prod.yml")]
 [Example("consulgen status prod.yml --format json")]
@@ -43,7 +43,7 @@ internal static class StatusCommand
                 JsonText.Write(context.Out, json => data.WriteTo(json));
         }
 
-        var text = new LocationText(FindingReport.UseColor(options.Color, context));
+        var text = new LocationText(context.UseColor(options.Color));
         result.Lines = result.Lines.ConvertAll(line => line.StartsWith(' ') ? line : text.Paint(line, "1"));
         var code = launcher.Report(result);
         context.Note(launcher.Paint(result.Summary, result.HasSucceeded ? "32;1" : "31;1"));

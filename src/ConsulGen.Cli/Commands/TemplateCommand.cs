@@ -1,6 +1,8 @@
 using CommandLine;
+using ConsulGen.Core.Inventories;
+using ConsulGen.Core.Text;
 
-namespace ConsulGen.Cli;
+namespace ConsulGen.Cli.Commands;
 
 [Example("consulgen template haproxy.cfg >haproxy.cfg.liquid")]
 [CommandGroup("Reference")]

@@ -1,6 +1,7 @@
 using CommandLine;
+using ConsulGen.Core.Text;
 
-namespace ConsulGen.Cli;
+namespace ConsulGen.Cli.Commands;
 
 [CommandGroup("Explore")]
 [Verb("transition", HelpText = "Split a change that needs several deployments, such as TLS.")]
@@ -54,7 +55,7 @@ internal static class TransitionCommand
         if (old.Topology is null || next.Topology is null || next.HasErrors)
         {
             var broken = new[] { old, next }.Where(c => c.Topology is null || (c == next && c.HasErrors)).ToList();
-            new TextFormat(FindingReport.UseColor(ColorMode.Auto, context)).Write(broken, context.Out);
+            new TextFormat(context.UseColor(ColorMode.Auto)).Write(broken, context.Out);
             return broken.Exists(c => c.Topology is null) ? ExitCode.Usage : ExitCode.GateFails;
         }
 

@@ -1,3 +1,5 @@
+using ConsulGen.Core.Text;
+
 namespace ConsulGen.Cli;
 
 /// <summary>
@@ -36,7 +38,7 @@ internal static class DriftList
         return
         [
             .. hosts,
-            .. from renewal in SecretsCommand.Describe(renewals)
+            .. from renewal in SecretsReport.Describe(renewals)
             select new Change(DifferenceKind.Changed, "", [], renewal.Subject, renewal.Action),
             .. preview.Differences.Where(difference => !IsExplained(difference)).Select(Describe),
         ];
@@ -68,7 +70,9 @@ internal static class DriftList
 
     private static Change Merge(List<Change> changes)
     {
-        var (kind, type, names) = (changes[0].Kind, changes[0].Type, changes.SelectMany(c => c.Names).ToList());
+        var kind = changes[0].Kind;
+        var type = changes[0].Type;
+        var names = changes.SelectMany(c => c.Names).ToList();
         var title = $"{type} {HostNames.Short(names, MaxDetails)}";
         return new Change(kind, type, [.. names], title, $"{names.Count} in all. Add --diff to see each one.");
     }

@@ -1,5 +1,8 @@
 using System.Diagnostics;
 using System.Runtime.InteropServices;
+using ConsulGen.Core.Bundles;
+using ConsulGen.Core.Formats;
+using ConsulGen.Core.Text;
 
 namespace ConsulGen.Cli;
 
@@ -104,7 +107,7 @@ internal sealed class Launcher(Workspace workspace, LauncherOptions options, Cli
     public string Paint(string text, string tone)
     {
         var isLog = options.Color == ColorMode.Auto && context.TerminalWidth is null;
-        var hasColor = !isLog && FindingReport.UseColor(options.Color, context);
+        var hasColor = !isLog && context.UseColor(options.Color);
         if (context.Error is SanitizingWriter error)
             error.AllowsColor = hasColor;
         return new LocationText(hasColor).Paint(text, tone);
@@ -123,10 +126,11 @@ internal sealed class Launcher(Workspace workspace, LauncherOptions options, Cli
     /// <summary>In the state directory of the XDG Base Directory Specification. Null if the user has no home.</summary>
     private string? FindDefaultLog()
     {
-        var state =
-            context.Variable("XDG_STATE_HOME") is ['/', ..] own ? own
-            : context.Variable("HOME") is ['/', ..] home ? $"{home}/.local/state"
-            : null;
+        string? state = null;
+        if (context.Variable("XDG_STATE_HOME") is { } stateHome && stateHome.StartsWith('/'))
+            state = stateHome;
+        else if (context.Variable("HOME") is { } home && home.StartsWith('/'))
+            state = $"{home}/.local/state";
         var time = context.Clock.GetUtcNow().ToString("yyyyMMdd'T'HHmmss'Z'", CultureInfo.InvariantCulture);
         return state is null ? null : $"{state}/consulgen/{workspace.Topology.Name}-{time}-{Environment.ProcessId}.log";
     }

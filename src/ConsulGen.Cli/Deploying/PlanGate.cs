@@ -45,12 +45,16 @@ internal sealed record PlanGate(ChangePlan? Plan, ImmutableArray<string>? Approv
                 : null;
         }
 
-        Compilation? Compile(string source) =>
-            inventory.CompileDeployed(source) is { } compiled ? compiled
-            : options.AcceptedRisks.Contains(UnknownInventory) ? null
-            : throw new DeployException(
+        Compilation? Compile(string source)
+        {
+            if (inventory.CompileDeployed(source) is { } compiled)
+                return compiled;
+            if (options.AcceptedRisks.Contains(UnknownInventory))
+                return null;
+            throw new DeployException(
                 "This version of ConsulGen can't read the deployed inventory, so the risks of this change are "
                     + $"unknown. To go on anyway, add --accept {UnknownInventory}. Nothing was changed."
             );
+        }
     }
 }

@@ -1,3 +1,5 @@
+using ConsulGen.Core.Text;
+
 namespace ConsulGen.Cli;
 
 /// <summary>
@@ -25,7 +27,9 @@ internal sealed class StepDisplay(CliContext context)
     public void Start(string step)
     {
         Finish(hasFailed: false);
-        (_step, _wait, _started) = (step, null, context.Clock.GetTimestamp());
+        _step = step;
+        _wait = null;
+        _started = context.Clock.GetTimestamp();
         if (IsTerminal)
             Draw();
         else
@@ -66,7 +70,8 @@ internal sealed class StepDisplay(CliContext context)
                 context.Note("      " + line);
         }
 
-        (_step, _wait) = (null, null);
+        _step = null;
+        _wait = null;
         _lines.Clear();
     }
 
@@ -81,7 +86,8 @@ internal sealed class StepDisplay(CliContext context)
         var time = $" ({Seconds} s)";
         var text = SafeText.Sanitize($"  … {_step}{(_wait is null ? "" : $": {_wait}")}");
         // A line that wraps can't be erased.
-        var room = (context.TerminalWidth!() is > 20 and var width ? width : DefaultWidth) - time.Length - 1;
+        var width = context.TerminalWidth!();
+        var room = (width > 20 ? width : DefaultWidth) - time.Length - 1;
         context.Progress.Draw(text[..Math.Min(text.Length, room)] + time);
     }
 }

@@ -1,3 +1,6 @@
+using ConsulGen.Core.Formats;
+using ConsulGen.Core.Inventories;
+
 namespace ConsulGen.Cli;
 
 /// <summary>The paths of the inventory's <c>deploy</c>, which no shell has expanded.</summary>

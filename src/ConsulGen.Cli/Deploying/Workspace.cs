@@ -1,4 +1,8 @@
 using System.Diagnostics;
+using ConsulGen.Core.Bundles;
+using ConsulGen.Core.Inventories;
+using ConsulGen.Core.Text;
+using ConsulGen.Core.Topologies;
 
 namespace ConsulGen.Cli;
 
@@ -15,7 +19,9 @@ internal sealed class Workspace : IDisposable
 
     private Workspace(WorkspaceOptions options, Compilation inventory, Bundle bundle, bool force, CliContext context)
     {
-        (_options, Inventory, _context) = (options, inventory, context);
+        _options = options;
+        Inventory = inventory;
+        _context = context;
         _comparison = CompareBundle(bundle, force);
         _exports = [.. inventory.HostExports.Where(e => !File.Exists(e.Path) || File.ReadAllText(e.Path) != e.Text)];
     }
@@ -139,10 +145,11 @@ internal sealed class Workspace : IDisposable
         LinkPolicy.Check(options.Output);
         context.Progress.Begin("Checking the inventory");
         _ = Task.Run(BundleBuilder.LoadTemplates);
-        var inventory = InventoryInput.From(options.Inventory, context).Compile(export: export);
+        var input = InventoryInput.Read(options.Inventory, context);
+        var inventory = InventoryCompiler.Compile(input, new CompileOptions { ExportHosts = export });
         if (inventory.Build() is { } bundle)
             return new Workspace(options, inventory, bundle, force: export is null, context);
-        new TextFormat(FindingReport.UseColor(options.Color, context)).Write([inventory], context.Out);
+        new TextFormat(context.UseColor(options.Color)).Write([inventory], context.Out);
         context.Out.Flush();
         const string Message = "The inventory has errors. Nothing was changed.";
         throw inventory.Topology is null ? new InputException(Message) : new DeployException(Message);
@@ -178,14 +185,13 @@ internal sealed class Workspace : IDisposable
     {
         if (Topology.RequiredSecrets.IsEmpty)
             return;
-        var options = new SecretsOptions
+        var request = new SecretsRequest(_options.Inventory)
         {
-            Inventory = _options.Inventory,
             Output = _options.Secrets,
             NewCluster = mayCreate,
             VaultPasswordFile = _options.VaultPasswordFile,
         };
-        Secrets = new SecretsRun(options, Duration.Parse(SecretsOptions.DefaultRenewal)!.Value, Topology, _context);
+        Secrets = new SecretsRun(request, Topology, _context);
         Secrets.Try(() => Secrets.Update(isRepeatable: true));
         CheckSecrets();
     }
@@ -194,7 +200,7 @@ internal sealed class Workspace : IDisposable
     {
         if (Secrets is not { Problems.Count: > 0 })
             return;
-        var lines = SecretsCommand.DescribeProblems(Secrets).ToList();
+        var lines = SecretsReport.DescribeProblems(Secrets).ToList();
         throw new DeployException(lines[0], string.Join('\n', [.. lines[1..], "Nothing was changed."]));
     }
 }

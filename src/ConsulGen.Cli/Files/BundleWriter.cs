@@ -1,3 +1,5 @@
+using ConsulGen.Core.Bundles;
+
 namespace ConsulGen.Cli;
 
 /// <summary>

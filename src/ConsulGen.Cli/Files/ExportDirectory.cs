@@ -1,3 +1,6 @@
+using ConsulGen.Core.Bundles;
+using ConsulGen.Core.Text;
+
 namespace ConsulGen.Cli;
 
 /// <summary>

@@ -1,4 +1,5 @@
 using System.Security.Cryptography;
+using ConsulGen.Core.Text;
 
 namespace ConsulGen.Cli;
 

@@ -1,3 +1,5 @@
+using ConsulGen.Core.Bundles;
+
 namespace ConsulGen.Cli;
 
 /// <summary>Reads files below a directory, but never through a symbolic link in it. Thread-safe.</summary>

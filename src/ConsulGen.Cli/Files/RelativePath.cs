@@ -1,3 +1,5 @@
+using ConsulGen.Core.Bundles;
+
 namespace ConsulGen.Cli;
 
 /// <summary>Relative paths in a bundle, which use <c>/</c> and never leave it.</summary>

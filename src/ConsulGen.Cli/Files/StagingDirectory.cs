@@ -1,4 +1,6 @@
 using System.Collections.Concurrent;
+using ConsulGen.Core.Bundles;
+using ConsulGen.Core.Text;
 
 namespace ConsulGen.Cli;
 

@@ -1,22 +1,21 @@
 namespace ConsulGen.Cli;
 
 /// <summary>
-/// A pattern such as <c>inventories/*.yml</c> also matches bases. One that is incomplete stands for the inventories
-/// that extend it.
+/// Replaces an incomplete base by the inventories that extend it, because a pattern such as <c>inventories/*.yml</c>
+/// also matches bases.
 /// </summary>
 internal static class BaseInventory
 {
     /// <summary>The inventory, or those that extend it if it is an incomplete base.</summary>
+    /// <param name="own">The inventory at the path.</param>
     /// <param name="others">Inventories that can extend it, besides the files in its directory.</param>
-    /// <exception cref="InputException">The inventory can't be read.</exception>
-    public static List<(string Path, Compilation Inventory)> Resolve(
+    public static List<(string Path, Compilation Inventory)> Expand(
         string path,
+        Compilation own,
         IEnumerable<string> others,
-        CliContext context,
-        Profile profile = Profile.Default
+        CliContext context
     )
     {
-        var own = FindingReport.Compile(path, context, profile);
         if (!own.IsIncomplete || !File.Exists(path))
             return [(path, own)];
         var directory = Path.GetDirectoryName(path);
@@ -41,9 +40,9 @@ internal static class BaseInventory
         {
             try
             {
-                var input = InventoryInput.From(candidate, context);
+                var input = InventoryInput.Read(candidate, context);
                 var mayExtend = input.Sources.Any(s => s.Text.Contains("extends", StringComparison.Ordinal));
-                return mayExtend ? [(candidate, input.Compile(profile))] : [];
+                return mayExtend ? [(candidate, InventoryCompiler.Compile(input, own.Options))] : [];
             }
             catch (InputException)
             {

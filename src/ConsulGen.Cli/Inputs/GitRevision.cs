@@ -1,5 +1,8 @@
 using System.Diagnostics;
 using System.IO.Enumeration;
+using ConsulGen.Core.Formats;
+using ConsulGen.Core.Inventories;
+using ConsulGen.Core.Text;
 
 namespace ConsulGen.Cli;
 
@@ -25,8 +28,11 @@ internal sealed class GitRevision(string revision)
         var name = isDirectory
             ? Path.GetFileName(Path.TrimEndingDirectorySeparator(Path.GetFullPath(path)))
             : Path.GetFileNameWithoutExtension(path);
-        var json = InventoryInput.JsonFilesAmong(files);
-        return Compilation.Run(sources, name, read: (file, _) => ReadReferenced(file, RootOf(path)), expected: json);
+        var input = new InventoryFiles(sources, name, (file, _) => ReadReferenced(file, RootOf(path)))
+        {
+            JsonFiles = InventoryInput.JsonFilesAmong(files),
+        };
+        return InventoryCompiler.Compile(input);
     }
 
     /// <summary>The start of the commit's hash, in the repository of a path that was compiled.</summary>

@@ -1,3 +1,5 @@
+using ConsulGen.Core.Text;
+
 namespace ConsulGen.Cli;
 
 /// <summary>
@@ -110,7 +112,8 @@ internal static class LinkPolicy
     /// <exception cref="InputException">It leads out of the directory.</exception>
     public static void CheckBelow(string directory, string path)
     {
-        var (full, root) = (Path.GetFullPath(path), Path.GetFullPath(directory));
+        var full = Path.GetFullPath(path);
+        var root = Path.GetFullPath(directory);
         if (!IsBelow(full, root))
             throw new InputException($"It is outside of the repository, which is {root}.");
         Check(path, full, root, directory);
@@ -131,14 +134,16 @@ internal static class LinkPolicy
     public static string RepositoryOf(string directory) =>
         WorkTreeOf(directory) ?? (IsBelow(Path.GetFullPath(directory), Path.GetFullPath(".")) ? "." : directory);
 
-    public static bool IsBelow(string full, string root) =>
-        Path.GetRelativePath(root, full) is var relative
-        && !Path.IsPathRooted(relative)
-        && relative.Split('/', '\\')[0] != "..";
+    public static bool IsBelow(string full, string root)
+    {
+        var relative = Path.GetRelativePath(root, full);
+        return !Path.IsPathRooted(relative) && relative.Split('/', '\\')[0] != "..";
+    }
 
     private static void Check(string path, string full, string root, string name)
     {
-        var (real, top) = (RealPath(full), RealPath(root));
+        var real = RealPath(full);
+        var top = RealPath(root);
         if (real is null || top is null)
             throw new InputException($"{path} is a link that can't be resolved.");
         if (!IsBelow(real, top))
@@ -157,7 +162,11 @@ internal static class LinkPolicy
     }
 
     /// <summary>The same for all spellings of a path.</summary>
-    public static string NameOf(string path) => Path.GetFullPath(path) is var full ? RealPath(full) ?? full : path;
+    public static string NameOf(string path)
+    {
+        var full = Path.GetFullPath(path);
+        return RealPath(full) ?? full;
+    }
 
     /// <summary>The path without links. Null if they form a circle.</summary>
     private static string? RealPath(string full)

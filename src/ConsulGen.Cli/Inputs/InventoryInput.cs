@@ -1,3 +1,7 @@
+using ConsulGen.Core.Bundles;
+using ConsulGen.Core.Inventories;
+using ConsulGen.Core.Text;
+
 namespace ConsulGen.Cli;
 
 /// <summary>
@@ -12,36 +16,21 @@ internal static class InventoryInput
     private const int MaxBytes = Limits.Bytes;
     private const int MaxTemplateBytes = 1024 * 1024;
 
-    /// <param name="Name">Default for the bundle's name: the file name without extension, or the directory's
-    /// name.</param>
-    /// <param name="Reader">Reads the files that it names.</param>
-    public sealed record Read(IReadOnlyList<SourceText> Sources, string Name, FileReader Reader)
-    {
-        /// <summary>Empty unless the inventory is a directory.</summary>
-        public IReadOnlyList<SourceText> JsonFiles { get; init; } = [];
-
-        public Compilation Compile(Profile profile = Profile.Default, bool lint = true, AnsibleExporter? export = null)
-        {
-            // An export replaces its file, which then isn't read.
-            var expected = export is null ? JsonFiles : [];
-            return Compilation.Run(Sources, Name, profile, Reader, lint, expected, export);
-        }
-    }
-
     /// <exception cref="InputException">It can't be read.</exception>
-    public static Read From(string path, CliContext context)
+    public static InventoryFiles Read(string path, CliContext context)
     {
         if (path.Length == 0)
             throw new InputException("The name of the inventory is empty.");
         if (path == "-")
         {
             var typed = context.Progress.Pause(() => ReadStandardInput(context));
-            return new Read([new SourceText("<stdin>", typed)], "inventory", Reader("."));
+            return new InventoryFiles([new SourceText("<stdin>", typed)], "inventory", Reader("."));
         }
 
         if (Directory.Exists(path))
             return FromDirectory(path, context);
-        return new Read([ReadFile(path, MaxBytes)], Path.GetFileNameWithoutExtension(path), Reader(DirectoryOf(path)));
+        var name = Path.GetFileNameWithoutExtension(path);
+        return new InventoryFiles([ReadFile(path, MaxBytes)], name, Reader(DirectoryOf(path)));
     }
 
     public static string DirectoryOf(string file) => Path.GetDirectoryName(file) is { Length: > 0 } name ? name : ".";
@@ -58,7 +47,7 @@ internal static class InventoryInput
                 .Select(file => new SourceText(file.Replace('\\', '/'), "")),
         ];
 
-    private static Read FromDirectory(string path, CliContext context)
+    private static InventoryFiles FromDirectory(string path, CliContext context)
     {
         string[] files;
         LinkPolicy.Check(path);
@@ -92,7 +81,7 @@ internal static class InventoryInput
         }
 
         var name = Path.GetFileName(Path.TrimEndingDirectorySeparator(Path.GetFullPath(path)));
-        return new Read(sources, name, Reader(path)) { JsonFiles = JsonFilesAmong(visible) };
+        return new InventoryFiles(sources, name, Reader(path)) { JsonFiles = JsonFilesAmong(visible) };
     }
 
     /// <param name="home">The inventory's directory.</param>

@@ -2,6 +2,7 @@ using System.Net;
 using System.Net.Security;
 using System.Net.Sockets;
 using System.Security.Cryptography.X509Certificates;
+using ConsulGen.Core.Text;
 
 namespace ConsulGen.Cli;
 
@@ -23,7 +24,9 @@ internal sealed class ApiClient : IDisposable
     /// <param name="names">The certificate must have one of them. Null to accept any certificate.</param>
     private ApiClient(ConnectionSettings settings, CliContext context, Uri url, string? socket, string[]? names)
     {
-        (_settings, _context, _name) = (settings, context, socket ?? url.GetLeftPart(UriPartial.Authority));
+        _settings = settings;
+        _context = context;
+        _name = socket ?? url.GetLeftPart(UriPartial.Authority);
         var handler = new SocketsHttpHandler
         {
             AllowAutoRedirect = false,
@@ -135,7 +138,7 @@ internal sealed class ApiClient : IDisposable
         }
         catch (Exception e) when (Describe(e, path) is { } problem)
         {
-            throw new ApiException(problem);
+            throw new ApiException(problem) { IsTlsFailure = IsTlsFailure(e) };
         }
         finally
         {
@@ -156,9 +159,15 @@ internal sealed class ApiClient : IDisposable
         var original = Encoding.UTF8.GetString(start, 0, length);
         var text = _settings.Redact(original).Trim().Split('\n')[0].TrimEnd('.');
         // A web server's error page says no more than its status.
-        var reason = text is "" or ['<', ..] ? "" : ": " + TruncatedText.Truncate(text, 160);
+        var reason = text == "" || text.StartsWith('<') ? "" : ": " + TruncatedText.Truncate(text, 160);
         return new ApiException($"{_name} answers {path} with status {(int)code}{reason}.", code, original);
     }
+
+    private bool IsTlsFailure(Exception error) =>
+        _http.BaseAddress!.Scheme == Uri.UriSchemeHttps
+        && error is HttpRequestException request
+        && request.InnerException is not SocketException
+        && request.HttpRequestError != HttpRequestError.InvalidResponse;
 
     /// <summary>Null for an exception that neither the network nor the answer causes.</summary>
     private string? Describe(Exception error, string path) =>
@@ -174,7 +183,7 @@ internal sealed class ApiClient : IDisposable
                 $"Can't connect to {_name}: {cause.Message.TrimEnd('.')}.",
             HttpRequestException { HttpRequestError: HttpRequestError.InvalidResponse } =>
                 $"{_name} doesn't answer with HTTP.",
-            HttpRequestException when _http.BaseAddress!.Scheme == Uri.UriSchemeHttps =>
+            HttpRequestException when IsTlsFailure(error) =>
                 $"The TLS connection to {_name} failed. The port may not use TLS, or may require a client certificate "
                     + "(CONSUL_CLIENT_CERT and CONSUL_CLIENT_KEY).",
             HttpRequestException => $"{_name} closed the connection without an answer to {path}.",
@@ -237,6 +246,9 @@ internal sealed class ApiClient : IDisposable
 internal sealed class ApiException(string message, HttpStatusCode? status = null, string body = "") : Exception(message)
 {
     public HttpStatusCode? Status { get; } = status;
+
+    /// <summary>Whether the TLS handshake failed. The message then says what to change.</summary>
+    public bool IsTlsFailure { get; init; }
 
     /// <summary>Whether Consul's error has this text. Many of its errors differ in nothing else.</summary>
     public bool Says(string text) => body.Contains(text, StringComparison.OrdinalIgnoreCase);

@@ -3,7 +3,7 @@ namespace ConsulGen.Cli;
 /// <summary>Compares the catalog of a datacenter with its members, and with what single agents have.</summary>
 /// <param name="client">Reaches the catalog.</param>
 /// <remarks>All methods throw <see cref="ApiException"/> if an answer is missing.</remarks>
-internal sealed class CatalogComparison(ApiClient client, string query, SecondLook secondLook)
+internal sealed class CatalogComparison(ApiClient client, string query, Recheck secondLook)
 {
     /// <param name="agent">The agent that listed the members.</param>
     public Task<IReadOnlyList<Mismatch>> CompareMembers(
@@ -70,15 +70,21 @@ internal sealed class CatalogComparison(ApiClient client, string query, SecondLo
     private static (string Address, int Port) DescribeEndpoint(ServiceInstance service) =>
         (service.Address, service.Ports is [_, ..] ? 0 : service.Port);
 
-    private static List<Mismatch> Compare<T>(ILookup<string, T> own, ILookup<string, T> listed) =>
-        [
-            .. from id in own.Concat(listed).Select(same => same.Key).Distinct()
-            where !own[id].SequenceEqual(listed[id])
-            let kind = !listed.Contains(id) ? MismatchKind.NotInCatalog
-            : !own.Contains(id) ? MismatchKind.OnlyInCatalog
-            : MismatchKind.Outdated
-            select new Mismatch(kind, id),
-        ];
+    private static List<Mismatch> Compare<T>(ILookup<string, T> own, ILookup<string, T> listed)
+    {
+        var mismatches = new List<Mismatch>();
+        foreach (var id in own.Concat(listed).Select(same => same.Key).Distinct())
+        {
+            if (!listed.Contains(id))
+                mismatches.Add(new Mismatch(MismatchKind.NotInCatalog, id));
+            else if (!own.Contains(id))
+                mismatches.Add(new Mismatch(MismatchKind.OnlyInCatalog, id));
+            else if (!own[id].SequenceEqual(listed[id]))
+                mismatches.Add(new Mismatch(MismatchKind.Outdated, id));
+        }
+
+        return mismatches;
+    }
 
     private static IEnumerable<Mismatch> FindMismatches(IReadOnlyList<CatalogNode> nodes, IReadOnlyList<Member> members)
     {

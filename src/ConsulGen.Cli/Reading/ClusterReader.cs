@@ -116,7 +116,7 @@ internal static class ClusterReader
         {
             var help =
                 e.Status == HttpStatusCode.Unauthorized ? " If a proxy requires a password, set CONSUL_HTTP_AUTH."
-                : e.Message.Contains("CONSUL_", StringComparison.Ordinal) ? ""
+                : e.IsTlsFailure ? ""
                 : " Set CONSUL_HTTP_ADDR to the HTTP API of a Consul agent.";
             throw new ApiException(e.Message + help);
         }

@@ -151,7 +151,8 @@ internal sealed class ConnectionSettings
             return null;
         if (file is null || keyFile is null)
             throw new InputException("Set both CONSUL_CLIENT_CERT and CONSUL_CLIENT_KEY, or neither.");
-        var (pem, chain) = (Read("CONSUL_CLIENT_CERT", file), new X509Certificate2Collection());
+        var pem = Read("CONSUL_CLIENT_CERT", file);
+        var chain = new X509Certificate2Collection();
         chain.ImportFromPem(pem);
         var certificate = X509Certificate2.CreateFromPem(pem, Read("CONSUL_CLIENT_KEY", keyFile));
         // Windows can't use a key that is only in memory.

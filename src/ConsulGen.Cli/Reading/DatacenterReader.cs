@@ -1,4 +1,5 @@
 using System.Net;
+using ConsulGen.Core.Consul;
 
 namespace ConsulGen.Cli;
 
@@ -23,7 +24,7 @@ internal sealed class DatacenterReader(ClusterReader.Entry entry, string name)
     private readonly ApiClient _client = entry.Client;
     private readonly bool _isLocal = name == entry.Self.Datacenter;
     private readonly string _datacenterQuery = "?dc=" + Uri.EscapeDataString(name);
-    private readonly SecondLook _secondLook = new(entry.Context, entry.Self.MemberCount);
+    private readonly Recheck _secondLook = new(entry.Context, entry.Self.MemberCount);
     private string _query = "";
     private bool _hasLeader;
     private CatalogComparison _catalog = null!;
@@ -82,7 +83,8 @@ internal sealed class DatacenterReader(ClusterReader.Entry entry, string name)
             // A server behind a load balancer may also have answered at its own address.
             var best = asked.GroupBy(r => r.Name).Select(same => same.MinBy(r => r.Problem is not null)!);
             var agents = Task.WhenAll(best.Select(r => ReadAgent(r, peers.Value ?? [], members.Value ?? [])));
-            var (nodes, listed) = (await readingNodes, members.Value!);
+            var nodes = await readingNodes;
+            var listed = members.Value!;
             var unknown = nodes.Problem ?? members.Problem;
             var mismatches = Compare(() => _catalog.CompareMembers(nodes.Value!, listed, nearest!.Client!), unknown);
             var agentless = Compare(() => _catalog.ListAgentlessChecks(nodes.Value!, listed), unknown);

@@ -1,3 +1,7 @@
+using ConsulGen.Core.Consul;
+using ConsulGen.Core.Formats;
+using ConsulGen.Core.Text;
+
 namespace ConsulGen.Cli;
 
 /// <summary>The report of <c>audit</c> as JSON and Markdown, and the sentences that all formats share.</summary>

@@ -1,3 +1,5 @@
+using ConsulGen.Core.Text;
+
 namespace ConsulGen.Cli;
 
 /// <summary>The report of <c>audit</c> for people. In a terminal, long lines wrap between words.</summary>
@@ -11,8 +13,8 @@ internal sealed class AuditTextFormat(AuditReport report, bool color, CliContext
     private readonly LocationText _text = new(color);
     private readonly TextWriter _output = context.Out;
     private readonly int _width =
-        context is { OutputSupportsColor: true, TerminalWidth: { } columns } && columns() is >= MinWidth and var width
-            ? width
+        context is { OutputSupportsColor: true, TerminalWidth: { } columns } && columns() >= MinWidth
+            ? columns()
             : int.MaxValue;
 
     public void Write()
@@ -64,13 +66,15 @@ internal sealed class AuditTextFormat(AuditReport report, bool color, CliContext
     private void WriteWrapped(string text, int indent, string label = "", string tone = "")
     {
         var margin = new string(' ', indent);
-        var (line, length) = (new StringBuilder(margin + _text.Paint(label, tone)), indent + label.Length);
+        var line = new StringBuilder(margin + _text.Paint(label, tone));
+        var length = indent + label.Length;
         foreach (var word in SafeText.Sanitize(text).Split(' '))
         {
             if (length > indent && length + 1 + word.Length >= _width)
             {
                 _output.WriteLine(line.ToString());
-                (line, length) = (new StringBuilder(margin), indent);
+                line = new StringBuilder(margin);
+                length = indent;
             }
 
             var piece = length > indent ? " " + word : word;

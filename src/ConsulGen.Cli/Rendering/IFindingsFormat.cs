@@ -1,3 +1,5 @@
+using ConsulGen.Core.Text;
+
 namespace ConsulGen.Cli;
 
 /// <summary>A format of findings on standard output.</summary>

@@ -1,3 +1,5 @@
+using ConsulGen.Core.Text;
+
 namespace ConsulGen.Cli;
 
 /// <summary>The page that <c>explain</c> prints for a key of the inventory, with an inventory as an example.</summary>

@@ -1,3 +1,5 @@
+using ConsulGen.Core.Text;
+
 namespace ConsulGen.Cli;
 
 /// <summary>JSON, in the order of the text format. <c>schemas/findings.schema.json</c> describes it.</summary>

@@ -1,3 +1,6 @@
+using ConsulGen.Core.Formats;
+using ConsulGen.Core.Text;
+
 namespace ConsulGen.Cli;
 
 /// <summary>Writes an indented JSON document, with line feeds on every system.</summary>

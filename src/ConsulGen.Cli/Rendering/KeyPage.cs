@@ -1,3 +1,5 @@
+using ConsulGen.Core.Consul;
+
 namespace ConsulGen.Cli;
 
 /// <summary>The page that <c>explain</c> prints for a key of the agent's configuration.</summary>

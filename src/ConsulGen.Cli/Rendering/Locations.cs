@@ -1,3 +1,5 @@
+using ConsulGen.Core.Text;
+
 namespace ConsulGen.Cli;
 
 /// <summary>Prints a message for a position, with the line and carets below it.</summary>
@@ -71,7 +73,8 @@ internal static class ReportPath
     /// <summary>Relative to the current directory if possible, because jobs run at the top of a repository.</summary>
     public static string Plain(string path)
     {
-        var (plain, here) = (WithoutDots(path), Directory.GetCurrentDirectory().Replace('\\', '/') + '/');
+        var plain = WithoutDots(path);
+        var here = Directory.GetCurrentDirectory().Replace('\\', '/') + '/';
         return plain.StartsWith(here, StringComparison.Ordinal) ? plain[here.Length..] : plain;
     }
 
@@ -86,7 +89,8 @@ internal static class ReportPath
         var escaped = string.Join('/', parts.Select(System.Uri.EscapeDataString));
         if (parts[0].Length == 0)
             return "file://" + escaped;
-        return parts[0] is [var drive, ':'] && char.IsAsciiLetter(drive) ? $"file:///{drive}:{escaped[4..]}" : escaped;
+        var hasDrive = parts[0].Length == 2 && char.IsAsciiLetter(parts[0][0]) && parts[0].EndsWith(':');
+        return hasDrive ? $"file:///{parts[0]}{escaped[4..]}" : escaped;
     }
 
     /// <summary>The file of a finding. Without a position, a file of the inventory.</summary>

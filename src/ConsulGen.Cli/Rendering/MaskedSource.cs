@@ -1,3 +1,7 @@
+using ConsulGen.Core.Formats;
+using ConsulGen.Core.Inventories;
+using ConsulGen.Core.Text;
+
 namespace ConsulGen.Cli;
 
 /// <summary>
@@ -10,7 +14,7 @@ internal sealed partial class MaskedSource(params IReadOnlyCollection<Compilatio
     /// </summary>
     private const int MaxLines = 50;
 
-    private readonly bool _hasUnknownSecrets = compilations.Any(c => c.Topology is null || c.IsOfAgentFiles);
+    private readonly bool _hasUnknownSecrets = compilations.Any(c => c.Topology is null || c.FromAgentFiles);
     private readonly ILookup<(SourceText? Source, int Line), SourceSpan> _secrets = compilations
         .SelectMany(c => c.SecretSpans)
         .ToLookup(s => (s.Source, s.Line));
@@ -18,7 +22,7 @@ internal sealed partial class MaskedSource(params IReadOnlyCollection<Compilatio
     /// <summary>Lines of agents' files that weren't understood, so that any value in them can be a secret.</summary>
     private readonly HashSet<(SourceText? Source, int Line)> _unreadLines =
     [
-        .. from finding in compilations.Where(c => c.IsOfAgentFiles).SelectMany(c => c.Findings)
+        .. from finding in compilations.Where(c => c.FromAgentFiles).SelectMany(c => c.Findings)
         where finding.Rule is ConfigText.SyntaxRule or "unknown-agent-key"
         select (finding.Span.Source, finding.Span.Line),
     ];
@@ -78,12 +82,12 @@ internal sealed partial class MaskedSource(params IReadOnlyCollection<Compilatio
             return true;
         var from = Math.Min(secret.Column - 1, line.Length);
         var text = line.AsSpan(from, Math.Min(secret.Length, line.Length - from));
-        if (text is ['"' or '\'', ..])
+        if (text.StartsWith('"') || text.StartsWith('\''))
             return text.Length == 1 || text[^1] != text[0];
-        return from + text.Length == line.Length
-            && secret.Source.Line(secret.Line + 1) is var next
-            && !string.IsNullOrWhiteSpace(next)
-            && Indent(next) > Indent(line);
+        if (from + text.Length != line.Length)
+            return false;
+        var next = secret.Source.Line(secret.Line + 1);
+        return !string.IsNullOrWhiteSpace(next) && Indent(next) > Indent(line);
     }
 
     private static int Indent(string line) => line.Length - line.AsSpan().TrimStart().Length;

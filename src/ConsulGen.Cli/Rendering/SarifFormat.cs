@@ -1,3 +1,4 @@
+using ConsulGen.Core.Text;
 using static ConsulGen.Cli.JsonText;
 
 namespace ConsulGen.Cli;
@@ -65,7 +66,8 @@ internal sealed class SarifFormat(int maxResults = 25_000) : IFindingsFormat
 
     private static JsonObject Describe(TrackedFinding tracked, ImmutableArray<string> rules)
     {
-        var (finding, region) = (tracked.Finding, Region.FromSpan(tracked.Finding.Span));
+        var finding = tracked.Finding;
+        var region = Region.FromSpan(tracked.Finding.Span);
         var result = new JsonObject
         {
             ["ruleId"] = finding.Rule,

@@ -1,3 +1,5 @@
+using ConsulGen.Core.Inventories;
+
 namespace ConsulGen.Cli;
 
 /// <summary>The schema's description and allowed values for a path in an inventory.</summary>
@@ -42,10 +44,17 @@ internal sealed class SchemaNode
         }
     }
 
-    private IEnumerable<string?> Types =>
-        !_schema.TryGetProperty("type", out var type) ? []
-        : type.ValueKind == JsonValueKind.String ? [type.GetString()]
-        : type.EnumerateArray().Select(t => t.GetString());
+    private IEnumerable<string?> Types
+    {
+        get
+        {
+            if (!_schema.TryGetProperty("type", out var type))
+                return [];
+            if (type.ValueKind == JsonValueKind.String)
+                return [type.GetString()];
+            return type.EnumerateArray().Select(t => t.GetString());
+        }
+    }
 
     /// <summary>Null if the schema doesn't have the path.</summary>
     public static SchemaNode? At(IEnumerable<string> path)

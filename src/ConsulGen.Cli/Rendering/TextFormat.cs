@@ -1,3 +1,5 @@
+using ConsulGen.Core.Text;
+
 namespace ConsulGen.Cli;
 
 /// <summary>Text for people: position, severity, rule and message, the marked source line, and the help.</summary>

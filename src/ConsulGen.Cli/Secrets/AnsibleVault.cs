@@ -1,6 +1,7 @@
 using System.Buffers.Binary;
 using System.Diagnostics;
 using System.Security.Cryptography;
+using ConsulGen.Core.Text;
 
 namespace ConsulGen.Cli;
 
@@ -81,7 +82,8 @@ internal sealed class AnsibleVault(VaultPasswords passwords, ProgressLine progre
 
     private static string CreatePayload(string text, byte[] password)
     {
-        var (plain, salt) = (Encoding.UTF8.GetBytes(text), RandomNumberGenerator.GetBytes(KeyBytes));
+        var plain = Encoding.UTF8.GetBytes(text);
+        var salt = RandomNumberGenerator.GetBytes(KeyBytes);
         var (cipherKey, signingKey, counter) = DeriveKeys(password, salt);
         var padding = BlockBytes - (plain.Length % BlockBytes); // PKCS #7
         var data = ApplyCounterMode([.. plain, .. Enumerable.Repeat((byte)padding, padding)], cipherKey, counter);

@@ -1,6 +1,7 @@
 using System.Net;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
+using ConsulGen.Core.Topologies;
 
 namespace ConsulGen.Cli;
 
@@ -33,7 +34,8 @@ internal sealed class CertificateAuthority
     /// <exception cref="SecretsException">The files don't belong together, or a certificate is no CA.</exception>
     public CertificateAuthority(PemFile files, SecretStore store)
     {
-        (Files, _path) = (files, store.Describe(SecretFiles.Ca));
+        Files = files;
+        _path = store.Describe(SecretFiles.Ca);
         if (!files.Certificates.All(CanSign))
             throw new SecretsException($"{_path} contains a certificate that is not a CA.");
         var issuer = files.Certificates.FirstOrDefault(c => files.Key?.Matches(c) ?? true)
@@ -154,9 +156,11 @@ internal sealed class CertificateAuthority
         if (chain.Except(Files.Certificates).Any(c => WeakSignatures.Contains(c.SignatureAlgorithm.Value!)))
             return "it is signed with SHA-1 or MD5";
         var (notBefore, expires) = DatesOf(chain);
-        return expires <= now ? "it has expired"
-            : notBefore > now ? "it isn't valid yet"
-            : null;
+        if (expires <= now)
+            return "it has expired";
+        if (notBefore > now)
+            return "it isn't valid yet";
+        return null;
     }
 
     private static string Describe(X509ChainStatusFlags status, RequiredCertificate required)

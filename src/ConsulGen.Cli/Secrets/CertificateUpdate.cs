@@ -1,4 +1,5 @@
-using static ConsulGen.Core.SecretFiles;
+using ConsulGen.Core.Topologies;
+using static ConsulGen.Core.Topologies.SecretFiles;
 
 namespace ConsulGen.Cli;
 
@@ -47,7 +48,8 @@ internal sealed class CertificateUpdate(ClusterUpdate update)
     /// <exception cref="SecretsException">A file is wrong, or only the CA's key could repair it.</exception>
     public void Update(RequiredCertificate required, CertificateAuthority ca)
     {
-        var (path, keyPath) = (required.Path, required.KeyPath);
+        var path = required.Path;
+        var keyPath = required.KeyPath;
         var isRotated = update.Rotates(keyPath);
         if (!isRotated && IsVerified(required, ca))
             return;
@@ -121,7 +123,8 @@ internal sealed class CertificateUpdate(ClusterUpdate update)
     /// <summary>Covers all inputs of <see cref="CertificateAuthority.FindFault"/>, except for the time.</summary>
     private string HashInputs(RequiredCertificate required, CertificateAuthority ca)
     {
-        var (certificate, key) = (_store.Entries[required.Path], _store.Entries.GetValueOrDefault(required.KeyPath));
+        var certificate = _store.Entries[required.Path];
+        var key = _store.Entries.GetValueOrDefault(required.KeyPath);
         var role = required.Agent is { } agent ? $"{agent.Role} {agent.Datacenter} {DnsService.DomainOf(agent)}" : "";
         var dates = FormattableString.Invariant($"{certificate.NotBefore:s} {certificate.Expires:s}");
         var text = string.Join('\n', [ca.Fingerprint, role, dates, certificate.Sha256, key?.Sha256, .. required.Names]);
@@ -163,15 +166,23 @@ internal sealed class CertificateUpdate(ClusterUpdate update)
     }
 
     /// <summary>The CA of <c>--from</c>, also under the names of <c>consul tls ca create</c>.</summary>
-    private PemFile ReadOffered() =>
-        update.Source is not { } source ? PemFile.Missing
-        : source.Has(Ca) ? PemFile.Read(source, Ca, CaKey)
-        : PemFile.Read(source, "consul-agent-ca.pem", "consul-agent-ca-key.pem");
+    private PemFile ReadOffered()
+    {
+        if (update.Source is not { } source)
+            return PemFile.Missing;
+        if (source.Has(Ca))
+            return PemFile.Read(source, Ca, CaKey);
+        return PemFile.Read(source, "consul-agent-ca.pem", "consul-agent-ca-key.pem");
+    }
 
-    private string? FindChanged(PemFile files) =>
-        _store.Differs(Ca, files.Text) ? Ca
-        : files.Key is { } key && _store.Differs(CaKey, key.Pem) ? CaKey
-        : null;
+    private string? FindChanged(PemFile files)
+    {
+        if (_store.Differs(Ca, files.Text))
+            return Ca;
+        if (files.Key is { } key && _store.Differs(CaKey, key.Pem))
+            return CaKey;
+        return null;
+    }
 
     /// <summary>
     /// The first call adds a second CA for hosts to trust, and the second call lets it issue the certificates. Source:

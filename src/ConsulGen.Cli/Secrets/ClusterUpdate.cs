@@ -1,4 +1,6 @@
-using static ConsulGen.Core.SecretFiles;
+using ConsulGen.Core.Formats;
+using ConsulGen.Core.Topologies;
+using static ConsulGen.Core.Topologies.SecretFiles;
 
 namespace ConsulGen.Cli;
 
@@ -42,7 +44,7 @@ internal sealed class ClusterUpdate(SecretsRun run, ClusterSecrets required, Sec
         if (
             store.Index is null
             && source is null
-            && (store.Has(Tokens) || (store.Has("hosts") && !run.Options.NewCluster))
+            && (store.Has(Tokens) || (store.Has("hosts") && !run.Request.NewCluster))
         )
             throw new SecretsException(
                 $"{store.Describe(SecretFiles.Index)} is missing. Restore it, because hosts remember the cluster's "
@@ -97,7 +99,7 @@ internal sealed class ClusterUpdate(SecretsRun run, ClusterSecrets required, Sec
     /// </summary>
     public bool MayCreate(string reference)
     {
-        if (store.Index is null ? run.Options.NewCluster : source is null)
+        if (store.Index is null ? run.Request.NewCluster : source is null)
             return true;
         _missing.Add(reference.Split('#')[^1]);
         return false;

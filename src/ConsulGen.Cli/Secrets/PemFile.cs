@@ -34,10 +34,13 @@ internal sealed partial record PemFile(ImmutableArray<X509Certificate2> Certific
     {
         if (store.Get(file) is not { } text)
             return null;
-        var (certificates, keys, blocks) = (new List<X509Certificate2>(), new List<PrivateKey?>(), 0);
+        var certificates = new List<X509Certificate2>();
+        var keys = new List<PrivateKey?>();
+        var blocks = 0;
         for (var rest = text; PemEncoding.TryFind(rest, out var block); rest = rest[block.Location.End..], blocks++)
         {
-            var (label, bytes) = (rest[block.Label], Convert.FromBase64String(rest[block.Base64Data]));
+            var label = rest[block.Label];
+            var bytes = Convert.FromBase64String(rest[block.Base64Data]);
             if (label.EndsWith("PRIVATE KEY", StringComparison.Ordinal))
                 keys.Add(PrivateKey.TryParse(PemEncoding.WriteString(label, bytes)));
             else if (label == "CERTIFICATE")

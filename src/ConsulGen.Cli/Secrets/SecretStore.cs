@@ -1,5 +1,8 @@
 using System.Security.Cryptography;
 using System.Text.Json.Serialization.Metadata;
+using ConsulGen.Core.Formats;
+using ConsulGen.Core.Text;
+using ConsulGen.Core.Topologies;
 
 namespace ConsulGen.Cli;
 
@@ -23,7 +26,9 @@ internal sealed class SecretStore
     /// <param name="directory">As the user has typed it.</param>
     public SecretStore(string directory, AnsibleVault? vault, DateTimeOffset now)
     {
-        (Directory, _fullPath, _vault) = (directory, Path.GetFullPath(directory), vault);
+        Directory = directory;
+        _fullPath = Path.GetFullPath(directory);
+        _vault = vault;
         _now = DateTime.UnixEpoch.AddSeconds(now.ToUnixTimeSeconds());
         if (ReadFile(SecretFiles.Index) is not { } text)
             return;
@@ -251,7 +256,10 @@ internal sealed class SecretStore
         if (_tables.TryGetValue(file, out var known))
             return known;
         var table = Original(file) is { } text ? Parse(text, SecretsJson.Strict.Table, file) : [];
-        return table.ContainsValue(null!) ? throw Damaged(file) : _tables[file] = new(table, StringComparer.Ordinal);
+        if (table.ContainsValue(null!))
+            throw Damaged(file);
+        _tables[file] = new(table, StringComparer.Ordinal);
+        return _tables[file];
     }
 
     private string? Original(string file)

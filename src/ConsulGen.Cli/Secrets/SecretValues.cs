@@ -1,6 +1,8 @@
 using System.Buffers.Text;
 using System.Diagnostics;
 using System.Security.Cryptography;
+using ConsulGen.Core.Inventories;
+using ConsulGen.Core.Topologies;
 
 namespace ConsulGen.Cli;
 
@@ -104,16 +106,19 @@ internal sealed class SecretValues(ClusterUpdate update)
     {
         if (update.Run.Collected is not { } collected)
             return null;
-        var origin = $"An agent in {update.Run.Options.From}";
+        var origin = $"An agent in {update.Run.Request.From}";
         var values = collected[update.Qualify(required.Reference)].Distinct().ToList();
         if (values.Count > 1)
             throw new SecretsException(
-                $"The agents in {update.Run.Options.From} have different values for {required.Name}. Put the right "
+                $"The agents in {update.Run.Request.From} have different values for {required.Name}. Put the right "
                     + $"one into {update.Source?.Describe(required.Reference)}."
             );
         var own = ConnectionSettings.ReadToken(update.Run.Variable);
         if (values is [] && stored is null && required.Kind == SecretKind.ManagementToken)
-            (origin, values) = ("The variable CONSUL_HTTP_TOKEN", own is [_, ..] ? [own] : []);
+        {
+            origin = "The variable CONSUL_HTTP_TOKEN";
+            values = own is [_, ..] ? [own] : [];
+        }
         if (values is not [var value])
             return null;
         return FindMistake(required.Kind == SecretKind.GossipKey ? required.Kind : SecretKind.Given, value) is { } fault

@@ -1,9 +1,12 @@
 using System.Diagnostics;
+using ConsulGen.Core.Formats;
+using ConsulGen.Core.Text;
+using ConsulGen.Core.Topologies;
 
 namespace ConsulGen.Cli;
 
 /// <summary>One run of <c>consulgen secrets</c>. It decides everything for all clusters before it writes.</summary>
-internal sealed class SecretsRun(SecretsOptions options, TimeSpan renewBefore, Topology topology, CliContext context)
+internal sealed class SecretsRun(SecretsRequest request, Topology topology, CliContext context)
     : IDisposable
 {
     private const string IgnoreFile = ".gitignore";
@@ -17,10 +20,10 @@ internal sealed class SecretsRun(SecretsOptions options, TimeSpan renewBefore, T
     /// <param name="Name">Which one; empty if there is only one.</param>
     public readonly record struct Change(string Cluster, string Action, string Kind, string Name, string? Reason);
 
-    public SecretsOptions Options => options;
+    public SecretsRequest Request => request;
 
     /// <summary>The directory of secrets, from the current directory.</summary>
-    public string DirectoryPath { get; } = options.Output ?? DefaultDirectory(topology);
+    public string DirectoryPath { get; } = request.Output ?? DefaultDirectory(topology);
 
     /// <summary>Null if the secrets are plain text.</summary>
     public AnsibleVault? Vault { get; private set; }
@@ -36,7 +39,7 @@ internal sealed class SecretsRun(SecretsOptions options, TimeSpan renewBefore, T
 
     public ProgressLine Progress => context.Progress;
 
-    public TimeSpan RenewBefore => renewBefore;
+    public TimeSpan RenewBefore => request.RenewBefore;
 
     public DateTimeOffset Now { get; } = context.Clock.GetUtcNow();
 
@@ -60,7 +63,7 @@ internal sealed class SecretsRun(SecretsOptions options, TimeSpan renewBefore, T
 
     /// <summary>The next command that brings changed secrets to the hosts.</summary>
     public string DeployCommand =>
-        topology.Deploy.HasExternalHosts && options.NewCluster
+        topology.Deploy.HasExternalHosts && request.NewCluster
             ? Shell.Line([.. ListWords("export", "--secrets"), "-o", "export", "--new-cluster"])
             : Shell.Line(ListWords("apply", "--secrets"));
 
@@ -136,7 +139,7 @@ internal sealed class SecretsRun(SecretsOptions options, TimeSpan renewBefore, T
     /// <exception cref="InputException">An option names no secret, or several.</exception>
     public void Update(bool isRepeatable)
     {
-        if (options.NewCluster && topology.IsImported)
+        if (request.NewCluster && topology.IsImported)
             throw new InputException(
                 "The inventory has `imported: true`, so its cluster already runs. Take over its secrets with "
                     + $"`{Command("--from", "DIRECTORY")}`. If it has never had any, remove that line first."
@@ -145,12 +148,12 @@ internal sealed class SecretsRun(SecretsOptions options, TimeSpan renewBefore, T
         _locked = Path.Exists(DirectoryPath) ? new SecretsDirectory(DirectoryPath, IsEncrypted) : null;
         Open();
         var hasSecrets = _locked is { WasInterrupted: false } && Clusters.TrueForAll(c => c.Store.Index is not null);
-        if (options.NewCluster && hasSecrets && !isRepeatable)
+        if (request.NewCluster && hasSecrets && !isRepeatable)
             throw new SecretsException(
                 $"{DirectoryPath} already has the secrets of {topology.Name}. Leave out --new-cluster."
             );
-        Select(options.Rotate, c => c.Rotated);
-        Select(options.DropPrevious, c => c.Dropped);
+        Select(request.Rotate, c => c.Rotated);
+        Select(request.DropPrevious, c => c.Dropped);
         foreach (var cluster in Clusters)
             Try(cluster.Update);
         if (Problems.Count == 0)
@@ -179,10 +182,10 @@ internal sealed class SecretsRun(SecretsOptions options, TimeSpan renewBefore, T
 
     private List<string> ListWords(string command, string directoryOption)
     {
-        List<string> words = ["consulgen", command, options.Inventory];
+        List<string> words = ["consulgen", command, request.Inventory];
         if (DirectoryPath != DefaultDirectory(topology))
             words.AddRange([directoryOption, DirectoryPath]);
-        if (options.VaultPasswordFile is { } file)
+        if (request.VaultPasswordFile is { } file)
             words.AddRange(["--vault-password-file", file]);
         return words;
     }
@@ -193,20 +196,21 @@ internal sealed class SecretsRun(SecretsOptions options, TimeSpan renewBefore, T
     /// </summary>
     private AnsibleVault? FindVault()
     {
-        if (options.VaultPasswordFile is null && options.Check)
+        if (request.VaultPasswordFile is null && request.Check)
             return null;
-        if (AnsibleVault.Find(options.VaultPasswordFile, context) is not { } vault)
+        if (AnsibleVault.Find(request.VaultPasswordFile, context) is not { } vault)
             return null;
         var stores = topology.RequiredSecrets.Clusters.Select(cluster =>
             new SecretStore(Path.Join(DirectoryPath, cluster.Directory), null, Now)
         );
-        var isPlain = options.VaultPasswordFile is null && stores.Any(store => store.IsPlainText);
+        var isPlain = request.VaultPasswordFile is null && stores.Any(store => store.IsPlainText);
         return isPlain ? null : vault;
     }
 
     private IEnumerable<(string Path, string? Text)> Finish(ClusterUpdate cluster)
     {
-        var (store, required) = (cluster.Store, cluster.Required);
+        var store = cluster.Store;
+        var required = cluster.Required;
         if (Vault is not null && store.PlainFiles.Any())
             cluster.Report("encrypted", Quantity.Format(store.PlainFiles.Count(), "file"));
         var index = new SecretIndex(topology.Name, (store.Index ?? cluster.Source?.Index)?.Id ?? Guid.NewGuid(), [])
@@ -234,17 +238,17 @@ internal sealed class SecretsRun(SecretsOptions options, TimeSpan renewBefore, T
 
     private void Open()
     {
-        if (options.From is { } from && !Directory.Exists(from))
+        if (request.From is { } from && !Directory.Exists(from))
             throw new SecretsException($"{from} is not a directory.");
         foreach (var required in topology.RequiredSecrets.Clusters.Where(c => !c.IsEmpty))
         {
-            var source = options.From is null ? null : Open(options.From, required);
+            var source = request.From is null ? null : Open(request.From, required);
             Clusters.Add(new ClusterUpdate(this, required, Open(DirectoryPath, required), source));
         }
 
-        if (options.From is not null && Clusters.Exists(c => c.Source?.Index is null))
+        if (request.From is not null && Clusters.Exists(c => c.Source?.Index is null))
             Collected = (
-                from found in ImportResult.FromFiles(ImportInput.From([options.From]).Files).FindSecrets(topology)
+                from found in ImportResult.FromFiles(ImportInput.From([request.From]).Files).FindSecrets(topology)
                 let reference = topology.RequiredSecrets.Locate(found.Agent, found.Secret)?.Reference
                 where reference is not null
                 select (Name: topology.RequiredSecrets.ClusterOf(found.Agent).PathOf(reference), found.Value)
@@ -312,10 +316,14 @@ internal sealed class SecretsRun(SecretsOptions options, TimeSpan renewBefore, T
     }
 
     /// <summary><c>app-vault</c> stands for that app's tokens on all hosts.</summary>
-    private static IEnumerable<string> NamesOf(string reference, string name) =>
-        name.Split('.') is [_, _, .., ['a', 'p', 'p', '-', ..] app]
-            ? [name, reference, SecretStore.FileOf(reference), app]
-            : [name, reference, SecretStore.FileOf(reference)];
+    private static List<string> NamesOf(string reference, string name)
+    {
+        List<string> names = [name, reference, SecretStore.FileOf(reference)];
+        var parts = name.Split('.');
+        if (parts.Length >= 3 && parts[^1].StartsWith("app-", StringComparison.Ordinal))
+            names.Add(parts[^1]);
+        return names;
+    }
 
     private void WarnAboutGit()
     {

@@ -1,3 +1,5 @@
+using ConsulGen.Core.Text;
+
 namespace ConsulGen.Cli;
 
 /// <summary>The streams of a command. Tests replace them.</summary>
@@ -52,7 +54,8 @@ internal sealed record CliContext(TextReader In, TextWriter Out, TextWriter Erro
     public static CliContext ForConsole()
     {
         var utf8 = new UTF8Encoding(encoderShouldEmitUTF8Identifier: false);
-        var (takesColor, terminalType) = (SupportsColor(), Environment.GetEnvironmentVariable("TERM") ?? "");
+        var takesColor = SupportsColor();
+        var terminalType = Environment.GetEnvironmentVariable("TERM") ?? "";
         // Otherwise, .NET's console sends an escape sequence to the terminal before the first output.
         if (!OperatingSystem.IsWindows())
             Environment.SetEnvironmentVariable("TERM", null);
@@ -89,5 +92,14 @@ internal sealed record CliContext(TextReader In, TextWriter Out, TextWriter Erro
         return !Console.IsOutputRedirected
             && Environment.GetEnvironmentVariable("TERM") is { Length: > 0 } term
             && term != "dumb";
+    }
+
+    /// <summary>Decides whether standard output has colors, and lets their escape sequences through if so.</summary>
+    public bool UseColor(ColorMode color)
+    {
+        var isWanted = color == ColorMode.Always || (color == ColorMode.Auto && OutputSupportsColor);
+        if (Out is SanitizingWriter output)
+            output.AllowsColor = isWanted;
+        return isWanted;
     }
 }

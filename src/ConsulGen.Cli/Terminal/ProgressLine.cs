@@ -1,3 +1,5 @@
+using ConsulGen.Core.Text;
+
 namespace ConsulGen.Cli;
 
 /// <summary>
@@ -42,7 +44,11 @@ internal sealed class ProgressLine(TextWriter screen, TextWriter output, TimePro
     public void Begin(string work, int? total = null)
     {
         lock (_lock)
-            (_work, _total, _count) = (work, total, 0);
+        {
+            _work = work;
+            _total = total;
+            _count = 0;
+        }
     }
 
     public void Count() => Interlocked.Increment(ref _count);

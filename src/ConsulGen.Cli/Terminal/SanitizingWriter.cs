@@ -1,3 +1,5 @@
+using ConsulGen.Core.Text;
+
 namespace ConsulGen.Cli;
 
 /// <summary>
@@ -61,10 +63,10 @@ internal sealed class SanitizingWriter(TextWriter inner) : TextWriter(inner.Form
         // The next text can add a colon to one at the end.
         if (text[^1] != ':' && text.IndexOf("::") < 0)
             return false;
-        if (_isAtStart && text.TrimStart() is [':', ..])
+        if (_isAtStart && text.TrimStart().StartsWith(':'))
             return true;
-        for (var rest = text; rest.IndexOf('\n') is >= 0 and var end; rest = rest[(end + 1)..])
-            if (rest[(end + 1)..].TrimStart() is [':', ..])
+        foreach (var line in text.Split('\n'))
+            if (line.Start.Value > 0 && text[line].TrimStart().StartsWith(':'))
                 return true;
         return false;
     }
@@ -83,7 +85,8 @@ internal sealed class SanitizingWriter(TextWriter inner) : TextWriter(inner.Form
         for (var i = 0; i < text.Length; i++)
         {
             var length = i + 1 < text.Length && char.IsSurrogatePair(text[i], text[i + 1]) ? 2 : 1;
-            if (AllowsColor && ColorAt(text[i..]) is > 0 and var color)
+            var color = AllowsColor ? ColorAt(text[i..]) : 0;
+            if (color > 0)
                 length = color;
             var piece = text.Slice(i, length);
             var c = text[i];
@@ -105,7 +108,10 @@ internal sealed class SanitizingWriter(TextWriter inner) : TextWriter(inner.Form
     /// <summary>The length of a color or bold code at the start of the text. 0 for other control sequences.</summary>
     private static int ColorAt(ReadOnlySpan<char> text)
     {
-        if (text is not ['\u001b', '[', ..] || text.IndexOf('m') is not (> 2 and < 8 and var end))
+        if (!text.StartsWith("\u001b["))
+            return 0;
+        var end = text.IndexOf('m');
+        if (end is <= 2 or >= 8)
             return 0;
         foreach (var part in text[2..end].Split(';'))
             if (text[2..end][part] is not ("0" or "1" or "31" or "32" or "33" or "34" or "36"))

@@ -1,3 +1,5 @@
+using ConsulGen.Core.Text;
+
 namespace ConsulGen.Cli;
 
 /// <summary>The manual page, in the macros of man(7).</summary>
@@ -103,6 +105,6 @@ internal static class ManPage
     private static string Plain(string text)
     {
         var escaped = text.Replace("\\", "\\e", StringComparison.Ordinal).Replace("-", "\\-", StringComparison.Ordinal);
-        return escaped is ['.' or '\'', ..] ? "\\&" + escaped : escaped;
+        return escaped.StartsWith('.') || escaped.StartsWith('\'') ? "\\&" + escaped : escaped;
     }
 }

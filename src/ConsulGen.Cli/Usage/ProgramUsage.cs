@@ -43,10 +43,14 @@ internal sealed record CommandUsage(
     public string? Group { get; init; }
 
     /// <summary>The positional argument with this number. Null if there can't be one.</summary>
-    public ValueUsage? Value(int number) =>
-        number < Values.Length ? Values[number]
-        : Values is [.., { Repeats: true } last] ? last
-        : null;
+    public ValueUsage? Value(int number)
+    {
+        if (number < Values.Length)
+            return Values[number];
+        if (Values is [.., { Repeats: true } last])
+            return last;
+        return null;
+    }
 }
 
 /// <summary>

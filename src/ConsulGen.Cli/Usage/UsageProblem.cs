@@ -1,4 +1,5 @@
 using CommandLine;
+using ConsulGen.Core.Text;
 
 namespace ConsulGen.Cli;
 

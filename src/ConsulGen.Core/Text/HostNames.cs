@@ -1,4 +1,4 @@
-namespace ConsulGen.Core;
+namespace ConsulGen.Core.Text;
 
 /// <summary>Shortens lists of host names with ranges as in inventories, such as <c>web[01:50]</c>.</summary>
 public static class HostNames

@@ -1,4 +1,4 @@
-namespace ConsulGen.Core;
+namespace ConsulGen.Core.Text;
 
 /// <summary>
 /// Sorts numbers in names by value, so that <c>node2</c> comes before <c>node10</c>. The rest is ordinal.

@@ -1,4 +1,4 @@
-namespace ConsulGen.Core;
+namespace ConsulGen.Core.Text;
 
 /// <summary>Numbers with nouns, such as "1 server" or "2 servers".</summary>
 public static class Quantity

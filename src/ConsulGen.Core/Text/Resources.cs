@@ -1,6 +1,6 @@
 using System.Reflection;
 
-namespace ConsulGen.Core;
+namespace ConsulGen.Core.Text;
 
 /// <summary>Files that are embedded in an assembly, which is Core unless you name another one.</summary>
 public static class Resources

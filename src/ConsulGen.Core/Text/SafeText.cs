@@ -1,4 +1,4 @@
-namespace ConsulGen.Core;
+namespace ConsulGen.Core.Text;
 
 /// <summary>Removes characters from users' texts that could control a terminal or break a line.</summary>
 public static class SafeText

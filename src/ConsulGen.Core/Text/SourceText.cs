@@ -1,4 +1,4 @@
-namespace ConsulGen.Core;
+namespace ConsulGen.Core.Text;
 
 /// <summary>An input file.</summary>
 public sealed class SourceText(string path, string text)
@@ -24,7 +24,7 @@ public sealed class SourceText(string path, string text)
 
     /// <summary>Compares the paths, without asking the file system.</summary>
     public bool IsSameFile(SourceText other) =>
-        ReferencedFiles.Normalize(Location) == ReferencedFiles.Normalize(other.Location);
+        PortablePath.Normalize(Location) == PortablePath.Normalize(other.Location);
 
     /// <summary>The index of an existing line and column, which start at 1.</summary>
     public int IndexOf(int line, int column) => LineStarts[line - 1] + column - 1;

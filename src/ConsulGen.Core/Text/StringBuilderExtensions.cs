@@ -1,4 +1,4 @@
-namespace ConsulGen.Core;
+namespace ConsulGen.Core.Text;
 
 public static class StringBuilderExtensions
 {

@@ -1,6 +1,6 @@
 using System.Numerics;
 
-namespace ConsulGen.Core;
+namespace ConsulGen.Core.Text;
 
 /// <summary>Finds the known name that a misspelled one probably means.</summary>
 public static class Suggestion
@@ -16,7 +16,8 @@ public static class Suggestion
             return null;
         string? best = null;
         var bestDistance = Math.Max(1, name.Length / 3) + 1;
-        var (lower, letters) = (name.ToLowerInvariant(), Letters(name));
+        var lower = name.ToLowerInvariant();
+        var letters = Letters(name);
         foreach (var candidate in candidates)
         {
             if (Math.Abs(candidate.Length - name.Length) > bestDistance)

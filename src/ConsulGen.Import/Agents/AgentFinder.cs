@@ -1,3 +1,5 @@
+using ConsulGen.Core.Text;
+
 namespace ConsulGen.Import;
 
 /// <summary>
@@ -15,7 +17,8 @@ internal sealed class AgentFinder
 
     private AgentFinder(FoundFiles found, FindingBag findings)
     {
-        (_found, _findings) = (found, findings);
+        _found = found;
+        _findings = findings;
         _directories = found.Configs.ToLookup(f => f.DirectoryPath, StringComparer.Ordinal);
         _files = found
             .Configs.GroupBy(f => f.Path, StringComparer.Ordinal)
@@ -130,8 +133,8 @@ internal sealed class AgentFinder
         var directory = ImportPath.ParentOf(source.Path);
         if (path.StartsWith('/'))
             path = path[(path.LastIndexOf('/') + 1)..];
-        else if (_directories[ImportPath.Combine(directory, path)] is var inDirectory && inDirectory.Any())
-            return inDirectory;
+        else if (_directories.Contains(ImportPath.Combine(directory, path)))
+            return _directories[ImportPath.Combine(directory, path)];
         return _files.TryGetValue(ImportPath.Combine(directory, path), out var file) ? [file] : [];
     }
 

@@ -1,3 +1,6 @@
+using ConsulGen.Core.Bundles;
+using ConsulGen.Core.Text;
+
 namespace ConsulGen.Import;
 
 /// <summary>Reads all files: configurations, start commands, and the hosts of a bundle.</summary>
@@ -91,9 +94,13 @@ internal sealed class FoundFiles
             .ToHashSet(StringComparer.Ordinal);
         return files.Where(file =>
         {
-            for (var end = 0; end >= 0; end = file.Path.IndexOf('/', end) is >= 0 and var slash ? slash + 1 : -1)
-                if (bundles.Contains(file.Path[..end]))
-                    return file.Path.AsSpan(end) is ['h', 'o', 's', 't', 's', '/', ..];
+            for (var end = 0; end <= file.Path.Length; end++)
+            {
+                var endsDirectory = end == 0 || file.Path[end - 1] == '/';
+                if (endsDirectory && bundles.Contains(file.Path[..end]))
+                    return file.Path.AsSpan(end).StartsWith("hosts/");
+            }
+
             return true;
         });
     }

@@ -1,3 +1,9 @@
+using ConsulGen.Core.Consul;
+using ConsulGen.Core.Formats;
+using ConsulGen.Core.Inventories;
+using ConsulGen.Core.Text;
+using ConsulGen.Core.Topologies;
+
 namespace ConsulGen.Import;
 
 /// <summary>
@@ -68,7 +74,9 @@ internal sealed class HostReader(FindingBag findings)
     private void ReportMissingServers(List<ImportedHost> hosts)
     {
         foreach (var servers in hosts.Where(h => h.IsServer).GroupBy(h => h.Datacenter, StringComparer.Ordinal))
-            if (servers.Max(s => s.Agent.Number("bootstrap_expect") ?? 0) is var expected && expected > servers.Count())
+        {
+            var expected = servers.Max(s => s.Agent.Number("bootstrap_expect") ?? 0);
+            if (expected > servers.Count())
                 findings.Add(
                     ImportRules.Todo,
                     servers.First().Span,
@@ -76,6 +84,7 @@ internal sealed class HostReader(FindingBag findings)
                         + $"{servers.Count()}.",
                     "Add the other servers below `servers`."
                 );
+        }
     }
 
     /// <summary>
@@ -97,7 +106,7 @@ internal sealed class HostReader(FindingBag findings)
         ];
         hosts = SeparateAgents(SeparateAgents(hosts, "unit", "consul-"), "config_dir", "/etc/consul-");
         var addresses = hosts
-            .Where(h => Core.Address.IsIP(h.Address))
+            .Where(h => Core.Consul.Address.IsIP(h.Address))
             .ToLookup(h => (h.Datacenter, h.Name), h => h.Address);
         return
         [
@@ -136,7 +145,7 @@ internal sealed class HostReader(FindingBag findings)
         static bool IsBeside(ImportedHost host, ImportedHost other) =>
             host.Datacenter == other.Datacenter
                 ? host.Name != other.Name
-                : !Core.Address.IsPrivate(host.Address)
+                : !Core.Consul.Address.IsPrivate(host.Address)
                     || !ValueComparison.AreEqual(host.Agent["ports"], other.Agent["ports"]);
 
         ImportedHost Separate(ImportedHost host)
@@ -163,14 +172,12 @@ internal sealed class HostReader(FindingBag findings)
         var span = new SourceSpan(agent.Main, 1, 1, 1);
         var isServer = config.Flag("server") is true;
         var datacenter = DatacenterOf(config);
-        if (
-            agent.Facts.IsEmpty
-            && config.Text("node_name") is { Length: > 0 } own
-            && known.FindIndex(h => h.Agent.Text("node_name") == own && h.Datacenter == datacenter) is >= 0 and var at
-            && known[at] is var twin
-            && ValueComparison.AreEqual(twin.Agent, config.Without("services"))
-        )
+        var at = agent.Facts.IsEmpty && config.Text("node_name") is { Length: > 0 } own
+            ? known.FindIndex(h => h.Agent.Text("node_name") == own && h.Datacenter == datacenter)
+            : -1;
+        if (at >= 0 && ValueComparison.AreEqual(known[at].Agent, config.Without("services")))
         {
+            var twin = known[at];
             known[at] = twin with { Found = twin.Found with { Files = [.. twin.Found.Files, .. agent.Files] } };
             findings.Add(ImportRules.OtherFile, span, $"This file duplicates the settings of {twin.Name}.");
             return null;
@@ -203,7 +210,9 @@ internal sealed class HostReader(FindingBag findings)
 
     private void ReportAssumptions(ImportedHost host)
     {
-        var (agent, name, span) = (host.Found, host.Name, host.Span);
+        var agent = host.Found;
+        var name = host.Name;
+        var span = host.Span;
         if (agent.Launch?.Command.IsDev is true)
             findings.Add(
                 ImportRules.Assumed,
@@ -321,7 +330,8 @@ internal sealed class HostReader(FindingBag findings)
     private string Unique(string datacenter, string name, SourceSpan span)
     {
         var key = (datacenter, name.ToLowerInvariant());
-        var (unique, count) = (name, _names.GetValueOrDefault(key) + 1);
+        var unique = name;
+        var count = _names.GetValueOrDefault(key) + 1;
         for (; count > 1 && _names.ContainsKey((datacenter, unique.ToLowerInvariant())); count++)
             unique = $"{name}-{count}";
         _names[key] = Math.Max(1, count - 1);

@@ -1,3 +1,6 @@
+using ConsulGen.Core.Formats;
+using ConsulGen.Core.Text;
+
 namespace ConsulGen.Import;
 
 /// <summary>An imported agent, with the blocks of an inventory.</summary>
@@ -20,7 +23,7 @@ public sealed record ImportedHost(string Name, string Datacenter, bool IsServer,
     public MapValue Services { get; init; } = MapValue.Empty;
 
     /// <summary>ConsulGen can't configure such a host.</summary>
-    public bool IsWindows => Agent.Text("data_dir") is [_, ':', '\\' or '/', ..];
+    public bool IsWindows => PortablePath.HasWindowsDrive(Agent.Text("data_dir") ?? "");
 
     /// <summary>The inventory's <c>consul</c> block.</summary>
     public MapValue Consul { get; init; } = MapValue.Empty;
@@ -77,7 +80,8 @@ public sealed record FoundAgent(ImportPath Location, string? Name, ImmutableArra
             // Consul ignores `encrypt` once it has a keyring.
             if (config.Text("encrypt") != Facts.Text("gossip_key"))
                 config = Merge.Maps(config, FromFact("gossip_key", "encrypt"));
-            return config.Text("data_dir") is ['/', ..] ? config : Merge.Maps(config, FromFact("data_dir", "data_dir"));
+            var isAbsolute = config.Text("data_dir")?.StartsWith('/') is true;
+            return isAbsolute ? config : Merge.Maps(config, FromFact("data_dir", "data_dir"));
         }
     }
 

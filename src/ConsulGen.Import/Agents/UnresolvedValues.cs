@@ -1,3 +1,6 @@
+using ConsulGen.Core.Formats;
+using ConsulGen.Core.Text;
+
 namespace ConsulGen.Import;
 
 /// <summary>Reports and removes values that a shell or a template fills in before Consul reads them.</summary>

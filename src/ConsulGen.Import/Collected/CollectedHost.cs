@@ -1,3 +1,7 @@
+using ConsulGen.Core.Formats;
+using ConsulGen.Core.Text;
+using ConsulGen.Core.Topologies;
+
 namespace ConsulGen.Import;
 
 /// <summary>
@@ -15,7 +19,8 @@ public sealed class CollectedHost
 
     private CollectedHost(SourceText facts, ILookup<string, SourceText> directories, FindingBag findings)
     {
-        (_directories, _findings) = (directories, findings);
+        _directories = directories;
+        _findings = findings;
         _root = ImportPath.Combine(ImportPath.ParentOf(facts.Path), "rootfs");
         _facts = ConfigText.Read(facts, findings) ?? MapValue.Empty;
     }
@@ -101,10 +106,13 @@ public sealed class CollectedHost
         ImportPath.Combine(path.StartsWith('/') ? "/" : agent.Text("directory") ?? "/", path);
 
     /// <summary>A host must not get the files of another one, which can have more powerful tokens.</summary>
-    private SourceText? FindFile(string path) =>
-        ImportPath.Combine(_root, path) is var saved && StandardDirectories.IsBelow(saved, _root)
-            ? _directories[ImportPath.ParentOf(saved)].FirstOrDefault(f => f.Path == saved)
-            : null;
+    private SourceText? FindFile(string path)
+    {
+        var saved = ImportPath.Combine(_root, path);
+        if (!StandardDirectories.IsBelow(saved, _root))
+            return null;
+        return _directories[ImportPath.ParentOf(saved)].FirstOrDefault(f => f.Path == saved);
+    }
 
     /// <summary>Consul reads a directory in the order of names, and skips other formats (builder.go).</summary>
     private IEnumerable<SourceText> FindConfigFiles(string path, Launch launch)
@@ -125,7 +133,8 @@ public sealed class CollectedHost
     /// <summary>The command of a running agent is that of its process, whatever its unit says.</summary>
     private Launch? ReadLaunch(MapValue agent)
     {
-        var (span, unit) = (agent["args"]?.Span ?? agent.Span, agent.Text("unit"));
+        var span = agent["args"]?.Span ?? agent.Span;
+        var unit = agent.Text("unit");
         var running = Texts(agent["args"]) is [_, _, .. var flags]
             ? AgentCommand.Read(agent.Text("binary") ?? "", [.. flags], span, _findings)
             : null;

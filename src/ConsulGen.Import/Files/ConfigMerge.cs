@@ -1,3 +1,6 @@
+using ConsulGen.Core.Consul;
+using ConsulGen.Core.Formats;
+
 namespace ConsulGen.Import;
 
 /// <summary>

@@ -36,13 +36,17 @@ public readonly record struct ImportPath(string Host, string? OnHost)
         Host[(Host.LastIndexOf('/') + 1)..] is { Length: > 0 } name and not ("." or "..") ? name : null;
 
     /// <summary>The parent directory. Empty for the current one.</summary>
-    public static string ParentOf(string path) => path.LastIndexOf('/') is > 0 and var end ? path[..end] : "";
+    public static string ParentOf(string path)
+    {
+        var end = path.LastIndexOf('/');
+        return end > 0 ? path[..end] : "";
+    }
 
     /// <summary>All directories above a path, nearest first, without the current one.</summary>
     public static IEnumerable<string> ListParents(string path)
     {
-        while ((path = ParentOf(path)).Length > 0)
-            yield return path;
+        for (var parent = ParentOf(path); parent.Length > 0; parent = ParentOf(parent))
+            yield return parent;
     }
 
     /// <summary>
@@ -63,9 +67,11 @@ public readonly record struct ImportPath(string Host, string? OnHost)
     {
         var parts = directory.Split('/');
         // In a bundle, this directory contains the host's files.
-        if (Array.IndexOf(parts, "rootfs") is >= 0 and var root)
+        var root = Array.IndexOf(parts, "rootfs");
+        if (root >= 0)
             return new(string.Join('/', parts[..root]), "/" + string.Join('/', parts[(root + 1)..]));
-        if (Array.IndexOf(parts, "etc") is >= 0 and var etc)
+        var etc = Array.IndexOf(parts, "etc");
+        if (etc >= 0)
             return new(string.Join('/', parts[..etc]), "/" + string.Join('/', parts[etc..]));
         var end = parts.Length;
         while (end > 0 && SystemDirectories.Contains(parts[end - 1]))

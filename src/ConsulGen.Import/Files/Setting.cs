@@ -1,3 +1,6 @@
+using ConsulGen.Core.Formats;
+using ConsulGen.Core.Text;
+
 namespace ConsulGen.Import;
 
 /// <summary>A key with a value in an imported file, as the file has it.</summary>

@@ -1,3 +1,5 @@
+using ConsulGen.Core.Text;
+
 namespace ConsulGen.Import;
 
 /// <summary>Reports the files that no reader understood, so that none is lost silently.</summary>

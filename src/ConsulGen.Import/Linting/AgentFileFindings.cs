@@ -1,3 +1,5 @@
+using ConsulGen.Core.Text;
+
 namespace ConsulGen.Import;
 
 /// <summary>Adapts findings for people who have agents' files, and no inventory.</summary>
@@ -108,7 +110,8 @@ public static partial class AgentFileFindings
 
     private static Finding Combine(IEnumerable<Finding> same)
     {
-        var (first, others) = (same.First(), same.Skip(1).Select(f => f.Span.Path).ToList());
+        var first = same.First();
+        var others = same.Skip(1).Select(f => f.Span.Path).ToList();
         var more = others.Count > 1 ? $" and {Quantity.Format(others.Count - 1, "other file")}" : "";
         return first with
         {

@@ -1,3 +1,8 @@
+using ConsulGen.Core.Consul;
+using ConsulGen.Core.Formats;
+using ConsulGen.Core.Text;
+using ConsulGen.Core.Topologies;
+
 namespace ConsulGen.Import;
 
 /// <summary>
@@ -41,7 +46,8 @@ public sealed class AgentLinter
     /// <returns>Null if the files have neither an agent nor a syntax error.</returns>
     public static Compilation? Run(ImportResult import, ConsulVersion? release, Profile profile)
     {
-        var (findings, skippedFiles) = (new FindingBag(), new FindingBag());
+        var findings = new FindingBag();
+        var skippedFiles = new FindingBag();
         foreach (var file in FindSkippedFiles(import))
             ConfigFile.ReadKnown(file, skippedFiles);
         var all = import.Findings.Concat(skippedFiles.Findings).ToList();
@@ -66,7 +72,7 @@ public sealed class AgentLinter
         if (release is null && import.Agents.Any(h => h.Consul["version"] is null))
             skipped = skipped.Union(["known-bad-release", "unmaintained-release"]);
         var root = hosts.IsEmpty ? null : new AgentLinter(import).CreateInventory(hosts);
-        var compilation = Compilation.ForAgentFiles(root, import.Files, findings, skipped, profile);
+        var compilation = InventoryCompiler.CompileAgentFiles(root, import.Files, findings, skipped, profile);
         return compilation with { Findings = AgentFileFindings.Adapt(compilation.Findings, hosts) };
     }
 
@@ -83,7 +89,7 @@ public sealed class AgentLinter
             .Where(h => h.IsServer)
             .GroupBy(h => h.Datacenter)
             .All(servers =>
-                servers.Max(s => s.Agent.Number("bootstrap_expect")) is > 0 and var expected
+                servers.Max(s => s.Agent.PositiveNumber("bootstrap_expect")) is { } expected
                     ? expected <= servers.Count()
                     : servers.All(s => Address.IsIP(s.Address))
             );
@@ -112,7 +118,8 @@ public sealed class AgentLinter
 
     private YamlMapping CreateInventory(ImmutableArray<ImportedHost> hosts)
     {
-        var (span, federation) = (hosts[0].Span, Assumptions.InferFederation(hosts));
+        var span = hosts[0].Span;
+        var federation = Assumptions.InferFederation(hosts);
         var datacenters = hosts
             .Zip(DerivedValues.Without(hosts, federation), (host, rest) => (Host: host, Node: CreateHost(host, rest)))
             .GroupBy(h => h.Host.Datacenter)

@@ -1,4 +1,5 @@
 using System.Text.Json.Serialization;
+using ConsulGen.Core.Consul;
 
 // Objects of Consul's HTTP API, with its names. The parser skips all other fields, and that is how secrets are dropped:
 // add no field that can hold one, such as the output of a check, tags, or the text of a policy. A field without a

@@ -1,3 +1,8 @@
+using ConsulGen.Core.Consul;
+using ConsulGen.Core.Formats;
+using ConsulGen.Core.Inventories;
+using ConsulGen.Core.Text;
+
 namespace ConsulGen.Import;
 
 /// <summary>The inventory of a running cluster, with its objects.</summary>
@@ -8,6 +13,18 @@ public sealed record ClusterInventory(string Text, Dictionary<string, string> Fi
 {
     /// <summary>Further names are only counted.</summary>
     private const int MaxNames = 50;
+
+    /// <summary>The rules that depend on tokens, ports and paths, which the API doesn't show.</summary>
+    private static readonly ImmutableArray<string> RulesForUnknownSettings =
+    [
+        "agent-token-missing",
+        "dns-token-missing",
+        "path-collision",
+        "port-collision",
+        "replication-token-missing",
+        "service-token-missing",
+        "watch-token-missing",
+    ];
 
     /// <summary>The members as unmanaged hosts, with the settings that decide which objects they can have.</summary>
     public static MapValue DescribeMembers(ObservedCluster cluster)
@@ -42,9 +59,7 @@ public sealed record ClusterInventory(string Text, Dictionary<string, string> Fi
                 [.. members.Select(m => m.Level.Without(agent.IsEmpty ? "agent" : ""))]
             ),
         ]);
-        return IgnoreRules(root, "the API doesn't show these settings", finding =>
-            finding.Rule.Split('-') is [_, "token", "missing"] or ["path" or "port", "collision"]
-        );
+        return IgnoreRules(root, "the API doesn't show these settings", f => RulesForUnknownSettings.Contains(f.Rule));
 
         static Member ToMember(RaftPeer peer) =>
             new(peer.Node, peer.Address[..Math.Max(0, peer.Address.LastIndexOf(':'))].Trim('[', ']'), 1, new("consul"));
@@ -53,7 +68,8 @@ public sealed record ClusterInventory(string Text, Dictionary<string, string> Fi
     /// <summary>Adds the rules with such findings to <c>lint.ignore</c>.</summary>
     public static MapValue IgnoreRules(MapValue root, string reason, Func<Finding, bool> isIgnored)
     {
-        var findings = Compilation.Run([new SourceText("imported.yml", YamlWriter.Write(root))], "imported").Findings;
+        var input = InventoryFiles.FromText("imported.yml", YamlWriter.Write(root));
+        var findings = InventoryCompiler.Compile(input).Findings;
         var ignored = findings.Where(isIgnored).Select(f => f.Rule).Distinct().Order(StringComparer.Ordinal);
         var entries = ignored.Select(rule => new LiveObject(rule, ["lint", "ignore", rule], ScalarValue.From(reason)));
         return Insert(root, entries, depth: 0);
@@ -112,10 +128,11 @@ public sealed record ClusterInventory(string Text, Dictionary<string, string> Fi
         return MapValue.InOrder(entries);
     }
 
-    private static List<string> Limit(IEnumerable<string> names) =>
-        names.Order(StringComparer.Ordinal).ToList() is var all && all.Count > MaxNames
-            ? [.. all.Take(MaxNames), $"and {all.Count - MaxNames} more"]
-            : all;
+    private static List<string> Limit(IEnumerable<string> names)
+    {
+        var all = names.Order(StringComparer.Ordinal).ToList();
+        return all.Count > MaxNames ? [.. all.Take(MaxNames), $"and {all.Count - MaxNames} more"] : all;
+    }
 
     private static Dictionary<string, string> ListFiles(List<LiveObject> objects) =>
         objects
@@ -132,20 +149,27 @@ public sealed record ClusterInventory(string Text, Dictionary<string, string> Fi
             map.Entries.Select(e => KeyValuePair.Create(e.Key, e.Value))
         );
         foreach (var own in objects.GroupBy(o => o.Path[depth]))
-            entries[own.Key] =
-                own.First().Path.Length == depth + 1 ? own.First().Body
-                : (depth, own.Key) is (0, "config_entries") ? new ListValue([.. own.Select(o => o.Body)])
-                : Insert(map.Map(own.Key), own, depth + 1);
+        {
+            if (own.First().Path.Length == depth + 1)
+                entries[own.Key] = own.First().Body;
+            else if (depth == 0 && own.Key == "config_entries")
+                entries[own.Key] = new ListValue([.. own.Select(o => o.Body)]);
+            else
+                entries[own.Key] = Insert(map.Map(own.Key), own, depth + 1);
+        }
+
         return MapValue.InOrder(entries.Select(e => (e.Key, e.Value)));
     }
 
     /// <summary>The first error of each object, by its title.</summary>
     private static Dictionary<string, string> FindRejected(MapValue hosts, List<LiveObject> objects)
     {
-        var (source, files) = (new SourceText("imported.yml", Write(hosts, objects, null)), ListFiles(objects));
-        var compilation = Compilation.Run([source], "imported", read: (path, _) =>
+        var source = new SourceText("imported.yml", Write(hosts, objects, null));
+        var files = ListFiles(objects);
+        var input = new InventoryFiles([source], "imported", (path, _) =>
             new FileResult(files.TryGetValue(path, out var text) ? new SourceText(path, text) : null)
         );
+        var compilation = InventoryCompiler.Compile(input);
         var root = YamlReader.Read(source, new FindingBag());
         var entries = objects.Where(o => o.Path[0] == "config_entries").Select(o => o.Title).ToList();
         var titles = objects.ToDictionary(o => string.Join('\n', o.Path), o => o.Title);

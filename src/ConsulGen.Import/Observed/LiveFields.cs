@@ -1,3 +1,5 @@
+using ConsulGen.Core.Text;
+
 namespace ConsulGen.Import;
 
 /// <summary>What the fields of objects in Consul mean. The engine's <c>fields.py</c> reads the same table.</summary>

@@ -1,3 +1,9 @@
+using ConsulGen.Core.Consul;
+using ConsulGen.Core.Formats;
+using ConsulGen.Core.Inventories;
+using ConsulGen.Core.Text;
+using ConsulGen.Core.Topologies;
+
 namespace ConsulGen.Import;
 
 /// <summary>Sends GET requests to Consul. An answer has neither a value nor a problem for the status 404.</summary>
@@ -136,9 +142,11 @@ public sealed partial class LiveObjects(ApiReader read, string? directory)
         var listed = List("the policies", "acl/policies" + query).Where(policy => !IsBuiltIn(policy["ID"]));
         foreach (var policy in List("the policies", [.. listed.Select(p => $"acl/policy/{p["ID"]}{query}")]))
         {
-            var (name, text, findings) = ($"{policy["Name"]}", $"{policy["Rules"]}", new FindingBag());
-            var path =
-                $"{directory}/policies/{Slug.CreateCaseSafe(name)}.{(text.TrimStart() is ['{', ..] ? "json" : "hcl")}";
+            var name = $"{policy["Name"]}";
+            var text = $"{policy["Rules"]}";
+            var findings = new FindingBag();
+            var extension = text.TrimStart().StartsWith('{') ? "json" : "hcl";
+            var path = $"{directory}/policies/{Slug.CreateCaseSafe(name)}.{extension}";
             var rules = AclRuleReader.ReadFile(new SourceText(path, text), findings);
             var isLong = rules.Length > MaxInlineRules || Comment().IsMatch(text);
             var hasFile = directory is not null && isLong;
@@ -183,7 +191,8 @@ public sealed partial class LiveObjects(ApiReader read, string? directory)
     {
         foreach (var token in List("the tokens", "acl/tokens" + query))
         {
-            var (id, description) = ($"{token["AccessorID"]}", $"{token["Description"]}");
+            var id = $"{token["AccessorID"]}";
+            var description = $"{token["Description"]}";
             if (token["AuthMethod"] is { } method && $"{method}".Length > 0)
                 LeftOut.Add(($"login tokens of {method}", "programs get them by logging in"));
             else if (id != ObservedToken.Anonymous)
@@ -269,7 +278,8 @@ public sealed partial class LiveObjects(ApiReader read, string? directory)
 
     private void AddQuery(JsonObject query, string[] level, string place)
     {
-        var (name, all) = ($"{query["Name"]}".ToLowerInvariant(), Convert(query, dropsZero: true));
+        var name = $"{query["Name"]}".ToLowerInvariant();
+        var all = Convert(query, dropsZero: true);
         var body = Append(
                 Rename(all.Map("Service")),
                 Rename(all.Without("ID", "Name", "Service")).Entries.Select(e => (e.Key, e.Value))
@@ -300,7 +310,8 @@ public sealed partial class LiveObjects(ApiReader read, string? directory)
         var states = TerraformStates.Find(keys);
         foreach (var key in keys)
         {
-            var (name, bytes) = ($"{key["Key"]}", System.Convert.FromBase64String($"{key["Value"]}"));
+            var name = $"{key["Key"]}";
+            var bytes = System.Convert.FromBase64String($"{key["Value"]}");
             if (states.TryGetValue(name, out var state))
             {
                 LeftOut.Add(($"key {state}{place}", "it is a state of Terraform, with its chunks and locks"));
@@ -383,10 +394,13 @@ public sealed partial class LiveObjects(ApiReader read, string? directory)
         return MapValue.InOrder(entries);
 
         static bool IsDefault(string key, string text) =>
-            (key, text)
-                is ("Namespace" or "Partition", "default")
-                    or ("Type", "consul")
-                    or ("TokenNameFormat", "${auth_method_type}-${auth_method_name}");
+            key switch
+            {
+                "Namespace" or "Partition" => text == "default",
+                "Type" => text == "consul",
+                "TokenNameFormat" => text == "${auth_method_type}-${auth_method_name}",
+                _ => false,
+            };
 
         bool IsEmpty(Value value) =>
             value

@@ -1,3 +1,6 @@
+using ConsulGen.Core.Consul;
+using ConsulGen.Core.Text;
+
 namespace ConsulGen.Import;
 
 /// <summary>Turns what a token links to into rules. Source: Consul's documentation "ACL rules".</summary>

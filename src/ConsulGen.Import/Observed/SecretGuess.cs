@@ -1,3 +1,5 @@
+using ConsulGen.Core.Inventories;
+
 namespace ConsulGen.Import;
 
 /// <summary>

@@ -1,3 +1,5 @@
+using ConsulGen.Core.Text;
+
 namespace ConsulGen.Import;
 
 /// <summary>Reads files with sections and lines: systemd units, supervisor programs and Ansible inventories.</summary>
@@ -9,9 +11,7 @@ internal static class IniText
     {
         /// <summary>Key and value around the first equals sign. Null if there is none.</summary>
         public (string Key, string Value)? Setting =>
-            Text.IndexOf('=', StringComparison.Ordinal) is > 0 and var at
-                ? (Text[..at].TrimEnd(), Text[(at + 1)..].TrimStart())
-                : null;
+            Text.Split('=', 2) is [var key, var value] && key != "" ? (key.TrimEnd(), value.TrimStart()) : null;
     }
 
     /// <param name="indented">Whether an indented line continues the previous one, as in Python's parser.</param>
@@ -24,7 +24,8 @@ internal static class IniText
             var text = line.Trim();
             if (text.Length == 0 || text[0] is '#' or ';')
                 continue;
-            if (text[0] == '[' && text.IndexOf(']', StringComparison.Ordinal) is > 0 and var end)
+            var end = text.IndexOf(']', StringComparison.Ordinal);
+            if (text[0] == '[' && end > 0)
             {
                 section = text[1..end].Trim();
                 continue;
@@ -35,13 +36,11 @@ internal static class IniText
             for (; text.EndsWith('\\') && number < source.LineCount; text = source.Line(++number).Trim())
                 whole.Add(text[..^1].TrimEnd());
             whole.Add(text);
-            while (
-                indented
-                && number < source.LineCount
-                && source.Line(number + 1) is [' ' or '\t', ..] next
-                && next.Trim().Length > 0
-            )
+            while (indented && number < source.LineCount)
             {
+                var next = source.Line(number + 1);
+                if (string.IsNullOrWhiteSpace(next) || next[0] is not (' ' or '\t'))
+                    break;
                 whole.Add(next.Trim());
                 number++;
             }

@@ -51,6 +51,7 @@ internal static class ShellWords
         for (; at < text.Length; at++)
         {
             var c = text[at];
+            var substitution = quote == '\'' ? 0 : SubstitutionLength(text.AsSpan(at));
             if (quote == '\0' && c is '\'' or '"')
             {
                 quote = c;
@@ -59,10 +60,10 @@ internal static class ShellWords
             {
                 quote = '\0';
             }
-            else if (quote != '\'' && SubstitutionLength(text.AsSpan(at)) is > 0 and var length)
+            else if (substitution > 0)
             {
-                word.Append(text, at, length);
-                at += length - 1;
+                word.Append(text, at, substitution);
+                at += substitution - 1;
             }
             else if (c == '\\' && quote != '\'' && at + 1 < text.Length)
             {
@@ -89,8 +90,12 @@ internal static class ShellWords
     /// <summary>The length of <c>$(…)</c> or <c>`…`</c> at the start of the text. 0 if there is none.</summary>
     private static int SubstitutionLength(ReadOnlySpan<char> text)
     {
-        if (text is ['`', .. var rest])
-            return rest.IndexOf('`') is >= 0 and var end ? end + 2 : 0;
+        if (text.StartsWith('`'))
+        {
+            var end = text[1..].IndexOf('`');
+            return end >= 0 ? end + 2 : 0;
+        }
+
         if (!text.StartsWith("$("))
             return 0;
         var depth = 0;

@@ -1,3 +1,6 @@
+using ConsulGen.Core.Consul;
+using ConsulGen.Core.Formats;
+
 namespace ConsulGen.Import;
 
 /// <summary>
@@ -71,10 +74,8 @@ internal static class HostPlaceholders
             var end = at + fact.Length;
             if (at < done || (at > 0 && IsOfWord(text[at - 1])) || (end < text.Length && IsOfWord(text[end])))
                 continue;
-            if (
-                text.LastIndexOf("${", at, StringComparison.Ordinal) is >= 0 and var open
-                && text.IndexOf('}', open) >= end
-            )
+            var open = text.LastIndexOf("${", at, StringComparison.Ordinal);
+            if (open >= 0 && text.IndexOf('}', open) >= end)
                 continue;
             result.Append(text, done, at - done).Append(placeholder);
             done = end;

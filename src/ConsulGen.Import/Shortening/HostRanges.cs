@@ -1,3 +1,6 @@
+using ConsulGen.Core.Formats;
+using ConsulGen.Core.Inventories;
+
 namespace ConsulGen.Import;
 
 /// <summary>
@@ -17,7 +20,8 @@ internal readonly record struct NumberedText(string Before, string Behind, long 
         var at = first.AsSpan().CommonPrefixLength(second);
         while (at > 0 && char.IsAsciiDigit(first[at - 1]))
             at--;
-        var (a, b) = (Digits(first, at), Digits(second, at));
+        var a = Digits(first, at);
+        var b = Digits(second, at);
         if (a.Length is 0 or > MaxDigits || b.Length is 0 or > MaxDigits)
             return null;
         if (!first.AsSpan(at + a.Length).SequenceEqual(second.AsSpan(at + b.Length)))
@@ -34,7 +38,8 @@ internal readonly record struct NumberedText(string Before, string Behind, long 
     {
         if (Step == 0)
             return first;
-        var (from, to) = (first[Before.Length..^Behind.Length], last[Before.Length..^Behind.Length]);
+        var from = first[Before.Length..^Behind.Length];
+        var to = last[Before.Length..^Behind.Length];
         return $"{Before}[{from}:{to}{(Step == 1 ? "" : $":{Step}")}]{Behind}";
     }
 
@@ -65,7 +70,8 @@ internal static class HostRanges
                 to++;
             }
 
-            var (first, last) = (hosts[from].Host, hosts[to].Host);
+            var first = hosts[from].Host;
+            var last = hosts[to].Host;
             var entry = new List<(string, Value)>
             {
                 ("address", ScalarValue.From(step?.Address.Range(first.Address, last.Address) ?? first.Address)),

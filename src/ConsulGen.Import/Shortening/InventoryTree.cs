@@ -1,3 +1,7 @@
+using ConsulGen.Core.Formats;
+using ConsulGen.Core.Inventories;
+using ConsulGen.Core.Text;
+
 namespace ConsulGen.Import;
 
 /// <summary>
@@ -23,8 +27,13 @@ internal sealed class InventoryTree
     /// <summary>The blocks of this level itself.</summary>
     private MapValue _own;
 
-    private InventoryTree(string name, ImmutableArray<InventoryTree> below, ImportedHost? host, MapValue own) =>
-        (Name, _below, _host, _own) = (name, below, host, own);
+    private InventoryTree(string name, ImmutableArray<InventoryTree> below, ImportedHost? host, MapValue own)
+    {
+        Name = name;
+        _below = below;
+        _host = host;
+        _own = own;
+    }
 
     private string Name { get; }
 

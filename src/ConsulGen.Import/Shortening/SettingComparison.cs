@@ -1,3 +1,6 @@
+using ConsulGen.Core.Formats;
+using ConsulGen.Core.Topologies;
+
 namespace ConsulGen.Import;
 
 /// <summary>Whether an agent does the same with two values of a key.</summary>
@@ -13,12 +16,8 @@ internal static class SettingComparison
     {
         if (ValueComparison.AreEqual(before, after, static (_, _) => true))
             return true;
-        if (
-            path == "retry_join"
-            && (before ?? ListValue.From([])) is var was
-            && (after ?? ListValue.From([])) is var becomes
-        )
-            return JoinTheSame(was, becomes, agent, "serf_lan");
+        if (path == "retry_join")
+            return JoinTheSame(before ?? ListValue.From([]), after ?? ListValue.From([]), agent, "serf_lan");
         if (before is null)
             return Always.Contains(path) || IsDefault(path, after, agent);
         if (after is null)

@@ -1,3 +1,7 @@
+using ConsulGen.Core.Consul;
+using ConsulGen.Core.Formats;
+using ConsulGen.Core.Text;
+
 namespace ConsulGen.Import;
 
 /// <summary>An agent's command line, converted to configuration keys.</summary>
@@ -74,26 +78,23 @@ public sealed record AgentCommand(string Binary, MapValue Lists, MapValue Values
     private static readonly char[] Prefixes = ['-', '@', ':', '+', '!'];
 
     /// <summary>Such as <c>/usr/bin/consul</c> or <c>consul-1.20</c>, but not <c>consul-esm</c>.</summary>
-    private static bool IsConsul(string word) =>
-        word[(word.LastIndexOf('/') + 1)..].TrimStart(Prefixes).Split(':')[0] is var name
-        && name.StartsWith("consul", StringComparison.Ordinal)
-        && name["consul".Length..].TrimStart('-', '_', 'v')
-            is ""
-                or "ent"
-                or "exe"
-                or ".exe"
-                or [>= '0' and <= '9', ..];
+    private static bool IsConsul(string word)
+    {
+        var name = word[(word.LastIndexOf('/') + 1)..].TrimStart(Prefixes).Split(':')[0];
+        if (!name.StartsWith("consul", StringComparison.Ordinal))
+            return false;
+        var suffix = name["consul".Length..].TrimStart('-', '_', 'v');
+        return suffix is "" or "ent" or "exe" or ".exe" || char.IsAsciiDigit(suffix[0]);
+    }
 
     public static bool IsConfigFile(string path) => Path.GetExtension(path) is ".hcl" or ".json";
 
     /// <param name="words">The arguments after <c>agent</c>.</param>
     public static AgentCommand Read(string binary, ImmutableArray<string> words, SourceSpan span, FindingBag findings)
     {
-        var (lists, values, paths) = (
-            new List<MapValue>(),
-            new List<MapValue>(),
-            ImmutableArray.CreateBuilder<string>()
-        );
+        var lists = new List<MapValue>();
+        var values = new List<MapValue>();
+        var paths = ImmutableArray.CreateBuilder<string>();
         // Flags are text, so the key determines the type.
         var decoder = new ConfigDecoder(new FindingBag());
         var isDev = false;
@@ -153,7 +154,7 @@ public sealed record AgentCommand(string Binary, MapValue Lists, MapValue Values
             argument switch
             {
                 "" => "The command has an argument that belongs to no flag.",
-                ['-', ..] => $"Import can't convert the flag {TruncatedText.Truncate(argument.Split()[0])}.",
+                _ when argument.StartsWith('-') => $"Import can't convert the flag {argument.Split()[0].Truncate()}.",
                 _ => $"The command contains {TemplateText.Describe(argument)}, whose value isn't in these files.",
             },
             "Add its settings to the inventory."

@@ -1,3 +1,7 @@
+using ConsulGen.Core.Consul;
+using ConsulGen.Core.Formats;
+using ConsulGen.Core.Text;
+
 namespace ConsulGen.Import;
 
 /// <summary>What a bundle contains about a host besides its files.</summary>
@@ -50,6 +54,9 @@ public sealed record BundledHost(
 
     private static Value Named(Value value) =>
         value.ReplaceScalars(scalar =>
-            scalar.Text is ['@', .. var name, '@'] ? new SecretValue(name) { Origin = scalar.Origin } : scalar
+            IsSecretMark(scalar.Text) ? new SecretValue(scalar.Text[1..^1]) { Origin = scalar.Origin } : scalar
         );
+
+    /// <summary>Whether the text is <c>@NAME@</c>, which stands for a secret in a bundle.</summary>
+    public static bool IsSecretMark(string text) => text.Length > 1 && text.StartsWith('@') && text.EndsWith('@');
 }

@@ -1,3 +1,5 @@
+using ConsulGen.Core.Text;
+
 namespace ConsulGen.Import;
 
 /// <summary>Reads files that contain nothing but <c>consul agent</c> command lines, and comments.</summary>
@@ -10,7 +12,7 @@ internal static partial class CommandLineReader
         var notes = new FindingBag();
         foreach (Match line in LogicalLine().Matches(file.Text))
         {
-            if (line.Value.AsSpan().Trim() is [] or ['#', ..])
+            if (string.IsNullOrWhiteSpace(line.Value) || line.Value.TrimStart().StartsWith('#'))
                 continue;
             if (AgentLine().Match(line.Value).Groups["command"] is not { Success: true } found)
                 return [];

@@ -1,3 +1,8 @@
+using ConsulGen.Core.Formats;
+using ConsulGen.Core.Inventories;
+using ConsulGen.Core.Text;
+using ConsulGen.Core.Topologies;
+
 namespace ConsulGen.Import;
 
 /// <summary>Reads systemd units and supervisor programs that start an agent.</summary>
@@ -98,7 +103,8 @@ internal static partial class UnitReader
         lines.RemoveAll(l =>
             l.Setting is ("Environment", var set) && ShellWords.Split(set).All(w => used.Contains(w.Split('=')[0]))
         );
-        var (user, group) = (Last("User"), Last("Group"));
+        var user = Last("User");
+        var group = Last("Group");
         lines.RemoveAll(l => l.Setting?.Key is "ExecStart" or "Group" or "User");
         List<(string, Value)> install = [];
         // A package owns its unit, so ours goes where it hides that one.
@@ -170,7 +176,8 @@ internal static partial class UnitReader
         var isOurs = IsOfBundle(source);
         foreach (var group in lines.GroupBy(l => l.Setting!.Value.Key, StringComparer.Ordinal))
         {
-            var (key, span) = (group.Key, group.First().Span);
+            var key = group.Key;
+            var span = group.First().Span;
             var values = group.Select(l => l.Setting!.Value.Value).Where(v => v.Length > 0).ToList();
             if (
                 (isOurs ? !KeptOfBundle.Any(k => key.StartsWith(k, StringComparison.Ordinal)) : Replaced.Contains(key))
@@ -272,7 +279,7 @@ internal static partial class UnitReader
             .. ShellWords
                 .Split(command)
                 .SelectMany(word =>
-                    word is ['$', .. var name] && variables.TryGetValue(name, out var words)
+                    word.StartsWith('$') && variables.TryGetValue(word[1..], out var words)
                         ? ShellWords.Split(words)
                         : [VariableName().Replace(word, m => variables.GetValueOrDefault(m.Groups[1].Value, m.Value))]
                 ),

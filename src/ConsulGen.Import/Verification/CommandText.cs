@@ -30,6 +30,8 @@ internal static class CommandText
             start--;
         while (end < lines.Length && !lines[end].StartsWith('['))
             end++;
-        return string.Join('\n', lines[start..end].Where(l => l.TrimStart() is not ['#' or ';', ..]));
+        return string.Join('\n', lines[start..end].Where(line => !IsComment(line.TrimStart())));
+
+        static bool IsComment(string line) => line.StartsWith('#') || line.StartsWith(';');
     }
 }

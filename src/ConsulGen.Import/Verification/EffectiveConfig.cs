@@ -1,3 +1,6 @@
+using ConsulGen.Core.Formats;
+using ConsulGen.Core.Text;
+
 namespace ConsulGen.Import;
 
 /// <summary>
@@ -113,12 +116,18 @@ internal sealed partial record EffectiveConfig(MapValue Config, MapValue Service
             ListValue list => new ListValue([.. list.Items.Select(Plain)]),
             ScalarValue { Text: "true" or "false" } scalar => ScalarValue.From(scalar.Text == "true"),
             // "8500", 8500 and 8.5e3 are the same port, and Consul cuts off a fraction.
-            ScalarValue { Text: [>= '0' and <= '9', ..] or ['-', ..] } scalar
-                when double.TryParse(scalar.Text, NumberStyles.Float, CultureInfo.InvariantCulture, out var number)
-                    && Math.Abs(number) is >= 1 and < long.MaxValue => ScalarValue.From((long)number),
+            ScalarValue scalar when ParseWholeNumber(scalar.Text) is { } number => ScalarValue.From(number),
             ScalarValue scalar => ScalarValue.From(scalar.Text),
             _ => value,
         };
+
+    private static long? ParseWholeNumber(string text)
+    {
+        if (!double.TryParse(text, NumberStyles.Float, CultureInfo.InvariantCulture, out var number))
+            return null;
+        var startsAsNumber = char.IsAsciiDigit(text[0]) || text[0] == '-';
+        return startsAsNumber && Math.Abs(number) is >= 1 and < long.MaxValue ? (long)number : null;
+    }
 
     /// <summary>
     /// A block <c>service</c> is one more of <c>services</c>. A file can also be a service alone, as the API takes it.
@@ -167,7 +176,8 @@ internal sealed partial record EffectiveConfig(MapValue Config, MapValue Service
         var lists = new Dictionary<string, ListValue>(StringComparer.Ordinal);
         foreach (Match flag in Flag().Matches(command))
         {
-            var (name, value) = (flag.Groups["name"].Value, flag.Groups["value"].Value.Trim('"', '\''));
+            var name = flag.Groups["name"].Value;
+            var value = flag.Groups["value"].Value.Trim('"', '\'');
             if (name == "dev")
                 foreach (
                     var (key, text) in new (string, Value)[]

@@ -1,3 +1,9 @@
+using ConsulGen.Core.Bundles;
+using ConsulGen.Core.Formats;
+using ConsulGen.Core.Inventories;
+using ConsulGen.Core.Text;
+using ConsulGen.Core.Topologies;
+
 namespace ConsulGen.Import;
 
 /// <summary>
@@ -16,7 +22,8 @@ public sealed class ImportVerification
 
     private ImportVerification(ImportResult import, Topology topology)
     {
-        (_imported, _secrets) = (import.Files, import.Secrets);
+        _imported = import.Files;
+        _secrets = import.Secrets;
         _addresses = topology.Agents.ToLookup(a => (a.Datacenter, a.Name), a => a.Address);
     }
 
@@ -110,7 +117,8 @@ public sealed class ImportVerification
 
     private void Compare(ImportedHost host, Agent agent, IReadOnlyList<BundleFile> files)
     {
-        var (before, after) = (Old(host), New(agent, files));
+        var before = Old(host);
+        var after = New(agent, files);
         Compare("agent.", "", WithAddresses(before.Config, agent), after.Config, agent);
         foreach (
             var id in before
@@ -154,10 +162,11 @@ public sealed class ImportVerification
         var directives = before.Directives.Keys.Union(old == agent.Install.ServiceManager ? after.Directives.Keys : []);
         foreach (var key in directives.Except(others))
         {
-            var (was, becomes) = (before.Directives.GetValueOrDefault(key), after.Directives.GetValueOrDefault(key));
+            var was = before.Directives.GetValueOrDefault(key);
+            var becomes = after.Directives.GetValueOrDefault(key);
             if (was == becomes || was + "s" == becomes)
                 continue;
-            if ((was, becomes) is ("true" or "on", "yes") or ("false" or "off", "no"))
+            if ((was is "true" or "on" && becomes == "yes") || (was is "false" or "off" && becomes == "no"))
                 continue;
             // Any argument of another program can be a password, and so can any variable.
             if (key.StartsWith("Exec", StringComparison.Ordinal) && was?.Split() is [var program, _, ..])
@@ -187,11 +196,13 @@ public sealed class ImportVerification
         var was = assignments.Where(a => a.Contains('=', StringComparison.Ordinal)).ToLookup(a => a.Split('=')[0]);
         var becomes = ReadEnvironment(after).ToLookup(a => a.Split('=')[0]);
         foreach (var name in was.Select(v => v.Key).Except(ignoredNames))
-            if (becomes[name].LastOrDefault() is var value && value != was[name].Last())
-            {
-                var shown = value is null ? null : ScalarValue.From("(another value)");
-                Add(agent, "environment." + name, ScalarValue.From("(hidden)"), shown);
-            }
+        {
+            var value = becomes[name].LastOrDefault();
+            if (value == was[name].Last())
+                continue;
+            var shown = value is null ? null : ScalarValue.From("(another value)");
+            Add(agent, "environment." + name, ScalarValue.From("(hidden)"), shown);
+        }
     }
 
     private static ImmutableArray<string> ReadEnvironment(EffectiveConfig unit) =>
@@ -251,7 +262,8 @@ public sealed class ImportVerification
     {
         foreach (var key in before.Entries.Concat(after.Entries).Select(e => e.Key).Distinct(StringComparer.Ordinal))
         {
-            var (was, becomes) = (before[key], after[key]);
+            var was = before[key];
+            var becomes = after[key];
             if (IsSame(path + key, was, becomes, agent))
                 continue;
             if (Block(was) is { } a && Block(becomes) is { } b)
@@ -270,24 +282,25 @@ public sealed class ImportVerification
                 : null
         );
 
-    private static bool IsSame(string path, Value? before, Value? after, Agent agent) =>
+    private static bool IsSame(string path, Value? before, Value? after, Agent agent)
+    {
         // The value of a secret isn't in the bundle.
-        (before is not null && after is ScalarValue { Text: ['@', .., '@'] })
-        || SettingComparison.IsSame(path, before, after, agent)
-        || (
-            before is ListValue a
-            && after is ListValue b
-            && a.Items.Length == b.Items.Length
-            && a.Items.Zip(b.Items).All(i => IsSame(path, i.First, i.Second, agent))
-        )
-        || (
-            before is MapValue { IsEmpty: false } c
-            && after is MapValue d
-            && c.Entries.Length == d.Entries.Length
-            && c.Entries.All(e => d[e.Key] is { } other && IsSame($"{path}.{e.Key}", e.Value, other, agent))
-        )
-        || (before is ScalarValue && after is ListValue { Items: [var only] } && IsSame(path, before, only, agent))
-        || (before is ListValue { Items: [var first] } && after is ScalarValue && IsSame(path, first, after, agent));
+        if (before is not null && after is ScalarValue scalar && BundledHost.IsSecretMark(scalar.Text))
+            return true;
+        if (SettingComparison.IsSame(path, before, after, agent))
+            return true;
+        if (before is ListValue oldList && after is ListValue newList)
+            return oldList.Items.Length == newList.Items.Length
+                && oldList.Items.Zip(newList.Items).All(pair => IsSame(path, pair.First, pair.Second, agent));
+        if (before is MapValue { IsEmpty: false } old && after is MapValue next)
+            return old.Entries.Length == next.Entries.Length
+                && old.Entries.All(e => next[e.Key] is { } other && IsSame($"{path}.{e.Key}", e.Value, other, agent));
+        if (before is ScalarValue && after is ListValue { Items: [var newItem] })
+            return IsSame(path, before, newItem, agent);
+        if (before is ListValue { Items: [var oldItem] } && after is ScalarValue)
+            return IsSame(path, oldItem, after, agent);
+        return false;
+    }
 
     private ImmutableArray<ImportDifference> Grouped() =>
         [

@@ -1,3 +1,8 @@
+using ConsulGen.Core.Consul;
+using ConsulGen.Core.Formats;
+using ConsulGen.Core.Text;
+using ConsulGen.Core.Topologies;
+
 namespace ConsulGen.Lint;
 
 /// <summary>
@@ -40,7 +45,8 @@ public static partial class CloudJoin
                     "The entry contains a word that is not `key=value`",
                     "Write `key=value`, without spaces around `=`."
                 );
-            var (key, value) = (word[..equals], word[(equals + 1)..]);
+            var key = word[..equals];
+            var value = word[(equals + 1)..];
             if (!value.StartsWith('"') && value.Contains('=', StringComparison.Ordinal))
                 return ($"The value of `{key}` contains `=`", "Put the value in double quotes.");
             if (!words.TryAdd(key, value.Trim('"')))

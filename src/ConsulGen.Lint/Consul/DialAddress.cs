@@ -9,7 +9,8 @@ public static class DialAddress
     /// <summary>Why a connection fails, as the end of a sentence, and the fix. Null if it can work.</summary>
     public static (string Problem, string Help)? FindProblem(string address)
     {
-        if (address.IndexOf("://", StringComparison.Ordinal) is >= 0 and var scheme)
+        var scheme = address.IndexOf("://", StringComparison.Ordinal);
+        if (scheme >= 0)
             return (
                 "begins with a protocol, but must be `HOST:PORT`",
                 $"Write only the host and the port: `{HostAndPort(address[(scheme + 3)..])}`."
@@ -30,8 +31,10 @@ public static class DialAddress
     private static string HostAndPort(string afterScheme)
     {
         var host = afterScheme.Split('/')[0].Split('@')[^1].TrimEnd(':');
-        return host.Length == 0 ? "HOST:PORT"
-            : host.Contains(':', StringComparison.Ordinal) && !host.EndsWith(']') ? host
-            : host + ":PORT";
+        if (host.Length == 0)
+            return "HOST:PORT";
+        if (host.Contains(':', StringComparison.Ordinal) && !host.EndsWith(']'))
+            return host;
+        return host + ":PORT";
     }
 }

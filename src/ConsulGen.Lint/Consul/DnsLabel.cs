@@ -1,3 +1,5 @@
+using ConsulGen.Core.Formats;
+
 namespace ConsulGen.Lint;
 
 /// <summary>Names that work in DNS: up to 63 letters, digits and hyphens (agent/agent.go, all versions).</summary>

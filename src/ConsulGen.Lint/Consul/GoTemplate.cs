@@ -1,3 +1,5 @@
+using ConsulGen.Core.Text;
+
 namespace ConsulGen.Lint;
 
 /// <summary>
@@ -159,8 +161,11 @@ public static partial class GoTemplate
         return -1;
     }
 
-    private static int IndexAfter(string text, int at, string mark) =>
-        text.IndexOf(mark, at, StringComparison.Ordinal) is >= 0 and var found ? found + mark.Length : -1;
+    private static int IndexAfter(string text, int at, string mark)
+    {
+        var found = text.IndexOf(mark, at, StringComparison.Ordinal);
+        return found >= 0 ? found + mark.Length : -1;
+    }
 
     private static bool Starts(string text, int at, string mark) =>
         string.CompareOrdinal(text, at, mark, 0, mark.Length) == 0;

@@ -1,3 +1,6 @@
+using ConsulGen.Core.Formats;
+using ConsulGen.Core.Topologies;
+
 namespace ConsulGen.Lint;
 
 /// <summary>What an inventory shows of its cluster. No finding may rest on a part that it doesn't show.</summary>

@@ -1,3 +1,7 @@
+using ConsulGen.Core.Formats;
+using ConsulGen.Core.Text;
+using ConsulGen.Core.Topologies;
+
 namespace ConsulGen.Lint;
 
 /// <summary>Finds the agents that join lists refer to. Agents that share a list share the result.</summary>
@@ -18,7 +22,7 @@ public sealed class JoinTargets(IReadOnlyDictionary<string, List<Agent>> address
     {
         // 127.0.0.1 is a different machine for each agent. Derived lists don't contain it.
         var key = (list, joiner.Ports[port].Number, list.Span.Exists ? joiner.Address : "");
-        return _known.TryGetValue(key, out var targets) ? targets : _known[key] = Resolve(list, joiner);
+        return _known.GetOrAdd(key, _ => Resolve(list, joiner));
     }
 
     private List<Agent>? Resolve(ListValue list, Agent joiner)

@@ -1,3 +1,8 @@
+using ConsulGen.Core.Consul;
+using ConsulGen.Core.Formats;
+using ConsulGen.Core.Text;
+using ConsulGen.Core.Topologies;
+
 namespace ConsulGen.Lint;
 
 /// <summary>A port that a host opens, and its addresses.</summary>
@@ -75,7 +80,8 @@ public static class ProxyPorts
         {
             if (!DefinitionKeys.HasProxy(service.Definition))
                 continue;
-            var (definition, id) = (service.Definition, service.Id);
+            var definition = service.Definition;
+            var id = service.Id;
             if (definition.Map("connect")["sidecar_service"] is MapValue sidecar)
                 foreach (
                     var port in List(

@@ -1,11 +1,17 @@
+using ConsulGen.Core.Consul;
+using ConsulGen.Core.Topologies;
+
 namespace ConsulGen.Lint;
 
 /// <summary>The storage of a server's Raft log: <c>wal</c> or <c>boltdb</c>.</summary>
 public static class RaftStore
 {
     /// <summary>Null if the configuration doesn't say.</summary>
-    private static string? SettingOf(Agent server) =>
-        server.Config.Map("raft_logstore").Text("backend") is ("wal" or "boltdb") and var backend ? backend : null;
+    private static string? SettingOf(Agent server)
+    {
+        var backend = server.Config.Map("raft_logstore").Text("backend");
+        return backend is "wal" or "boltdb" ? backend : null;
+    }
 
     /// <summary>
     /// The storage after a change. A data directory keeps its storage unless the configuration sets another one.

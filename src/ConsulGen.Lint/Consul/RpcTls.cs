@@ -1,3 +1,6 @@
+using ConsulGen.Core.Consul;
+using ConsulGen.Core.Topologies;
+
 namespace ConsulGen.Lint;
 
 /// <summary>An agent's TLS settings for calls between agents and servers.</summary>
@@ -32,11 +35,15 @@ public readonly record struct RpcTls(
     }
 
     /// <summary>Null if the call works.</summary>
-    public RpcFailure? FailureTo(RpcTls server) =>
-        server.RequiresClientCertificate && !(PrefersTls && PresentsCertificate) ? RpcFailure.ClientCertificateMissing
+    public RpcFailure? FailureTo(RpcTls server)
+    {
+        if (server.RequiresClientCertificate && !(PrefersTls && PresentsCertificate))
+            return RpcFailure.ClientCertificateMissing;
         // A client that gets its certificate from servers waits until one can issue it.
-        : RequiresTls && !UsesAutoEncrypt && !server.HasCertificate ? RpcFailure.ServerCertificateMissing
-        : null;
+        if (RequiresTls && !UsesAutoEncrypt && !server.HasCertificate)
+            return RpcFailure.ServerCertificateMissing;
+        return null;
+    }
 }
 
 /// <summary>Why an agent can't call a server's RPC port.</summary>

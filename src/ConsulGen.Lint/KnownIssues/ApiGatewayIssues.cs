@@ -1,3 +1,5 @@
+using ConsulGen.Core.Consul;
+using ConsulGen.Core.Topologies;
 using static ConsulGen.Lint.IssueConditions;
 
 namespace ConsulGen.Lint;

@@ -1,3 +1,4 @@
+using ConsulGen.Core.Topologies;
 using static ConsulGen.Lint.IssueConditions;
 
 namespace ConsulGen.Lint;

@@ -1,3 +1,6 @@
+using ConsulGen.Core.Consul;
+using ConsulGen.Core.Formats;
+using ConsulGen.Core.Topologies;
 using static ConsulGen.Lint.IssueConditions;
 
 namespace ConsulGen.Lint;
@@ -119,8 +122,8 @@ internal static class DnsIssues
         if (DnsService.DomainsOf(agent) is not [var first, var second])
             return false;
         var (longer, shorter) = first.Length > second.Length ? (first, second) : (second, first);
-        return $"{agent.Datacenter}.{shorter}" is var name
-            && name.EndsWith(longer, StringComparison.OrdinalIgnoreCase)
+        var name = $"{agent.Datacenter}.{shorter}";
+        return name.EndsWith(longer, StringComparison.OrdinalIgnoreCase)
             && name.Length > longer.Length
             && name[name.Length - longer.Length - 1] != '.';
     }

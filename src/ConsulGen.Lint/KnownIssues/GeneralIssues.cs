@@ -1,3 +1,6 @@
+using ConsulGen.Core.Formats;
+using ConsulGen.Core.Topologies;
+
 namespace ConsulGen.Lint;
 
 /// <summary>Bugs that affect every cluster, or a way to run the agent.</summary>

@@ -1,3 +1,6 @@
+using ConsulGen.Core.Consul;
+using ConsulGen.Core.Topologies;
+
 namespace ConsulGen.Lint;
 
 /// <summary>A bug of some Consul releases, if an inventory can show that it is affected.</summary>

@@ -1,3 +1,6 @@
+using ConsulGen.Core.Consul;
+using ConsulGen.Core.Formats;
+using ConsulGen.Core.Topologies;
 using static ConsulGen.Lint.IssueConditions;
 
 namespace ConsulGen.Lint;

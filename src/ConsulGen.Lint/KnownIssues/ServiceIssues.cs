@@ -1,3 +1,7 @@
+using ConsulGen.Core.Consul;
+using ConsulGen.Core.Formats;
+using ConsulGen.Core.Topologies;
+
 namespace ConsulGen.Lint;
 
 /// <summary>Bugs of services, checks and the UI.</summary>
@@ -222,11 +226,14 @@ public static class ServiceIssues
     ];
 
     /// <summary>Instead of such a timeout, Consul uses the interval or 10 seconds, whichever is shorter.</summary>
-    private static bool HasLongTimeout(MapValue check) =>
-        DefinitionKeys.IsSet(check, "http")
-        && GoDuration.Seconds(check.Text("interval")) is > 0 and var interval
-        && GoDuration.Seconds(check.Text("timeout")) is { } timeout
-        && (timeout > interval || (timeout >= interval && timeout > 10));
+    private static bool HasLongTimeout(MapValue check)
+    {
+        if (!DefinitionKeys.IsSet(check, "http"))
+            return false;
+        var interval = GoDuration.Seconds(check.Text("interval"));
+        var timeout = GoDuration.Seconds(check.Text("timeout"));
+        return interval > 0 && (timeout > interval || (timeout == interval && timeout > 10));
+    }
 
     private static bool VerifiesDefaultName(MapValue check) =>
         (

@@ -1,3 +1,6 @@
+using ConsulGen.Core.Formats;
+using ConsulGen.Core.Topologies;
+
 namespace ConsulGen.Lint;
 
 /// <summary>Bugs of TLS between agents, and of automatic certificates.</summary>
@@ -121,10 +124,7 @@ internal static class TlsIssues
             "1.8.0",
             "1.8.1",
             "`verify_outgoing` without a certificate",
-            (a, _) =>
-                a.Tls is var tls
-                && tls.VerifyOutgoing(TlsSettings.Rpc) is not null
-                && !tls.HasCertificate(TlsSettings.Rpc),
+            (a, _) => a.Tls.VerifyOutgoing(TlsSettings.Rpc) is not null && !a.Tls.HasCertificate(TlsSettings.Rpc),
             "Agents with `verify_outgoing` and no certificate can crash.",
             "CHANGELOG 1.8.1 (8211)"
         ),
@@ -202,10 +202,7 @@ internal static class TlsIssues
         && items.All(i => JoinEntry.Parse(i) is { } entry && matches(entry));
 
     private static bool IsStrictServer(Agent agent) =>
-        agent.IsServer
-        && agent.Tls is var tls
-        && tls.VerifyServerHostname is not null
-        && tls.HasCertificate(TlsSettings.Rpc);
+        agent.IsServer && agent.Tls.VerifyServerHostname is not null && agent.Tls.HasCertificate(TlsSettings.Rpc);
 
     private static bool VerifiesIncomingRpc(Agent agent) => agent.Tls.VerifyIncoming(TlsSettings.Rpc) is not null;
 }

@@ -1,3 +1,8 @@
+using ConsulGen.Core.Consul;
+using ConsulGen.Core.Formats;
+using ConsulGen.Core.Text;
+using ConsulGen.Core.Topologies;
+
 namespace ConsulGen.Lint;
 
 /// <summary>Finds keys that have another name in the agent's release.</summary>
@@ -34,7 +39,8 @@ internal static class KeyRenames
     {
         if (name.Split('.') is not [var block, var inner])
             return visit.Rename(name);
-        var (key, value) = (visit.Entry.KeySpan, visit.Entry.Value.Span);
+        var key = visit.Entry.KeySpan;
+        var value = visit.Entry.Value.Span;
         return visit.Map[block] is null && visit.Entry.Value is ScalarValue && key.Line == value.Line
             ? new Fix(
                 key with { Length = value.Column + value.Length - key.Column },
@@ -44,10 +50,14 @@ internal static class KeyRenames
     }
 
     /// <summary>The key's name in a release, relative to the old key's map. Null if it has none.</summary>
-    private static string? NameFor(string path, ConsulVersion version) =>
-        !Renamed.TryGetValue(path, out var names) ? null
-        : names.New.IsKnownTo(version) ? names.New.Path[Parent(names.Old.Path).Length..]
-        : names.Old.Name;
+    private static string? NameFor(string path, ConsulVersion version)
+    {
+        if (!Renamed.TryGetValue(path, out var names))
+            return null;
+        if (names.New.IsKnownTo(version))
+            return names.New.Path[Parent(names.Old.Path).Length..];
+        return names.Old.Name;
+    }
 
     private static Dictionary<string, (AgentKey, AgentKey)> FindRenamed()
     {

@@ -1,4 +1,8 @@
 using System.Runtime.CompilerServices;
+using ConsulGen.Core.Consul;
+using ConsulGen.Core.Formats;
+using ConsulGen.Core.Text;
+using ConsulGen.Core.Topologies;
 
 namespace ConsulGen.Lint;
 
@@ -19,7 +23,7 @@ public abstract class LintRule(bool isConfigurable = true, bool isForProduction 
 }
 
 /// <summary>A rule that checks each datacenter on its own.</summary>
-internal abstract class LocalRule(bool isForProduction = false) : LintRule(isForProduction: isForProduction)
+internal abstract class DatacenterRule(bool isForProduction = false) : LintRule(isForProduction: isForProduction)
 {
     public sealed override void Check(Topology topology, Report report)
     {
@@ -64,6 +68,12 @@ public class RuleDescriptor(string? name = null) : DocumentedRule(name)
 
     /// <summary>Whether its findings follow all others, because they aren't about the user's own mistakes.</summary>
     public virtual bool ComesLast => false;
+
+    /// <summary>Whether it reports a definition that nothing uses. In a base, another inventory can use it.</summary>
+    public bool ReportsUnused { get; init; }
+
+    /// <summary>Whether it reports a missing definition. For a base, another inventory can add it.</summary>
+    public bool ReportsUndefined { get; init; }
 }
 
 /// <summary>

@@ -1,3 +1,5 @@
+using ConsulGen.Core.Topologies;
+
 namespace ConsulGen.Plan;
 
 /// <summary>

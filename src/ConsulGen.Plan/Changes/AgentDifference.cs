@@ -1,4 +1,9 @@
 using System.Collections.Concurrent;
+using ConsulGen.Core.Bundles;
+using ConsulGen.Core.Consul;
+using ConsulGen.Core.Formats;
+using ConsulGen.Core.Inventories;
+using ConsulGen.Core.Topologies;
 
 namespace ConsulGen.Plan;
 
@@ -28,7 +33,7 @@ internal sealed class AgentDifference(Topology oldTopology, Topology newTopology
         Collect("", old.Settings, next.Settings, pairs);
         if (next.IsServer)
             pairs.RemoveAll(p => p.Path == "rejoin");
-        if ((old.Pool, next.Pool) is ({ } oldPool, { } newPool))
+        if (old.Pool is { } oldPool && next.Pool is { } newPool)
         {
             Collect("pool.", oldPool.Source, newPool.Source, pairs);
             CollectText("networks", string.Join(", ", oldPool.Networks), string.Join(", ", newPool.Networks));
@@ -63,7 +68,9 @@ internal sealed class AgentDifference(Topology oldTopology, Topology newTopology
         // Load balancers add their names to the certificate. Other names follow from keys that are already listed.
         if (
             (_hasLoadBalancers || pairs.Count > 0)
-            && (old.Address, old.NodeName, old.IsServer) == (next.Address, next.NodeName, next.IsServer)
+            && old.Address == next.Address
+            && old.NodeName == next.NodeName
+            && old.IsServer == next.IsServer
             && CertificateNamesOf(old, oldTopology) is { } oldNames
             && CertificateNamesOf(next, newTopology) is { } newNames
             && !IsSame(oldNames, newNames)
@@ -125,7 +132,8 @@ internal sealed class AgentDifference(Topology oldTopology, Topology newTopology
 
     private void CollectApps(Agent old, Agent next, List<(string, Value?, Value?)> pairs)
     {
-        var (before, after) = (Describe(old), Describe(next));
+        var before = Describe(old);
+        var after = Describe(next);
         foreach (var name in before.Entries.Concat(after.Entries).Select(e => e.Key).Distinct())
             if (before[name] is null || after[name] is null)
                 pairs.Add(($"apps.{name}", before[name], after[name]));

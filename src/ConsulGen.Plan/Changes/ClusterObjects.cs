@@ -1,3 +1,7 @@
+using ConsulGen.Core.Bundles;
+using ConsulGen.Core.Formats;
+using ConsulGen.Core.Topologies;
+
 namespace ConsulGen.Plan;
 
 /// <summary>Something that lives in Consul and not in a host's files.</summary>
@@ -60,7 +64,8 @@ internal sealed partial class ClusterObjects(TopologyChange change)
         var old = List(change.Old, same).Select(o => MoveToNewPrimary(o, change));
         old = old.Where(o => !AclTypes.Contains(o.Type) || remaining.Contains(o.Scope));
         old = old.Where(o => o.Type is not (Key or Query or Peer or Entry) || IsKept(o.Scope));
-        var (before, after) = (ById(old), ById(List(change.New, same)));
+        var before = ById(old);
+        var after = ById(List(change.New, same));
         return
         [
             .. from id in before.Keys.Union(after.Keys)
@@ -103,7 +108,8 @@ internal sealed partial class ClusterObjects(TopologyChange change)
                 if (
                     token is { Users: [var (agent, _)], Roles.IsEmpty: true }
                     && tokens.GetValueOrDefault(token.Name) is { Users: [var (was, _)], Roles.IsEmpty: true } former
-                    && (was.Name, was.NodeName) == (agent.Name, agent.NodeName)
+                    && was.Name == agent.Name
+                    && was.NodeName == agent.NodeName
                     && former.NodeIdentities.SequenceEqual(token.NodeIdentities)
                     && former.Policies.SequenceEqual(token.Policies)
                     && policies.IsSupersetOf(token.Policies)
@@ -216,7 +222,8 @@ internal sealed partial class ClusterObjects(TopologyChange change)
     }
 
     private static string NameOwnNode(string right, Agent owner) =>
-        right.Split($" \"{owner.NodeName}\"") is [("agent" or "node" or "session") and var resource, var access]
+        right.Split($" \"{owner.NodeName}\"") is [var resource, var access]
+        && resource is "agent" or "node" or "session"
             ? $"its own {resource}{access}"
             : right;
 
@@ -225,7 +232,8 @@ internal sealed partial class ClusterObjects(TopologyChange change)
 
     private static string Describe(Match rule)
     {
-        var (resource, name) = (rule.Groups["kind"].Value, rule.Groups["name"].Value);
+        var resource = rule.Groups["kind"].Value;
+        var name = rule.Groups["name"].Value;
         var subject =
             name == "\"\"" && resource.EndsWith("_prefix", StringComparison.Ordinal)
                 ? $"all {resource.Replace("_prefix", "s", StringComparison.Ordinal)}"
@@ -236,10 +244,14 @@ internal sealed partial class ClusterObjects(TopologyChange change)
     }
 
     /// <summary>Some kinds have a single entry with a fixed name.</summary>
-    private static string NameOf(ConfigEntry entry) =>
-        entry.Name.Length > 0 ? entry.Name
-        : entry.Kind == "mesh" ? "mesh"
-        : "global";
+    private static string NameOf(ConfigEntry entry)
+    {
+        if (entry.Name.Length > 0)
+            return entry.Name;
+        if (entry.Kind == "mesh")
+            return "mesh";
+        return "global";
+    }
 
     /// <summary><c>acl = "write"</c>, or <c>service "web" { policy = "write"</c>.</summary>
     [GeneratedRegex(

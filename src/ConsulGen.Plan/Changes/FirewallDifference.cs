@@ -1,4 +1,9 @@
 using System.Collections.Concurrent;
+using ConsulGen.Core.Bundles;
+using ConsulGen.Core.Consul;
+using ConsulGen.Core.Inventories;
+using ConsulGen.Core.Text;
+using ConsulGen.Core.Topologies;
 
 namespace ConsulGen.Plan;
 
@@ -17,7 +22,8 @@ internal sealed class FirewallDifference(Topology oldTopology, Topology newTopol
             return null;
         // The inventories' own templates can print anything of a host.
         return old.Name == next.Name
-            && (oldTopology.Templates, newTopology.Templates) == (TemplateSet.BuiltIn, TemplateSet.BuiltIn)
+            && oldTopology.Templates == TemplateSet.BuiltIn
+            && newTopology.Templates == TemplateSet.BuiltIn
             && oldTopology.Alike.GroupOf(old) is { } before
             && newTopology.Alike.GroupOf(next) is { } after
             ? _ofAlike.GetOrAdd((before, after), pair => CompareFiles(pair.Old.Common, pair.New.Common))
@@ -28,7 +34,8 @@ internal sealed class FirewallDifference(Topology oldTopology, Topology newTopol
     {
         if (HostServiceFiles.FirewallBetween(old, oldTopology, next, newTopology) is not var (was, becomes))
             return null;
-        var (before, after) = (CallersByPort(old, oldTopology), CallersByPort(next, newTopology));
+        var before = CallersByPort(old, oldTopology);
+        var after = CallersByPort(next, newTopology);
         var effects =
             from port in before.Concat(after).Select(p => p.Key).Distinct()
             let change = Compare([.. before[port]], [.. after[port]], old.Datacenter)
@@ -55,10 +62,14 @@ internal sealed class FirewallDifference(Topology oldTopology, Topology newTopol
         return _known.GetOrAdd($"{datacenter} {Names(old)} -> {Names(next)}", _ => (Only(next, old), Only(old, next)));
     }
 
-    private static string DescribeClosed(List<Callers> old, List<Callers> next) =>
-        next.Count == 0 ? Names(old)
-        : old.Exists(c => c.IsAnyone) ? "anyone except " + Names(next)
-        : "";
+    private static string DescribeClosed(List<Callers> old, List<Callers> next)
+    {
+        if (next.Count == 0)
+            return Names(old);
+        if (old.Exists(c => c.IsAnyone))
+            return "anyone except " + Names(next);
+        return "";
+    }
 
     private static string Names(List<Callers> callers) => string.Join(", ", callers.Select(c => c.Name).Distinct());
 

@@ -1,4 +1,7 @@
 using System.Collections.Concurrent;
+using ConsulGen.Core.Bundles;
+using ConsulGen.Core.Inventories;
+using ConsulGen.Core.Topologies;
 
 namespace ConsulGen.Plan;
 
@@ -46,7 +49,8 @@ internal sealed class HostUpdates(Topology before, Topology after, bool withFile
             return old is null ? HostUpdate.Add : HostUpdate.Remove;
         // The engine knows a host by its datacenter and name.
         if (
-            (old.Datacenter, old.Name) != (next.Datacenter, next.Name)
+            old.Datacenter != next.Datacenter
+            || old.Name != next.Name
             || HostIdentity.FromHost(old) != HostIdentity.FromHost(next)
         )
             return HostUpdate.Replace;
@@ -79,7 +83,8 @@ internal sealed class HostUpdates(Topology before, Topology after, bool withFile
         || key.New?.HoldsSecret is true;
 
     private FileEffect? CompareFiles(Host old, Host next, ImmutableArray<KeyChange> keys) =>
-        (before.Templates, after.Templates) == (TemplateSet.BuiltIn, TemplateSet.BuiltIn)
+        before.Templates == TemplateSet.BuiltIn
+        && after.Templates == TemplateSet.BuiltIn
         && before.Alike.GroupOf(old) is { } oldGroup
         && after.Alike.GroupOf(next) is { } newGroup
             ? _ofAlike.GetOrAdd((oldGroup, newGroup, string.Join('\n', keys.Select(k => k.Path))), _ =>

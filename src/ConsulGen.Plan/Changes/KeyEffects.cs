@@ -1,3 +1,7 @@
+using ConsulGen.Core.Consul;
+using ConsulGen.Core.Formats;
+using ConsulGen.Core.Topologies;
+
 namespace ConsulGen.Plan;
 
 /// <summary>
@@ -239,7 +243,7 @@ public static class KeyEffects
     private static bool LeaseAllows(Agent before, Agent after) => 2 * Multiplier(after) >= Multiplier(before);
 
     private static int Multiplier(Agent agent) =>
-        agent.Config.Map("performance").Number("raft_multiplier") is > 0 and var number ? number : 5;
+        agent.Config.Map("performance").PositiveNumber("raft_multiplier") ?? 5;
 
     /// <summary>Kinds and names. The leader creates an entry only if none with the same ones exists.</summary>
     private static HashSet<(string? Kind, string? Name)> BootstrapEntries(Agent agent) =>
@@ -253,7 +257,8 @@ public static class KeyEffects
         switch (path)
         {
             case "acl.enabled" or "acl_datacenter" or "primary_datacenter":
-                var (old, next) = (before.Acl, after.Acl);
+                var old = before.Acl;
+                var next = after.Acl;
                 if (old.Primary != next.Primary || old.IsOn != next.IsOn && path != "primary_datacenter")
                     return null;
                 return path == "acl.enabled"

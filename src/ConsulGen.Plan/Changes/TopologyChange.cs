@@ -1,3 +1,9 @@
+using ConsulGen.Core.Consul;
+using ConsulGen.Core.Formats;
+using ConsulGen.Core.Inventories;
+using ConsulGen.Core.Text;
+using ConsulGen.Core.Topologies;
+
 namespace ConsulGen.Plan;
 
 /// <summary>The difference between two topologies.</summary>
@@ -234,10 +240,17 @@ public sealed record KeyChange(string Path, Value? Old, Value? New, ChangeClass 
     public string? Note { get; init; }
 
     /// <summary>Its position in the new inventory, or in the old one. None if it is derived.</summary>
-    public SourceSpan Span =>
-        New is { Span.Exists: true } ? New.Span
-        : New is null ? Old?.Span ?? SourceSpan.None
-        : SourceSpan.None;
+    public SourceSpan Span
+    {
+        get
+        {
+            if (New is { Span.Exists: true })
+                return New.Span;
+            if (New is null)
+                return Old?.Span ?? SourceSpan.None;
+            return SourceSpan.None;
+        }
+    }
 
     /// <summary>For the start of a message: "`bootstrap_expect` changes from 3 to 5".</summary>
     public string Describe() =>

@@ -1,3 +1,8 @@
+using ConsulGen.Core.Bundles;
+using ConsulGen.Core.Formats;
+using ConsulGen.Core.Text;
+using ConsulGen.Core.Topologies;
+
 namespace ConsulGen.Plan;
 
 /// <summary>Compares two topologies, in linear time.</summary>
@@ -41,10 +46,11 @@ internal static class TopologyDifference
     private static ImmutableArray<KeyChange> With(IEnumerable<KeyChange> keys, KeyChange? firewall) =>
         firewall is null ? [.. keys] : [.. keys.Append(firewall).OrderBy(k => k.Path, StringComparer.Ordinal)];
 
-    private static int Compare(Host a, Host b) =>
-        string.CompareOrdinal(a.Datacenter, b.Datacenter) is not 0 and var order
-            ? order
-            : NaturalOrder.Instance.Compare(a.Name, b.Name);
+    private static int Compare(Host a, Host b)
+    {
+        var order = string.CompareOrdinal(a.Datacenter, b.Datacenter);
+        return order != 0 ? order : NaturalOrder.Instance.Compare(a.Name, b.Name);
+    }
 
     private static IEnumerable<string> Identities(AgentChange change) =>
         new[] { change.Old?.Datacenter, change.New?.Datacenter }.OfType<string>().Distinct();

@@ -1,3 +1,6 @@
+using ConsulGen.Core.Text;
+using ConsulGen.Core.Topologies;
+
 namespace ConsulGen.Plan;
 
 /// <summary>A moment of a deployment at which an agent can't reach others.</summary>
@@ -125,7 +128,7 @@ internal sealed class PlanSimulator
         var kind = SecuritySettings.FromAgent(agent);
         foreach (var pool in Pools(agent))
         {
-            var kinds = _kinds.TryGetValue(pool, out var known) ? known : _kinds[pool] = [];
+            var kinds = _kinds.GetOrAdd(pool, _ => []);
             kinds[kind] = kinds.GetValueOrDefault(kind) + 1;
             foreach (var other in kinds.Keys)
                 if (
@@ -168,15 +171,21 @@ internal sealed class PlanSimulator
             );
 
         /// <summary>Why it can't communicate with another agent. Null if it can.</summary>
-        public string? CutOffFrom(SecuritySettings other) =>
-            !Gossip.IsCompatibleWith(other.Gossip) ? "agents can't decrypt each other's gossip"
-            : !other.IsServer ? null
-            : Calls.FailureTo(other.Calls) is RpcFailure.ClientCertificateMissing
-                ? "servers reject agents without a certificate"
-            : Calls.FailureTo(other.Calls) is RpcFailure.ServerCertificateMissing ? "servers have no certificate"
-            : Calls.UsesAutoEncrypt && other.Calls.RequiresClientCertificate && !other.TrustsMesh
-                ? "servers reject auto_encrypt certificates"
-            : other.Denies && !HasToken ? "servers reject agents without an ACL token"
-            : null;
+        public string? CutOffFrom(SecuritySettings other)
+        {
+            if (!Gossip.IsCompatibleWith(other.Gossip))
+                return "agents can't decrypt each other's gossip";
+            if (!other.IsServer)
+                return null;
+            if (Calls.FailureTo(other.Calls) is RpcFailure.ClientCertificateMissing)
+                return "servers reject agents without a certificate";
+            if (Calls.FailureTo(other.Calls) is RpcFailure.ServerCertificateMissing)
+                return "servers have no certificate";
+            if (Calls.UsesAutoEncrypt && other.Calls.RequiresClientCertificate && !other.TrustsMesh)
+                return "servers reject auto_encrypt certificates";
+            if (other.Denies && !HasToken)
+                return "servers reject agents without an ACL token";
+            return null;
+        }
     }
 }

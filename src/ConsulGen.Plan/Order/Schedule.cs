@@ -1,3 +1,7 @@
+using ConsulGen.Core.Bundles;
+using ConsulGen.Core.Formats;
+using ConsulGen.Core.Topologies;
+
 namespace ConsulGen.Plan;
 
 /// <summary>

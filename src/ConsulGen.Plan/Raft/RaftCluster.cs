@@ -1,3 +1,5 @@
+using ConsulGen.Core.Topologies;
+
 namespace ConsulGen.Plan;
 
 /// <summary>
@@ -12,8 +14,12 @@ public sealed class RaftCluster
         0
     );
 
-    private RaftCluster(ImmutableSortedDictionary<string, RaftServer> servers, int voters, int runningVoters) =>
-        (Servers, Voters, RunningVoters) = (servers, voters, runningVoters);
+    private RaftCluster(ImmutableSortedDictionary<string, RaftServer> servers, int voters, int runningVoters)
+    {
+        Servers = servers;
+        Voters = voters;
+        RunningVoters = runningVoters;
+    }
 
     /// <summary>By our own ids, which stay the same if a server is renamed.</summary>
     public ImmutableSortedDictionary<string, RaftServer> Servers { get; }
@@ -34,7 +40,7 @@ public sealed class RaftCluster
         var cluster = Empty;
         foreach (var server in servers)
         {
-            var mayVote = Core.Voters.MayVote(server);
+            var mayVote = Core.Topologies.Voters.MayVote(server);
             cluster = cluster.With(
                 name(server),
                 new RaftServer(IsVoter: false, IsRunning: true, mayVote ? Autopilot.ZoneOf(server) : null)

@@ -1,3 +1,6 @@
+using ConsulGen.Core.Inventories;
+using ConsulGen.Core.Text;
+
 namespace ConsulGen.Plan;
 
 /// <param name="Until">The last day of the acceptance, such as <c>2027-01-31</c>. Null if it has no end.</param>

@@ -1,3 +1,6 @@
+using ConsulGen.Core.Text;
+using ConsulGen.Core.Topologies;
+
 namespace ConsulGen.Plan;
 
 /// <summary>Checks a change for one kind of risk. Rules have no state.</summary>
@@ -24,12 +27,13 @@ public abstract class RiskRule : DocumentedRule
         SourceSpan span,
         string message,
         string help,
-        IEnumerable<string> hosts
+        IEnumerable<string> hosts,
+        KnownIssue? issue = null
     );
 }
 
 /// <summary>A risk that depends only on the change of one datacenter.</summary>
-internal abstract class LocalRisk : RiskRule
+internal abstract class DatacenterRisk : RiskRule
 {
     public sealed override void Check(TopologyChange change, Report report)
     {
@@ -72,6 +76,9 @@ public sealed record Risk(
     ImmutableArray<string> Hosts
 )
 {
+    /// <summary>The bug of Consul that the risk is about, if any.</summary>
+    public KnownIssue? Issue { get; init; }
+
     /// <summary>Order of a report: the worst first, then by position, rule and message.</summary>
     public static int Compare(Risk a, Risk b)
     {

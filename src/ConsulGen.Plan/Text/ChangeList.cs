@@ -1,3 +1,8 @@
+using ConsulGen.Core.Consul;
+using ConsulGen.Core.Formats;
+using ConsulGen.Core.Text;
+using ConsulGen.Core.Topologies;
+
 namespace ConsulGen.Plan;
 
 public enum DifferenceKind
@@ -168,16 +173,20 @@ internal sealed class ChangeList(TopologyChange change, ValueText text)
         from key in old.Entries.Concat(next.Entries).Select(e => e.Key).Distinct()
         where !ValueComparison.AreEqual(old[key], next[key])
         where prefix.Length > 0 || key.ToLowerInvariant() is not ("kind" or "name" or "id")
-        from row in (old[key], next[key]) is (null or MapValue, null or MapValue)
+        from row in (old[key] is null or MapValue) && (next[key] is null or MapValue)
             ? Compare($"{prefix}{key}.", old.Map(key), next.Map(key))
             : [(prefix + key, old.IsEmpty ? Short(next[key]) : Describe(new(key, old[key], next[key], default)))]
         select row;
 
     /// <summary>Such as <c>3 -> 5 (used only to start a new cluster)</c>, or <c>+ 10.0.0.4</c> for a list.</summary>
-    private string Describe(KeyChange key) =>
-        key is { Path: "firewall", Note: { } ports } && ValueComparison.AreEqual(key.Old, key.New) ? ports
-        : key.Note is null ? DescribeValues(key)
-        : $"{DescribeValues(key)} ({key.Note})";
+    private string Describe(KeyChange key)
+    {
+        if (key is { Path: "firewall", Note: { } ports } && ValueComparison.AreEqual(key.Old, key.New))
+            return ports;
+        if (key.Note is null)
+            return DescribeValues(key);
+        return $"{DescribeValues(key)} ({key.Note})";
+    }
 
     private string DescribeValues(KeyChange key)
     {
@@ -189,14 +198,13 @@ internal sealed class ChangeList(TopologyChange change, ValueText text)
             return $"{Source(change.Old, secret)} -> {Source(change.New, secret)}";
         if (key is { Old: ListValue old, New: ListValue now })
         {
-            var (removed, added) = (
-                Only(old, key.Ports.Old, now, key.Ports.New),
-                Only(now, key.Ports.New, old, key.Ports.Old)
-            );
+            var removed = Only(old, key.Ports.Old, now, key.Ports.New);
+            var added = Only(now, key.Ports.New, old, key.Ports.Old);
             return JoinLists(("+", added), ("-", removed)) is [_, ..] items ? items : "the same items";
         }
 
-        var (before, after) = (OrDefault(key.Old, key.Ports.Old), OrDefault(key.New, key.Ports.New));
+        var before = OrDefault(key.Old, key.Ports.Old);
+        var after = OrDefault(key.New, key.Ports.New);
         return before == after ? $"{after}, updated" : $"{before} -> {after}";
 
         string OrDefault(Value? value, Port port) =>
@@ -225,10 +233,14 @@ internal sealed class ChangeList(TopologyChange change, ValueText text)
     private static string JoinLists(params (string Label, string Items)[] lists) =>
         string.Join("; ", lists.Where(l => l.Items.Length > 0).Select(l => $"{l.Label} {l.Items}"));
 
-    private string Source(Topology topology, SecretValue secret) =>
-        topology.SourceOf(secret.Name) is { } source ? $"{{ {text.Format(source)} }}"
-        : topology.Secrets.ContainsKey(secret.Name) ? "(hidden)"
-        : "(generated)";
+    private string Source(Topology topology, SecretValue secret)
+    {
+        if (topology.SourceOf(secret.Name) is { } source)
+            return $"{{ {text.Format(source)} }}";
+        if (topology.Secrets.ContainsKey(secret.Name))
+            return "(hidden)";
+        return "(generated)";
+    }
 
     private string Short(Value? value) =>
         value is null

@@ -1,3 +1,7 @@
+using ConsulGen.Core.Consul;
+using ConsulGen.Core.Text;
+using ConsulGen.Core.Topologies;
+
 namespace ConsulGen.Plan;
 
 /// <summary>A risk or a finding of <c>lint</c>, as a plan shows it.</summary>
@@ -22,11 +26,15 @@ public static class PlanText
             .Risks.Where(r => r.Severity == Severity.Warning)
             .Select(r => RiskCatalog.All[r.Rule])
             .ToList();
-        return plan.Accepted.Any(a => a.Risk.Severity == Severity.Error) ? "Risky, but you have accepted the risk."
-            : plan.Stages.Any(s => s.StopsWrites) ? "Causes an outage: writes fail while a server is down."
-            : warnings.Exists(r => r.InterruptsServices) ? "Can interrupt your services. Read the warnings first."
-            : warnings.Exists(r => r.ManualTask is null) || !plan.NewWarnings.IsEmpty ? "Read the warnings first."
-            : "Safe.";
+        if (plan.Accepted.Any(a => a.Risk.Severity == Severity.Error))
+            return "Risky, but you have accepted the risk.";
+        if (plan.Stages.Any(s => s.StopsWrites))
+            return "Causes an outage: writes fail while a server is down.";
+        if (warnings.Exists(r => r.InterruptsServices))
+            return "Can interrupt your services. Read the warnings first.";
+        if (warnings.Exists(r => r.ManualTask is null) || !plan.NewWarnings.IsEmpty)
+            return "Read the warnings first.";
+        return "Safe.";
     }
 
     /// <summary>The first line.</summary>
@@ -217,9 +225,12 @@ public static class PlanText
     /// <summary>Such as <c>3 -> 5 servers, tolerates 1 -> 2 server failures, 20 clients</c>.</summary>
     private static string DescribeSize(DatacenterChange datacenter)
     {
-        var (old, next) = (datacenter.Old ?? datacenter.New!, datacenter.New ?? datacenter.Old!);
-        var (before, after) = (Voters.QuorumOf(old), Voters.QuorumOf(next));
-        var (oldServers, newServers) = (old.ServerCount, next.ServerCount);
+        var old = datacenter.Old ?? datacenter.New!;
+        var next = datacenter.New ?? datacenter.Old!;
+        var before = Voters.QuorumOf(old);
+        var after = Voters.QuorumOf(next);
+        var oldServers = old.ServerCount;
+        var newServers = next.ServerCount;
         var allVote = before.Voters == oldServers && after.Voters == newServers;
         string?[] parts =
         [

@@ -1,3 +1,7 @@
+using ConsulGen.Core.Formats;
+using ConsulGen.Core.Text;
+using ConsulGen.Core.Topologies;
+
 namespace ConsulGen.Plan;
 
 /// <summary>
@@ -10,7 +14,8 @@ internal sealed class AclTransition() : Transition("acl", "Enable ACLs")
 
     public override TransitionResult Phases(Compilation old, Compilation next)
     {
-        var (denied, before) = (DenyingDatacenters(next), DenyingDatacenters(old));
+        var denied = DenyingDatacenters(next);
+        var before = DenyingDatacenters(old);
         if (denied.Count == 0)
             return TransitionResult.None(
                 "The new inventory has no `default_policy: deny`, so you need only one deployment."
@@ -21,12 +26,14 @@ internal sealed class AclTransition() : Transition("acl", "Enable ACLs")
             );
         var block = SecurityBlockEdit.Read(next, "acl");
         var blockDenies = block.IsWritten && before.Count == 0;
-        var (deny, denying) = (FindDenyPolicies(next), FindDenyPolicies(old));
+        var deny = FindDenyPolicies(next);
+        var denying = FindDenyPolicies(old);
         deny.RemoveAll(d => denying.Exists(d.IsSame));
         if (deny.Count == 0 && !blockDenies)
             return TransitionResult.None(PolicyIsNotPlain);
         var edits = deny.Select(e => e.Change("allow")).OfType<Fix>().ToList();
-        var (changed, allow) = (edits.ToList(), blockDenies ? block.Set("default_policy", "allow") : []);
+        var changed = edits.ToList();
+        var allow = blockDenies ? block.Set("default_policy", "allow") : [];
         if (allow is not null)
             edits.AddRange(allow);
         else
@@ -57,7 +64,8 @@ internal sealed class AclTransition() : Transition("acl", "Enable ACLs")
         else
             return TransitionResult.None("Can't add a token to the tokens of `acl`. Write them in braces on one line.");
         var removals = tokens.ConvertAll(t => KeyRemoval.Create(t.Map, t.Entry, hasPreset && t.Path == "tokens.agent"));
-        if (removals.FindIndex(r => r is null) is >= 0 and var kept)
+        var kept = removals.FindIndex(r => r is null);
+        if (kept >= 0)
             return TransitionResult.None(
                 $"Can't remove `{tokens[kept].Entry.Key}`, because its braces span several lines. Write it on one "
                     + "line, or without braces."

@@ -1,3 +1,7 @@
+using ConsulGen.Core.Consul;
+using ConsulGen.Core.Inventories;
+using ConsulGen.Core.Text;
+
 namespace ConsulGen.Plan;
 
 /// <summary>
@@ -35,7 +39,8 @@ internal sealed class AddressTransition() : Transition("address", "Move servers 
                 );
             var (datacenter, host) = moved[index];
             moved.RemoveAt(index);
-            var (from, to) = (host.Address?.Text ?? "", target[(datacenter, host.Name)] ?? "");
+            var from = host.Address?.Text ?? "";
+            var to = target[(datacenter, host.Name)] ?? "";
             var networks = old.Inventory!.Datacenters.First(d => d.Name == datacenter).Networks;
             if (!networks.IsEmpty && Address.IsIP(to) && !new AddressSet(networks).Contains(to))
                 return TransitionResult.None(

@@ -1,3 +1,7 @@
+using ConsulGen.Core.Formats;
+using ConsulGen.Core.Text;
+using ConsulGen.Core.Topologies;
+
 namespace ConsulGen.Plan;
 
 /// <summary>
@@ -17,7 +21,8 @@ internal sealed class CaTransition() : Transition("ca", "Replace the CA")
 
     public override TransitionResult Phases(Compilation old, Compilation next)
     {
-        var (before, after) = (Files(old), Files(next));
+        var before = Files(old);
+        var after = Files(next);
         if (Paths(old, before).Count == 0 || Paths(next, after).Count == 0)
             return TransitionResult.None(
                 "One of the inventories has no ca_file. To turn on TLS, use the transition tls."

@@ -1,3 +1,7 @@
+using ConsulGen.Core.Formats;
+using ConsulGen.Core.Inventories;
+using ConsulGen.Core.Text;
+
 namespace ConsulGen.Plan;
 
 /// <summary>
@@ -21,10 +25,8 @@ internal sealed class GossipTransition() : Transition("gossip-encryption", "Enab
                 "The old inventory already has `encrypt`. To replace the key, run "
                     + "`consulgen secrets --rotate gossip.key`."
             );
-        var (incoming, outgoing) = (
-            Edits(next, keys, "encrypt_verify_incoming"),
-            Edits(next, keys, "encrypt_verify_outgoing")
-        );
+        var incoming = Edits(next, keys, "encrypt_verify_incoming");
+        var outgoing = Edits(next, keys, "encrypt_verify_outgoing");
         if (incoming is null || outgoing is null)
             return TransitionResult.None(
                 "Remove `encrypt_verify_incoming` and `encrypt_verify_outgoing` from the new inventory. The phases set "

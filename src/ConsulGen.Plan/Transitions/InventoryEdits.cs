@@ -1,3 +1,7 @@
+using ConsulGen.Core.Formats;
+using ConsulGen.Core.Inventories;
+using ConsulGen.Core.Text;
+
 namespace ConsulGen.Plan;
 
 /// <summary>A key of <c>agent</c> on one level of an inventory, which a phase can change.</summary>
@@ -76,27 +80,17 @@ internal static class KeyRemoval
         if (entry.KeySpan is not { Source: { } source } key)
             return null;
         var isFlow = ReferenceEquals(map.Span.Source, source) && (map.Span with { Length = 1 }).Text == "{";
-        return isFlow || !string.IsNullOrWhiteSpace(source.Line(key.Line)[..(key.Column - 1)])
-            ? SetToNull(source, entry) is { } fix
-                ? [fix]
-                : null
-            :
-            [
-                .. Lines(source, key)
-                    .Select(
-                        (line, i) =>
-                            new Fix(
-                                key with
-                                {
-                                    Line = line,
-                                    Length = 0,
-                                },
-                                i == 0 && leavesNull
-                                    ? $"{entry.Key}: null\n{source.Line(key.Line)[..(key.Column - 1)]}# "
-                                    : "# "
-                            )
-                    ),
-            ];
+        var beforeKey = source.Line(key.Line)[..(key.Column - 1)];
+        if (isFlow || !string.IsNullOrWhiteSpace(beforeKey))
+            return SetToNull(source, entry) is { } fix ? [fix] : null;
+        var comments = new List<Fix>();
+        foreach (var line in Lines(source, key))
+        {
+            var text = comments.Count == 0 && leavesNull ? $"{entry.Key}: null\n{beforeKey}# " : "# ";
+            comments.Add(new Fix(key with { Line = line, Length = 0 }, text));
+        }
+
+        return [.. comments];
     }
 
     /// <summary>The line of the key and all lines with more indentation.</summary>
@@ -125,7 +119,8 @@ internal static class KeyRemoval
             return null;
         while (start < line.Length && line[start] == ' ')
             start++;
-        var (depth, quote) = (0, '\0');
+        var depth = 0;
+        var quote = '\0';
         for (var i = start; i < line.Length; i++)
         {
             var c = line[i];

@@ -1,3 +1,7 @@
+using ConsulGen.Core.Formats;
+using ConsulGen.Core.Text;
+using ConsulGen.Core.Topologies;
+
 namespace ConsulGen.Plan;
 
 /// <summary>
@@ -32,13 +36,13 @@ internal sealed class TlsTransition() : Transition("tls", "Enable TLS")
             return TransitionResult.None(
                 "The new inventory has no TLS. Set `ca_file`, `cert_file`, `key_file` and the " + "`verify_` keys."
             );
-        var (incoming, outgoing) = (Added(old, next, Incoming), Added(old, next, Outgoing));
+        var incoming = Added(old, next, Incoming);
+        var outgoing = Added(old, next, Outgoing);
         var block = SecurityBlockEdit.Read(next, "tls");
-        var (blockCalls, blockInsists) = (
-            block.IsWritten && TurnsOn(old, next, Calls),
-            block.IsWritten && TurnsOn(old, next, RequiresTls)
-        );
-        var (calls, insists) = (outgoing.Count > 0 || blockCalls, incoming.Count > 0 || blockInsists);
+        var blockCalls = block.IsWritten && TurnsOn(old, next, Calls);
+        var blockInsists = block.IsWritten && TurnsOn(old, next, RequiresTls);
+        var calls = outgoing.Count > 0 || blockCalls;
+        var insists = incoming.Count > 0 || blockInsists;
         var wasOn = old.Topology?.Agents.Any(a => a.Tls.IsOn) is true;
         if (!calls && !insists && wasOn)
             return TransitionResult.None(
@@ -59,11 +63,12 @@ internal sealed class TlsTransition() : Transition("tls", "Enable TLS")
             phases.Add(new Phase("certificates", next, [.. Off(incoming.Concat(outgoing)), .. none], [Certificates]));
         if (insists && calls)
             phases.Add(new Phase("outgoing", next, [.. Off(incoming), .. half], [Talking]));
-        phases.Add(
-            insists ? new Phase("incoming", next, [], [Insisting])
-            : calls ? new Phase("outgoing", next, [], [Talking])
-            : new Phase("certificates", next, [], [Certificates])
-        );
+        if (insists)
+            phases.Add(new Phase("incoming", next, [], [Insisting]));
+        else if (calls)
+            phases.Add(new Phase("outgoing", next, [], [Talking]));
+        else
+            phases.Add(new Phase("certificates", next, [], [Certificates]));
         return TransitionResult.WithPhases(phases.ToImmutable());
     }
 

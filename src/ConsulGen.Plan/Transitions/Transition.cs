@@ -1,3 +1,5 @@
+using ConsulGen.Core.Text;
+
 namespace ConsulGen.Plan;
 
 /// <summary>A change in several phases, each of which is safe for a running cluster.</summary>

@@ -45,7 +45,7 @@ public class AgreementTests
         var inventory = new Inventory(edition, servers, replicas, primary, addresses, areTogether);
         var (old, next) = (Compile(inventory.Yaml("info")), Compile(inventory.Yaml("warn")));
         // An even number of servers is the only allowed error.
-        Assert.DoesNotContain(old.Findings, f => f.Severity == Core.Severity.Error && f.Rule != EvenCount);
+        Assert.DoesNotContain(old.Findings, f => f.Severity == Severity.Error && f.Rule != EvenCount);
         var topology = old.Topology!;
 
         foreach (var datacenter in topology.Datacenters)
@@ -133,7 +133,7 @@ public class AgreementTests
         );
 
     private static Compilation Compile(string yaml) =>
-        Compilation.Run([new SourceText("inventory.yml", yaml)], "agreement");
+        Inputs.CompileFiles([new SourceText("inventory.yml", yaml)], "agreement");
 
     private static string Invariant(FormattableString text) => FormattableString.Invariant(text);
 

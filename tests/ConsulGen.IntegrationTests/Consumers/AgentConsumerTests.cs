@@ -63,7 +63,7 @@ public class AgentConsumerTests
         // Only one file of an inventory can set the format.
         if (!text.Contains("config_format: ", StringComparison.Ordinal))
             sources.Add(new SourceText("format.yml", $"consul: {{ config_format: {format} }}\n"));
-        var bundle = Compilation.Run(sources, inventory).Build();
+        var bundle = Inputs.CompileFiles(sources, inventory).Build();
         Assert.NotNull(bundle);
         return bundle
             .Files.Where(f =>

@@ -11,8 +11,8 @@ internal sealed partial record BundleHost(string Bundle, string Datacenter, stri
         (
             from inventory in Repository.Inventories
             let path = $"inventories/{inventory}.yml"
-            let topology = Compilation
-                .Run([new SourceText(path, File.ReadAllText(Repository.PathOf(path)))], inventory)
+            let topology = Inputs
+                .CompileFiles([new SourceText(path, File.ReadAllText(Repository.PathOf(path)))], inventory)
                 .Topology
             from agent in topology?.Agents ?? []
             select ($"{topology.Name}/{agent.Datacenter}/{agent.Name}", agent)

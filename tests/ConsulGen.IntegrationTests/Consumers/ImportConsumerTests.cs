@@ -44,7 +44,7 @@ public class ImportConsumerTests
             .Select(f => new SourceText(f, File.ReadAllText(f)));
         var inventory = ImportResult.FromFiles([.. files]).Inventory;
         // A client without servers is a lint error, but it needs no port that other tests use.
-        var topology = Compilation.Run([new SourceText("new.yml", inventory)], "new").Topology;
+        var topology = Inputs.CompileFiles([new SourceText("new.yml", inventory)], "new").Topology;
         Assert.NotNull(topology);
         var bundle = BundleBuilder.Build(topology);
         foreach (var file in bundle.Files.Where(f => f.Path.Contains("/etc/consul.d/", StringComparison.Ordinal)))

@@ -201,7 +201,7 @@ public sealed class LiveAuditTests
             "certificate-expires",
             "failed-members",
             "follower-lags",
-            "log-files-kept",
+            "log-retention-unlimited",
             "no-failure-tolerance",
             "remote-exec-enabled",
             "server-not-voting",

@@ -45,7 +45,7 @@ internal sealed class LiveCluster : IDisposable
             File.WriteAllText($"{input}/inventory/{Path.GetFileName(source.Path)}", source.Text);
         var built = Tool.Run("build", input + "/inventory", "-o", input, "--quiet");
         Assert.True(built.ExitCode == 0, built.Out + built.Error);
-        var topology = Compilation.Run([.. inventory], "inventory").Topology
+        var topology = Inputs.CompileFiles([.. inventory], "inventory").Topology
             ?? throw new InvalidOperationException("no inventory");
         foreach (var agent in topology.Agents)
         {

@@ -29,7 +29,7 @@ public class DeterminismTests
         for (var seed = 1; seed <= 5; seed++)
         {
             var shuffled = new SourceText(name + ".yml", Shuffle(name, new Random(seed)));
-            AssertEqual(expected, Inputs.Built(Compilation.Run([shuffled], name)));
+            AssertEqual(expected, Inputs.Built(Inputs.CompileFiles([shuffled], name)));
         }
     }
 

@@ -24,7 +24,7 @@ internal static class BundleReader
             for (; HasSeeds(seed, read + paths.Count) && paths.Count < Batch; seed++)
             {
                 var text = HostileInventory.Text(seed, HostileInventory.ValueOf(seed), version, key);
-                var compilation = Compilation.Run([new SourceText("inventory.yml", text)], "inventory");
+                var compilation = Inputs.CompileFiles([new SourceText("inventory.yml", text)], "inventory");
                 if (compilation.Build() is not { } bundle)
                     continue;
                 texts[seed] = text;

@@ -94,7 +94,7 @@ public sealed class FuzzTests
     }
 
     private static Compilation Compile(string text) =>
-        Compilation.Run([new SourceText("inventory.yml", text)], "inventory");
+        Inputs.CompileFiles([new SourceText("inventory.yml", text)], "inventory");
 
     private static HashSet<string> Errors(Compilation compilation) =>
         [

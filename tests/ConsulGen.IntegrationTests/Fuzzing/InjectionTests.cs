@@ -32,7 +32,7 @@ public sealed partial class InjectionTests
     }
 
     private static Compilation Compile(string text) =>
-        Compilation.Run([new SourceText("inventory.yml", text)], "inventory");
+        Inputs.CompileFiles([new SourceText("inventory.yml", text)], "inventory");
 
     private static void Compare(BundleFile[] harmless, BundleFile[] hostile, string text)
     {

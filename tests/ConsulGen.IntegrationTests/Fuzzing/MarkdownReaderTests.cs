@@ -66,5 +66,5 @@ public sealed class MarkdownReaderTests
     }
 
     private static Compilation Compile(int seed, string text) =>
-        Compilation.Run([new SourceText("inventory.yml", HostileInventory.Text(seed, text))], "inventory");
+        Inputs.CompileFiles([new SourceText("inventory.yml", HostileInventory.Text(seed, text))], "inventory");
 }

@@ -24,7 +24,7 @@ public sealed partial class SharedMachineTests
         for (var seed = Fuzz.First; seed < Fuzz.First + count; seed++)
         {
             var text = Inventory(new Random(seed));
-            var compilation = Compilation.Run([new SourceText("inventory.yml", text)], "inventory");
+            var compilation = Inputs.CompileFiles([new SourceText("inventory.yml", text)], "inventory");
             if (compilation.Build() is not { } bundle)
                 continue;
             built++;

@@ -44,7 +44,7 @@ internal sealed class RandomChange(int seed)
     }
 
     private static Compilation Compile(string path, string yaml) =>
-        Compilation.Run([new SourceText(path, yaml)], "random");
+        Inputs.CompileFiles([new SourceText(path, yaml)], "random");
 
     /// <summary>Most nodes that aren't servers are clients.</summary>
     private void Datacenter(StringBuilder text, int index, IEnumerable<int> servers, bool changes)

@@ -75,7 +75,7 @@ internal sealed class RandomSecurity(int seed)
     }
 
     private static Compilation Compile(string path, string yaml) =>
-        Compilation.Run([new SourceText(path, yaml)], "random");
+        Inputs.CompileFiles([new SourceText(path, yaml)], "random");
 
     private string Inventory(int[] phases, bool isOld)
     {

@@ -134,7 +134,7 @@ public sealed class ImportObjectsTests
     {
         var inventory = ImportKey("app/a", value);
 
-        var compilation = Compilation.Run(
+        var compilation = Inputs.CompileFiles(
             [new SourceText("prod.yml", inventory.Text)],
             "prod",
             read: (path, _) => new FileResult(new SourceText(path, inventory.Files[path]))

@@ -15,7 +15,7 @@ public class ImportProblemTests
 
     private sealed record Result(string Notes, string Inventory, string Differences)
     {
-        public Compilation Compilation => Compilation.Run([new SourceText("new.yml", Inventory)], "new");
+        public Compilation Compilation => Inputs.CompileFiles([new SourceText("new.yml", Inventory)], "new");
 
         public string Todos =>
             string.Join('\n', Compilation.Findings.Where(f => f.Rule == "open-todo").Select(f => f.Message));
@@ -90,7 +90,7 @@ public class ImportProblemTests
         var tokens = $"tokens {{ initial_management = {Token} agent = {Token} default = {Token} }}";
         var import = Import(("a.hcl", $"{Server}acl {{ enabled = true default_policy = \"deny\" {tokens} }}"));
         Assert.Equal(["initial_management_token"], import.Compilation.Topology!.Secrets.Keys);
-        Assert.Contains(import.Compilation.Findings, f => f.Rule == "default-token-manages");
+        Assert.Contains(import.Compilation.Findings, f => f.Rule == "default-token-is-management");
     }
 
     [Fact]

@@ -155,7 +155,7 @@ public class ImportTests
         }
 
         var import = ImportResult.FromFiles(files);
-        var compilation = Compilation.Run([new SourceText("new.yml", import.Inventory)], "new");
+        var compilation = Inputs.CompileFiles([new SourceText("new.yml", import.Inventory)], "new");
         Assert.NotNull(compilation.Topology);
         Assert.Empty(ImportVerification.Run(import, compilation.Topology).Differences);
     }
@@ -202,7 +202,7 @@ public class ImportTests
             var import = ImportResult.FromFiles([.. mixed.Where(_ => random.Next(3) > 0)]);
             if (import.Hosts == 0)
                 continue;
-            var compilation = Compilation.Run([new SourceText("new.yml", import.Inventory)], "new");
+            var compilation = Inputs.CompileFiles([new SourceText("new.yml", import.Inventory)], "new");
             Assert.True(
                 compilation.Topology is not null,
                 string.Join('\n', compilation.Findings.Select(Inputs.Show)) + import.Inventory

@@ -163,7 +163,7 @@ public sealed class TransitionTests : IDisposable
     }
 
     private static Compilation Compile(string path) =>
-        Compilation.Run(
+        Inputs.CompileFiles(
             [
                 .. (
                     Directory.Exists(path)

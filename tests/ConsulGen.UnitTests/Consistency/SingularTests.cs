@@ -32,7 +32,7 @@ public partial class SingularTests
     [MemberData(nameof(Numbers))]
     public void bundles_and_findings_count_in_the_singular(int number)
     {
-        var compilation = Compilation.Run([new Core.SourceText("inventory.yml", Inventories[number])], "one");
+        var compilation = Inputs.CompileFiles([new SourceText("inventory.yml", Inventories[number])], "one");
         Assert.False(compilation.HasErrors, string.Join('\n', compilation.Findings.Select(Inputs.Show)));
         foreach (
             var file in BundleBuilder

@@ -10,7 +10,7 @@ public sealed partial class GuideTests
     {
         var text = DocPage.Text(page);
         var bundle = Inputs.Built(
-            Compilation.Run([new SourceText("prod.yml", Inventory().Match(text).Groups[1].Value)], "prod")
+            Inputs.CompileFiles([new SourceText("prod.yml", Inventory().Match(text).Groups[1].Value)], "prod")
         );
         var named = File().Matches(text);
         Assert.NotEmpty(named);

@@ -26,8 +26,8 @@ public class ExampleTests
     {
         var path = Repository.PathOf($"inventories/{name}.yml");
         Assert.Empty(
-            Compilation
-                .Run([new SourceText(path, File.ReadAllText(path))], name, Profile.Production)
+            Inputs
+                .CompileFiles([new SourceText(path, File.ReadAllText(path))], name, Profile.Production)
                 .Findings.Select(Inputs.Show)
         );
     }

@@ -25,7 +25,7 @@ public sealed class AdviceTests
             .Inventory("lint", "pool-behind-a-proxy")
             .Replace("agent: { ", "agent: { leave_on_terminate: true, ", StringComparison.Ordinal);
 
-        var finding = Assert.Single(Compilation.Run([new SourceText("pool.yml", inventory)], "pool").Findings);
+        var finding = Assert.Single(Inputs.CompileFiles([new SourceText("pool.yml", inventory)], "pool").Findings);
 
         Assert.Matches("^First .* termination hook run `consul-retire`", finding.Help);
     }

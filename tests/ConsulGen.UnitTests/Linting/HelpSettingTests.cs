@@ -72,8 +72,8 @@ public sealed partial class HelpSettingTests
 
     private static List<Finding> Lint(string yaml) =>
         [
-            .. Compilation
-                .Run([new SourceText("inventory.yml", yaml)], "inventory", Profile.Production)
+            .. Inputs
+                .CompileFiles([new SourceText("inventory.yml", yaml)], "inventory", Profile.Production)
                 .Findings.Where(f => !Inputs.IsAboutAge(f)),
         ];
 

@@ -1,7 +1,7 @@
 namespace ConsulGen.Tests.Planning;
 
 /// <summary>
-/// Which intention applies to a call from <c>web</c> to <c>api</c>, according to <c>calls-denied</c>.
+/// Which intention applies to a call from <c>web</c> to <c>api</c>, according to <c>mesh-traffic-denied</c>.
 /// </summary>
 public class DeniedCallTests
 {
@@ -112,7 +112,7 @@ public class DeniedCallTests
     ) =>
         RiskPage.Render(
             RiskPage.Plan(Inventory(version, before, entriesBefore), Inventory(version, after, entriesAfter)),
-            "calls-denied"
+            "mesh-traffic-denied"
         );
 
     private static string Inventory(string version, string agent, string entries) =>

@@ -142,7 +142,7 @@ public sealed class PhaseTests
     }
 
     private static Compilation Compile(string yaml) =>
-        Compilation.Run([new SourceText("inventory.yml", yaml)], "inventory");
+        Inputs.CompileFiles([new SourceText("inventory.yml", yaml)], "inventory");
 
     private static TheoryData<string, int, int> Changes(Func<string, int, int, bool> isWanted)
     {

@@ -10,7 +10,7 @@ public sealed class UpgradeRiskTests
     public void the_hops_say_what_this_inventory_has_to_change_on_each()
     {
         var risk = Only(
-            "upgrade-skips-stops",
+            "upgrade-skips-versions",
             Inventory(
                 "1.8.4",
                 agent: "raft_protocol: 2, acl_datacenter: dc1, acl_default_policy: deny, ports: { https: 8501, grpc: "
@@ -47,7 +47,7 @@ public sealed class UpgradeRiskTests
         Assert.Contains(
             " For the upgrade to 1.13.9: Remove `telemetry.disable_compat_1.9`.",
             Only(
-                "upgrade-skips-stops",
+                "upgrade-skips-versions",
                 Inventory("1.11.11", agent: "telemetry: { disable_compat_1.9: true }"),
                 Inventory("1.16.6")
             ).Help,
@@ -244,7 +244,7 @@ public sealed class UpgradeRiskTests
 
         Assert.Contains(
             "load balancers",
-            Only("too-much-in-one-change", With("log_level: INFO", 8500), With("enable_syslog: true", 80)).Message,
+            Only("unsafe-combination", With("log_level: INFO", 8500), With("enable_syslog: true", 80)).Message,
             StringComparison.Ordinal
         );
     }

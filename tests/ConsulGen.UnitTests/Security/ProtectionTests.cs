@@ -117,7 +117,7 @@ public sealed class ProtectionTests : IDisposable
     }
 
     private static Compilation Extend(string lower, string upper) =>
-        Compilation.Run(
+        Inputs.CompileFiles(
             [new SourceText("prod.yml", "extends: base.yml\n" + upper)],
             "prod",
             read: (path, _) => new(new SourceText(path, Hosts + lower))

@@ -394,7 +394,7 @@ public class SecurityBlocksTests
 
     private static Topology TopologyOf(string yaml)
     {
-        var compilation = Compilation.Run([new SourceText("inventory.yml", "consulgen: 1\n" + yaml)], "inventory");
+        var compilation = Inputs.CompileFiles([new SourceText("inventory.yml", "consulgen: 1\n" + yaml)], "inventory");
         Assert.DoesNotContain(compilation.Findings, f =>
             f.Rule is "unknown-key" or "wrong-type" or "value-not-allowed" or "undefined-secret"
         );

@@ -81,7 +81,7 @@ task 'replace a server'
 
 if [[ ${NEXT-} ]]; then
     echo "consul: { version: $NEXT }" >>staging.yml
-    echo 'risks: [{ accept: upgrade-skips-stops, reason: the lab has few releases }]' >>staging.yml
+    echo 'risks: [{ accept: upgrade-skips-versions, reason: the lab has few releases }]' >>staging.yml
     task 'upgrade'
     on web1 'consul version' | grep -F "v$NEXT"
 fi

@@ -49,7 +49,7 @@ check_acknowledged
 title 'an upgrade: three new servers, and three retire at the same moment'
 cp "$INVENTORY" deployed.yml
 edit "s/^    servers:/&\n      consul: { version: ${NEXT_VERSION:-2.1.0} }/"
-echo 'risks: [{ accept: upgrade-skips-stops, reason: the lab has few releases }]' >>"$INVENTORY"
+echo 'risks: [{ accept: upgrade-skips-versions, reason: the lab has few releases }]' >>"$INVENTORY"
 succeeds consulgen plan deployed.yml "$INVENTORY"
 says 'replace its machines'
 apply

@@ -1,3 +1,5 @@
+using ConsulGen.Core.Text;
+
 namespace ConsulGen.Audit;
 
 /// <remarks>github.com/hashicorp/consul issues 4629 and 19689.</remarks>

@@ -1,3 +1,5 @@
+using ConsulGen.Core.Topologies;
+
 namespace ConsulGen.Audit;
 
 internal sealed class MeshAllowsEverything : AuditCheck

@@ -1,3 +1,5 @@
+using ConsulGen.Core.Text;
+
 namespace ConsulGen.Audit;
 
 internal sealed class PeeringDown : AuditCheck

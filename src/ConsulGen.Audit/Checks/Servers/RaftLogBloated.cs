@@ -1,3 +1,5 @@
+using ConsulGen.Core.Consul;
+
 namespace ConsulGen.Audit;
 
 /// <remarks>github.com/hashicorp/consul issues 5181 and 21875.</remarks>

@@ -1,3 +1,6 @@
+using ConsulGen.Core.Text;
+using ConsulGen.Core.Topologies;
+
 namespace ConsulGen.Audit;
 
 /// <remarks>See <see cref="RaftReplay"/> for one cause.</remarks>

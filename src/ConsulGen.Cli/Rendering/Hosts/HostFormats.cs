@@ -1,3 +1,6 @@
+using ConsulGen.Core.Formats;
+using ConsulGen.Core.Topologies;
+
 namespace ConsulGen.Cli;
 
 /// <summary>Text for people: a line for each value with its position.</summary>

@@ -1,3 +1,4 @@
+using ConsulGen.Core.Text;
 using static ConsulGen.Cli.JsonText;
 
 namespace ConsulGen.Cli;
@@ -56,7 +57,8 @@ internal static class PlanJson
     private static JsonObject Describe(AcceptedRisk accepted)
     {
         var json = Describe(accepted.Risk);
-        (json["reason"], json["until"]) = (accepted.Reason, accepted.Until);
+        json["reason"] = accepted.Reason;
+        json["until"] = accepted.Until;
         return json;
     }
 

@@ -1,3 +1,5 @@
+using ConsulGen.Core.Text;
+
 namespace ConsulGen.Cli;
 
 /// <summary>For a terminal: the verdict, risks, changes, the order, and the commands.</summary>

@@ -1,4 +1,4 @@
-namespace ConsulGen.Core;
+namespace ConsulGen.Core.Consul;
 
 /// <summary>
 /// A key of Consul's agent configuration, with its history. <c>Releases/agent-keys.json</c> has the sources.
@@ -31,10 +31,15 @@ public sealed class AgentKey
     public string Name { get; }
 
     /// <summary>The parts of the path.</summary>
-    public ImmutableArray<string> Names =>
-        _names.IsDefault
-            ? _names = [.. Path[..^Name.Length].Split('.', StringSplitOptions.RemoveEmptyEntries), Name]
-            : _names;
+    public ImmutableArray<string> Names
+    {
+        get
+        {
+            if (_names.IsDefault)
+                _names = [.. Path[..^Name.Length].Split('.', StringSplitOptions.RemoveEmptyEntries), Name];
+            return _names;
+        }
+    }
 
     /// <summary>string, int, uint, float, bool, duration, object, list&lt;…&gt;, map&lt;…&gt; or any.</summary>
     public string Type => field ??= Text(_json, "type");

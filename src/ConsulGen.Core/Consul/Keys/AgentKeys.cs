@@ -1,4 +1,6 @@
-namespace ConsulGen.Core;
+using ConsulGen.Core.Text;
+
+namespace ConsulGen.Core.Consul;
 
 /// <summary>
 /// The table of agent keys. It is read from the embedded <c>agent-keys.json</c> when it is first used.

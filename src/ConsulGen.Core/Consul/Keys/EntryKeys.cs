@@ -1,4 +1,7 @@
-namespace ConsulGen.Core;
+using ConsulGen.Core.Formats;
+using ConsulGen.Core.Text;
+
+namespace ConsulGen.Core.Consul;
 
 /// <summary>A key of a configuration entry.</summary>
 /// <param name="Path">Such as <c>service-router.routes[].match</c>. <c>.*</c> means each value of a map.</param>
@@ -40,8 +43,11 @@ public sealed class EntryKeys
 
     private readonly ILookup<string, EntryKey> _below;
 
-    private EntryKeys(ConsulVersion readUpTo, IEnumerable<EntryKey> keys) =>
-        (ReadUpTo, _below) = (readUpTo, keys.ToLookup(k => k.Path[..^k.Name.Length]));
+    private EntryKeys(ConsulVersion readUpTo, IEnumerable<EntryKey> keys)
+    {
+        ReadUpTo = readUpTo;
+        _below = keys.ToLookup(k => k.Path[..^k.Name.Length]);
+    }
 
     public static EntryKeys Instance => Table.Value;
 

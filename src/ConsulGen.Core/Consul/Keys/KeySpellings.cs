@@ -1,4 +1,4 @@
-namespace ConsulGen.Core;
+namespace ConsulGen.Core.Consul;
 
 /// <summary>
 /// Old and new names of settings. For example, <c>tls.internal_rpc.verify_incoming</c> was <c>verify_incoming_rpc</c>

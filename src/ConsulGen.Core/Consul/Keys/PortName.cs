@@ -1,4 +1,4 @@
-namespace ConsulGen.Core;
+namespace ConsulGen.Core.Consul;
 
 /// <summary>A port in Consul's <c>ports</c>.</summary>
 /// <param name="Standard">The conventional port, which load balancers use.</param>

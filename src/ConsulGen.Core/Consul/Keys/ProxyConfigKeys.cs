@@ -1,4 +1,4 @@
-namespace ConsulGen.Core;
+namespace ConsulGen.Core.Consul;
 
 /// <summary>
 /// Keys in the <c>config</c> blocks of proxies and upstreams. Consul accepts any key there, and ignores unknown ones.

@@ -1,4 +1,6 @@
-namespace ConsulGen.Core;
+using ConsulGen.Core.Formats;
+
+namespace ConsulGen.Core.Consul;
 
 /// <summary>
 /// Converts the keys of a service for <c>PUT /v1/agent/service/register</c>, such as <c>enable_tag_override</c> to

@@ -1,4 +1,4 @@
-namespace ConsulGen.Core;
+namespace ConsulGen.Core.Consul;
 
 /// <summary>The words that a setting accepts, and the releases that know each of them.</summary>
 public sealed class AllowedValues

@@ -1,4 +1,4 @@
-namespace ConsulGen.Core;
+namespace ConsulGen.Core.Consul;
 
 /// <summary>A release of Consul, such as 1.8.4. Both editions have the same numbers.</summary>
 public readonly record struct ConsulVersion(int Major, int Minor, int Patch) : IComparable<ConsulVersion>
@@ -47,7 +47,8 @@ public readonly record struct ConsulVersion(int Major, int Minor, int Patch) : I
         var release = plus < 0 ? text : text.AsSpan(0, plus);
         // Each run reads hundreds of releases, so this doesn't split the text.
         Span<int> numbers = stackalloc int[3];
-        var (at, digits) = (0, 0);
+        var at = 0;
+        var digits = 0;
         foreach (var c in release)
             if (char.IsAsciiDigit(c) && digits++ < 4)
                 numbers[at] = (10 * numbers[at]) + c - '0';

@@ -1,4 +1,4 @@
-namespace ConsulGen.Core;
+namespace ConsulGen.Core.Consul;
 
 /// <summary>
 /// The Envoy releases that a Consul release supports. An agent sends no configuration to an older Envoy.
@@ -48,10 +48,14 @@ public sealed record EnvoyVersions(int Oldest, int Newest, int OldestPatch = 0)
         };
 
     /// <summary>The Envoy releases that both support. Null if there is none.</summary>
-    public EnvoyVersions? Intersect(EnvoyVersions other) =>
-        Math.Max(Oldest, other.Oldest) is var oldest && Math.Min(Newest, other.Newest) is var newest && oldest <= newest
-            ? (oldest == Oldest ? this : other) with { Newest = newest }
-            : null;
+    public EnvoyVersions? Intersect(EnvoyVersions other)
+    {
+        var startsLater = Oldest >= other.Oldest ? this : other;
+        var newest = Math.Min(Newest, other.Newest);
+        if (startsLater.Oldest > newest)
+            return null;
+        return startsLater with { Newest = newest };
+    }
 
     public override string ToString() =>
         $"1.{Oldest}{(OldestPatch > 0 ? $".{OldestPatch}" : "")}{(Oldest == Newest ? "" : $" to 1.{Newest}")}";

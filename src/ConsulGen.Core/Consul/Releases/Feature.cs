@@ -1,4 +1,4 @@
-namespace ConsulGen.Core;
+namespace ConsulGen.Core.Consul;
 
 /// <summary>
 /// A difference between releases of Consul. The static members are the table, with one file for each subject. Use <see
@@ -32,8 +32,11 @@ public sealed class FirstReleases
 {
     private readonly ImmutableArray<ConsulVersion> _older;
 
-    private FirstReleases(ImmutableArray<ConsulVersion> older, ConsulVersion general) =>
-        (_older, General) = (older, general);
+    private FirstReleases(ImmutableArray<ConsulVersion> older, ConsulVersion general)
+    {
+        _older = older;
+        General = general;
+    }
 
     /// <summary>The release from which on all lines have it.</summary>
     public ConsulVersion General { get; }

@@ -1,4 +1,4 @@
-namespace ConsulGen.Core;
+namespace ConsulGen.Core.Consul;
 
 /// <summary>
 /// A minor release with its patches, such as 1.21. See <c>CONTRIBUTING.md</c> for when to change it.
@@ -106,5 +106,20 @@ public sealed record ReleaseLine(int Major, int Minor, int Community, int Enterp
         // No public list has all patches of Enterprise since 1.15. A last community patch can follow the next line.
         var isOpen = isEnterprise ? Release(0) >= new ConsulVersion(1, 15, 0) : All.IndexOf(this) >= All.Length - 2;
         return (isEnterprise ? Enterprise : Community) + (isOpen ? MaxNewPatches : 0);
+    }
+
+    /// <summary>The help for a text that is not a version.</summary>
+    public static string SuggestVersion(string text)
+    {
+        // Container images use 1.21.4-ent for release 1.21.4+ent.
+        if (ConsulVersion.Parse(text.TrimStart('v', 'V').Replace('-', '+')) is { } version)
+            return $"Write `{version}`.";
+        // Pre-releases such as 2.1.0-rc1.
+        var hyphen = text.IndexOf('-', StringComparison.Ordinal);
+        if (hyphen > 0 && ConsulVersion.Parse(text[..hyphen]) is { } release)
+            return $"Write `{release}`. ConsulGen doesn't support pre-releases.";
+        return ConsulVersion.Parse(text + ".0") is { } first && Find(first) is not null
+            ? $"Add the patch number. The newest that ConsulGen knows is `{NearestTo(first)}`."
+            : $"Write three numbers, such as `{ConsulVersion.Recommended}`.";
     }
 }

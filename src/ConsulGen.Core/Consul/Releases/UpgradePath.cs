@@ -1,4 +1,4 @@
-namespace ConsulGen.Core;
+namespace ConsulGen.Core.Consul;
 
 /// <summary>
 /// The documented steps of an upgrade. Source: Consul's documentation "Upgrade instructions" and "Upgrade Consul to

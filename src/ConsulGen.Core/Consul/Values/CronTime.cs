@@ -1,4 +1,4 @@
-namespace ConsulGen.Core;
+namespace ConsulGen.Core.Consul;
 
 public static class CronTime
 {

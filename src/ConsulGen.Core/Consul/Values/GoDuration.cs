@@ -1,4 +1,4 @@
-namespace ConsulGen.Core;
+namespace ConsulGen.Core.Consul;
 
 /// <summary>Go's durations, which Consul uses: <c>90s</c>, <c>1h30m</c>, <c>1.5s</c>.</summary>
 public static class GoDuration

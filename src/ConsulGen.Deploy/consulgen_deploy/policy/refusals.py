@@ -239,7 +239,7 @@ def list_risks(facts: Facts, datacenter: str) -> Iterator[tuple[str, list[Host],
         elif old and parse_version(old) < parse_version(facts.contract.upgrades_from[host.version]):
             text = f"{host.name} can't be upgraded from Consul {old} to {host.version} in one step."
             oldest = facts.contract.upgrades_from[host.version]
-            yield "upgrade-skips-stops", [host], f"{text} It must first run Consul {oldest} or later."
+            yield "upgrade-skips-versions", [host], f"{text} It must first run Consul {oldest} or later."
 
 
 def find_running_phase(facts: Facts, server: Host, kind: str) -> int:

@@ -1,3 +1,7 @@
+using ConsulGen.Core.Consul;
+using ConsulGen.Core.Formats;
+using ConsulGen.Core.Topologies;
+
 namespace ConsulGen.Lint;
 
 /// <remarks>Only <c>enabled</c> counts: agent/config/builder.go in Consul 1.4.0 and later.</remarks>
@@ -22,11 +26,8 @@ internal sealed class AclNotEnabled : LintRule
         foreach (var agent in topology.DistinctConfigs)
         {
             // With `enabled: false`, ACLs are off on purpose. Before 1.4.0, the key doesn't exist.
-            if (
-                agent.Acl.IsOn
-                || !agent.Version.Has(Feature.AclStanza)
-                || agent.Config.Map("acl") is var acl && acl["enabled"] is not null
-            )
+            var acl = agent.Config.Map("acl");
+            if (agent.Acl.IsOn || !agent.Version.Has(Feature.AclStanza) || acl["enabled"] is not null)
                 continue;
             var settings = acl
                 .Entries.Where(HasValue)

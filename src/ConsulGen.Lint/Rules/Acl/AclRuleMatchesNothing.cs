@@ -1,3 +1,7 @@
+using ConsulGen.Core.Consul;
+using ConsulGen.Core.Text;
+using ConsulGen.Core.Topologies;
+
 namespace ConsulGen.Lint;
 
 /// <summary>Consul compares the name in a rule as it is (tried with 1.7.3 and 1.21.4).</summary>
@@ -13,23 +17,21 @@ internal sealed class AclRuleMatchesNothing : LintRule
     private static (string Reason, string Help)? FindMistake(AclRule rule, string label, Topology topology)
     {
         var prefix = $"Use `{rule.Kind}_prefix` with the start of the names. An empty prefix matches all.";
-        return (rule.Resource, label) switch
-        {
-            _ when label.Contains('*', StringComparison.Ordinal) => ("has a `*`, which is not a wildcard", prefix),
-            _ when label.Contains("{{", StringComparison.Ordinal) => (
-                "has a template, which Consul doesn't fill in",
-                "Write the name itself."
-            ),
-            _ when label != label.Trim() => ("has a space at the start or end of its name", "Remove the space."),
-            (_, "") when !rule.IsPrefix => ("matches only the empty name", prefix),
-            ("key", [.., '/']) => ("matches only this key, and none below it", "Use `key_prefix`."),
-            ("key" or "key_prefix", ['/', ..]) => ("starts with `/`, but keys don't", "Remove the first `/`."),
-            _ when FindOtherCase(rule, label, topology) is { } name => (
-                "differs in case from the name that Consul sees",
-                $"Write `{name.Truncate()}`."
-            ),
-            _ => null,
-        };
+        if (label.Contains('*', StringComparison.Ordinal))
+            return ("has a `*`, which is not a wildcard", prefix);
+        if (label.Contains("{{", StringComparison.Ordinal))
+            return ("has a template, which Consul doesn't fill in", "Write the name itself.");
+        if (label != label.Trim())
+            return ("has a space at the start or end of its name", "Remove the space.");
+        if (label == "" && !rule.IsPrefix)
+            return ("matches only the empty name", prefix);
+        if (rule.Resource == "key" && label.EndsWith('/'))
+            return ("matches only this key, and none below it", "Use `key_prefix`.");
+        if (rule.Resource is "key" or "key_prefix" && label.StartsWith('/'))
+            return ("starts with `/`, but keys don't", "Remove the first `/`.");
+        if (FindOtherCase(rule, label, topology) is { } name)
+            return ("differs in case from the name that Consul sees", $"Write `{name.Truncate()}`.");
+        return null;
     }
 
     private static string? FindOtherCase(AclRule rule, string label, Topology topology)

@@ -1,10 +1,12 @@
+using ConsulGen.Core.Topologies;
+
 namespace ConsulGen.Lint;
 
 /// <remarks>
 /// For its node, an agent uses acl.tokens.agent or else the default token: agent/token/store.go. <see
 /// cref="AgentWithoutAcl"/> reports agents that have neither ACLs nor a token.
 /// </remarks>
-internal sealed class AgentTokenMissing : LocalRule
+internal sealed class AgentTokenMissing : DatacenterRule
 {
     protected override void Check(Datacenter datacenter, Report report)
     {

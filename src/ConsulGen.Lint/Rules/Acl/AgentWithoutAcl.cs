@@ -1,7 +1,10 @@
+using ConsulGen.Core.Consul;
+using ConsulGen.Core.Topologies;
+
 namespace ConsulGen.Lint;
 
 /// <remarks>Servers check registrations even if ACLs are off on the agent (all versions).</remarks>
-internal sealed class AgentWithoutAcl : LocalRule
+internal sealed class AgentWithoutAcl : DatacenterRule
 {
     protected override void Check(Datacenter datacenter, Report report)
     {

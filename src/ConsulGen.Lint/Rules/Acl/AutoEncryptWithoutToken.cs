@@ -1,3 +1,5 @@
+using ConsulGen.Core.Topologies;
+
 namespace ConsulGen.Lint;
 
 /// <remarks>
@@ -5,7 +7,7 @@ namespace ConsulGen.Lint;
 /// later releases. The client's API, which could accept a token, starts only when the client has its certificate:
 /// agent/agent.go, Start.
 /// </remarks>
-internal sealed class AutoEncryptWithoutToken : LocalRule
+internal sealed class AutoEncryptWithoutToken : DatacenterRule
 {
     protected override void Check(Datacenter datacenter, Report report)
     {

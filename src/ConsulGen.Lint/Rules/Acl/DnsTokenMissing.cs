@@ -1,9 +1,11 @@
+using ConsulGen.Core.Topologies;
+
 namespace ConsulGen.Lint;
 
 /// <remarks>
 /// DNS uses acl.tokens.dns (since 1.17.0) or else the default token; github.com/hashicorp/consul issue 10723.
 /// </remarks>
-internal sealed class DnsTokenMissing : LocalRule
+internal sealed class DnsTokenMissing : DatacenterRule
 {
     protected override void Check(Datacenter datacenter, Report report)
     {

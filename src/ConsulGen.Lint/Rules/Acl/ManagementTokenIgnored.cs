@@ -1,3 +1,5 @@
+using ConsulGen.Core.Topologies;
+
 namespace ConsulGen.Lint;
 
 /// <remarks>agent/consul/leader.go, <c>initializeACLs</c>; github.com/hashicorp/consul issue 6431.</remarks>

@@ -1,10 +1,13 @@
+using ConsulGen.Core.Consul;
+using ConsulGen.Core.Topologies;
+
 namespace ConsulGen.Lint;
 
 /// <remarks>
 /// Servers in secondary datacenters copy policies, roles and tokens with it: agent/consul/acl_replication.go in 1.4.0
 /// and later. It is required with every default_policy: acl/static_authorizer.go.
 /// </remarks>
-internal sealed class ReplicationTokenMissing : LocalRule
+internal sealed class ReplicationTokenMissing : DatacenterRule
 {
     protected override void Check(Datacenter datacenter, Report report)
     {

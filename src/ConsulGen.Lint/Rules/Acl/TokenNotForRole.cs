@@ -1,3 +1,6 @@
+using ConsulGen.Core.Formats;
+using ConsulGen.Core.Topologies;
+
 namespace ConsulGen.Lint;
 
 /// <remarks>Only servers use these tokens: agent/consul/leader.go, acl_replication.go.</remarks>
@@ -19,7 +22,7 @@ internal sealed class TokenNotForRole : LintRule
                         + "gets it too.",
                     "Move this key to `servers.agent`."
                 );
-            // default-token-manages reports the default token.
+            // default-token-is-management reports the default token.
             var others = client.Services.Select(s => s.Definition).Append(client.Config).SelectMany(v => v.Leaves());
             foreach (var value in tokens.Count == 0 ? [] : others.Except([.. ofServers, client.Acl.DefaultToken]))
                 if (tokens.Exists(token => topology.IsSameSecret(value!, token)))

@@ -1,9 +1,12 @@
+using ConsulGen.Core.Text;
+using ConsulGen.Core.Topologies;
+
 namespace ConsulGen.Lint;
 
 /// <remarks>
 /// A watch uses its own token or else the default token: agent/agent.go, reloadWatches, in all releases.
 /// </remarks>
-internal sealed class WatchTokenMissing : LocalRule
+internal sealed class WatchTokenMissing : DatacenterRule
 {
     protected override void Check(Datacenter datacenter, Report report)
     {

@@ -1,3 +1,8 @@
+using ConsulGen.Core.Consul;
+using ConsulGen.Core.Formats;
+using ConsulGen.Core.Text;
+using ConsulGen.Core.Topologies;
+
 namespace ConsulGen.Lint;
 
 internal sealed class AddressNotUsable : LintRule
@@ -65,7 +70,8 @@ internal sealed class AddressNotUsable : LintRule
     {
         if (text.Length == 0)
             return ("is empty, so Consul refuses to start.", "Remove it. The default is the host's address.");
-        if (text.Trim(Wrapping) is var inner && IsTemplate(inner))
+        var inner = text.Trim(Wrapping);
+        if (IsTemplate(inner))
             return (
                 "looks like a template, but has no `{{ }}` around it, so Consul refuses to start.",
                 "Write it as `{{ " + inner.Truncate() + " }}`."

@@ -1,3 +1,7 @@
+using ConsulGen.Core.Consul;
+using ConsulGen.Core.Text;
+using ConsulGen.Core.Topologies;
+
 namespace ConsulGen.Lint;
 
 internal sealed class AdvertiseAddressNotBound : LintRule
@@ -51,20 +55,20 @@ internal sealed class AdvertiseAddressNotBound : LintRule
             if (!ports.Any(p => IsAt(agent, p, advertised)))
                 return;
             foreach (var port in ports.Where(p => agent.Ports[p].IsOpen))
-                if (
-                    Listening.BindsOf(agent, port) is [var bind]
-                    && Address.IsIP(bind)
-                    && !Address.IsAny(bind)
-                    && bind != advertised
-                    && Listening.SpanOf(agent, port).SpanOr(agent) is var place
-                    && reported.Add(place)
-                )
+            {
+                if (Listening.BindsOf(agent, port) is not [var bind])
+                    continue;
+                if (!Address.IsIP(bind) || Address.IsAny(bind) || bind == advertised)
+                    continue;
+                var place = Listening.SpanOf(agent, port).SpanOr(agent);
+                if (reported.Add(place))
                     report(
                         place,
                         $"{agent.Name} advertises {advertised}, but its `{port}` port listens on {bind}. Other agents "
                             + $"can't reach it.",
                         help
                     );
+            }
         }
     }
 

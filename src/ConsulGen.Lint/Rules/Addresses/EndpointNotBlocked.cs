@@ -1,3 +1,7 @@
+using ConsulGen.Core.Formats;
+using ConsulGen.Core.Text;
+using ConsulGen.Core.Topologies;
+
 namespace ConsulGen.Lint;
 
 /// <remarks>agent/denylist.go compares the beginning of API paths. Tried with 1.21.4.</remarks>
@@ -6,7 +10,7 @@ internal sealed class EndpointNotBlocked : ConfigRule
     protected override void Check(Agent agent, Report report)
     {
         foreach (var prefix in agent.Config.At("http_config", "block_endpoints").ListItems<ScalarValue>())
-            if (prefix.Text is not (['/', 'v', .., not '*'] or "/v" or "/" or ""))
+            if (!CanMatchApiPath(prefix.Text))
                 report(
                     agent.SpanOf(prefix),
                     $"`{prefix.Text.Truncate()}` blocks nothing, because no path of the API begins with it.",
@@ -14,4 +18,7 @@ internal sealed class EndpointNotBlocked : ConfigRule
                         + "`ui_config.enabled: false`."
                 );
     }
+
+    private static bool CanMatchApiPath(string prefix) =>
+        prefix is "" or "/" || (prefix.StartsWith("/v", StringComparison.Ordinal) && !prefix.EndsWith('*'));
 }

@@ -1,3 +1,8 @@
+using ConsulGen.Core.Consul;
+using ConsulGen.Core.Formats;
+using ConsulGen.Core.Text;
+using ConsulGen.Core.Topologies;
+
 namespace ConsulGen.Lint;
 
 internal sealed class LoopbackAddress : LintRule
@@ -57,8 +62,12 @@ internal sealed class LoopbackAddress : LintRule
         FindAddress(agent, AdvertisedAddress.WanSettingOf(agent));
 
     /// <summary>Empty for a template. A derived address has the position of the host's address.</summary>
-    private static (string Address, SourceSpan Span) FindAddress(Agent agent, ScalarValue? setting) =>
-        setting is null ? (agent.Address, agent.AddressSpan)
-        : setting.HasPlaceholders || setting.Text.Contains("{{", StringComparison.Ordinal) ? ("", setting.Span)
-        : (setting.Text, setting.Span.Exists ? setting.Span : agent.AddressSpan);
+    private static (string Address, SourceSpan Span) FindAddress(Agent agent, ScalarValue? setting)
+    {
+        if (setting is null)
+            return (agent.Address, agent.AddressSpan);
+        if (setting.HasPlaceholders || setting.Text.Contains("{{", StringComparison.Ordinal))
+            return ("", setting.Span);
+        return (setting.Text, setting.Span.Exists ? setting.Span : agent.AddressSpan);
+    }
 }

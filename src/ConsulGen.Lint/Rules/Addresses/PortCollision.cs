@@ -1,3 +1,8 @@
+using ConsulGen.Core.Consul;
+using ConsulGen.Core.Formats;
+using ConsulGen.Core.Text;
+using ConsulGen.Core.Topologies;
+
 namespace ConsulGen.Lint;
 
 internal sealed class PortCollision : LintRule
@@ -54,10 +59,14 @@ internal sealed class PortCollision : LintRule
             && service["address"] is null
             && service.Map("proxy").Map("config").Flag("envoy_gateway_no_default_bind") is not true;
 
-        static string? FindUser(Agent agent, string port) =>
-            agent.Services.FirstOrDefault(s => IsAt(s.Definition, port)) is { } service ? $"the service {service.Id}"
-            : PortName.All.Any(p => agent.Ports[p.Name].ToString() == port) ? "the agent"
-            : null;
+        static string? FindUser(Agent agent, string port)
+        {
+            if (agent.Services.FirstOrDefault(s => IsAt(s.Definition, port)) is { } service)
+                return $"the service {service.Id}";
+            if (PortName.All.Any(p => agent.Ports[p.Name].ToString() == port))
+                return "the agent";
+            return null;
+        }
     }
 
     private static bool IsAt(MapValue service, string port) =>
@@ -165,7 +174,8 @@ internal sealed class PortCollision : LintRule
         {
             if (ranges[i - 1].Range.Last > ranges[highest].Range.Last)
                 highest = i - 1;
-            var ((earlier, before), (later, range)) = (ranges[highest], ranges[i]);
+            var (earlier, before) = ranges[highest];
+            var (later, range) = ranges[i];
             if (range.First <= before.Last)
                 report(
                     later.SpanOf(later.Config.Map("ports")[PortRange.Sidecars.FirstKey]),

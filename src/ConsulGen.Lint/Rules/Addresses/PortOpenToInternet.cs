@@ -1,3 +1,6 @@
+using ConsulGen.Core.Consul;
+using ConsulGen.Core.Topologies;
+
 namespace ConsulGen.Lint;
 
 /// <remarks>github.com/mattfinlayson/ansible-consul issue 16. <see cref="ApiWithoutAcl"/> reports the API.</remarks>

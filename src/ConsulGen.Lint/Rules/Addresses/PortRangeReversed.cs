@@ -1,3 +1,7 @@
+using ConsulGen.Core.Consul;
+using ConsulGen.Core.Formats;
+using ConsulGen.Core.Topologies;
+
 namespace ConsulGen.Lint;
 
 internal sealed class PortRangeReversed : AgentRule
@@ -10,7 +14,9 @@ internal sealed class PortRangeReversed : AgentRule
         var ports = agent.Config.Map("ports");
         foreach (var range in PortRange.All)
         {
-            var ((from, to), first, last) = (range.Find(agent), range.FirstKey, range.LastKey);
+            var (from, to) = range.Find(agent);
+            var first = range.FirstKey;
+            var last = range.LastKey;
             if (
                 from <= to
                 || from > Highest

@@ -1,3 +1,6 @@
+using ConsulGen.Core.Consul;
+using ConsulGen.Core.Topologies;
+
 namespace ConsulGen.Lint;
 
 internal sealed class PrivilegedPort : LintRule
@@ -8,12 +11,15 @@ internal sealed class PrivilegedPort : LintRule
     {
         foreach (var agent in topology.Agents.Where(a => a.Install is { Supervisor: true, User: not "root" }))
             foreach (var name in PortName.All)
-                if (agent.Ports[name.Name].Number is > 0 and < FirstFree and var port)
+            {
+                var port = agent.Ports[name.Name].Number;
+                if (port is > 0 and < FirstFree)
                     report(
                         agent.Ports.SpanOf(name.Name).SpanOr(agent),
                         $"Consul refuses to start, because `ports.{name.Name}` is {port}. Ports below 1024 need a "
                             + $"privilege that supervisord can't give the user `{agent.Install.User}`.",
                         "Use a port above 1023 and forward requests to it, or run Consul with systemd."
                     );
+            }
     }
 }

@@ -1,3 +1,6 @@
+using ConsulGen.Core.Formats;
+using ConsulGen.Core.Topologies;
+
 namespace ConsulGen.Lint;
 
 internal sealed class AppSettingOverridden : AgentRule
@@ -7,7 +10,8 @@ internal sealed class AppSettingOverridden : AgentRule
         foreach (var app in agent.Apps)
             foreach (var (key, _, value) in app.Preset.Needs.Entries)
             {
-                var (need, path) = ((MapValue)value, key.Split('.'));
+                var need = (MapValue)value;
+                var path = key.Split('.');
                 // Any port will do, because the app's files have its number.
                 var isMet = path is ["ports", var port]
                     ? agent.Ports[port].IsOpen

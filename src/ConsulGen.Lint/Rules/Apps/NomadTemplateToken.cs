@@ -1,3 +1,6 @@
+using ConsulGen.Core.Text;
+using ConsulGen.Core.Topologies;
+
 namespace ConsulGen.Lint;
 
 /// <remarks>github.com/hashicorp/nomad issue 26283. Tried with Nomad 1.11.3.</remarks>

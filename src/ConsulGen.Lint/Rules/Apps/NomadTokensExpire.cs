@@ -1,3 +1,8 @@
+using ConsulGen.Core.Consul;
+using ConsulGen.Core.Formats;
+using ConsulGen.Core.Text;
+using ConsulGen.Core.Topologies;
+
 namespace ConsulGen.Lint;
 
 /// <remarks>github.com/hashicorp/nomad issue 24354. Tried with Consul 1.21.4.</remarks>

@@ -1,7 +1,9 @@
+using ConsulGen.Core.Topologies;
+
 namespace ConsulGen.Lint;
 
 /// <remarks>patroni/dcs/consul.py of Patroni 3.0.2, <c>service_name_from_scope_name</c>.</remarks>
-internal sealed class ServiceRegisteredTwice : LocalRule
+internal sealed class ServiceRegisteredTwice : DatacenterRule
 {
     protected override void Check(Datacenter datacenter, Report report)
     {

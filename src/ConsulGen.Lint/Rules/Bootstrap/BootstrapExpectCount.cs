@@ -1,3 +1,6 @@
+using ConsulGen.Core.Text;
+using ConsulGen.Core.Topologies;
+
 namespace ConsulGen.Lint;
 
 internal sealed class BootstrapExpectCount : LintRule
@@ -10,11 +13,12 @@ internal sealed class BootstrapExpectCount : LintRule
             )
         )
         {
-            var (count, awaited) = (datacenter.ServerCount, BootstrapExpect.ExpectedCount(datacenter));
+            var count = datacenter.ServerCount;
+            var awaited = BootstrapExpect.ExpectedCount(datacenter);
             foreach (var server in datacenter.Servers)
                 if (
                     server.Config[BootstrapExpect.Key] is { } value
-                    && BootstrapExpect.ValueOf(server) is > 0 and var expect
+                    && BootstrapExpect.ValueOf(server) is { } expect
                     && expect > awaited
                 )
                     report(

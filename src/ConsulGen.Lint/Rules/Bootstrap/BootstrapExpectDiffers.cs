@@ -1,3 +1,5 @@
+using ConsulGen.Core.Topologies;
+
 namespace ConsulGen.Lint;
 
 internal sealed class BootstrapExpectDiffers : LintRule
@@ -15,10 +17,8 @@ internal sealed class BootstrapExpectDiffers : LintRule
             foreach (var server in expecting.Where(s => BootstrapExpect.ValueOf(s) != right))
             {
                 var other = expecting.First(s => BootstrapExpect.ValueOf(s) != BootstrapExpect.ValueOf(server));
-                var (span, place) = (
-                    server.SpanOf(server.Config[BootstrapExpect.Key]),
-                    other.SpanOf(other.Config[BootstrapExpect.Key])
-                );
+                var span = server.SpanOf(server.Config[BootstrapExpect.Key]);
+                var place = other.SpanOf(other.Config[BootstrapExpect.Key]);
                 report(
                     span,
                     $"`bootstrap_expect` is {BootstrapExpect.ValueOf(server)} on {server.Name}, but "

@@ -1,6 +1,9 @@
+using ConsulGen.Core.Text;
+using ConsulGen.Core.Topologies;
+
 namespace ConsulGen.Lint;
 
-internal sealed class EvenServerCount : LocalRule
+internal sealed class EvenServerCount : DatacenterRule
 {
     protected override void Check(Datacenter datacenter, Report report)
     {

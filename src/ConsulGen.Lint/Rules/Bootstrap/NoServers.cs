@@ -1,6 +1,8 @@
+using ConsulGen.Core.Topologies;
+
 namespace ConsulGen.Lint;
 
-internal sealed class NoServers : LocalRule
+internal sealed class NoServers : DatacenterRule
 {
     protected override void Check(Datacenter datacenter, Report report)
     {

@@ -1,6 +1,8 @@
+using ConsulGen.Core.Topologies;
+
 namespace ConsulGen.Lint;
 
-internal sealed class TooManyServers : LocalRule
+internal sealed class TooManyServers : DatacenterRule
 {
     private const int MaxVoters = 7;
 

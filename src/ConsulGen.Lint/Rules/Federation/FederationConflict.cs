@@ -1,4 +1,8 @@
-using Kind = ConsulGen.Core.Federation;
+using ConsulGen.Core.Consul;
+using ConsulGen.Core.Formats;
+using ConsulGen.Core.Text;
+using ConsulGen.Core.Topologies;
+using Kind = ConsulGen.Core.Inventories.Federation;
 
 namespace ConsulGen.Lint;
 
@@ -89,13 +93,21 @@ internal sealed class FederationConflict : LintRule
     }
 
     /// <summary>The path of a key that keeps a server from peering. Empty if there is none.</summary>
-    private static string[] FindPeeringObstacle(Topology topology, Agent agent) =>
-        !agent.IsServer || !agent.Version.Has(Feature.PeeringByDefault) ? []
-        : !agent.Mesh.IsOn ? ["connect", "enabled"]
-        : !agent.Mesh.AllowsPeering ? ["peering", "enabled"]
-        : agent.Ports.GrpcTls.IsOff && PeeringSide.Find(topology).Any(p => p.Local.Name == agent.Datacenter && !p.Dials)
-            ? ["ports", PeeringSide.Port]
-        : [];
+    private static string[] FindPeeringObstacle(Topology topology, Agent agent)
+    {
+        if (!agent.IsServer || !agent.Version.Has(Feature.PeeringByDefault))
+            return [];
+        if (!agent.Mesh.IsOn)
+            return ["connect", "enabled"];
+        if (!agent.Mesh.AllowsPeering)
+            return ["peering", "enabled"];
+        if (
+            agent.Ports.GrpcTls.IsOff
+            && PeeringSide.Find(topology).Any(p => p.Local.Name == agent.Datacenter && !p.Dials)
+        )
+            return ["ports", PeeringSide.Port];
+        return [];
+    }
 
     /// <summary>Consul forwards the entries of a secondary datacenter to the primary, and copies them to all.</summary>
     private static void CheckOwnEntries(Topology topology, Report report)

@@ -1,3 +1,7 @@
+using ConsulGen.Core.Consul;
+using ConsulGen.Core.Formats;
+using ConsulGen.Core.Topologies;
+
 namespace ConsulGen.Lint;
 
 internal sealed class MeshGatewayFederation : LintRule
@@ -95,8 +99,12 @@ internal sealed class MeshGatewayFederation : LintRule
         return null;
     }
 
-    private static (string Why, string Help)? Misplaced(Agent agent) =>
-        !agent.IsServer ? ("on a client", "Set it only on servers.")
-        : agent.Acl.IsInPrimary ? ("in the primary datacenter", "Set it only in the other datacenters.")
-        : null;
+    private static (string Why, string Help)? Misplaced(Agent agent)
+    {
+        if (!agent.IsServer)
+            return ("on a client", "Set it only on servers.");
+        if (agent.Acl.IsInPrimary)
+            return ("in the primary datacenter", "Set it only in the other datacenters.");
+        return null;
+    }
 }

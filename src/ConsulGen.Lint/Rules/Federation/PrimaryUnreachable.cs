@@ -1,3 +1,6 @@
+using ConsulGen.Core.Text;
+using ConsulGen.Core.Topologies;
+
 namespace ConsulGen.Lint;
 
 internal sealed class PrimaryUnreachable : LintRule
@@ -10,17 +13,13 @@ internal sealed class PrimaryUnreachable : LintRule
         var reported = new HashSet<SourceSpan>();
         foreach (var datacenter in topology.Datacenters)
             foreach (var agent in datacenter.Agents.Where(a => !a.Acl.IsInPrimary))
-                if (
-                    topology.Datacenters.FirstOrDefault(d => IsPrimaryOf(agent, d)) is { } primary
-                    && (
-                        IsOff(datacenter) ? datacenter
-                        : IsOff(primary) ? primary
-                        : null
-                    )
-                        is { } off
-                    && agent.SpanOf(agent.Acl.PrimaryValue) is var place
-                    && reported.Add(place)
-                )
+            {
+                var primary = topology.Datacenters.FirstOrDefault(d => IsPrimaryOf(agent, d));
+                if (primary is null)
+                    continue;
+                var off = IsOff(datacenter) ? datacenter : primary;
+                var place = agent.SpanOf(agent.Acl.PrimaryValue);
+                if (IsOff(off) && reported.Add(place))
                     report(
                         place,
                         $"{datacenter.Name} can't reach its primary datacenter {primary.Name}, because "
@@ -29,6 +28,7 @@ internal sealed class PrimaryUnreachable : LintRule
                         $"Set `ports.serf_wan` to a port such as 8302 on the servers in {off.Name}. If "
                             + $"{datacenter.Name} should be independent, remove its `primary_datacenter`."
                     );
+            }
     }
 
     private static bool IsPrimaryOf(Agent agent, Datacenter datacenter) =>

@@ -1,3 +1,6 @@
+using ConsulGen.Core.Text;
+using ConsulGen.Core.Topologies;
+
 namespace ConsulGen.Lint;
 
 internal sealed class FirewallWithoutPrometheus : LintRule
@@ -30,6 +33,6 @@ internal sealed class FirewallWithoutPrometheus : LintRule
     }
 
     /// <summary>The allowed addresses can include Prometheus.</summary>
-    private static bool IsAllowed(Core.Firewall firewall, OpenPort opening) =>
+    private static bool IsAllowed(Firewall firewall, OpenPort opening) =>
         firewall.Allowed.Any(a => a.Port == opening.Name);
 }

@@ -1,3 +1,5 @@
+using ConsulGen.Core.Topologies;
+
 namespace ConsulGen.Lint;
 
 /// <remarks>Client certificates: github.com/hashicorp/consul issues 1986 and 2231.</remarks>

@@ -1,3 +1,7 @@
+using ConsulGen.Core.Formats;
+using ConsulGen.Core.Inventories;
+using ConsulGen.Core.Topologies;
+
 namespace ConsulGen.Lint;
 
 internal sealed class GossipKeyDiffers : LintRule
@@ -22,7 +26,8 @@ internal sealed class GossipKeyDiffers : LintRule
             .ToList();
         foreach (var one in keys.Skip(1))
         {
-            var (first, agent) = (keys[0], one.Agents[0]);
+            var first = keys[0];
+            var agent = one.Agents[0];
             if ((one.Key is null && first.Transition) || (first.Key is null && one.Transition))
                 continue;
             var span = agent.SpanOf(agent.GossipKey);

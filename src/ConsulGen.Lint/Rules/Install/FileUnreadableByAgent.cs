@@ -1,3 +1,5 @@
+using ConsulGen.Core.Topologies;
+
 namespace ConsulGen.Lint;
 
 /// <remarks>Checks directories that only root can read, as the system and certbot create them.</remarks>

@@ -1,3 +1,6 @@
+using ConsulGen.Core.Formats;
+using ConsulGen.Core.Topologies;
+
 namespace ConsulGen.Lint;
 
 /// <remarks>Sources: systemd.service(5) and systemd.exec(5). Consul neither forks nor answers a watchdog.</remarks>
@@ -37,8 +40,7 @@ internal sealed class OverrideBreaksAgent : LintRule
                 "systemd kills the agent again and again, because Consul doesn't answer its watchdog.",
             ("PrivateNetwork", "true" or "yes") when agent.Systemd.At("Unit", "JoinsNamespaceOf") is null =>
                 "With `PrivateNetwork`, the agent can't reach other hosts.",
-            ("RestrictAddressFamilies", ['A', ..])
-                when !value.Contains("AF_NETLINK", StringComparison.Ordinal) && ListsInterfaces(agent) =>
+            ("RestrictAddressFamilies", _) when AllowsOnlyOtherFamilies(value) && ListsInterfaces(agent) =>
                 "The agent doesn't start, because it needs `AF_NETLINK` to find its address.",
             ("PrivateTmp", "false" or "no" or "null") when agent.IsServer && HasReadOnlyTmp(agent) =>
                 "Servers can't save or restore snapshots, because `ProtectSystem=strict` makes the host's /tmp "
@@ -46,12 +48,19 @@ internal sealed class OverrideBreaksAgent : LintRule
             _ => null,
         };
 
+    private static bool AllowsOnlyOtherFamilies(string families) =>
+        families.StartsWith("AF_", StringComparison.Ordinal)
+        && !families.Contains("AF_NETLINK", StringComparison.Ordinal);
+
     /// <remarks>snapshot/snapshot.go writes a temporary file; github.com/hashicorp/consul issue 3997.</remarks>
-    private static bool HasReadOnlyTmp(Agent agent) =>
-        agent.Systemd.Map("Service") is var service
-        && (service["ProtectSystem"]?.ToString() ?? (agent.Install.HasSandbox ? "strict" : "")) == "strict"
-        && TmpOverrides.All(directive => service[directive] is null)
-        && !WritableDirectory.UsedBy(agent).Any(d => StandardDirectories.IsBelow(d.Path, "/tmp"));
+    private static bool HasReadOnlyTmp(Agent agent)
+    {
+        var service = agent.Systemd.Map("Service");
+        var protection = service["ProtectSystem"]?.ToString() ?? (agent.Install.HasSandbox ? "strict" : "");
+        return protection == "strict"
+            && TmpOverrides.All(directive => service[directive] is null)
+            && !WritableDirectory.UsedBy(agent).Any(d => StandardDirectories.IsBelow(d.Path, "/tmp"));
+    }
 
     private static bool ListsInterfaces(Agent agent) =>
         AdvertisedAddress.SettingOf(agent) is null

@@ -1,3 +1,6 @@
+using ConsulGen.Core.Formats;
+using ConsulGen.Core.Topologies;
+
 namespace ConsulGen.Lint;
 
 /// <remarks>github.com/hashicorp/consul issue 8717.</remarks>

@@ -1,3 +1,6 @@
+using ConsulGen.Core.Formats;
+using ConsulGen.Core.Topologies;
+
 namespace ConsulGen.Lint;
 
 /// <remarks>agent/consul/merge.go: LAN gossip rejects members of other datacenters, in all releases.</remarks>

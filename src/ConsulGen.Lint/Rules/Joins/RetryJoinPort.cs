@@ -1,3 +1,8 @@
+using ConsulGen.Core.Consul;
+using ConsulGen.Core.Formats;
+using ConsulGen.Core.Text;
+using ConsulGen.Core.Topologies;
+
 namespace ConsulGen.Lint;
 
 internal sealed class RetryJoinPort : LintRule
@@ -86,7 +91,8 @@ internal sealed class RetryJoinPort : LintRule
         {
             if (targets.Exists(t => t.Ports[joining.Port].Number == port))
                 return null;
-            var (name, gossip) = (targets[0].Name, targets[0].Ports[joining.Port].Number);
+            var name = targets[0].Name;
+            var gossip = targets[0].Ports[joining.Port].Number;
             if (gossip == 0)
                 return $"`{joining.List}` contains {entry.Host}, but `{joining.Port}` is disabled on {name}.";
             correct = Address.WithPort(entry.Host, gossip);
@@ -97,8 +103,9 @@ internal sealed class RetryJoinPort : LintRule
                 + $"listens for gossip on {gossip}.";
         }
 
+        var colon = entry.Host.LastIndexOf(':');
         if (
-            entry.Host.LastIndexOf(':') is > 0 and var colon
+            colon > 0
             && addresses.TryGetValue(Address.Canonical(entry.Host[..colon]), out targets)
             && targets.Find(t => IsNumber(entry.Host[(colon + 1)..], t.Ports[joining.Port].Number)) is { } meant
         )

@@ -1,3 +1,8 @@
+using ConsulGen.Core.Consul;
+using ConsulGen.Core.Formats;
+using ConsulGen.Core.Text;
+using ConsulGen.Core.Topologies;
+
 namespace ConsulGen.Lint;
 
 /// <summary>The table of settings that agents must share. Rules about gossip and TLS compare their own.</summary>
@@ -151,7 +156,8 @@ internal sealed class AgentSettingsDiffer : LintRule
             select (Agent: agent, Server: server);
         foreach (var (agent, server) in differences.DistinctBy(d => (d.Agent.IsServer, setting.Meaning(d.Agent))))
         {
-            var (span, other) = (agent.SpanOf(setting.Value(agent)), server.SpanOf(setting.Value(server)));
+            var span = agent.SpanOf(setting.Value(agent));
+            var other = server.SpanOf(setting.Value(server));
             if (setting.Path == "primary_datacenter" && agent.IsServer && servers.All(s => setting.Value(s) is null))
             {
                 report(

@@ -1,3 +1,8 @@
+using ConsulGen.Core.Consul;
+using ConsulGen.Core.Formats;
+using ConsulGen.Core.Text;
+using ConsulGen.Core.Topologies;
+
 namespace ConsulGen.Lint;
 
 internal sealed class InvalidUiSetting : AgentRule
@@ -89,9 +94,9 @@ internal sealed class InvalidUiSetting : AgentRule
     {
         if (!text.All(c => char.IsAsciiLetterOrDigit(c) || c is '/' or '_' or '-'))
             return "contains a character other than letters, digits, `/`, `_` and `-`";
-        return text.Trim('/') is ['v', _, ..] version && version[1..].All(char.IsAsciiDigit)
-            ? "conflicts with the path of the HTTP API"
-            : null;
+        var name = text.Trim('/');
+        var isApiVersion = name.Length > 1 && name.StartsWith('v') && name[1..].All(char.IsAsciiDigit);
+        return isApiVersion ? "conflicts with the path of the HTTP API" : null;
     }
 
     private static string? NameProblem(string text) =>

@@ -1,3 +1,6 @@
+using ConsulGen.Core.Consul;
+using ConsulGen.Core.Topologies;
+
 namespace ConsulGen.Lint;
 
 /// <remarks><c>RPCQueryTimeout</c> in agent/consul/rpc.go. Tried with 1.7.3 and 1.21.4.</remarks>

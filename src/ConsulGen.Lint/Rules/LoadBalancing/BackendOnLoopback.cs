@@ -1,3 +1,5 @@
+using ConsulGen.Core.Topologies;
+
 namespace ConsulGen.Lint;
 
 internal sealed class BackendOnLoopback : LintRule
@@ -21,7 +23,8 @@ internal sealed class BackendOnLoopback : LintRule
 
     private static string Advise(Agent agent, Listener listener)
     {
-        var (name, role) = (listener.Name.Name, listener.Role.Key);
+        var name = listener.Name.Name;
+        var role = listener.Role.Key;
         if (name is "server" or "serf_lan" or "serf_wan")
             return "Set `bind_addr` to the host's address.";
         if (name == "http" && agent.Ports.Https.IsOpen)

@@ -1,3 +1,8 @@
+using ConsulGen.Core.Consul;
+using ConsulGen.Core.Inventories;
+using ConsulGen.Core.Text;
+using ConsulGen.Core.Topologies;
+
 namespace ConsulGen.Lint;
 
 internal sealed class VipUnusable : LintRule
@@ -18,7 +23,8 @@ internal sealed class VipUnusable : LintRule
                     .GroupBy(b => b.PublicAddress)
             )
             {
-                var (vip, span) = (sharing.Key, sharing.First().Vip!.Span);
+                var vip = sharing.Key;
+                var span = sharing.First().Vip!.Span;
                 if (hosts.Value.TryGetValue(vip, out var owner))
                     report(
                         span,

@@ -1,3 +1,8 @@
+using ConsulGen.Core.Consul;
+using ConsulGen.Core.Formats;
+using ConsulGen.Core.Text;
+using ConsulGen.Core.Topologies;
+
 namespace ConsulGen.Lint;
 
 /// <remarks>
@@ -39,11 +44,11 @@ public sealed class ConfigEntryConflict : LintRule
     {
         List<EntryFields> fields = [.. entries.Select(e => new EntryFields(e.Body))];
         var set = new EntrySet(fields, isComplete: true, hasAllProtocols: true);
-        return entries.Where(e =>
-            new EntryFields(e.Body) is var entry
-            && !EntrySet.IsElsewhere(entry)
-            && FindProblem(entry, set, server) is not null
-        );
+        return entries.Where(entry =>
+        {
+            var fields = new EntryFields(entry.Body);
+            return !EntrySet.IsElsewhere(fields) && FindProblem(fields, set, server) is not null;
+        });
     }
 
     /// <summary>Reports entries that servers create first, and that the playbook then changes.</summary>

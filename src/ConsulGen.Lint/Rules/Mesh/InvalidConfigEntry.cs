@@ -1,3 +1,8 @@
+using ConsulGen.Core.Consul;
+using ConsulGen.Core.Formats;
+using ConsulGen.Core.Text;
+using ConsulGen.Core.Topologies;
+
 namespace ConsulGen.Lint;
 
 internal sealed class InvalidConfigEntry : LintRule
@@ -26,9 +31,8 @@ internal sealed class InvalidConfigEntry : LintRule
                 $"{refusal}, because Consul {agent.Version} doesn't support the configuration entry kind "
                     + $"`{word.Truncate()}`.",
                 AllowedValues.ConfigEntryKinds.NextWith(word, agent.Version) is { } next
-                        ? $"Use Consul {(next.IsEnterprise ? "Enterprise " : "")}{next} or later, or remove this entry."
-                    : Suggestion.For(word, known) is { } close ? $"Did you mean `{close}`?"
-                    : $"Use one of {string.Join(", ", known)}."
+                    ? $"Use Consul {(next.IsEnterprise ? "Enterprise " : "")}{next} or later, or remove this entry."
+                    : Suggestion.Ask(word, known) ?? $"Use one of {string.Join(", ", known)}."
             );
         else if (NeedsName(word, agent.Version) && entry["name"] is null or ScalarValue { Text: "" })
             report(

@@ -1,3 +1,5 @@
+using ConsulGen.Core.Topologies;
+
 namespace ConsulGen.Lint;
 
 /// <summary>A rule about proxies or configuration entries. It is skipped for inventories that have neither.</summary>

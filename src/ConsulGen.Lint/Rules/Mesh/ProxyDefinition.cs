@@ -1,3 +1,8 @@
+using ConsulGen.Core.Consul;
+using ConsulGen.Core.Formats;
+using ConsulGen.Core.Text;
+using ConsulGen.Core.Topologies;
+
 namespace ConsulGen.Lint;
 
 internal sealed class ProxyDefinition : LintRule
@@ -224,7 +229,7 @@ internal sealed class ProxyDefinition : LintRule
                     $"{result}, because an item of `proxy.expose.paths` has no port.",
                     "Set `listener_port`."
                 );
-            else if (exposure.Number("listener_port") is > 0 and var listener && !listeners.Add(listener))
+            else if (exposure.PositiveNumber("listener_port") is { } listener && !listeners.Add(listener))
                 reportProblem(
                     exposure["listener_port"],
                     $"{result}, because two items of `proxy.expose.paths` use port {listener}.",

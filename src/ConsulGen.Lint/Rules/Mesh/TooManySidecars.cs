@@ -1,3 +1,6 @@
+using ConsulGen.Core.Text;
+using ConsulGen.Core.Topologies;
+
 namespace ConsulGen.Lint;
 
 /// <remarks>agent/sidecar_service.go. Tested with 1.6.5, 1.10.11, 1.18.2 and 1.21.</remarks>

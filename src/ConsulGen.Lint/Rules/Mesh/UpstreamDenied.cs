@@ -1,3 +1,6 @@
+using ConsulGen.Core.Text;
+using ConsulGen.Core.Topologies;
+
 namespace ConsulGen.Lint;
 
 /// <summary>Reports nothing if the inventory has no intentions. Then something else writes them.</summary>
@@ -48,7 +51,8 @@ internal sealed class UpstreamDenied : MeshRule
 
             void Deny(SourceSpan place, string source, string destination, string hint)
             {
-                var (caller, called) = (source.Truncate(), destination.Truncate());
+                var caller = source.Truncate();
+                var called = destination.Truncate();
                 var reason = intentions.For(source, destination).Source is null
                     ? "no intention allows them"
                     : "an intention denies them";
@@ -73,7 +77,8 @@ internal sealed class UpstreamDenied : MeshRule
             select (Name: service.Text("name") ?? "", Span: service["tags"]!.Span.SpanOr(defined.Agent));
         foreach (var (name, span) in services.Distinct())
         {
-            var (called, start) = (name.Truncate(), "Traefik can't call this service through the mesh");
+            var called = name.Truncate();
+            var start = "Traefik can't call this service through the mesh";
             if (!apps.Exists(app => app.Settings.Flag("mesh") is true))
                 report(span, $"{start}, because it gets no certificate.", "Set `mesh: true` for the app `traefik`.");
             var intention = new Intentions(topology, datacenter).For("traefik", name);

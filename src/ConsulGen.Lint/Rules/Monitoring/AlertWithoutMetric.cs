@@ -1,3 +1,7 @@
+using ConsulGen.Core.Consul;
+using ConsulGen.Core.Text;
+using ConsulGen.Core.Topologies;
+
 namespace ConsulGen.Lint;
 
 internal sealed class AlertWithoutMetric : LintRule
@@ -34,12 +38,15 @@ internal sealed class AlertWithoutMetric : LintRule
                 "Set `scrape_interval` to 1 minute or less."
             );
         foreach (var agent in topology.DistinctAgents)
-            if (agent.Config.Map("telemetry").Map("certificate") is var watch && watch.Flag("enabled") is false)
+        {
+            var watch = agent.Config.Map("telemetry").Map("certificate");
+            if (watch.Flag("enabled") is false)
                 report(
                     agent.SpanOf(watch["enabled"]),
                     "`telemetry.certificate` is off, so no alert warns you before certificates expire.",
                     "Remove `enabled: false`."
                 );
+        }
         foreach (var server in topology.DistinctAgents.Where(a => a.IsServer))
         {
             if (server.Install.IsPinned && server.Version.Has(Feature.RaftMetricsMissing))

@@ -1,3 +1,5 @@
+using ConsulGen.Core.Topologies;
+
 namespace ConsulGen.Lint;
 
 /// <remarks>github.com/prometheus/prometheus issue 6959; github.com/hashicorp/consul issue 7527.</remarks>

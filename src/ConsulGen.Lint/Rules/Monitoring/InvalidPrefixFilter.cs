@@ -1,3 +1,7 @@
+using ConsulGen.Core.Formats;
+using ConsulGen.Core.Text;
+using ConsulGen.Core.Topologies;
+
 namespace ConsulGen.Lint;
 
 internal sealed class InvalidPrefixFilter : LintRule
@@ -8,7 +12,7 @@ internal sealed class InvalidPrefixFilter : LintRule
             CheckNames(agent, report);
         foreach (var agent in topology.Agents)
             if (agent.Config.At("telemetry", "prefix_filter") is ListValue filters)
-                foreach (var filter in filters.Items.OfType<ScalarValue>().Where(f => f.Text is not ['+' or '-', ..]))
+                foreach (var filter in filters.Items.OfType<ScalarValue>().Where(f => !HasSign(f.Text)))
                     report(
                         agent.SpanOf(filter),
                         $"Consul ignores the filter `{filter.Text.Truncate()}`, because it doesn't begin "
@@ -26,7 +30,7 @@ internal sealed class InvalidPrefixFilter : LintRule
         if (agent.Metrics.OtherPrefix is not null || agent.Metrics.Filter is not ListValue filters)
             return;
         foreach (var filter in filters.Items.OfType<ScalarValue>())
-            if (filter.Text is ['+' or '-', .. var name] && name.StartsWith("consul_", StringComparison.Ordinal))
+            if (HasSign(filter.Text) && filter.Text[1..].StartsWith("consul_", StringComparison.Ordinal))
                 report(
                     agent.SpanOf(filter),
                     $"The filter `{filter.Text.Truncate()}` matches no metric, because it has the "
@@ -34,4 +38,6 @@ internal sealed class InvalidPrefixFilter : LintRule
                     "Use Consul's names with dots, such as `consul.rpc.server.call`."
                 );
     }
+
+    private static bool HasSign(string filter) => filter.StartsWith('+') || filter.StartsWith('-');
 }

@@ -1,3 +1,5 @@
+using ConsulGen.Core.Topologies;
+
 namespace ConsulGen.Lint;
 
 internal sealed class ScrapeUnreachableAgent : LintRule
@@ -21,7 +23,8 @@ internal sealed class ScrapeUnreachableAgent : LintRule
         if (local.Count == 0)
             return;
         // One finding for all agents, because one setting causes all of them.
-        var (first, name) = (local[0].Agent, local[0].Port);
+        var first = local[0].Agent;
+        var name = local[0].Port;
         var needsHttps = name == "http" && first.Security.Tls is not null;
         report(
             Listening.SpanOf(first, name).SpanOr(first),

@@ -1,3 +1,8 @@
+using ConsulGen.Core.Consul;
+using ConsulGen.Core.Formats;
+using ConsulGen.Core.Text;
+using ConsulGen.Core.Topologies;
+
 namespace ConsulGen.Lint;
 
 internal sealed class ScrapeWithoutTelemetry : LintRule
@@ -9,13 +14,14 @@ internal sealed class ScrapeWithoutTelemetry : LintRule
         var interval = GoDuration.Seconds(monitoring.ScrapeInterval ?? "15s");
         foreach (var agent in topology.DistinctConfigs)
         {
+            var retention = agent.Metrics.Retention;
             if (!agent.Metrics.AreForPrometheus)
                 report(
                     FindSpan(agent, "prometheus_retention_time"),
                     "Prometheus can't scrape this agent, because `prometheus_retention_time` is 0 or `null`.",
                     "Set `telemetry.prometheus_retention_time` to at least twice the scrape interval, such as `60s`."
                 );
-            else if (agent.Metrics.Retention is > 0 and var retention && retention < interval)
+            else if (retention > 0 && retention < interval)
                 report(
                     FindSpan(agent, "prometheus_retention_time"),
                     string.Create(

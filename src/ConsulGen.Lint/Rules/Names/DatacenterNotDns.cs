@@ -1,3 +1,7 @@
+using ConsulGen.Core.Consul;
+using ConsulGen.Core.Text;
+using ConsulGen.Core.Topologies;
+
 namespace ConsulGen.Lint;
 
 internal sealed class DatacenterNotDns : LintRule
@@ -23,9 +27,14 @@ internal sealed class DatacenterNotDns : LintRule
                 );
     }
 
-    private static string? Problem(string name) =>
-        name.Length > LongestLabel ? "is longer than 63 characters"
-        : name.Contains('_', StringComparison.Ordinal) ? "contains `_`"
-        : name.StartsWith('-') || name.EndsWith('-') ? "begins or ends with a hyphen"
-        : null;
+    private static string? Problem(string name)
+    {
+        if (name.Length > LongestLabel)
+            return "is longer than 63 characters";
+        if (name.Contains('_', StringComparison.Ordinal))
+            return "contains `_`";
+        if (name.StartsWith('-') || name.EndsWith('-'))
+            return "begins or ends with a hyphen";
+        return null;
+    }
 }

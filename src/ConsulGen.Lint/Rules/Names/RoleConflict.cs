@@ -1,6 +1,9 @@
+using ConsulGen.Core.Text;
+using ConsulGen.Core.Topologies;
+
 namespace ConsulGen.Lint;
 
-internal sealed class RoleConflict : LocalRule
+internal sealed class RoleConflict : DatacenterRule
 {
     protected override void Check(Datacenter datacenter, Report report)
     {
@@ -49,7 +52,8 @@ internal sealed class RoleConflict : LocalRule
 
     private static void CheckServer(Agent agent, Report report)
     {
-        if (agent.Config.Flag("bootstrap") is not true || BootstrapExpect.ValueOf(agent) is not (> 1 and var expect))
+        var expect = BootstrapExpect.ValueOf(agent);
+        if (agent.Config.Flag("bootstrap") is not true || expect is not > 1)
             return;
         var derived = agent.Config["bootstrap_expect"] is { Span.Exists: true } ? "" : ", the number of servers";
         report(

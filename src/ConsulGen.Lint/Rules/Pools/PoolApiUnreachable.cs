@@ -1,6 +1,8 @@
+using ConsulGen.Core.Topologies;
+
 namespace ConsulGen.Lint;
 
-internal sealed class PoolApiUnreachable : LocalRule
+internal sealed class PoolApiUnreachable : DatacenterRule
 {
     private const int UsualHttpsPort = 8501;
 
@@ -9,7 +11,8 @@ internal sealed class PoolApiUnreachable : LocalRule
         // A loopback address is the end of a tunnel, and a port that isn't Consul's belongs to a proxy.
         if (datacenter.ServerPool is not { Pool.Api: { IsLoopback: false } api } servers)
             return;
-        var (port, protocol) = (api.Scheme, api.Scheme.ToUpperInvariant());
+        var port = api.Scheme;
+        var protocol = api.Scheme.ToUpperInvariant();
         if (port is not ("http" or "https") || (api.Port != servers.Ports[port].Number && api.Port != UsualHttpsPort))
             return;
         if (servers.Ports[port].IsOff || Listening.IsLocalOnly(servers, port))

@@ -1,6 +1,9 @@
+using ConsulGen.Core.Formats;
+using ConsulGen.Core.Topologies;
+
 namespace ConsulGen.Lint;
 
-internal sealed class AclOff() : LocalRule(isForProduction: true)
+internal sealed class AclOff() : DatacenterRule(isForProduction: true)
 {
     protected override void Check(Datacenter datacenter, Report report)
     {

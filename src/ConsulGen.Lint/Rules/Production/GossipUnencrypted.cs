@@ -1,6 +1,8 @@
+using ConsulGen.Core.Topologies;
+
 namespace ConsulGen.Lint;
 
-internal sealed class GossipUnencrypted() : LocalRule(isForProduction: true)
+internal sealed class GossipUnencrypted() : DatacenterRule(isForProduction: true)
 {
     protected override void Check(Datacenter datacenter, Report report)
     {

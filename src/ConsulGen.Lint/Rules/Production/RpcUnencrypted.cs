@@ -1,6 +1,9 @@
+using ConsulGen.Core.Text;
+using ConsulGen.Core.Topologies;
+
 namespace ConsulGen.Lint;
 
-internal sealed class RpcUnencrypted() : LocalRule(isForProduction: true)
+internal sealed class RpcUnencrypted() : DatacenterRule(isForProduction: true)
 {
     protected override void Check(Datacenter datacenter, Report report)
     {
@@ -44,8 +47,10 @@ internal sealed class RpcUnencrypted() : LocalRule(isForProduction: true)
     private static SourceSpan SpanOf(List<Agent> agents, Datacenter datacenter, string setting)
     {
         var written = agents[0].Tls.Find(TlsSettings.Rpc, setting)?.Value.Span ?? SourceSpan.None;
-        return written.Exists ? written
-            : agents.Count == 1 ? agents[0].Span
-            : datacenter.Span;
+        if (written.Exists)
+            return written;
+        if (agents.Count == 1)
+            return agents[0].Span;
+        return datacenter.Span;
     }
 }

@@ -1,3 +1,5 @@
+using ConsulGen.Core.Topologies;
+
 namespace ConsulGen.Lint;
 
 /// <remarks>Consul's security model: "even with ACLs configured, script checks present a remote code execution threat".

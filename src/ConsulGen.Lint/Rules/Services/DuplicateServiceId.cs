@@ -1,3 +1,7 @@
+using ConsulGen.Core.Formats;
+using ConsulGen.Core.Text;
+using ConsulGen.Core.Topologies;
+
 namespace ConsulGen.Lint;
 
 /// <summary>The catalog ignores case: <c>indexFromServiceNode</c> of agent/consul/state/catalog_schema.go.</summary>

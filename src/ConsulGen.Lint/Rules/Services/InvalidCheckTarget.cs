@@ -1,3 +1,7 @@
+using ConsulGen.Core.Formats;
+using ConsulGen.Core.Text;
+using ConsulGen.Core.Topologies;
+
 namespace ConsulGen.Lint;
 
 /// <remarks>
@@ -94,8 +98,13 @@ internal sealed class InvalidCheckTarget : LintRule
     }
 
     /// <summary>Looks only at the host, because paths and passwords can contain any character.</summary>
-    private static bool IsUnexpanded(string target) =>
-        target.AsSpan().ContainsAny('{', '$') && HostOf(target) is ['{', '{', ..] or ['$', ..];
+    private static bool IsUnexpanded(string target)
+    {
+        if (!target.AsSpan().ContainsAny('{', '$'))
+            return false;
+        var host = HostOf(target);
+        return host.StartsWith("{{", StringComparison.Ordinal) || host.StartsWith('$');
+    }
 
     /// <summary>The host of a URL or an address, with its port.</summary>
     private static string HostOf(string target) => target.Split("://", 2)[^1].Split('/')[0].Split('@')[^1];

@@ -1,3 +1,8 @@
+using ConsulGen.Core.Consul;
+using ConsulGen.Core.Formats;
+using ConsulGen.Core.Text;
+using ConsulGen.Core.Topologies;
+
 namespace ConsulGen.Lint;
 
 internal sealed class InvalidWatch : LintRule
@@ -140,11 +145,9 @@ internal sealed class InvalidWatch : LintRule
 
     private static void CheckHandler(Agent agent, MapValue watch, Action<string?, string, string> reportProblem)
     {
-        var (args, handler, http) = (
-            watch["args"] is not null,
-            DefinitionKeys.IsSet(watch, "handler"),
-            watch["http_handler_config"]
-        );
+        var args = watch["args"] is not null;
+        var handler = DefinitionKeys.IsSet(watch, "handler");
+        var http = watch["http_handler_config"];
         switch (watch.Text("handler_type"))
         {
             case "http" when http is null:

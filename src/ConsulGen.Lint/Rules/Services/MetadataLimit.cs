@@ -1,3 +1,7 @@
+using ConsulGen.Core.Formats;
+using ConsulGen.Core.Text;
+using ConsulGen.Core.Topologies;
+
 namespace ConsulGen.Lint;
 
 internal sealed class MetadataLimit : LintRule
@@ -40,19 +44,12 @@ internal sealed class MetadataLimit : LintRule
                 report(
                     pair.KeySpan.SpanOr(agent),
                     $"The agent doesn't start, because the key `{pair.Key.Truncate()}` in `{name}` {problem}.",
-                    pair.Key == MeshGateways.FederationKey
-                        ? "Remove the key. Consul allows it only for a service with `kind: mesh-gateway`."
-                    : pair.Key.StartsWith(Reserved, StringComparison.Ordinal)
-                        ? $"Use a key that doesn't begin with `{Reserved}`."
-                    : "Use up to 128 letters, digits, `-` and `_`."
+                    SuggestKey(pair.Key)
                 );
-            if (
-                pair.Value is ScalarValue value
-                && System.Text.Encoding.UTF8.GetByteCount(value.Text) is var length
-                && length > LongestValue
-            )
+            var length = pair.Value is ScalarValue value ? Encoding.UTF8.GetByteCount(value.Text) : 0;
+            if (length > LongestValue)
                 report(
-                    value.Span.SpanOr(agent),
+                    pair.Value.Span.SpanOr(agent),
                     $"The agent doesn't start, because `{name}.{pair.Key}` has {length} bytes. The limit is "
                         + $"{LongestValue}.",
                     "Shorten the value, or store it in Consul's key-value store."
@@ -69,4 +66,13 @@ internal sealed class MetadataLimit : LintRule
             _ when !PlainWord.IsMadeOf(key, "-_") => "contains special characters",
             _ => null,
         };
+
+    private static string SuggestKey(string key)
+    {
+        if (key == MeshGateways.FederationKey)
+            return "Remove the key. Consul allows it only for a service with `kind: mesh-gateway`.";
+        if (key.StartsWith(Reserved, StringComparison.Ordinal))
+            return $"Use a key that doesn't begin with `{Reserved}`.";
+        return "Use up to 128 letters, digits, `-` and `_`.";
+    }
 }

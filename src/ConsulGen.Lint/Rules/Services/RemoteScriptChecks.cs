@@ -1,3 +1,7 @@
+using ConsulGen.Core.Consul;
+using ConsulGen.Core.Formats;
+using ConsulGen.Core.Topologies;
+
 namespace ConsulGen.Lint;
 
 /// <remarks>Without a token, requests can do everything that no rule forbids. Tested with 1.10.11 and 1.18.2.</remarks>

@@ -1,3 +1,6 @@
+using ConsulGen.Core.Consul;
+using ConsulGen.Core.Topologies;
+
 namespace ConsulGen.Lint;
 
 /// <remarks><c>reapServices</c> in agent/agent.go; github.com/hashicorp/consul issue 2338. Tried with 1.21.4.</remarks>

@@ -1,3 +1,7 @@
+using ConsulGen.Core.Consul;
+using ConsulGen.Core.Text;
+using ConsulGen.Core.Topologies;
+
 namespace ConsulGen.Lint;
 
 /// <remarks>Consul accepts any name (run with 1.7.3 to 2.0.4).</remarks>

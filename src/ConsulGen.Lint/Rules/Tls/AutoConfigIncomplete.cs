@@ -1,3 +1,7 @@
+using ConsulGen.Core.Consul;
+using ConsulGen.Core.Formats;
+using ConsulGen.Core.Topologies;
+
 namespace ConsulGen.Lint;
 
 internal sealed class AutoConfigIncomplete : LintRule
@@ -59,17 +63,20 @@ internal sealed class AutoConfigIncomplete : LintRule
     /// <summary>
     /// In the order in which Consul checks them. The host can have CONSUL_INTRO_TOKEN, so intro_token is not required.
     /// </summary>
-    private static (string Lacks, string Help)? OfClient(Agent agent, MapValue auto) =>
-        agent.IsServer ? ("it is a server", "Set `auto_config.enabled` only for clients.")
-        : agent.Tls.VerifyOutgoing(TlsSettings.Rpc) is null
-            ? (
+    private static (string Lacks, string Help)? OfClient(Agent agent, MapValue auto)
+    {
+        if (agent.IsServer)
+            return ("it is a server", "Set `auto_config.enabled` only for clients.");
+        if (agent.Tls.VerifyOutgoing(TlsSettings.Rpc) is null)
+            return (
                 "`verify_outgoing` is off",
                 $"Set `{(agent.Version.Has(Feature.TlsStanza) ? "tls.defaults.verify_outgoing" : "verify_outgoing")}: "
                     + $"true` and a `ca_file`."
-            )
-        : !DefinitionKeys.IsSet(auto, "server_addresses")
-            ? ("`auto_config.server_addresses` is empty", "Add the addresses of the servers.")
-        : null;
+            );
+        if (!DefinitionKeys.IsSet(auto, "server_addresses"))
+            return ("`auto_config.server_addresses` is empty", "Add the addresses of the servers.");
+        return null;
+    }
 
     private static (string Lacks, string Help)? OfServer(Agent agent, MapValue authorization)
     {

@@ -1,3 +1,6 @@
+using ConsulGen.Core.Consul;
+using ConsulGen.Core.Topologies;
+
 namespace ConsulGen.Lint;
 
 /// <remarks>agent/config/builder.go of 1.5.2 to 1.6.2; github.com/hashicorp/consul issue 6297.</remarks>

@@ -1,3 +1,6 @@
+using ConsulGen.Core.Consul;
+using ConsulGen.Core.Topologies;
+
 namespace ConsulGen.Lint;
 
 internal sealed class AutoEncryptRole : LintRule
@@ -7,11 +10,9 @@ internal sealed class AutoEncryptRole : LintRule
         // 1.6.5 ignores them.
         foreach (var agent in topology.DistinctConfigs.Where(a => a.Version.Has(Feature.AutoEncryptRoleChecked)))
         {
-            var (auto, wrong, owner) = (
-                agent.Config.Map("auto_encrypt"),
-                agent.IsServer ? "tls" : "allow_tls",
-                agent.IsServer ? "clients" : "servers"
-            );
+            var auto = agent.Config.Map("auto_encrypt");
+            var wrong = agent.IsServer ? "tls" : "allow_tls";
+            var owner = agent.IsServer ? "clients" : "servers";
             if (auto.Flag(wrong) is true)
                 report(
                     agent.SpanOf(auto[wrong]),

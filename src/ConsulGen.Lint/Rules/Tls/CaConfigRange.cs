@@ -1,3 +1,8 @@
+using ConsulGen.Core.Consul;
+using ConsulGen.Core.Formats;
+using ConsulGen.Core.Text;
+using ConsulGen.Core.Topologies;
+
 namespace ConsulGen.Lint;
 
 /// <remarks>
@@ -23,7 +28,8 @@ internal sealed class CaConfigRange : ConfigRule
 
     private static void CheckKey(Agent agent, MapValue config, Report report)
     {
-        var (type, bits) = (Find(config, "private_key_type"), Find(config, "private_key_bits"));
+        var type = Find(config, "private_key_type");
+        var bits = Find(config, "private_key_bits");
         var kind = type?.Text ?? "ec";
         if (kind is not ("ec" or "rsa"))
         {
@@ -48,7 +54,8 @@ internal sealed class CaConfigRange : ConfigRule
 
     private static void CheckTimes(Agent agent, MapValue config, Report report)
     {
-        var (leaf, intermediate) = (Find(config, "leaf_cert_ttl"), Find(config, "intermediate_cert_ttl"));
+        var leaf = Find(config, "leaf_cert_ttl");
+        var intermediate = Find(config, "intermediate_cert_ttl");
         var seconds = leaf is null ? DefaultLeaf : GoDuration.Seconds(leaf.Text);
         var lifetime = intermediate is null ? Year : GoDuration.Seconds(intermediate.Text);
         if (seconds is < Hour or > Year || (seconds is null && leaf?.Kind is ScalarKind.String))

@@ -1,3 +1,8 @@
+using ConsulGen.Core.Consul;
+using ConsulGen.Core.Formats;
+using ConsulGen.Core.Text;
+using ConsulGen.Core.Topologies;
+
 namespace ConsulGen.Lint;
 
 internal sealed class CipherSuiteUnusable : ConfigRule
@@ -55,7 +60,11 @@ internal sealed class CipherSuiteUnusable : ConfigRule
     private static bool IsSameBlock(string list, string least) =>
         Stanza(list) != "tls.defaults" || Stanza(least) == "tls.defaults";
 
-    private static string Stanza(string key) => key.LastIndexOf('.') is > 0 and var dot ? key[..dot] : "tls.defaults";
+    private static string Stanza(string key)
+    {
+        var dot = key.LastIndexOf('.');
+        return dot > 0 ? key[..dot] : "tls.defaults";
+    }
 
     /// <summary>A list in the style of OpenSSL or Envoy, in Consul's. Null if Consul lacks one of the suites.</summary>
     private static string? Translate(string list, Agent agent)

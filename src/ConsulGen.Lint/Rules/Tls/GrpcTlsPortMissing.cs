@@ -1,3 +1,6 @@
+using ConsulGen.Core.Consul;
+using ConsulGen.Core.Topologies;
+
 namespace ConsulGen.Lint;
 
 internal sealed class GrpcTlsPortMissing : LintRule
@@ -20,8 +23,12 @@ internal sealed class GrpcTlsPortMissing : LintRule
         }
     }
 
-    private static TlsSetting? FindCertificateSetting(TlsSettings settings) =>
-        settings.Find(TlsSettings.Grpc, "cert_file") is { IsSet: true } certificate ? certificate
-        : settings.GetsCertificate && settings.Find(TlsSettings.Grpc, "use_auto_cert") is { IsOn: true } auto ? auto
-        : null;
+    private static TlsSetting? FindCertificateSetting(TlsSettings settings)
+    {
+        if (settings.Find(TlsSettings.Grpc, "cert_file") is { IsSet: true } certificate)
+            return certificate;
+        if (settings.GetsCertificate && settings.Find(TlsSettings.Grpc, "use_auto_cert") is { IsOn: true } auto)
+            return auto;
+        return null;
+    }
 }

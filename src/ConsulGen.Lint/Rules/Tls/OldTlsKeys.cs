@@ -1,3 +1,8 @@
+using ConsulGen.Core.Consul;
+using ConsulGen.Core.Formats;
+using ConsulGen.Core.Text;
+using ConsulGen.Core.Topologies;
+
 namespace ConsulGen.Lint;
 
 internal sealed class OldTlsKeys : LintRule
@@ -54,8 +59,8 @@ internal sealed class OldTlsKeys : LintRule
     {
         var replacement = AgentKeys.Instance.Find(old.Key)!.Replacements[0];
         var text = ((ScalarValue)old.Value).Text;
-        if (old.Key == "tls_min_version" && text is ['t', 'l', 's', '1', var minor])
-            text = "TLSv1_" + minor;
+        if (old.Key == "tls_min_version" && text is { Length: 5 } && text.StartsWith("tls1", StringComparison.Ordinal))
+            text = "TLSv1_" + text[^1];
         yield return At(replacement.Key, PlainWord.QuoteIfNeeded(text), old);
         foreach (var companion in replacement.Companions.Where(c => c.Value != text))
             yield return At(companion.Key, companion.Value, null);
@@ -72,8 +77,10 @@ internal sealed class OldTlsKeys : LintRule
     /// <summary>Null unless each key has its own line. Comments at the end of a line move with their key.</summary>
     private static Fix? FixLines(List<Entry> entries, ILookup<string, Setting> stanzas)
     {
-        var (first, last) = (entries[0].KeySpan, entries[^1].KeySpan);
-        var (source, indent) = (first.Source!, new string(' ', first.Column - 1));
+        var first = entries[0].KeySpan;
+        var last = entries[^1].KeySpan;
+        var source = first.Source!;
+        var indent = new string(' ', first.Column - 1);
         if (!entries.TrueForAll(HasOwnLine))
             return null;
         List<string> lines = ["tls:"];
@@ -92,7 +99,7 @@ internal sealed class OldTlsKeys : LintRule
         bool HasOwnLine(Entry entry) =>
             source.Line(entry.KeySpan.Line).StartsWith(indent + entry.Key + ":", StringComparison.Ordinal)
             && entry.Value.Span.Text.Contains(((ScalarValue)entry.Value).Text, StringComparison.Ordinal)
-            && Rest(entry).TrimStart() is [] or ['#', ..];
+            && (string.IsNullOrWhiteSpace(Rest(entry)) || Rest(entry).TrimStart().StartsWith('#'));
 
         string Rest(Entry entry) =>
             source.Line(entry.KeySpan.Line)[(entry.Value.Span.Column - 1 + entry.Value.Span.Text.Length)..];
@@ -103,7 +110,7 @@ internal sealed class OldTlsKeys : LintRule
     {
         var first = entries[0].KeySpan;
         var before = first.Source!.Line(first.Line)[..(first.Column - 1)].TrimEnd();
-        if (entries[^1].KeySpan.Line != first.Line || before is not [.., '{' or ','])
+        if (entries[^1].KeySpan.Line != first.Line || !(before.EndsWith('{') || before.EndsWith(',')))
             return null;
         var others = entries
             .Zip(entries.Skip(1), (a, b) => first.Source.Text[End(a)..Start(b.KeySpan)])

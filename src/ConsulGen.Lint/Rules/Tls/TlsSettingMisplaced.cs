@@ -1,3 +1,6 @@
+using ConsulGen.Core.Consul;
+using ConsulGen.Core.Topologies;
+
 namespace ConsulGen.Lint;
 
 internal sealed class TlsSettingMisplaced : LintRule
@@ -32,5 +35,5 @@ internal sealed class TlsSettingMisplaced : LintRule
 
     /// <summary>Allowed as a default since 1.17.0.</summary>
     private static bool IsAccepted(Agent agent, string stanza, string key) =>
-        (stanza, key) == ("defaults", "verify_server_hostname") && agent.Version.Has(Feature.ServerHostnameAsDefault);
+        stanza == "defaults" && key == "verify_server_hostname" && agent.Version.Has(Feature.ServerHostnameAsDefault);
 }

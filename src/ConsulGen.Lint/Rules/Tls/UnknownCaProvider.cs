@@ -1,3 +1,8 @@
+using ConsulGen.Core.Consul;
+using ConsulGen.Core.Formats;
+using ConsulGen.Core.Text;
+using ConsulGen.Core.Topologies;
+
 namespace ConsulGen.Lint;
 
 internal sealed class UnknownCaProvider : ConfigRule
@@ -38,9 +43,11 @@ internal sealed class UnknownCaProvider : ConfigRule
             || PrimaryDatacenter.NamedIn(agent.Config) == agent.Datacenter;
         if (needsRoot && !config.Has("root_pki_path"))
             return Needs("root_pki_path");
-        return !config.Has("intermediate_pki_path") ? Needs("intermediate_pki_path")
-            : !logsIn && !config.Has("token") ? Needs("token")
-            : null;
+        if (!config.Has("intermediate_pki_path"))
+            return Needs("intermediate_pki_path");
+        if (!logsIn && !config.Has("token"))
+            return Needs("token");
+        return null;
 
         static (string, string) Needs(string key) => ($"needs `{key}`", $"Set `connect.ca_config.{key}`.");
     }

@@ -1,3 +1,6 @@
+using ConsulGen.Core.Consul;
+using ConsulGen.Core.Topologies;
+
 namespace ConsulGen.Lint;
 
 /// <remarks>github.com/hashicorp/consul issues 6819 and 11684. Run with 1.12.9 and Vault 2.0.1.</remarks>

@@ -1,6 +1,10 @@
+using ConsulGen.Core.Consul;
+using ConsulGen.Core.Text;
+using ConsulGen.Core.Topologies;
+
 namespace ConsulGen.Lint;
 
-internal sealed class ClientNewerThanServers : LocalRule
+internal sealed class ClientNewerThanServers : DatacenterRule
 {
     protected override void Check(Datacenter datacenter, Report report)
     {
@@ -36,6 +40,9 @@ internal sealed class ClientNewerThanServers : LocalRule
                 + "to filter them out."
             : "The server may not support all requests of this client.";
 
-    private static string At(Agent server, SourceSpan from) =>
-        PinnedVersion.SpanOf(server) is var place && place == from ? "" : $" (at {place.Describe(from)})";
+    private static string At(Agent server, SourceSpan from)
+    {
+        var place = PinnedVersion.SpanOf(server);
+        return place == from ? "" : $" (at {place.Describe(from)})";
+    }
 }

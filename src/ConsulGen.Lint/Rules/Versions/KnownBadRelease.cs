@@ -1,6 +1,9 @@
+using ConsulGen.Core.Topologies;
+
 namespace ConsulGen.Lint;
 
-internal sealed class KnownBadRelease : LintRule
+/// <summary>Reports the known bugs that affect an inventory, in one finding for each version.</summary>
+public sealed class KnownBadRelease : LintRule
 {
     public override bool ComesLast => true;
 
@@ -9,7 +12,8 @@ internal sealed class KnownBadRelease : LintRule
         foreach (var bugs in KnownIssueMatch.Find(topology).GroupBy(match => (match.Span, match.Agent.Version)))
         {
             var (issue, span, agent, datacenter) = bugs.First();
-            var (count, fix) = (bugs.DistinctBy(bug => bug.Issue).Count(), issue.Fix(agent, datacenter, topology));
+            var count = bugs.DistinctBy(bug => bug.Issue).Count();
+            var fix = issue.Fix(agent, datacenter, topology);
             if (count == 1)
                 report(span, bugs.First().Message, fix);
             else

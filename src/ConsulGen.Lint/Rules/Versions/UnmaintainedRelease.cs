@@ -1,3 +1,6 @@
+using ConsulGen.Core.Consul;
+using ConsulGen.Core.Topologies;
+
 namespace ConsulGen.Lint;
 
 internal sealed class UnmaintainedRelease : LintRule
@@ -8,7 +11,8 @@ internal sealed class UnmaintainedRelease : LintRule
     {
         foreach (var agent in topology.Agents.Where(PinnedVersion.IsPinned).DistinctBy(PinnedVersion.SpanOf))
         {
-            var (version, isEnterprise) = (agent.Version, agent.Version.IsEnterprise);
+            var version = agent.Version;
+            var isEnterprise = agent.Version.IsEnterprise;
             // unknown-release reports a version that doesn't exist.
             if (!ReleaseLine.CanExist(version) || ReleaseLine.Find(version) is not { } line)
                 continue;

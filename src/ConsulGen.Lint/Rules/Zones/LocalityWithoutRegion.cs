@@ -1,3 +1,7 @@
+using ConsulGen.Core.Consul;
+using ConsulGen.Core.Formats;
+using ConsulGen.Core.Topologies;
+
 namespace ConsulGen.Lint;
 
 internal sealed class LocalityWithoutRegion : LintRule
@@ -14,11 +18,8 @@ internal sealed class LocalityWithoutRegion : LintRule
 
     private static void Check(Agent agent, MapValue owner, string name, string effect, Report report)
     {
-        if (
-            owner.Map("locality") is var locality
-            && DefinitionKeys.IsSet(locality, "zone")
-            && !DefinitionKeys.IsSet(locality, "region")
-        )
+        var locality = owner.Map("locality");
+        if (DefinitionKeys.IsSet(locality, "zone") && !DefinitionKeys.IsSet(locality, "region"))
             report(
                 agent.SpanOf(locality["zone"]),
                 $"`{name}.zone` is set without `{name}.region`. {effect}.",

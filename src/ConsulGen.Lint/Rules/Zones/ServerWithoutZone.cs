@@ -1,6 +1,8 @@
+using ConsulGen.Core.Topologies;
+
 namespace ConsulGen.Lint;
 
-internal sealed class ServerWithoutZone : LocalRule
+internal sealed class ServerWithoutZone : DatacenterRule
 {
     protected override void Check(Datacenter datacenter, Report report)
     {

@@ -1,11 +1,15 @@
+using ConsulGen.Core.Text;
+using ConsulGen.Core.Topologies;
+
 namespace ConsulGen.Lint;
 
-internal sealed class ZoneHoldsQuorum : LocalRule
+internal sealed class ZoneHoldsQuorum : DatacenterRule
 {
     protected override void Check(Datacenter datacenter, Report report)
     {
         var voters = Voters.Select(datacenter);
-        var (count, quorum) = (voters.Length, new Quorum(voters.Length));
+        var count = voters.Length;
+        var quorum = new Quorum(voters.Length);
         if (count < 3)
             return;
         // Assumes that servers without a zone survive, so that each finding is certain.

@@ -1,3 +1,6 @@
+using ConsulGen.Core.Text;
+using ConsulGen.Core.Topologies;
+
 namespace ConsulGen.Plan;
 
 /// <summary>Consul's documentation "Bootstrap the ACL system"; github.com/hashicorp/consul issue 14494.</summary>

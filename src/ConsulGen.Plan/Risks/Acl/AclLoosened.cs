@@ -1,3 +1,6 @@
+using ConsulGen.Core.Text;
+using ConsulGen.Core.Topologies;
+
 namespace ConsulGen.Plan;
 
 /// <summary>
@@ -5,7 +8,7 @@ namespace ConsulGen.Plan;
 /// not, and <c>acl.enabled</c> is false by default. After that rename an anonymous write went from 403 to 200 (run with
 /// 1.10.11).
 /// </summary>
-internal sealed class AclLoosened : LocalRisk
+internal sealed class AclLoosened : DatacenterRisk
 {
     private static readonly ImmutableArray<string> Keys =
     [

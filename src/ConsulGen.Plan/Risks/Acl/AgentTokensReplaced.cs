@@ -1,10 +1,13 @@
+using ConsulGen.Core.Text;
+using ConsulGen.Core.Topologies;
+
 namespace ConsulGen.Plan;
 
 /// <summary>
 /// An agent without tokens in its files works with those that were set over the API, or else with the anonymous token
 /// (agent/token/store.go). A deployment deletes the former when it installs its own.
 /// </summary>
-internal sealed class AgentTokensReplaced : LocalRisk
+internal sealed class AgentTokensReplaced : DatacenterRisk
 {
     protected override void Check(DatacenterChange datacenter, Report report)
     {

@@ -1,3 +1,6 @@
+using ConsulGen.Core.Text;
+using ConsulGen.Core.Topologies;
+
 namespace ConsulGen.Plan;
 
 /// <summary>The engine resets the anonymous token when the inventory no longer has <c>acl.anonymous</c>.</summary>

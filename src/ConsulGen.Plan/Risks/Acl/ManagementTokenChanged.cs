@@ -1,10 +1,13 @@
+using ConsulGen.Core.Text;
+using ConsulGen.Core.Topologies;
+
 namespace ConsulGen.Plan;
 
 /// <summary>
 /// Run with 1.6.5, 1.8.4 and 1.10.11: the next leader creates the new token as another management token, and the old
 /// one stays valid (<c>initializeACLs</c> of <c>agent/consul/leader.go</c>); github.com/hashicorp/consul issue 5109.
 /// </summary>
-internal sealed class ManagementTokenChanged : LocalRisk
+internal sealed class ManagementTokenChanged : DatacenterRisk
 {
     private static readonly ImmutableArray<string> Keys = AclSettings.FirstTokenKeys;
 

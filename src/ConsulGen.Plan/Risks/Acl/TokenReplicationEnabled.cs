@@ -1,10 +1,13 @@
+using ConsulGen.Core.Text;
+using ConsulGen.Core.Topologies;
+
 namespace ConsulGen.Plan;
 
 /// <summary>
 /// Consul's documentation "agent configuration, acl.enable_token_replication"; <c>agent/consul/acl_replication.go</c>:
 /// what the primary does not have is deleted.
 /// </summary>
-internal sealed class TokenReplicationEnabled : LocalRisk
+internal sealed class TokenReplicationEnabled : DatacenterRisk
 {
     private static readonly ImmutableArray<string> Keys = ["acl.enable_token_replication", "enable_acl_replication"];
 

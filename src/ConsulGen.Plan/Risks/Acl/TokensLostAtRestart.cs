@@ -1,10 +1,13 @@
+using ConsulGen.Core.Text;
+using ConsulGen.Core.Topologies;
+
 namespace ConsulGen.Plan;
 
 /// <summary>
 /// Consul's documentation "agent configuration, enable_token_persistence" (since 1.4.3): without it, an agent keeps
 /// tokens that were set over the API only in memory.
 /// </summary>
-internal sealed class TokensLostAtRestart : LocalRisk
+internal sealed class TokensLostAtRestart : DatacenterRisk
 {
     public override bool InterruptsServices => true;
 

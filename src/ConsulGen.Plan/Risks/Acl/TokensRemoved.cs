@@ -1,10 +1,13 @@
+using ConsulGen.Core.Text;
+using ConsulGen.Core.Topologies;
+
 namespace ConsulGen.Plan;
 
 /// <summary>
 /// A reload drops tokens that are no longer in the files (<c>agent/token/persistence.go</c>). Only tokens that were set
 /// over the API survive, with <c>enable_token_persistence</c>.
 /// </summary>
-internal sealed class TokensRemoved : LocalRisk
+internal sealed class TokensRemoved : DatacenterRisk
 {
     private static readonly ImmutableArray<string> Keys =
     [

@@ -1,3 +1,6 @@
+using ConsulGen.Core.Text;
+using ConsulGen.Core.Topologies;
+
 namespace ConsulGen.Plan;
 
 /// <summary>Another load balancer that offers the same at the same address counts as the same.</summary>
@@ -56,6 +59,6 @@ internal sealed class LoadBalancerMoved : RiskRule
     private readonly record struct Endpoint(string Address, int Port, string Transport, string What)
     {
         public string Words =>
-            $"{Core.Address.WithPort(Address, Port)}{(Transport == "udp" ? " over UDP" : "")} " + $"({What})";
+            $"{Core.Consul.Address.WithPort(Address, Port)}{(Transport == "udp" ? " over UDP" : "")} " + $"({What})";
     }
 }

@@ -1,10 +1,13 @@
+using ConsulGen.Core.Text;
+using ConsulGen.Core.Topologies;
+
 namespace ConsulGen.Plan;
 
 /// <summary>
 /// Raft's list of peers has addresses. A minority that moves is added again (Raft protocol 3 and autopilot). A majority
 /// that moves finds no leader: github.com/hashicorp/consul issues 1580, 457, 2066 and 2368.
 /// </summary>
-internal sealed class ServerAddressChanged : LocalRisk
+internal sealed class ServerAddressChanged : DatacenterRisk
 {
     protected override void Check(DatacenterChange datacenter, Report report)
     {

@@ -1,9 +1,12 @@
+using ConsulGen.Core.Text;
+using ConsulGen.Core.Topologies;
+
 namespace ConsulGen.Plan;
 
 /// <summary>
 /// Raft's list of peers has <c>address:port</c>: github.com/hashicorp/consul issues 1580 and 764.
 /// </summary>
-internal sealed class ServerPortChanged : LocalRisk
+internal sealed class ServerPortChanged : DatacenterRisk
 {
     private static readonly ImmutableArray<string> Ports = ["server", "serf_lan", "serf_wan"];
 

@@ -1,3 +1,6 @@
+using ConsulGen.Core.Text;
+using ConsulGen.Core.Topologies;
+
 namespace ConsulGen.Plan;
 
 /// <summary>The running agent decides how it stops, and a running app keeps its address.</summary>
@@ -31,7 +34,8 @@ internal sealed class AppInterrupted : RiskRule
                 "Deploy this when a failover is acceptable. After a deployment with `leave_on_terminate: false`, which "
                     + "the preset sets, restarts keep the lock."
             );
-        var (before, after) = (HttpApi.FromAgent(old)?.Address, HttpApi.FromAgent(change.Agent)?.Address);
+        var before = HttpApi.FromAgent(old)?.Address;
+        var after = HttpApi.FromAgent(change.Agent)?.Address;
         if (before != after && before is not null && old.Apps.Any(a => a.Name == app.Name))
             yield return (
                 "can't reach Consul until it reads its new files, because the address of the agent's API changes",

@@ -1,3 +1,5 @@
+using ConsulGen.Core.Text;
+
 namespace ConsulGen.Plan;
 
 /// <summary>The deployment finds a datacenter through its servers, and new servers copy the data from them.</summary>

@@ -1,10 +1,14 @@
+using ConsulGen.Core.Consul;
+using ConsulGen.Core.Formats;
+using ConsulGen.Core.Text;
+
 namespace ConsulGen.Plan;
 
 /// <summary>
 /// Consul's documentation "Bootstrap parameters, autopilot"; <c>agent/consul/autopilot.go</c>; run with 1.10.11: after
 /// a restart with another <c>min_quorum</c> the old one holds.
 /// </summary>
-internal sealed class AutopilotSetOnLiveDatacenter : LocalRisk
+internal sealed class AutopilotSetOnLiveDatacenter : DatacenterRisk
 {
     private const string Prefix = "autopilot.";
 

@@ -1,10 +1,12 @@
+using ConsulGen.Core.Text;
+
 namespace ConsulGen.Plan;
 
 /// <summary>
 /// Consul's documentation "Bootstrap a datacenter"; <c>agent/consul/server_serf.go</c>: a server with Raft state never
 /// bootstraps again.
 /// </summary>
-internal sealed class BootstrapExpectChanged : LocalRisk
+internal sealed class BootstrapExpectChanged : DatacenterRisk
 {
     protected override void Check(DatacenterChange datacenter, Report report)
     {

@@ -1,10 +1,13 @@
+using ConsulGen.Core.Text;
+using ConsulGen.Core.Topologies;
+
 namespace ConsulGen.Plan;
 
 /// <summary>
 /// An error although the deployment can apply it, because nobody notices the lower tolerance until a server fails.
 /// </summary>
 /// <remarks>Consul's documentation "Consensus protocol, deployment table".</remarks>
-internal sealed class FailureToleranceLowered : LocalRisk
+internal sealed class FailureToleranceLowered : DatacenterRisk
 {
     protected override void Check(DatacenterChange datacenter, Report report)
     {

@@ -1,16 +1,20 @@
+using ConsulGen.Core.Text;
+using ConsulGen.Core.Topologies;
+
 namespace ConsulGen.Plan;
 
 /// <summary>
 /// Consul's documentation "Bootstrap parameters, autopilot.min_quorum" (since 1.6.2); github.com/hashicorp/consul issue
 /// 15940.
 /// </summary>
-internal sealed class MinQuorumOutdated : LocalRisk
+internal sealed class MinQuorumOutdated : DatacenterRisk
 {
     protected override void Check(DatacenterChange datacenter, Report report)
     {
         if (datacenter is not { Old.Servers: { IsEmpty: false }, New.Servers: { IsEmpty: false } servers })
             return;
-        var (old, next) = (Voters.QuorumOf(datacenter.Old), Voters.QuorumOf(datacenter.New));
+        var old = Voters.QuorumOf(datacenter.Old);
+        var next = Voters.QuorumOf(datacenter.New);
         var quorum = next.Size;
         if (
             old == next

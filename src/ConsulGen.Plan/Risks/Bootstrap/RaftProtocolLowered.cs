@@ -1,9 +1,12 @@
+using ConsulGen.Core.Text;
+using ConsulGen.Core.Topologies;
+
 namespace ConsulGen.Plan;
 
 /// <summary>
 /// Run with 1.8.4: with protocol 2 a server calls itself by its address, and Raft's list has ids since protocol 3.
 /// </summary>
-internal sealed class RaftProtocolLowered : LocalRisk
+internal sealed class RaftProtocolLowered : DatacenterRisk
 {
     protected override void Check(DatacenterChange datacenter, Report report)
     {

@@ -1,10 +1,13 @@
+using ConsulGen.Core.Text;
+using ConsulGen.Core.Topologies;
+
 namespace ConsulGen.Plan;
 
 /// <summary>
 /// github.com/hashicorp/consul issue 3580; Consul's documentation "Upgrading specific versions", 1.0.0, "Raft protocol
 /// defaults to 3".
 /// </summary>
-internal sealed class RaftProtocolRaised : LocalRisk
+internal sealed class RaftProtocolRaised : DatacenterRisk
 {
     protected override void Check(DatacenterChange datacenter, Report report)
     {

@@ -1,3 +1,6 @@
+using ConsulGen.Core.Text;
+using ConsulGen.Core.Topologies;
+
 namespace ConsulGen.Plan;
 
 /// <summary>
@@ -5,7 +8,7 @@ namespace ConsulGen.Plan;
 /// <c>raft.db</c>, even if it has a WAL: <c>setupRaft</c> of <c>agent/consul/server.go</c>, 1.15.0 and later; Consul's
 /// documentation "WAL LogStore backend".
 /// </summary>
-internal sealed class RaftStoreChanged : LocalRisk
+internal sealed class RaftStoreChanged : DatacenterRisk
 {
     public override Timing? ManualTask => Timing.After;
 

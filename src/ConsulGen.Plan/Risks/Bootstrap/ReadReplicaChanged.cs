@@ -1,10 +1,13 @@
+using ConsulGen.Core.Text;
+using ConsulGen.Core.Topologies;
+
 namespace ConsulGen.Plan;
 
 /// <summary>
 /// Consul's documentation "Read replicas" and "Redundancy zones". In the community edition, such a server still votes
 /// (run with 1.10.11).
 /// </summary>
-internal sealed class ReadReplicaChanged : LocalRisk
+internal sealed class ReadReplicaChanged : DatacenterRisk
 {
     protected override void Check(DatacenterChange datacenter, Report report)
     {

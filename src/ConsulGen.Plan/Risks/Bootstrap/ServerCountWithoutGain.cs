@@ -1,13 +1,17 @@
+using ConsulGen.Core.Text;
+using ConsulGen.Core.Topologies;
+
 namespace ConsulGen.Plan;
 
 /// <summary>Consul's documentation "Consensus protocol, deployment table".</summary>
-internal sealed class ServerCountWithoutGain : LocalRisk
+internal sealed class ServerCountWithoutGain : DatacenterRisk
 {
     private const int MaxVoters = 7;
 
     protected override void Check(DatacenterChange datacenter, Report report)
     {
-        var (old, next) = (Voters.QuorumOf(datacenter.Old), Voters.QuorumOf(datacenter.New));
+        var old = Voters.QuorumOf(datacenter.Old);
+        var next = Voters.QuorumOf(datacenter.New);
         // A lower tolerance is reported by failure-tolerance-lowered.
         if (old.Voters == 0 || next.Voters == 0 || old == next || next.Tolerance < old.Tolerance)
             return;

@@ -1,10 +1,13 @@
+using ConsulGen.Core.Text;
+using ConsulGen.Core.Topologies;
+
 namespace ConsulGen.Plan;
 
 /// <summary>
 /// Consul's documentation "Agent configuration, leave_on_terminate"; github.com/hashicorp/consul issue 454. Three
 /// servers of 1.8.4 and of 1.10.11 that left together did come back (run), but until then fewer and fewer decide.
 /// </summary>
-internal sealed class ServersLeaveWhenStopped : LocalRisk
+internal sealed class ServersLeaveWhenStopped : DatacenterRisk
 {
     protected override void Check(DatacenterChange datacenter, Report report)
     {

@@ -1,10 +1,13 @@
+using ConsulGen.Core.Text;
+using ConsulGen.Core.Topologies;
+
 namespace ConsulGen.Plan;
 
 /// <summary>
 /// Consul's documentation "Consensus protocol, deployment table" and "Disaster recovery": a majority that is gone does
 /// not come back.
 /// </summary>
-internal sealed class TooManyServersRemoved : LocalRisk
+internal sealed class TooManyServersRemoved : DatacenterRisk
 {
     protected override void Check(DatacenterChange datacenter, Report report)
     {

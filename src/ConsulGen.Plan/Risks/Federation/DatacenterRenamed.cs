@@ -1,3 +1,5 @@
+using ConsulGen.Core.Text;
+
 namespace ConsulGen.Plan;
 
 /// <summary>Consul can't rename a datacenter: github.com/hashicorp/consul issues 1858 and 727.</summary>

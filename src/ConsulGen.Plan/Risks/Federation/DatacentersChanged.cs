@@ -1,3 +1,7 @@
+using ConsulGen.Core.Inventories;
+using ConsulGen.Core.Text;
+using ConsulGen.Core.Topologies;
+
 namespace ConsulGen.Plan;
 
 internal sealed class DatacentersChanged : RiskRule

@@ -1,3 +1,7 @@
+using ConsulGen.Core.Inventories;
+using ConsulGen.Core.Text;
+using ConsulGen.Core.Topologies;
+
 namespace ConsulGen.Plan;
 
 /// <summary>
@@ -56,11 +60,16 @@ internal sealed class FederationChanged : RiskRule
         }
     }
 
-    private static Link LinkOf(Agent? server) =>
-        server is null ? Link.None
-        : server.Mesh.FederatesThroughGateways ? Link.Gateways
-        : WanJoins.HasJoinList(server) ? Link.Join
-        : Link.None;
+    private static Link LinkOf(Agent? server)
+    {
+        if (server is null)
+            return Link.None;
+        if (server.Mesh.FederatesThroughGateways)
+            return Link.Gateways;
+        if (WanJoins.HasJoinList(server))
+            return Link.Join;
+        return Link.None;
+    }
 
     private static string Words(Link link) =>
         link switch

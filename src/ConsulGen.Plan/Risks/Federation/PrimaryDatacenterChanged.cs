@@ -1,3 +1,6 @@
+using ConsulGen.Core.Text;
+using ConsulGen.Core.Topologies;
+
 namespace ConsulGen.Plan;
 
 /// <summary>
@@ -21,7 +24,8 @@ internal sealed class PrimaryDatacenterChanged : RiskRule
             var servers = datacenter.KeptServers.FindKept((old, next) => old.Acl.Primary != next.Acl.Primary);
             if (servers is not [{ Old: { } before, New: { } after } first, ..])
                 continue;
-            var (from, to) = (before.Acl.Primary, after.Acl.Primary);
+            var from = before.Acl.Primary;
+            var to = after.Acl.Primary;
             var isPromotion = change.Datacenter(to)?.KeptServers.Any(s => s.Old?.Acl.Primary == from) is true;
             if (isPromotion && datacenter.Name != to)
                 continue;

@@ -1,3 +1,8 @@
+using ConsulGen.Core.Consul;
+using ConsulGen.Core.Formats;
+using ConsulGen.Core.Text;
+using ConsulGen.Core.Topologies;
+
 namespace ConsulGen.Plan;
 
 /// <summary>Servers of other datacenters use a server's WAN address. Join lists are read only at the start.</summary>
@@ -70,7 +75,8 @@ internal sealed class WanLinkChanged : RiskRule
         var name = PrimaryDatacenter.NameIn(change.New);
         if (change.Datacenters.FirstOrDefault(d => PrimaryDatacenter.IsPrimary(d.Name, name)) is not { } primary)
             return null;
-        var (before, after) = (GatewaysOf(primary.Old), GatewaysOf(primary.New));
+        var before = GatewaysOf(primary.Old);
+        var after = GatewaysOf(primary.New);
         if (before.Count == 0 || after.Count == 0 || before.Overlaps(after))
             return null;
         var servers = change.Datacenters.Where(d => d.Name != primary.Name).SelectMany(d => d.KeptServers);

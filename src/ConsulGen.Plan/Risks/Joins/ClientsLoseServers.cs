@@ -1,10 +1,13 @@
+using ConsulGen.Core.Text;
+using ConsulGen.Core.Topologies;
+
 namespace ConsulGen.Plan;
 
 /// <summary>
 /// Consul uses <c>retry_join</c> only at its start. So a client stays alone if the only server comes back without
 /// knowing it, because that server has left or has lost its data (run with 1.7.3 and 1.21.4).
 /// </summary>
-internal sealed class ClientsLoseServers : LocalRisk
+internal sealed class ClientsLoseServers : DatacenterRisk
 {
     public override bool InterruptsServices => true;
 

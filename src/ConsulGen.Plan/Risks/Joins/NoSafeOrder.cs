@@ -1,3 +1,5 @@
+using ConsulGen.Core.Text;
+
 namespace ConsulGen.Plan;
 
 /// <summary>Two parts of a change can each be safe, but not together in the deployment's order.</summary>

@@ -1,10 +1,15 @@
+using ConsulGen.Core.Consul;
+using ConsulGen.Core.Formats;
+using ConsulGen.Core.Text;
+using ConsulGen.Core.Topologies;
+
 namespace ConsulGen.Plan;
 
 /// <summary>
 /// An agent that ran before also finds the others with its gossip snapshot, unless it left or lost its data directory
 /// (run with 1.6.5 and 1.10.11).
 /// </summary>
-internal sealed class RetryJoinServersRemoved : LocalRisk
+internal sealed class RetryJoinServersRemoved : DatacenterRisk
 {
     private const string Key = "retry_join";
 

@@ -1,10 +1,12 @@
+using ConsulGen.Core.Text;
+
 namespace ConsulGen.Plan;
 
 /// <summary>
 /// After each election, the leader writes the entries that don't exist yet: <c>bootstrapConfigEntries</c> of
 /// <c>agent/consul/leader.go</c>; run with 1.10.11.
 /// </summary>
-internal sealed class BootstrapEntriesChanged : LocalRisk
+internal sealed class BootstrapEntriesChanged : DatacenterRisk
 {
     public override Timing? ManualTask => Timing.After;
 

@@ -1,3 +1,7 @@
+using ConsulGen.Core.Formats;
+using ConsulGen.Core.Text;
+using ConsulGen.Core.Topologies;
+
 using EntryId = (string Kind, string Name, string Place);
 
 namespace ConsulGen.Plan;
@@ -22,7 +26,8 @@ internal sealed class ConfigEntryRecreated : RiskRule
     private static void Check(TopologyChange change, string datacenter, Report report)
     {
         var old = change.OldOf(datacenter);
-        var (present, wanted) = (ById(old.EntriesIn(datacenter)), ById(change.New.EntriesIn(datacenter)));
+        var present = ById(old.EntriesIn(datacenter));
+        var wanted = ById(change.New.EntriesIn(datacenter));
         var pending = wanted
             .Keys.Union(present.Keys)
             .Where(id =>
@@ -38,8 +43,11 @@ internal sealed class ConfigEntryRecreated : RiskRule
         List<ConfigEntry> bootstrapped = [.. ConfigEntry.FindBootstrapped(old.Datacenters)];
         // Invalid before or after the change, so they need entries that the inventory doesn't have.
         HashSet<EntryId> unknown = [.. FindRejected(present), .. FindRejected(wanted)];
-        while (pending.FindIndex(id => !FindBroken(id).Any()) is >= 0 and var next)
+        while (pending.Count > 0)
         {
+            var next = pending.FindIndex(id => !FindBroken(id).Any());
+            if (next < 0)
+                break;
             present = Apply(pending[next]);
             pending.RemoveAt(next);
         }

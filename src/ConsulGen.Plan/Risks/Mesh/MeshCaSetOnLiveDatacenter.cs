@@ -1,10 +1,13 @@
+using ConsulGen.Core.Text;
+using ConsulGen.Core.Topologies;
+
 namespace ConsulGen.Plan;
 
 /// <summary>
 /// Raft's settings win over the file: <c>initializeCAConfig</c> of agent/consul/leader_connect_ca.go, the same since
 /// 1.2.0; run with 1.18.2.
 /// </summary>
-internal sealed class MeshCaSetOnLiveDatacenter : LocalRisk
+internal sealed class MeshCaSetOnLiveDatacenter : DatacenterRisk
 {
     /// <remarks>
     /// Run with 1.10.11 and Vault 2.0.1. The command ignores <c>ForceWithoutCrossSigning</c> in the file
@@ -37,13 +40,15 @@ internal sealed class MeshCaSetOnLiveDatacenter : LocalRisk
         );
     }
 
-    private static string AdviseRestart(AgentChange server, DatacenterChange datacenter) =>
-        CaIssues.SetConfigLosesIntermediate is var issue
-        && (server.New, datacenter.New) is ({ } agent, { } next)
-        && issue.IsIn(agent.Version)
-        && issue.AffectsAgent(agent, next)
+    private static string AdviseRestart(AgentChange server, DatacenterChange datacenter)
+    {
+        if (server.New is not { } agent || datacenter.New is not { } next)
+            return "";
+        var issue = CaIssues.SetConfigLosesIntermediate;
+        return issue.IsIn(agent.Version) && issue.AffectsAgent(agent, next)
             ? $" Then restart the leader. Until you do, Consul {agent.Version} issues certificates that proxies reject."
             : "";
+    }
 
     private static bool ReplacesVaultRoot(AgentChange server, List<KeyChange> keys) =>
         server.Old?.Config.Map("connect").Text("ca_provider") == "vault"

@@ -1,3 +1,6 @@
+using ConsulGen.Core.Text;
+using ConsulGen.Core.Topologies;
+
 namespace ConsulGen.Plan;
 
 /// <summary>See <see cref="MeshSettings"/> and <see cref="MeshServices"/>.</summary>
@@ -38,10 +41,8 @@ internal sealed class MeshRemoved : RiskRule
 
     private static void ReportLostServices(TopologyChange change, DatacenterChange datacenter, Report report)
     {
-        var (before, after) = (
-            MeshServices.Find(change.OldOf(datacenter.Name), datacenter.Name),
-            MeshServices.Find(change.New, datacenter.Name)
-        );
+        var before = MeshServices.Find(change.OldOf(datacenter.Name), datacenter.Name);
+        var after = MeshServices.Find(change.New, datacenter.Name);
         foreach (var calls in after.Calls.GroupBy(c => c.Destination, StringComparer.OrdinalIgnoreCase))
         {
             if (

@@ -1,3 +1,5 @@
+using ConsulGen.Core.Text;
+
 namespace ConsulGen.Plan;
 
 internal sealed class ClusterRenamed : RiskRule

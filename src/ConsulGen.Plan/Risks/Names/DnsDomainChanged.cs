@@ -1,10 +1,14 @@
+using ConsulGen.Core.Consul;
+using ConsulGen.Core.Text;
+using ConsulGen.Core.Topologies;
+
 namespace ConsulGen.Plan;
 
 /// <summary>
 /// Servers' certificates have the name <c>server.&lt;datacenter&gt;.&lt;domain&gt;</c>: Consul's documentation "TLS
 /// encryption"; github.com/hashicorp/consul issue 3641.
 /// </summary>
-internal sealed class DnsDomainChanged : LocalRisk
+internal sealed class DnsDomainChanged : DatacenterRisk
 {
     protected override void Check(DatacenterChange datacenter, Report report)
     {
@@ -15,7 +19,8 @@ internal sealed class DnsDomainChanged : LocalRisk
             return;
         // Running agents, with the old settings, reject the new certificates.
         var isVerified = agents.Any(a => a.Old is { } old && old.Tls.VerifyServerHostname is not null);
-        var (old, next) = (DnsService.DomainOf(before), DnsService.DomainOf(after));
+        var old = DnsService.DomainOf(before);
+        var next = DnsService.DomainOf(after);
         report(
             isVerified ? Severity.Error : Severity.Warning,
             first.SpanOf("domain"),

@@ -1,3 +1,5 @@
+using ConsulGen.Core.Text;
+
 namespace ConsulGen.Plan;
 
 /// <summary>
@@ -5,7 +7,7 @@ namespace ConsulGen.Plan;
 /// issues 4741 and 7445. An agent without <c>node_id</c> creates one at its first start, and keeps it in
 /// <c>data_dir/node-id</c>.
 /// </summary>
-internal sealed class NodeIdChanged : LocalRisk
+internal sealed class NodeIdChanged : DatacenterRisk
 {
     public override Timing? ManualTask => Timing.Before;
 

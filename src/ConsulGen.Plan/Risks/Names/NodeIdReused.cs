@@ -1,3 +1,5 @@
+using ConsulGen.Core.Text;
+
 namespace ConsulGen.Plan;
 
 /// <summary>Two nodes with one id cannot both join: github.com/hashicorp/consul issues 13037, 7396 and 9467.</summary>

@@ -1,3 +1,7 @@
+using ConsulGen.Core.Formats;
+using ConsulGen.Core.Text;
+using ConsulGen.Core.Topologies;
+
 namespace ConsulGen.Plan;
 
 /// <summary>Source: Consul's documentation "Agent configuration", under each key.</summary>
@@ -174,10 +178,12 @@ internal sealed class BehaviorChanged : RiskRule
         agent.Config.At(path) is ListValue list ? list.Items.OfType<ScalarValue>().Select(i => i.Text) : [];
 
     /// <summary>0 turns a limit off.</summary>
-    private static bool IsLowered(string path, Agent old, Agent next) =>
-        EffectiveDefault.NumberAt(path, next) is > 0 and var after
-        && EffectiveDefault.NumberAt(path, old) is { } before
-        && (after < before || before == 0);
+    private static bool IsLowered(string path, Agent old, Agent next)
+    {
+        var before = EffectiveDefault.NumberAt(path, old);
+        var after = EffectiveDefault.NumberAt(path, next);
+        return after > 0 && (after < before || before == 0);
+    }
 
     private static bool RequiresTls13(Agent agent) => agent.Tls.RequiresTls13(TlsSettings.Https) is not null;
 

@@ -1,10 +1,13 @@
+using ConsulGen.Core.Text;
+using ConsulGen.Core.Topologies;
+
 namespace ConsulGen.Plan;
 
 /// <summary>
 /// The service mesh CA signs <c>auto_encrypt</c> certificates. Servers accept them from agents only with
 /// <c>allow_tls</c> (agent/consul/server.go, since 1.5.2). Otherwise: "remote error: tls: bad certificate".
 /// </summary>
-internal sealed class AutoEncryptRemoved : LocalRisk
+internal sealed class AutoEncryptRemoved : DatacenterRisk
 {
     protected override void Check(DatacenterChange datacenter, Report report)
     {

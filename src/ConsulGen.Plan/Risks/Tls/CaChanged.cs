@@ -1,9 +1,13 @@
+using ConsulGen.Core.Formats;
+using ConsulGen.Core.Text;
+using ConsulGen.Core.Topologies;
+
 namespace ConsulGen.Plan;
 
 /// <summary>
 /// Compares only file names, because the files aren't in the inventory: github.com/hashicorp/consul issue 4818.
 /// </summary>
-internal sealed class CaChanged : LocalRisk
+internal sealed class CaChanged : DatacenterRisk
 {
     private static readonly ImmutableArray<string> Keys =
     [

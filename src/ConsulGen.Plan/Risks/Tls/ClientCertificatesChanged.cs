@@ -1,3 +1,6 @@
+using ConsulGen.Core.Text;
+using ConsulGen.Core.Topologies;
+
 namespace ConsulGen.Plan;
 
 /// <summary>
@@ -5,7 +8,7 @@ namespace ConsulGen.Plan;
 /// agents. <c>tls.defaults.verify_incoming</c> applies to gRPC, the older <c>verify_incoming</c> doesn't: Consul's
 /// documentation "agent configuration, tls". <c>consul connect envoy</c> starts Envoy without a client certificate.
 /// </summary>
-internal sealed class ClientCertificatesChanged : LocalRisk
+internal sealed class ClientCertificatesChanged : DatacenterRisk
 {
     private static readonly ImmutableArray<string> Keys =
     [

@@ -1,7 +1,11 @@
+using ConsulGen.Core.Consul;
+using ConsulGen.Core.Text;
+using ConsulGen.Core.Topologies;
+
 namespace ConsulGen.Plan;
 
 /// <inheritdoc cref="GrpcPorts"/>
-internal sealed class GrpcTlsChanged : LocalRisk
+internal sealed class GrpcTlsChanged : DatacenterRisk
 {
     protected override void Check(DatacenterChange datacenter, Report report)
     {

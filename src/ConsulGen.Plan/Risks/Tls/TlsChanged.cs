@@ -1,3 +1,6 @@
+using ConsulGen.Core.Text;
+using ConsulGen.Core.Topologies;
+
 namespace ConsulGen.Plan;
 
 /// <summary>
@@ -38,10 +41,8 @@ internal sealed class TlsChanged : RiskRule
     public override void Check(TopologyChange change, Report report)
     {
         var remote = change.Agents.Where(a => a.Agent.IsServer && WanJoins.IsJoined(a.Agent)).ToList();
-        var (remoteOld, remoteNew) = (
-            DistinctSettings(remote.Select(a => a.Old)),
-            DistinctSettings(remote.Select(a => a.New))
-        );
+        var remoteOld = DistinctSettings(remote.Select(a => a.Old));
+        var remoteNew = DistinctSettings(remote.Select(a => a.New));
         foreach (var datacenter in change.Datacenters)
         {
             var changed = datacenter.Agents.Where(IsReconfigured).ToList();
@@ -110,10 +111,13 @@ internal sealed class TlsChanged : RiskRule
     }
 
     /// <summary>False if only the release changes what the settings mean. That is default-changed.</summary>
-    private static bool IsReconfigured(AgentChange agent) =>
-        agent is { Old: { } old, New: { } next }
-        && RpcTls.FromAgent(old) is var before
-        && before != RpcTls.FromAgent(next) with { PrefersTls = before.PrefersTls };
+    private static bool IsReconfigured(AgentChange agent)
+    {
+        if (agent is not { Old: { } old, New: { } next })
+            return false;
+        var before = RpcTls.FromAgent(old);
+        return before != RpcTls.FromAgent(next) with { PrefersTls = before.PrefersTls };
+    }
 
     /// <summary>How many phases the agent moves at once.</summary>
     private static int Steps(AgentChange agent) =>
@@ -133,14 +137,23 @@ internal sealed class TlsChanged : RiskRule
         };
 
     /// <summary>The phase in the order in which TLS is introduced.</summary>
-    private static int Step(RpcTls side) =>
-        side.RequiresClientCertificate ? 3
-        : side.RequiresTls ? 2
-        : side.HasCertificate ? 1
-        : 0;
+    private static int Step(RpcTls side)
+    {
+        if (side.RequiresClientCertificate)
+            return 3;
+        if (side.RequiresTls)
+            return 2;
+        if (side.HasCertificate)
+            return 1;
+        return 0;
+    }
 
-    private static string PhaseOf(RpcTls side) =>
-        side.UsesAutoEncrypt ? "`auto_encrypt`"
-        : side.VerifiesName && Step(side) == 2 ? "TLS with `verify_server_hostname`"
-        : Names[Step(side)];
+    private static string PhaseOf(RpcTls side)
+    {
+        if (side.UsesAutoEncrypt)
+            return "`auto_encrypt`";
+        if (side.VerifiesName && Step(side) == 2)
+            return "TLS with `verify_server_hostname`";
+        return Names[Step(side)];
+    }
 }

@@ -1,7 +1,11 @@
+using ConsulGen.Core.Consul;
+using ConsulGen.Core.Text;
+using ConsulGen.Core.Topologies;
+
 namespace ConsulGen.Plan;
 
 /// <summary>Compares the effective values of keys that neither inventory sets.</summary>
-internal sealed class DefaultChanged : LocalRisk
+internal sealed class DefaultChanged : DatacenterRisk
 {
     protected override void Check(DatacenterChange datacenter, Report report)
     {

@@ -1,10 +1,12 @@
+using ConsulGen.Core.Text;
+
 namespace ConsulGen.Plan;
 
 /// <summary>
 /// Consul's documentation "Upgrade to Consul Enterprise", "Downgrade from Consul Enterprise to the community edition",
 /// and "FIPS 140-2", which doesn't support a migration in place.
 /// </summary>
-internal sealed class EditionChanged : LocalRisk
+internal sealed class EditionChanged : DatacenterRisk
 {
     protected override void Check(DatacenterChange datacenter, Report report)
     {
@@ -42,19 +44,17 @@ internal sealed class EditionChanged : LocalRisk
         if (agents is not [var first, ..])
             return;
         var hasServers = agents.Exists(a => datacenter.OldServer(a) is not null);
+        var target = "the community edition. Services in other namespaces or partitions are lost.";
+        if (toEnterprise)
+            target = "Consul Enterprise. An agent doesn't start without a license, and you can't go back with the "
+                + "same data.";
+        else if (hasServers)
+            target = "the community edition. Servers don't start with data that contains namespaces, partitions "
+                + "or other Enterprise features.";
         report(
             hasServers && !toEnterprise ? Severity.Error : Severity.Warning,
             first.SpanOf("consul.version"),
-            $"{AgentCount.Describe(agents, "agent")} in {datacenter.Name} will switch to "
-                + (
-                    toEnterprise
-                        ? "Consul Enterprise. An agent doesn't start without a license, and you can't go back with the "
-                            + "same data."
-                    : hasServers
-                        ? "the community edition. Servers don't start with data that contains namespaces, partitions "
-                            + "or other Enterprise features."
-                    : "the community edition. Services in other namespaces or partitions are lost."
-                ),
+            $"{AgentCount.Describe(agents, "agent")} in {datacenter.Name} will switch to {target}",
             toEnterprise
                 ? "Before you start, check that each host has the license. Keep the snapshot: you need it to go back."
                 : "Stay with Enterprise. Or build a new community cluster, and move services, KV data and "

@@ -1,3 +1,5 @@
+using ConsulGen.Core.Consul;
+
 namespace ConsulGen.Plan;
 
 /// <summary>Agents that stay and change their release.</summary>

@@ -1,3 +1,8 @@
+using ConsulGen.Core.Consul;
+using ConsulGen.Core.Formats;
+using ConsulGen.Core.Text;
+using ConsulGen.Core.Topologies;
+
 namespace ConsulGen.Plan;
 
 /// <summary>A preparation that an upgrade needs, if the inventory uses what a release changes.</summary>
@@ -287,10 +292,10 @@ public sealed record UpgradeNote(
             .Select(u => u.Text("destination_name"))
             .ToHashSet();
         return IssueConditions.HasEntry(topology, "service-defaults", e =>
-            e.In("upstream_config").Items("overrides").ToList() is var overrides
-            && !overrides.Exists(IssueConditions.IsPeer)
-            && overrides.Exists(o => inPeers.Contains(o.Text("name")))
-        );
+        {
+            var overrides = e.In("upstream_config").Items("overrides").ToList();
+            return !overrides.Exists(IssueConditions.IsPeer) && overrides.Exists(o => inPeers.Contains(o.Text("name")));
+        });
     }
 
     private static bool HasXdsVersionTwo(Value value) =>

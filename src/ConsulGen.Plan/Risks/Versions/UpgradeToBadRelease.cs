@@ -1,3 +1,6 @@
+using ConsulGen.Core.Text;
+using ConsulGen.Core.Topologies;
+
 namespace ConsulGen.Plan;
 
 internal sealed class UpgradeToBadRelease : RiskRule
@@ -25,7 +28,8 @@ internal sealed class UpgradeToBadRelease : RiskRule
                     $"Consul {agents[0].Agent.Version} has a known bug that affects "
                         + $"{AgentCount.Describe(agents, "agent")} in {datacenter.Name}. {issue.Effect}",
                     issue.Fix(agents[0].Agent, next, change.New),
-                    agents.Select(a => a.Name)
+                    agents.Select(a => a.Name),
+                    issue
                 );
 
             // Clients keep their old release until all servers have the new one.

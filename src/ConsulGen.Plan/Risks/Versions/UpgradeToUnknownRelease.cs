@@ -1,3 +1,6 @@
+using ConsulGen.Core.Consul;
+using ConsulGen.Core.Text;
+
 namespace ConsulGen.Plan;
 
 internal sealed class UpgradeToUnknownRelease : RiskRule

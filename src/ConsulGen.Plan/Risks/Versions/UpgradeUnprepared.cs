@@ -1,3 +1,9 @@
+using ConsulGen.Core.Consul;
+using ConsulGen.Core.Formats;
+using ConsulGen.Core.Inventories;
+using ConsulGen.Core.Text;
+using ConsulGen.Core.Topologies;
+
 namespace ConsulGen.Plan;
 
 /// <summary>The preparation must be deployed before the upgrade, while the older release still runs.</summary>
@@ -13,7 +19,7 @@ internal sealed class UpgradeUnprepared : RiskRule
             foreach (var servers in ServerUpgrades.OfServers(datacenter))
             {
                 var hop = UpgradePath.FindHops(servers.Key.Old, servers.Key.New);
-                // Longer upgrades are reported by upgrade-skips-stops, with their preparations.
+                // Longer upgrades are reported by upgrade-skips-versions, with their preparations.
                 if (hop is not [var only] || datacenter.Old is not { } old)
                     continue;
                 var notes = UpgradeNote.All.Where(n =>

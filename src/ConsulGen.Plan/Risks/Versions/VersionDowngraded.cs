@@ -1,3 +1,6 @@
+using ConsulGen.Core.Consul;
+using ConsulGen.Core.Text;
+
 namespace ConsulGen.Plan;
 
 /// <summary>
@@ -5,7 +8,7 @@ namespace ConsulGen.Plan;
 /// 1.4.0, 1.9.0 and 1.11.0: Consul's documentation "Upgrading specific versions"; github.com/hashicorp/consul issues
 /// 11430 and 5190.
 /// </summary>
-internal sealed class VersionDowngraded : LocalRisk
+internal sealed class VersionDowngraded : DatacenterRisk
 {
     protected override void Check(DatacenterChange datacenter, Report report)
     {

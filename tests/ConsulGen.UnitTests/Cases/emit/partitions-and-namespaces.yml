@@ -14,4 +14,4 @@ datacenters:
       hosts:
         c1: { address: 10.75.1.11 }
         c2: { address: 10.75.1.12, agent: { partition: team-a } }
-lint: { ignore: { tenancy-left-out: "what the bundle leaves out is seen here", single-server: "one is enough to see it" } }
+lint: { ignore: { tenancy-not-managed: "what the bundle leaves out is seen here", single-server: "one is enough to see it" } }

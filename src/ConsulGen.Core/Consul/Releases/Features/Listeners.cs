@@ -1,4 +1,4 @@
-namespace ConsulGen.Core;
+namespace ConsulGen.Core.Consul;
 
 /// <content>Ports, the HTTP API and DNS.</content>
 public sealed partial class Feature

@@ -1,4 +1,4 @@
-namespace ConsulGen.Core;
+namespace ConsulGen.Core.Consul;
 
 /// <content>Raft, servers and datacenters.</content>
 public sealed partial class Feature

@@ -1,4 +1,4 @@
-namespace ConsulGen.Core;
+namespace ConsulGen.Core.Consul;
 
 /// <content>Services, checks, watches and the mesh.</content>
 public sealed partial class Feature

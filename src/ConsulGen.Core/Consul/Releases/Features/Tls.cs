@@ -1,4 +1,4 @@
-namespace ConsulGen.Core;
+namespace ConsulGen.Core.Consul;
 
 /// <content>TLS and certificates.</content>
 public sealed partial class Feature

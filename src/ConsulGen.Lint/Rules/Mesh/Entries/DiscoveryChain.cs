@@ -1,3 +1,7 @@
+using ConsulGen.Core.Consul;
+using ConsulGen.Core.Formats;
+using ConsulGen.Core.Text;
+
 namespace ConsulGen.Lint;
 
 /// <summary>
@@ -16,7 +20,11 @@ internal sealed class DiscoveryChain
     private string? _speaker;
     private bool _needsHttp;
 
-    private DiscoveryChain(EntrySet entries, string service) => (_entries, _service) = (entries, service);
+    private DiscoveryChain(EntrySet entries, string service)
+    {
+        _entries = entries;
+        _service = service;
+    }
 
     /// <summary>The protocol of all services in the chain; null if it is unknown.</summary>
     public string? Protocol { get; private set; }
@@ -191,7 +199,10 @@ internal sealed class DiscoveryChain
     private static (string Service, string Subset) Redirected(EntryFields redirect, string service, string subset)
     {
         if (redirect.Text("service") is { Length: > 0 } other && other != service)
-            (service, subset) = (other, "");
+        {
+            service = other;
+            subset = "";
+        }
         return (service, redirect.Text("service_subset") is { Length: > 0 } part ? part : subset);
     }
 
@@ -214,7 +225,10 @@ internal sealed class DiscoveryChain
         if (_entries.ProtocolOf(service) is not { } protocol)
             return;
         if (Protocol is null)
-            (Protocol, _speaker) = (protocol, service);
+        {
+            Protocol = protocol;
+            _speaker = service;
+        }
         else if (Protocol != protocol)
             Refuse(
                 $"{service.Truncate()} uses {protocol.Truncate()}, but "
@@ -226,6 +240,9 @@ internal sealed class DiscoveryChain
     private void Refuse(string problem, string help)
     {
         if (Problem is null)
-            (Problem, Help) = (problem, help);
+        {
+            Problem = problem;
+            Help = help;
+        }
     }
 }

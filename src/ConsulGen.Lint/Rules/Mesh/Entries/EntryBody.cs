@@ -1,3 +1,6 @@
+using ConsulGen.Core.Consul;
+using ConsulGen.Core.Formats;
+
 namespace ConsulGen.Lint;
 
 /// <summary>Checks a single entry, like <c>Validate</c> in agent/structs/config_entry*.go.</summary>

@@ -1,3 +1,8 @@
+using ConsulGen.Core.Consul;
+using ConsulGen.Core.Formats;
+using ConsulGen.Core.Text;
+using ConsulGen.Core.Topologies;
+
 namespace ConsulGen.Lint;
 
 /// <summary>Configuration entries that Consul creates one after the other, when some of them exist.</summary>
@@ -66,7 +71,8 @@ internal sealed class EntrySet(IReadOnlyList<EntryFields> entries, bool isComple
     /// <summary>How to give a service a protocol: in the entry that sets it now, or in a new one.</summary>
     public string ProtocolHelp(string service, string protocol)
     {
-        var (name, word) = (service.Truncate(), protocol.Truncate());
+        var name = service.Truncate();
+        var word = protocol.Truncate();
         if (Find("service-defaults", service) is { Map.Span: { Exists: true } place })
             return $"If {name} uses {word}, set `protocol: {word}` in its service-defaults at {place.Describe(Span)}.";
         return $"If {name} uses {word}, add `{{ kind: service-defaults, name: {name}, protocol: {word} }}` before this "

@@ -1,3 +1,7 @@
+using ConsulGen.Core.Consul;
+using ConsulGen.Core.Formats;
+using ConsulGen.Core.Text;
+
 namespace ConsulGen.Lint;
 
 internal sealed partial class GatewayBody(ConsulVersion version, EntryBody.ReportProblem reportProblem)
@@ -83,10 +87,11 @@ internal sealed partial class GatewayBody(ConsulVersion version, EntryBody.Repor
 
     private void CheckRequests(EntryFields service, string protocol, bool usesTls)
     {
+        static bool StartsWithWildcard(string name) => name.Split('.')[0] == "*";
         foreach (var host in service.Scalars("hosts"))
             if (host.Text == "*" && usesTls)
                 reportProblem(host, "has the host `*`, which TLS doesn't allow", "List the host names.");
-            else if (host.Text is not ("*" or ['*', '.', ..]) && host.Text.Contains('*', StringComparison.Ordinal))
+            else if (!StartsWithWildcard(host.Text) && host.Text.Contains('*', StringComparison.Ordinal))
                 reportProblem(
                     host,
                     $"has the host `{host.Text.Truncate()}`, but `*` must be the first label",
@@ -173,7 +178,7 @@ internal sealed partial class GatewayBody(ConsulVersion version, EntryBody.Repor
             return;
         if (!service.Has("name"))
             reportProblem(service.Map, "has a service without a name", "Set `name`.");
-        else if (!seen.Add((service.Text("name"), service.Text("namespace")).ToString()))
+        else if (!seen.Add($"{service.Text("namespace")}/{service.Text("name")}"))
             reportProblem(
                 service["name"],
                 $"lists the service `{service.Text("name").Truncate()}` twice",

@@ -1,3 +1,5 @@
+using ConsulGen.Core.Consul;
+
 namespace ConsulGen.Lint;
 
 /// <summary>A service that an ingress or API gateway calls.</summary>

@@ -1,3 +1,7 @@
+using ConsulGen.Core.Consul;
+using ConsulGen.Core.Formats;
+using ConsulGen.Core.Text;
+
 namespace ConsulGen.Lint;
 
 /// <summary>Conditions for HTTP requests in routers and intentions.</summary>
@@ -19,10 +23,14 @@ internal static class HttpMatch
     public static bool IsMethod(string text) => Methods.Contains(text, StringComparer.OrdinalIgnoreCase);
 
     /// <summary>The start of all paths that match. Null if the match has other conditions.</summary>
-    public static string? FindOnlyPrefix(EntryFields http) =>
-        http.Count("path_exact", "path_regex", "header", "query_param", "methods") > 0 ? null
-        : http.Has("path_prefix") ? http.Text("path_prefix")
-        : "/";
+    public static string? FindOnlyPrefix(EntryFields http)
+    {
+        if (http.Count("path_exact", "path_regex", "header", "query_param", "methods") > 0)
+            return null;
+        if (http.Has("path_prefix"))
+            return http.Text("path_prefix");
+        return "/";
+    }
 
     public static bool MatchesAll(EntryFields http) => FindOnlyPrefix(http) == "/";
 

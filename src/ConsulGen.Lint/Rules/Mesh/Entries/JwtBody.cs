@@ -1,3 +1,7 @@
+using ConsulGen.Core.Consul;
+using ConsulGen.Core.Formats;
+using ConsulGen.Core.Text;
+
 namespace ConsulGen.Lint;
 
 internal static class JwtBody
@@ -39,7 +43,8 @@ internal static class JwtBody
         }
 
         var keys = entry.In("json_web_key_set");
-        var (isLocal, isRemote) = (keys["local"] is MapValue, keys["remote"] is MapValue);
+        var isLocal = keys["local"] is MapValue;
+        var isRemote = keys["remote"] is MapValue;
         if (isLocal == isRemote)
             reportProblem(
                 set,

@@ -1,3 +1,7 @@
+using ConsulGen.Core.Consul;
+using ConsulGen.Core.Formats;
+using ConsulGen.Core.Text;
+
 namespace ConsulGen.Lint;
 
 /// <summary>Proxy settings in proxy-defaults and service-defaults. Tested with 1.21.4 and 2.1.</summary>

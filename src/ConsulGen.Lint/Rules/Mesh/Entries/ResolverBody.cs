@@ -1,3 +1,7 @@
+using ConsulGen.Core.Consul;
+using ConsulGen.Core.Formats;
+using ConsulGen.Core.Text;
+
 namespace ConsulGen.Lint;
 
 internal sealed class ResolverBody(ConsulVersion version, EntryBody.ReportProblem reportProblem)
@@ -32,7 +36,9 @@ internal sealed class ResolverBody(ConsulVersion version, EntryBody.ReportProble
     private static bool IsSubsetName(string name) =>
         KeyPlaceholder.IsIn(name)
         || (
-            name is [not '-', ..] and [.., not '-']
+            name.Length > 0
+            && !name.StartsWith('-')
+            && !name.EndsWith('-')
             && name.All(c => c is (>= 'a' and <= 'z') or (>= '0' and <= '9') or '-')
         );
 

@@ -1,3 +1,6 @@
+using ConsulGen.Core.Consul;
+using ConsulGen.Core.Text;
+
 namespace ConsulGen.Lint;
 
 /// <summary>An http-route or tcp-route: <c>Validate</c> in agent/structs/config_entry_routes.go.</summary>
@@ -30,7 +33,8 @@ internal sealed class RouteBody(EntryBody.ReportProblem reportProblem)
                     "Use a method such as GET."
                 );
             CheckKind(match.In("path"), "path", PathKinds);
-            if (match.In("path") is var path && path.Text("match") != "regex" && path.Text("value") is [not '/', ..])
+            var path = match.In("path");
+            if (path.Text("match") != "regex" && path.Text("value") != "" && !path.Text("value").StartsWith('/'))
                 reportProblem(path["value"], "matches a path that doesn't begin with `/`", "Add the slash.");
             foreach (var (place, kinds) in References)
                 foreach (var item in match.Items(place))

@@ -1,3 +1,7 @@
+using ConsulGen.Core.Consul;
+using ConsulGen.Core.Formats;
+using ConsulGen.Core.Text;
+
 namespace ConsulGen.Lint;
 
 /// <summary>

@@ -1,0 +1,108 @@
+using ConsulGen.Core.Bundles;
+using ConsulGen.Core.Inventories;
+using ConsulGen.Core.Text;
+using ConsulGen.Core.Topologies;
+
+namespace ConsulGen.Compiler;
+
+/// <summary>The result of <see cref="InventoryCompiler.Compile"/>: findings, and what the inventory means.</summary>
+public sealed record Compilation
+{
+    private readonly InventoryFiles _input;
+
+    internal Compilation(InventoryFiles input, CompileOptions options, ImmutableArray<SourceText> bases)
+    {
+        _input = input;
+        Options = options;
+        Sources = [.. input.Sources];
+        Bases = bases;
+        YamlFiles = [.. bases, .. Sources.Where(source => !bases.Any(source.IsSameFile))];
+        Files = YamlFiles;
+    }
+
+    public CompileOptions Options { get; }
+
+    /// <summary>The inventory's file, or the files of its directory.</summary>
+    public ImmutableArray<SourceText> Sources { get; }
+
+    /// <summary>The files that it extends.</summary>
+    public ImmutableArray<SourceText> Bases { get; }
+
+    /// <summary>The bases, the other sources, and the files that they name. Lists of hosts are masked.</summary>
+    public ImmutableArray<SourceText> Files { get; internal init; }
+
+    /// <summary>The findings of all stages, sorted by position, without duplicates.</summary>
+    public ImmutableArray<Finding> Findings { get; init; } = [];
+
+    /// <summary>What the author wrote, or null if the input isn't valid YAML or is too large.</summary>
+    public Inventory? Inventory { get; internal init; }
+
+    /// <summary>The resolved hosts and datacenters, or null if there is no <see cref="Inventory"/>.</summary>
+    public Topology? Topology { get; internal init; }
+
+    /// <summary>The positions of secrets in the inventory. Reports don't show their text.</summary>
+    public IReadOnlySet<SourceSpan> SecretSpans => Secrets?.Spans ?? ImmutableHashSet<SourceSpan>.Empty;
+
+    /// <summary>Whether its files are those of agents. These can have secrets at other positions too.</summary>
+    public bool FromAgentFiles { get; internal init; }
+
+    /// <summary>The inventory as a deployment records it, or null if there is no <see cref="Inventory"/>.</summary>
+    public InventorySource? Source { get; internal init; }
+
+    /// <summary>The new content of the files of <c>hosts_from</c>. Empty unless the hosts were exported.</summary>
+    public ImmutableArray<SourceText> HostExports { get; internal init; } = [];
+
+    public bool HasErrors => Findings.Any(f => f.Severity == Severity.Error);
+
+    /// <summary>Whether it lacks hosts or definitions, as a base can. False if an export of hosts is broken.</summary>
+    public bool IsIncomplete
+    {
+        get
+        {
+            if (Inventory is null || Findings.Any(f => f.Rule == HostsFrom.Rule))
+                return false;
+            if (Inventory.Datacenters.All(d => d.Hosts.IsEmpty))
+                return true;
+            return !Inventory.HasName && Findings.Any(f => RuleCatalog.All[f.Rule].ReportsUndefined);
+        }
+    }
+
+    /// <summary>The bases, and then the other sources.</summary>
+    internal ImmutableArray<SourceText> YamlFiles { get; }
+
+    internal SecretFinder? Secrets { get; init; }
+
+    /// <summary>Compiles the inventory again, with the default options, after changes to some of its files.</summary>
+    /// <param name="edit">Gets each of <see cref="Files"/>, and returns it if it stays the same.</param>
+    public Compilation Edit(Func<SourceText, SourceText> edit)
+    {
+        var changed = Files.Select(edit).Except(Files).ToList();
+        return InventoryCompiler.Compile(_input.Replace(changed));
+    }
+
+    /// <summary>Replaces secrets in a text that contains values of the inventory.</summary>
+    public string WithoutSecrets(string text) => Secrets?.Hide(text) ?? text;
+
+    /// <summary>Creates the bundle, or returns null if there are errors.</summary>
+    public Bundle? Build() => Topology is null || HasErrors ? null : BundleBuilder.Build(Topology, Source);
+
+    /// <summary>Resolves the <c>deploy/source.json</c> of an earlier deployment. Null if it can't be read.</summary>
+    /// <remarks>
+    /// It is only linted if this inventory has a warning, which could be new. Errors of <c>lint</c> are left out,
+    /// because the source lacks the comments that suppress them.
+    /// </remarks>
+    public Compilation? CompileDeployed(string source)
+    {
+        if (Source?.ParseEarlier(source) is not var (inventory, reader))
+            return null;
+        var input = new InventoryFiles([inventory], Topology!.Name, reader);
+        var deployed = InventoryCompiler.Compile(input, new CompileOptions { Lint = false });
+        if (deployed.Topology is null)
+            return null;
+        var linted = Findings.Any(IsWarning) ? InventoryCompiler.Compile(input) : deployed;
+        var findings = deployed.Findings.RemoveAll(IsWarning).AddRange(linted.Findings.Where(IsWarning));
+        return deployed with { Findings = findings };
+
+        static bool IsWarning(Finding finding) => finding.Severity == Severity.Warning;
+    }
+}

@@ -1,0 +1,100 @@
+using ConsulGen.Core.Formats;
+using ConsulGen.Core.Text;
+
+namespace ConsulGen.Compiler;
+
+/// <summary>Applies exact fixes and changes nothing else. It skips a fix that causes new errors.</summary>
+public sealed class Fixer
+{
+    private readonly HashSet<FixId> _refused = [];
+
+    private Fixer() { }
+
+    /// <summary>Identifies a fix in any state of the file. A fix that moves to another line is tried again.</summary>
+    private readonly record struct FixId(string Path, int Line, string Before, string After);
+
+    /// <param name="Counts">The number of fixes so far, by path.</param>
+    private sealed record State(Compilation Inventory, ImmutableDictionary<string, int> Counts)
+    {
+        public HashSet<(string Rule, string Message)> Errors { get; } =
+        [.. Inventory.Findings.Where(f => f.Severity == Severity.Error).Select(f => (f.Rule, f.Shared ?? f.Message))];
+    }
+
+    /// <summary>The files of the inventory, with the number of fixes in each.</summary>
+    public static ImmutableArray<(SourceText Source, int Count)> Run(Compilation inventory)
+    {
+        var fixer = new Fixer();
+        var state = new State(inventory, []);
+        for (var pass = 0; pass < YamlReader.MaxDepth && fixer.Fixes(state) is { Count: > 0 } fixes; pass++)
+        {
+            var refused = fixer._refused.Count;
+            var next = fixer.Try(state, fixes, [.. fixes]);
+            if (ReferenceEquals(next, state) && refused == fixer._refused.Count)
+                break;
+            state = next;
+        }
+
+        return [.. state.Inventory.Files.Select(file => (file, state.Counts.GetValueOrDefault(file.Path)))];
+    }
+
+    /// <summary>Applies the fixes that cause no error. The others aren't tried again.</summary>
+    /// <param name="waiting">These fixes, and those to try afterwards.</param>
+    private State Try(State state, List<FixId> ids, HashSet<FixId> waiting)
+    {
+        var all = FixAll(ApplyFixes(state, [.. ids]), waiting);
+        if (all.Errors.IsSubsetOf(state.Errors))
+            return all;
+        if (ids.Count == 1)
+        {
+            _refused.Add(ids[0]);
+            return state;
+        }
+
+        var half = ids.Count / 2;
+        var first = Try(state, ids[..half], waiting);
+        return Try(first, ids[half..], waiting);
+    }
+
+    /// <summary>Repeats until nothing is left to fix, because fixing a key can reveal problems below it.</summary>
+    private State FixAll(State state, HashSet<FixId> waiting)
+    {
+        for (var pass = 0; pass < YamlReader.MaxDepth; pass++)
+        {
+            if (Fixes(state).FindAll(p => !waiting.Contains(p)) is not { Count: > 0 } fixes)
+                break;
+            var next = ApplyFixes(state, [.. fixes]);
+            if (ReferenceEquals(next, state))
+                break;
+            state = next;
+        }
+
+        return state;
+    }
+
+    private static State ApplyFixes(State state, HashSet<FixId> ids)
+    {
+        var findings = state.Inventory.Findings.Where(f => f.Fix is { } fix && ids.Contains(IdOf(fix))).ToList();
+        if (findings.Count == 0)
+            return state;
+        var counts = state.Counts.ToBuilder();
+        var edited = state.Inventory.Edit(file =>
+        {
+            var (source, count) = ConsulGen.Lint.Fixes.Apply(file, findings);
+            counts[file.Path] = counts.GetValueOrDefault(file.Path) + count;
+            return source;
+        });
+        return new State(edited, counts.ToImmutable());
+    }
+
+    private List<FixId> Fixes(State state) =>
+        [
+            .. state
+                .Inventory.Findings.Select(f => f.Fix)
+                .OfType<Fix>()
+                .Select(IdOf)
+                .Distinct()
+                .Where(p => !_refused.Contains(p)),
+        ];
+
+    private static FixId IdOf(Fix fix) => new(fix.Span.Source?.Path ?? "", fix.Span.Line, fix.Span.Text, fix.Text);
+}

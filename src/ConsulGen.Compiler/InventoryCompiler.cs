@@ -1,0 +1,198 @@
+using ConsulGen.Core.Bundles;
+using ConsulGen.Core.Consul;
+using ConsulGen.Core.Formats;
+using ConsulGen.Core.Inventories;
+using ConsulGen.Core.Text;
+using ConsulGen.Core.Topologies;
+
+namespace ConsulGen.Compiler;
+
+/// <summary>Turns the text of an inventory into findings and a topology. It has no side effects.</summary>
+public static class InventoryCompiler
+{
+    private const string UnusedFileRule = "unused-file";
+
+    /// <summary>
+    /// Runs all stages. Each continues with what the one before could read, so that one run reports all problems.
+    /// Mistakes in the input are findings, and never exceptions.
+    /// </summary>
+    /// <returns>The findings, and the topology unless the input isn't valid YAML or is too large.</returns>
+    public static Compilation Compile(InventoryFiles input, CompileOptions? options = null)
+    {
+        options ??= new CompileOptions();
+        var findings = new FindingBag();
+        var files = new ReferencedFiles(input.Reader) { Export = options.ExportHosts };
+
+        // 1. Parse the YAML, and merge it with its bases.
+        var document = new InventoryDocument(files, findings);
+        var root = document.Read(input.Sources);
+        var parsed = new Compilation(input, options, [.. document.Bases]);
+        if (root is null)
+            return Abort(parsed, findings);
+
+        // 2. Read what the author wrote.
+        var inventory = ReadInventory(root, input, findings);
+
+        // 3. Resolve the settings of each host.
+        var topology = ResolveTopology(inventory, files, findings);
+        if (topology is null)
+            return Abort(parsed, findings);
+        topology = AddReferencedFiles(topology, inventory, files, findings);
+        ImmutableArray<SourceText> usedFiles = [.. parsed.YamlFiles, .. document.HostLists, .. files.Content];
+
+        // 4. Check the deployment.
+        TodoComments.Report(parsed.YamlFiles, findings);
+        ReportUnusedFiles(input, options, usedFiles, findings);
+        if (options.Lint)
+            Linter.Run(topology, findings);
+        NewerConsul.SoftenFindings(topology, findings);
+
+        // 5. Apply the inventory's severities and suppressions. If no error is left, check the generated files too.
+        var settings = LintSettings.Read(inventory.Lint, options.Profile, findings);
+        var suppressions = Suppressions.FromYaml(parsed.YamlFiles, findings);
+        var reported = Linter.Finish(findings, settings, suppressions);
+        if (reported.All(f => f.Severity != Severity.Error) && ReportBundleProblems(topology, findings))
+            reported = Linter.Finish(findings, settings, suppressions);
+
+        var secrets = SecretFinder.Find(root);
+        return parsed with
+        {
+            Findings = [.. PrepareForDisplay(reported, parsed, secrets)],
+            Inventory = inventory,
+            Topology = topology,
+            Source = new InventorySource(root, files, secrets.Spans),
+            HostExports = [.. document.HostExports],
+            Files = [.. usedFiles.DistinctBy(file => file.Location)],
+            Secrets = secrets,
+        };
+    }
+
+    /// <summary>Lints an inventory that was put together from agents' files, and has their positions.</summary>
+    /// <param name="root">The inventory, or null if no agent could be read.</param>
+    /// <param name="findings">The findings from reading the files.</param>
+    /// <param name="skippedRules">The names of rules that don't apply.</param>
+    public static Compilation CompileAgentFiles(
+        YamlMapping? root,
+        IReadOnlyCollection<SourceText> files,
+        FindingBag findings,
+        IReadOnlySet<string> skippedRules,
+        Profile profile
+    )
+    {
+        var input = new InventoryFiles([.. files], "agents");
+        var parsed = new Compilation(input, new CompileOptions { Profile = profile }, []) { FromAgentFiles = true };
+        if (root is null)
+            return Abort(parsed, findings);
+        var inventory = ReadInventory(root, input, findings);
+        var topology = ResolveTopology(inventory, files: null, findings);
+        if (topology is null)
+            return Abort(parsed, findings);
+        Linter.Run(topology, findings);
+        NewerConsul.SoftenFindings(topology, findings);
+
+        var secrets = SecretFinder.Find(root);
+        var reported = Linter
+            .Finish(findings, new LintSettings(profile), Suppressions.FromAgentFiles(files, findings))
+            .Where(f => !skippedRules.Contains(f.Rule))
+            .Select(f => HideSecrets(f, secrets) with { Fix = null });
+        return parsed with { Findings = [.. reported], Inventory = inventory, Topology = topology, Secrets = secrets };
+    }
+
+    /// <summary>Loads the tables that <see cref="Compile"/> would load on first use. Thread-safe.</summary>
+    public static void LoadTables()
+    {
+        _ = LevelKey.All;
+        _ = new InventorySchema();
+        _ = AgentKeys.Instance;
+        _ = RuleCatalog.All;
+        _ = KnownIssue.All;
+    }
+
+    private static Inventory ReadInventory(YamlMapping root, InventoryFiles input, FindingBag findings)
+    {
+        // The readers also accept invalid inventories, so all their findings are reported together.
+        SchemaValidator.Validate(root, findings);
+        var inventory = InventoryReader.Read(root, input.DefaultName, findings) with { Path = input.InventoryPath };
+        UnusedSettings.Check(inventory, findings);
+        return inventory;
+    }
+
+    /// <returns>Null if the inventory or its result is too large.</returns>
+    private static Topology? ResolveTopology(Inventory inventory, ReferencedFiles? files, FindingBag findings)
+    {
+        if (!TopologySize.Check(inventory, findings))
+            return null;
+        var topology = TopologyResolver.Resolve(inventory, findings, files);
+        return Limits.AreExceeded(findings) ? null : topology;
+    }
+
+    /// <summary>Adds the inventory's custom files, templates and ACL objects.</summary>
+    private static Topology AddReferencedFiles(
+        Topology topology,
+        Inventory inventory,
+        ReferencedFiles files,
+        FindingBag findings
+    )
+    {
+        topology = CustomFiles.RenderAll(topology, files, findings);
+        topology = topology.With(TemplateSet.Read(inventory.Templates, files, findings));
+        return AclDefinitionReader.AddTo(topology, inventory.AclObjects, files, findings);
+    }
+
+    private static void ReportUnusedFiles(
+        InventoryFiles input,
+        CompileOptions options,
+        ImmutableArray<SourceText> usedFiles,
+        FindingBag findings
+    )
+    {
+        // An export replaces its file, which then isn't read.
+        if (options.ExportHosts is not null)
+            return;
+        foreach (var file in input.JsonFiles.Where(file => !usedFiles.Any(file.IsSameFile)))
+            findings.Add(
+                UnusedFileRule,
+                new SourceSpan(file, 1, 1, 1),
+                "Nothing reads this file. Only the `.yml` and `.yaml` files of a directory are merged.",
+                "Name it in `hosts_from`, or move it out of the directory."
+            );
+    }
+
+    /// <returns>Whether it found a problem.</returns>
+    private static bool ReportBundleProblems(Topology topology, FindingBag findings) =>
+        TemplateRendering.Check(topology, findings) || MachineFiles.Check(topology, CustomFiles.Rule, findings);
+
+    /// <summary>Hides secrets, and removes the findings and fixes that don't apply to their file.</summary>
+    private static IEnumerable<Finding> PrepareForDisplay(
+        ImmutableArray<Finding> findings,
+        Compilation parsed,
+        SecretFinder secrets
+    )
+    {
+        foreach (var finding in findings)
+        {
+            if (RuleCatalog.All[finding.Rule].ReportsUnused && parsed.Bases.Contains(finding.Span.Source!))
+                continue;
+            // Never fix a list of hosts: its text is masked, and another program writes it.
+            var canFix = finding.Fix is { } fix
+                && parsed.YamlFiles.Contains(fix.Span.Source!)
+                && !secrets.MayContainSecret(fix.Span, fix.Text);
+            yield return HideSecrets(finding, secrets) with { Fix = canFix ? finding.Fix : null };
+        }
+    }
+
+    private static Finding HideSecrets(Finding finding, SecretFinder secrets) =>
+        finding with
+        {
+            Message = secrets.Hide(finding.Message),
+            Help = finding.Help is null ? null : secrets.Hide(finding.Help),
+        };
+
+    /// <summary>The result for an input that can't be resolved. If it is too large, only that is reported.</summary>
+    private static Compilation Abort(Compilation parsed, FindingBag findings)
+    {
+        var reported = Linter.Finish(findings, new LintSettings(parsed.Options.Profile), new Suppressions());
+        var tooLarge = reported.FirstOrDefault(f => f.Rule == Limits.Rule);
+        return parsed with { Findings = tooLarge is null ? reported : [tooLarge] };
+    }
+}

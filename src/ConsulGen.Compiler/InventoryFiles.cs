@@ -1,0 +1,47 @@
+using ConsulGen.Core.Inventories;
+using ConsulGen.Core.Text;
+
+namespace ConsulGen.Compiler;
+
+/// <summary>The text of an inventory, and a way to read the files that it names.</summary>
+/// <param name="Sources">Its file, or the YAML files of its directory in the order of their names. Not empty.</param>
+/// <param name="DefaultName">The bundle's name if the inventory has no <c>name</c>.</param>
+/// <param name="Reader">Reads bases, lists of hosts, templates and policies. Without it, they are skipped.</param>
+public sealed record InventoryFiles(IReadOnlyList<SourceText> Sources, string DefaultName, FileReader? Reader = null)
+{
+    /// <summary>The JSON files of its directory. Each gets a finding if the inventory doesn't name it.</summary>
+    public IReadOnlyList<SourceText> JsonFiles { get; init; } = [];
+
+    /// <summary>An inventory of one file, whose name without the extension is the default name.</summary>
+    public static InventoryFiles FromText(string path, string yaml) =>
+        new([new SourceText(path, yaml)], Path.GetFileNameWithoutExtension(path));
+
+    /// <inheritdoc cref="Inventory.Path"/>
+    internal string InventoryPath
+    {
+        get
+        {
+            if (Sources.Count != 1)
+                return ".";
+            var path = Sources[0].Path;
+            if (Path.GetFileNameWithoutExtension(path) == DefaultName)
+                return Path.GetFileName(path);
+            var isStandardInput = !Path.HasExtension(path);
+            return isStandardInput ? "inventory.yml" : ".";
+        }
+    }
+
+    /// <summary>The same inventory, with another text for some of its files.</summary>
+    internal InventoryFiles Replace(List<SourceText> changed)
+    {
+        return new InventoryFiles([.. Sources.Select(Current)], DefaultName, Reader is null ? null : Read);
+
+        SourceText Current(SourceText file) => changed.Find(file.IsSameFile) ?? file;
+
+        FileResult Read(string path, string? directory)
+        {
+            var result = Reader(path, directory);
+            return result.Text is null ? result : new FileResult(Current(result.Text));
+        }
+    }
+}

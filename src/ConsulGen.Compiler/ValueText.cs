@@ -1,0 +1,92 @@
+using ConsulGen.Core.Formats;
+using ConsulGen.Core.Text;
+
+namespace ConsulGen.Compiler;
+
+/// <summary>Formats values on one line or as JSON, without secrets.</summary>
+public sealed class ValueText(params ImmutableArray<Compilation> compilations)
+{
+    public string Format(Value value) => SafeText.Sanitize(Write(value));
+
+    /// <summary>Removes secrets and control characters from any text.</summary>
+    public string Format(string text) => SafeText.Sanitize(Hide(text));
+
+    /// <summary>A secret reference is <c>{ "secret": name }</c>.</summary>
+    public JsonNode? ToJson(Value value) =>
+        value switch
+        {
+            _ when IsHidden(value) => Hidden,
+            ScalarValue { Kind: ScalarKind.Boolean } scalar => scalar.Text == "true",
+            ScalarValue { Kind: ScalarKind.Integer } scalar
+                when long.TryParse(Hide(scalar.Text), CultureInfo.InvariantCulture, out var whole) => whole,
+            ScalarValue { Kind: ScalarKind.Float } scalar
+                when double.TryParse(Hide(scalar.Text), CultureInfo.InvariantCulture, out var number)
+                    && double.IsFinite(number) => number,
+            ScalarValue { Kind: not ScalarKind.Null } scalar => Hide(scalar.Text),
+            SecretValue secret => new JsonObject { ["secret"] = secret.Name },
+            ListValue list => new JsonArray([.. list.Items.Select(ToJson)]),
+            MapValue map => new JsonObject(
+                map.Entries.Select(e => KeyValuePair.Create(Hide(e.Key), ToJson(e.Value))).DistinctBy(e => e.Key)
+            ),
+            _ => null,
+        };
+
+    private const string Hidden = "(hidden)";
+
+    private bool IsHidden(Value value) => compilations.Any(c => c.SecretSpans.Contains(value.Span));
+
+    private string Write(Value value) =>
+        IsHidden(value)
+            ? Hidden
+            : value switch
+            {
+                ScalarValue { Kind: ScalarKind.String } scalar => JsonWriter.Quote(Hide(scalar.Text)),
+                ScalarValue scalar => Hide(scalar.Text),
+                SecretValue secret => $"{{ secret: {secret.Name} }}",
+                ListValue list => $"[{string.Join(", ", list.Items.Select(Write))}]",
+                MapValue map => $"{{{string.Join(", ", map.Entries.Select(e => $"{e.Key}: {Write(e.Value)}"))}}}",
+                _ => "",
+            };
+
+    private string Hide(string text)
+    {
+        foreach (var compilation in compilations)
+            text = compilation.WithoutSecrets(text);
+        return text;
+    }
+}
+
+/// <summary>Describes where a value comes from, such as <c>prod.yml:4:27 (inventory)</c> or <c>derived</c>.</summary>
+public static class OriginText
+{
+    public static string Describe(HostValue value)
+    {
+        if (value.Origins is not [var nearest, .. var others])
+            return value.IsDefault ? "default" : "derived";
+        return others.IsEmpty
+            ? DescribeOrigin(nearest)
+            : $"{DescribeOrigin(nearest)}, added to {string.Join(" and ", others.Select(DescribeOrigin))}";
+    }
+
+    private static string DescribeOrigin(Origin origin) =>
+        $"{origin.Span.Path}:{origin.Span.Line}:{origin.Span.Column}"
+        + (origin.Level.Length > 0 ? $" ({origin.Level})" : "");
+}
+
+/// <summary>An effective value of a host, with its origin.</summary>
+/// <param name="Key">Such as <c>agent.log_level</c>.</param>
+public sealed record HostValue(string Key, Value Value)
+{
+    /// <summary>Whether the inventory doesn't set it, and it isn't derived from the topology.</summary>
+    public bool IsDefault { get; init; }
+
+    /// <summary>Whether the text needs no quotes, because it isn't a value of a configuration file.</summary>
+    public bool IsWord { get; init; }
+
+    /// <summary>
+    /// The positions in the inventory, the nearest first. A list can have several, because lists can be added. Empty
+    /// for derived values and defaults.
+    /// </summary>
+    public ImmutableArray<Origin> Origins { get; } =
+    [.. ((Value as ListValue)?.AddedTo ?? []).Prepend(Value.Origin).Where(o => o.Span.Exists)];
+}

@@ -1,0 +1,89 @@
+using ConsulGen.Core.Topologies;
+
+namespace ConsulGen.Core.Bundles;
+
+/// <summary>An agent's directories on its host, and their owners.</summary>
+internal static partial class AgentPaths
+{
+    public static ImmutableArray<HostDirectory> Directories(Agent agent)
+    {
+        var install = agent.Install;
+        // If a directory is read and written, its writer owns it.
+        var written = WritableDirectories(agent);
+        var directories = new List<HostDirectory>(written.Length + 1);
+        foreach (var path in written)
+            Add(path, install.User);
+        if (!written.Contains(install.ConfigDir))
+            Add(install.ConfigDir, "root");
+        // Parents come first.
+        directories.Sort((a, b) => string.CompareOrdinal(a.Path, b.Path));
+        return [.. directories];
+
+        // Keep the owner of directories that don't belong to a program. Giving them to Consul's user would break other
+        // programs, or give that user root rights.
+        void Add(string path, string owner)
+        {
+            var place = StandardDirectories.OwnerOf(path);
+            if (place == DirectoryOwner.Program)
+                directories.Add(new HostDirectory(path, ModeOf(agent, path), owner, install.Group));
+            else if (place == DirectoryOwner.System && owner == "root")
+                directories.Add(new HostDirectory(path, "", owner, owner));
+        }
+    }
+
+    /// <summary>
+    /// Returns the mode of one of the agent's directories. Other users may enter it only to reach a socket that
+    /// <c>unix_sockets</c> opens to them.
+    /// </summary>
+    public static string ModeOf(Agent agent, string directory)
+    {
+        // At each start, systemd gives all directories below /run the same mode.
+        if (StandardDirectories.IsBelow(directory, "/run"))
+        {
+            if (agent.Systemd.Map("Service").Text("RuntimeDirectoryMode") is { } own && OctalMode().IsMatch(own))
+                return own.PadLeft(4, '0');
+            directory = "/run";
+        }
+
+        var sockets = agent.Config.Map("unix_sockets");
+        var othersMayWrite = sockets.Text("mode")?.LastOrDefault() is '2' or '3' or '6' or '7';
+        var isForOthers = othersMayWrite || (sockets["group"] ?? sockets["user"]) is not null;
+        var hasSocket = AgentFiles
+            .WrittenFiles(agent)
+            .Where(file => !file.Key.StartsWith("audit.", StringComparison.Ordinal))
+            .Any(file => StandardDirectories.IsBelow(StandardDirectories.Current(file.Path), directory));
+        return isForOthers && hasSocket ? "0751" : "0750";
+    }
+
+    /// <summary>Root owns the file. The token of backups can read all tokens, so the agent must not read it.</summary>
+    public static (string Mode, string Group, bool IsForApp) AccessOfSecret(
+        Agent agent,
+        string path,
+        bool isInConfig = false
+    )
+    {
+        if (path == agent.ActiveBackup?.TokenFile && !isInConfig)
+            return ("0600", "root", false);
+        if (agent.Apps.Any(app => app.CaCopyOn(agent) == path))
+            return ("0644", "root", true);
+        return ("0640", agent.Install.Group, false);
+    }
+
+    /// <summary>The directories that the agent writes to, in ordinal order.</summary>
+    public static ImmutableArray<string> WritableDirectories(Agent agent)
+    {
+        var paths = new List<string>(3);
+        foreach (var directory in WritableDirectory.UsedBy(agent).Where(d => d.Path.Length > 0))
+        {
+            var current = StandardDirectories.Current(directory.Path);
+            if (!paths.Contains(current))
+                paths.Add(current);
+        }
+
+        paths.Sort(StringComparer.Ordinal);
+        return [.. paths];
+    }
+
+    [GeneratedRegex(@"^0?[0-7]{3}\z")]
+    private static partial Regex OctalMode();
+}

@@ -1,0 +1,32 @@
+using ConsulGen.Core.Formats;
+using ConsulGen.Core.Inventories;
+using ConsulGen.Core.Text;
+using ConsulGen.Core.Topologies;
+
+namespace ConsulGen.Core.Bundles;
+
+/// <summary>Writes a file for each service.</summary>
+internal sealed class ServiceEmitter : IAgentEmitter
+{
+    public IEnumerable<HostFile> Emit(Agent agent, TemplateSet templates)
+    {
+        if (agent.Services.IsEmpty)
+            yield break;
+        var names = new HashSet<string>(StringComparer.OrdinalIgnoreCase);
+        foreach (var service in agent.Services.Where(s => !s.Definition.HoldsSecret))
+        {
+            var document = MapValue.InOrder(("service", service.Definition));
+            var json = agent.Install.Json || HclLimits.Exceeds(service.Definition, "service.");
+            var text = json ? JsonWriter.Write(document) : HclWriter.Write(document, GeneratedComment.Text);
+            var name = Slug.Create(service.Id);
+            // Ids can differ only in case, which some file systems ignore.
+            while (!names.Add(name))
+                name += "-";
+            var path = $"{agent.Install.ConfigDir}/service-{name}.{(json ? "json" : "hcl")}";
+            yield return new HostFile(path, new Content(text), "0640", "root", agent.Install.Group)
+            {
+                Effect = FileEffect.Reload,
+            };
+        }
+    }
+}

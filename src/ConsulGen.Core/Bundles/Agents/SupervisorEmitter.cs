@@ -1,0 +1,37 @@
+using ConsulGen.Core.Formats;
+using ConsulGen.Core.Inventories;
+using ConsulGen.Core.Topologies;
+
+namespace ConsulGen.Core.Bundles;
+
+/// <summary>Writes an agent's supervisor program. The inventory's options have priority.</summary>
+internal sealed class SupervisorEmitter : IAgentEmitter
+{
+    public IEnumerable<HostFile> Emit(Agent agent, TemplateSet templates)
+    {
+        if (agent.Install is not { Supervisor: true } install)
+            return [];
+        var model = new SupervisorModel(
+            agent.Name,
+            install.Unit,
+            install.Binary,
+            install.ConfigDir,
+            install.User,
+            ServiceTimes.Start,
+            ServiceTimes.Stop
+        );
+        var program = templates.Render("supervisor.conf", Supervisor.Value, model);
+        program = Supervisor.Override(program, agent.Supervisor.Without("conf_dir"));
+        return [HostFile.CreateUnit(agent.SupervisorFile, program)];
+    }
+}
+
+internal sealed record SupervisorModel(
+    string NodeName,
+    string Unit,
+    string Binary,
+    string ConfigDir,
+    string User,
+    string StartSeconds,
+    string StopSeconds
+);

@@ -1,0 +1,52 @@
+using ConsulGen.Core.Consul;
+using ConsulGen.Core.Formats;
+using ConsulGen.Core.Text;
+using ConsulGen.Core.Topologies;
+
+namespace ConsulGen.Core.Bundles;
+
+/// <summary>
+/// The health checks of one service on one agent. If they change, the engine waits until they have run, because a
+/// reload keeps each check's last status (<c>restoreCheckState</c> of agent/agent.go).
+/// </summary>
+/// <param name="Service">Its name. Empty for the checks of the node.</param>
+/// <param name="Hash">Of their definitions: 8 hex digits.</param>
+/// <param name="Seconds">After this time, a check that fails is critical.</param>
+internal sealed record CheckGate(string Service, string Hash, int Seconds)
+{
+    /// <summary>Consul's default for network checks. Scripts get 30 s (agent/checks/check.go).</summary>
+    private const double DefaultTimeout = 10;
+
+    public static IEnumerable<CheckGate> FromAgent(Agent agent)
+    {
+        var definitions = AgentDefinitions.FromAgent(agent);
+        if (definitions.Checks.IsEmpty)
+            return [];
+        var ofServices =
+            from service in definitions.Services
+            from check in AgentDefinitions.ChecksOf(service)
+            select (Service: service.Text("name") ?? "", Check: check);
+        var ofAgent = definitions.OwnChecks.Select(check => (Service: FindService(check), Check: check));
+        return ofServices.Concat(ofAgent).GroupBy(c => c.Service, c => c.Check).Select(Create);
+
+        string FindService(MapValue check) =>
+            definitions.Services.FirstOrDefault(s => DefinitionKeys.IdOf(s)?.Text == check.Text("service_id"))
+                ?.Text("name") ?? "";
+    }
+
+    private static CheckGate Create(IGrouping<string, MapValue> checks)
+    {
+        var texts = checks.Select(c => JsonWriter.Write((MapValue)SecretsTemplate.ReplaceSecretsWithNames(c)));
+        return new(checks.Key, new Content(string.Concat(texts)).Hash[..8], checks.Max(CountSeconds));
+    }
+
+    /// <summary>The first run is at a random moment of the interval. A TTL check has none.</summary>
+    private static int CountSeconds(MapValue check)
+    {
+        if (GoDuration.Seconds(check.Text("interval")) is not { } interval)
+            return 0;
+        var timeout = GoDuration.Seconds(check.Text("timeout")) ?? DefaultTimeout * (check["args"] is null ? 1 : 3);
+        var runs = Math.Max(1, check.Number("failures_before_critical") ?? 1);
+        return (int)Math.Min(int.MaxValue, Math.Ceiling(runs * (interval + timeout)));
+    }
+}

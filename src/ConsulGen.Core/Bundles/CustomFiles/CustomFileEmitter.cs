@@ -1,0 +1,35 @@
+using ConsulGen.Core.Text;
+using ConsulGen.Core.Topologies;
+
+namespace ConsulGen.Core.Bundles;
+
+/// <summary>
+/// Writes the inventory's <c>files</c> after their templates are expanded. Only their directory says who reads them.
+/// </summary>
+internal sealed class CustomFileEmitter : IHostEmitter
+{
+    public IEnumerable<HostFile> Emit(Host host, Topology topology) =>
+        from custom in topology.GetCustomFiles(host)
+        let file = custom.File
+        select new HostFile(file.Path, new Content(custom.Text), file.Mode, file.Owner, file.Group)
+        {
+            Effect = IsReadByService(file.Path, host) ? FileEffect.Reload : FileEffect.None,
+            ExtraUnit = FindReader(file.Path, host),
+        };
+
+    private static bool IsReadByService(string path, Host host) =>
+        host is LoadBalancer balancer
+            ? StandardDirectories.IsBelow(path, $"/etc/{balancer.Software}")
+            : StandardDirectories.IsBelow(path, ((Agent)host).Install.ConfigDir);
+
+    private static ExtraUnit? FindReader(string path, Host host) =>
+        path.Split('/') switch
+        {
+            [_, "etc", "firewalld", ..] when host.Firewall is not null => ExtraUnit.ForFirewall(host),
+            [_, "etc", "sysctl.d", ..] => ExtraUnit.Sysctl,
+            [_, "etc", "keepalived", "keepalived.conf"] => ExtraUnit.Keepalived,
+            [_, "etc", "dnsmasq.d", ..] => ExtraUnit.Dnsmasq,
+            [_, "etc", "unbound", ..] => ExtraUnit.Unbound,
+            _ => null,
+        };
+}

@@ -1,0 +1,146 @@
+using System.Collections.Concurrent;
+using ConsulGen.Core.Consul;
+using ConsulGen.Core.Formats;
+using ConsulGen.Core.Text;
+using ConsulGen.Core.Topologies;
+
+namespace ConsulGen.Core.Bundles;
+
+/// <summary>
+/// Writes a host's firewall. It only affects Consul's ports, so it locks nobody out, and works together with the host's
+/// other rules.
+/// </summary>
+internal sealed class FirewallEmitter : IHostEmitter, ISharedEmitter
+{
+    /// <summary>firewalld's limit, because it creates chains with this name.</summary>
+    private const int LongestPolicyName = 17;
+
+    public IEnumerable<HostFile> Emit(Host host, Topology topology)
+    {
+        if (host.Firewall is not { Tool: var tool })
+            yield break;
+        // The load balancers of a machine share a proxy, and so the rules for its ports.
+        List<Host> hosts =
+            host is LoadBalancer
+                ? [.. topology.Managed.MachineOf(host).LoadBalancers.Where(b => b.Firewall?.Tool == tool)]
+                : [host];
+        var unit = new FirewallUnit(host);
+        var model = new FirewallUnitModel(
+            string.Join(" and ", hosts.Select(h => $"{h.Name} of {h.Datacenter}")),
+            unit.Name,
+            unit.Unit,
+            unit.Service ?? (tool == FirewallTool.Firewalld ? "firewalld" : "ufw"),
+            Describe(host).RulesFile
+        );
+        var rules = topology.GetOrCreate(t => new FirewallRules(t)).Render(tool, hosts, model);
+        yield return new HostFile(model.RulesFile, rules, tool == FirewallTool.Ufw ? "0755" : "0644")
+        {
+            ExtraUnit = ExtraUnit.ForFirewall(host),
+        };
+        yield return Render(unit.UnitFile, tool.ToString().ToLowerInvariant() + ".service");
+        if (tool == FirewallTool.Nftables)
+            yield return Render($"{unit.UnitDir}/nftables.service.d/{unit.Unit}.conf", "nftables-drop-in.conf");
+        if (host is Agent { Install.Systemd: true })
+            yield return Render($"{unit.UnitDir}/{unit.Unit}.service.d/consulgen-firewall.conf", "firewall-check.conf");
+
+        HostFile Render(string path, string name) =>
+            new(path, topology.Templates.Render(name, Systemd.Argument, model));
+    }
+
+    /// <summary>The name of the host's rules in its firewall, and their file.</summary>
+    public static (string Name, string RulesFile) Describe(Host host)
+    {
+        var unit = new FirewallUnit(host);
+        return host.Firewall?.Tool switch
+        {
+            FirewallTool.Firewalld => (PolicyName(unit.Name), $"/etc/firewalld/policies/{PolicyName(unit.Name)}.xml"),
+            FirewallTool.Ufw => (unit.UfwMark, unit.UfwScript),
+            _ => (unit.Name, unit.RulesFile),
+        };
+    }
+
+    private static string PolicyName(string name) =>
+        name.Length <= LongestPolicyName ? name : $"consul-{new Content(name).Hash[..8]}";
+}
+
+/// <param name="Hosts">The protected hosts, such as <c>web1 of dc1</c>.</param>
+/// <param name="Name">See <see cref="FirewallUnit.Name"/>.</param>
+/// <param name="Unit">The service that the firewall protects.</param>
+/// <param name="Service">The service that loads the rules at boot.</param>
+internal sealed record FirewallUnitModel(string Hosts, string Name, string Unit, string Service, string RulesFile);
+
+/// <summary>
+/// The firewall rules of a topology's hosts. They are long, because they contain the addresses of all agents, and
+/// thousands of hosts have the same ones. So a built-in template is rendered only once for all of these.
+/// </summary>
+internal sealed class FirewallRules(Topology topology)
+{
+    private static readonly string HostsMark = ForbiddenCharacters.Mark.ToString();
+
+    private readonly Connections _connections = Connections.ForTopology(topology);
+    private readonly ConcurrentDictionary<(FirewallTool, string Name, OpenPortList), string> _texts = [];
+
+    /// <param name="hosts">Of one machine, with the same firewall.</param>
+    public string Render(FirewallTool tool, List<Host> hosts, FirewallUnitModel unit)
+    {
+        var (template, escape) = tool switch
+        {
+            FirewallTool.Nftables => ("nftables.nft", (Func<string, string>)Escapes.Word),
+            FirewallTool.Firewalld => ("firewalld.xml", Escapes.Xml),
+            _ => ("ufw.sh", Shell.Word),
+        };
+        var openPorts = hosts.SelectMany(_connections.OpenPortsOf);
+        // In nftables, a table can't accept what another one drops. The other firewalls only have rules that accept.
+        if (tool == FirewallTool.Nftables)
+            openPorts = openPorts.Concat(hosts.SelectMany(_connections.OpenPortsBeside));
+        var list = new OpenPortList([.. openPorts]);
+        var peers = Network.Aggregate(hosts.SelectMany(PeersOf)).ToList();
+        return peers.Count > 0 || topology.Templates.IsReplaced(template)
+            ? RenderFor(unit.Hosts)
+            : _texts
+                .GetOrAdd((tool, unit.Name, list), _ => RenderFor(HostsMark))
+                .Replace(HostsMark, unit.Hosts, StringComparison.Ordinal);
+
+        string RenderFor(string names) =>
+            topology.Templates.Render(template, escape, new FirewallModel(names, unit.Name, list.Ports, peers));
+    }
+
+    /// <summary>
+    /// Other machines with the same shared address, which announce themselves by VRRP.
+    /// </summary>
+    private IEnumerable<string> PeersOf(Host host) =>
+        host is LoadBalancer balancer
+            ? topology.SharingVip(balancer).Where(b => b.MachineId != balancer.MachineId).Select(b => b.Address)
+            : [];
+
+    /// <summary>Equal if the same ports are open to the same callers.</summary>
+    private readonly record struct OpenPortList(ImmutableArray<OpenPort> Ports)
+    {
+        public bool Equals(OpenPortList other) =>
+            Ports.AsSpan().SequenceEqual(other.Ports.AsSpan(), OpenPortComparer.Instance);
+
+        public override int GetHashCode()
+        {
+            var hash = new HashCode();
+            foreach (var port in Ports)
+                hash.Add(port, OpenPortComparer.Instance);
+            return hash.ToHashCode();
+        }
+    }
+
+    private sealed class OpenPortComparer : IEqualityComparer<OpenPort>
+    {
+        public static readonly OpenPortComparer Instance = new();
+
+        public bool Equals(OpenPort? x, OpenPort? y) =>
+            x is not null
+            && y is not null
+            && x.Port == y.Port
+            && x.LastPort == y.LastPort
+            && x.Udp == y.Udp
+            // A topology has one object for each group of callers.
+            && x.From.AsSpan().SequenceEqual(y.From.AsSpan(), ReferenceEqualityComparer.Instance);
+
+        public int GetHashCode(OpenPort port) => HashCode.Combine(port.Port, port.LastPort, port.Udp, port.From.Length);
+    }
+}

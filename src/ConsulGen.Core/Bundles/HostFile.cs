@@ -1,0 +1,96 @@
+using ConsulGen.Core.Text;
+using ConsulGen.Core.Topologies;
+
+namespace ConsulGen.Core.Bundles;
+
+/// <summary>
+/// A file on a host. The bundle has it below the host's <c>rootfs</c>, and install.sh sets its mode and owner.
+/// </summary>
+/// <param name="Path">The absolute path on the host.</param>
+/// <param name="Mode">Four octal digits.</param>
+public sealed record HostFile(string Path, Content Content, string Mode, string Owner, string Group)
+{
+    /// <summary>A file that belongs to root.</summary>
+    public HostFile(string path, string text, string mode = "0644")
+        : this(path, new Content(text), mode, "root", "root") { }
+
+    /// <summary>
+    /// What Consul or the proxy needs at least after the file has changed. <see cref="RestartHash"/> says whether a
+    /// reload of the agent's configuration is enough.
+    /// </summary>
+    public FileEffect Effect { get; init; }
+
+    /// <summary>The unit beside Consul or the proxy that restarts when the file changes, if there is one.</summary>
+    public ExtraUnit? ExtraUnit { get; init; }
+
+    /// <summary>
+    /// The path, and the lines that affect the running agent. Null unless the file is the agent's unit or supervisor
+    /// program.
+    /// </summary>
+    public string? Directives { get; private init; }
+
+    /// <summary>The hash of <see cref="Directives"/>.</summary>
+    public string? UnitHash { get; private init; }
+
+    /// <summary>The effect of replacing a file. Null stands for a file that doesn't exist.</summary>
+    public static FileEffect FindEffect(HostFile? old, HostFile? next)
+    {
+        if (old == next || (old?.UnitHash is not null && old.UnitHash == next?.UnitHash))
+            return FileEffect.None;
+        return (next ?? old)!.Effect;
+    }
+
+    /// <summary>The unit or supervisor program of an agent. The inventory can replace its template.</summary>
+    internal static HostFile CreateUnit(string path, string text)
+    {
+        // These only name the host, and check for its configuration file before a start.
+        string[] ignored = ["#", ";", "Description=", "AssertFileNotEmpty="];
+        var directives = text.Split('\n', StringSplitOptions.RemoveEmptyEntries)
+            .Where(line => !Array.Exists(ignored, start => line.StartsWith(start, StringComparison.Ordinal)));
+        var lines = string.Join('\n', directives.Prepend(path));
+        return new HostFile(path, text)
+        {
+            Effect = FileEffect.Restart,
+            Directives = lines,
+            UnitHash = new Content(lines).Hash,
+        };
+    }
+}
+
+/// <summary>What Consul or the proxy needs to use a changed file, from least to most.</summary>
+public enum FileEffect
+{
+    None,
+    Reload,
+    Restart,
+}
+
+/// <param name="Name">The name of a systemd unit, with its suffix.</param>
+public sealed record ExtraUnit(string Name, ExtraUnitKind Kind)
+{
+    public static readonly ExtraUnit Sysctl = new("systemd-sysctl.service", ExtraUnitKind.Oneshot);
+    public static readonly ExtraUnit Keepalived = new("keepalived.service", ExtraUnitKind.Dedicated);
+    public static readonly ExtraUnit Dnsmasq = new("dnsmasq.service", ExtraUnitKind.Shared);
+    public static readonly ExtraUnit Unbound = new("unbound.service", ExtraUnitKind.Shared);
+
+    public static ExtraUnit ForFirewall(Host host) =>
+        new(new FirewallUnit(host).Unit + "-firewall.service", ExtraUnitKind.Dedicated);
+
+    /// <summary>The unit that restarts an app when its files change. Null unless the app is an Envoy.</summary>
+    public static ExtraUnit? ForApp(App app, Agent agent) =>
+        app.Preset == AppPreset.Envoy
+            ? new ExtraUnit($"{agent.Install.Unit}-{app.Name}.service", ExtraUnitKind.Dedicated)
+            : null;
+}
+
+public enum ExtraUnitKind
+{
+    /// <summary>It runs only for the bundle's files, and is disabled when they are removed.</summary>
+    Dedicated,
+
+    /// <summary>It has other work too, and restarts when the bundle's files are removed.</summary>
+    Shared,
+
+    /// <summary>It applies its files and ends.</summary>
+    Oneshot,
+}

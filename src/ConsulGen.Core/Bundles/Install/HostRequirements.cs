@@ -1,0 +1,92 @@
+using ConsulGen.Core.Consul;
+using ConsulGen.Core.Topologies;
+
+namespace ConsulGen.Core.Bundles;
+
+/// <summary>The lines of <c>install.conf</c> that say what a machine must provide, and must not override.</summary>
+internal static class HostRequirements
+{
+    public static IEnumerable<(string Name, string? Value)> List(Host host, List<HostFile> files)
+    {
+        var agent = host as Agent;
+        var hasLayout =
+            host is LoadBalancer { IsHaproxy: false }
+            || agent?.Resolver == "unbound"
+            || (agent is { Install.Supervisor: true } && agent.Supervisor["conf_dir"] is null);
+        yield return ("os_family", host.OsFamily ?? (hasLayout ? "debian" : null));
+        foreach (var program in ListPrograms(host, files))
+            yield return ("program", program);
+        foreach (var app in agent?.Apps.Where(app => app.Preset == AppPreset.Envoy) ?? [])
+            yield return ("proxy", $"{ExtraUnit.ForApp(app, agent!)!.Name} {app.Settings.Number("port")}");
+        if (RunsEnvoy(agent) && EnvoyVersions.For(agent!.Version) is { } envoy)
+            yield return ("envoy", $"{envoy.Oldest} {envoy.Newest}");
+        if (host is not LoadBalancer balancer)
+            yield break;
+        // The booleans and types of fedora-selinux/selinux-policy. nginx runs as httpd_t.
+        yield return ("selinux_boolean", balancer.Vip is null ? null : "keepalived_connect_any");
+        yield return ("selinux_boolean", balancer.IsHaproxy ? "haproxy_connect_any" : "httpd_can_network_connect");
+        if (balancer.IsHaproxy)
+            yield break;
+        yield return ("nginx_include", NginxEmitter.IncludeFile(host));
+        foreach (var listener in balancer.Listeners)
+        {
+            yield return ("selinux_port", $"tcp {listener.Port}");
+            yield return ("selinux_port", balancer.AnswersUdp(listener) ? $"udp {listener.Port}" : null);
+        }
+    }
+
+    public static bool RunsEnvoy(Agent? agent) => agent?.Apps.Any(app => app.Preset == AppPreset.Envoy) is true;
+
+    /// <summary>Each program with its package.</summary>
+    private static IEnumerable<string?> ListPrograms(Host host, List<HostFile> files)
+    {
+        var agent = host as Agent;
+        var units = files.Select(f => f.ExtraUnit).OfType<ExtraUnit>().ToHashSet();
+        if (agent is { Install.Supervisor: true })
+            yield return "supervisorctl supervisor";
+        if (agent is not { Install.Systemd: false } || units.Count > 0)
+        {
+            yield return "systemctl systemd";
+            yield return "journalctl systemd";
+        }
+
+        yield return host is LoadBalancer { Software: var proxy } ? $"{proxy} {proxy}" : null;
+        yield return units.Contains(ExtraUnit.Keepalived) ? "keepalived keepalived" : null;
+        yield return units.Contains(ExtraUnit.Dnsmasq) ? "dnsmasq dnsmasq" : null;
+        yield return units.Contains(ExtraUnit.Unbound) ? "unbound unbound" : null;
+        yield return agent?.Resolver == HostTools.Resolved ? "resolvectl systemd-resolved" : null;
+        yield return agent is { Install.Systemd: false, ActiveBackup: not null } ? "crontab cron or cronie" : null;
+        yield return agent?.ActiveBackup is null ? null : "gzip gzip";
+        yield return RunsEnvoy(agent) ? "envoy envoy" : null;
+        yield return host.Firewall?.Tool switch
+        {
+            FirewallTool.Nftables => "nft nftables",
+            FirewallTool.Firewalld => "firewall-cmd firewalld",
+            FirewallTool.Ufw => "ufw ufw",
+            _ => null,
+        };
+    }
+
+    /// <summary>The protections that are on, each with its value. A token has none, because it is secret.</summary>
+    public static IEnumerable<(string Name, string? Value)> ListSecuritySettings(Agent agent)
+    {
+        const string Setting = "security_setting";
+        foreach (var key in (string[])["encrypt_verify_incoming", "encrypt_verify_outgoing"])
+            if (agent.Gossip.HasKey && agent.Config.Flag(key) is not false)
+                yield return (Setting, $"{key} true");
+        foreach (var key in (string[])["verify_incoming", "verify_outgoing", "verify_server_hostname"])
+            if (TlsSettings.Interfaces.Any(side => agent.Tls.Find(side, key) is { IsOn: true }))
+                yield return (Setting, $"{key} true");
+        yield return (Setting, agent.Config.Flag("enable_script_checks") is true ? null : "enable_script_checks false");
+        yield return (Setting, agent.Install.Systemd ? $"User {agent.Install.User}" : null);
+        if (!agent.Acl.IsOn)
+            yield break;
+        yield return (Setting, "acl.enabled true");
+        yield return (Setting, agent.Acl.DeniesByDefault ? "default_policy deny" : null);
+        foreach (var purpose in AclSettings.TokensToCreate.Where(p => agent.Acl.TokenFor(p) is not null))
+        {
+            yield return (Setting, $"tokens.{purpose}");
+            yield return ("configured_token", agent.Acl.PersistsTokens ? purpose : null);
+        }
+    }
+}

@@ -1,0 +1,39 @@
+using ConsulGen.Core.Formats;
+using ConsulGen.Core.Text;
+using ConsulGen.Core.Topologies;
+
+namespace ConsulGen.Core.Bundles;
+
+/// <summary>
+/// A hash of an agent's <see cref="RestartSettings"/>. If it changes, <c>install.sh</c> restarts the agent, and the
+/// plan says so.
+/// </summary>
+public static class RestartHash
+{
+    /// <summary>In lower-case hex.</summary>
+    public static string Compute(Agent agent, Topology topology)
+    {
+        var own = MapValue.Sorted(AlikeAgents.OwnKeys.Select(agent.Config.Find).OfType<Entry>());
+        return new Content(topology.Alike.Share(agent, HashCommonPart).Hash + Describe(agent, own)).Hash;
+    }
+
+    /// <summary>
+    /// Turning TLS, gossip encryption or token replication on or off needs a restart, whatever its keys are. Another
+    /// gossip key needs none, because the keyring is rotated.
+    /// </summary>
+    private static CommonPart HashCommonPart(Agent agent)
+    {
+        var settings = Describe(agent, agent.Config.Without([.. AlikeAgents.OwnKeys, "encrypt"]));
+        var switches = MapValue.InOrder(
+            ("tls", ScalarValue.From(agent.Tls.IsOn)),
+            ("gossip_key", ScalarValue.From(agent.Gossip.HasKey)),
+            ("token_replication", ScalarValue.From(agent.IsServer && agent.Acl.ReplicatesTokens))
+        );
+        return new(new Content(settings + JsonWriter.Write(switches)).Hash);
+    }
+
+    private static string Describe(Agent agent, MapValue config) =>
+        JsonWriter.Write((MapValue)SecretsTemplate.ReplaceSecretsWithNames(RestartSettings.Select(agent, config)));
+
+    private sealed record CommonPart(string Hash);
+}

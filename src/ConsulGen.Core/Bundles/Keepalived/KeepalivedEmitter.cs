@@ -1,0 +1,120 @@
+using System.Net;
+using ConsulGen.Core.Consul;
+using ConsulGen.Core.Formats;
+using ConsulGen.Core.Topologies;
+
+namespace ConsulGen.Core.Bundles;
+
+/// <summary>
+/// Writes the configuration of keepalived, which moves a shared address to the first machine whose proxy reaches an
+/// agent.
+/// </summary>
+internal sealed class KeepalivedEmitter : IHostEmitter
+{
+    /// <summary>Higher than the priority of a machine whose check fails, for any number of machines.</summary>
+    private const int Highest = 200;
+
+    private const int Penalty = 100;
+
+    public IEnumerable<HostFile> Emit(Host host, Topology topology)
+    {
+        if (host is not LoadBalancer { Vip: { Text: var vip } } balancer)
+            return [];
+        var path = topology.Managed.MachineOf(balancer).LoadBalancers.First().ScriptDir + "/consul-vip";
+        var templates = topology.Templates;
+        var model = CreateModel(balancer, topology, path);
+        var script = new VipScriptModel(path, host.Address, VipPassword.FileOf(topology) ?? "", Address.IsIPv4(vip));
+        return
+        [
+            new("/etc/keepalived/keepalived.conf", templates.Render("keepalived.conf", Escapes.Word, model))
+            {
+                ExtraUnit = ExtraUnit.Keepalived,
+            },
+            new(
+                "/etc/systemd/system/keepalived.service.d/consul.conf",
+                templates.Render("keepalived-drop-in.conf", Systemd.Argument, script)
+            ),
+            new(path, templates.Render("keepalived-vip.sh", Shell.Quote, script), "0755"),
+            new("/etc/sysctl.d/60-consul-vip.conf", templates.Render("keepalived-sysctl.conf", Escapes.Word, script))
+            {
+                ExtraUnit = ExtraUnit.Sysctl,
+            },
+        ];
+    }
+
+    private static KeepalivedModel CreateModel(LoadBalancer balancer, Topology topology, string script)
+    {
+        ImmutableArray<LoadBalancer> balancers = [.. topology.Managed.MachineOf(balancer).LoadBalancers];
+        var addresses = balancers.Where(b => b.Vip is not null).GroupBy(b => b.PublicAddress).ToList();
+        var instances =
+            from users in addresses
+            let first = users.First()
+            let sharing = topology.SharingVip(first)
+            select new VrrpInstanceModel(
+                addresses.Count == 1 ? "consul" : "consul_" + users.Key,
+                users.Key,
+                RouterId(users.Key, topology),
+                Highest - Math.Min(sharing.TakeWhile(b => b.MachineId != first.MachineId).Count(), Penalty - 1),
+                first.Address,
+                [.. sharing.Where(b => b.MachineId != first.MachineId).Select(b => b.Address)],
+                [.. users.Select(Check)]
+            );
+        return new KeepalivedModel([.. instances], Penalty, script);
+
+        VrrpCheckModel Check(LoadBalancer one)
+        {
+            // An HTTP listener is best, because it shows whether the agent has a leader.
+            var listener = one.Listeners.Where(l => !l.Backends.IsEmpty).MinBy(l => l.Name.Name == "http" ? 0 : 1);
+            return new VrrpCheckModel(ProxyNames.Prefix(one, balancers), listener?.Name.Name, listener?.Port);
+        }
+    }
+
+    /// <summary>
+    /// 1 to 255: the last byte of the address. keepalived refuses to start if two addresses of a machine have the
+    /// same ID, so the second one gets the next free ID, on all machines that share it. Peers are named, so other
+    /// networks may use the same IDs.
+    /// </summary>
+    private static int RouterId(string vip, Topology topology)
+    {
+        var ids = new Dictionary<string, int>();
+        foreach (var sharing in topology.LoadBalancers.Where(b => b.Vip is not null).GroupBy(b => b.PublicAddress))
+        {
+            var taken = sharing
+                .SelectMany(b => topology.MachineOf(b).LoadBalancers)
+                .Select(b => ids.GetValueOrDefault(b.PublicAddress))
+                .ToHashSet();
+            var id = Math.Max((int)IPAddress.Parse(sharing.Key).GetAddressBytes()[^1], 1);
+            // All 255 and the 0 of addresses without an ID: the machine has too many.
+            while (taken.Contains(id) && taken.Count <= 255)
+                id = (id % 255) + 1;
+            if (sharing.Key == vip)
+                return id;
+            ids[sharing.Key] = id;
+        }
+
+        throw new ArgumentException("no load balancer has this address", nameof(vip));
+    }
+}
+
+/// <param name="Penalty">What a failed check subtracts from the priority.</param>
+internal sealed record KeepalivedModel(List<VrrpInstanceModel> Instances, int Penalty, string Script);
+
+/// <param name="Vip">The shared address.</param>
+/// <param name="Address">This machine's own address.</param>
+/// <param name="Peers">The addresses of the other machines that share it.</param>
+internal sealed record VrrpInstanceModel(
+    string Name,
+    string Vip,
+    int RouterId,
+    int Priority,
+    string Address,
+    List<string> Peers,
+    List<VrrpCheckModel> Checks
+);
+
+/// <param name="Listener">Consul's name of the port to check. Null if no listener has a backend.</param>
+internal sealed record VrrpCheckModel(string Name, string? Listener, int? Port);
+
+/// <param name="PasswordFile">Empty without a password.</param>
+/// <param name="IsIpv4">Whether the shared address is.</param>
+internal sealed record VipScriptModel(string Script, string Address, string PasswordFile, bool IsIpv4);

@@ -1,0 +1,55 @@
+using ConsulGen.Core.Consul;
+using ConsulGen.Core.Formats;
+using ConsulGen.Core.Topologies;
+
+namespace ConsulGen.Core.Bundles;
+
+/// <summary>A listener of a load balancer, in the templates of nginx and haproxy.</summary>
+internal sealed class ListenerModel(LoadBalancer balancer, Listener listener, string prefix)
+{
+    /// <summary>Unique on the machine, such as <c>consul_servers_http</c>.</summary>
+    public string Name => $"{prefix}_{Role}_{Port}";
+
+    /// <summary>Consul's name of the port, such as <c>http</c>.</summary>
+    public string Port => listener.Name.Name;
+
+    /// <summary><c>servers</c> or <c>clients</c>.</summary>
+    public string Role => listener.Role.Key;
+
+    public string Datacenter => balancer.Datacenter;
+
+    /// <summary>The addresses that it listens on, each with its port.</summary>
+    public IEnumerable<string> Addresses => balancer.Addresses.Select(a => Address.WithPort(a, listener.Port));
+
+    public IEnumerable<BackendModel> Backends =>
+        listener.Backends.Select(agent => new BackendModel(agent.Name, Listening.EndpointFromOutside(agent, Port)));
+
+    /// <summary>How long a connection can be idle. It is longer than a blocking query.</summary>
+    public int TimeoutMinutes => listener.TimeoutMinutes;
+
+    /// <summary>Whether haproxy can ask the backends for their leader.</summary>
+    public bool ChecksLeader => Connections.ChecksLeader(balancer, listener);
+
+    /// <summary>Whether the inventory chooses how nginx balances.</summary>
+    public bool HasOwnBalancing => Overrides(upstream: true).Entries.Any(e => NginxDirectives.IsBalancing(e.Key));
+
+    /// <summary>The size of nginx's shared state. A server needs less than a kilobyte (nginx 1.22).</summary>
+    public int ZoneKilobytes => 64 + (2 * listener.Backends.Length);
+
+    /// <summary>For DNS over UDP, where each server is also a backup.</summary>
+    public int UdpZoneKilobytes => 64 + (4 * listener.Backends.Length);
+
+    /// <param name="balancers">All load balancers that share a proxy.</param>
+    public static List<ListenerModel> FromLoadBalancers(ImmutableArray<LoadBalancer> balancers) =>
+        [
+            .. from balancer in balancers
+            from listener in balancer.Listeners
+            select new ListenerModel(balancer, listener, ProxyNames.Prefix(balancer, balancers)),
+        ];
+
+    /// <summary>The inventory's directives for nginx's upstream or server.</summary>
+    public MapValue Overrides(bool upstream) => NginxOverrides.Find(balancer.Nginx, listener.Name, upstream);
+}
+
+/// <param name="Address">With its port.</param>
+internal sealed record BackendModel(string Name, string Address);

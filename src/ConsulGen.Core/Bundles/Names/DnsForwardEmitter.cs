@@ -1,0 +1,54 @@
+using ConsulGen.Core.Consul;
+using ConsulGen.Core.Formats;
+using ConsulGen.Core.Inventories;
+using ConsulGen.Core.Text;
+using ConsulGen.Core.Topologies;
+
+namespace ConsulGen.Core.Bundles;
+
+/// <summary>
+/// Makes the host's resolver send queries for Consul's domains to the agent, and no others. So the agent may use this
+/// resolver as a recursor without a loop.
+/// </summary>
+internal sealed class DnsForwardEmitter : IAgentEmitter
+{
+    /// <summary>
+    /// Names of network interfaces have at most 15 characters, and the other end's name has one more.
+    /// </summary>
+    private const int LongestLink = 14;
+
+    public IEnumerable<HostFile> Emit(Agent agent, TemplateSet templates)
+    {
+        if (agent.DnsForward is not { Text: var resolver } || DnsService.FromAgent(agent) is not { } dns)
+            return [];
+        // A rule reports invalid names.
+        var domains = DnsService.DomainsOf(agent).Where(Address.IsName).ToList();
+        if (domains.Count == 0)
+            return [];
+        var unit = agent.Install.Unit;
+        var service = HostTools.ResolvedService(agent);
+        var link = service.Length <= LongestLink ? service : $"dns-{new Content(service).Hash[..8]}";
+        var model = new DnsForwardModel(unit, domains, dns.Address, dns.Port, link);
+        var (path, template, reader) = resolver switch
+        {
+            HostTools.Resolved => (
+                $"{agent.Install.UnitDir}/{service}.service",
+                "resolved.service",
+                new ExtraUnit($"{service}.service", ExtraUnitKind.Dedicated)
+            ),
+            "dnsmasq" => ($"/etc/dnsmasq.d/{unit}.conf", "dnsmasq.conf", ExtraUnit.Dnsmasq),
+            _ when agent.IsRedHat => ($"/etc/unbound/conf.d/{unit}.conf", "unbound.conf", ExtraUnit.Unbound),
+            _ => ($"/etc/unbound/unbound.conf.d/{unit}.conf", "unbound.conf", ExtraUnit.Unbound),
+        };
+        var text = templates.Render(template, resolver == HostTools.Resolved ? Systemd.Argument : Escapes.Word, model);
+        return [new HostFile(path, text) { ExtraUnit = reader }];
+    }
+}
+
+/// <param name="Unit">The agent's service.</param>
+/// <param name="Address">Where the agent answers DNS queries.</param>
+/// <param name="Link">The name of the network interface for systemd-resolved.</param>
+internal sealed record DnsForwardModel(string Unit, List<string> Domains, string Address, int Port, string Link)
+{
+    public string AddressWithPort => Consul.Address.WithPort(Address, Port);
+}

@@ -1,0 +1,216 @@
+using ConsulGen.Core.Consul;
+using ConsulGen.Core.Formats;
+using ConsulGen.Core.Inventories;
+using ConsulGen.Core.Text;
+using ConsulGen.Core.Topologies;
+
+namespace ConsulGen.Core.Bundles;
+
+/// <summary>
+/// The files of a pool's machines before they boot. All belong to root. A file that needs a name, an address, a secret
+/// or another owner is a template below <see cref="Pool.Directory"/>. <c>consul_pool.py</c> reads the settings.
+/// </summary>
+internal sealed class PoolImage
+{
+    private const string Mirror = "https://releases.hashicorp.com/consul";
+
+    private readonly Agent _agent;
+    private readonly Pool _pool;
+    private readonly Topology _topology;
+    private readonly List<HostFile> _files = [];
+
+    public PoolImage(Agent agent, Topology topology)
+    {
+        _agent = (Agent)BundleBuilder.InlinePlaintextSecrets(agent, topology);
+        _pool = agent.Pool!;
+        _topology = topology;
+        var templates = new List<Value>();
+        foreach (var (file, secrets) in ListFiles())
+        {
+            var isFinal = file is { Owner: "root", Group: "root" } && secrets.IsEmpty;
+            if (isFinal && !_pool.HasStandIns(file.Content.Text))
+            {
+                _files.Add(file);
+                continue;
+            }
+
+            var path = $"{Pool.Directory}/templates{file.Path}";
+            _files.Add(new HostFile(path, file.Content, "0600", "root", "root") { ExtraUnit = file.ExtraUnit });
+            templates.Add(Describe(file.Path, file.Mode, file.Owner, file.Group, secrets));
+        }
+
+        var settings = DescribeSettings(new ListValue([.. templates]));
+        var parts = _files.Select(file => $"{file.Path} {file.Mode} {file.Content.Hash}\n");
+        Hash = new Content(string.Concat(parts) + JsonWriter.Write(settings)).Hash[..12];
+        settings = MapValue.InOrder([("hash", Text(Hash)), .. settings.Entries.Select(e => (e.Key, e.Value))]);
+        _files.Add(new HostFile(Pool.SettingsFile, JsonWriter.Write(settings), "0600"));
+        _files.Sort((a, b) => string.CompareOrdinal(a.Path, b.Path));
+    }
+
+    /// <summary>Of all files and settings: 12 hex digits. Each machine has it in its <c>node_meta</c>.</summary>
+    public string Hash { get; }
+
+    /// <summary>The file in which a machine gives its agent what only that machine knows.</summary>
+    public static string PathOfMachineConfig(Agent agent) => agent.Install.ConfigDir + "/machine.json";
+
+    /// <summary>In ordinal order of paths.</summary>
+    public List<BundleFile> ListBundleFiles()
+    {
+        var userData = WriteCloudInit();
+        return
+        [
+            new($"{_agent.BundlePath}/cloud-init.yml", userData),
+            new($"{_agent.BundlePath}/install.conf", new Content(InstallConf.CreateForPool(_agent, _topology, _files))),
+            new($"{_agent.BundlePath}/pool.json", JsonWriter.Write(DescribeForTerraform(userData))),
+            .. _files.Select(file => new BundleFile($"{_agent.BundlePath}/rootfs{file.Path}", file.Content)),
+        ];
+    }
+
+    /// <summary>docs/pools.md promises these keys.</summary>
+    private MapValue DescribeForTerraform(string userData)
+    {
+        var ports =
+            from port in Connections.ForTopology(_topology).OpenPortsOf(_agent)
+            from callers in port.From
+            from protocol in (string[])(port.Udp ? ["tcp", "udp"] : ["tcp"])
+            select MapValue.InOrder(
+                ("name", Text(port.Name)),
+                ("protocol", Text(protocol)),
+                ("from_port", port.Port),
+                ("to_port", port.LastPort),
+                ("peer", Text(callers.Id)),
+                ("networks", ListValue.From(callers.IsAnyone ? ["0.0.0.0/0"] : callers.Networks.Select(AddMask)))
+            );
+        return MapValue.InOrder(
+            ("name", Text(_pool.Name)),
+            ("datacenter", Text(_agent.Datacenter)),
+            ("consul_version", Text(_agent.Version.ToString())),
+            ("hash", Text(Hash)),
+            ("ports", new ListValue([.. ports])),
+            ("user_data", Text(userData))
+        );
+
+        static string AddMask(string network)
+        {
+            if (network.Contains('/', StringComparison.Ordinal))
+                return network;
+            if (Network.IsIPv4(network))
+                return network + "/32";
+            return network + "/128";
+        }
+    }
+
+    /// <summary>Each file with the names of its secrets, by the text that stands for them.</summary>
+    private IEnumerable<(HostFile File, MapValue Secrets)> ListFiles()
+    {
+        var apps = AppFile
+            .ListFor(_agent, _topology)
+            .Where(f => f.File.Content.Text.Contains(App.TokenMark, StringComparison.Ordinal))
+            .ToDictionary(f => f.File.Path, f => MapValue.InOrder((App.TokenMark, Text(f.App.SecretName))));
+        foreach (var file in BundleBuilder.PlacedFiles(_agent, _topology))
+            yield return (file, apps.GetValueOrDefault(file.Path) ?? MapValue.Empty);
+        if (SecretsTemplate.For(_agent, _topology) is { Content: { } content, Names: var names })
+            yield return (
+                new HostFile($"{_agent.Install.ConfigDir}/secrets.json", content, "0640", "root", _agent.Install.Group),
+                MapValue.InOrder(names.Select(name => ($"@{name}@", (Value)Text(name))))
+            );
+    }
+
+    private MapValue DescribeSettings(ListValue templates)
+    {
+        var install = _agent.Install;
+        var source = _pool.Source;
+        var secrets = new PoolSecrets(_agent, _topology);
+        var api = HttpApi.FromAgent(_agent);
+        var token = _agent.Acl.TokenFor("agent") ?? _agent.Acl.DefaultToken;
+        var tokenSecret = secrets.ManagementToken is null ? (token as SecretValue)?.Name : Pool.ManagementSecret;
+        var directories =
+            from directory in AgentPaths.Directories(_agent)
+            where directory.Mode.Length > 0
+            select Describe(directory.Path, directory.Mode, directory.Owner, directory.Group);
+        var pathsOfSecrets =
+            from name in SecretsTemplate.For(_agent, _topology).Names
+            where _agent.Secrets[name].Source == SecretSource.File
+            select (name, (Value)Text(_agent.Secrets[name].Text));
+        return MapValue.InOrder(
+            ("pool", Text(secrets.Id)),
+            ("prefix", Text(_pool.Prefix)),
+            ("stand_ins", MapValue.InOrder(("name", Text(_pool.NodeName)), ("address", Text(Pool.Address)))),
+            ("values_command", source["values_command"] ?? new ListValue([])),
+            ("values", MapValue.InOrder(_pool.ValueNames.Select(name => (name, (Value)Text(_pool.StandInFor(name)))))),
+            ("networks", ListValue.From(_pool.Networks.Where(Network.IsIPv4))),
+            ("servers", _agent.IsServer ? _pool.Size : 0),
+            ("unit", Text(install.Unit)),
+            ("leave_signal", Text(_agent.IsServer ? null : StopBehavior.FindLeaveSignal(_agent))),
+            ("firewall_unit", Text(_agent.Firewall is null ? null : ExtraUnit.ForFirewall(_agent).Name)),
+            ("user", Text(install.User)),
+            ("group", Text(install.Group)),
+            ("binary", Text(install.Binary)),
+            ("version", Text(install.Version.ToString())),
+            ("mirror", Text(install.Method == "download" ? source.Text("mirror") ?? Mirror : null)),
+            ("sha256", install.Source.Map("sha256")),
+            ("machine_config", Text(PathOfMachineConfig(_agent))),
+            ("data_dir", Text(_agent.DataDirectory)),
+            ("directories", new ListValue([.. directories])),
+            ("templates", templates),
+            ("needs_secrets", !secrets.IsEmpty),
+            ("secrets_command", source["secrets_command"] ?? new ListValue([])),
+            ("secrets_file", Text(source.Text("secrets_file") ?? Pool.Directory + "/secrets.json")),
+            ("secret_files", new ListValue([.. ListSecretFiles()])),
+            ("secret_paths", MapValue.InOrder(pathsOfSecrets)),
+            ("token_secret", Text(tokenSecret)),
+            ("token", Text((token as ScalarValue)?.Text)),
+            ("api", Text(api?.Address)),
+            ("api_ca", Text(api?.Ca)),
+            ("api_client", ListValue.From(api?.Client is var (certificate, key) ? [certificate, key] : [])),
+            ("services", ListValue.From(_agent.ListedServiceNames.Where(name => !_pool.HasStandIns(name))))
+        );
+    }
+
+    private IEnumerable<Value> ListSecretFiles() =>
+        from copy in _topology.RequiredSecrets.For(_agent)
+        where copy.Path is not null
+        let access = AgentPaths.AccessOfSecret(_agent, copy.Path!)
+        select Describe(copy.Path!, access.Mode, "root", access.Group);
+
+    /// <summary>
+    /// By default, a part of the user data replaces the lists of earlier parts. <c>runcmd</c> of all parts becomes one
+    /// shell script, so it must not change the shell's options (tried with cloud-init 22.4.2).
+    /// </summary>
+    private string WriteCloudInit()
+    {
+        var units = _files.Select(f => f.ExtraUnit).OfType<ExtraUnit>().Select(unit => unit.Name).Distinct().ToList();
+        string?[] packages =
+        [
+            _agent.Firewall?.Tool.ToString().ToLowerInvariant(),
+            _agent.Resolver == HostTools.Resolved ? null : _agent.Resolver,
+        ];
+        var files = _files.Select(file =>
+            MapValue.InOrder(
+                ("path", Text(file.Path)),
+                ("permissions", Text(file.Mode)),
+                ("content", Text(file.Content.Text))
+            )
+        );
+        List<(string, Value)> document =
+        [
+            ("merge_how", Text("list(append)+dict(no_replace,recurse_list)+str()")),
+            ("write_files", new ListValue([.. files])),
+        ];
+        if (packages.OfType<string>().Any())
+            document.Add(("packages", ListValue.From(packages.OfType<string>())));
+        var enable = Shell.Line(["systemctl", "enable", "--quiet", .. units]);
+        var start = Shell.Line(["systemctl", "restart", "--no-block", .. units]);
+        document.Add(("runcmd", ListValue.From([$"{enable} && {start}"])));
+        return "#cloud-config\n" + YamlWriter.Write(MapValue.InOrder(document), GeneratedComment.Text);
+    }
+
+    private static MapValue Describe(string path, string mode, string user, string group, MapValue? secrets = null) =>
+        MapValue.InOrder(
+            ("path", Text(path)),
+            ("access", Text($"{mode} {user} {group}")),
+            ("secrets", secrets ?? MapValue.Empty)
+        );
+
+    private static ScalarValue Text(string? text) => ScalarValue.From(text ?? "");
+}

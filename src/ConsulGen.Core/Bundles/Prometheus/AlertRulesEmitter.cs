@@ -1,0 +1,81 @@
+using ConsulGen.Core.Formats;
+using ConsulGen.Core.Inventories;
+using ConsulGen.Core.Text;
+using ConsulGen.Core.Topologies;
+
+namespace ConsulGen.Core.Bundles;
+
+/// <summary>Writes alerts about the cluster, a runbook, and tests for promtool.</summary>
+internal sealed class AlertRulesEmitter : ITopologyEmitter
+{
+    private const string Template = "alerts.yml";
+
+    public IEnumerable<BundleFile> Emit(Topology topology)
+    {
+        if (topology.Monitoring is not { Alerts: true })
+            yield break;
+        var templates = topology.Templates;
+        var model = new AlertsModel(topology);
+        var rules = templates.Render(Template, Escapes.Yaml, model);
+        yield return new BundleFile("prometheus/rules/consul.rules.yml", rules);
+
+        var alerts = ReadAlerts(rules, templates);
+        var runbook = new RunbookModel(alerts, model.Backups.Count > 0, !topology.AreSeparate);
+        yield return new BundleFile(
+            "prometheus/rules/README.md",
+            templates.Render("alerts.md", Escapes.Markdown, runbook)
+        );
+        // The tests' series fit only our own expressions.
+        if (!templates.IsReplaced(Template))
+            yield return new BundleFile(
+                "prometheus/rules/consul.rules.test.yml",
+                AlertTestFile.Write(alerts, model, topology)
+            );
+    }
+
+    private static List<Alert> ReadAlerts(string rules, TemplateSet templates)
+    {
+        var findings = new FindingBag();
+        var root = YamlReader.Read(new SourceText(Template, rules), findings);
+        if (findings.Findings is [var first, ..])
+            templates.Reject(Template, $"Line {first.Span.Line} of the result isn't valid YAML. {first.Message}");
+        return
+        [
+            .. from @group in Items(root?["groups"])
+            from rule in Items(@group["rules"])
+            where rule["alert"] is not null
+            let annotations = rule["annotations"]
+            select new Alert(
+                Text(rule, "alert"),
+                Text(rule, "expr"),
+                Text(rule, "for") is { Length: > 0 } duration ? duration : "0s",
+                Text(rule["labels"], "severity"),
+                Text(annotations, "summary"),
+                Text(annotations, "description"),
+                Text(annotations, "runbook_url")
+            ),
+        ];
+
+        static IEnumerable<YamlMapping> Items(YamlNode? list) =>
+            (list as YamlSequence)?.Items.OfType<YamlMapping>() ?? [];
+
+        static string Text(YamlNode? map, string key) => ((map as YamlMapping)?[key] as YamlScalar)?.Text ?? "";
+    }
+}
+
+internal sealed record RunbookModel(List<Alert> Alerts, bool HasBackups, bool IsFederated);
+
+/// <param name="Duration">How long the expression must be true before the alert fires.</param>
+internal sealed record Alert(
+    string Name,
+    string Expression,
+    string Duration,
+    string Severity,
+    string Summary,
+    string Description,
+    string RunbookUrl
+)
+{
+    /// <summary>The description without the datacenter's label, which only Prometheus can fill in.</summary>
+    public string Advice => Description.Replace("{{ $labels.datacenter }}", "its datacenter", StringComparison.Ordinal);
+}

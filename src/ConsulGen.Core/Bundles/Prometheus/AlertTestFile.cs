@@ -1,0 +1,123 @@
+using ConsulGen.Core.Formats;
+using ConsulGen.Core.Topologies;
+
+namespace ConsulGen.Core.Bundles;
+
+/// <summary>Writes a test for promtool in which each built-in alert fires within ten minutes.</summary>
+internal static class AlertTestFile
+{
+    public static string Write(List<Alert> alerts, AlertsModel model, Topology topology) =>
+        YamlWriter.Write(
+            MapValue.InOrder(
+                ("rule_files", ListValue.From(["consul.rules.yml"])),
+                ("evaluation_interval", "15s"),
+                ("tests", new ListValue([.. alerts.Select(alert => Test(alert, Cause(alert.Name, model, topology)))]))
+            ),
+            GeneratedComment.Text + "\nRun: promtool test rules consul.rules.test.yml"
+        );
+
+    private static AlertCause Cause(string alert, AlertsModel model, Topology topology)
+    {
+        const string Server = ", role=\"server\"";
+        const string Quantile = ", quantile=\"0.99\"";
+        var leader = LeaderMetric.ForTopology(topology);
+        var dc = alert switch
+        {
+            "ConsulNoFailureTolerance" => model.TolerantDatacenters[0],
+            "ConsulBackupLate" => model.Backups[0].Datacenter,
+            _ => topology.Datacenters.First(d => !d.Servers.IsEmpty).Name,
+        };
+        (string, string)[] datacenter = [("datacenter", dc)];
+        (string, string)[] node = [("job", PrometheusEmitter.AgentJob), ("node", "n1"), ("role", "server")];
+        return alert switch
+        {
+            "ConsulAgentDown" => new([(Up("n1"), "0x60")], [.. datacenter, ("instance", "n1:8500"), .. node]),
+            "ConsulScrapeJobMissing" => new(model.JobSeries.Skip(1).Select(s => (s, "1x60")), model.JobLabels[0]),
+            "ConsulNoLeader" => new([(Up("n1"), "1x60"), (Up("n2"), "1x60")], datacenter),
+            "ConsulLeaderFlaps" => new(leader.Flapping(dc), datacenter),
+            "ConsulUnhealthy" => OnLeader("consul_autopilot_healthy"),
+            "ConsulNoFailureTolerance" => OnLeader("consul_autopilot_failure_tolerance"),
+            "ConsulCertificateExpires" => new(
+                [(Series("consul_agent_tls_cert_expiry", Server), "3600x60")],
+                [.. datacenter, .. node]
+            ),
+            "ConsulMeshRootExpires" => new(
+                [(Series("consul_mesh_active_root_ca_expiry", Server), "3600x60")],
+                datacenter
+            ),
+            "ConsulPeeringDown" => new(
+                [
+                    .. model.Peers.Skip(1).Select(peer => (PeerSeries(peer), "0x60")),
+                    (Series("consul_grpc_server_streams", ", server_type=\"external\""), "0x2"),
+                    leader.LeaderSeries(dc, "n1"),
+                ],
+                datacenter
+            ),
+            "ConsulBackupLate" => new(model.Backups.Select(LastBackup), datacenter),
+            "ConsulSlowLeaderContact" => new(
+                [(Series("consul_raft_leader_lastContact", Quantile), "400x60")],
+                datacenter
+            ),
+            "ConsulSlowCommit" => new([(Series("consul_raft_commitTime", Quantile), "200x60")], datacenter),
+            _ => throw new InvalidOperationException($"add series that raise the alert {alert}"),
+        };
+
+        string Series(string metric, string labels = "") =>
+            $"{metric}{{datacenter=\"{dc}\", {AlertsModel.Job}, node=\"n1\"{labels}}}";
+
+        string PeerSeries(string peer) => Series("consul_peering_exported_services", $", peer_name=\"{peer}\"");
+
+        string Up(string name) =>
+            $"up{{datacenter=\"{dc}\", instance=\"{name}:8500\", {AlertsModel.Job}, node=\"{name}\"{Server}}}";
+
+        AlertCause OnLeader(string metric) =>
+            new([(Series(metric), "0x60"), leader.LeaderSeries(dc, "n1")], datacenter);
+
+        (string, string) LastBackup(BackupAgeModel backup) =>
+            (
+                $"consul_backup_last_success_timestamp_seconds{{datacenter=\"{backup.Datacenter}\", node=\"n1\"}}",
+                backup.Datacenter == dc ? $"-{backup.MaxSeconds}x60" : "0+15x60"
+            );
+    }
+
+    private static MapValue Test(Alert alert, AlertCause cause)
+    {
+        var expected = MapValue.InOrder(
+            ("exp_labels", Texts([.. cause.Labels, ("severity", alert.Severity)])),
+            (
+                "exp_annotations",
+                Texts(
+                    ("summary", Expand(alert.Summary)),
+                    ("description", Expand(alert.Description)),
+                    ("runbook_url", alert.RunbookUrl)
+                )
+            )
+        );
+        var test = MapValue.InOrder(
+            ("eval_time", "10m"),
+            ("alertname", alert.Name),
+            ("exp_alerts", new ListValue([expected]))
+        );
+        var series = cause.Series.DistinctBy(s => s.Name).Select(s => Texts(("series", s.Name), ("values", s.Values)));
+        return MapValue.InOrder(
+            ("name", alert.Name),
+            ("interval", "15s"),
+            ("input_series", new ListValue([.. series])),
+            ("alert_rule_test", new ListValue([test]))
+        );
+
+        string Expand(string text) =>
+            cause.Labels.Aggregate(text, (filled, label) =>
+                filled.Replace($"{{{{ $labels.{label.Name} }}}}", label.Value, StringComparison.Ordinal)
+            );
+    }
+
+    private static MapValue Texts(params (string Key, string Text)[] entries) =>
+        MapValue.InOrder(entries.Select(e => (e.Key, (Value)ScalarValue.From(e.Text))));
+
+    /// <summary>The series that raise an alert, and its labels except the severity.</summary>
+    private sealed record AlertCause(
+        IEnumerable<(string Name, string Values)> Series,
+        (string Name, string Value)[] Labels
+    );
+}

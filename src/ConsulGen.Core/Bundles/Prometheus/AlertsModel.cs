@@ -1,0 +1,106 @@
+using ConsulGen.Core.Consul;
+using ConsulGen.Core.Formats;
+using ConsulGen.Core.Topologies;
+
+namespace ConsulGen.Core.Bundles;
+
+/// <summary>What the alerts depend on. The expressions differ between Consul releases.</summary>
+/// <remarks>Only the leader's autopilot metrics are right. Other servers report nothing, 0, NaN or an old value,
+/// depending on the release.</remarks>
+internal sealed class AlertsModel(Topology topology)
+{
+    public const string Job = $"job=\"{PrometheusEmitter.AgentJob}\"";
+
+    private readonly LeaderMetric _leader = LeaderMetric.ForTopology(topology);
+
+    /// <summary>Prometheus' own placeholders, whose braces Liquid would take for its own.</summary>
+    public AlertLabelsModel Labels { get; } =
+        new("{{ $labels.datacenter }}", "{{ $labels.node }}", "{{ $labels.job }}");
+
+    public bool HasServers => topology.Agents.Any(a => a.IsServer);
+
+    /// <summary>An expression with a series only for the leader.</summary>
+    public string Leader => _leader.Expression;
+
+    /// <summary>An expression for frequent elections. Null if no datacenter has several voters.</summary>
+    public string? LeaderFlaps => topology.Datacenters.Any(d => Voters.QuorumOf(d).Voters > 1) ? _leader.Flaps : null;
+
+    public bool HasAutopilotState =>
+        topology.Agents.Where(a => a.IsServer).All(a => a.Version.Has(Feature.AutopilotStateCommand));
+
+    public bool HasRaftMetrics => !RaftMetrics.AreMissing(topology);
+
+    /// <summary>The datacenters that survive the failure of a server.</summary>
+    public List<string> TolerantDatacenters =>
+        [.. topology.Datacenters.Where(d => Voters.QuorumOf(d).Tolerance > 0).Select(d => d.Name)];
+
+    /// <summary>See <see cref="Feature.ExpiryMetrics"/>.</summary>
+    public bool HasCertificates => topology.Agents.Any(HasOwnCertificate);
+
+    /// <summary>False if servers renew the certificates of some clients, which they do every three days.</summary>
+    public bool HasClientCertificates =>
+        topology.Agents.Any(a => !a.IsServer && HasOwnCertificate(a))
+        && !topology.Agents.Any(a => !a.IsServer && !HasOwnCertificate(a) && a.Tls.IsOn);
+
+    public bool HasMeshRoot =>
+        topology.Agents.Any(a => a.IsServer && a.Mesh.IsOn && a.Version.Has(Feature.ExpiryMetrics));
+
+    /// <summary>The datacenters that are peered with each other, in ordinal order. Later ones dial.</summary>
+    public List<string> Peers => [.. PeeringSide.Find(topology).Select(p => p.Local.Name).Distinct()];
+
+    public List<BackupAgeModel> Backups =>
+        [
+            .. from datacenter in topology.Datacenters
+            let backups = datacenter.Servers.Select(s => s.ActiveBackup).OfType<Backup>().ToList()
+            where backups.Count > 0
+            select new BackupAgeModel(datacenter.Name, backups.Max(b => b.MaxAgeSeconds)),
+        ];
+
+    /// <summary>For each scrape job that certainly has targets, the selector of one of its series.</summary>
+    public List<string> JobSeries => JobLabels.ConvertAll(labels => Selector(labels));
+
+    /// <summary>The labels of <see cref="JobSeries"/>.</summary>
+    internal List<(string Name, string Value)[]> JobLabels => field ??= [.. SeriesOf(topology, topology.Monitoring!)];
+
+    private static bool HasOwnCertificate(Agent agent) =>
+        agent.Version.Has(Feature.ExpiryMetrics) && agent.Tls.HasCertificate(TlsSettings.Rpc);
+
+    /// <summary>The labels of a series that exists as long as Prometheus runs the job.</summary>
+    private static IEnumerable<(string Name, string Value)[]> SeriesOf(Topology topology, Monitoring monitoring)
+    {
+        // All jobs for agents share a label, so use the first target of each.
+        var agentJobs = PrometheusEmitter.AgentJobs(topology, monitoring).ToList();
+        foreach (var job in agentJobs)
+            yield return agentJobs.Count == 1
+                ? [("job", PrometheusEmitter.AgentJob)]
+                : [("instance", FirstTarget(job)), ("job", PrometheusEmitter.AgentJob)];
+        if (agentJobs.Count == 0 && monitoring.ScrapeAgents && topology.Pools.Any())
+            yield return [("job", PrometheusEmitter.AgentJob)];
+        foreach (var job in ProbeJobs.Create(topology, monitoring).OfType<MapValue>())
+            yield return [("job", job.Text("job_name") ?? "")];
+        // Other programs can register the services of these jobs, so there may be none yet.
+        foreach (var job in monitoring.Jobs)
+            if (topology.Agents.Any(a => a.Services.Any(s => DefinitionKeys.HasTag(s.Definition, job.Tag))))
+                yield return [("job", job.Name)];
+    }
+
+    private static string FirstTarget(Value job) =>
+        ((job as MapValue)?["static_configs"] as ListValue)?.Items[0] is MapValue group
+        && group["targets"] is ListValue { Items: [ScalarValue target, ..] }
+            ? target.Text
+            : "";
+
+    private static string Selector(IEnumerable<(string Name, string Value)> labels) =>
+        $"up{{{string.Join(", ", labels.Select(l => $"{l.Name}=\"{Escape(l.Value)}\""))}}}";
+
+    /// <summary>PromQL uses Go's escape sequences. Users choose the names of jobs.</summary>
+    private static string Escape(string value) =>
+        value
+            .Replace("\\", "\\\\", StringComparison.Ordinal)
+            .Replace("\"", "\\\"", StringComparison.Ordinal)
+            .Replace("\n", "\\n", StringComparison.Ordinal);
+}
+
+internal sealed record AlertLabelsModel(string Datacenter, string Node, string Job);
+
+internal sealed record BackupAgeModel(string Datacenter, int MaxSeconds);

@@ -1,0 +1,263 @@
+using ConsulGen.Core.Consul;
+using ConsulGen.Core.Topologies;
+
+namespace ConsulGen.Core.Bundles;
+
+/// <summary>
+/// The panels for a topology, with metrics that its releases have. Queries contain no text of the inventory.
+/// </summary>
+internal sealed class Panels(Topology topology)
+{
+    /// <summary>The agents of the datacenters that are selected in the dashboard.</summary>
+    private const string Agents = $"{AlertsModel.Job}, datacenter=~\"$datacenter\"";
+
+    private const string Interval = "[$__rate_interval]";
+
+    private readonly string _leader = LeaderMetric.ForTopology(topology).Expression;
+
+    public IEnumerable<PanelRow> Rows()
+    {
+        yield return new PanelRow("Quorum", [.. Quorum()]);
+        if (!RaftMetrics.AreMissing(topology))
+            yield return new PanelRow("Raft", [.. Raft()]);
+        if (!RaftMetrics.AreMissing(topology))
+            yield return new PanelRow("Gossip", [.. Gossip()]);
+        yield return new PanelRow("API", [.. Api()]);
+        yield return new PanelRow("Services", [.. Services()]);
+        yield return new PanelRow("Agents", [.. Processes()]);
+    }
+
+    private IEnumerable<Panel> Quorum()
+    {
+        yield return Number(
+            "Leader",
+            "The current leader. Without a leader, writes and consistent reads fail.",
+            $"{_leader} and on (datacenter, node) up{{{Agents}}}",
+            "{{node}}"
+        );
+        yield return Number(
+            "Failure tolerance",
+            "How many more servers can fail without an outage, according to autopilot.",
+            $"min by (datacenter) (consul_autopilot_failure_tolerance{{{Agents}}} and on (datacenter, node) {_leader})"
+        ) with
+        {
+            HealthyThreshold = 1,
+        };
+        yield return Number(
+            "Healthy",
+            "1 if autopilot reports that all servers are healthy.",
+            $"min by (datacenter) (consul_autopilot_healthy{{{Agents}}} and on (datacenter, node) {_leader})"
+        ) with
+        {
+            HealthyThreshold = 1,
+        };
+        yield return Number(
+            "Servers",
+            "Agents that Prometheus can reach.",
+            $"sum by (datacenter) (up{{{Agents}, role=\"server\"}})"
+        );
+        yield return Number(
+            "Clients",
+            "Agents that Prometheus can reach.",
+            $"sum by (datacenter) (up{{{Agents}, role=\"client\"}})"
+        );
+    }
+
+    private static IEnumerable<Panel> Raft()
+    {
+        yield return Line(
+            "Writes",
+            "reqps",
+            "Raft transactions that the leader replicates to the other servers.",
+            Rate("consul_raft_apply", "datacenter")
+        );
+        yield return Line(
+            "Commit time",
+            "ms",
+            "99th percentile of the time to commit a write. If it rises, check the disks.",
+            Highest("consul_raft_commitTime")
+        );
+        yield return Line(
+            "Contact with the leader",
+            "ms",
+            "99th percentile of the time since the leader contacted its followers. Above 200 ms, check load and "
+                + "network; elections start at 1 s.",
+            Highest("consul_raft_leader_lastContact")
+        );
+        yield return Line(
+            "Elections",
+            "short",
+            "Elections that servers started. If no server restarted, check load and network.",
+            $"sum by (datacenter) (increase(consul_raft_state_candidate{{{Agents}}}{Interval}))"
+        );
+    }
+
+    private static IEnumerable<Panel> Gossip()
+    {
+        yield return Line(
+            "Failed members",
+            "short",
+            "Failures that agents detect. Every agent counts the same failed member.",
+            $"sum by (datacenter) (increase(consul_serf_member_failed{{{Agents}}}{Interval}))"
+        );
+        yield return Line(
+            "Flapping members",
+            "short",
+            "Members that fail and soon recover. Check for overloaded hosts and packet loss.",
+            $"sum by (datacenter) (increase(consul_serf_member_flap{{{Agents}}}{Interval}))"
+        );
+        yield return Line(
+            "Suspected members",
+            "cps",
+            "Gossip probes without an answer. A few are normal in large datacenters.",
+            Rate("consul_memberlist_msg_suspect", "datacenter")
+        );
+    }
+
+    private IEnumerable<Panel> Api()
+    {
+        // During an upgrade, agents report both.
+        var byPath = topology.Agents.Any(CountsUsage);
+        var byName = topology.Agents.Any(a => !CountsUsage(a));
+        var requests = new List<Query>();
+        var times = new List<Query>();
+        if (byPath)
+        {
+            requests.Add(new Query(Rate("consul_api_http_count", "method, path"), "{{method}} {{path}}"));
+            times.Add(
+                new Query(
+                    $"max by (method, path) (consul_api_http{{{Agents}, quantile=\"0.99\"}})",
+                    "{{method}} {{path}}"
+                )
+            );
+        }
+
+        if (byName)
+        {
+            // Prometheus rejects a rate over several metric names, because the results would have the same labels. So
+            // they are added up first.
+            requests.Add(
+                new Query(
+                    "sum by (datacenter) (rate(sum by (datacenter, instance) ({__name__=~\"consul_http_.+_count\", "
+                        + $"{Agents}}})[$__rate_interval:]))",
+                    "{{datacenter}}"
+                )
+            );
+            times.Add(
+                new Query(
+                    $"max by (datacenter) ({{__name__=~\"consul_http_.+\", {Agents}, quantile=\"0.99\"}})",
+                    "{{datacenter}}"
+                )
+            );
+        }
+
+        yield return new Panel("HTTP requests", "reqps", "Requests to all agents.", [.. requests]);
+        yield return new Panel(
+            "HTTP latency",
+            "ms",
+            "99th percentile. It includes the time that blocking queries wait.",
+            [.. times]
+        );
+        yield return new Panel(
+            "RPC requests",
+            "reqps",
+            "Requests from clients to servers: all, failed, and rejected by limits.rpc_rate.",
+            new Query(Rate("consul_client_rpc", "datacenter"), "{{datacenter}}"),
+            new Query(Rate("consul_client_rpc_failed", "datacenter"), "{{datacenter}} failed"),
+            new Query(Rate("consul_client_rpc_exceeded", "datacenter"), "{{datacenter}} held back")
+        );
+        yield return Line(
+            "DNS queries",
+            "reqps",
+            "Queries for names in Consul's domain.",
+            Rate("consul_dns_domain_query_count", "datacenter")
+        );
+    }
+
+    private IEnumerable<Panel> Services()
+    {
+        if (topology.Agents.Any(a => a.IsServer && CountsUsage(a)))
+            yield return new Panel(
+                "Catalog",
+                "short",
+                "Registered nodes and services.",
+                new Query(UsageQuery("nodes"), "{{datacenter}} nodes"),
+                new Query(UsageQuery("services"), "{{datacenter}} services"),
+                new Query(UsageQuery("service_instances"), "{{datacenter}} instances")
+            );
+        yield return new Panel(
+            "Healthy service instances",
+            "short",
+            "Instances that Prometheus or its blackbox exporter can reach.",
+            new Query(
+                // For a probed service, `up` only says that the blackbox exporter answers.
+                "sum by (job, service) (probe_success{service!=\"\", datacenter=~\"$datacenter\"} or "
+                    + $"up{{job!=\"{PrometheusEmitter.AgentJob}\", service!=\"\", datacenter=~\"$datacenter\"}})",
+                "{{service}} ({{job}})"
+            )
+        );
+    }
+
+    private static IEnumerable<Panel> Processes()
+    {
+        yield return new Panel(
+            "Memory",
+            "bytes",
+            "The ten agents that use the most memory.",
+            new Query($"topk(10, process_resident_memory_bytes{{{Agents}}})", "{{node}}")
+        );
+        yield return new Panel(
+            "Open files",
+            "percentunit",
+            "The ten agents that are closest to their limit. At the limit, an agent refuses connections.",
+            new Query($"topk(10, process_open_fds{{{Agents}}} / process_max_fds{{{Agents}}})", "{{node}}")
+        );
+        yield return new Panel(
+            "CPU",
+            "percentunit",
+            "CPU cores that the ten busiest agents use.",
+            new Query($"topk(10, rate(process_cpu_seconds_total{{{Agents}}}{Interval}))", "{{node}}")
+        );
+    }
+
+    private static bool CountsUsage(Agent agent) => agent.Version.Has(Feature.MetricsOfUsage);
+
+    private static Panel Number(
+        string title,
+        string description,
+        string expression,
+        string legend = "{{datacenter}}"
+    ) => new(title, "short", description, new Query(expression, legend)) { IsNumber = true };
+
+    private static Panel Line(string title, string unit, string description, string expression) =>
+        new(title, unit, description, new Query(expression, "{{datacenter}}"));
+
+    private static string Rate(string counter, string labels) =>
+        $"sum by ({labels}) (rate({counter}{{{Agents}}}{Interval}))";
+
+    private static string Highest(string summary) => $"max by (datacenter) ({summary}{{{Agents}, quantile=\"0.99\"}})";
+
+    /// <summary>Up to 1.18, the metric's name repeats its first word. Each server counts everything.</summary>
+    private static string UsageQuery(string things) =>
+        $"max by (datacenter) ({{__name__=~\"consul_(consul_)?state_{things}\", {Agents}}})";
+}
+
+/// <summary>A panel of the dashboard.</summary>
+/// <param name="Unit">Grafana's name of the unit, such as <c>short</c>, <c>ms</c>, <c>reqps</c> or
+/// <c>bytes</c>.</param>
+/// <param name="Description">What it shows, and what to do about it.</param>
+internal sealed record Panel(string Title, string Unit, string Description, params ImmutableArray<Query> Queries)
+{
+    /// <summary>Whether it shows the current number instead of a graph.</summary>
+    public bool IsNumber { get; init; }
+
+    /// <summary>The lowest good value of a number. Null if all are good.</summary>
+    public int? HealthyThreshold { get; init; }
+}
+
+/// <param name="Expression">PromQL with Grafana's variables.</param>
+/// <param name="Legend">Can contain labels in double braces. <c>__auto</c> is Grafana's default.</param>
+public sealed record Query(string Expression, string Legend);
+
+/// <summary>Panels under one heading.</summary>
+internal sealed record PanelRow(string Title, ImmutableArray<Panel> Panels);

@@ -1,0 +1,455 @@
+using ConsulGen.Core.Consul;
+using ConsulGen.Core.Formats;
+using ConsulGen.Core.Text;
+using ConsulGen.Core.Topologies;
+
+namespace ConsulGen.Core.Bundles;
+
+/// <summary>
+/// Writes the configuration of Prometheus: jobs for agents, and for services that it finds in Consul by tag.
+/// </summary>
+public sealed class PrometheusEmitter : ITopologyEmitter
+{
+    /// <summary>The job for agents, which alert rules refer to.</summary>
+    public const string AgentJob = "consul";
+
+    private static readonly string[] CredentialKeys = ["ca_file", "cert_file", "credentials_file", "key_file"];
+
+    public IEnumerable<BundleFile> Emit(Topology topology)
+    {
+        if (topology.Monitoring is not { } monitoring)
+            yield break;
+        var interval = ScalarValue.From(monitoring.ScrapeInterval ?? "15s");
+        var document = new List<(string, Value)>
+        {
+            ("global", MapValue.InOrder(("scrape_interval", interval), ("evaluation_interval", interval))),
+        };
+        if (monitoring.Alerts)
+            document.Add(("rule_files", ListValue.From(["rules/consul.rules.yml"])));
+        (string, Value) jobs = ("scrape_configs", CreateJobs(topology, monitoring));
+        document.Add(jobs);
+        yield return new BundleFile(
+            "prometheus/prometheus.yml",
+            new Content(YamlWriter.Write(MapValue.InOrder(document), GeneratedComment.Text))
+        );
+        yield return new BundleFile(
+            "prometheus/consul.scrape.yml",
+            new Content(
+                YamlWriter.Write(
+                    MapValue.InOrder(jobs),
+                    GeneratedComment.Text + "\nFor scrape_config_files of a Prometheus that has other jobs too."
+                )
+            )
+        );
+    }
+
+    /// <summary>The paths of the certificates, keys and tokens that Prometheus reads, on its own machine.</summary>
+    public static IEnumerable<string> ListCredentialFiles(Topology topology)
+    {
+        return topology.Monitoring is null ? [] : FindIn(CreateJobs(topology, topology.Monitoring));
+
+        static IEnumerable<string> FindIn(Value value) =>
+            value is MapValue map
+                ? CredentialKeys.Select(map.Text).OfType<string>().Concat(map.Entries.SelectMany(e => FindIn(e.Value)))
+                : value.ListItems<MapValue>().SelectMany(FindIn);
+    }
+
+    private static ListValue CreateJobs(Topology topology, Monitoring monitoring)
+    {
+        // All jobs use the same servers for discovery.
+        var asked = monitoring.Jobs.IsEmpty
+            ? []
+            : topology.Datacenters.SelectMany(d => Discoveries(d, monitoring)).ToList();
+        return new ListValue([
+            .. AgentJobs(topology, monitoring),
+            .. monitoring.ScrapeAgents ? topology.Pools.SelectMany(p => PoolJob(p, topology, monitoring)) : [],
+            .. ProbeJobs.Create(topology, monitoring),
+            .. BackupJob(topology, monitoring),
+            .. monitoring.Jobs.Select(job => ServiceJob(job, asked, HasSidecars(topology, job.Tag))),
+        ]);
+    }
+
+    public static IEnumerable<Value> AgentJobs(Topology topology, Monitoring monitoring)
+    {
+        if (!monitoring.ScrapeAgents)
+            yield break;
+        var areSplit = monitoring.HasSeparateClusters && ScrapeTls.Client(monitoring, topology.Agents) is not null;
+        // A scrape job has only one scheme, one token and one client certificate.
+        foreach (
+            var group in topology
+                .Agents.Where(a => a.Address.Length > 0 && a.Pool is null)
+                .GroupBy(a =>
+                    (
+                        Port: MetricsPort.Find(a),
+                        Token: ScrapeToken.FileFor(monitoring, a),
+                        Cluster: areSplit ? a.Acl.Primary : null
+                    )
+                )
+                .OrderBy(g => g.Key.Port, StringComparer.Ordinal)
+        )
+        {
+            if (group.Key.Port is not { } port)
+                continue;
+            var agents = group.ToList();
+            var name =
+                (port == "http" ? AgentJob : AgentJob + "-https")
+                + (
+                    !areSplit && (group.Key.Token is null || group.Key.Token == monitoring.TokenFile)
+                        ? ""
+                        : "@" + agents[0].Acl.Primary
+                );
+            var job = StartAgentJob(name, port, agents, monitoring);
+            job.Add(("static_configs", new ListValue([.. agents.Select(a => Target(a, port, monitoring))])));
+            // Names of jobs must be unique, but alert rules expect the same one.
+            if (name != AgentJob)
+                job.Add(("relabel_configs", new ListValue([Relabel.Set("job", AgentJob)])));
+            yield return MapValue.InOrder(job);
+        }
+    }
+
+    private static List<(string, Value)> StartAgentJob(
+        string name,
+        string port,
+        List<Agent> agents,
+        Monitoring monitoring
+    )
+    {
+        var job = new List<(string, Value)>
+        {
+            ("job_name", name),
+            ("metrics_path", "/v1/agent/metrics"),
+            ("scheme", port),
+            ("params", MapValue.InOrder(("format", ListValue.From(["prometheus"])))),
+        };
+        AddToken(job, ScrapeToken.FileFor(monitoring, agents[0]));
+        // A certificate that all machines of a pool share has none of their addresses.
+        var shared = agents is [{ Pool: not null, Tls.GetsCertificate: false } pool] ? pool : null;
+        if (port == "https")
+            AddTls(job, agents, monitoring, shared is null ? null : CertificateNames.ForAgent(shared, [])[0][4..]);
+        return job;
+    }
+
+    private static IEnumerable<Value> PoolJob(Agent pool, Topology topology, Monitoring monitoring)
+    {
+        if (MetricsPort.Find(pool) is not { } port)
+            yield break;
+        MapValue[] labels =
+        [
+            Relabel.Copy("__meta_consul_dc", "datacenter"),
+            Relabel.Copy("__meta_consul_node", "node"),
+            Relabel.Set("role", pool.Role.Name),
+            Relabel.Set("job", AgentJob),
+        ];
+        yield return MapValue.InOrder([
+            .. StartAgentJob($"{AgentJob}@{pool.Datacenter}/{pool.Name}", port, [pool], monitoring),
+            .. DiscoverPool(pool, pool.Ports[port].Number, topology, labels),
+        ]);
+    }
+
+    /// <summary>
+    /// The keys of a job with a target for each machine. Prometheus discovers only services, so a machine needs one.
+    /// It ignores the duplicates of a machine with several.
+    /// </summary>
+    private static (string, Value)[] DiscoverPool(Agent pool, int port, Topology topology, params MapValue[] labels)
+    {
+        var meta = MapValue.InOrder((Pool.MetaKey, ScalarValue.From(pool.Name)));
+        var asked = Discoveries(topology.Datacenters.First(d => d.Name == pool.Datacenter), topology.Monitoring!);
+        var address = MapValue.InOrder(
+            ("source_labels", ListValue.From(["__meta_consul_address"])),
+            ("target_label", "__address__"),
+            ("replacement", Address.WithPort("$1", port))
+        );
+        return
+        [
+            ("consul_sd_configs", new ListValue([.. asked.Select(a => a.For("node_meta", meta))])),
+            ("relabel_configs", new ListValue([address, .. labels])),
+        ];
+    }
+
+    /// <summary>
+    /// The job for node exporters on servers with backups, which report the age of the last backup. Empty if another
+    /// job finds a service on port 9100 there.
+    /// </summary>
+    private static IEnumerable<Value> BackupJob(Topology topology, Monitoring monitoring)
+    {
+        const int NodeExporter = 9100;
+        if (!monitoring.Alerts)
+            yield break;
+        var servers = topology
+            .Agents.Where(a =>
+                a is { IsServer: true, ActiveBackup: not null, Address.Length: > 0 }
+                && !a.Services.Any(s =>
+                    s.Definition.Number("port") == NodeExporter
+                    && monitoring.Jobs.Any(j => DefinitionKeys.HasTag(s.Definition, j.Tag))
+                )
+            )
+            .ToList();
+        if (servers.Count == 0)
+            yield break;
+        var targets = ListValue.From(servers.Select(s => Address.WithPort(s.Address, NodeExporter)));
+        yield return MapValue.InOrder([
+            ("job_name", "consul-backup"),
+            // The backup script sets the labels datacenter and node.
+            ("honor_labels", true),
+            .. servers is [{ Pool: not null } pool]
+                ? DiscoverPool(pool, NodeExporter, topology)
+                : [("static_configs", new ListValue([MapValue.InOrder(("targets", targets))]))],
+        ]);
+    }
+
+    private static string EndpointOf(Agent agent, string port, Monitoring monitoring) =>
+        Listening.IsLocalOnly(agent, port) && monitoring.LocalAddressOf(agent, port) is { } local
+            ? Address.WithPort(local, agent.Ports[port])
+            : Listening.EndpointFromOutside(agent, port);
+
+    private static MapValue Target(Agent agent, string port, Monitoring monitoring) =>
+        MapValue.InOrder(
+            ("targets", ListValue.From([EndpointOf(agent, port, monitoring)])),
+            (
+                "labels",
+                MapValue.InOrder([
+                    ("datacenter", agent.Datacenter),
+                    ("node", agent.NodeName),
+                    ("role", agent.Role.Name),
+                    .. agent.Zone is { } zone
+                        ? [("zone", (Value)ScalarValue.From(zone))]
+                        : Array.Empty<(string, Value)>(),
+                ])
+            )
+        );
+
+    private static MapValue ServiceJob(ScrapeJob scrape, List<ConsulEndpoint> asked, bool hasSidecars)
+    {
+        var job = new List<(string, Value)> { ("job_name", scrape.Name) };
+        if (scrape.Interval is not null)
+            job.Add(("scrape_interval", scrape.Interval));
+        if (scrape.MetricsPath is not null)
+            AddPathAndQuery(job, scrape.MetricsPath);
+        if (scrape.Scheme is not null)
+            job.Add(("scheme", scrape.Scheme));
+        var tags = ListValue.From([scrape.Tag]);
+        job.Add(("consul_sd_configs", new ListValue([.. asked.Select(a => a.For("tags", tags))])));
+        job.Add(("relabel_configs", new ListValue([.. Relabel.Steps(scrape, hasSidecars)])));
+        return MapValue.InOrder(job);
+    }
+
+    /// <summary>
+    /// Prometheus escapes a <c>?</c> in <c>metrics_path</c> (github.com/prometheus/prometheus issue 9418).
+    /// </summary>
+    private static void AddPathAndQuery(List<(string, Value)> job, string pathAndQuery)
+    {
+        var parts = pathAndQuery.Split('?', 2);
+        job.Add(("metrics_path", parts[0]));
+        if (parts is not [_, { Length: > 0 } query])
+            return;
+        var parameters = query
+            .Split('&', StringSplitOptions.RemoveEmptyEntries)
+            .Select(pair => pair.Split('=', 2))
+            .GroupBy(pair => Unescape(pair[0]), pair => pair is [_, var value] ? Unescape(value) : "")
+            .Select(values => (values.Key, (Value)ListValue.From([.. values])));
+        job.Add(("params", MapValue.InOrder([.. parameters])));
+
+        static string Unescape(string text) => Uri.UnescapeDataString(text.Replace('+', ' '));
+    }
+
+    /// <summary>Sidecars have the same tags as their service (agent/sidecar_service.go).</summary>
+    private static bool HasSidecars(Topology topology, string tag) =>
+        topology.Definitions.Any(d =>
+            d.Services.Any(s =>
+                s.At("connect", "sidecar_service") is MapValue or ListValue && DefinitionKeys.HasTag(s, tag)
+            )
+        );
+
+    /// <summary>
+    /// Sets the datacenter, because Prometheus would otherwise request it from /v1/agent/self, which needs another ACL
+    /// rule.
+    /// </summary>
+    private static IEnumerable<ConsulEndpoint> Discoveries(Datacenter datacenter, Monitoring monitoring)
+    {
+        // Load balancers with a shared address count once.
+        var endpoints = ServiceDiscovery.FindEndpoints(datacenter, monitoring);
+        foreach (var asked in endpoints.DistinctBy(d => (d.Address, d.Port)))
+        {
+            var access = new List<(string, Value)>(2);
+            AddToken(access, ScrapeToken.FileFor(monitoring, datacenter.Agents.FirstOrDefault()));
+            if (asked.Scheme == "https")
+                AddTls(access, datacenter.Agents, monitoring);
+            yield return new ConsulEndpoint(
+                [
+                    ("server", Address.WithPort(asked.Address, asked.Port)),
+                    ("scheme", asked.Scheme),
+                    ("datacenter", datacenter.Name),
+                ],
+                access
+            );
+        }
+    }
+
+    /// <summary>The Prometheus machine doesn't trust your own CA by default.</summary>
+    private static void AddTls(
+        List<(string, Value)> section,
+        IEnumerable<Agent> asked,
+        Monitoring monitoring,
+        string? serverName = null
+    )
+    {
+        var tls = new List<(string, Value)>(3);
+        if (ScrapeTls.Ca(monitoring, asked) is { } ca)
+            tls.Add(("ca_file", ca));
+        if (ScrapeTls.Client(monitoring, asked) is var (certificate, key))
+            tls.AddRange([("cert_file", certificate), ("key_file", key)]);
+        if (serverName is not null)
+            tls.Add(("server_name", serverName));
+        if (tls.Count > 0)
+            section.Add(("tls_config", MapValue.InOrder(tls)));
+    }
+
+    private static void AddToken(List<(string, Value)> section, string? file)
+    {
+        if (file is not null)
+            section.Add(("authorization", MapValue.InOrder(("credentials_file", file))));
+    }
+
+    /// <summary>A server for service discovery, with its access settings.</summary>
+    private sealed record ConsulEndpoint(IReadOnlyList<(string, Value)> Server, IReadOnlyList<(string, Value)> Access)
+    {
+        public MapValue For(string filter, Value value) => MapValue.InOrder([.. Server, (filter, value), .. Access]);
+    }
+}
+
+/// <summary>
+/// Scrape jobs with which the blackbox exporter repeats the checks of services over the network, because agents only
+/// check their own machine. They use the exporter's default modules.
+/// </summary>
+internal static class ProbeJobs
+{
+    private static readonly ImmutableArray<(string Key, string Module)> Kinds =
+    [
+        ("http", "http_2xx"),
+        ("tcp", "tcp_connect"),
+    ];
+
+    public static IEnumerable<Value> Create(Topology topology, Monitoring monitoring)
+    {
+        if (monitoring.Blackbox is not { } exporter)
+            yield break;
+        var services = topology
+            .AsRegistered()
+            .Agents.SelectMany(a => a.Services.Select(s => (a.Datacenter, s.Name, s.Definition)))
+            .ToList();
+        foreach (var (key, module) in Kinds)
+        {
+            var groups = services
+                .GroupBy(s => (s.Datacenter, s.Name))
+                .Select(g => (g.Key, Targets: g.SelectMany(s => TargetsOf(s.Definition, key)).Distinct().ToList()))
+                .Where(g => g.Targets.Count > 0)
+                .OrderBy(g => g.Key.Datacenter, StringComparer.Ordinal)
+                .ThenBy(g => g.Key.Name, StringComparer.Ordinal)
+                .Select(g =>
+                    (Value)
+                        MapValue.InOrder(
+                            ("targets", ListValue.From(g.Targets)),
+                            ("labels", MapValue.InOrder(("datacenter", g.Key.Datacenter), ("service", g.Key.Name)))
+                        )
+                )
+                .ToImmutableArray();
+            if (groups.IsEmpty)
+                continue;
+            yield return MapValue.InOrder(
+                ("job_name", "probe-" + key),
+                ("metrics_path", "/probe"),
+                ("params", MapValue.InOrder(("module", ListValue.From([module])))),
+                ("static_configs", new ListValue(groups)),
+                (
+                    "relabel_configs",
+                    new ListValue([
+                        Relabel.Copy("__address__", "__param_target"),
+                        Relabel.Copy("__param_target", "instance"),
+                        Relabel.Set("__address__", exporter),
+                    ])
+                )
+            );
+        }
+    }
+
+    /// <summary>Skips targets that only the agent's own machine can reach.</summary>
+    private static IEnumerable<string> TargetsOf(MapValue service, string key) =>
+        from check in AgentDefinitions.ChecksOf(service)
+        let target = check.Text(key)
+        where target is { Length: > 0 } && !Address.IsLoopback(HostOf(target)) && check.Text("method") is null or "GET"
+        where HostOf(target!) != Pool.Address
+        select target;
+
+    private static string HostOf(string target)
+    {
+        var withoutScheme = target.Split("://", 2)[^1];
+        var place = withoutScheme.Split('/')[0];
+        return place.StartsWith('[') ? place[1..].Split(']')[0] : place.Split(':')[0];
+    }
+}
+
+/// <summary>
+/// Relabeling of discovered services. Anyone who can register a service can set its <c>meta</c>, where
+/// <c>__address__</c> or <c>job</c> would redirect the scrape. So only listed keys become labels, or all with a prefix,
+/// and our own labels are set afterwards.
+/// </summary>
+internal static class Relabel
+{
+    /// <param name="hasSidecars">Whether sidecars have the same tag. They only accept connections of the mesh.</param>
+    public static IEnumerable<Value> Steps(ScrapeJob scrape, bool hasSidecars)
+    {
+        yield return MapValue.InOrder(
+            ("source_labels", ListValue.From(["__meta_consul_tags"])),
+            // Prometheus joins tags with commas, also at both ends.
+            ("regex", $"(?s).*,{Escape(scrape.Tag)},.*"),
+            ("action", "keep")
+        );
+        // No label contains the kind of a service.
+        if (hasSidecars)
+            yield return MapValue.InOrder(
+                ("source_labels", ListValue.From(["__meta_consul_service"])),
+                ("regex", ".+-sidecar-proxy"),
+                ("action", "drop")
+            );
+        yield return MapValue.InOrder(
+            (
+                "regex",
+
+                    "__meta_consul_service_metadata_("
+                        + (
+                            scrape.MetaLabels.IsEmpty
+                                ? ".+"
+                                : string.Join('|', scrape.MetaLabels.Order(StringComparer.Ordinal))
+                        )
+                        + ")"
+
+            ),
+            ("replacement", scrape.MetaLabels.IsEmpty ? "meta_$1" : "$1"),
+            ("action", "labelmap")
+        );
+        yield return Copy("__meta_consul_dc", "datacenter");
+        yield return Copy("__meta_consul_node", "node");
+        // Nodes can have their role in node_meta.
+        yield return Copy("__meta_consul_metadata_role", "role");
+        yield return Copy("__meta_consul_service", "service");
+        yield return Copy("__meta_consul_service_id", "service_id");
+    }
+
+    public static MapValue Set(string to, string text) => MapValue.InOrder(("target_label", to), ("replacement", text));
+
+    public static MapValue Copy(string from, string to) =>
+        MapValue.InOrder(("source_labels", ListValue.From([from])), ("target_label", to));
+
+    private static string Escape(string literal)
+    {
+        var text = new StringBuilder();
+        foreach (var c in literal)
+        {
+            if (@"\.+*?()|[]{}^$".Contains(c, StringComparison.Ordinal))
+                text.Append('\\');
+            text.Append(c);
+        }
+
+        return text.ToString();
+    }
+}

@@ -1,0 +1,99 @@
+using ConsulGen.Core.Consul;
+using ConsulGen.Core.Topologies;
+
+namespace ConsulGen.Core.Bundles;
+
+internal static class RaftMetrics
+{
+    /// <summary>
+    /// Whether no server reports metrics of Raft and gossip: see <see cref="Feature.RaftMetricsMissing"/>.
+    /// </summary>
+    public static bool AreMissing(Topology topology) =>
+        topology.Agents.All(a => !a.IsServer || a.Install.IsPinned && a.Version.Has(Feature.RaftMetricsMissing));
+}
+
+/// <summary>
+/// An expression with a series only for the leader. It depends on the releases in the topology: see <see
+/// cref="Feature.LeaderGauge"/>.
+/// </summary>
+internal sealed class LeaderMetric
+{
+    private const string Gauge = "consul_server_isLeader";
+    private const string Counter = "consul_raft_leader_lastContact_count";
+    private const string Alone = "consul_autopilot_healthy";
+
+    private readonly bool _hasGauge;
+    private readonly bool _needsCounter;
+    private readonly ImmutableArray<string> _alone;
+    private readonly string _window;
+
+    private LeaderMetric(Topology topology)
+    {
+        var older = topology.Datacenters.Where(d => d.Servers.Any(s => !HasLeaderGauge(s))).ToList();
+        _hasGauge = topology.Agents.Any(a => a.IsServer && a.Version.Has(Feature.LeaderGauge));
+        // A single server has no followers, so it reports no contact to them.
+        _alone = [.. older.Where(d => Voters.QuorumOf(d).Voters == 1).Select(d => d.Name)];
+        _needsCounter = older.Count > _alone.Length;
+        var interval =
+            topology.Monitoring?.ScrapeInterval is { } text && GoDuration.Seconds(text) is { } seconds ? seconds : 15;
+        _window = string.Create(CultureInfo.InvariantCulture, $"{Math.Max(60, Math.Ceiling(4 * interval))}s");
+    }
+
+    public static LeaderMetric ForTopology(Topology topology) => new(topology);
+
+    /// <summary>In parentheses if it has several parts.</summary>
+    public string Expression
+    {
+        get
+        {
+            var parts = new List<string>(3);
+            if (_hasGauge)
+                parts.Add($"{Gauge}{{{AlertsModel.Job}}} == 1");
+            if (_needsCounter)
+                parts.Add($"increase({Counter}{{{AlertsModel.Job}}}[{_window}]) > 0");
+            if (!_alone.IsEmpty)
+                parts.Add($"{Alone}{{{AlertsModel.Job}, datacenter=~\"{string.Join('|', _alone)}\"}} >= 0");
+            return $"({string.Join(" or ", parts)})";
+        }
+    }
+
+    /// <summary>
+    /// Whether the leader changes more than twice in 15 minutes. Without the gauge, the counters only show who led, so
+    /// it needs a third leader. Null if no datacenter has several servers.
+    /// </summary>
+    public string? Flaps
+    {
+        get
+        {
+            var parts = new List<string>(2);
+            // A new leader changes the gauge of two servers.
+            if (_hasGauge)
+                parts.Add($"sum by (datacenter) (changes({Gauge}{{{AlertsModel.Job}}}[15m])) > 4");
+            if (_needsCounter)
+                parts.Add($"count by (datacenter) (increase({Counter}{{{AlertsModel.Job}}}[15m]) > 0) > 2");
+            return parts.Count == 0 ? null : string.Join(" or ", parts);
+        }
+    }
+
+    /// <summary>The leader's series in a test.</summary>
+    public (string Series, string Values) LeaderSeries(string datacenter, string node)
+    {
+        if (_hasGauge)
+            return ($"{Gauge}{{{Labels(datacenter, node)}}}", "1x60");
+        if (_needsCounter)
+            return ($"{Counter}{{{Labels(datacenter, node)}}}", "0+12x60");
+        return ($"{Alone}{{{Labels(datacenter, node)}}}", "1x60");
+    }
+
+    /// <summary>The servers' series in a test in which the leader changes often.</summary>
+    public ImmutableArray<(string Series, string Values)> Flapping(string datacenter) =>
+        _hasGauge
+            ? [($"{Gauge}{{{Labels(datacenter, "n1")}}}", "1x4 0x4 1x4 0x4 1x4 0x4 1x40")]
+            : [.. Enumerable.Range(1, 3).Select(i => ($"{Counter}{{{Labels(datacenter, $"n{i}")}}}", "0+12x60"))];
+
+    private static string Labels(string datacenter, string node) =>
+        $"datacenter=\"{datacenter}\", {AlertsModel.Job}, node=\"{node}\"";
+
+    private static bool HasLeaderGauge(Agent server) =>
+        server.Install.IsPinned && server.Version.Has(Feature.LeaderGauge);
+}

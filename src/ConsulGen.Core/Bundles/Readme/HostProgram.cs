@@ -1,0 +1,78 @@
+using ConsulGen.Core.Text;
+using ConsulGen.Core.Topologies;
+
+namespace ConsulGen.Core.Bundles;
+
+/// <summary>Something that the bundle runs on hosts, or that changes their whole machine.</summary>
+/// <param name="Name">A unit, a program or a file.</param>
+/// <param name="Hosts">Their names in short, such as <c>web[1:3]</c>.</param>
+/// <param name="Purpose">Sentences in Markdown.</param>
+internal sealed record HostProgram(string Name, string Hosts, string Purpose)
+{
+    private const string NginxKeepalive =
+        "Shortens TCP keepalive from 2 hours to 30 seconds **for the whole machine**, so that nginx notices a server "
+        + "that has lost its power. nginx can't set that time for its own connections.";
+
+    /// <param name="topology">Without unmanaged hosts.</param>
+    public static IEnumerable<HostProgram> List(Topology topology) =>
+        from host in topology.Hosts
+        from program in ListFor(host, topology)
+        group host.Name by program into hosts
+        select new HostProgram(hosts.Key.Name, HostNames.Short(hosts.Distinct()), hosts.Key.Purpose);
+
+    private static IEnumerable<(string Name, string Purpose)> ListFor(Host host, Topology topology)
+    {
+        var own = host is Agent agent
+            ? topology.Alike.Share(agent, a => ListFor(a).ToList())
+            : [.. ListFor((LoadBalancer)host)];
+        foreach (var program in own)
+            yield return program;
+        if (host.Firewall is not null)
+            yield return (ExtraUnit.ForFirewall(host).Name, "Loads the firewall rules for Consul's ports.");
+        foreach (var file in topology.GetCustomFiles(host))
+            yield return (file.File.Path, "A file from `files` in the inventory.");
+    }
+
+    private static IEnumerable<(string Name, string Purpose)> ListFor(Agent agent)
+    {
+        var (unit, user) = (agent.Install.Unit, agent.Install.User);
+        yield return (unit, $"The Consul agent. It runs as the user `{user}`, which is created if it is missing.");
+        if (RaftReplay.IsProtected(agent))
+            yield return (
+                $"{unit}-bind-address",
+                "A socket that answers one request while the server starts. Without it, this version of Consul can "
+                    + "lose configuration entries at each start."
+            );
+        if (agent.Pool is not null)
+            yield return ($"{unit}-boot", "Runs as root at boot. It fetches the secrets, and starts the agent.");
+        if (agent.HasRejoinUnit)
+            yield return ($"{unit}-rejoin", "Runs as root. It restarts the agent when that has lost all servers.");
+        if (agent.ActiveBackup is not null)
+            yield return ($"{unit}-backup", "Saves snapshots on a schedule, while its server is the leader.");
+        if (HostRequirements.RunsEnvoy(agent))
+            yield return ($"{unit}-envoy-*", "An Envoy for each sidecar and gateway.");
+        if (agent.Resolver is { } resolver)
+            yield return (
+                resolver == HostTools.Resolved ? $"{unit}-dns" : resolver,
+                $"Makes {resolver} send the queries for Consul's domain to the agent, **for the whole machine**."
+            );
+    }
+
+    private static IEnumerable<(string Name, string Purpose)> ListFor(LoadBalancer balancer)
+    {
+        yield return (balancer.Software, "Forwards connections to the agents.");
+        if (!balancer.IsHaproxy)
+            yield return (NginxEmitter.SysctlFile, NginxKeepalive);
+        if (balancer.IsRedHat)
+            yield return (
+                "SELinux",
+                "If it is on, its policy lets the proxy connect anywhere, **on the whole machine**."
+            );
+        if (balancer.Vip is not null)
+            yield return (
+                "keepalived",
+                "Moves the shared address to a load balancer that works. Its file in `/etc/sysctl.d` lets programs "
+                    + "**on the whole machine** listen on addresses that the machine doesn't have."
+            );
+    }
+}

@@ -1,0 +1,219 @@
+using ConsulGen.Core.Consul;
+using ConsulGen.Core.Formats;
+using ConsulGen.Core.Inventories;
+using ConsulGen.Core.Text;
+using ConsulGen.Core.Topologies;
+
+namespace ConsulGen.Core.Bundles;
+
+/// <summary>
+/// Writes the bundle's <c>README.md</c> and its diagram. It has only what depends on the inventory: ConsulGen's own
+/// documentation has the rest, in <c>docs/</c>.
+/// </summary>
+internal sealed class ReadmeEmitter : ITopologyEmitter
+{
+    public IEnumerable<BundleFile> Emit(Topology topology)
+    {
+        var model = new ReadmeModel(topology);
+        yield return new("README.md", topology.Templates.Render("README.md", Escapes.Markdown, model));
+        if (topology.Hosts.Any())
+            yield return new("topology.svg", SvgDiagram.Write(TopologyDiagram.FromTopology(topology)));
+    }
+}
+
+/// <summary>The variables of <c>README.md.liquid</c>.</summary>
+internal sealed class ReadmeModel(Topology topology)
+{
+    private readonly Topology _managed = topology.Managed;
+    private readonly RequiredSecrets _secrets = topology.RequiredSecrets;
+
+    public sealed record Package(string Name, string Hosts);
+
+    /// <param name="Names">Its secrets, for <c>secrets --show</c>.</param>
+    public sealed record SecretFile(string Path, string[] Names);
+
+    public sealed record Variable(string Name, string Value);
+
+    /// <param name="Voters">Such as "3 voters". Null without servers.</param>
+    /// <param name="TokenFile">Null without ACLs. It goes through a pipe, so no list of processes shows it.</param>
+    public sealed record Check(
+        string Address,
+        string ListMembers,
+        string Members,
+        string ListPeers,
+        string? Voters,
+        string? TokenFile
+    );
+
+    public string Name => topology.Name;
+
+    public int HostCount => topology.Hosts.Count();
+
+    public string Hosts => Topology.DescribeCount(topology.Hosts);
+
+    public IEnumerable<string> Versions =>
+        _managed.Agents.Select(a => a.Version).Distinct().Order().Select(v => $"{v}");
+
+    public bool HasDatacenters => topology.Datacenters.Length > 1;
+
+    public bool HasZones => topology.Agents.Any(a => a.Zone is not null);
+
+    public IEnumerable<MemberRow> Members => topology.Datacenters.SelectMany(MemberRow.ForDatacenter);
+
+    public IEnumerable<string> Tolerances => topology.Datacenters.Select(FailureTolerance.Describe).OfType<string>();
+
+    /// <summary>The directory of each pool, which is also the name of its secrets.</summary>
+    public IEnumerable<string> Pools => topology.Pools.Select(pool => pool.BundlePath);
+
+    public bool HasServerPool => topology.Pools.Any(pool => pool.IsServer);
+
+    public IEnumerable<Package> Packages =>
+        from host in _managed.Hosts
+        from package in PackagesOf(host)
+        group host.Name by package into hosts
+        select new Package(hosts.Key, HostNames.Short(hosts.Distinct()));
+
+    /// <summary>Whether something else manages the servers, so that their cluster and its secrets exist.</summary>
+    public bool ServersExist =>
+        topology.IsImported
+        || !_managed.Agents.Any(a => a.IsServer)
+        || topology.Agents.Any(a => a.IsServer && !a.IsManaged);
+
+    public bool HasSecrets => !_secrets.IsEmpty;
+
+    /// <summary>The directory of secrets.</summary>
+    public string Secrets => topology.Deploy.Secrets?.Text ?? $"secrets/{Name}";
+
+    public bool IsDeployable => topology.IsDeployable;
+
+    /// <summary>Whether the bundle contains the playbook and <c>install.sh</c>.</summary>
+    public bool HasPlaybook => topology.Deploy.Vendor && HasSshHosts;
+
+    /// <summary>Whether the bundle has the directory <c>hosts</c>.</summary>
+    public bool HasHosts => topology.DeployedHosts.Any();
+
+    /// <summary>Whether <c>consulgen apply</c> installs those hosts.</summary>
+    public bool HasSshHosts => topology.SshHosts.Any();
+
+    /// <summary>Where <c>install.sh</c> looks for Consul.</summary>
+    public IEnumerable<string> Binaries =>
+        _managed
+            .DistinctConfigs.Where(a => a.IsDeployed)
+            .Select(a => a.Install.Binary + (a.Install.Method == ConsulInstall.External ? "" : $"-{a.Version}"))
+            .Distinct();
+
+    public bool HasAcls => _secrets.Clusters.Any(c => c.ManagementToken is not null);
+
+    /// <summary>The name of a token with which a person can log in. Null if the inventory has none.</summary>
+    public string? ApiToken => topology.AclDefinitions.ApiTokens.FirstOrDefault()?.Name;
+
+    /// <summary>The paths that the README explains, as far as this bundle has them.</summary>
+    public IEnumerable<string> Parts
+    {
+        get
+        {
+            (string Path, bool Exists)[] parts =
+            [
+                ("secrets.json", _managed.DistinctAgents.Any(a => a.IsDeployed && !SecretSplit.SecretsOf(a).IsEmpty)),
+                ("cluster", ClusterEmitter.HasFiles(topology)),
+                ("install.sh", _managed.Hosts.Any() && (topology.Deploy.Vendor || topology.Pools.Any())),
+                ("deploy/site.yml", topology.Deploy.Vendor && IsDeployable),
+                ("prometheus/rules", topology.Monitoring is { Alerts: true }),
+                ("grafana", topology.Monitoring is { Dashboard: true }),
+            ];
+            return parts.Where(part => part.Exists).Select(part => part.Path);
+        }
+    }
+
+    public IEnumerable<HostProgram> Programs => HostProgram.List(_managed);
+
+    /// <inheritdoc cref="Inventories.Inventory.Path"/>
+    public string Inventory => topology.InventoryPath;
+
+    public IEnumerable<string> UiUrls => WebUi.ListUrls(topology);
+
+    /// <summary>The usual directory of the playbook.</summary>
+    public string Deploy => $"output/{Name}/deploy";
+
+    public bool HasCertificates => _secrets.Clusters.Any(c => c.Certificates.Count > 0);
+
+    /// <summary>The environment variables with secrets that only the user knows.</summary>
+    public IEnumerable<string> Variables =>
+        _secrets
+            .Clusters.SelectMany(c => c.Values)
+            .Where(v => v is { Kind: SecretKind.Given, Definition.Source: SecretSource.Environment })
+            .Select(v => v.Definition!.Text)
+            .Distinct();
+
+    /// <summary>Null if no host runs Envoy.</summary>
+    public string? EnvoyHosts => ListNames(_managed.Agents.Where(HostRequirements.RunsEnvoy));
+
+    /// <summary>Null if each sidecar and gateway has a unit.</summary>
+    public string? HostsWithoutEnvoy =>
+        ListNames(
+            _managed.Agents.Where(a => !a.HasEnvoy && a.Services.Any(s => DefinitionKeys.HasProxy(s.Definition)))
+        );
+
+    public string? ApiHost => FindEncryptedApi().Agent?.Name;
+
+    /// <summary>What the <c>consul</c> command needs on <see cref="ApiHost"/>.</summary>
+    public IEnumerable<Variable> ApiVariables =>
+        FindEncryptedApi().Api?.Environment().Select(v => new Variable(v.Name, v.Value)) ?? [];
+
+    public bool HasPrometheus => topology.Monitoring is not null;
+
+    /// <summary>If separate clusters name the same CA file, it gets all their CAs.</summary>
+    public IEnumerable<SecretFile> PrometheusFiles =>
+        from cluster in _secrets.Clusters
+        from copy in cluster.Prometheus
+        group cluster.PathOf(copy.Reference) by copy.Path! into file
+        select new SecretFile(file.Key, [.. file]);
+
+    /// <summary>Prometheus's CA file, if it also needs the roots of the mesh.</summary>
+    public string? MeshRootsFile =>
+        topology.Monitoring is { } monitoring && ScrapeTls.NeedsRoots(topology.Agents)
+            ? ScrapeTls.Ca(monitoring, topology.Agents)
+            : null;
+
+    public IEnumerable<Check> Checks =>
+        from datacenter in _managed.Datacenters
+        let agent = ConsulCommand.FirstWithApi(datacenter.Agents)
+        where agent is not null && !datacenter.Agents.Any(a => a.Pool is not null)
+        let voters = Voters.QuorumOf(datacenter.Whole).Voters
+        let cluster = _secrets.ClusterOf(agent)
+        select new Check(
+            agent.SshHost ?? agent.Address,
+            ConsulCommand.Create(agent, "members")!,
+            Quantity.Format(Tenancy.CountMembers(agent, datacenter.Whole.Agents), "member", "members"),
+            ConsulCommand.Create(agent, "operator", "raft", "list-peers")!,
+            voters > 0 ? Quantity.Format(voters, "voter", "voters") : null,
+            cluster.ManagementToken?.Reference is { } file ? $"{Secrets}/{cluster.PathOf(file)}" : null
+        );
+
+    private static IEnumerable<string> PackagesOf(Host host)
+    {
+        if (host is LoadBalancer balancer)
+            yield return balancer.IsHaproxy ? "haproxy" : "nginx and its stream module (Debian: libnginx-mod-stream)";
+        if (host is LoadBalancer { Vip: not null })
+            yield return "keepalived";
+        if (host is Agent { IsServer: true } or { Pool: not null })
+            yield return "Python 3";
+        if (host is Agent { Install.Supervisor: true })
+            yield return "supervisor";
+        if (host.Firewall is { Tool: var tool })
+            yield return tool.ToString().ToLowerInvariant();
+        if (host is Agent agent && HostRequirements.RunsEnvoy(agent))
+            yield return $"Envoy {EnvoyVersions.For(agent.Version)}".TrimEnd();
+        if (host is Agent { Resolver: { } resolver })
+            yield return resolver == HostTools.Resolved ? "systemd-resolved 247 or later" : resolver;
+    }
+
+    private static string? ListNames(IEnumerable<Agent> agents) =>
+        HostNames.Short(agents.Select(a => a.Name)) is [_, ..] names ? names : null;
+
+    private (Agent? Agent, HttpApi? Api) FindEncryptedApi() =>
+        _managed
+            .DistinctConfigs.OrderBy(a => a.IsServer)
+            .Select(a => (Agent: (Agent?)a, Api: HttpApi.FromAgent(a)))
+            .FirstOrDefault(a => a.Api is { Socket: null, Client: not null } or { Socket: null, Ca: not null });
+}

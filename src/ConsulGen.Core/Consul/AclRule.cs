@@ -1,0 +1,182 @@
+using ConsulGen.Core.Formats;
+using ConsulGen.Core.Text;
+
+namespace ConsulGen.Core.Consul;
+
+/// <summary>One rule of an ACL policy. See "ACL rules" in Consul's documentation.</summary>
+/// <param name="Resource">Such as <c>service</c>, <c>key_prefix</c> or <c>operator</c>.</param>
+/// <param name="Label">Null for a resource without names, such as <c>operator</c>.</param>
+/// <param name="Access"><c>deny</c>, <c>read</c>, <c>list</c> or <c>write</c>.</param>
+/// <param name="Intentions">Only for services. Null if it follows from <paramref name="Access"/>.</param>
+public sealed record AclRule(string Resource, string? Label, string Access, string? Intentions, SourceSpan Span)
+{
+    private const string Prefix = "_prefix";
+
+    public bool IsPrefix => Resource.EndsWith(Prefix, StringComparison.Ordinal);
+
+    /// <summary>The resource without <c>_prefix</c>.</summary>
+    public string Kind => IsPrefix ? Resource[..^Prefix.Length] : Resource;
+
+    /// <summary>Such as <c>service "web"</c>.</summary>
+    public string Subject => Label is null ? Resource : $"{Resource} {HclWriter.Quote(Label)}";
+
+    /// <summary>With a line feed at the end.</summary>
+    public string ToHcl()
+    {
+        if (Label is null)
+            return $"{Resource} = \"{Access}\"\n";
+        if (Intentions is null)
+            return $"{Subject} {{\n  policy = \"{Access}\"\n}}\n";
+        return $"{Subject} {{\n  policy     = \"{Access}\"\n  intentions = \"{Intentions}\"\n}}\n";
+    }
+}
+
+/// <summary>
+/// Reads rules with a closed grammar. Consul ignores unknown words, and accepts values that grant nothing (tried with
+/// 1.7.3 and 1.21.4). The bundle gets the rules as they were read, so Consul can't understand a file in another way.
+/// </summary>
+public sealed class AclRuleReader
+{
+    public const string Rule = "invalid-acl-rule";
+
+    private static readonly ImmutableArray<string> Unlabeled = ["acl", "keyring", "mesh", "operator", "peering"];
+
+    private readonly List<AclRule> _rules = [];
+    private readonly FindingBag _findings;
+    private readonly bool _isYaml;
+
+    private AclRuleReader(FindingBag findings, bool isYaml)
+    {
+        _findings = findings;
+        _isYaml = isYaml;
+    }
+
+    /// <summary>The resources whose rules have a label. Each also has a form with <c>_prefix</c>.</summary>
+    public static ImmutableArray<string> Kinds { get; } =
+    ["agent", "event", "key", "node", "query", "service", "session"];
+
+    private static IEnumerable<string> Resources => [.. Unlabeled, .. Kinds, .. Kinds.Select(k => k + "_prefix")];
+
+    /// <summary>Reads <c>service: { web: write }</c>, or the same form as in a file.</summary>
+    public static ImmutableArray<AclRule> ReadYaml(MapValue rules, FindingBag findings) =>
+        new AclRuleReader(findings, isYaml: true).Read(rules);
+
+    /// <summary>Reads HCL or JSON.</summary>
+    public static ImmutableArray<AclRule> ReadFile(SourceText source, FindingBag findings)
+    {
+        var syntax = new FindingBag();
+        var rules = ConfigText.Read(source, syntax, reportsRepeats: true);
+        foreach (var finding in syntax.Findings)
+            findings.Add(Rule, finding.Span, finding.Message, finding.Help);
+        return new AclRuleReader(findings, isYaml: false).Read(rules ?? MapValue.Empty);
+    }
+
+    private ImmutableArray<AclRule> Read(MapValue rules)
+    {
+        foreach (var (resource, span, value) in rules.Entries)
+        {
+            if (!Resources.Contains(resource))
+                ReadUnknown(resource, span, value);
+            else if (!Unlabeled.Contains(resource))
+                ReadLabels(resource, value);
+            else if (ReadAccess(value, resource) is { } access)
+                _rules.Add(new AclRule(resource, null, access, null, span));
+        }
+
+        return [.. _rules];
+    }
+
+    /// <summary>Keeps well-formed rules, for an inventory whose Consul is newer than this list of resources.</summary>
+    private void ReadUnknown(string resource, SourceSpan span, Value value)
+    {
+        var reader = new AclRuleReader(new FindingBag(), _isYaml);
+        if (value is not ScalarValue)
+            reader.ReadLabels(resource, value);
+        else if (reader.ReadAccess(value, resource) is { } access)
+            reader._rules.Add(new AclRule(resource, null, access, null, span));
+        var isWellFormed =
+            reader._findings.Findings.Count == 0 && resource.All(c => char.IsAsciiLetterLower(c) || c == '_');
+        _findings.Add(
+            DescribeUnknown(resource, span, "resource", [.. Resources]) with
+            {
+                IsUnknownToConsul = isWellFormed,
+            }
+        );
+        if (isWellFormed)
+            _rules.AddRange(reader._rules);
+    }
+
+    private void ReadLabels(string resource, Value labels)
+    {
+        foreach (var item in Items(labels))
+        {
+            if (item is not MapValue map || map.IsEmpty || map["policy"] is ScalarValue)
+            {
+                var example = resource + (_isYaml ? ": { NAME: read }" : " \"NAME\" { policy = \"read\" }");
+                _findings.Add(Rule, item.Span, $"This `{resource}` rule has no name.", $"Write `{example}`.");
+                continue;
+            }
+
+            foreach (var entry in map.Entries)
+                foreach (var body in Items(entry.Value))
+                    ReadBody(resource, entry with { Value = body });
+        }
+    }
+
+    private void ReadBody(string resource, Entry entry)
+    {
+        var (label, span, value) = entry;
+        var body = value as MapValue ?? MapValue.Empty;
+        string[] attributes = resource is "service" or "service_prefix" ? ["policy", "intentions"] : ["policy"];
+        foreach (var other in body.Entries.Where(e => !attributes.Contains(e.Key)))
+            _findings.Add(DescribeUnknown(other.Key, other.KeySpan, "attribute", attributes));
+        var intentions = body["intentions"] is { } written ? ReadAccess(written, resource) : null;
+        if ((_isYaml && value is ScalarValue ? value : body["policy"]) is not { } policy)
+            _findings.Add(Rule, span, $"This `{resource}` rule has no `policy`.", "Set it to read, write or deny.");
+        else if (label.Contains("${", StringComparison.Ordinal))
+            _findings.Add(Rule, span, "Consul doesn't replace placeholders in rules.", "Write the name itself.");
+        else if (ReadAccess(policy, resource) is { } access)
+            _rules.Add(new AclRule(resource, label, access, intentions, span));
+    }
+
+    private string? ReadAccess(Value value, string resource)
+    {
+        string[] allowed = resource is "key" or "key_prefix"
+            ? ["read", "list", "write", "deny"]
+            : ["read", "write", "deny"];
+        if (value is ScalarValue { Text: var text } && allowed.Contains(text))
+            return text;
+        _findings.Add(
+            Rule,
+            value.Span,
+            $"This is not an access level of `{resource}`.",
+            $"Use one of these words, in lower case: {string.Join(", ", allowed)}."
+        );
+        return null;
+    }
+
+    private static Finding DescribeUnknown(string word, SourceSpan span, string kind, string[] known) =>
+        new(
+            Rule,
+            Severity.Error,
+            span,
+            $"Consul ignores the unknown {kind} `{word.Truncate()}`, so it grants nothing.",
+            Suggest(word, known)
+        );
+
+    /// <summary>Compares the words without <c>_prefix</c>, which would make unrelated resources look alike.</summary>
+    private static string Suggest(string word, string[] known)
+    {
+        if (word.Split("_prefix") is not [var stem, ""])
+            return Suggestion.DescribeChoices(word, known);
+        return Suggestion.For(stem, known) switch
+        {
+            null => $"Use one of {string.Join(", ", known)}.",
+            var kind when Kinds.Contains(kind) => $"Did you mean {kind}_prefix?",
+            var other => $"Did you mean {other}? It has no names, and takes only an access level.",
+        };
+    }
+
+    /// <summary>Repeated blocks are a list.</summary>
+    private static ImmutableArray<Value> Items(Value value) => value is ListValue list ? list.Items : [value];
+}

@@ -1,0 +1,127 @@
+using System.Net;
+
+namespace ConsulGen.Core.Consul;
+
+/// <summary>IP networks in CIDR notation, or single addresses.</summary>
+public static class Network
+{
+    public static bool IsIPv4(string network) => Address.IsIPv4(network.Split('/')[0]);
+
+    /// <summary>Doesn't accept bits after the prefix, because firewalls treat these differently.</summary>
+    public static bool IsValid(string text) =>
+        Address.IsIP(text) || Parse(text)?.BaseAddress.Equals(IPAddress.Parse(text.Split('/')[0])) == true;
+
+    /// <summary>
+    /// Accepts bits after the prefix, such as 10.0.0.5/8, as Consul does (tried with 1.6.5 to 1.10.11).
+    /// </summary>
+    public static bool IsCidr(string text) => Parse(text) is not null;
+
+    /// <summary>Null unless the text is in CIDR notation. Bits after the prefix are cleared.</summary>
+    public static IPNetwork? Parse(string text) =>
+        Address.IsIP(text.Split('/')[0]) && IPNetwork.TryParse(text, out var network) ? network : null;
+
+    /// <summary>
+    /// Whether a network contains an address. Ignores bits after the prefix, as Consul does. False if one of them is
+    /// invalid.
+    /// </summary>
+    public static bool Contains(string network, string address) =>
+        IPAddress.TryParse(address, out var ip) && Parse(network)?.Contains(ip) == true;
+
+    /// <summary>
+    /// The smallest list of networks that contains exactly these addresses and networks, IPv4 first. Networks don't
+    /// overlap, because nft rejects overlapping sets. Invalid items are skipped.
+    /// </summary>
+    public static IEnumerable<string> Aggregate(IEnumerable<string> sources) =>
+        Merge(sources).SelectMany(r => Split(r.First, r.Last, r.Bits));
+
+    /// <summary>
+    /// Like <see cref="Aggregate"/>, but addresses that are no network are a range, such as <c>10.0.0.1-10.0.0.9</c>.
+    /// </summary>
+    public static IEnumerable<string> Ranges(IEnumerable<string> sources) =>
+        Merge(sources)
+            .Select(r =>
+                Split(r.First, r.Last, r.Bits).Take(2).ToList() is [var network]
+                    ? network
+                    : $"{TextOf(r.First, r.Bits)}-{TextOf(r.Last, r.Bits)}"
+            );
+
+    /// <summary>Ranges that don't touch each other, in order, IPv4 first.</summary>
+    internal static IEnumerable<(int Bits, UInt128 First, UInt128 Last)> Merge(IEnumerable<string> sources)
+    {
+        (int Bits, UInt128 First, UInt128 Last)? open = null;
+        foreach (var next in sources.Where(IsValid).Select(RangeOf).Order())
+        {
+            // The comparison comes first, because the addition overflows at the last address.
+            if (
+                open is { } range
+                && range.Bits == next.Bits
+                && (next.First <= range.Last || next.First == range.Last + 1)
+            )
+            {
+                open = range with { Last = UInt128.Max(range.Last, next.Last) };
+                continue;
+            }
+
+            if (open is { } complete)
+                yield return complete;
+            open = next;
+        }
+
+        if (open is { } last)
+            yield return last;
+    }
+
+    /// <param name="network">An address or a network.</param>
+    /// <returns>The length of its addresses in bits, 32 or 128, and its first and last address.</returns>
+    internal static (int Bits, UInt128 First, UInt128 Last) RangeOf(string network)
+    {
+        var cidr = Parse(network);
+        var address = cidr?.BaseAddress ?? IPAddress.Parse(network);
+        var bits = address.GetAddressBytes().Length * 8;
+        var free = bits - (cidr?.PrefixLength ?? bits);
+        if (address.IsIPv4MappedToIPv6 && free <= 32)
+        {
+            address = address.MapToIPv4();
+            bits = 32;
+        }
+        var first = NumberOf(address);
+        return (bits, first, first | HostMask(free));
+    }
+
+    private static IEnumerable<string> Split(UInt128 first, UInt128 last, int bits)
+    {
+        while (true)
+        {
+            // Finds the largest network that starts here and doesn't exceed the end.
+            var free = 0;
+            while (free < bits && (first & HostMask(free + 1)) == 0 && (first | HostMask(free + 1)) <= last)
+                free++;
+            var text = TextOf(first, bits);
+            yield return free == 0 ? text : string.Create(CultureInfo.InvariantCulture, $"{text}/{bits - free}");
+            if ((first | HostMask(free)) == last)
+                yield break;
+            first = (first | HostMask(free)) + 1;
+        }
+    }
+
+    /// <summary>The highest number with this many bits. A shift by 128 bits wouldn't change the number.</summary>
+    private static UInt128 HostMask(int bits) => bits == 128 ? UInt128.MaxValue : (UInt128.One << bits) - 1;
+
+    /// <summary>In network byte order.</summary>
+    public static UInt128 NumberOf(IPAddress address)
+    {
+        var number = UInt128.Zero;
+        foreach (var part in address.GetAddressBytes())
+            number = (number << 8) | part;
+        return number;
+    }
+
+    /// <param name="bits">32 or 128.</param>
+    public static string TextOf(UInt128 number, int bits)
+    {
+        var bytes = new byte[bits / 8];
+        for (var i = bytes.Length - 1; i >= 0; i--, number >>= 8)
+            bytes[i] = (byte)(number & 0xff);
+        return new IPAddress(bytes).ToString();
+    }
+}

@@ -1,0 +1,145 @@
+using System.Collections;
+using System.Text.Encodings.Web;
+using System.Text.Json.Serialization;
+using System.Text.Json.Serialization.Metadata;
+using Fluid;
+using Fluid.Values;
+
+namespace ConsulGen.Core.Formats;
+
+/// <summary>
+/// A mapping of the inventory or a model, as templates see it. In Liquid, an unknown name is silently empty, so this
+/// class records unknown names.
+/// </summary>
+/// <param name="source">A <see cref="MapValue"/>, or a model.</param>
+/// <param name="models">Describes the properties of models. Null if there are none.</param>
+/// <param name="path">Its name in a message. Empty for the variables of a template.</param>
+internal sealed class TemplateMapping(object source, JsonSerializerContext? models, string path) : FluidValue
+{
+    public IEnumerable<string> Keys =>
+        source is MapValue map ? map.Entries.Select(e => e.Key) : Properties.Select(p => p.Name);
+
+    /// <summary>Without secrets, so that no secret gets into the bundle.</summary>
+    public IEnumerable<(string Key, FluidValue Value)> Entries =>
+        source is MapValue map
+            ? map.Entries.Where(e => e.Value is not SecretValue).Select(e => (e.Key, Convert(e.Value, e.Key)))
+            : Properties.Select(p => (p.Name, Convert(p.Get!(source), p.Name)));
+
+    public override FluidValues Type => FluidValues.Dictionary;
+
+    private IList<JsonPropertyInfo> Properties =>
+        models?.GetTypeInfo(source.GetType())?.Properties
+        ?? throw new InvalidOperationException($"{source.GetType().Name} is not listed as a template model");
+
+    /// <summary>Converts the value to Fluid's own types, which its JSON filter needs.</summary>
+    public static FluidValue ToFluidTypes(FluidValue value, TemplateOptions options) =>
+        value switch
+        {
+            TemplateMapping mapping => Create(
+                mapping.Entries.ToDictionary(e => e.Key, e => ToFluidTypes(e.Value, options)),
+                options
+            ),
+            ArrayValue list => ArrayValue.Create([.. list.Values.Select(v => ToFluidTypes(v, options))]),
+            _ => value,
+        };
+
+    public override ValueTask<FluidValue> GetValueAsync(string name, TemplateContext context)
+    {
+        var value = Find(name);
+        if (value is null)
+            ((RenderContext)context).Missing.Add((PathOf(name), Keys.Contains(name) ? null : Keys));
+        return new(value ?? NilValue.Instance);
+    }
+
+    public override ValueTask<FluidValue> GetIndexAsync(FluidValue index, TemplateContext context) =>
+        GetValueAsync(index.ToStringValue(context), context);
+
+    public override ValueTask<bool> ContainsAsync(FluidValue value, TemplateContext context) =>
+        new(Find(value.ToStringValue(context)) is not null);
+
+    /// <summary>Pairs of key and value, like other mappings in Liquid.</summary>
+    public override IAsyncEnumerable<FluidValue> EnumerateAsync(TemplateContext context) =>
+        Entries.Select(FluidValue (e) => ArrayValue.Create([StringValue.Create(e.Key), e.Value])).ToAsyncEnumerable();
+
+    public override bool Equals(FluidValue? other) => ReferenceEquals(this, other);
+
+    public override bool Equals(object? obj) => ReferenceEquals(this, obj);
+
+    public override int GetHashCode() => source.GetHashCode();
+
+    public override bool ToBooleanValue(TemplateContext context) => true;
+
+    public override decimal ToNumberValue(TemplateContext context) => 0;
+
+    public override object ToObjectValue(TemplateContext context) => this;
+
+    public override string ToStringValue(TemplateContext context)
+    {
+        ((RenderContext)context).Missing.Add((path, []));
+        return "";
+    }
+
+    public override ValueTask WriteToAsync(IFluidOutput output, TextEncoder encoder, TemplateContext context)
+    {
+        output.Write(ToStringValue(context));
+        return ValueTask.CompletedTask;
+    }
+
+    /// <summary>Null for an unknown name or a secret.</summary>
+    private FluidValue? Find(string name)
+    {
+        if (source is MapValue map)
+            return map[name] is { } value and not SecretValue ? Convert(value, name) : null;
+        return Properties.FirstOrDefault(p => p.Name == name)?.Get is { } get ? Convert(get(source), name) : null;
+    }
+
+    private string PathOf(string name) => path.Length == 0 ? name : $"{path}.{name}";
+
+    private FluidValue Convert(object? value, string name) =>
+        value switch
+        {
+            null or SecretValue or ScalarValue { Kind: ScalarKind.Null } => NilValue.Instance,
+            string text => StringValue.Create(text),
+            bool flag => BooleanValue.Create(flag),
+            int number => NumberValue.Create(number),
+            ScalarValue { Kind: ScalarKind.Boolean } scalar => BooleanValue.Create(scalar.Text == "true"),
+            ScalarValue { Kind: ScalarKind.Integer or ScalarKind.Float } scalar
+                when !IsCode(scalar)
+                    && decimal.TryParse(
+                        scalar.Text,
+                        NumberStyles.Float,
+                        CultureInfo.InvariantCulture,
+                        out var number
+                    ) => NumberValue.Create(number),
+            ScalarValue scalar => StringValue.Create(scalar.Spelling),
+            ListValue list => ArrayValue.Create(new LazyItems(list.Items, item => Convert(item, name + "[]"))),
+            IEnumerable items => ArrayValue.Create([.. items.Cast<object?>().Select(i => Convert(i, name + "[]"))]),
+            _ => new TemplateMapping(value, models, PathOf(name)),
+        };
+
+    /// <summary>
+    /// Whether the value would lose a zero as a number, such as release 1.20 or mode 0640. Liquid's filters can also
+    /// calculate with strings.
+    /// </summary>
+    private static bool IsCode(ScalarValue scalar) =>
+        scalar.Spelling != scalar.Text && scalar.Spelling.All(c => c == '.' || char.IsAsciiDigit(c));
+
+    /// <summary>Each custom file gets the lists of all hosts, but few read them.</summary>
+    private sealed class LazyItems(ImmutableArray<Value> items, Func<Value, FluidValue> convert)
+        : IReadOnlyList<FluidValue>
+    {
+        public int Count => items.Length;
+
+        public FluidValue this[int index] => convert(items[index]);
+
+        public IEnumerator<FluidValue> GetEnumerator() => items.Select(convert).GetEnumerator();
+
+        IEnumerator IEnumerable.GetEnumerator() => GetEnumerator();
+    }
+}
+
+/// <summary>
+/// Serializes values for Fluid's <c>json</c> filter without reflection, which native binaries don't have.
+/// </summary>
+[JsonSerializable(typeof(FluidValue))]
+internal sealed partial class ValueJson : JsonSerializerContext;

@@ -1,0 +1,94 @@
+namespace ConsulGen.Core.Formats;
+
+/// <summary>
+/// Inheritance. Maps are merged key by key, scalars and lists replace inherited ones, lists with a plus are added to
+/// them, and null removes a value.
+/// </summary>
+public static class Merge
+{
+    /// <summary>
+    /// Merges <paramref name="below"/> into the map that it inherits. Nulls stay in the result, because they can also
+    /// remove derived keys. <see cref="Prune"/> removes them at the end. Both maps must be sorted.
+    /// </summary>
+    public static MapValue Maps(MapValue above, MapValue below)
+    {
+        if (above.IsEmpty)
+            return below;
+        return below.IsEmpty ? above : Maps(above.Entries.AsSpan(), below);
+    }
+
+    /// <summary>The entries must be sorted.</summary>
+    public static MapValue Maps(ReadOnlySpan<Entry> above, MapValue below)
+    {
+        var under = below.Entries.AsSpan();
+        var merged = new Entry[above.Length + under.Length - Shared(above, under)];
+        for (int i = 0, j = 0, k = 0; k < merged.Length; k++)
+        {
+            var order =
+                i == above.Length ? 1
+                : j == under.Length ? -1
+                : string.CompareOrdinal(above[i].Key, under[j].Key);
+            if (order < 0)
+            {
+                merged[k] = above[i++];
+            }
+            else if (order > 0)
+            {
+                merged[k] = under[j++];
+            }
+            else
+            {
+                var upper = above[i++];
+                var lower = under[j++];
+                merged[k] = (upper.Value, lower.Value) switch
+                {
+                    (MapValue a, MapValue b) => lower with { Value = Maps(a, b) },
+                    (ListValue a, ListValue { Adds: true } b) => lower with { Value = b.AppendTo(a) },
+                    // The inherited list was removed, so this one doesn't add to anything.
+                    (_, ListValue { Adds: true } b) => lower with
+                    {
+                        Value = new ListValue(b.Items) { Origin = b.Origin },
+                    },
+                    _ => lower,
+                };
+            }
+        }
+
+        return MapValue.Sorted(merged, below.Origin);
+    }
+
+    /// <summary>The number of keys in both.</summary>
+    private static int Shared(ReadOnlySpan<Entry> above, ReadOnlySpan<Entry> below)
+    {
+        var shared = 0;
+        for (int i = 0, j = 0; i < above.Length && j < below.Length;)
+        {
+            var order = string.CompareOrdinal(above[i].Key, below[j].Key);
+            if (order == 0)
+                shared++;
+            if (order <= 0)
+                i++;
+            if (order >= 0)
+                j++;
+        }
+
+        return shared;
+    }
+
+    /// <summary>Removes nulls at any depth. A map that contained only nulls stays as an empty map.</summary>
+    public static MapValue Prune(MapValue map) => map.HoldsNull ? (MapValue)Pruned(map) : map;
+
+    private static Value Pruned(Value value) =>
+        value switch
+        {
+            { HoldsNull: false } => value,
+            MapValue map => MapValue.Sorted(
+                map.Entries.Where(e => !IsNull(e.Value)).Select(e => e with { Value = Pruned(e.Value) }),
+                map.Origin
+            ),
+            ListValue list => list.With([.. list.Items.Where(i => !IsNull(i)).Select(Pruned)]),
+            _ => value,
+        };
+
+    private static bool IsNull(Value value) => value is ScalarValue { Kind: ScalarKind.Null };
+}

@@ -1,0 +1,45 @@
+namespace ConsulGen.Core.Formats;
+
+/// <summary>
+/// Users' texts in Markdown. GitHub only leaves code spans unformatted and without links or mentions.
+/// </summary>
+public static class Markdown
+{
+    public static string Code(string text)
+    {
+        // Markdown has no empty code spans.
+        var code = text.Length == 0 ? " " : string.Concat(text.Select(c => char.IsControl(c) ? ' ' : c));
+        var longestRun = Regex.Matches(code, "`+").Select(run => run.Length).DefaultIfEmpty().Max();
+        var fence = new string('`', longestRun + 1);
+
+        // Markdown removes a space from both ends if both have one and there is other text.
+        var losesBlanks = code[0] == ' ' && code[^1] == ' ' && code.AsSpan().ContainsAnyExcept(' ');
+        var pad = losesBlanks || code[0] == '`' || code[^1] == '`' ? " " : "";
+        return $"{fence}{pad}{code}{pad}{fence}";
+    }
+
+    /// <summary>
+    /// Plain words stay text, with their code between backticks. If anything else could become markup, a link or a
+    /// mention, the whole sentence is a code span.
+    /// </summary>
+    public static string Sentence(string text)
+    {
+        var parts = text.Split('`');
+        var isPlain =
+            parts.Length % 2 == 1
+            && (text.StartsWith('`') || (text.Length > 0 && char.IsAsciiLetter(text[0])))
+            // Such a backtick is part of a user's value, and would end the code span around it.
+            && !Regex.IsMatch(text, @"``|\w`\w")
+            && !text.Any(char.IsControl)
+            && parts.Where((_, i) => i % 2 == 0).All(IsPlain);
+        return isPlain ? text : Code(text);
+    }
+
+    private static bool IsPlain(string words) =>
+        words.All(c => char.IsAsciiLetterOrDigit(c) || " .,:'\"()[]+-".Contains(c, StringComparison.Ordinal))
+        && !words.Contains("](", StringComparison.Ordinal)
+        && !words.Contains("www.", StringComparison.OrdinalIgnoreCase);
+
+    /// <summary>A code span in a table cell, where a pipe must be escaped even in code.</summary>
+    public static string TableCell(string text) => Code(text).Replace("|", "\\|", StringComparison.Ordinal);
+}

@@ -1,0 +1,29 @@
+using ConsulGen.Core.Text;
+using YamlDotNet.Core;
+using YamlDotNet.Core.Tokens;
+
+namespace ConsulGen.Core.Formats;
+
+/// <summary>Finds comments, which <see cref="YamlReader"/> skips.</summary>
+public static class YamlComments
+{
+    /// <param name="source">Valid YAML.</param>
+    /// <param name="word">Finds only comments with this word. Texts without it aren't parsed again.</param>
+    public static IEnumerable<SourceSpan> With(SourceText source, string word)
+    {
+        if (!source.Text.Contains(word, StringComparison.Ordinal))
+            yield break;
+        var scanner = new Scanner(new StringReader(source.Text), skipComments: false);
+        while (scanner.MoveNext())
+            if (
+                scanner.Current is Comment { Start: var start } comment
+                && comment.Value.Contains(word, StringComparison.Ordinal)
+            )
+                yield return new SourceSpan(
+                    source,
+                    (int)start.Line,
+                    (int)start.Column,
+                    source.Line((int)start.Line).Length - (int)start.Column + 1
+                );
+    }
+}

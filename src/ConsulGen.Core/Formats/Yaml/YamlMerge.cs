@@ -1,0 +1,101 @@
+using ConsulGen.Core.Text;
+
+namespace ConsulGen.Core.Formats;
+
+/// <summary>
+/// Merges the files of a directory into one inventory. Mappings are merged. Any other key that two files define is an
+/// error.
+/// </summary>
+public static class YamlMerge
+{
+    /// <summary>If a file has more duplicate keys, it is probably another inventory.</summary>
+    private const int Slips = 2;
+
+    private const string Apart =
+        "All files in a directory are one inventory. To check separate inventories, run `consulgen lint DIR/*.yml`.";
+
+    /// <summary>Null if the files have different names, so that they are several inventories.</summary>
+    /// <param name="documents">At least one, in the order of their file names.</param>
+    public static YamlMapping? Merge(IReadOnlyList<YamlMapping> documents, FindingBag findings)
+    {
+        var named = documents
+            .Where(d => d["name"] is YamlScalar)
+            .Select(d => d.Entries.First(e => e.Key.Text == "name"))
+            .ToList();
+        if (named.Find(n => !IsSameScalar(named[0].Value, n.Value)) is { Key: { } other })
+        {
+            DuplicateKey.Report(findings, other, named[0].Key.Span, Apart);
+            return null;
+        }
+
+        var merged = documents[0];
+        foreach (var next in documents.Skip(1))
+        {
+            var clashes = new List<(YamlScalar Key, SourceSpan First)>();
+            merged = Merge(merged, next, clashes);
+            if (clashes.Count > Slips || clashes.Exists(c => c.Key.Text == "extends"))
+                DuplicateKey.Report(findings, clashes[0].Key, clashes[0].First, Apart, clashes.Count - 1);
+            else
+                clashes.ForEach(c => DuplicateKey.Report(findings, c.Key, c.First));
+        }
+
+        return merged;
+    }
+
+    private static YamlMapping Merge(
+        YamlMapping first,
+        YamlMapping second,
+        List<(YamlScalar Key, SourceSpan First)> clashes
+    )
+    {
+        var entries = new OrderedDictionary<string, YamlEntry>();
+        foreach (var entry in first.Entries)
+            entries[entry.Key.Text] = entry;
+        var duplicates = first.Duplicates.AddRange(second.Duplicates).ToBuilder();
+        foreach (var entry in second.Entries)
+        {
+            if (!entries.TryGetValue(entry.Key.Text, out var known))
+                entries[entry.Key.Text] = entry;
+            else if (known.Value is YamlMapping a && entry.Value is YamlMapping b)
+                entries[entry.Key.Text] = known with { Value = Merge(a, b, clashes) };
+            else if (!IsSameScalar(known.Value, entry.Value) || entry.Key.Text != "consulgen")
+            {
+                clashes.Add((entry.Key, known.Key.Span));
+                duplicates.Add(entry);
+            }
+        }
+
+        return new YamlMapping(first.Span, [.. entries.Values]) { Duplicates = duplicates.ToImmutable() };
+    }
+
+    // Each file can have `consulgen`, the version of the format.
+    private static bool IsSameScalar(YamlNode a, YamlNode b) =>
+        a is YamlScalar x && b is YamlScalar y && x.Text == y.Text;
+}
+
+internal static class DuplicateKey
+{
+    public const string RemoveHelp = "Remove one of them.";
+
+    public const string MergeHelp = "Merge the two into one mapping, or rename one of them.";
+
+    /// <param name="more">The number of other duplicate keys in this file.</param>
+    public static void Report(
+        FindingBag findings,
+        YamlScalar key,
+        SourceSpan first,
+        string help = RemoveHelp,
+        int more = 0
+    ) =>
+        findings.Add(
+            "duplicate-key",
+            key.Span,
+            $"`{key.Text}` is already defined at {first.Describe(key.Span)}"
+                + (
+                    more == 0
+                        ? "."
+                        : $", and so {(more == 1 ? "is" : "are")} {Quantity.Format(more, "other key")} in this file."
+                ),
+            help
+        );
+}

@@ -1,0 +1,198 @@
+using ConsulGen.Core.Formats;
+using ConsulGen.Core.Text;
+
+namespace ConsulGen.Core.Inventories;
+
+/// <summary>
+/// A JSON file with hosts: the output of <c>ansible-inventory --list</c> or <c>terraform output -json</c>, or a map
+/// from names to addresses or variables. It can contain secrets, so this class records which parts it uses.
+/// </summary>
+internal sealed partial class HostList
+{
+    private readonly FindingBag _syntax = new();
+    private readonly MapValue? _root;
+
+    /// <summary>The indexes in the text at which used keys and values start.</summary>
+    private readonly HashSet<int> _used = [];
+    private List<string>? _groups;
+    private int _remainingSteps = 400 * Limits.Hosts;
+
+    public HostList(SourceText source)
+    {
+        Source = source;
+        _root = source.Text.AsSpan().TrimStart().StartsWith('{') ? ConfigText.Read(source, _syntax) : null;
+    }
+
+    public SourceText Source { get; private set; }
+
+    /// <summary>The first mistake in the syntax. Null if there is none.</summary>
+    public SourceSpan? SyntaxError =>
+        // Masked keys can repeat in a copy that `transition` wrote.
+        _syntax.Findings.FirstOrDefault(f => _root is null || f.Span.Text.Trim('"', '*').Length > 0) is { } wrong
+            ? wrong.Span with { Source = Source }
+        : _root is null ? new SourceSpan(Source, 1, 1, 1)
+        : null;
+
+    /// <summary>
+    /// Replaces all that wasn't used so far with asterisks. Later positions point into this copy, so no report can show
+    /// the rest. The copy is valid JSON, and selects the same hosts.
+    /// </summary>
+    public void MaskUnused()
+    {
+        Source = Source.WithText(Token().Replace(Source.Text, Mask));
+
+        string Mask(Match token)
+        {
+            if (_used.Contains(token.Index))
+                return token.Value;
+            var isString = token.Length > 1 && token.ValueSpan.StartsWith('"');
+            return isString ? $"\"{new string('*', token.Length - 2)}\"" : "0".PadRight(token.Length);
+        }
+    }
+
+    /// <summary>JSON with only the keys and values that were used. It selects the same hosts.</summary>
+    public string WriteUsed()
+    {
+        var options = new JsonSerializerOptions { NewLine = "\n", WriteIndented = true };
+        return CopyUsed(_root!)!.ToJsonString(options) + "\n";
+
+        bool IsUsed(SourceSpan span) => _used.Contains(Source.IndexOf(span.Line, span.Column));
+
+        JsonNode? CopyUsed(Value value) =>
+            value switch
+            {
+                MapValue map => JsonLines.Map(
+                    map.Entries.Where(e => IsUsed(e.KeySpan)).Select(e => (e.Key, CopyUsed(e.Value)))
+                ),
+                ListValue list => JsonLines.List(list.Items.Select(CopyUsed).OfType<JsonNode>()),
+                ScalarValue scalar when IsUsed(scalar.Span) => scalar.Text,
+                _ => null,
+            };
+    }
+
+    /// <summary>Records that a key or value is used, and returns its position for reports.</summary>
+    public SourceSpan Use(SourceSpan span)
+    {
+        _used.Add(Source.IndexOf(span.Line, span.Column));
+        return span with { Source = Source };
+    }
+
+    /// <summary>A host's variable, such as <c>placement.availability_zone</c>. Null if it has none.</summary>
+    public Value? Variable(Value host, string path)
+    {
+        var value = path.Length == 0 ? host : path.Split('.').Aggregate((Value?)host, Get);
+        // Ansible wraps text that it must not treat as a template, which includes all from a cloud's API.
+        value = Get(value, "__ansible_unsafe") ?? value;
+        return value is ScalarValue { Kind: ScalarKind.Null } ? null : value;
+    }
+
+    /// <summary>The hosts of a plain map, each with its address or variables.</summary>
+    /// <exception cref="HostListException">The file has one of the other formats.</exception>
+    public IEnumerable<Entry> FromMap(SourceSpan at)
+    {
+        if (_root!.Find("_meta") is not null)
+            throw new HostListException(at, $"{Source.Path} is an inventory of Ansible.", "Add `group: NAME`.");
+        if (_root.Entries.Any(e => e.Value is MapValue map && map["sensitive"] is not null && map["type"] is not null))
+            throw new HostListException(at, $"{Source.Path} has outputs of Terraform.", "Add `output: NAME`.");
+        return _root.Entries;
+    }
+
+    /// <exception cref="HostListException">The output is missing, sensitive, or no map.</exception>
+    public IEnumerable<Entry> FromTerraform(YamlScalar name)
+    {
+        var output = Get(_root, name.Text) ?? throw NotFound(name.Span, "output", name.Text, Keys());
+        var subject = $"The output `{name.Text.Truncate()}`";
+        if (Get(output, "sensitive") is ScalarValue { Text: "true" })
+            throw new HostListException(
+                name.Span,
+                $"{subject} is sensitive, but its values would be in the bundle.",
+                "Add an output with only names, addresses and zones."
+            );
+        return (Get(output, "value") as MapValue)?.Entries
+            ?? throw new HostListException(
+                name.Span,
+                $"{subject} is not a map from names to addresses or objects.",
+                "Use a value such as `{ for i in aws_instance.web : i.tags.Name => i.private_ip }`."
+            );
+    }
+
+    /// <param name="pattern">Groups as in Ansible: unions apply first, then <c>&amp;</c>, then <c>!</c>.</param>
+    /// <exception cref="HostListException">The file has another format, or lacks a group.</exception>
+    public IEnumerable<Entry> FromAnsible(YamlScalar pattern)
+    {
+        if (Get(_root, "_meta") is not { } meta)
+            throw new HostListException(
+                pattern.Span,
+                $"{Source.Path} is not the output of `ansible-inventory --list`.",
+                "Write it with that command. For Terraform, use `output` instead of `group`."
+            );
+        var terms = pattern
+            .Text.Split([':', ','], StringSplitOptions.TrimEntries)
+            .ToLookup(
+                term => term.StartsWith('&') || term.StartsWith('!') ? term[0] : ':',
+                term => Members(term.TrimStart('&', '!'), pattern.Span)
+            );
+        var hosts = terms.Contains(':') ? terms[':'].SelectMany(group => group) : Members("all", pattern.Span);
+        foreach (var others in terms['&'])
+            hosts = [.. hosts.IntersectBy(others.Select(h => h.Text), h => h.Text)];
+        return hosts
+            .ExceptBy(terms['!'].SelectMany(group => group).Select(h => h.Text), h => h.Text)
+            .Select(h => new Entry(h.Text, h.Span, Get(Get(meta, "hostvars"), h.Text) ?? MapValue.Empty));
+    }
+
+    /// <summary>The hosts of a group and of its children, at any depth.</summary>
+    private List<ScalarValue> Members(string group, SourceSpan at)
+    {
+        // An empty group appears only as the child of another.
+        _groups ??= [.. Keys().SelectMany(name => Names(name, "children").Select(c => c.Text).Append(name))];
+        if (!_groups.Contains(group))
+            throw NotFound(at, "group", group, _groups);
+        List<ScalarValue> hosts = [];
+        HashSet<string> seen = [group];
+        for (Queue<string> waiting = new([group]); waiting.TryDequeue(out var name);)
+        {
+            hosts.AddRange(Names(name, "hosts"));
+            foreach (var child in Names(name, "children").Where(child => seen.Add(child.Text)))
+                waiting.Enqueue(child.Text);
+        }
+
+        return (_remainingSteps -= hosts.Count + _groups.Count) > 0
+            ? hosts
+            : throw new HostListException(at, "The inventory selects too many groups.", "Use fewer groups.");
+    }
+
+    private List<ScalarValue> Names(string group, string key)
+    {
+        List<ScalarValue> names = [.. Get(Get(_root, group), key).ListItems<ScalarValue>()];
+        names.ForEach(name => Use(name.Span));
+        return names;
+    }
+
+    private IEnumerable<string> Keys() => _root!.Entries.Select(e => e.Key);
+
+    private Value? Get(Value? map, string key)
+    {
+        if ((map as MapValue)?.Find(key) is not { } entry)
+            return null;
+        Use(entry.KeySpan);
+        return entry.Value;
+    }
+
+    private HostListException NotFound(SourceSpan at, string kind, string name, IEnumerable<string> known) =>
+        new(
+            at,
+            $"{Source.Path} has no {kind} `{name.Truncate()}`.",
+            Suggestion.Ask(name, known) ?? "Check the name and the export."
+        );
+
+    [GeneratedRegex(@"""(?>[^""\\\r\n]+|\\[^\r\n])*""?|[^\s{}\[\],:""]+")]
+    private static partial Regex Token();
+}
+
+/// <summary>A selection of hosts that fails. <see cref="HostsFrom"/> reports it as a finding.</summary>
+internal sealed class HostListException(SourceSpan span, string message, string help) : Exception(message)
+{
+    public SourceSpan Span { get; } = span;
+
+    public string Help { get; } = help;
+}

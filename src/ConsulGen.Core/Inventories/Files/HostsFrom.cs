@@ -1,0 +1,269 @@
+using ConsulGen.Core.Consul;
+using ConsulGen.Core.Formats;
+using ConsulGen.Core.Text;
+using Options = System.Collections.Immutable.ImmutableDictionary<string, ConsulGen.Core.Formats.YamlScalar>;
+
+namespace ConsulGen.Core.Inventories;
+
+/// <summary>
+/// Adds the hosts that <c>hosts_from</c> selects to the <c>hosts</c> of their group, which override them.
+/// </summary>
+public sealed class HostsFrom
+{
+    public const string Key = "hosts_from";
+
+    public const string Rule = "invalid-hosts-from";
+
+    private readonly ReferencedFiles _files;
+    private readonly Dictionary<SourceText, HostList> _lists = [];
+
+    /// <summary>The group of each host that the current datacenter has taken from a file.</summary>
+    private readonly Dictionary<string, (YamlScalar Name, string Path)> _taken = [];
+
+    /// <summary>The new exports from Ansible, by the path of the file that they replace.</summary>
+    private readonly Dictionary<string, SourceText> _exports = [];
+    private YamlScalar? _ansibleInventory;
+    private FindingBag _findings = new();
+    private int _remainingHosts = 4 * Limits.Hosts;
+    private bool _isUnreadable;
+
+    internal HostsFrom(ReferencedFiles files) => _files = files;
+
+    /// <summary>The files that were read, without the parts that weren't used.</summary>
+    internal IEnumerable<SourceText> Lists => _lists.Values.Select(list => list.Source);
+
+    /// <summary>The new content of the files that were exported from Ansible: only what the inventory uses.</summary>
+    internal IEnumerable<SourceText> Exports =>
+        _exports.Select(export => new SourceText(export.Key, _lists[export.Value].WriteUsed()));
+
+    /// <returns>Null if a file can't be read.</returns>
+    internal YamlMapping? Expand(YamlMapping root, FindingBag findings)
+    {
+        _ansibleInventory = (root["deploy"] as YamlMapping)?["ansible_inventory"] as YamlScalar;
+        // The first pass learns what is needed from each file. The second one points into copies without the rest.
+        ExpandDatacenters(root);
+        foreach (var list in _lists.Values)
+            list.MaskUnused();
+        _findings = findings;
+        _remainingHosts = 4 * Limits.Hosts;
+        var expanded = ExpandDatacenters(root);
+        return _isUnreadable ? null : expanded;
+    }
+
+    private YamlMapping ExpandDatacenters(YamlMapping root) =>
+        ChangeBelow(root, "datacenters", (_, datacenter) =>
+        {
+            _taken.Clear();
+            var above = Inherit(Inherit(Options.Empty, root), datacenter);
+            return Change(datacenter, (key, map) =>
+                Role.All.Any(role => role.Key == key.Text) ? ExpandGroup(key, key.Text + "/", map, above) : map
+            );
+        });
+
+    /// <param name="path">The names of the role and the groups, each followed by a slash.</param>
+    private YamlMapping ExpandGroup(YamlScalar name, string path, YamlMapping group, Options above)
+    {
+        var options = Inherit(above.RemoveRange(["group", "output"]), group);
+        group = ChangeBelow(group, "groups", (key, inner) => ExpandGroup(key, $"{path}{key.Text}/", inner, options));
+        if (
+            group[Key] is not YamlMapping { Span: var at }
+            || group["hosts"] is not (null or YamlMapping or { IsNull: true })
+            || Open(at, options) is not { } list
+        )
+            return group;
+        var own = group["hosts"] as YamlMapping ?? new YamlMapping(at, []);
+        var isShort = options.GetValueOrDefault("short_names")?.Text.ToLowerInvariant() == "true";
+        var selected = Select(list, options, at).ConvertAll(host => (Host: host, Key: KeyOf(host)));
+        var merger = new YamlOverride(_findings);
+        own = merger.SplitRanges(own, new(at, [.. selected.Select(h => new YamlEntry(h.Key, h.Key))]));
+        var overrides = own.Entries.ToLookup(e => e.Key.Text, e => e.Value);
+        var hosts = new List<YamlEntry>();
+        foreach (var (host, key) in selected)
+        {
+            var written = overrides[key.Text].LastOrDefault();
+            if (written is { IsNull: true })
+                hosts.Add(new YamlEntry(key, written));
+            else if (!own.Excluded.Contains(key.Text) && Take(key, name, path))
+                hosts.Add(new(key, new YamlMapping(key.Span, [.. Read(list, host, key, options, written)])));
+        }
+
+        var merged = merger.ApplyToHosts(new YamlMapping(at, [.. hosts]), own);
+        return group.With([.. group.Entries.Where(e => e.Key.Text != "hosts"), Entry("hosts", merged)]);
+
+        YamlScalar KeyOf(Entry host) =>
+            new(list.Use(host.KeySpan), isShort && !Address.IsIP(host.Key) ? host.Key.Split('.')[0] : host.Key, false);
+    }
+
+    private HostList? Open(SourceSpan at, Options options)
+    {
+        if (!options.TryGetValue("file", out var name))
+        {
+            _findings.Add(
+                "missing-key",
+                at,
+                "`hosts_from` has no `file`.",
+                "Add `file: hosts.json` here, or `hosts_from: { file: hosts.json }` at the top of the inventory."
+            );
+            return null;
+        }
+
+        if (_remainingHosts < 0)
+            Limits.Report(_findings, at, $"{Limits.Count(Limits.Hosts)} hosts", "Use several inventories.");
+        else if ((Export(name, options) ?? _files.ReadPart(name, Rule, _findings)) is { } file)
+        {
+            var list = _lists.GetOrAdd(file, _ => new HostList(file));
+            if (list.SyntaxError is not { } error)
+                return list;
+            _findings.Add(
+                Rule,
+                error,
+                "A file with hosts must be one JSON object, without comments or repeated keys.",
+                "Write it with `ansible-inventory --list` or `terraform output -json`, or map names to addresses."
+            );
+        }
+
+        _isUnreadable = true;
+        return null;
+    }
+
+    /// <summary>Null if the file isn't exported from <c>deploy.ansible_inventory</c>.</summary>
+    private SourceText? Export(YamlScalar file, Options options)
+    {
+        if (_files.Export is null || _ansibleInventory is not { IsNull: false } || !options.ContainsKey("group"))
+            return null;
+        var path = ReferencedFiles.Resolve(file.Text, file.Span);
+        if (_exports.TryGetValue(path, out var known))
+            return known;
+        var inventory = DeploySettings.Resolve(_ansibleInventory.Text, _ansibleInventory.Span);
+        return _exports[path] = new SourceText($"(export of {inventory})", _files.Export(inventory));
+    }
+
+    /// <summary>Each host with its address or variables. Empty after a finding.</summary>
+    private List<Entry> Select(HostList list, Options options, SourceSpan at)
+    {
+        try
+        {
+            var group = options.GetValueOrDefault("group");
+            var output = options.GetValueOrDefault("output");
+            List<Entry> hosts = (group, output) switch
+            {
+                (null, null) => [.. list.FromMap(at)],
+                (_, null) => [.. list.FromAnsible(group)],
+                (null, _) => [.. list.FromTerraform(output)],
+                _ => throw new HostListException(at, "`hosts_from` has both `group` and `output`.", "Remove one."),
+            };
+            _remainingHosts -= hosts.Count;
+            if (hosts.Count == 0)
+                throw new HostListException(
+                    (group ?? output)?.Span ?? at,
+                    $"This selects no hosts in {list.Source.Path}. A broken export must not remove them all.",
+                    "Check the export. If this group should be empty, remove its `hosts_from`, or set it to `null`."
+                );
+            if (options.TryGetValue("zone", out var zone) && hosts.All(h => list.Variable(h.Value, zone.Text) is null))
+                _findings.Add(
+                    Rule,
+                    at,
+                    $"None of these hosts has the variable `{zone.Text.Truncate()}` for its zone.",
+                    "Correct `zone` in `hosts_from`. If these hosts have no zone, add `zone: null` here."
+                );
+            return hosts;
+        }
+        catch (HostListException e)
+        {
+            _findings.Add(Rule, e.Span, e.Message, e.Help);
+            return [];
+        }
+    }
+
+    /// <summary>False if the host can't be in this group. That is no mistake if a nested group has it.</summary>
+    private bool Take(YamlScalar host, YamlScalar group, string path)
+    {
+        var name = host.Text.Truncate();
+        if (!NamePatterns.IsNode(host.Text))
+        {
+            _findings.Add("invalid-name", host.Span, $"`{name}` can't be the name of a host.", NamePatterns.NodeHelp);
+            return false;
+        }
+
+        if (_taken.TryAdd(host.Text, (group, path)))
+            return true;
+        var other = _taken[host.Text];
+        if (other.Path == path)
+            _findings.Add(Rule, host.Span, $"Two hosts have the short name `{name}`.", "Remove `short_names`.");
+        else if (!other.Path.StartsWith(path, StringComparison.Ordinal))
+            _findings.Add(
+                Rule,
+                host.Span,
+                $"`{name}` is in `{other.Name.Text.Truncate()}` and in "
+                    + $"`{group.Text.Truncate()}`, but a host can be in only one group.",
+                $"Exclude it at {group.Span.Describe(host.Span)} with `hosts: {{ {name}: null }}`, or with a pattern "
+                    + "such as `group: \"web:!db\"`. To share settings between groups, use `traits`."
+            );
+        return false;
+    }
+
+    /// <summary>The host's keys. It skips those that the inventory has <paramref name="written"/>.</summary>
+    private IEnumerable<YamlEntry> Read(HostList list, Entry host, YamlScalar key, Options options, YamlNode? written)
+    {
+        if (options.ContainsKey("group"))
+            yield return Entry("ansible_name", new YamlScalar(key.Span, host.Key, plain: false));
+        if (
+            (written as YamlMapping)?["zone"] is null
+            && options.GetValueOrDefault("zone")?.Text is { } zoneVariable
+            && list.Variable(host.Value, zoneVariable) is { } zone
+        )
+            yield return Entry("zone", Check("zone", zoneVariable, zone, text => !text.AsSpan().Contains('{')));
+        if ((written as YamlMapping)?["address"] is not null)
+            yield break;
+        var chosen = options.GetValueOrDefault("address")?.Text;
+        var variable = chosen ?? (options.ContainsKey("group") ? "ansible_host" : "address");
+        var address = host.Value is ScalarValue ? host.Value : list.Variable(host.Value, variable);
+        // Without the variable, Ansible connects to the name. One without a dot is often only an alias of SSH.
+        yield return Entry(
+            "address",
+            address is null && chosen is null && host.Key.AsSpan().Contains('.') && Address.IsValid(host.Key)
+                ? new YamlScalar(key.Span, host.Key, plain: false)
+                : Check("address", variable, address, Address.IsValid)
+        );
+
+        // A wrong value can be a secret, so it stays masked. Its host still counts, with its name instead.
+        YamlScalar Check(string what, string variable, Value? value, Func<string, bool> isValid)
+        {
+            if (value is ScalarValue { Kind: ScalarKind.String or ScalarKind.Integer } scalar && isValid(scalar.Text))
+                return new YamlScalar(list.Use(scalar.Span), scalar.Text, plain: false);
+            var problem = value switch
+            {
+                null => "is missing",
+                MapValue map when map["__ansible_vault"] is not null => "is encrypted with Ansible Vault",
+                ScalarValue text when text.Text.Contains("{{", StringComparison.Ordinal) =>
+                    "is a template, which the export doesn't render",
+                _ => $"is not a valid {what}",
+            };
+            _findings.Add(
+                Rule,
+                value is null ? key.Span : value.Span with { Source = list.Source },
+                $"`{variable.Truncate()}` of `{key.Text}` {problem}.",
+                $"Choose another variable with `{what}` in `hosts_from`, or set the host's `{what}` in `hosts`."
+            );
+            return key;
+        }
+    }
+
+    private static YamlEntry Entry(string key, YamlNode value) => new(new(value.Span, key, plain: true), value);
+
+    private static Options Inherit(Options above, YamlMapping level) =>
+        ((level[Key] as YamlMapping)?.Entries ?? []).Aggregate(above, (options, entry) =>
+            entry.Value is YamlScalar { IsNull: false } value
+                ? options.SetItem(entry.Key.Text, value)
+                : options.Remove(entry.Key.Text)
+        );
+
+    private static YamlMapping ChangeBelow(
+        YamlMapping map,
+        string key,
+        Func<YamlScalar, YamlMapping, YamlMapping> change
+    ) => Change(map, (name, inner) => name.Text == key ? Change(inner, change) : inner);
+
+    private static YamlMapping Change(YamlMapping map, Func<YamlScalar, YamlMapping, YamlMapping> change) =>
+        map.With(map.Entries.Select(e => e.Value is YamlMapping inner ? e with { Value = change(e.Key, inner) } : e));
+}

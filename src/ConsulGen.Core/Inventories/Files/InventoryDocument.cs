@@ -1,0 +1,96 @@
+using ConsulGen.Core.Formats;
+using ConsulGen.Core.Text;
+
+namespace ConsulGen.Core.Inventories;
+
+/// <summary>Combines the files of an inventory, its bases and its lists of hosts into one YAML tree.</summary>
+public sealed class InventoryDocument(ReferencedFiles files, FindingBag findings)
+{
+    public const string Rule = "invalid-extends";
+
+    private const int MaxBases = 32;
+
+    /// <summary>Each base once, after its own bases.</summary>
+    private readonly List<(SourceText Source, YamlMapping Root)> _bases = [];
+    private readonly HostsFrom _hostsFrom = new(files);
+    private int _remainingNodes = Limits.Nodes;
+
+    /// <summary>The files that <c>extends</c> names, directly or through another base.</summary>
+    public IEnumerable<SourceText> Bases => _bases.Select(b => b.Source);
+
+    /// <summary>The files that <c>hosts_from</c> names, without the values that it doesn't use.</summary>
+    public IEnumerable<SourceText> HostLists => _hostsFrom.Lists;
+
+    /// <inheritdoc cref="HostsFrom.Exports"/>
+    public IEnumerable<SourceText> HostExports => _hostsFrom.Exports;
+
+    /// <param name="sources">One file, or the files of a directory in the order of their names.</param>
+    /// <returns>Null if a file can't be read, which the findings explain.</returns>
+    public YamlMapping? Read(IReadOnlyList<SourceText> sources)
+    {
+        var documents = sources.Select(source => (Source: source, Root: Parse(source))).ToList();
+        if (documents.Exists(d => d.Root is null) || !documents.TrueForAll(d => AddBases(d.Root!, [d.Source])))
+            return null;
+        // A directory can contain a base of its inventory.
+        var parts = documents.Where(d => !Bases.Any(d.Source.IsSameFile)).Select(d => d.Root!).ToList();
+        if (YamlMerge.Merge(parts, findings) is not { } own)
+            return null;
+        var overrides = new YamlOverride(findings);
+        var root = _bases
+            .Select(b => b.Root)
+            .Append(own)
+            .Select(layer => ListAdditions.Mark(layer, findings))
+            .Aggregate(overrides.ApplyToInventory);
+        return _hostsFrom.Expand(root, findings);
+    }
+
+    private YamlMapping? Parse(SourceText source)
+    {
+        var unread = new FindingBag();
+        var document = YamlReader.Read(source, unread, ref _remainingNodes);
+        if (OtherFileFormat.Report(source, document, findings))
+            return null;
+        findings.Add(unread);
+        return document;
+    }
+
+    /// <param name="chain">The files that lead to the document, with its own at the end.</param>
+    /// <returns>False after a finding.</returns>
+    private bool AddBases(YamlMapping document, ImmutableArray<SourceText> chain)
+    {
+        var value = document["extends"];
+        return value is null or { IsNull: true }
+            || (value is YamlSequence list ? list.Items : [value]).All(name => AddBase(name, chain));
+    }
+
+    private bool AddBase(YamlNode node, ImmutableArray<SourceText> chain)
+    {
+        if (node is not YamlScalar name || Path.GetExtension(name.Text) is not (".yml" or ".yaml"))
+            return Refuse("A base must be a `.yml` or `.yaml` file.", "Write `extends: base.yml`, or a list of files.");
+        if (files.ReadPart(name, Rule, findings) is not { } source)
+            return false;
+        if (chain.Any(source.IsSameFile))
+        {
+            var loop = chain.SkipWhile(file => !source.IsSameFile(file)).Append(source).Select(file => file.Path);
+            return Refuse(
+                $"These files extend each other in a loop: {string.Join(" -> ", loop)}.",
+                "Move what they share to a third file, and extend that."
+            );
+        }
+
+        if (Bases.Any(source.IsSameFile))
+            return true;
+        if (_bases.Count + chain.Length > MaxBases)
+            return Refuse($"The inventory has more than {Limits.Count(MaxBases)} bases.", "Combine some of them.");
+        if (Parse(source) is not { } root || !AddBases(root, chain.Add(source)))
+            return false;
+        _bases.Add((source, root));
+        return true;
+
+        bool Refuse(string message, string help)
+        {
+            findings.Add(Rule, node.Span, message, help);
+            return false;
+        }
+    }
+}

@@ -1,0 +1,152 @@
+using System.Text.Encodings.Web;
+using ConsulGen.Core.Formats;
+using ConsulGen.Core.Text;
+
+namespace ConsulGen.Core.Inventories;
+
+/// <summary>
+/// <c>deploy/source.json</c>: an inventory as one document, with the templates and policies that it names. A
+/// deployment stores it in the cluster, so that the next plan starts from what really runs. Comments, quotes and the
+/// order of keys don't change it, and a secret is only a hash in it.
+/// </summary>
+public sealed partial class InventorySource
+{
+    public const string FileName = "deploy/source.json";
+
+    /// <summary>Keys that are merged already, or that say nothing new about the cluster that stores it.</summary>
+    private static readonly ImmutableArray<string> SkippedKeys =
+    [
+        "consulgen",
+        "deploy",
+        "extends",
+        "id",
+        "imported_from",
+        "name",
+        "risks",
+    ];
+
+    private static readonly JsonSerializerOptions Readable = new()
+    {
+        Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping,
+        NewLine = "\n",
+        WriteIndented = true,
+    };
+
+    private readonly IReadOnlySet<SourceSpan> _secretSpans;
+    private readonly Lazy<string> _text;
+
+    /// <summary>The YAML of each secret, by the hash that stands for it.</summary>
+    private readonly Dictionary<string, string> _secrets = [];
+
+    /// <summary>What precedes each file name, if the same name can mean files in several directories.</summary>
+    private readonly Dictionary<SourceSpan, string> _prefixes = [];
+
+    /// <param name="root">The merged document.</param>
+    /// <param name="files">Must have read all templates and policies before <see cref="Text"/> is used.</param>
+    public InventorySource(YamlMapping root, ReferencedFiles files, IReadOnlySet<SourceSpan> secretSpans)
+    {
+        _secretSpans = secretSpans;
+        _text = new Lazy<string>(() => Write(root, files.ContentReads));
+    }
+
+    public string Text => _text.Value;
+
+    /// <summary>
+    /// 12 hex digits that let the engine deploy this inventory in place of exactly that one.
+    /// <c>policy/approvals.py</c> computes the same.
+    /// </summary>
+    /// <param name="deployed">The text of the other source.</param>
+    public string ComputeApproval(string deployed) =>
+        new Content(new Content(deployed).Hash + new Content(Text).Hash).Hash[..12];
+
+    /// <summary>
+    /// Reads the source of an earlier deployment. Secrets that this inventory has too get their values back, so that
+    /// they don't look changed. Null if the text is no such file.
+    /// </summary>
+    public (SourceText Inventory, FileReader Reader)? ParseEarlier(string json)
+    {
+        _ = Text;
+        try
+        {
+            var root = JsonNode.Parse(json);
+            if (root?["inventory"] is not JsonArray lines || root["files"] is not JsonObject files)
+                return null;
+            var yaml = SecretHash().Replace(JoinLines(lines), m => _secrets.GetValueOrDefault(m.Value, m.Value));
+            return (new SourceText("(deployed)", yaml), (path, _) =>
+                new FileResult(files[path] is JsonArray file ? new SourceText(path, JoinLines(file)) : null)
+            );
+        }
+        catch (Exception e) when (e is JsonException or InvalidOperationException)
+        {
+            return null;
+        }
+
+        static string JoinLines(JsonArray lines) => string.Join('\n', lines.Select(line => $"{line}"));
+    }
+
+    private string Write(YamlMapping root, IReadOnlyList<ContentRead> reads)
+    {
+        var directories = reads.Select(read => read.Directory).Distinct().ToList();
+        var files = new SortedDictionary<string, JsonNode?>(StringComparer.Ordinal);
+        foreach (var (fileName, directory, text) in reads)
+        {
+            var prefix = directories.Count > 1 ? $"{directories.IndexOf(directory)}/" : "";
+            _prefixes[fileName.Span] = prefix;
+            files[PortablePath.Normalize(prefix + fileName.Text)] = JsonLines.List(text.Text.Split('\n'));
+        }
+
+        List<string> lines = [];
+        // A pool's servers have its name in their certificate.
+        if (root["deploy"] is YamlMapping deploy && deploy["api"] is YamlScalar)
+            lines.Add($"deploy: {Format(deploy.With(deploy.Entries.Where(e => e.Key.Text is "api" or "allow_http")))}");
+        var kept = root.With(root.Entries.Where(e => !SkippedKeys.Contains(e.Key.Text)));
+        AddLines(new YamlOverride(new FindingBag()).Flatten(kept), "", lines);
+        var source = new JsonObject { ["inventory"] = JsonLines.List(lines), ["files"] = new JsonObject(files) };
+        return source.ToJsonString(Readable) + "\n";
+    }
+
+    /// <summary>A mapping without mappings has one line, so that a new host is one new line.</summary>
+    private void AddLines(YamlMapping map, string indent, List<string> lines)
+    {
+        foreach (var (key, value) in Sort(map))
+            if (value is YamlMapping inner && inner.Entries.Any(e => e.Value is YamlMapping))
+            {
+                lines.Add($"{indent}{FormatKey(key)}:");
+                AddLines(inner, indent + "  ", lines);
+            }
+            else
+                lines.Add($"{indent}{FormatKey(key)}: {Format(value)}");
+    }
+
+    private string Format(YamlNode node) =>
+        node switch
+        {
+            YamlMapping map =>
+                $"{{{string.Join(", ", Sort(map).Select(e => $"{FormatKey(e.Key)}: {Format(e.Value)}"))}}}",
+            YamlSequence list => $"[{string.Join(", ", list.Items.Select(Format))}]",
+            _ => FormatScalar((YamlScalar)node),
+        };
+
+    private string FormatScalar(YamlScalar scalar)
+    {
+        var text = CoreSchema.Resolve(scalar).Kind switch
+        {
+            ScalarKind.String => YamlWriter.Word(_prefixes.GetValueOrDefault(scalar.Span) + scalar.Text),
+            ScalarKind.Null => "null",
+            _ => scalar.Text,
+        };
+        if (!_secretSpans.Contains(scalar.Span))
+            return text;
+        var hash = "hidden-" + new Content(text).Hash[..12];
+        _secrets[hash] = text;
+        return hash;
+    }
+
+    private static string FormatKey(YamlScalar key) => YamlWriter.Word(key.Adds ? key.Text + "+" : key.Text);
+
+    private static IEnumerable<YamlEntry> Sort(YamlMapping map) =>
+        map.Entries.OrderBy(entry => entry.Key.Text, StringComparer.Ordinal);
+
+    [GeneratedRegex("hidden-[0-9a-f]{12}")]
+    private static partial Regex SecretHash();
+}

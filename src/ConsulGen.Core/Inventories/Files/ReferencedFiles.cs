@@ -1,0 +1,89 @@
+using ConsulGen.Core.Formats;
+using ConsulGen.Core.Text;
+
+namespace ConsulGen.Core.Inventories;
+
+/// <summary>Reads a file that an inventory names.</summary>
+/// <param name="path">Relative to the same directory as <see cref="SourceText.Location"/>.</param>
+/// <param name="directory">Links must not lead out of it. Null for the inventory's repository.</param>
+public delegate FileResult FileReader(string path, string? directory);
+
+/// <param name="Text">Null if the file can't be read.</param>
+/// <param name="Problem">The reason, as a sentence.</param>
+public sealed record FileResult(SourceText? Text, string Problem = "");
+
+/// <summary>Returns the output of <c>ansible-inventory --list</c>.</summary>
+/// <param name="path">The path of <c>deploy.ansible_inventory</c>, from the current directory.</param>
+public delegate string AnsibleExporter(string path);
+
+/// <summary>A template or policy, with the value that names it.</summary>
+/// <param name="Directory">That of the file with this value.</param>
+internal sealed record ContentRead(ScalarValue Name, string Directory, SourceText Text);
+
+/// <summary>
+/// The files that an inventory names: bases, lists of hosts, templates and policies. Each path is relative to the file
+/// that contains it.
+/// </summary>
+/// <param name="read">Null if the inventory is only a text in memory.</param>
+public sealed class ReferencedFiles(FileReader? read)
+{
+    private readonly Dictionary<(string Path, string? Directory), FileResult> _results = [];
+
+    /// <summary>Null if the files of <c>hosts_from</c> are read as they are.</summary>
+    public AnsibleExporter? Export { get; init; }
+
+    /// <summary>In the order in which they were read.</summary>
+    internal List<ContentRead> ContentReads { get; } = [];
+
+    /// <summary>The templates and policies that were read.</summary>
+    public IEnumerable<SourceText> Content =>
+        _results.Where(r => r.Key.Directory is not null).Select(r => r.Value.Text).OfType<SourceText>();
+
+    /// <summary>Reads a part of the inventory, which can be anywhere in the repository. Null after a finding.</summary>
+    internal SourceText? ReadPart(YamlScalar name, string rule, FindingBag findings) =>
+        Read(name.Text, name.Span, null, rule, findings);
+
+    /// <summary>
+    /// Reads a file whose text reaches the bundle, and which must therefore be next to the file that names it, or
+    /// below. Null after a finding, and without one if there is no reader.
+    /// </summary>
+    internal SourceText? ReadContent(ScalarValue name, string rule, FindingBag findings)
+    {
+        var directory = PortablePath.Normalize(DirectoryOf(name.Span));
+        if (read is null || Read(name.Text, name.Span, directory, rule, findings) is not { } text)
+            return null;
+        ContentReads.Add(new ContentRead(name, directory, text));
+        return text;
+    }
+
+    /// <summary>A path that is relative to the file that contains it, as a path from the current directory.</summary>
+    public static string Resolve(string path, SourceSpan span) =>
+        PortablePath.Normalize(Path.Combine(DirectoryOf(span), path));
+
+    private static string DirectoryOf(SourceSpan span) => Path.GetDirectoryName(span.Source?.Location) ?? "";
+
+    private SourceText? Read(string name, SourceSpan span, string? directory, string rule, FindingBag findings)
+    {
+        var parts = name.Split('/', '\\');
+        var problem =
+            name.Length == 0 || name.Any(char.IsControl) ? "The file name is empty or invalid."
+            : directory is not null && (Path.IsPathRooted(name) || parts.Contains(".."))
+                ? "It is not in the inventory's directory."
+            : Path.IsPathRooted(name) ? "Its path is absolute."
+            : null;
+        var key = (Path: PortablePath.Normalize(Path.Join(DirectoryOf(span), name)), directory);
+        var result = problem is not null || read is null
+            ? new FileResult(null, problem ?? "Only the command line reads files.")
+            : _results.GetOrAdd(key, _ => read(key.Path, directory));
+        if (result.Text is null)
+            findings.Add(
+                rule,
+                span,
+                $"The file `{name.Truncate()}` can't be read. {result.Problem}",
+                directory is null
+                    ? "Use the path of a file in the repository, relative to this file."
+                    : "Use a file in the directory of the inventory, or below it."
+            );
+        return result.Text;
+    }
+}

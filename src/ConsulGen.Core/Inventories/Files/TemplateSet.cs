@@ -1,0 +1,152 @@
+using System.Collections.Concurrent;
+using System.Text.Json.Serialization;
+using ConsulGen.Core.Formats;
+using ConsulGen.Core.Text;
+
+namespace ConsulGen.Core.Inventories;
+
+/// <summary>
+/// The templates of a bundle: each <c>NAME.liquid</c> of this project, or the file that the inventory's
+/// <c>templates</c> names instead. In both, a line with only one tag prints nothing.
+/// </summary>
+public sealed class TemplateSet
+{
+    public const string Rule = "invalid-template";
+
+    private const string ResourcePrefix = "templates/";
+    private const int MaxCharacters = 16 * 1024 * 1024;
+
+    /// <summary>Enough for the file of one host.</summary>
+    private const int MinSteps = 10_000;
+
+    private static readonly ConcurrentDictionary<string, Template> Parsed = [];
+
+    private readonly Dictionary<string, Replacement> _replacements;
+
+    /// <summary>Where problems go. Null except after <see cref="ReportingTo"/>.</summary>
+    private readonly FindingBag? _findings;
+
+    private TemplateSet(Dictionary<string, Replacement> replacements, FindingBag? findings = null)
+    {
+        _replacements = replacements;
+        _findings = findings;
+    }
+
+    public static TemplateSet BuiltIn { get; } = new([]);
+
+    /// <summary>In ordinal order.</summary>
+    public static IEnumerable<string> Names => Resources.List(ResourcePrefix);
+
+    /// <param name="name">One of <see cref="Names"/>.</param>
+    public static string BuiltInText(string name) => Resources.Text(ResourcePrefix + name);
+
+    /// <summary>Reads the inventory's templates, and reports unknown names and syntax errors.</summary>
+    /// <param name="files">The inventory's <c>templates</c>.</param>
+    public static TemplateSet Read(MapValue files, ReferencedFiles read, FindingBag findings)
+    {
+        var replacements = new Dictionary<string, Replacement>();
+        foreach (var (name, span, value) in files.Entries)
+        {
+            if (!Names.Contains(name))
+            {
+                findings.Add(
+                    Rule,
+                    span,
+                    $"There is no built-in template `{name.Truncate()}`.",
+                    Suggestion.Ask(name, Names) ?? "To list them, run `consulgen template`."
+                );
+            }
+            else if (
+                value is ScalarValue { Kind: ScalarKind.String } file
+                && read.ReadContent(file, Rule, findings) is { } source
+            )
+            {
+                var (template, problem) = Template.Parse(source.Text, dropsTagLines: true);
+                if (template is not null)
+                    replacements[name] = new Replacement(source, template);
+                else
+                    Report(name, source, problem!, findings);
+            }
+        }
+
+        return replacements.Count == 0 ? BuiltIn : new TemplateSet(replacements);
+    }
+
+    /// <summary>A copy that reports problems instead of throwing. Only one thread may use it.</summary>
+    internal TemplateSet ReportingTo(FindingBag findings) =>
+        new(_replacements.ToDictionary(r => r.Key, r => new Replacement(r.Value.Source, r.Value.Template)), findings);
+
+    /// <summary>A hash of each replaced template whose name starts with one of the prefixes.</summary>
+    public MapValue Hashes(params string[] prefixes) =>
+        MapValue.Derived(
+            _replacements
+                .Where(r => prefixes.Any(prefix => r.Key.StartsWith(prefix, StringComparison.Ordinal)))
+                .Select(r => (r.Key, (Value)ScalarValue.From(new Content(r.Value.Source.Text).Hash[..8])))
+        );
+
+    /// <summary>Parses each template once.</summary>
+    internal static Template LoadBuiltIn(string name) => Parsed.GetOrAdd(name, ParseBuiltIn);
+
+    internal bool IsReplaced(string name) => _replacements.ContainsKey(name);
+
+    /// <param name="escape">How values are printed in the file's syntax, such as <see cref="Escapes.Word"/>.</param>
+    /// <param name="models">Describes the properties of the model.</param>
+    internal string Render(string name, Func<string, string> escape, object model, JsonSerializerContext models)
+    {
+        if (IsReplaced(name))
+            return RenderCustom(name, escape, model, models);
+        var (text, problems) = LoadBuiltIn(name).Render(model, escape, limits: null, models);
+        return problems is [var first, ..] ? throw new InvalidOperationException($"{name}: {first.Message}") : text;
+    }
+
+    /// <summary>Reports that the text from a template isn't what its emitter needs.</summary>
+    internal void Reject(string name, string message)
+    {
+        if (_findings is null || !_replacements.TryGetValue(name, out var replacement))
+            throw new InvalidOperationException($"{name}: {message}");
+        if (!replacement.HasFailed)
+            Report(name, replacement.Source, new TemplateProblem(message, 0, 1), _findings);
+        replacement.HasFailed = true;
+    }
+
+    private string RenderCustom(string name, Func<string, string> escape, object model, JsonSerializerContext models)
+    {
+        var replacement = _replacements[name];
+        if (replacement.HasFailed)
+            return "";
+        // The limit falls with each file, so that 10,000 hosts don't take 10,000 times as long.
+        var steps = Math.Max(MinSteps, TemplateLimits.TotalSteps / (_findings is null ? 1 : ++replacement.Uses));
+        var limits = new TemplateLimits(steps, MaxCharacters);
+        var (text, problems) = replacement.Template.Render(model, escape, limits, models);
+        if (problems.Count == 0)
+            return text.Length == 0 || text.EndsWith('\n') ? text : text + "\n";
+        if (_findings is null)
+            throw new InvalidOperationException($"{name}: {problems[0].Message}");
+        foreach (var problem in problems)
+            Report(name, replacement.Source, problem, _findings);
+        replacement.HasFailed = true;
+        return "";
+    }
+
+    private static void Report(string name, SourceText source, TemplateProblem problem, FindingBag findings) =>
+        findings.Add(
+            Rule,
+            problem.SpanIn(source),
+            problem.Message,
+            problem.Help ?? $"Compare it with the built-in template: run `consulgen template {name}`."
+        );
+
+    private static Template ParseBuiltIn(string name)
+    {
+        var (template, problem) = Template.Parse(BuiltInText(name), dropsTagLines: true);
+        return template ?? throw new InvalidOperationException($"{name}, at {problem?.Offset}: {problem?.Message}");
+    }
+
+    /// <summary>A user's template. Its properties change only after <see cref="ReportingTo"/>.</summary>
+    private sealed record Replacement(SourceText Source, Template Template)
+    {
+        public int Uses { get; set; }
+
+        public bool HasFailed { get; set; }
+    }
+}

@@ -1,0 +1,165 @@
+using ConsulGen.Core.Formats;
+using ConsulGen.Core.Text;
+
+namespace ConsulGen.Core.Inventories;
+
+/// <summary>
+/// Overrides a base with an inventory, by the rules of <see cref="Merge"/>. It works on YAML trees, so that the schema
+/// and all readers see one document in which each value has its own position.
+/// </summary>
+internal sealed class YamlOverride(FindingBag findings)
+{
+    /// <summary>Limits the work on ranges. Real inventories need a small part of it.</summary>
+    private int _remainingSteps = 20 * Limits.Hosts;
+
+    /// <summary>What a mapping contains, which decides what a null in it means.</summary>
+    private enum Section
+    {
+        Level,
+        NamedLevels,
+        Hosts,
+
+        /// <summary>A null stays, because it also removes what the level inherits or derives.</summary>
+        Setting,
+        Other,
+    }
+
+    public YamlMapping ApplyToInventory(YamlMapping lower, YamlMapping upper) => Apply(lower, upper, Section.Level);
+
+    public YamlMapping ApplyToHosts(YamlMapping lower, YamlMapping upper) => Apply(lower, upper, Section.Hosts);
+
+    /// <summary>
+    /// A merged inventory that means the same as a file of its own: without <c>hosts_from</c>, and without ranges that
+    /// skip members.
+    /// </summary>
+    public YamlMapping Flatten(YamlMapping root) => Flatten(root, Section.Level);
+
+    private YamlMapping Flatten(YamlMapping map, Section section)
+    {
+        return map.With(
+            from written in map.Entries
+            where section != Section.Level || written.Key.Text != HostsFrom.Key
+            from entry in ListMembers(written)
+            let inner = SectionOf(section, entry.Key.Text)
+            select entry.Value is YamlMapping child && inner is not (Section.Setting or Section.Other)
+                ? entry with { Value = Flatten(child, inner) }
+                : entry
+        );
+
+        IEnumerable<YamlEntry> ListMembers(YamlEntry entry) =>
+            section != Section.Hosts || map.Excluded.IsEmpty || HostRange.Parse(entry.Key.Text) is not { } range
+                ? [entry]
+                : from i in Enumerable.Range(0, (int)range.Count)
+                  where !map.Excluded.Contains(range[i])
+                  select new YamlEntry(new(entry.Key.Span, range[i], plain: false), Pick(entry.Value, range, i));
+    }
+
+    private YamlMapping Apply(YamlMapping lower, YamlMapping upper, Section section)
+    {
+        var entries = new OrderedDictionary<string, YamlEntry>();
+        foreach (var entry in lower.Entries)
+            entries[entry.Key.Text] = entry;
+        var ignored = lower.Duplicates.AddRange(upper.Duplicates).ToBuilder();
+        var excluded = lower.Excluded.Union(upper.Excluded).ToBuilder();
+        upper = section == Section.Hosts ? SplitRanges(upper, lower) : upper;
+        if (section == Section.Hosts)
+            foreach (var host in FindInRanges(lower, [.. upper.Entries.Select(e => e.Key.Text).Except(entries.Keys)]))
+                if (excluded.Add(host.Key.Text))
+                    entries[host.Key.Text] = host;
+        var removed = new HashSet<string>();
+        foreach (var entry in upper.Entries)
+        {
+            var name = entry.Key.Text;
+            var inner = SectionOf(section, entry.Key.Text);
+            if (!entries.TryGetValue(name, out var old))
+            {
+                entries[name] = entry;
+                continue;
+            }
+
+            var setting = section == Section.Level ? LevelKey.Find(name) : null;
+            if (entry.Value.IsBlank && !old.Value.IsNull)
+                EmptyValues.Report(entry.Key, findings, setting?.IsSwitch is true);
+            if (old.Value is not YamlMapping || entry.Value is not YamlMapping)
+                ignored.Add(old);
+            if (entry.Value.IsNull && inner != Section.Setting)
+                removed.Add(name);
+            else
+                entries[name] = Apply(old, entry, inner, setting);
+        }
+
+        return new YamlMapping(upper.Span, [.. entries.Values.Where(e => !removed.Contains(e.Key.Text))])
+        {
+            Duplicates = ignored.ToImmutable(),
+            Excluded = excluded.ToImmutable().Union(removed),
+        };
+    }
+
+    private YamlEntry Apply(YamlEntry lower, YamlEntry upper, Section section, LevelKey? setting)
+    {
+        if (AsMapping(lower.Value) is { } first && AsMapping(upper.Value) is { } second)
+            return upper with { Value = Apply(first, second, section) };
+        if (!upper.Key.Adds || upper.Value is not YamlSequence added)
+            return upper;
+        return new YamlEntry(
+            new YamlScalar(upper.Key.Span, upper.Key.Text, plain: false) { Adds = lower.Key.Adds },
+            new YamlSequence(added.Span, [.. ListAdditions.Items(lower.Value) ?? [], .. added.Items])
+        );
+
+        YamlMapping? AsMapping(YamlNode node) => (setting?.Expand(node) ?? node) as YamlMapping;
+    }
+
+    private static Section SectionOf(Section parent, string key) =>
+        (parent, key) switch
+        {
+            (Section.NamedLevels or Section.Hosts, _) => Section.Level,
+            (Section.Level, "hosts") => Section.Hosts,
+            (Section.Level, "datacenters" or "groups" or "traits") => Section.NamedLevels,
+            (Section.Level, _) when Role.All.Any(role => role.Key == key) => Section.Level,
+            (Section.Level, _) when key == HostsFrom.Key || LevelKey.Find(key) is not null => Section.Setting,
+            (Section.Setting, _) when !Inventory.AclObjectKeys.Contains(key) => Section.Setting,
+            _ => Section.Other,
+        };
+
+    /// <summary>Gives each member of a range an entry of its own, if the range has a host of the base.</summary>
+    public YamlMapping SplitRanges(YamlMapping upper, YamlMapping lower)
+    {
+        var known = lower.Entries.Select(e => e.Key.Text).ToHashSet();
+        return upper.With([.. upper.Entries.SelectMany(Split)]);
+
+        IEnumerable<YamlEntry> Split(YamlEntry entry)
+        {
+            if (known.Contains(entry.Key.Text) || HostRange.Parse(entry.Key.Text) is not { } range)
+                return [entry];
+            HashSet<string> names = [];
+            for (var i = 0; i < range.Count && --_remainingSteps > 0; i++)
+                names.Add(range[i]);
+            var overlaps = names.Overlaps(known) || FindInRanges(lower, names).Any();
+            List<YamlEntry> members = overlaps ? [.. FindInRanges(upper.With([entry]), names)] : [];
+            return overlaps && members.Count == range.Count ? members : [entry];
+        }
+    }
+
+    /// <summary>The hosts with these names that are members of a range, each as an entry of its own.</summary>
+    private IEnumerable<YamlEntry> FindInRanges(YamlMapping hosts, HashSet<string> names)
+    {
+        foreach (var (key, value) in names.Count == 0 ? [] : hosts.Entries)
+            if (HostRange.Parse(key.Text) is { } range)
+                for (var i = 0; i < range.Count && --_remainingSteps > 0; i++)
+                    if (names.Contains(range[i]))
+                        yield return new(new YamlScalar(key.Span, range[i], plain: false), Pick(value, range, i));
+    }
+
+    private YamlNode Pick(YamlNode node, HostRange hosts, int index)
+    {
+        _remainingSteps--;
+        return node switch
+        {
+            YamlScalar scalar when HostRange.Parse(scalar.Text) is { } range && range.CanPairWith(hosts) =>
+                new YamlScalar(scalar.Span, range[index], plain: false),
+            YamlSequence list => new YamlSequence(list.Span, [.. list.Items.Select(item => Pick(item, hosts, index))]),
+            YamlMapping map => map.With(map.Entries.Select(e => e with { Value = Pick(e.Value, hosts, index) })),
+            _ => node,
+        };
+    }
+}

@@ -1,0 +1,61 @@
+using System.Buffers;
+using ConsulGen.Core.Text;
+
+namespace ConsulGen.Core.Inventories;
+
+/// <summary>The allowed characters of names that become part of a path, a unit or a configuration file.</summary>
+public static class NamePatterns
+{
+    public const string NodeHelp =
+        "Use up to 128 letters, digits, `-`, `_` and `.`. Begin and end with a letter or digit.";
+    public const string DatacenterHelp =
+        "Use up to 63 lower-case letters, digits, `-` and `_`. Begin with a letter or digit.";
+    public const string UnitHelp = "Use letters, digits, `-`, `_` and `.`. Begin with a letter or digit.";
+    public const string UserHelp = "Use up to 31 lower-case letters, digits, `-` and `_`. Begin with a letter or `_`.";
+    public const string PathHelp = "Use a path that begins with `/` and has no `..`. It can contain letters, digits, "
+        + "spaces and `/._@+,=:-`.";
+
+    /// <summary>The longest file name on Linux, in bytes.</summary>
+    private const int MaxFileNameLength = 255;
+
+    private const string Lower = "abcdefghijklmnopqrstuvwxyz";
+    private const string Letters = Lower + "ABCDEFGHIJKLMNOPQRSTUVWXYZ";
+    private const string Digits = "0123456789";
+
+    private static readonly SearchValues<char> OfDatacenter = SearchValues.Create(Lower + Digits + "_-");
+    private static readonly SearchValues<char> OfNode = SearchValues.Create(Letters + Digits + "._-");
+    private static readonly SearchValues<char> OfPath = SearchValues.Create(Letters + Digits + "/._@+,=: -");
+
+    /// <summary>Consul allows nearly any node name, but directories, DNS names and Ansible hosts don't.</summary>
+    public static bool IsNode(string name) =>
+        name.Length is > 0 and <= 128
+        && !name.AsSpan().ContainsAnyExcept(OfNode)
+        && char.IsAsciiLetterOrDigit(name[0])
+        && char.IsAsciiLetterOrDigit(name[^1])
+        && !PortablePath.IsWindowsDevice(name);
+
+    /// <summary>
+    /// Consul accepts <c>^[a-z0-9_-]+$</c> after converting to lower case (agent/config/builder.go, all versions).
+    /// </summary>
+    public static bool IsDatacenter(string name) =>
+        name.Length is > 0 and <= 63
+        && !name.AsSpan().ContainsAnyExcept(OfDatacenter)
+        && char.IsAsciiLetterOrDigit(name[0])
+        && !PortablePath.IsWindowsDevice(name);
+
+    public static bool IsUser(string name) =>
+        name.Length is > 0 and <= 31
+        && !name.AsSpan().ContainsAnyExcept(OfDatacenter)
+        && (char.IsAsciiLetter(name[0]) || name[0] == '_');
+
+    /// <summary>A name that both systemd and supervisor allow, without its suffix.</summary>
+    public static bool IsUnit(string name) =>
+        name.Length is > 0 and <= 200 && !name.AsSpan().ContainsAnyExcept(OfNode) && char.IsAsciiLetterOrDigit(name[0]);
+
+    public static bool IsAbsolutePath(string path) =>
+        path.Length is > 1 and <= 1024
+        && path[0] == '/'
+        && !path.AsSpan().ContainsAnyExcept(OfPath)
+        && !path.Contains("//", StringComparison.Ordinal)
+        && path.Split('/').All(part => part is not ("." or "..") && part.Length <= MaxFileNameLength);
+}

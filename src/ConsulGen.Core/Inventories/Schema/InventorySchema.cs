@@ -1,0 +1,181 @@
+using ConsulGen.Core.Text;
+using NJsonSchema;
+
+namespace ConsulGen.Core.Inventories;
+
+/// <summary>
+/// The published schema as objects of NJsonSchema. They are built here from the schema file, because the library's own
+/// reader needs reflection, which native binaries don't have. An unknown keyword causes an exception. Each part is read
+/// when it is first used, because an inventory uses only a few.
+/// </summary>
+public sealed class InventorySchema
+{
+    private static readonly Lazy<JsonDocument> Document = new(() => JsonDocument.Parse(Resources.Open(FileName)));
+
+    private const string FileName = "inventory.schema.json";
+
+    private readonly JsonElement _definitions;
+    private readonly Dictionary<string, JsonSchema> _read = [];
+
+    /// <summary>Not thread-safe, because it keeps the parts that it has read.</summary>
+    public InventorySchema()
+    {
+        _definitions = File.GetProperty("definitions");
+        Root = Read(File);
+    }
+
+    /// <summary>The schema file, for <c>consulgen schema</c>.</summary>
+    public static string FileText => Resources.Text(FileName);
+
+    public static JsonElement File => Document.Value.RootElement;
+
+    public JsonSchema Root { get; }
+
+    /// <summary>The schema's description of the expected value. Null if it has none.</summary>
+    public static string? Expected(JsonSchema schema, string keyword) =>
+        schema.ActualSchema.ExtensionData is { } data && data.TryGetValue(keyword, out var text)
+            ? text as string
+            : null;
+
+    private JsonSchema Read(JsonElement json)
+    {
+        if (json.TryGetProperty("$ref", out var reference))
+            return Definition(NameOf(reference));
+        var schema = new JsonSchema();
+        foreach (var keyword in json.EnumerateObject())
+            ReadKeyword(keyword.Name, keyword.Value, schema);
+        return schema;
+    }
+
+    private JsonSchema Definition(string name) => _read.GetOrAdd(name, _ => Read(_definitions.GetProperty(name)));
+
+    private void ReadKeyword(string keyword, JsonElement value, JsonSchema schema)
+    {
+        switch (keyword)
+        {
+            case "type":
+                schema.Type = ReadType(value);
+                break;
+            case "enum":
+                foreach (var item in value.EnumerateArray())
+                    schema.Enumeration.Add(item.ValueKind == JsonValueKind.Number ? item.GetInt64() : item.GetString());
+                break;
+            case "pattern":
+                schema.Pattern = value.GetString();
+                break;
+            case "minimum":
+                schema.Minimum = value.GetDecimal();
+                break;
+            case "maximum":
+                schema.Maximum = value.GetDecimal();
+                break;
+            case "required":
+                foreach (var name in value.EnumerateArray())
+                    schema.RequiredProperties.Add(name.GetString() ?? "");
+                break;
+            case "properties":
+                foreach (var property in value.EnumerateObject())
+                    schema.Properties[property.Name] = new LazySchema(property.Value, this);
+                break;
+            case "patternProperties":
+                foreach (var property in value.EnumerateObject())
+                    if (WordOf(property.Name) is { } word)
+                        schema.Properties[word] = new LazySchema(property.Value, this);
+                    else
+                        schema.PatternProperties[property.Name] = new LazySchema(property.Value, this);
+                break;
+            case "additionalProperties":
+                if (value.ValueKind == JsonValueKind.Object)
+                    schema.AdditionalPropertiesSchema = new LazySchema(value, this);
+                else
+                    schema.AllowAdditionalProperties = value.GetBoolean();
+                break;
+            case "items":
+                schema.Item = new LazySchema(value, this);
+                break;
+            case "x-expected" or "x-words" or "x-rule" or "x-secret":
+                schema.ExtensionData ??= new Dictionary<string, object?>();
+                schema.ExtensionData[keyword] = value.GetString();
+                break;
+            case "examples" when value.EnumerateArray().FirstOrDefault() is { ValueKind: JsonValueKind.Object } example:
+                schema.ExtensionData ??= new Dictionary<string, object?>();
+                schema.ExtensionData["x-example"] = FormatExample(example);
+                break;
+            default:
+                RequireNote(keyword);
+                break;
+        }
+    }
+
+    /// <summary>In the flow style of YAML, such as <c>{ web: { port: 80 } }</c>.</summary>
+    private static string FormatExample(JsonProperty property) => $"{property.Name}: {FormatExample(property.Value)}";
+
+    private static string FormatExample(JsonElement value) =>
+        value.ValueKind switch
+        {
+            JsonValueKind.Object =>
+                $"{{ {string.Join(", ", value.EnumerateObject().Select(FormatExample))} }}",
+            JsonValueKind.Array => $"[{string.Join(", ", value.EnumerateArray().Select(FormatExample))}]",
+            _ => value.GetRawText(),
+        };
+
+    /// <summary>The name of the definition that a <c>$ref</c> refers to.</summary>
+    public static string NameOf(JsonElement reference) => (reference.GetString() ?? "")["#/definitions/".Length..];
+
+    /// <summary>
+    /// The only key that a pattern matches. Null if it matches several. Editors insert properties when they complete a
+    /// mapping, so rarely used keys are patterns.
+    /// </summary>
+    public static string? WordOf(string pattern)
+    {
+        if (!pattern.StartsWith('^') || !pattern.EndsWith('$'))
+            return null;
+        var word = pattern[1..^1];
+        return word.All(char.IsAsciiLetter) ? word : null;
+    }
+
+    /// <summary>Whether the keyword is our own extension, which standard validators don't know.</summary>
+    public static bool IsOwn(string keyword) =>
+        keyword.StartsWith("x-", StringComparison.Ordinal) || keyword is "patternErrorMessage" or "defaultSnippets";
+
+    /// <summary>Whether the keyword doesn't affect validation.</summary>
+    private static bool IsNote(string keyword) =>
+        keyword is "$schema" or "title" or "description" or "examples" or "default" or "deprecated" || IsOwn(keyword);
+
+    /// <summary>Throws if the keyword affects validation, because this class doesn't support it.</summary>
+    private static void RequireNote(string keyword)
+    {
+        if (keyword != "definitions" && !IsNote(keyword))
+            throw new InvalidDataException($"the schema uses the keyword \"{keyword}\", which is not enforced");
+    }
+
+    private static JsonObjectType ReadType(JsonElement value)
+    {
+        if (value.ValueKind == JsonValueKind.String)
+            return Parse(value.GetString());
+        return value.EnumerateArray().Aggregate(JsonObjectType.None, (type, item) => type | Parse(item.GetString()));
+    }
+
+    private static JsonObjectType Parse(string? name) =>
+        name switch
+        {
+            "string" => JsonObjectType.String,
+            "integer" => JsonObjectType.Integer,
+            "number" => JsonObjectType.Number,
+            "boolean" => JsonObjectType.Boolean,
+            "array" => JsonObjectType.Array,
+            "object" => JsonObjectType.Object,
+            "null" => JsonObjectType.Null,
+            _ => throw new InvalidDataException($"the schema uses the type \"{name}\""),
+        };
+
+    /// <summary>A part of the schema that is read when the validator first uses it.</summary>
+    private sealed class LazySchema(JsonElement json, InventorySchema file) : JsonSchemaProperty
+    {
+        private JsonSchema? _actual;
+
+        public override JsonSchema ActualSchema => _actual ??= file.Read(json);
+
+        public override bool IsNullable(SchemaType schemaType) => ActualSchema.IsNullable(schemaType);
+    }
+}

@@ -1,0 +1,69 @@
+using System.Collections.Frozen;
+using ConsulGen.Core.Text;
+
+namespace ConsulGen.Core.Inventories;
+
+/// <summary>Finds the inventory key for a word that people or other tools use for the same thing.</summary>
+public static class KeySynonyms
+{
+    private static readonly FrozenDictionary<string, string[]> Meanings = new (string Key, string Synonyms)[]
+    {
+        (
+            "datacenters",
+            "dc dcs datacentre datacentres data_centers data_centres datacenter sites regions clusters locations"
+        ),
+        ("servers", "consul_servers masters managers server_nodes"),
+        ("clients", "consul_clients agents workers client_nodes consul_agents"),
+        ("load_balancers", "lb lbs loadbalancer loadbalancers balancers haproxy proxies edge"),
+        ("external_services", "external externals external_nodes"),
+        ("hosts", "host nodes node machines machine members instances vms inventory"),
+        ("groups", "group children subgroups"),
+        (
+            "address",
+            "ip ips addr addresses ip_address ipaddress ipv4 ipv6 host hostname fqdn private_ip internal_ip "
+                + "ansible_host bind_addr"
+        ),
+        ("wan_address", "wan_ip public_ip external_ip public_address advertise_addr_wan"),
+        ("zone", "rack racks az room availability_zone failure_domain"),
+        ("node_id", "id uuid"),
+        ("vip", "virtual_ip virtual_address floating_ip keepalived"),
+        ("software", "type engine"),
+        ("listeners", "listen frontends expose"),
+        ("port_offset", "port_shift offset"),
+        ("agent", "config configuration settings consul_config agent_config options"),
+        ("consul", "version consul_version binary install"),
+        ("vars", "variables values env environment ansible_vars"),
+        ("traits", "profiles profile roles classes templates mixins"),
+        ("gossip", "encryption encrypt_key gossip_key gossip_encryption"),
+        ("tls", "ssl certificates certs"),
+        ("acl", "acls tokens"),
+        ("backup", "backups snapshot snapshots"),
+        ("firewall", "iptables nftables ufw firewalld"),
+        ("dns_forward", "dns resolver dnsmasq unbound resolved"),
+        ("prometheus", "monitoring metrics telemetry"),
+        ("lint", "rules ignore checks"),
+        ("federation", "wan wan_federation peering"),
+        ("config_entries", "config_entry intentions"),
+        ("services", "service apps applications"),
+        ("check", "health healthcheck health_check"),
+        ("checks", "healthchecks health_checks"),
+        ("tags", "labels tag"),
+        ("meta", "metadata annotations"),
+    }
+        .SelectMany(m => m.Synonyms.Split(' '), (m, synonym) => (m.Key, Synonym: synonym))
+        .GroupBy(m => m.Synonym, m => m.Key)
+        .ToFrozenDictionary(g => g.Key, g => g.ToArray());
+
+    /// <summary>The keys that have synonyms.</summary>
+    public static IEnumerable<string> Keys => Meanings.Values.SelectMany(k => k).Distinct();
+
+    /// <summary>The known key that a synonym or misspelling means. Null if none is close.</summary>
+    public static string? Suggest(string key, ICollection<string> known) =>
+        Find(key, known) ?? Suggestion.For(key, known);
+
+    /// <summary>Like <see cref="Suggest"/>, without misspellings.</summary>
+    public static string? Find(string key, IEnumerable<string> known) =>
+        Meanings.TryGetValue(key.ToLowerInvariant().Replace('-', '_'), out var keys)
+            ? keys.FirstOrDefault(known.Contains)
+            : null;
+}

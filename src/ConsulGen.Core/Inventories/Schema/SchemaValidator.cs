@@ -1,0 +1,494 @@
+using System.Diagnostics.CodeAnalysis;
+using System.Net;
+using ConsulGen.Core.Consul;
+using ConsulGen.Core.Formats;
+using ConsulGen.Core.Text;
+using Newtonsoft.Json.Linq;
+using NJsonSchema;
+using NJsonSchema.Validation;
+
+namespace ConsulGen.Core.Inventories;
+
+/// <summary>
+/// Checks an inventory against the published schema, and reports mistakes in words that operators understand.
+/// </summary>
+public static class SchemaValidator
+{
+    /// <summary>Reports each mistake that NJsonSchema finds.</summary>
+    public static void Validate(YamlMapping root, FindingBag findings)
+    {
+        using var reader = new YamlJsonReader(root);
+        var token = JToken.Load(reader);
+        foreach (var error in new InventorySchema().Root.Validate(token))
+            new SchemaFindings(reader, findings).Report(error);
+    }
+}
+
+internal sealed class SchemaFindings(YamlJsonReader reader, FindingBag findings)
+{
+    /// <summary>How the schema begins a list of allowed words.</summary>
+    private const string Several = "one of ";
+
+    public void Report(ValidationError error)
+    {
+        if (FindInnerErrors(error) is { } inner)
+        {
+            foreach (var child in inner)
+                Report(child);
+            return;
+        }
+
+        var schema = error.Schema.ActualSchema;
+        var node = reader.NodeAt(error.LineNumber);
+        switch (error.Kind)
+        {
+            case ValidationErrorKind.NoAdditionalPropertiesAllowed:
+                UnknownKey(node, schema);
+                break;
+            // The unknown key is reported, and its help suggests the missing one.
+            case ValidationErrorKind.PropertyRequired
+                when node is not YamlMapping || IsMisspelt(node, error.Property ?? "", schema):
+                break;
+            case ValidationErrorKind.PropertyRequired:
+                MissingKey(node, error.Property ?? "", schema);
+                break;
+            case ValidationErrorKind.NotInEnumeration:
+                NotAllowed(node, schema);
+                break;
+            case ValidationErrorKind.PatternMismatch:
+                PatternMismatch(node, schema);
+                break;
+            case ValidationErrorKind.NumberTooBig or ValidationErrorKind.NumberTooSmall:
+                findings.Add(
+                    "value-not-allowed",
+                    node.Span,
+                    $"{Describe(node)} is out of range{For(node)}.",
+                    schema.Maximum is null
+                        ? $"Use {schema.Minimum} or more."
+                        : $"Use a number from {schema.Minimum} to {schema.Maximum}."
+                );
+                break;
+            default:
+                WrongType(node, schema);
+                break;
+        }
+    }
+
+    private static IEnumerable<ValidationError>? FindInnerErrors(ValidationError error) =>
+        error switch
+        {
+            // The errors of a mapping's or a list's items are inside one error.
+            ChildSchemaValidationError
+            {
+                Kind: ValidationErrorKind.AdditionalPropertiesNotValid or ValidationErrorKind.ArrayItemNotValid
+            } children => children.Errors.Values.SelectMany(e => e),
+            // If several types are allowed, the value can have one of them and still contain mistakes.
+            MultiTypeValidationError several => several.Errors.Values.FirstOrDefault(e => !e.Any(IsAboutType)),
+            _ => null,
+        };
+
+    private static bool IsAboutType(ValidationError error) =>
+        error.Kind
+            is ValidationErrorKind.StringExpected
+                or ValidationErrorKind.NumberExpected
+                or ValidationErrorKind.IntegerExpected
+                or ValidationErrorKind.BooleanExpected
+                or ValidationErrorKind.ObjectExpected
+                or ValidationErrorKind.ArrayExpected
+                or ValidationErrorKind.NullExpected;
+
+    private static bool IsMisspelt(YamlNode node, string key, JsonSchema schema) =>
+        node is YamlMapping mapping
+        && mapping.Entries.Any(e =>
+            !schema.Properties.ContainsKey(e.Key.Text)
+            && KeySynonyms.Suggest(e.Key.Text, schema.Properties.Keys) == key
+        );
+
+    private void UnknownKey(YamlNode node, JsonSchema schema)
+    {
+        var key = node is YamlScalar scalar ? scalar.Text : "";
+        // The rules for agent keys report these, with the Consul releases that have the key.
+        if (findings.IsFull || InventorySchema.Expected(schema, "x-rule") is not null)
+            return;
+        // Where names are free, the schema describes their form. Where a mapping or one word is allowed, it
+        // describes the word.
+        if (
+            InventorySchema.Expected(schema, "x-expected") is { } expected
+            && (schema.PatternProperties.Count > 0 || schema.Properties.Count == 0)
+        )
+        {
+            findings.Add(
+                "unknown-key",
+                node.Span,
+                $"`{Abbreviate(key)}` is not a valid key name in this section.",
+                $"Use {expected}."
+            );
+            return;
+        }
+
+        var known = schema.Properties.Keys.ToList();
+        var close = KeySynonyms.Suggest(key, known);
+        var move = SuggestMove(node, key, schema);
+        var isSure = IsCaseOf(key, close) || (move is null && Suggestion.IsSure(key, close, known));
+        var canFix =
+            isSure && reader.MappingOf(node)?.Entries.Count(e => e.Key == node || IsCaseOf(e.Key.Text, close)) == 1;
+        var suggestion = $"Did you mean `{close}`?";
+        if (close is null)
+            suggestion = $"Use one of these keys: {Choices(known, "and")}.";
+        else if (key == close + "+")
+            suggestion = "Remove the `+`. It works only for lists that hosts inherit.";
+        findings.Add(
+            "unknown-key",
+            node.Span,
+            $"`{Abbreviate(key)}` is not a valid key here.",
+            move ?? suggestion,
+            canFix && close is not null ? Fix.Word(node.Span, key, close) : null
+        );
+    }
+
+    /// <summary>Where a key belongs that is one level too high. Null for other keys.</summary>
+    private string? SuggestMove(YamlNode node, string key, JsonSchema schema)
+    {
+        if (KeySynonyms.Find(key, schema.Properties.Keys) is not null)
+            return null;
+        if (key == "pool")
+            return "Only `servers`, `clients` and their groups can be a pool.";
+        // Beside the datacenters, a role counts as one more datacenter, in which its own keys are unknown.
+        var role = schema.Properties.ContainsKey("servers") ? reader.KeyOf(reader.MappingOf(node)!)?.Text : key;
+        var isOutside = schema.Properties.ContainsKey("servers") || schema.Properties.ContainsKey("datacenters");
+        if (isOutside && Role.All.Any(r => r.Key == role))
+            return $"`{role}` probably belongs deeper, inside a datacenter. Indent it and the lines below it.";
+        if (key is "hosts" or "groups" && schema.Properties.ContainsKey("servers"))
+            return $"`{key}` probably belongs one level deeper, below `servers` or `clients`.";
+        if (schema.Properties.TryGetValue("agent", out var agent) && agent.ActualSchema.Properties.ContainsKey(key))
+            return "Move it below `agent`.";
+        if (
+            schema.Properties.ContainsKey("zone")
+            && !schema.Properties.ContainsKey("hosts")
+            && !schema.Properties.ContainsKey("address")
+            && Suggestion.For(key, ["address"]) is not null
+        )
+            return "Set `address` on each host instead.";
+        if (schema.Properties.Where(p => p.Value.ActualSchema.Properties.ContainsKey(key)).ToList() is [_, ..] parents)
+            return $"Move it below {Choices(parents.Select(p => p.Key), "or")}.";
+        var value = reader.MappingOf(node)?[key];
+        if (
+            schema.Properties.ContainsKey("datacenters")
+            && value is YamlMapping datacenter
+            && (datacenter["servers"] ?? datacenter["clients"]) is not null
+        )
+            return "If it is a datacenter, move it below `datacenters`.";
+        var isHost = value is YamlMapping host
+            ? host.Entries.Any(e => KeySynonyms.Suggest(e.Key.Text, ["address"]) is not null)
+            : IsAddress(value);
+        return isHost && schema.Properties.ContainsKey("hosts") ? "If it is a host, move it below `hosts`." : null;
+    }
+
+    private void MissingKey(YamlNode node, string key, JsonSchema schema)
+    {
+        // Where a scalar or { secret: name } is allowed, another mapping lacks the key `secret`.
+        if (InventorySchema.Expected(schema, "x-words") is { } words)
+            findings.Add("wrong-type", node.Span, MustBe(node, words), $"Use {words}, or `{{ secret: NAME }}`.");
+        else if (reader.KeyOf(node) is { } owner)
+            findings.Add(
+                "missing-key",
+                owner.Span,
+                $"`{Abbreviate(owner.Text)}` has no `{key}`.",
+                key switch
+                {
+                    "address" => "Add the host's IP address or DNS name, such as `address: 10.0.0.1`. "
+                        + InventoryReader.PoolHelp,
+                    "registered_by" => "Set `registered_by` to the name of the agent that registers and checks the "
+                        + "services of this host.",
+                    _ => $"Add `{key}`.",
+                }
+            );
+        else
+            findings.Add(
+                "missing-key",
+                node.Span,
+                $"The inventory has no `{key}`.",
+                $"Add `{key}`. If this file is a part or a base, use its directory or the file that extends it."
+            );
+    }
+
+    private void NotAllowed(YamlNode node, JsonSchema schema)
+    {
+        var allowed = schema
+            .Enumeration.Where(v => v is not null)
+            .Select(v => Convert.ToString(v, CultureInfo.InvariantCulture) ?? "")
+            .ToList();
+        var close = node is YamlScalar scalar ? Suggestion.For(scalar.Text, allowed) : null;
+        AddUnknownWord(
+            node,
+            close is not null
+                ? $"Did you mean `{close}`?"
+                : $"Use {InventorySchema.Expected(schema, "x-expected") ?? Choices(allowed, "or")}.",
+            node is YamlScalar word && IsCaseOf(word.Text, close) ? Fix.Word(node.Span, word.Text, close) : null
+        );
+    }
+
+    private void AddUnknownWord(YamlNode node, string help, Fix? fix = null) =>
+        findings.Add(
+            new Finding("value-not-allowed", Severity.Error, node.Span, NotValid(node), help)
+            {
+                Fix = fix,
+                IsUnknownToConsul = node is YamlScalar { Text.Length: > 0 } && IsForConsul(node),
+            }
+        );
+
+    /// <summary>Whether the value is below a key whose content Consul reads itself.</summary>
+    private bool IsForConsul(YamlNode node) =>
+        reader.KeyOf(node) is { } key
+        && (key.Text is "agent" or "services" || (reader.MappingOf(key) is { } parent && IsForConsul(parent)));
+
+    private void PatternMismatch(YamlNode node, JsonSchema schema)
+    {
+        // Another rule reports this value, with more detail. For a mapping, that rule is about its keys.
+        if (InventorySchema.Expected(schema, "x-rule") is not null && !schema.Type.HasFlag(JsonObjectType.Object))
+            return;
+        if (InventorySchema.Expected(schema, "x-expected") is not { } expected)
+            WrongType(node, schema);
+        else if (expected.StartsWith(Several, StringComparison.Ordinal))
+            AddUnknownWord(node, Correction(node, expected));
+        else
+            findings.Add("value-not-allowed", node.Span, NotValid(node), Correction(node, expected));
+    }
+
+    private void WrongType(YamlNode node, JsonSchema schema)
+    {
+        // The rule plaintext-secret reports it, whatever its type is.
+        if (IsSecret(schema) && node is YamlScalar { Text.Length: > 0 })
+            return;
+        // NotAllowed lists the allowed values, which says more than their type.
+        if (schema.Enumeration.Count > 0 && !IsInEnumeration(node, schema))
+            return;
+        if (
+            schema.Type.HasFlag(JsonObjectType.Integer)
+            && node is YamlScalar { Plain: true } number
+            && IsHugeNumber(number.Text)
+        )
+        {
+            findings.Add("value-not-allowed", node.Span, $"{Describe(node)} is out of range.", "Use a smaller number.");
+            return;
+        }
+
+        var expected = InventorySchema.Expected(schema, "x-words")
+            // With free names as keys, x-expected describes the names.
+            ?? (schema.PatternProperties.Count > 0 ? null : InventorySchema.Expected(schema, "x-expected"))
+            ?? Words(IntendedType(schema));
+        findings.Add(
+            "wrong-type",
+            node.Span,
+            MustBe(node, expected),
+            Correction(node, schema),
+            // A number in quotes is no log level either.
+            node is YamlScalar scalar && reader.KeyOf(node) is not { Text: "log_level" }
+                ? FixType(scalar, schema)
+                : null
+        );
+    }
+
+    private static bool IsInEnumeration(YamlNode node, JsonSchema schema) =>
+        node is YamlScalar scalar
+        && schema.Enumeration.Any(v => Convert.ToString(v, CultureInfo.InvariantCulture) == scalar.Text);
+
+    /// <summary>Whether the text is an integer with more than 64 bits.</summary>
+    private static bool IsHugeNumber(string text) =>
+        text.TrimStart('-', '+') is { Length: > 0 } digits
+        && digits.All(char.IsAsciiDigit)
+        && !long.TryParse(text, CultureInfo.InvariantCulture, out _);
+
+    private static bool IsCaseOf(string word, [NotNullWhen(true)] string? other) =>
+        string.Equals(word, other, StringComparison.OrdinalIgnoreCase);
+
+    /// <summary>The same value with the expected type. Null if the value could change.</summary>
+    private static Fix? FixType(YamlScalar scalar, JsonSchema schema)
+    {
+        var takesText = TakesText(schema, scalar.Text);
+        var (kind, text) = CoreSchema.Resolve(new YamlScalar(scalar.Span, scalar.Text, plain: true));
+        if (IsFlag(schema) && scalar.Plain && FlagOf(scalar.Text) is { } flag)
+            return Fix.Word(scalar.Span, scalar.Text, flag);
+        if (!scalar.Plain && !takesText && text == scalar.Text && kind != ScalarKind.String && AllowsType(schema, kind))
+            return Fix.Unquoted(scalar.Span, scalar.Text);
+        if (NeedsQuotes(scalar, schema) && kind is ScalarKind.Integer or ScalarKind.Float or ScalarKind.Boolean)
+            return Fix.Quoted(scalar.Span, scalar.Text);
+        return
+            schema.Type.HasFlag(JsonObjectType.Array)
+            && !takesText
+            && schema.Item?.ActualSchema is { } item
+            && (scalar.Plain && kind != ScalarKind.String ? AllowsType(item, kind) : TakesText(item, scalar.Text))
+            ? Fix.WrapInList(scalar.Span, scalar.Text)
+            : null;
+    }
+
+    private static bool IsFlag(JsonSchema schema) =>
+        (schema.Type & ~(JsonObjectType.Null | JsonObjectType.String | JsonObjectType.Object))
+        == JsonObjectType.Boolean;
+
+    /// <summary>YAML 1.1 uses these words for true and false, and people still write them.</summary>
+    private static string? FlagOf(string text) =>
+        text.ToLowerInvariant() switch
+        {
+            "yes" or "on" => "true",
+            "no" or "off" => "false",
+            _ => null,
+        };
+
+    /// <summary>Whether the scalar would be valid in quotes.</summary>
+    private static bool NeedsQuotes(YamlScalar scalar, JsonSchema schema) =>
+        scalar.Plain && !schema.Type.HasFlag(JsonObjectType.Array) && TakesText(schema, scalar.Text);
+
+    private static bool TakesText(JsonSchema schema, string text) =>
+        schema.Type.HasFlag(JsonObjectType.String)
+        && (schema.Pattern is null || Regex.IsMatch(text, schema.Pattern, RegexOptions.CultureInvariant));
+
+    private static bool AllowsType(JsonSchema schema, ScalarKind kind) =>
+        schema.Type.HasFlag(
+            kind switch
+            {
+                ScalarKind.Boolean => JsonObjectType.Boolean,
+                ScalarKind.Integer => JsonObjectType.Integer,
+                ScalarKind.Float => JsonObjectType.Number,
+                _ => JsonObjectType.Null,
+            }
+        );
+
+    private string Correction(YamlNode node, JsonSchema schema)
+    {
+        var type = IntendedType(schema);
+        if (IsSecret(schema))
+            return "Write `{ secret: NAME }`.";
+        if (node is YamlSequence && reader.KeyOf(node) is { Text: "hosts" })
+            return "Write each host as a key: `web1: { address: 10.0.0.1 }`.";
+        if (reader.KeyOf(node) is { Text: "log_level" })
+            return "Use the name of a log level, such as `INFO` or `DEBUG`.";
+        if (node is YamlScalar version && InventorySchema.Expected(schema, "x-rule") == "unsupported-version")
+            return ReleaseLine.SuggestVersion(version.Text);
+        if (IsAddress(node) && schema.Properties.ContainsKey("address"))
+            return $"Write `{{ address: {((YamlScalar)node).Text} }}`.";
+        if (InventorySchema.Expected(schema, "x-expected") is { } expected && !type.HasFlag(JsonObjectType.Object))
+            return $"Use {expected}.";
+        if (node is YamlSequence && (InventorySchema.Expected(schema, "x-words") ?? Words(type)) == "a mapping")
+            return InventorySchema.Expected(schema, "x-example") is { } example
+                ? $"Write a mapping instead of a list, such as `{example}`."
+                : "Write `key: value` pairs instead of a list.";
+        if (node is not YamlScalar scalar)
+            return $"Use {InventorySchema.Expected(schema, "x-words") ?? Words(type)}.";
+        if (
+            !type.HasFlag(JsonObjectType.String)
+            && scalar is { Plain: true }
+            && scalar.Text.Contains(':', StringComparison.Ordinal)
+            && !IPAddress.TryParse(scalar.Text, out _)
+        )
+            return "Add a space after the colon.";
+        if (NeedsQuotes(scalar, schema))
+            return $"Put it in quotes: `\"{Abbreviate(scalar.Text)}\"`.";
+        var words = InventorySchema.Expected(schema, "x-words") ?? Words(type);
+        var hasBrackets = scalar.Text.StartsWith('[') && scalar.Text.EndsWith(']');
+        var isQuotedList = hasBrackets && !IPAddress.TryParse(scalar.Text, out _);
+        if (type.HasFlag(JsonObjectType.Array) && isQuotedList)
+            return "Remove the quotes around the list.";
+        if (type.HasFlag(JsonObjectType.Array))
+            return scalar is { Plain: true, Text: "true" or "false" or "" }
+                ? $"Use {words}."
+                : $"Write a list: `[{Abbreviate(scalar.Text)}]`.";
+        if (IsFlag(schema) && scalar.Plain && FlagOf(scalar.Text) is { } flag)
+            return $"Write `{flag}`.";
+        if (
+            type.HasFlag(JsonObjectType.Integer)
+            && scalar.Text.AsSpan().ContainsAny('.', ':')
+            && IPAddress.TryParse(scalar.Text, out _)
+        )
+            return "Use a port number. To set the address, use `addresses` or `client_addr`.";
+        if (
+            !scalar.Plain
+            && (type & (JsonObjectType.Integer | JsonObjectType.Boolean | JsonObjectType.Number)) != 0
+            && (bool.TryParse(scalar.Text, out _) || scalar.Text.Any(char.IsAsciiDigit))
+        )
+            return "Remove the quotes.";
+        return IsDuration(schema) && scalar.Text.Length is > 0 and < 10 && scalar.Text.All(char.IsAsciiDigit)
+            ? $"Add a unit, such as `{scalar.Text}s` for seconds."
+            : $"Use {words}.";
+    }
+
+    /// <param name="expected">The schema's description, such as <c>one of TLSv1_2, TLSv1_3</c>, of which
+    /// <c>tls12</c> means the first.</param>
+    private static string Correction(YamlNode node, string expected)
+    {
+        if (!expected.StartsWith(Several, StringComparison.Ordinal))
+            return $"Use {expected}.";
+        var known = expected[Several.Length..].Split(", ");
+        if (node is not YamlScalar { Text.Length: > 0 } scalar)
+            return $"Use {Choices(known, "or")}.";
+        var close = known.FirstOrDefault(k => Squeezed(k) == Squeezed(scalar.Text))
+            ?? Suggestion.For(scalar.Text, known);
+        return close is null ? $"Use {Choices(known, "or")}." : $"Did you mean `{close}`?";
+
+        static string Squeezed(string text) =>
+            string.Concat(text.Where(char.IsLetterOrDigit))
+                .ToLowerInvariant()
+                .Replace("v", "", StringComparison.Ordinal);
+    }
+
+    private string MustBe(YamlNode node, string expected) =>
+        $"{(reader.KeyOf(node) is { } key ? $"`{Abbreviate(key.Text)}`" : "This value")} must be {expected}, but "
+        + $"is {Describe(node)}.";
+
+    private string NotValid(YamlNode node) =>
+        node is YamlScalar { Text: "" } && reader.KeyOf(node) is { } key
+            ? $"`{Abbreviate(key.Text)}` has no value."
+            : $"{Describe(node)} is not a valid value{For(node)}.";
+
+    private string For(YamlNode node) => reader.KeyOf(node) is { } key ? $" for `{Abbreviate(key.Text)}`" : "";
+
+    private static bool IsAddress(YamlNode? node) =>
+        node is YamlScalar scalar
+        && scalar.Text.AsSpan().ContainsAny('.', ':')
+        && IPAddress.TryParse(scalar.Text, out _);
+
+    /// <summary>`a`, `b` or `c`.</summary>
+    private static string Choices(IEnumerable<string> values, string last) =>
+        Enumerate([.. values.Order(StringComparer.Ordinal).Select(v => $"`{v}`")], last);
+
+    private static string Enumerate(List<string> items, string last) =>
+        items.Count < 2 ? string.Concat(items) : $"{string.Join(", ", items.SkipLast(1))} {last} {items[^1]}";
+
+    private static bool IsDuration(JsonSchema schema) =>
+        InventorySchema.Expected(schema, "x-words")?.StartsWith("a duration", StringComparison.Ordinal) is true;
+
+    private static bool IsSecret(JsonSchema schema) => InventorySchema.Expected(schema, "x-secret") is not null;
+
+    private static string Describe(YamlNode node) =>
+        node switch
+        {
+            YamlMapping => "a mapping",
+            YamlSequence => "a list",
+            YamlScalar { Text: "", Plain: true } => "empty",
+            YamlScalar { Plain: false } scalar => $"`\"{Abbreviate(scalar.Text)}\"`",
+            YamlScalar scalar => $"`{Abbreviate(scalar.Text)}`",
+            _ => "something else",
+        };
+
+    /// <summary>Without the string that is allowed only as a placeholder for a list or a mapping.</summary>
+    private static JsonObjectType IntendedType(JsonSchema schema) =>
+        schema.Pattern?.StartsWith('^') is true && (schema.Type & (JsonObjectType.Array | JsonObjectType.Object)) != 0
+            ? schema.Type & ~JsonObjectType.String
+            : schema.Type;
+
+    private static string Words(JsonObjectType type)
+    {
+        (JsonObjectType Type, string Words)[] all =
+        [
+            (JsonObjectType.String, "a string"),
+            (JsonObjectType.Integer, "a whole number"),
+            (JsonObjectType.Number, "a number"),
+            (JsonObjectType.Boolean, "true or false"),
+            (JsonObjectType.Array, "a list"),
+            (JsonObjectType.Object, "a mapping"),
+        ];
+        return Enumerate([.. all.Where(one => type.HasFlag(one.Type)).Select(one => one.Words)], "or");
+    }
+
+    private static string Abbreviate(string text) => text.ReplaceLineEndings(" ").Truncate(60);
+}

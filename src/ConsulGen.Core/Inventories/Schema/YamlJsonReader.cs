@@ -1,0 +1,119 @@
+using ConsulGen.Core.Formats;
+using Newtonsoft.Json;
+
+namespace ConsulGen.Core.Inventories;
+
+/// <summary>
+/// Reads a YAML tree as JSON. Instead of a line number, each token has the number of its node. The validator returns it
+/// with an error, so that we find the node.
+/// </summary>
+internal sealed class YamlJsonReader : JsonReader, IJsonLineInfo
+{
+    private readonly List<YamlNode> _nodes = [];
+    private readonly Dictionary<YamlNode, YamlScalar> _keys = new(ReferenceEqualityComparer.Instance);
+    private readonly YamlNode _root;
+    private Dictionary<YamlNode, YamlMapping>? _mappings;
+    private readonly IEnumerator<(JsonToken Token, object? Value, YamlNode Node)> _tokens;
+
+    public YamlJsonReader(YamlNode root)
+    {
+        _root = root;
+        _tokens = Tokens(root).GetEnumerator();
+        DateParseHandling = DateParseHandling.None;
+        MaxDepth = null;
+    }
+
+    public int LineNumber => _nodes.Count;
+
+    public int LinePosition => 1;
+
+    public bool HasLineInfo() => true;
+
+    /// <summary>The node for a number from the validator.</summary>
+    public YamlNode NodeAt(int number) => _nodes[number - 1];
+
+    /// <summary>The key of a value. Null for the root and for list items.</summary>
+    public YamlScalar? KeyOf(YamlNode node) => _keys.GetValueOrDefault(node);
+
+    public YamlMapping? MappingOf(YamlNode key)
+    {
+        _mappings ??= Mappings(_root)
+            .SelectMany(m => m.Entries, (m, e) => (e.Key, Mapping: m))
+            .ToDictionary(e => (YamlNode)e.Key, e => e.Mapping);
+        return _mappings.GetValueOrDefault(key);
+    }
+
+    public override bool Read()
+    {
+        if (!_tokens.MoveNext())
+            return false;
+        var (token, value, node) = _tokens.Current;
+        _nodes.Add(node);
+        SetToken(token, value);
+        return true;
+    }
+
+    private IEnumerable<(JsonToken Token, object? Value, YamlNode Node)> Tokens(YamlNode node, bool isHosts = false)
+    {
+        switch (node)
+        {
+            case YamlScalar scalar:
+                yield return Token(scalar);
+                break;
+            case YamlSequence sequence:
+                yield return (JsonToken.StartArray, null, node);
+                foreach (var item in sequence.Items)
+                    foreach (var token in Tokens(item))
+                        yield return token;
+                yield return (JsonToken.EndArray, null, node);
+                break;
+            case YamlMapping mapping:
+                yield return (JsonToken.StartObject, null, node);
+                foreach (var (key, value) in isHosts ? WithoutAlikeHosts(mapping) : mapping.Entries)
+                {
+                    yield return (JsonToken.PropertyName, key.Text, key);
+                    _keys[value] = key;
+                    foreach (var token in Tokens(value, key.Text == "hosts"))
+                        yield return token;
+                }
+
+                yield return (JsonToken.EndObject, null, node);
+                break;
+        }
+    }
+
+    /// <summary>
+    /// The schema accepts any name and any string as an address. So of all hosts that have nothing else, the first one
+    /// stands for the others.
+    /// </summary>
+    private static ImmutableArray<YamlEntry> WithoutAlikeHosts(YamlMapping hosts)
+    {
+        var first = hosts.Entries.FirstOrDefault(HasOnlyAddress);
+        return hosts.Entries.RemoveAll(host => host != first && HasOnlyAddress(host));
+
+        static bool HasOnlyAddress(YamlEntry host) =>
+            host.Value is YamlMapping { Entries: [{ Key.Text: "address", Value: YamlScalar address }] }
+            && CoreSchema.Resolve(address).Kind == ScalarKind.String;
+    }
+
+    private static IEnumerable<YamlMapping> Mappings(YamlNode node) =>
+        node switch
+        {
+            YamlMapping mapping => mapping.Entries.SelectMany(e => Mappings(e.Value)).Prepend(mapping),
+            YamlSequence sequence => sequence.Items.SelectMany(Mappings),
+            _ => [],
+        };
+
+    private static (JsonToken Token, object? Value, YamlNode Node) Token(YamlScalar scalar)
+    {
+        var (kind, text) = CoreSchema.Resolve(scalar);
+        return kind switch
+        {
+            ScalarKind.Null => (JsonToken.Null, null, scalar),
+            ScalarKind.Boolean => (JsonToken.Boolean, text == "true", scalar),
+            ScalarKind.Integer => (JsonToken.Integer, long.Parse(text, CultureInfo.InvariantCulture), scalar),
+            ScalarKind.Float => (JsonToken.Float, double.Parse(text, CultureInfo.InvariantCulture), scalar),
+            _ => (JsonToken.String, text, scalar),
+        };
+    }
+}

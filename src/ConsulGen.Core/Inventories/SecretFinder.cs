@@ -1,0 +1,476 @@
+using System.Buffers;
+using System.Net;
+using ConsulGen.Core.Consul;
+using ConsulGen.Core.Formats;
+using ConsulGen.Core.Text;
+
+namespace ConsulGen.Core.Inventories;
+
+/// <summary>
+/// Finds all places in an inventory that can contain a secret: below <c>secrets</c>, and at each key that is secret in
+/// Consul or has a similar name, even if it is misplaced. Reports and messages hide these texts.
+/// </summary>
+public sealed class SecretFinder
+{
+    /// <summary>Shorter texts are no secrets. It also finds the start of a secret that a message truncated.</summary>
+    private const int Shortest = 4;
+    private const int Beginning = 40;
+
+    /// <summary>A longer variable name with upper and lower case is probably a token.</summary>
+    private const int LongestPlainName = 16;
+
+    /// <summary>
+    /// Keys that always contain a secret. Others, such as <c>agent</c> and <c>default</c>, only do so if their value is
+    /// a scalar.
+    /// </summary>
+    private static readonly ImmutableArray<string> Telling =
+    [
+        "encrypt",
+        "token",
+        "tokens",
+        "secret_id",
+        "intro_token",
+        "client_secret",
+        "password",
+        "private_key",
+    ];
+
+    private static readonly HashSet<string> Names = AgentKeys
+        .Instance.With("secret")
+        .Select(k => k.Name)
+        .Concat(Telling)
+        .ToHashSet(StringComparer.OrdinalIgnoreCase);
+
+    /// <summary>
+    /// Secret keys whose names also have another meaning. For example, <c>dns</c> is a token, a port and an address.
+    /// </summary>
+    private static readonly Lazy<HashSet<string>> Shared = new(() =>
+        AgentKeys
+            .Instance.All.Where(k => Names.Contains(k.Name) && !k.IsSecret)
+            .Select(k => k.Name)
+            .ToHashSet(StringComparer.OrdinalIgnoreCase)
+    );
+
+    private readonly HashSet<SourceSpan> _spans = [];
+    private readonly HashSet<string> _texts = [];
+    private readonly HashSet<string> _defined = [];
+    private readonly Dictionary<string, bool> _telling = [];
+    private SearchValues<string>? _search;
+
+    public IReadOnlySet<SourceSpan> Spans => _spans;
+
+    public static SecretFinder Find(YamlMapping root)
+    {
+        var secrets = new SecretFinder();
+        if (root["secrets"] is YamlMapping definitions)
+            foreach (var definition in definitions.Entries)
+                secrets._defined.Add(definition.Key.Text);
+        foreach (var entry in root.Written)
+            if (entry.Key.Text == "secrets")
+                secrets.AddDefinitions(entry.Value);
+            else if (entry.Key.Text == "lint")
+                continue; // names of rules, plaintext-secret among them
+            else
+                secrets.Walk(entry, "");
+        return secrets;
+    }
+
+    /// <summary>Replaces all secrets in the text.</summary>
+    public string Hide(string text)
+    {
+        if (_texts.Count == 0)
+            return text;
+        // Most messages contain no secret, and there can be thousands of both.
+        _search ??= SearchValues.Create([.. _texts], StringComparison.Ordinal);
+        if (!text.AsSpan().ContainsAny(_search))
+            return text;
+        foreach (var secret in _texts)
+            if (text.Contains(secret, StringComparison.Ordinal))
+                text = text.Replace(secret, "***", StringComparison.Ordinal);
+        return text;
+    }
+
+    /// <summary>Whether the position or the text can contain a secret.</summary>
+    public bool MayContainSecret(SourceSpan place, string text) => _spans.Contains(place) || Hide(text) != text;
+
+    private void AddDefinitions(YamlNode node)
+    {
+        if (node is not YamlMapping definitions)
+        {
+            AddAll(node);
+            return;
+        }
+
+        foreach (var definition in definitions.Written)
+        {
+            if (definition.Value is not YamlMapping sources)
+            {
+                AddAll(definition.Value);
+                continue;
+            }
+
+            foreach (var source in sources.Written)
+                if (source is { Key.Text: "command", Value: YamlSequence command })
+                    WalkItems(command);
+                else if (source.Value is not YamlScalar text || !IsSource(source.Key.Text, text.Text))
+                    AddAll(source.Value);
+        }
+    }
+
+    /// <summary>
+    /// Whether the text is the source of a secret, such as a variable's name or a path, and not the secret.
+    /// </summary>
+    private static bool IsSource(string key, string text) =>
+        key switch
+        {
+            "env" => text.All(c => char.IsAsciiLetterOrDigit(c) || c == '_')
+                && (
+                    text.Length <= LongestPlainName
+                    || !text.Any(char.IsAsciiLetterLower)
+                    || !text.Any(char.IsAsciiLetterUpper)
+                ),
+            "file" => text.StartsWith('/') && !text.AsSpan().ContainsAny('+', '=', ' '),
+            _ => false,
+        };
+
+    /// <param name="parent">The key of the node.</param>
+    private void Walk(YamlNode node, string parent)
+    {
+        if (node is YamlScalar scalar && SecretNames.ContainsSecret(scalar.Text))
+            AddAll(scalar);
+        else if (node is YamlSequence sequence)
+            WalkItems(sequence);
+        else if (node is YamlMapping mapping)
+            foreach (var entry in mapping.Written)
+                Walk(entry, parent);
+    }
+
+    private void WalkItems(YamlSequence sequence)
+    {
+        var isSecret = SecretNames.FindArguments(sequence.Items.Select(i => (i as YamlScalar)?.Text));
+        foreach (var (index, item) in sequence.Items.Index())
+            if (isSecret[index])
+                AddAll(item);
+            else
+                Walk(item, "");
+    }
+
+    private void Walk(YamlEntry entry, string parent)
+    {
+        // Their names are the author's choice, such as deploy-token, and they contain only names and rules.
+        if (IsReference(entry.Value) || (parent == "acl" && entry.Key.Text is "api_tokens" or "policies" or "roles"))
+            return;
+        if (IsGossipBlock(entry))
+            AddKey((YamlMapping)entry.Value);
+        if (
+            (IsSecretKey(entry.Key.Text) && !IsBlock(entry))
+            || (entry.Value is YamlScalar scalar && IsSecret(parent, entry.Key.Text, scalar.Text))
+        )
+            AddAll(entry.Value);
+        else
+            Walk(entry.Value, entry.Key.Text);
+    }
+
+    private static bool IsSecret(string parent, string key, string text) =>
+        Names.Contains(key)
+        && !(
+            Shared.Value.Contains(key)
+            && (text is "true" or "false" || IsListener(text) || IsListenerAddress(parent, text))
+        );
+
+    /// <summary>In other places, a placeholder can stand for a secret.</summary>
+    private static bool IsListenerAddress(string parent, string text) =>
+        parent is "addresses" or "ports" && text.Contains("${", StringComparison.Ordinal);
+
+    /// <summary>In other blocks, <c>key</c> is a path or a key of the KV store.</summary>
+    private static bool IsGossipBlock(YamlEntry entry) => entry is { Key.Text: "gossip", Value: YamlMapping };
+
+    private void AddKey(YamlMapping gossip)
+    {
+        foreach (var entry in gossip.Written)
+            if (entry.Key.Text == "key" && !IsReference(entry.Value))
+                AddAll(entry.Value);
+    }
+
+    /// <summary><c>auto_config.authorization</c> is a block of settings. A header with this name is secret.</summary>
+    private static bool IsBlock(YamlEntry entry) => entry is { Key.Text: "authorization", Value: YamlMapping };
+
+    /// <summary>Whether the text is a port, a list of addresses and sockets, or a template.</summary>
+    private static bool IsListener(string text) =>
+        text.Contains("{{", StringComparison.Ordinal)
+        || (text.Length < 6 && text.All(c => char.IsAsciiDigit(c) || c == '-'))
+        || text.Split(' ', StringSplitOptions.RemoveEmptyEntries).All(IsSocketOrAddress);
+
+    private static bool IsSocketOrAddress(string part) =>
+        part.StartsWith("unix://", StringComparison.Ordinal)
+        || IsDotted(part)
+        || (part.AsSpan().ContainsAny('.', ':') && IPAddress.TryParse(part, out _));
+
+    /// <summary>Whether the text looks like an IPv4 address, even a mistyped one.</summary>
+    private static bool IsDotted(string part) =>
+        part.Split('.') is { Length: 4 } numbers
+        && Array.TrueForAll(numbers, n => n.Length is > 0 and <= 3 && n.All(char.IsAsciiDigit));
+
+    /// <summary>
+    /// Whether it is <c>{ secret: name }</c> with a defined secret or a plausible name. Otherwise, the name can be the
+    /// secret itself.
+    /// </summary>
+    private bool IsReference(YamlNode node) =>
+        node is YamlMapping { Entries: [{ Key.Text: "secret", Value: YamlScalar name }] }
+        && (_defined.Contains(name.Text) || LooksLikeName(name.Text));
+
+    private static bool LooksLikeName(string text) =>
+        text.Length <= 32 && text.All(c => char.IsAsciiLetterLower(c) || char.IsAsciiDigit(c) || c is '_' or '-');
+
+    /// <summary>Caches results, because all hosts have the same few keys.</summary>
+    private bool IsSecretKey(string key) => _telling.GetOrAdd(key, IsClose);
+
+    private static bool IsClose(string key) =>
+        Telling.Contains(key, StringComparer.OrdinalIgnoreCase)
+        || SecretNames.IsName(key)
+        || (key.Length is > 4 and < 20 && Suggestion.For(key, Telling) is not null);
+
+    private void AddAll(YamlNode node)
+    {
+        switch (node)
+        {
+            case YamlScalar { Text.Length: > 0 } scalar when scalar.Text is not ("null" or "~" or "true" or "false"):
+                _spans.Add(scalar.Span);
+                if (scalar.Text.Length < Shortest)
+                    break;
+                _texts.Add(scalar.Text);
+                // Messages contain only one line of the text.
+                foreach (var line in scalar.Text.Split('\n'))
+                    if (line.Trim() is { Length: > Shortest } text)
+                        _texts.Add(text);
+                if (scalar.Text.Length > Beginning)
+                    _texts.Add(scalar.Text[..TruncatedText.Border(scalar.Text, Beginning)]);
+                break;
+            case YamlSequence sequence:
+                foreach (var item in sequence.Items)
+                    AddAll(item);
+                break;
+            case YamlMapping mapping when !IsReference(mapping):
+                foreach (var entry in mapping.Written)
+                    AddAll(entry.Value);
+                break;
+        }
+    }
+}
+
+/// <summary>
+/// Recognizes secrets by name in places that Consul's table of keys doesn't describe, such as headers, URLs, join
+/// strings, command lines and environments. The last words decide: <c>db_password</c> is a secret, and
+/// <c>password_file</c> isn't.
+/// </summary>
+public static partial class SecretNames
+{
+    private const int LongestName = 64;
+
+    /// <summary>Names that end with one of these words are secret.</summary>
+    private static readonly ImmutableHashSet<string> Last =
+    [
+        "password",
+        "passwd",
+        "pass",
+        "passphrase",
+        "token",
+        "apikey",
+        "authorization",
+        "cookie",
+        "secretkey",
+        "privatekey",
+        "pgpassword",
+        "sshpass",
+    ];
+
+    /// <summary>
+    /// The options with which programs take a password, by the start of the program's name. One that ends with <c>*</c>
+    /// takes it only in the same argument.
+    /// </summary>
+    private static readonly ImmutableArray<(string Program, string Options)> PasswordOptions =
+    [
+        ("redis-cli", "-a"),
+        ("valkey-cli", "-a"),
+        ("keydb-cli", "-a"),
+        ("mysql", "-p*"),
+        ("mariadb", "-p*"),
+        ("curl", "-u -U --user --proxy-user --oauth2-bearer"),
+        ("check_http", "-a -b"),
+        ("check_mysql", "-p"),
+        ("check_pgsql", "-p"),
+        ("mongo", "-p"),
+        ("cqlsh", "-p"),
+        ("rabbitmqadmin", "-p"),
+        ("sshpass", "-p"),
+        ("etcdctl", "--user"),
+        ("ldap", "-w"),
+        ("nodetool", "-pw"),
+        ("sqlcmd", "-P"),
+        ("mosquitto_", "-P"),
+        ("ipmitool", "-P"),
+        ("snmp", "-c -A -X"),
+    ];
+
+    /// <summary>
+    /// The last two words of secret names, such as <c>gossip_key</c>. <c>tls_key</c> isn't one, because it is a path.
+    /// </summary>
+    private static readonly ImmutableHashSet<string> LastTwo =
+    [
+        "access secret",
+        "account key",
+        "api key",
+        "app secret",
+        "auth key",
+        "aws secret",
+        "client secret",
+        "encrypt key",
+        "encryption key",
+        "gossip key",
+        "key secret",
+        "license key",
+        "master key",
+        "mysql pwd",
+        "private key",
+        "rediscli auth",
+        "secret id",
+        "secret key",
+        "set credential",
+        "shared key",
+        "shared secret",
+        "signing key",
+        "token secret",
+    ];
+
+    /// <summary>The last word of a secret header that starts with <c>X-</c>.</summary>
+    private static readonly ImmutableHashSet<string> OfHeader = ["auth", "key", "secret", "signature"];
+
+    /// <summary>
+    /// Whether a name such as <c>private_key</c>, <c>PrivateKey</c>, <c>CONSUL_HTTP_TOKEN</c>, <c>X-Api-Key</c> or
+    /// <c>--token</c> means a secret.
+    /// </summary>
+    public static bool IsName(string name)
+    {
+        if (name.Length is < 4 or > LongestName)
+            return false;
+        var words = Words(name);
+        if (words is not [.., var last])
+            return false;
+        if (Last.Contains(last))
+            return true;
+        if (words is [.., "secret", "access", "key"])
+            return true;
+        if (
+            words is ["x", ..]
+            && words.Count > 1
+            && OfHeader.Contains(last)
+            && name.Contains('-', StringComparison.Ordinal)
+        )
+            return true;
+        return words is [.., var before, _] && LastTwo.Contains(before + " " + last);
+    }
+
+    /// <summary>Whether the text is an option or variable with a secret, such as <c>-encrypt=…</c>.</summary>
+    public static bool IsOption(string text)
+    {
+        var name = text.TrimStart('-');
+        return name.Length > 0 && (name == "encrypt" || IsName(name));
+    }
+
+    /// <summary>Tells for each word of a command whether it is a secret, as after <c>--token</c>.</summary>
+    /// <param name="words">Null stands for an item that isn't text.</param>
+    public static List<bool> FindArguments(IEnumerable<string?> words)
+    {
+        var found = new List<bool>();
+        var before = "";
+        string[] options = [];
+        foreach (var word in words.Select(w => w ?? ""))
+        {
+            var isValue = before.StartsWith('-') && (options.Contains(before) || IsOption(before));
+            var isShortOptionWithValue = word.Length > 2 && word[0] == '-' && word[1] != '-' && word[2] != '$';
+            var isJoined = isShortOptionWithValue && options.Contains(word[..2] + "*");
+            found.Add((isValue && !word.StartsWith('$')) || isJoined);
+            var name = word[(word.LastIndexOf('/') + 1)..];
+            if (word is ";" or "|" or "||" or "&&")
+                options = [];
+            foreach (var (program, own) in PasswordOptions)
+                if (options is [] && name.StartsWith(program, StringComparison.Ordinal))
+                    options = own.Split(' ');
+            before = word.AsSpan().ContainsAny(' ', '=') ? "" : word;
+        }
+
+        return found;
+    }
+
+    /// <summary>
+    /// Finds <c>secret_access_key=…</c> in a join string, <c>CONSUL_HTTP_TOKEN=…</c> in an environment, <c>--token
+    /// …</c> in a command, <c>X-Auth: …</c> in a request, and passwords in URLs.
+    /// </summary>
+    public static bool ContainsSecret(string text)
+    {
+        if (text.Contains('=', StringComparison.Ordinal) && Any(Assignment(), text, IsOption))
+            return true;
+        if (text.Contains(" -", StringComparison.Ordinal) && Any(Argument(), text, IsOption))
+            return true;
+        if (text.Contains(' ', StringComparison.Ordinal) && HasPasswordOption(text))
+            return true;
+        if (text.Contains(": ", StringComparison.Ordinal) && Any(Header(), text, IsName))
+            return true;
+        return text.Contains('@', StringComparison.Ordinal) && UserInfo().IsMatch(text);
+    }
+
+    private static bool HasPasswordOption(string line)
+    {
+        var words = line.Split([' ', '\t', '\n', '"', '\'', '(', '`', '[', ','], StringSplitOptions.RemoveEmptyEntries);
+        return words.Zip(FindArguments(words)).Any(w => w.Second && !w.First.AsSpan().ContainsAny("$%{"));
+    }
+
+    private static bool Any(Regex form, string text, Func<string, bool> tells)
+    {
+        foreach (Match match in form.Matches(text))
+            if (tells(match.Groups[1].Value))
+                return true;
+        return false;
+    }
+
+    /// <summary>
+    /// The words of a name in lower case. <c>secretAccessKey</c>, <c>secret_access_key</c> and <c>Secret-Access-Key</c>
+    /// have the same three.
+    /// </summary>
+    private static List<string> Words(string name)
+    {
+        var words = new List<string>();
+        var start = 0;
+        for (var i = 0; i <= name.Length; i++)
+        {
+            var ends = i == name.Length || !char.IsAsciiLetterOrDigit(name[i]);
+            if (!ends && !(i > start && char.IsAsciiLetterUpper(name[i]) && char.IsAsciiLetterLower(name[i - 1])))
+                continue;
+            if (i > start)
+                words.Add(name[start..i].ToLowerInvariant());
+            start = ends ? i + 1 : i;
+        }
+
+        return words;
+    }
+
+    // Placeholders aren't secrets: %d/token of systemd, $TOKEN, ${vars.token}, {{ token }}.
+    [GeneratedRegex("""(?<![\w-])([\w-]{5,64})=["'\\]*(?!%\w?/|\$|\{\{)[^\s&"']{3,}""", RegexOptions.CultureInvariant)]
+    private static partial Regex Assignment();
+
+    [GeneratedRegex("""(?<=\s)(-[\w-]{4,64})\s+["'\\]*(?!%\w?/|\$|\{\{|-)[^\s"']{3,}""", RegexOptions.CultureInvariant)]
+    private static partial Regex Argument();
+
+    [GeneratedRegex(
+        """(?<![\w-])(authorization|proxy-authorization|cookie|set-cookie|x-[\w-]{3,60}):\s+(?!\$|\{\{)[^\s]{3,}""",
+        RegexOptions.IgnoreCase | RegexOptions.CultureInvariant
+    )]
+    private static partial Regex Header();
+
+    // Without a scheme, only a port tells an address from a tag such as owner:ops@example.com.
+    [GeneratedRegex(
+        """://[^/\s:@]+:(?!\$)[^/\s@]+@|^[^/\s:@]+:(?!\$)[^/\s@]+@[\w.-]+:\d+(?:/|\z)""",
+        RegexOptions.CultureInvariant
+    )]
+    private static partial Regex UserInfo();
+}

@@ -1,0 +1,130 @@
+using ConsulGen.Core.Formats;
+using ConsulGen.Core.Text;
+
+namespace ConsulGen.Core.Inventories;
+
+/// <summary>What a block can contain besides single-line values.</summary>
+[Flags]
+public enum ValueRules
+{
+    Plain = 0,
+
+    /// <summary>Strings can have several lines.</summary>
+    Lines = 1,
+
+    /// <summary><c>{ secret: name }</c> can replace a string.</summary>
+    Secrets = 2,
+}
+
+/// <summary>Converts YAML nodes to values that know their level. Keys are sorted.</summary>
+public sealed class ValueReader(FindingBag findings)
+{
+    public Value Read(YamlNode node, string level, ValueRules rules)
+    {
+        var origin = new Origin(node.Span, level);
+        switch (node)
+        {
+            case YamlScalar scalar:
+                var (kind, text) = CoreSchema.Resolve(scalar);
+                if (kind == ScalarKind.String)
+                    CheckCharacters(text, scalar.Span, rules);
+                return new ScalarValue(kind, text)
+                {
+                    Origin = origin,
+                    Spelling = kind is ScalarKind.Integer or ScalarKind.Float ? scalar.Text : text,
+                };
+            case YamlSequence sequence:
+                return new ListValue([.. sequence.Items.Select(item => Read(item, level, rules)).Where(CheckNotNull)])
+                {
+                    Origin = origin,
+                };
+            case YamlMapping { Entries: [{ Key.Text: "secret", Value: YamlScalar name }] }
+                when rules.HasFlag(ValueRules.Secrets) && CoreSchema.Resolve(name).Kind == ScalarKind.String:
+                return new SecretValue(name.Text) { Origin = new Origin(name.Span, level) };
+            case YamlMapping mapping:
+                return ReadMap(mapping, level, rules);
+            default:
+                throw new InvalidOperationException("unknown node " + node.GetType().Name);
+        }
+    }
+
+    /// <summary>
+    /// Reads a setting of a level. Null if the key is missing or has another type, which the schema check reports.
+    /// </summary>
+    public Entry? Setting(YamlMapping level, LevelKey key, string label)
+    {
+        if (level.Entries.FirstOrDefault(e => e.Key.Text == key.Name) is not { Key: { } name, Value: { } node })
+            return null;
+        Value? value = key.Expand(node) switch
+        {
+            YamlScalar scalar when !key.IsMap || CoreSchema.Resolve(scalar).Kind == ScalarKind.Null => Read(
+                scalar,
+                label,
+                key.Rules
+            ),
+            YamlMapping map when key.IsPreset => MapValue.Sorted(
+                ReadMap(map, $"{key.Name} of {label}", key.Rules).Entries,
+                new Origin(name.Span, $"{key.Name} of {label}")
+            ),
+            YamlMapping map when key.IsMap => ReadMap(map, label, key.Rules),
+            _ => null,
+        };
+        return value is null ? null : new Entry(key.Name, name.Span, value);
+    }
+
+    /// <summary>Empty if the key is missing or has another type, which the schema check reports.</summary>
+    public MapValue Map(YamlMapping? parent, string key, string level, ValueRules rules) =>
+        parent?[key] is YamlMapping mapping ? ReadMap(mapping, level, rules) : MapValue.Empty;
+
+    /// <summary>Null if the key is missing. A null in the file is a scalar too.</summary>
+    public ScalarValue? Scalar(YamlMapping? parent, string key, string level) =>
+        parent?[key] is YamlScalar scalar ? (ScalarValue)Read(scalar, level, ValueRules.Plain) : null;
+
+    /// <summary>Never reads the mapping itself as a secret.</summary>
+    public MapValue ReadMap(YamlMapping mapping, string level, ValueRules rules)
+    {
+        foreach (var entry in mapping.Entries)
+            CheckCharacters(entry.Key.Text, entry.Key.Span, ValueRules.Plain);
+        return MapValue.Sorted(
+            mapping.Entries.Select(e => new Entry(e.Key.Text, e.Key.Span, Read(e, level, rules))),
+            new Origin(mapping.Span, level)
+        );
+    }
+
+    private Value Read(YamlEntry entry, string level, ValueRules rules) =>
+        entry.Key.Adds && Read(entry.Value, level, rules) is ListValue list
+            ? new ListValue(list.Items) { Origin = list.Origin, Adds = true }
+            : Read(entry.Value, level, rules);
+
+    /// <summary>A null removes a key, and has no meaning in a list.</summary>
+    private bool CheckNotNull(Value item)
+    {
+        if (item is not ScalarValue { Kind: ScalarKind.Null })
+            return true;
+        findings.Add(
+            "wrong-type",
+            item.Span,
+            "A list can't contain `null`.",
+            "Remove it. To change an inherited list, write the whole new list."
+        );
+        return false;
+    }
+
+    private void CheckCharacters(string text, SourceSpan span, ValueRules rules)
+    {
+        var at = ForbiddenCharacters.IndexIn(text, rules.HasFlag(ValueRules.Lines));
+        if (at < 0)
+            return;
+        var what =
+            text[at] == '\n'
+                ? "This value has several lines, but must fit in one line of a configuration file."
+                : $"This value contains the invisible character {ForbiddenCharacters.Name(text[at])}, which can break "
+                    + "configuration files.";
+        findings.Add(
+            "forbidden-character",
+            span,
+            what,
+            text[at] == '\n' ? "Write it in one line." : "Delete the value, and type it again without this character."
+        );
+    }
+}

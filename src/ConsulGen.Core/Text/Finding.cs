@@ -1,0 +1,85 @@
+namespace ConsulGen.Core.Text;
+
+/// <summary>
+/// A problem at a position in the inventory. Message and help are full sentences. The help says how to fix the problem,
+/// as a command if possible.
+/// </summary>
+public sealed record Finding(string Rule, Severity Severity, SourceSpan Span, string Message, string? Help = null)
+{
+    /// <summary>What <c>lint --fix</c> writes; null if there is more than one fix.</summary>
+    public Fix? Fix { get; init; }
+
+    /// <summary>
+    /// The part of the message that findings at the same position share, so that one of them is enough. Null if that is
+    /// the whole message.
+    /// </summary>
+    public string? Shared { get; init; }
+
+    /// <summary>Whether the text at its position is a key or value that a later Consul could know.</summary>
+    public bool IsUnknownToConsul { get; init; }
+
+    /// <summary>Sorts by position, rule and message.</summary>
+    public static int Compare(Finding a, Finding b)
+    {
+        var order = SourceSpan.Compare(a.Span, b.Span);
+        if (order == 0)
+            order = string.CompareOrdinal(a.Rule, b.Rule);
+        return order != 0 ? order : string.CompareOrdinal(a.Message, b.Message);
+    }
+}
+
+/// <summary>In ascending order, so that severities can be compared with a threshold.</summary>
+public enum Severity
+{
+    Info,
+    Warning,
+    Error,
+}
+
+/// <summary>Collects the findings of all stages. Their severities are set at the end.</summary>
+public sealed class FindingBag
+{
+    /// <summary>Findings at the same position are combined later, so this is more than a report can have.</summary>
+    private const int Capacity = 4 * Limits.Findings;
+
+    private readonly List<Finding> _findings = [];
+
+    public IReadOnlyList<Finding> Findings => _findings;
+
+    /// <summary>The first finding that didn't fit. Null if all did.</summary>
+    public Finding? FirstOmitted { get; private set; }
+
+    /// <summary>Whether further findings are dropped.</summary>
+    public bool IsFull => _findings.Count >= Capacity;
+
+    public void Add(FindingBag others)
+    {
+        foreach (var finding in others._findings)
+            Add(finding);
+        FirstOmitted ??= others.FirstOmitted;
+    }
+
+    public void Add(
+        string rule,
+        SourceSpan span,
+        string message,
+        string? help = null,
+        Fix? fix = null,
+        string? shared = null
+    ) => Add(new Finding(rule, Severity.Error, span, message, help) { Fix = fix, Shared = shared });
+
+    /// <summary>Replaces each finding by what the function returns for it.</summary>
+    public void Replace(Func<Finding, Finding> replace)
+    {
+        for (var i = 0; i < _findings.Count; i++)
+            _findings[i] = replace(_findings[i]);
+    }
+
+    public void Add(Finding finding)
+    {
+        if (!IsFull || finding.Rule == Limits.Rule)
+            _findings.Add(finding);
+        else
+            FirstOmitted ??= finding;
+    }
+}

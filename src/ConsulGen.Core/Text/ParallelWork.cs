@@ -1,0 +1,45 @@
+using System.Collections.Concurrent;
+using System.Runtime.ExceptionServices;
+
+namespace ConsulGen.Core.Text;
+
+/// <summary>
+/// Runs many independent actions on a few threads. Neighbors stay on one thread, because their files are mostly in the
+/// same directory.
+/// </summary>
+public static class ParallelWork
+{
+    /// <summary>The number of small actions for which a thread is worthwhile.</summary>
+    private const int Portion = 64;
+
+    // More threads would only wait for the file system or memory.
+    private static readonly ParallelOptions Few = new() { MaxDegreeOfParallelism = 4 };
+
+    public static void ForEach<T>(IReadOnlyList<T> items, Action<T> action) => For(items.Count, i => action(items[i]));
+
+    /// <summary>Rethrows the first exception instead of an <see cref="AggregateException"/>.</summary>
+    /// <param name="portion">The number of actions for each thread. Up to this number, this thread runs
+    /// them.</param>
+    public static void For(int count, Action<int> action, int portion = Portion)
+    {
+        if (count <= portion)
+        {
+            for (var i = 0; i < count; i++)
+                action(i);
+            return;
+        }
+
+        try
+        {
+            Parallel.ForEach(Partitioner.Create(0, count, portion), Few, (range, state) =>
+            {
+                for (var i = range.Item1; i < range.Item2 && !state.IsExceptional; i++)
+                    action(i);
+            });
+        }
+        catch (AggregateException e)
+        {
+            ExceptionDispatchInfo.Throw(e.InnerExceptions[0]);
+        }
+    }
+}

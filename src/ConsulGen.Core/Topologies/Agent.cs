@@ -1,0 +1,234 @@
+using ConsulGen.Core.Consul;
+using ConsulGen.Core.Formats;
+using ConsulGen.Core.Inventories;
+using ConsulGen.Core.Text;
+
+namespace ConsulGen.Core.Topologies;
+
+/// <summary>A Consul agent, server or client.</summary>
+public sealed record Agent(string Name, string Datacenter, string Address, SourceSpan Span)
+    : Host(Name, Datacenter, Address, Span)
+{
+    public required bool IsServer { get; init; }
+
+    public override Role Role => IsServer ? Role.Server : Role.Client;
+
+    public required ConsulInstall Install { get; init; }
+
+    public ConsulVersion Version => Install.Version;
+
+    /// <summary>Without <c>consul.version</c>, a managed agent gets the default one. Others can run any.</summary>
+    public bool HasKnownVersion => Install.IsPinned || IsManaged;
+
+    /// <summary>The configuration that the agent reads, with derived keys. Secrets are references.</summary>
+    public required MapValue Config { get; init; }
+
+    /// <summary>
+    /// The inventory's <c>agent</c>, <c>gossip</c>, <c>tls</c> and <c>acl</c> for this host, before placeholders are
+    /// expanded. Hosts of a group share one object.
+    /// </summary>
+    public required MapValue DeclaredConfig { get; init; }
+
+    /// <summary>The inventory's <c>services</c> for this host, before placeholders are expanded.</summary>
+    public required MapValue DeclaredServices { get; init; }
+
+    public ImmutableArray<Service> Services { get; init; } = [];
+
+    /// <summary>The services that the catalog shows without a namespace or partition in the request.</summary>
+    internal IEnumerable<string> ListedServiceNames =>
+        Services.Where(s => Tenancy.IsDefault(s.Definition)).Select(s => s.Name).Distinct();
+
+    /// <summary>In ordinal order of names.</summary>
+    public ImmutableArray<App> Apps { get; init; } = [];
+
+    /// <summary>The inventory's secrets, with the paths of this host.</summary>
+    public ImmutableSortedDictionary<string, SecretDefinition> Secrets { get; init; } =
+        ImmutableSortedDictionary<string, SecretDefinition>.Empty;
+
+    /// <summary>
+    /// The <c>gossip</c>, <c>tls</c> and <c>acl</c> blocks that some keys come from, after placeholders are expanded.
+    /// </summary>
+    public SecurityBlocks Security { get; init; } = SecurityBlocks.None;
+
+    public required Ports Ports { get; init; }
+
+    /// <summary>The port set in the inventory. Empty if the host has none.</summary>
+    public MapValue PortSet { get; init; } = MapValue.Empty;
+
+    /// <summary>The <c>port_offset</c> that applies. None if there isn't one.</summary>
+    public SourceSpan PortOffsetSpan { get; init; }
+
+    /// <summary>Null, or a name with at least one character.</summary>
+    public string? Zone { get; init; }
+
+    /// <summary>
+    /// The host's DNS resolver that forwards names to the agent: <c>systemd-resolved</c>, <c>dnsmasq</c> or
+    /// <c>unbound</c>. Null if there is none.
+    /// </summary>
+    public ScalarValue? DnsForward { get; init; }
+
+    /// <summary>Null without backups. Only servers make them.</summary>
+    public Backup? Backup { get; init; }
+
+    /// <summary>Whether ConsulGen runs an Envoy for each of its sidecars and gateways.</summary>
+    public bool HasEnvoy => Settings.Flag("envoy") is true;
+
+    /// <summary>Whether a unit restarts this client when it has lost all servers.</summary>
+    public bool HasRejoinUnit =>
+        (Settings.Flag("rejoin") ?? Pool is not null)
+        && this is { IsServer: false, Install.Systemd: true, RetryJoin.Items.IsEmpty: false }
+        && HttpApi.FromAgent(this) is { IsGuessed: false };
+
+    public MapValue Systemd => Settings.Map("systemd");
+
+    public MapValue Supervisor => Settings.Map("supervisor");
+
+    /// <summary>
+    /// Red Hat's supervisor reads <c>/etc/supervisord.d/*.ini</c>, and Debian's reads
+    /// <c>/etc/supervisor/conf.d/*.conf</c>.
+    /// </summary>
+    public string SupervisorFile
+    {
+        get
+        {
+            var standard = IsRedHat ? "/etc/supervisord.d" : "/etc/supervisor/conf.d";
+            var directory = (Supervisor.Text("conf_dir") ?? standard).TrimEnd('/');
+            var ending = directory.EndsWith("/supervisord.d", StringComparison.Ordinal) ? "ini" : "conf";
+            return $"{directory}/{Install.Unit}.{ending}";
+        }
+    }
+
+    /// <summary>Identifies the agent's gossip port. Agents on one machine differ in address or port.</summary>
+    public (NetworkAddress Address, Port Port) GossipEndpoint => (NetworkAddress, Ports.SerfLan);
+
+    /// <summary>If <c>node_name</c> is missing or empty, Consul uses the host's name (run with 1.21.4).</summary>
+    public string NodeName => Config.Text("node_name") is { Length: > 0 } name ? name : Name;
+
+    /// <summary>
+    /// In lower case, as Consul stores it. Null if Consul creates one, which it also does for an empty id (all
+    /// versions).
+    /// </summary>
+    public string? NodeId => Config.Text("node_id") is { Length: > 0 } id ? id.ToLowerInvariant() : null;
+
+    /// <summary>Changes each service, and each service and check in its configuration.</summary>
+    public Agent WithDefinitions(Func<MapValue, MapValue> change)
+    {
+        return this with
+        {
+            Services = [.. Services.Select(s => s with { Definition = change(s.Definition) })],
+            Config = Config.Select(e =>
+                e.Key is "service" or "services" or "check" or "checks" ? Change(e.Value) : e.Value
+            ),
+        };
+
+        Value Change(Value value) =>
+            value switch
+            {
+                MapValue definition => change(definition),
+                ListValue list => list.With([.. list.Items.Select(Change)]),
+                _ => value,
+            };
+    }
+}
+
+/// <summary>How Consul is installed on a host: the inventory's <c>consul</c> block.</summary>
+public sealed record ConsulInstall(ConsulVersion Version)
+{
+    /// <summary>The <see cref="Method"/> of a binary that a package or an image provides.</summary>
+    public const string External = "external";
+
+    /// <summary>False if the inventory sets no valid version, so that the recommended release is used.</summary>
+    public bool IsPinned { get; private init; }
+
+    public string Binary { get; init; } = "/usr/local/bin/consul";
+
+    /// <summary>
+    /// The command for root: the name of <see cref="Binary"/> if it is in the usual <c>PATH</c>, or its path.
+    /// </summary>
+    public string Command => Binary is "/usr/local/bin/consul" or "/usr/bin/consul" ? "consul" : Binary;
+
+    public string BackupScript => $"{FindScriptDir(Binary)}/{Unit}-backup";
+
+    /// <summary>The directory for generated scripts. With the binary in /opt or /var, /usr may be read-only.</summary>
+    public static string FindScriptDir(string? binary) =>
+        binary?.Split('/') is [_, "opt" or "srv" or "var", _, ..] && NamePatterns.IsAbsolutePath(binary)
+            ? binary[..binary.LastIndexOf('/')]
+            : "/usr/local/sbin";
+
+    public string ConfigDir { get; init; } = "/etc/consul.d";
+
+    public bool Json { get; init; }
+
+    public string User { get; init; } = "consul";
+
+    public string Group { get; init; } = "consul";
+
+    /// <summary><c>systemd</c>, <c>supervisor</c>, or <c>commands</c>.</summary>
+    public string ServiceManager { get; init; } = "systemd";
+
+    public bool Systemd => ServiceManager == "systemd";
+
+    public bool Supervisor => ServiceManager == "supervisor";
+
+    /// <summary>The lines for a shell that control the service, by their key, such as <c>start</c>.</summary>
+    public IEnumerable<(string Name, string Line)> ServiceCommands =>
+        from entry in Source.Map("service_manager").Entries
+        where entry.Value is ListValue { Items.IsEmpty: false }
+        select (entry.Key, Shell.Line(entry.Value.Texts()));
+
+    /// <summary>Where the binary comes from: <c>download</c>, <c>local</c> or <see cref="External"/>.</summary>
+    public string Method => Source.Text("install") ?? "download";
+
+    /// <summary>Whether the agent's systemd unit restricts what it can read, write and run.</summary>
+    public bool HasSandbox => Systemd && Source.Flag("sandbox") is not false;
+
+    /// <summary>The name of the systemd unit or supervisor program, without a suffix.</summary>
+    public string Unit { get; init; } = "consul";
+
+    public string UnitDir { get; init; } = "/etc/systemd/system";
+
+    /// <summary>The inventory's <c>consul</c> block, for positions in findings.</summary>
+    public MapValue Source
+    {
+        get;
+        init
+        {
+            field = value;
+            IsPinned = ConsulVersion.Parse(value.Text("version") ?? "") is not null;
+        }
+    } = MapValue.Empty;
+
+    /// <summary>The effective values by their keys in the <c>consul</c> block.</summary>
+    public (string Key, string Text)[] ListSettings() =>
+        [
+            ("version", Version.ToString()),
+            ("binary", Binary),
+            ("config_dir", ConfigDir),
+            ("config_format", Json ? "json" : "hcl"),
+            ("user", User),
+            ("group", Group),
+            ("service_manager", ServiceManager),
+            ("unit", Unit),
+            ("unit_dir", UnitDir),
+        ];
+}
+
+/// <summary>
+/// The inventory's <c>gossip</c>, <c>tls</c>, <c>acl</c> and <c>ui</c> blocks for an agent. A block is null if it is
+/// off. An empty block means the defaults.
+/// </summary>
+public sealed record SecurityBlocks(MapValue? Gossip, MapValue? Tls, MapValue? Acl, MapValue? Ui)
+{
+    public static readonly SecurityBlocks None = new(null, null, null, null);
+
+    public bool AreUnset => Gossip is null && Tls is null && Acl is null && Ui is null;
+
+    /// <summary>Changes each block. Returns the same object if nothing changes.</summary>
+    public SecurityBlocks Select(Func<MapValue, MapValue> change)
+    {
+        var changed = new SecurityBlocks(Change(Gossip), Change(Tls), Change(Acl), Change(Ui));
+        return changed == this ? this : changed;
+
+        MapValue? Change(MapValue? block) => block is null ? null : change(block);
+    }
+}

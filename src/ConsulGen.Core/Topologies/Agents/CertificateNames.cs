@@ -1,0 +1,105 @@
+using System.Net;
+using ConsulGen.Core.Consul;
+
+namespace ConsulGen.Core.Topologies;
+
+/// <summary>
+/// The names that an agent's certificate must contain. With <c>verify_server_hostname</c>, agents only trust servers
+/// whose certificate contains <c>server.&lt;dc&gt;.&lt;domain&gt;</c> (tlsutil/config.go, all versions).
+/// </summary>
+public static class CertificateNames
+{
+    /// <summary>
+    /// In the format of openssl, such as <c>DNS:server.dc1.consul</c> or <c>IP:10.0.0.1</c>, without duplicates. The
+    /// name of the role is first.
+    /// </summary>
+    /// <param name="fronts">Load balancers that forward TLS connections to the agent. Callers use their
+    /// names.</param>
+    public static ImmutableArray<string> ForAgent(Agent agent, IEnumerable<LoadBalancer> fronts)
+    {
+        var datacenter = agent.Datacenter.ToLowerInvariant();
+        var domain = DnsService.DomainOf(agent);
+        var names = new List<string>();
+        Add($"{agent.Role}.{datacenter}.{domain}");
+        if (agent.IsServer && agent.Mesh.FederatesThroughGateways)
+            Add($"{agent.NodeName}.server.{datacenter}.{domain}");
+        Add(agent.NodeName);
+        foreach (var zone in DnsService.DomainsOf(agent))
+            Add($"{agent.NodeName}.node.{datacenter}.{zone}");
+        Add(agent.Address);
+        Add(agent.Pool?.Api?.DnsSafeHost);
+        Add(agent.WanAddress);
+        foreach (var key in AddressKeys)
+            Add(agent.Config.Text(key));
+        foreach (var port in Ports)
+            foreach (var bind in Listening.BindsOf(agent, port) ?? [])
+                Add(bind);
+        Add("localhost");
+        Add("127.0.0.1");
+        foreach (var front in fronts)
+        {
+            Add(front.Name);
+            foreach (var address in front.Addresses)
+                Add(address);
+        }
+
+        return [.. names];
+
+        void Add(string? name)
+        {
+            if (name is null || Address.IsAny(name) || agent.Pool?.HasStandIns(name) is true)
+                return;
+            var text =
+                Address.IsIP(name) ? "IP:" + FormatLikeOpenssl(Address.Canonical(name))
+                : Address.IsName(name) ? Dns(name)
+                : null;
+            if (text is not null && !names.Contains(text))
+                names.Add(text);
+        }
+    }
+
+    /// <summary>
+    /// Whether the name would let its holder act as a server of a datacenter in which it is none. Names below
+    /// <c>server.&lt;dc&gt;.&lt;domain&gt;</c> count too, because mesh gateways use them.
+    /// </summary>
+    /// <param name="name">In the format of <see cref="ForAgent"/>.</param>
+    /// <param name="holder">Null for a program that is no agent.</param>
+    public static bool IsReserved(string name, Agent? holder)
+    {
+        const StringComparison IgnoreCase = StringComparison.OrdinalIgnoreCase;
+        if (!name.Contains("server.", IgnoreCase) && !name.Contains('*', StringComparison.Ordinal))
+            return false;
+        var domain = "." + (holder is null ? "consul" : DnsService.DomainOf(holder));
+        var dns = name.Split(':', 2)[1].TrimEnd('.');
+        return dns.EndsWith(domain, IgnoreCase)
+            && dns[..^domain.Length].Split('.') is [.., "server" or "*", var datacenter]
+            && !(holder is { IsServer: true } && datacenter.Equals(holder.Datacenter, IgnoreCase));
+    }
+
+    /// <summary>Keys with addresses that others can use for the agent.</summary>
+    private static readonly ImmutableArray<string> AddressKeys =
+    [
+        "advertise_addr",
+        "advertise_addr_ipv4",
+        "advertise_addr_ipv6",
+        "advertise_addr_wan",
+        "bind_addr",
+    ];
+
+    private static readonly ImmutableArray<string> Ports = ["https", "grpc", "grpc_tls"];
+
+    /// <summary>Consul's own names are in lower case, and Go ignores case.</summary>
+    private static string Dns(string name) => "DNS:" + name.ToLowerInvariant();
+
+    /// <summary>IPv6 in openssl's format: eight groups without leading zeros.</summary>
+    private static string FormatLikeOpenssl(string address)
+    {
+        if (!Address.IsIPv6(address))
+            return address;
+        var bytes = IPAddress.Parse(address).GetAddressBytes();
+        return string.Join(
+            ':',
+            bytes.Chunk(2).Select(b => ((b[0] << 8) | b[1]).ToString("X", CultureInfo.InvariantCulture))
+        );
+    }
+}

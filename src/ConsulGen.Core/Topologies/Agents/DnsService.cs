@@ -1,0 +1,40 @@
+using ConsulGen.Core.Formats;
+
+namespace ConsulGen.Core.Topologies;
+
+/// <summary>An agent's DNS server, as programs on its host reach it.</summary>
+public sealed record DnsService(string Address, int Port)
+{
+    /// <summary>The port of resolvers.</summary>
+    public const int StandardPort = 53;
+
+    /// <summary>Null if DNS is off, or if only the host knows the address.</summary>
+    public static DnsService? FromAgent(Agent agent) =>
+        agent.Ports.Dns.IsOpen && Listening.LocalAddressOf(agent, "dns") is { } address
+            ? new DnsService(address, agent.Ports.Dns.Number)
+            : null;
+
+    /// <summary>In lower case, without dots at its ends. An empty domain means all names, as in Consul.</summary>
+    public static string DomainOf(Agent agent) => Domain(agent, "domain") ?? "consul";
+
+    /// <summary><c>domain</c> and <c>alt_domain</c> (since 1.5.2).</summary>
+    public static ImmutableArray<string> DomainsOf(Agent agent) =>
+        Domain(agent, "alt_domain") is { } second && second != DomainOf(agent)
+            ? [DomainOf(agent), second]
+            : [DomainOf(agent)];
+
+    /// <summary>Whether the agent's own DNS server answers for the name.</summary>
+    public static bool IsConsulName(Agent agent, string name) =>
+        DomainsOf(agent).Any(domain => name.TrimEnd('.').EndsWith("." + domain, StringComparison.OrdinalIgnoreCase));
+
+    /// <summary>Whether the name finds all instances of the service in the agent's datacenter, without a tag.</summary>
+    public static bool IsNameOf(MapValue service, Agent agent, string name) =>
+        name.Contains(".service.", StringComparison.OrdinalIgnoreCase)
+        && DomainsOf(agent)
+            .SelectMany(domain => (string[])[domain, $"{agent.Datacenter}.{domain}"])
+            .Select(suffix => $"{service.Text("name")}.service.{suffix}")
+            .Contains(name.TrimEnd('.'), StringComparer.OrdinalIgnoreCase);
+
+    private static string? Domain(Agent agent, string key) =>
+        agent.Config.Text(key)?.Trim('.').ToLowerInvariant() is { Length: > 0 } domain ? domain : null;
+}

@@ -1,0 +1,35 @@
+using ConsulGen.Core.Consul;
+
+namespace ConsulGen.Core.Topologies;
+
+/// <summary>
+/// A server that starts can skip entries of its Raft log. To assign a virtual IP, it needs its bind address. Until its
+/// start is complete, it asks the API at <c>CONSUL_HTTP_ADDR</c> for that, which isn't up yet. The entry then fails,
+/// and counts as applied (agent/netutil/network.go of 1.22.7; run with 1.22.7).
+/// </summary>
+public static class RaftReplay
+{
+    private static readonly string[] ScriptKeys = ["enable_script_checks", "enable_local_script_checks"];
+
+    /// <summary>Whether the server's release has the bug.</summary>
+    public static bool IsAffected(Agent agent) =>
+        agent.IsServer && agent.Version.Has(Feature.VirtualIpsFollowBindAddress);
+
+    /// <summary>
+    /// Whether a socket unit answers that request in time. The variable would also mislead the programs that the agent
+    /// starts, so a server with script checks or watches gets no such unit.
+    /// </summary>
+    public static bool IsProtected(Agent agent) =>
+        IsAffected(agent)
+        && agent is { IsManaged: true, Install.Systemd: true }
+        && agent.Config["watches"] is null
+        && !ScriptKeys.Any(key => agent.Config.Flag(key) is true);
+
+    public static bool CanSkipEntries(Agent agent) => IsAffected(agent) && !IsProtected(agent);
+
+    /// <summary>Whether the agent binds to an IPv6 address, or to <c>::</c>.</summary>
+    public static bool BindsToIPv6(Agent agent) =>
+        Address.IsIPv6(
+            agent.Config.Text("bind_addr")?.Trim('[', ']') is { } bind && Address.IsIP(bind) ? bind : agent.Address
+        );
+}

@@ -1,0 +1,111 @@
+using ConsulGen.Core.Consul;
+using ConsulGen.Core.Formats;
+
+namespace ConsulGen.Core.Topologies;
+
+/// <summary>
+/// The part of a configuration that an agent only applies at a restart. If it is the same in two configurations, a
+/// reload is enough.
+/// </summary>
+public static class RestartSettings
+{
+    /// <summary>Keys that matter only at the first start of a cluster, of its mesh, or of an agent.</summary>
+    public static readonly ImmutableArray<string> OnlyAtFirstStart =
+    [
+        "bootstrap_expect",
+        "config_entries.bootstrap",
+        "retry_interval",
+        "retry_interval_wan",
+        "retry_join",
+        "retry_join_wan",
+        "retry_max",
+        "retry_max_wan",
+        "start_join",
+        "start_join_wan",
+    ];
+
+    /// <summary>
+    /// Keys of which a reload applies only some values. Raft refuses some smaller numbers (<c>ReloadConfig</c> of
+    /// hashicorp/raft), and the UI can't be turned on.
+    /// </summary>
+    private static readonly ImmutableArray<string> PartlyReloadable =
+    [
+        "performance.raft_multiplier",
+        "ui_config.dir",
+        "ui_dir",
+    ];
+
+    /// <param name="config">The agent's configuration, or a part of it.</param>
+    public static MapValue Select(Agent agent, MapValue config)
+    {
+        var renamed = new List<(AgentKey Key, Value Value)>();
+        var part = Select(agent, config, "", renamed);
+        foreach (var (key, value) in renamed)
+            part = Merge.Maps(
+                (MapValue)key.Names.Reverse().Aggregate(value, (inner, name) => MapValue.Derived([(name, inner)])),
+                part
+            );
+        return part;
+    }
+
+    /// <param name="renamed">Collects keys that have another name in newer releases, which changes nothing for the
+    /// agent.</param>
+    private static MapValue Select(Agent agent, MapValue map, string prefix, List<(AgentKey Key, Value Value)> renamed)
+    {
+        var entries = new List<Entry>();
+        foreach (var entry in map.Entries)
+        {
+            var path = prefix + entry.Key;
+            if (IsReloaded(agent, path) || EffectiveDefault.IsDefault(path, entry.Value, agent))
+                continue;
+            if (IsGuessed(agent, path, entry.Value))
+                continue;
+            var value = entry.Value is MapValue inner
+                ? Select(agent, inner, path + ".", renamed)
+                : NormalizedValue.Normalize(path, entry.Value);
+            if (value is MapValue { IsEmpty: true })
+                continue;
+            if (NewestNameOf(path) is { } key)
+                renamed.Add((key, value));
+            else
+                entries.Add(entry with { Value = value });
+        }
+
+        return MapValue.Sorted(entries, map.Origin);
+    }
+
+    /// <summary>
+    /// Whether the value is the address that the agent would detect. <c>import</c> must keep it anyway, because a host
+    /// can have several addresses.
+    /// </summary>
+    private static bool IsGuessed(Agent agent, string path, Value value) =>
+        path is "advertise_addr" or "advertise_addr_wan"
+        && value is ScalarValue address
+        && Address.Canonical(address.Text) == agent.Address
+        && Address.IsAny(agent.BindAddress ?? "0.0.0.0")
+        && (path == "advertise_addr" || agent.AdvertisedAddress == agent.Address);
+
+    /// <summary>Null if the key wasn't renamed, or if several keys replace it.</summary>
+    private static AgentKey? NewestNameOf(string path) =>
+        AgentKeys.Instance.Find(path) is { Replacements: [.., { Companions.IsEmpty: true, Difference: null } last] } key
+        && AgentKeys.Instance.Find(last.Key) is { } newest
+        && newest.Type == key.Type
+            ? newest
+            : null;
+
+    /// <summary>
+    /// Whether a reload applies the key, or the agent doesn't use it. For example, a client uses <c>ports.server</c>
+    /// only when it requests its first certificate (agent/auto-config/server_addr.go).
+    /// </summary>
+    private static bool IsReloaded(Agent agent, string path) =>
+        !PartlyReloadable.Contains(path)
+        && !agent.Tls.NeedsRestartForGrpc(path)
+        && (
+            OnlyAtFirstStart.Contains(path)
+            || (path == "ports.server" && !agent.IsServer)
+            || (
+                AgentKeys.Instance.Find(path) is { } key
+                && (agent.Version >= key.ReloadableSince || !key.AppliesToRole(agent.IsServer))
+            )
+        );
+}

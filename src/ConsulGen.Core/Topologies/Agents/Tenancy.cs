@@ -1,0 +1,44 @@
+using ConsulGen.Core.Formats;
+
+namespace ConsulGen.Core.Topologies;
+
+/// <summary>
+/// Partitions and namespaces of Consul Enterprise. A request that names none gets only what is in <c>default</c>.
+/// </summary>
+public static class Tenancy
+{
+    /// <summary>
+    /// The keys that put an agent, a service or a configuration entry into a partition or namespace other than
+    /// <c>default</c>.
+    /// </summary>
+    public static IEnumerable<Entry> Find(MapValue definition) =>
+        definition.Entries.Where(e =>
+            (
+                e.Key.Equals("namespace", StringComparison.OrdinalIgnoreCase)
+                || e.Key.Equals("partition", StringComparison.OrdinalIgnoreCase)
+            )
+            && e.Value is ScalarValue { Kind: not ScalarKind.Null } name
+            && IsNonDefault(name.Text)
+        );
+
+    public static bool IsDefault(MapValue definition) => !Find(definition).Any();
+
+    /// <summary>Options for a command, such as <c>-namespace=shop</c>.</summary>
+    public static IEnumerable<string> Options(MapValue definition) =>
+        Find(definition).Select(e => $"-{e.Key.ToLowerInvariant()}={e.Value}");
+
+    /// <summary>Null for <c>default</c>, which all servers and all agents of the community edition use.</summary>
+    public static string? PartitionOf(Agent agent) =>
+        agent is { IsServer: false, Version.IsEnterprise: true }
+        && agent.Config.Text("partition") is { } name
+        && IsNonDefault(name)
+            ? name
+            : null;
+
+    /// <summary>The number of these agents that <c>consul members</c> prints on one of them.</summary>
+    public static int CountMembers(Agent asked, IEnumerable<Agent> agents) =>
+        agents.Count(a => PartitionOf(a) == PartitionOf(asked));
+
+    private static bool IsNonDefault(string name) =>
+        name.Length > 0 && !name.Equals("default", StringComparison.OrdinalIgnoreCase);
+}

@@ -1,0 +1,71 @@
+using ConsulGen.Core.Consul;
+using ConsulGen.Core.Formats;
+using ConsulGen.Core.Text;
+
+namespace ConsulGen.Core.Topologies;
+
+/// <summary>A program that uses the agent of its host: an entry of <c>apps</c>, or an Envoy.</summary>
+/// <param name="Settings">With the preset's defaults, after placeholders are expanded.</param>
+public sealed record App(string Name, SourceSpan Span, AppPreset Preset, MapValue Settings)
+{
+    /// <summary>Stands for the app's token in its files. <c>install.sh</c> replaces it.</summary>
+    public const string TokenMark = "@token@";
+
+    /// <summary>The only user who can read its token.</summary>
+    public string User => Settings.Text("user") ?? "root";
+
+    public AclGrant Grant => new(Name, Span, Settings);
+
+    /// <summary>The name of its token among a host's secrets. No secret of the inventory has a colon.</summary>
+    public string SecretName => "app:" + Name;
+
+    /// <summary>Hosts that must not all restart together: those with this app, and those of its cluster.</summary>
+    public IEnumerable<string> Groups =>
+        Preset.GroupBy is { } key ? [$"app:{Name}", $"app:{Name}:{Settings.Text(key)}"] : [$"app:{Name}"];
+
+    public string DirectoryOn(Agent agent) => $"/etc/{agent.Install.Unit}-apps/{Name}";
+
+    /// <summary>
+    /// The app's copy of the CA, because it can't read the agent's directory. Null if the API has no TLS, or if
+    /// ConsulGen doesn't have the CA.
+    /// </summary>
+    public string? CaCopyOn(Agent agent) =>
+        HttpApi.FromAgent(agent) is { Ca: not null, CaIsDirectory: false } && !Tls.HasExternalCertificates(agent)
+            ? DirectoryOn(agent) + "/ca.pem"
+            : null;
+
+    /// <summary>The rules of its preset, as HCL. Empty if it has none.</summary>
+    public string RenderPolicy(Agent agent) =>
+        Preset.Policy?.Render(Variables(agent, hasToken: true), Escapes.ForPath(".hcl"), null).Text ?? "";
+
+    /// <summary>The ACL objects of its preset, in the keys of the inventory's <c>acl</c>.</summary>
+    public MapValue RenderAcl(Agent agent) =>
+        Preset.Acl?.Render(Variables(agent, hasToken: true), Escapes.Yaml, null).Text is { } text
+            ? (MapValue)AppPreset.MoveTo(AppPreset.ReadYaml(text), new Origin(Span, "app " + Name))
+            : MapValue.Empty;
+
+    /// <summary>What the preset's templates can use: the app's settings, and facts about its agent.</summary>
+    internal MapValue Variables(Agent agent, bool hasToken)
+    {
+        var api = HttpApi.FromAgent(agent);
+        var grpc = agent.Ports.Grpc.IsOpen ? Listening.LocalAddressOf(agent, "grpc") ?? agent.Address : null;
+        (string Name, string? Text)[] facts =
+        [
+            ("name", Name),
+            ("directory", DirectoryOn(agent)),
+            ("token", hasToken ? TokenMark : null),
+            ("node_name", agent.NodeName),
+            ("host", agent.Address.Contains(':', StringComparison.Ordinal) ? $"[{agent.Address}]" : agent.Address),
+            ("consul_version", agent.Version.ToString()),
+            ("api_url", api?.Address),
+            ("api_scheme", api?.Address.Split("://")[0]),
+            ("api_address", api?.Address.Split("://")[^1]),
+            ("ca_file", CaCopyOn(agent) ?? api?.Ca),
+            ("grpc_address", grpc is null ? null : Address.WithPort(grpc, agent.Ports.Grpc)),
+        ];
+        var values = facts.Select(f =>
+            (f.Name, (Value)(f.Text is null ? new ScalarValue(ScalarKind.Null, "null") : ScalarValue.From(f.Text)))
+        );
+        return Merge.Maps(Settings, MapValue.Derived(values));
+    }
+}

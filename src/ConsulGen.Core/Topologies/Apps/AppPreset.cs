@@ -1,0 +1,121 @@
+using ConsulGen.Core.Formats;
+using ConsulGen.Core.Inventories;
+using ConsulGen.Core.Text;
+
+namespace ConsulGen.Core.Topologies;
+
+/// <summary>
+/// What ConsulGen knows about a program: a file <c>NAME.yml</c> in this directory. <c>CONTRIBUTING.md</c> lists its
+/// keys.
+/// </summary>
+public sealed class AppPreset
+{
+    private const string ResourcePrefix = "apps/";
+    private const string EnvoyName = "envoy";
+
+    private static readonly Lazy<ImmutableSortedDictionary<string, AppPreset>> Loaded = new(() =>
+        Resources
+            .List(ResourcePrefix)
+            .Select(name => new AppPreset(name, ReadYaml(Resources.Text(ResourcePrefix + name))))
+            .ToImmutableSortedDictionary(p => p.Name, p => p, StringComparer.Ordinal)
+    );
+
+    private readonly MapValue _data;
+
+    private AppPreset(string name, MapValue data)
+    {
+        Name = name;
+        _data = data;
+        Policy = ParseTemplate(data, "policy");
+        Acl = ParseTemplate(data, "acl");
+        StatePrefix = ParseTemplate(State, "prefix");
+    }
+
+    /// <summary>Those that <c>apps</c> can name.</summary>
+    public static IReadOnlyDictionary<string, AppPreset> All => field ??= Loaded.Value.Remove(EnvoyName);
+
+    /// <summary>For the sidecars and gateways of hosts with <c>envoy: true</c>.</summary>
+    public static AppPreset Envoy => Loaded.Value[EnvoyName];
+
+    /// <summary>For programs without a preset of their own.</summary>
+    public static AppPreset Generic => All["generic"];
+
+    public string Name { get; }
+
+    /// <summary>Whether the program loses a lock when its agent leaves the cluster.</summary>
+    public bool HoldsLock => _data.Flag("holds_lock") is true;
+
+    /// <summary>The agent settings that it needs, by path. Each has a <c>value</c> and an <c>otherwise</c>.</summary>
+    public MapValue Needs => _data.Map("needs");
+
+    /// <summary>What it keeps in Consul, and how to restore that safely. Empty if it keeps nothing there.</summary>
+    internal MapValue State => _data.Map("state");
+
+    /// <summary>The key prefix of its state. It renders nothing if the app has another storage.</summary>
+    internal Template? StatePrefix { get; }
+
+    /// <summary>By name. Each has a <c>pattern</c>, <c>expected</c>, and maybe a <c>default</c>.</summary>
+    internal MapValue Options => _data.Map("options");
+
+    /// <summary>By name. Each has a <c>template</c>, and the <c>action</c> that loads it.</summary>
+    internal MapValue Files => _data.Map("files");
+
+    /// <summary>The option that tells the program's clusters apart. Null if there is none.</summary>
+    internal string? GroupBy => _data.Text("group_by");
+
+    internal Template? Policy { get; }
+
+    internal Template? Acl { get; }
+
+    /// <returns>Null if the entry of <c>apps</c> names an unknown preset.</returns>
+    internal static AppPreset? Find(Entry app) =>
+        (app.Value as MapValue)?.Text("preset") is { } name
+            ? All.GetValueOrDefault(name)
+            : All.GetValueOrDefault(app.Key) ?? Generic;
+
+    /// <summary>Adds what the presets of a level's apps need to its <c>agent</c>, which has priority.</summary>
+    internal static MapValue AddNeeds(MapValue level)
+    {
+        var agent = level.Map("agent");
+        var apps = level.Map("apps").Entries.Where(e => e.Value is MapValue).Select(e => (e, Find(e)));
+        if (level.Flag(EnvoyName) is true)
+            apps = apps.Append((level.Find(EnvoyName)!, Envoy));
+        foreach (var (app, preset) in apps)
+            foreach (var need in preset?.Needs.Entries ?? [])
+            {
+                var value = need.Key.Split('.').Reverse().Aggregate(((MapValue)need.Value)["value"]!, Wrap);
+                agent = Merge.Maps((MapValue)MoveTo(value, new Origin(app.KeySpan, "app " + app.Key)), agent);
+            }
+
+        return agent;
+
+        static Value Wrap(Value inner, string key) => MapValue.Derived((key, inner));
+    }
+
+    internal static MapValue ReadYaml(string text)
+    {
+        var findings = new FindingBag();
+        return YamlReader.Read(new SourceText("preset", text), findings) is { } root
+            ? new ValueReader(findings).ReadMap(root, "preset", ValueRules.Lines)
+            : throw new InvalidOperationException($"a preset is not valid YAML: {findings.Findings[0].Message}");
+    }
+
+    /// <summary>Gives a preset's value the position of the app, so that findings point into the inventory.</summary>
+    internal static Value MoveTo(Value value, Origin origin) =>
+        value switch
+        {
+            MapValue map => MapValue.Sorted(
+                map.Entries.Select(e => new Entry(e.Key, origin.Span, MoveTo(e.Value, origin))),
+                origin
+            ),
+            ListValue list => new ListValue([.. list.Items.Select(i => MoveTo(i, origin))]) { Origin = origin },
+            ScalarValue scalar => new ScalarValue(scalar.Kind, scalar.Text) { Origin = origin },
+            _ => value,
+        };
+
+    private Template? ParseTemplate(MapValue data, string key) =>
+        data.Text(key) is not { } text
+            ? null
+            : Template.Parse(text, dropsTagLines: true).Template
+                ?? throw new InvalidOperationException($"the {key} of the preset {Name} is not valid Liquid");
+}

@@ -1,0 +1,36 @@
+using ConsulGen.Core.Consul;
+using ConsulGen.Core.Formats;
+
+namespace ConsulGen.Core.Topologies;
+
+/// <summary>A configuration entry that is written to the running cluster.</summary>
+/// <param name="Name">Empty if it has none.</param>
+/// <param name="Body">In the user's spelling, with kind and name.</param>
+/// <param name="Datacenter">The one that defines it for itself. Null if it is for all.</param>
+public sealed record ConfigEntry(string Kind, string Name, MapValue Body, string? Datacenter = null)
+{
+    /// <summary>
+    /// The order in which entries must be written, because some need others: protocols before routes, and subsets
+    /// before splitters.
+    /// </summary>
+    public int Order =>
+        Kind switch
+        {
+            "proxy-defaults" or "mesh" => 1,
+            "service-defaults" => 2,
+            "service-resolver" => 3,
+            "service-splitter" => 4,
+            "service-router" => 5,
+            _ => 6,
+        };
+
+    /// <summary>The entries in <c>config_entries.bootstrap</c> of servers. A shared list counts once.</summary>
+    public static IEnumerable<ConfigEntry> FindBootstrapped(IEnumerable<Datacenter> datacenters) =>
+        datacenters
+            .SelectMany(d => d.Servers)
+            .Select(s => s.BootstrapEntries)
+            .OfType<ListValue>()
+            .Distinct<ListValue>(ReferenceEqualityComparer.Instance)
+            .SelectMany(list => list.Items.OfType<MapValue>())
+            .Select(body => new ConfigEntry(EntryKeys.Text(body, "kind"), EntryKeys.Text(body, "name"), body));
+}

@@ -1,0 +1,31 @@
+using ConsulGen.Core.Formats;
+using ConsulGen.Core.Text;
+
+namespace ConsulGen.Core.Topologies;
+
+/// <summary>An entry of the inventory's <c>files</c> for one host, after placeholders are expanded.</summary>
+/// <param name="Name">The key of the entry.</param>
+/// <param name="Path">The absolute path on the host.</param>
+public sealed record CustomFile(string Name, string Path, SourceSpan Span)
+{
+    /// <summary>The inventory's block, after placeholders are expanded.</summary>
+    public MapValue Block { get; init; } = MapValue.Empty;
+
+    /// <summary>The path of the template, or the template itself.</summary>
+    public required ScalarValue Source { get; init; }
+
+    /// <summary>Whether <see cref="Source"/> is the template itself.</summary>
+    public bool IsInline { get; init; }
+
+    /// <summary>Four octal digits.</summary>
+    public string Mode { get; init; } = "0644";
+
+    public string Owner { get; init; } = "root";
+
+    public string Group { get; init; } = "root";
+
+    /// <summary>The values of placeholders, which the template can use under the same names.</summary>
+    public MapValue Variables { get; init; } = MapValue.Empty;
+}
+
+public sealed record ExpandedFile(CustomFile File, string Text);

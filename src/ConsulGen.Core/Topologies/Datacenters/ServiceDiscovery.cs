@@ -1,0 +1,119 @@
+namespace ConsulGen.Core.Topologies;
+
+/// <summary>
+/// A host that Prometheus asks for a datacenter's services. It asks the agent on its own host, or else load balancers
+/// that offer the HTTP API. If there are none, it asks all reachable servers, and ignores duplicate targets.
+/// </summary>
+/// <param name="Scheme"><c>http</c> or <c>https</c>, which is also the name of the port.</param>
+/// <param name="LocalAddress">Null unless Prometheus runs on the host, or the host is a pool.</param>
+internal sealed record ServiceDiscovery(Host Host, string Scheme, int Port, string? LocalAddress = null)
+{
+    public string Address =>
+        Host switch
+        {
+            _ when LocalAddress is not null => LocalAddress,
+            LoadBalancer balancer => balancer.PublicAddress,
+            Agent agent => Listening.AddressFromOutside(agent, Scheme) ?? agent.Address,
+            _ => Host.Address,
+        };
+
+    /// <summary>Whether Prometheus can't reach the host, because it listens only on a loopback address.</summary>
+    public bool IsUnreachable => Host is Agent agent && Listening.IsLocalOnly(agent, Scheme);
+
+    public static ImmutableArray<ServiceDiscovery> FindEndpoints(Datacenter datacenter, Monitoring? monitoring)
+    {
+        if (datacenter.ServerPool is { Pool.Api: { } api } pool)
+            return [new(pool, api.Scheme, api.Port, api.DnsSafeHost)];
+        foreach (var agent in datacenter.Agents)
+            if (MetricsPort.Find(agent) is { } port && monitoring?.LocalAddressOf(agent, port) is { } local)
+                return [new(agent, port, agent.Ports[port].Number, local)];
+        foreach (var scheme in new[] { "https", "http" })
+        {
+            var balanced = datacenter
+                .LoadBalancers.Where(b => b.Address.Length > 0)
+                .SelectMany(b =>
+                    b.Listeners.Where(l => l.Name.Name == scheme)
+                        .Take(1)
+                        .Select(l => new ServiceDiscovery(b, scheme, l.Port))
+                )
+                .ToImmutableArray();
+            if (!balanced.IsEmpty)
+                return balanced;
+        }
+
+        var servers = (
+            from server in datacenter.Servers
+            where server.Address.Length > 0
+            let scheme = MetricsPort.Find(server)
+            where scheme is not null
+            select new ServiceDiscovery(server, scheme, server.Ports[scheme].Number)
+        ).ToImmutableArray();
+        return servers.All(s => s.IsUnreachable) ? servers : servers.RemoveAll(s => s.IsUnreachable);
+    }
+}
+
+/// <summary>The TLS files with which Prometheus connects to agents.</summary>
+public static class ScrapeTls
+{
+    private const string DefaultCa = "/etc/prometheus/consul-ca.pem";
+
+    /// <summary>
+    /// The CA file. Null if no agent has a CA of its own, so that the CAs of Prometheus' machine apply.
+    /// </summary>
+    public static string? Ca(Monitoring monitoring, IEnumerable<Agent> asked) =>
+        monitoring.CaFile ?? (Encrypted(asked).Any(a => a.Tls.HasCa(TlsSettings.Https)) ? DefaultCa : null);
+
+    /// <summary>The client certificate. Null if no agent requires one. Each separate cluster issues its own.</summary>
+    public static (string Certificate, string Key)? Client(Monitoring monitoring, IEnumerable<Agent> asked)
+    {
+        if (monitoring.Client is { } chosen)
+            return chosen;
+        if (Encrypted(asked).FirstOrDefault(a => a.Tls.VerifyIncoming(TlsSettings.Https) is not null) is not { } agent)
+            return null;
+        var stem = "/etc/prometheus/consul-client" + (monitoring.HasSeparateClusters ? "-" + agent.Acl.Primary : "");
+        return (stem + ".pem", stem + "-key.pem");
+    }
+
+    /// <summary>
+    /// Whether some agents have certificates from <c>auto_encrypt</c>. Prometheus also needs the roots of the mesh's CA
+    /// then.
+    /// </summary>
+    public static bool NeedsRoots(IEnumerable<Agent> asked) =>
+        Encrypted(asked).Any(a => a.Tls.GetsCertificate && !a.Tls.HasCertificate(TlsSettings.Https));
+
+    private static IEnumerable<Agent> Encrypted(IEnumerable<Agent> asked) =>
+        asked.Where(a => MetricsPort.Find(a) == "https");
+}
+
+/// <summary>
+/// The token files with which Prometheus connects to agents. A token is valid only in its <see cref="AclDomain"/>.
+/// </summary>
+public static class ScrapeToken
+{
+    /// <summary>The placeholder for the primary datacenter in the path of the token file.</summary>
+    public const string Domain = "${datacenter}";
+
+    /// <summary>Null if there is no token file.</summary>
+    /// <param name="primary">The primary datacenter of an <see cref="AclDomain"/>.</param>
+    public static string? FileOf(Monitoring monitoring, string primary) =>
+        monitoring.TokenFile?.Replace(Domain, primary, StringComparison.Ordinal);
+
+    /// <summary>The token file for an agent. Null if it needs none.</summary>
+    public static string? FileFor(Monitoring monitoring, Agent? agent)
+    {
+        if (!HasOneForEach(monitoring))
+            return monitoring.TokenFile;
+        if (agent is { Acl.IsOn: true })
+            return FileOf(monitoring, agent.Acl.Primary);
+        return null;
+    }
+
+    /// <summary>
+    /// Whether several primary datacenters share a token file, although only one of them can know the token.
+    /// </summary>
+    public static bool IsUnknownToSome(Monitoring monitoring, ImmutableArray<AclDomain> domains) =>
+        monitoring.TokenFile is not null && !HasOneForEach(monitoring) && domains.Length > 1;
+
+    private static bool HasOneForEach(Monitoring monitoring) =>
+        monitoring.TokenFile?.Contains(Domain, StringComparison.Ordinal) is true;
+}

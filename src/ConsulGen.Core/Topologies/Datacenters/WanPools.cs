@@ -1,0 +1,84 @@
+using ConsulGen.Core.Formats;
+
+namespace ConsulGen.Core.Topologies;
+
+/// <summary>Datacenters whose servers are joined.</summary>
+/// <param name="IsCertain">False if only the hosts know who joins whom. All datacenters that can be joined are in one
+/// pool then.</param>
+public sealed record WanPool(ImmutableArray<Datacenter> Members, bool IsCertain)
+{
+    /// <summary>Pools with at least two datacenters.</summary>
+    public static IEnumerable<WanPool> Find(Topology topology)
+    {
+        var joining = topology.Datacenters.Where(d => d.Servers.Any(s => s.Ports.SerfWan.IsOpen)).ToList();
+        if (joining.Count < 2)
+            return [];
+        if (JoinedDatacenters.Find(joining) is { } groups)
+            return groups.All.Select(g => new WanPool([.. g], true)).Where(g => g.Members.Length > 1);
+        return joining.Exists(d => d.Servers.Any(WanJoins.IsJoined)) ? [new WanPool([.. joining], false)] : [];
+    }
+}
+
+/// <summary>
+/// Groups of datacenters that are connected by WAN joins. A join works in both directions, and one server connects all
+/// servers of its datacenter.
+/// </summary>
+public sealed class JoinedDatacenters(List<Datacenter> datacenters)
+{
+    private readonly Dictionary<string, string> _next = datacenters.ToDictionary(d => d.Name, d => d.Name);
+
+    /// <summary>The first datacenter of the largest group.</summary>
+    public Datacenter Largest =>
+        datacenters.GroupBy(d => Root(d.Name)).OrderByDescending(g => g.Count()).First().First();
+
+    /// <summary>All groups, including those with a single datacenter.</summary>
+    public IEnumerable<IEnumerable<Datacenter>> All => datacenters.GroupBy(d => Root(d.Name));
+
+    public bool AreJoined(Datacenter one, Datacenter other) => Root(one.Name) == Root(other.Name);
+
+    /// <summary>
+    /// Null if no server joins another datacenter, which is intended, or if the inventory doesn't say who joins whom.
+    /// </summary>
+    public static JoinedDatacenters? Find(List<Datacenter> datacenters)
+    {
+        var groups = new JoinedDatacenters(datacenters);
+        var addresses = AgentsByAddress.IndexByWanAddress(datacenters);
+        var known = new HashSet<(ListValue List, int Port)>();
+        foreach (var datacenter in datacenters)
+            foreach (var server in datacenter.Servers)
+            {
+                if (IsOpen(server))
+                    return null;
+                // Servers share the list of their group.
+                var port = server.Ports.SerfWan.Number;
+                if (server.RetryJoinWan is not { } list || !known.Add((list, port)))
+                    continue;
+                foreach (var item in list.Items)
+                {
+                    if (
+                        JoinEntry.Parse(item) is not { IsLoopback: false } entry
+                        || !addresses.TryGetValue(entry.Host, out var there)
+                    )
+                        return null;
+                    foreach (var other in there.Where(t => t.Ports.SerfWan.Number == (entry.Port ?? port)))
+                        groups._next[groups.Root(other.Datacenter)] = groups.Root(datacenter.Name);
+                }
+            }
+
+        return known.Count == 0 ? null : groups;
+    }
+
+    /// <summary>Whether the server joins by something other than a list, or through gateways.</summary>
+    private static bool IsOpen(Agent server) =>
+        server.Config["start_join_wan"] is not null
+        || server.Config["primary_gateways"] is not null
+        || server.Config["retry_join_wan"] is not (null or ListValue)
+        || server.Mesh.FederatesThroughGateways;
+
+    private string Root(string name)
+    {
+        while (_next[name] != name)
+            name = _next[name] = _next[_next[name]];
+        return name;
+    }
+}

@@ -1,0 +1,63 @@
+using ConsulGen.Core.Consul;
+using ConsulGen.Core.Formats;
+using ConsulGen.Core.Inventories;
+using ConsulGen.Core.Text;
+
+namespace ConsulGen.Core.Topologies;
+
+public enum FirewallTool
+{
+    Nftables,
+    Firewalld,
+    Ufw,
+}
+
+/// <summary>The firewall that protects Consul's ports on a host.</summary>
+/// <param name="Source">The inventory's block, after placeholders are expanded.</param>
+/// <param name="Allowed">In ordinal order of ports.</param>
+public sealed record Firewall(FirewallTool Tool, MapValue Source, ImmutableArray<AllowedSources> Allowed)
+{
+    public SourceSpan Span => Source[LevelKey.FirewallTool]?.Span ?? Source.Span;
+}
+
+/// <summary>Additional callers of a port.</summary>
+/// <param name="Port">Consul's name of the port.</param>
+/// <param name="Sources">Addresses and networks, or <see cref="Anyone"/>.</param>
+public sealed record AllowedSources(string Port, ImmutableArray<string> Sources, SourceSpan Span)
+{
+    public const string Anyone = "any";
+
+    /// <summary>Whether the sources include every IPv4 and IPv6 address.</summary>
+    public bool IsAnyone => Sources.Contains(Anyone) || Network.Aggregate(Sources).SequenceEqual(["0.0.0.0/0", "::/0"]);
+}
+
+/// <summary>Names and paths of a host's firewall. They differ for each agent on a machine.</summary>
+public readonly record struct FirewallUnit(Host Host)
+{
+    public string Unit => Host is Agent agent ? agent.Install.Unit : "consul-lb";
+
+    /// <summary>
+    /// The name of the nftables table, the firewalld policy and the ufw rules. It starts with a letter, as the first
+    /// two require, and is different for each unit.
+    /// </summary>
+    public string Name => Unit.StartsWith("consul", StringComparison.Ordinal) ? Unit : "agent-" + Unit;
+
+    /// <summary>The directory of systemd units. systemd also loads the firewall if supervisor runs Consul.</summary>
+    public string UnitDir => Host is Agent agent ? agent.Install.UnitDir : "/etc/systemd/system";
+
+    public string RulesFile => $"/etc/nftables.d/{Unit}.nft";
+
+    /// <summary>The unit that loads the rules before Consul starts.</summary>
+    public string UnitFile => $"{UnitDir}/{Unit}-firewall.service";
+
+    /// <summary>
+    /// The unit that loads <see cref="RulesFile"/> at boot. Null for firewalls that load their rules themselves.
+    /// </summary>
+    public string? Service => Host.Firewall?.Tool == FirewallTool.Nftables ? Unit + "-firewall" : null;
+
+    /// <summary>The script that adds the rules to ufw.</summary>
+    public string UfwScript => $"{Host.ScriptDir}/{Name}-ufw";
+
+    /// <summary>The comment that marks our rules in ufw.</summary>
+    public string UfwMark => "consulgen " + Name;
+}

@@ -1,0 +1,101 @@
+using ConsulGen.Core.Consul;
+using ConsulGen.Core.Formats;
+using ConsulGen.Core.Inventories;
+using ConsulGen.Core.Text;
+
+namespace ConsulGen.Core.Topologies;
+
+/// <summary>An nginx or haproxy in front of a datacenter's agents.</summary>
+public sealed record LoadBalancer(string Name, string Datacenter, string Address, SourceSpan Span)
+    : Host(Name, Datacenter, Address, Span)
+{
+    public override Role Role => Role.LoadBalancer;
+
+    /// <summary>In the order of Consul's ports, servers before clients.</summary>
+    public ImmutableArray<Listener> Listeners { get; init; } = [];
+
+    /// <summary>Additional nginx directives. Empty for haproxy.</summary>
+    public MapValue Nginx => Settings.Map("nginx");
+
+    public bool IsHaproxy { get; init; }
+
+    /// <summary>The name of the program, its package and its unit.</summary>
+    public string Software => IsHaproxy ? "haproxy" : "nginx";
+
+    /// <summary>The IP address that it shares with other load balancers. Null if there is none.</summary>
+    public ScalarValue? Vip { get; init; }
+
+    /// <summary>The address that clients use.</summary>
+    public string PublicAddress => Vip?.Text ?? Address;
+
+    /// <summary>All addresses at which it listens.</summary>
+    public ImmutableArray<string> Addresses => Vip is null ? [Address] : [Address, Vip.Text];
+
+    /// <summary>Whether it accepts UDP too. haproxy can't forward UDP.</summary>
+    public bool AnswersUdp(Listener listener) => listener.Name.Name == "dns" && !IsHaproxy;
+}
+
+/// <param name="Port">The load balancer's own port, with its offset.</param>
+/// <param name="Backends">The agents of this role with an open port. If there are none, a rule reports it.</param>
+public sealed record Listener(PortName Name, int Port, Role Role, ImmutableArray<Agent> Backends, SourceSpan Span)
+{
+    /// <summary>Enough for Consul's default of 10 minutes, and its random delay.</summary>
+    public const int DefaultTimeoutMinutes = 11;
+
+    /// <summary>haproxy rejects timeouts of 25 days.</summary>
+    private const int MaxTimeoutMinutes = 24 * 24 * 60;
+
+    /// <summary>How long a blocking query through it can take. 0 if it isn't for the HTTP API.</summary>
+    public double LongestQuerySeconds { get; init; }
+
+    /// <summary>How long the load balancer keeps an idle connection.</summary>
+    public int TimeoutMinutes =>
+        (int)Math.Clamp(Math.Floor(LongestQuerySeconds / 60) + 1, DefaultTimeoutMinutes, MaxTimeoutMinutes);
+}
+
+/// <summary>The password that load balancers with a shared address use between them.</summary>
+public static class VipPassword
+{
+    public const string Name = "vip_password";
+
+    /// <summary>
+    /// Its path on each load balancer. Null if the inventory has no such file. keepalived can't read environment
+    /// variables.
+    /// </summary>
+    public static string? FileOf(Topology topology) =>
+        topology.Secrets.GetValueOrDefault(Name) is { Source: SecretSource.File } secret ? secret.Text : null;
+}
+
+/// <summary>
+/// Directives in the inventory's <c>nginx</c> block. At the top, they apply to all listeners except DNS. Below a
+/// listener's name, they apply to that one. Those below <c>upstream</c> apply to the upstream.
+/// </summary>
+public static class NginxOverrides
+{
+    public const string Upstream = "upstream";
+
+    /// <summary>The directives of a listener's server or upstream.</summary>
+    public static MapValue Find(MapValue nginx, PortName listener, bool upstream)
+    {
+        var general = listener.Name == "dns" ? MapValue.Empty : nginx;
+        return Merge.Maps(Part(general, upstream), Part(nginx.Map(listener.Name), upstream));
+    }
+
+    /// <summary>All directives that belong to a listener, and whether they are for its upstream.</summary>
+    public static IEnumerable<(Entry Directive, bool OfUpstream)> All(MapValue nginx) =>
+        nginx.Entries.SelectMany(
+            IEnumerable<(Entry, bool)> (e) =>
+                e.Value switch
+                {
+                    not MapValue => [(e, false)],
+                    MapValue directives when e.Key == Upstream => directives.Entries.Select(d => (d, true)),
+                    MapValue when PortName.Find(e.Key) is null => [],
+                    MapValue listener => Part(listener, false)
+                        .Entries.Select(d => (d, false))
+                        .Concat(Part(listener, true).Entries.Select(d => (d, true))),
+                }
+        );
+
+    private static MapValue Part(MapValue directives, bool upstream) =>
+        upstream ? directives.Map(Upstream) : MapValue.Sorted(directives.Entries.Where(e => e.Value is not MapValue));
+}

@@ -1,0 +1,166 @@
+using ConsulGen.Core.Consul;
+using ConsulGen.Core.Formats;
+using ConsulGen.Core.Inventories;
+using ConsulGen.Core.Text;
+
+namespace ConsulGen.Core.Topologies;
+
+/// <summary>
+/// Resolves what is written to the running cluster over its API: configuration entries, keys, prepared queries,
+/// and services on machines without an agent.
+/// </summary>
+internal sealed class ClusterApiResolver(HostReferences others, FindingBag findings)
+{
+    private readonly Dictionary<Level, EffectiveLevel> _levels = new(ReferenceEqualityComparer.Instance);
+    private readonly ExpansionLimit _room = new(Limits.ExpandedText, findings);
+    private readonly ExpandedTypes _types = new(findings);
+
+    public ImmutableArray<ConfigEntry> Entries(Inventory inventory) =>
+        [
+            .. Entries(inventory.ConfigEntries, inventory.Root, null),
+            .. inventory.Datacenters.SelectMany(d => Entries(d.ConfigEntries, d.Level!, d.Name)),
+        ];
+
+    private IEnumerable<ConfigEntry> Entries(ImmutableArray<MapValue> written, Level level, string? datacenter) =>
+        from entry in written
+        let body = Open(Merge.Prune(PlaceholdersOf(level).Expand(entry)))
+        where !body.IsEmpty
+        select new ConfigEntry(EntryKeys.Text(body, "kind"), EntryKeys.Text(body, "name"), body, datacenter);
+
+    public IEnumerable<KvPair> Keys(DatacenterEntry datacenter, ReferencedFiles files) =>
+        new KvReader(files, findings).Read(datacenter.Name, Expand(datacenter, datacenter.Kv));
+
+    public IEnumerable<PreparedQuery> Queries(DatacenterEntry datacenter)
+    {
+        foreach (var (name, span, value) in Expand(datacenter, datacenter.PreparedQueries).Entries)
+            // DNS asks in lower case, and Consul ignores the case of a query's name. That of a template is a prefix.
+            if (
+                !NamePatterns.IsNode((value as MapValue)?["template"] is MapValue ? name + "x" : name)
+                || name.Any(char.IsAsciiLetterUpper)
+            )
+                findings.Add(
+                    "invalid-name",
+                    span,
+                    $"`{name.Truncate()}` can't be the name of a prepared query.",
+                    "Use lower-case letters, digits, `-`, `_` and `.`. Begin and end with a letter or digit."
+                );
+            else if (value is MapValue definition && definition["service"] is not ScalarValue { Text.Length: > 0 })
+                findings.Add("missing-key", span, $"The query `{name}` has no `service`.", "Name the service to find.");
+            else if (value is MapValue query && query.Map("failover").Entries is [_, .., { Key: "targets" } targets])
+                findings.Add(
+                    "value-not-allowed",
+                    targets.KeySpan,
+                    "Consul rejects a query that has `targets` together with `datacenters` or `nearest_n`.",
+                    "Keep only `targets`, and add each datacenter to it as `{ datacenter: NAME }`."
+                );
+            else if (value is MapValue complete)
+                yield return new PreparedQuery(datacenter.Name, name, complete);
+    }
+
+    private MapValue Expand(DatacenterEntry datacenter, MapValue map) =>
+        map.IsEmpty ? map : Merge.Prune(PlaceholdersOf(datacenter.Level!).Expand(map));
+
+    private Placeholders PlaceholdersOf(Level level, HostFacts? facts = null) =>
+        new(facts, EffectiveLevel.Resolve(level, _levels).Vars, _room, findings) { HostReferences = others };
+
+    public ImmutableArray<ExternalService> Services(
+        string inventory,
+        DatacenterEntry datacenter,
+        ImmutableArray<Agent> agents
+    ) =>
+        [
+            .. datacenter.External.SelectMany(
+                (machine, i) => Services(inventory, datacenter.Name, machine, i + 1, agents)
+            ),
+        ];
+
+    private IEnumerable<ExternalService> Services(
+        string inventory,
+        string datacenter,
+        ExternalMachine machine,
+        int index,
+        ImmutableArray<Agent> agents
+    )
+    {
+        // The schema check reports missing keys.
+        if (
+            machine.Address is not { Kind: ScalarKind.String } address
+            || machine.RegisteredBy is not { Kind: ScalarKind.String } name
+        )
+            yield break;
+        var facts = new HostFacts(
+            inventory,
+            datacenter,
+            new HostEntry(machine.Name, machine.Span, Role.Client, machine.Level),
+            index
+        );
+        var placeholders = PlaceholdersOf(machine.Level, facts);
+        facts.Address = placeholders.Expand(address).Text;
+        if (!Address.IsValid(facts.Address))
+        {
+            findings.Add(
+                "invalid-address",
+                address.Span,
+                $"`{facts.Address.Truncate()}` is not an IP address or DNS name.",
+                $"Set `address` of {machine.Name} to an IP address such as 10.0.0.1, or to a DNS name."
+            );
+            yield break;
+        }
+
+        if (agents.FirstOrDefault(a => a.Name == placeholders.Expand(name).Text) is not { } agent)
+        {
+            findings.Add(
+                "undefined-agent",
+                name.Span,
+                $"The services of {machine.Name} won't be registered, because `registered_by` is "
+                    + $"{name.Text.Truncate()}, and {datacenter} has no agent with this name.",
+                Suggestion.Ask(name.Text, agents.Select(a => a.Name))
+                    ?? $"Use the name of a client or server in {datacenter}."
+            );
+            yield break;
+        }
+
+        foreach (
+            var (key, value) in machine
+                .Services.Entries.Where(e => e.Value is MapValue)
+                .Select(e => (e.Key, (MapValue)e.Value))
+        )
+        {
+            // Several machines can have the same service, but each agent needs unique IDs.
+            var derived = MapValue.Derived(("address", facts.Address), ("id", $"{machine.Name}-{key}"), ("name", key));
+            var definition = Open(
+                Merge.Prune(Merge.Maps(derived, _types.Fit(value, placeholders.Expand(value), "service.")))
+            );
+            if (definition.IsEmpty)
+                continue;
+            // The ID is part of an API path and of a file name.
+            if (definition.Text("id") is { } id && NamePatterns.IsNode(id))
+                yield return new ExternalService(machine.Name, facts.Address, agent, new Service(id, definition));
+            else
+                findings.Add(
+                    "invalid-name",
+                    definition["id"] is { Span.Exists: true } own
+                        ? own.Span
+                        : machine.Services.Find(key)?.KeySpan ?? machine.Span,
+                    $"`{(definition.Text("id") ?? "").Truncate()}` can't be the ID of an external service.",
+                    "Rename the service, or set `id`. " + NamePatterns.NodeHelp
+                );
+        }
+    }
+
+    /// <summary>The same map, or an empty one if it contains a secret, which the bundle would show.</summary>
+    private MapValue Open(MapValue map)
+    {
+        if (!map.HoldsSecret)
+            return map;
+        findings.Add(
+            "value-not-allowed",
+            SecretIn(map),
+            "A secret is not allowed in this setting, because it would be in plain text in the generated files.",
+            "Remove it. Configuration entries and external services can't contain secrets."
+        );
+        return MapValue.Empty;
+    }
+
+    private static SourceSpan SecretIn(Value value) => value.Leaves().OfType<SecretValue>().First().Span;
+}

@@ -1,0 +1,178 @@
+using ConsulGen.Core.Consul;
+using ConsulGen.Core.Formats;
+using ConsulGen.Core.Text;
+
+namespace ConsulGen.Core.Topologies;
+
+/// <summary>
+/// Agent keys that follow from the topology, such as join lists. They are defaults: the inventory can override or
+/// remove them. Agents share join lists, and entries with the same value.
+/// </summary>
+internal sealed class DerivedKeys(
+    ImmutableArray<DerivedKeys.Member> servers,
+    FederationKeys federation,
+    Monitoring? monitoring
+)
+{
+    private const int StandardSerfLan = 8301;
+    private const int StandardSerfWan = 8302;
+
+    /// <summary>
+    /// A server needs only some of the others to find its datacenter. Full lists would grow with the square of the
+    /// number of servers.
+    /// </summary>
+    private const int EnoughToJoin = 64;
+
+    private readonly List<Entry> _keys = [];
+    private readonly Dictionary<string, Entry> _lastEntries = [];
+    private readonly Dictionary<string, ScalarValue> _names = [];
+    private readonly Dictionary<(string Datacenter, int SerfLan, bool ForServers), ListValue> _joins = [];
+    private readonly Dictionary<(string Datacenter, int SerfWan), Value?> _wanJoins = [];
+
+    private readonly SortedDictionary<string, Member[]> _byDatacenter = new(
+        servers.GroupBy(s => s.Datacenter).ToDictionary(g => g.Key, g => g.ToArray()),
+        StringComparer.Ordinal
+    );
+
+    /// <summary>What join lists need to know about a host.</summary>
+    /// <param name="Advertised">The address that others use for gossip.</param>
+    /// <param name="WanAddress">The address for other datacenters. Null if it is the same.</param>
+    public sealed record Member(
+        string Name,
+        string Datacenter,
+        string Address,
+        string Advertised,
+        string? WanAddress,
+        ScalarValue? NodeId,
+        bool IsServer,
+        bool IsReplica,
+        ConsulVersion Version,
+        Ports Ports,
+        Pool? Pool
+    );
+
+    /// <summary>The agent's settings merged into the derived ones.</summary>
+    public MapValue AddDerivedKeys(MapValue declared, Member member, MapValue? ports)
+    {
+        var local = _byDatacenter.TryGetValue(member.Datacenter, out var known) ? known : [];
+        // In ordinal order, like the map's keys.
+        _keys.Clear();
+        if (federation.AddressesOf(member, declared) is { } addresses)
+            Add("addresses", addresses);
+        if (member.WanAddress is { } wan && Address.IsIP(wan))
+            Add("advertise_addr_wan", wan);
+        // Other agents forget a dead client after this time, and not after three days.
+        if (member is { Pool: not null, IsServer: false })
+            Add("advertise_reconnect_timeout", "30s");
+        // Autopilot removes a dead server only once another one has replaced it.
+        if (member is { Pool.Size: var size, IsServer: true })
+            Add("autopilot", MapValue.Derived(("min_quorum", size)));
+        if (Pool.BecomesIP(member.Address))
+            Add("bind_addr", member.Address);
+        // A read replica would elect itself if it expected one server.
+        if (member is { IsServer: true, IsReplica: false })
+            Add("bootstrap_expect", member.Pool?.Size ?? local.Count(s => !s.IsReplica));
+        if (federation.ConnectOf(member) is { } connect)
+            Add("connect", connect);
+        Add("data_dir", DataDir);
+        Add("datacenter", Name(member.Datacenter));
+        if (member.NodeId is not null)
+            Add("node_id", member.NodeId);
+        Add("node_name", member.Pool?.NodeName ?? member.Name);
+        if (federation.PeeringOf(member) is { } peering)
+            Add("peering", peering);
+        if (ports is not null)
+            Add("ports", ports);
+        if (federation.PrimaryFor(member, declared) is { } primary)
+            Add("primary_datacenter", Name(primary));
+        if (federation.PrimaryGateways(member, declared) is { } gateways)
+            Add("primary_gateways", gateways);
+        if (Join(member, local) is { Items.IsEmpty: false } join)
+            Add("retry_join", join);
+        if (member.IsServer && federation.Joins(declared) && WanJoin(member) is { } wanJoin)
+            Add("retry_join_wan", wanJoin);
+        Add("server", member.IsServer ? Server : Client);
+        if (_telemetry is not null)
+            Add("telemetry", _telemetry);
+        return declared.IsEmpty ? MapValue.Sorted([.. _keys], Origin.Derived) : Merge.Maps([.. _keys], declared);
+
+        void Add(string key, Value value)
+        {
+            if (!_lastEntries.TryGetValue(key, out var entry) || entry.Value != value)
+                _lastEntries[key] = entry = new Entry(key, SourceSpan.None, value);
+            _keys.Add(entry);
+        }
+    }
+
+    private static readonly ScalarValue DataDir = ScalarValue.From("/opt/consul");
+    private static readonly ScalarValue Server = ScalarValue.From(true);
+    private static readonly ScalarValue Client = ScalarValue.From(false);
+
+    private ScalarValue Name(string datacenter) => _names.GetOrAdd(datacenter, ScalarValue.From);
+
+    private readonly MapValue? _telemetry = monitoring is { ScrapeAgents: true } ? Telemetry(monitoring) : null;
+
+    /// <summary>
+    /// Without a retention time, /v1/agent/metrics responds with status 415. With host names in gauges, no alert
+    /// matches them (1.1.0 and later). One minute is two to four scrapes. A longer time would keep the gauges of a
+    /// former leader.
+    /// </summary>
+    private static MapValue Telemetry(Monitoring monitoring)
+    {
+        var interval = GoDuration.Seconds(monitoring.ScrapeInterval ?? "") ?? 0;
+        return MapValue.Derived(
+            ("disable_hostname", true),
+            (
+                "prometheus_retention_time",
+                interval > 30 ? FormattableString.Invariant($"{Math.Ceiling(interval * 2)}s") : "60s"
+            )
+        );
+    }
+
+    /// <summary>
+    /// All servers except the agent itself. After joining itself, it would never retry the others. Clients share one
+    /// list.
+    /// </summary>
+    private ListValue Join(Member member, Member[] local)
+    {
+        var own = member.Ports.SerfLan.Number;
+        var named = local.Where(s => s.Advertised.Length > 0);
+        var isNamed = member.IsServer && named.Take(EnoughToJoin).Any(IsItself);
+        var key = (member.Datacenter, own, member.IsServer);
+        if (!isNamed && _joins.TryGetValue(key, out var known))
+            return known;
+        var join = ListValue.From(
+            (member.IsServer ? named.Where(s => !IsItself(s)).Take(EnoughToJoin) : named).Select(s =>
+                Entry(s.Advertised, s.Ports.SerfLan.Number, own, StandardSerfLan)
+            )
+        );
+        if (!isNamed)
+            _joins[key] = join;
+        return join;
+
+        bool IsItself(Member other) => other.Advertised == member.Advertised && other.Ports.SerfLan.Number == own;
+    }
+
+    private Value? WanJoin(Member member)
+    {
+        var own = member.Ports.SerfWan.Number;
+        if (_wanJoins.TryGetValue((member.Datacenter, own), out var known))
+            return known;
+        var others = _byDatacenter
+            .Where(d => d.Key != member.Datacenter)
+            .SelectMany(d => d.Value)
+            .Where(s => s.Ports.SerfWan.IsOpen && (s.WanAddress ?? s.Advertised).Length > 0)
+            .Select(s => Entry(s.WanAddress ?? s.Advertised, s.Ports.SerfWan.Number, own, StandardSerfWan))
+            .ToList();
+        return _wanJoins[(member.Datacenter, own)] = own > 0 && others.Count > 0 ? ListValue.From(others) : null;
+    }
+
+    /// <summary>
+    /// Without a port, Consul uses the joining agent's own gossip port (all versions). So the port can only be omitted
+    /// if both agents use the default. IPv6 always needs brackets and a port.
+    /// </summary>
+    private static string Entry(string address, int port, int own, int standard) =>
+        port == standard && own == standard && !address.Contains(':', StringComparison.Ordinal)
+            ? address
+            : Address.WithPort(address, port);
+}

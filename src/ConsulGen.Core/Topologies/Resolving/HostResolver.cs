@@ -1,0 +1,461 @@
+using ConsulGen.Core.Consul;
+using ConsulGen.Core.Formats;
+using ConsulGen.Core.Inventories;
+using ConsulGen.Core.Text;
+
+namespace ConsulGen.Core.Topologies;
+
+/// <summary>
+/// Creates agents and load balancers from hosts in two steps: first what depends on the host only, then what depends on
+/// others. An instance is for one thread, and reads the settings of a group once.
+/// </summary>
+internal sealed class HostResolver
+{
+    private readonly Inventory _inventory;
+    private readonly InstallReader _installs;
+    private readonly ExpandedTypes _types;
+    private readonly HostTasksReader _hostTasks;
+    private readonly CustomFileReader _files;
+    private readonly HostSecrets _secrets;
+    private readonly SecurityResolver _security;
+    private readonly AgentTokens _tokens = new();
+    private readonly ExpansionLimit _limit;
+    private readonly Dictionary<Level, EffectiveLevel> _levels = new(ReferenceEqualityComparer.Instance);
+    private readonly Dictionary<MapValue, ConsulInstall> _knownInstalls = new(ReferenceEqualityComparer.Instance);
+    private readonly Dictionary<
+        (bool IsServer, ConsulVersion Version, MapValue Declared, MapValue Set, int Offset),
+        Ports
+    > _ports = [];
+    private readonly Dictionary<DatacenterEntry, ImmutableArray<string>> _balancerAddresses = new(
+        ReferenceEqualityComparer.Instance
+    );
+    private readonly Dictionary<MapValue, DeclaredServices> _services = new(ReferenceEqualityComparer.Instance);
+
+    /// <param name="share">The number of threads that share the <see cref="ExpansionLimit"/>.</param>
+    public HostResolver(Inventory inventory, int share)
+    {
+        _limit = new ExpansionLimit(Limits.ExpandedText / share, Findings);
+        _inventory = inventory;
+        HostReferences = new HostReferences(inventory, AddressOf);
+        _installs = new InstallReader(Findings);
+        _types = new ExpandedTypes(Findings);
+        _hostTasks = new HostTasksReader(Findings);
+        _files = new CustomFileReader(Findings);
+        _secrets = new HostSecrets(inventory.Secrets, Findings);
+        WanMembers = new WanMembers(inventory, (datacenter, host, index) =>
+            EffectiveLevel
+                .Resolve(host.Level, _levels)
+                .PortOf("serf_wan", inventory.PortSets, PlaceholdersOf(datacenter, host, index))
+        );
+        _security = new SecurityResolver(inventory, WanMembers.PrimaryOf, TlsBalancerAddresses, HasAutoClients);
+    }
+
+    public FindingBag Findings { get; } = new();
+
+    public HostReferences HostReferences { get; }
+
+    public WanMembers WanMembers { get; }
+
+    /// <summary>The part of a host that doesn't depend on other hosts.</summary>
+    public sealed record Draft(
+        DatacenterEntry Datacenter,
+        HostEntry Host,
+        EffectiveLevel Level,
+        Placeholders Placeholders,
+        string Address,
+        MapValue PortSet
+    )
+    {
+        public int Offset { get; } = ReadPortOffset(Level);
+
+        public SecurityBlocks Security { get; init; } = Level.Security;
+
+        /// <summary>The agent's settings before placeholders are expanded, including those from presets.</summary>
+        public MapValue Declared { get; init; } = Level.Agent;
+
+        /// <summary>The same settings after expansion.</summary>
+        public MapValue Agent { get; init; } = MapValue.Empty;
+
+        /// <summary>Null for a load balancer.</summary>
+        public ConsulInstall? Install { get; init; }
+
+        /// <inheritdoc cref="Topologies.Host.Network"/>
+        public string? Network { get; init; }
+
+        /// <summary>Null for a load balancer.</summary>
+        public DerivedKeys.Member? Member { get; init; }
+
+        public Pool? Pool { get; init; }
+
+        public ImmutableArray<Service> Services { get; init; } = [];
+
+        /// <summary>Only placeholders for whole values are expanded.</summary>
+        public MapValue DeclaredServices { get; init; } = MapValue.Empty;
+
+        public HostSources Sources =>
+            new(
+                ExpandIfSet(Host.WanAddress),
+                ExpandIfSet(Level.Zone),
+                ExpandIfSet(Level.Managed),
+                ExpandIfSet(Level.PortOffset),
+                ExpandIfSet(Level.PortSet),
+                ExpandIfSet(Level.Software)
+            );
+
+        private ScalarValue? ExpandIfSet(ScalarValue? value) =>
+            value is null or { Kind: ScalarKind.Null } ? null : Placeholders.Expand(value);
+    }
+
+    public Draft CreateDraft(DatacenterEntry datacenter, HostEntry host, int index)
+    {
+        var level = EffectiveLevel.Resolve(host.Level, _levels);
+        var facts = new HostFacts(_inventory.Name, datacenter.Name, host, index) { Zone = Text(level.Zone) };
+        var placeholders = new Placeholders(facts, level.Vars, _limit, Findings);
+        var address = host.Pool is null ? ReadAddress(host.Address, "address", placeholders) : Pool.Address;
+        placeholders.HostReferences = HostReferences;
+        if (address.Length > 0)
+            facts.Address = address;
+        else if (host.Address is not null)
+            facts.Address = "";
+        facts.Zone = level.Zone is { } zone ? Text(placeholders.Expand(zone)) : null;
+
+        var draft = new Draft(datacenter, host, level, placeholders, address, ReadPortSet(level, placeholders));
+        if (host.Pool is not null)
+        {
+            var pool = new Pool(host.Name, Merge.Prune(placeholders.Expand(host.Pool)), datacenter.Networks);
+            if (host.Role == Role.Server && Uri.TryCreate(_inventory.Deploy.Api, UriKind.Absolute, out var api))
+                pool = pool with { Api = api.Host is "" ? null : api };
+            // Pools have the same stand-in for their address, but share no machine.
+            draft = draft with { Pool = pool, Network = $"{datacenter.Name}/{host.Name}" };
+        }
+
+        return host.Role == Role.LoadBalancer
+            ? draft with { Agent = Expand(level.Agent, placeholders) }
+            : AddServices(AddAgent(draft));
+    }
+
+    private Draft AddAgent(Draft draft)
+    {
+        var (datacenter, host, level, placeholders, address, portSet) = draft;
+        var install = Install(level, placeholders);
+        var isServer = host.Role == Role.Server;
+        var blocks = level.Security.Select(placeholders.Expand);
+        if (host.Pool is not null && !isServer)
+            blocks = blocks with { Tls = Tls.AddPoolDefaults(blocks.Tls) };
+        if (blocks.Ui is not null && !isServer && !SetsUi(host.Level, datacenter.Level))
+            blocks = blocks with { Ui = null };
+        var declared = blocks.AreUnset ? level.Agent : ApplyPresets(draft, blocks, install);
+        placeholders.HasExpandedCollection = false;
+        var agent = Expand(declared, placeholders);
+        // Rules can't find a position for values within such a placeholder.
+        if (placeholders.HasExpandedCollection)
+            declared = agent;
+        var ports = PortsOf(isServer, install.Version, agent.Map("ports"), portSet, draft.Offset);
+        var wan = ReadAddress(host.WanAddress, "wan_address", placeholders);
+        var id = host.NodeId is { Kind: not ScalarKind.Null } written ? placeholders.Expand(written) : null;
+        var wanAddress = wan.Length > 0 ? wan : null;
+        if (wanAddress is null && AdvertisedAddress.FindWanIn(agent) is { } advertised && advertised != address)
+            wanAddress = advertised;
+        var member = new DerivedKeys.Member(
+            host.Name,
+            datacenter.Name,
+            address,
+            host.Pool is null ? AdvertisedAddress.FindIn(agent) ?? address : "",
+            wanAddress,
+            id,
+            isServer,
+            Voters.IsMarked(agent),
+            install.Version,
+            ports,
+            draft.Pool
+        );
+        return draft with { Security = blocks, Declared = declared, Agent = agent, Install = install, Member = member };
+    }
+
+    /// <summary>Whether a level below the datacenter has <c>ui</c>. Higher up, it is only for servers.</summary>
+    private static bool SetsUi(Level? level, Level? datacenter) =>
+        level is not null
+        && !ReferenceEquals(level, datacenter)
+        && (level.Settings["ui"] is not null || SetsUi(level.Parent, datacenter));
+
+    /// <summary>The agent's settings with those from <c>gossip</c>, <c>tls</c> and <c>acl</c>.</summary>
+    private MapValue ApplyPresets(Draft draft, SecurityBlocks blocks, ConsulInstall install)
+    {
+        var (datacenter, host, level, placeholders, address, portSet) = draft;
+        var ports = blocks.Tls is null
+            ? MapValue.Empty
+            : Merge.Maps(Expand(level.Ports, placeholders).Map("ports"), portSet);
+        var security = new HostSecurity(
+            host.Role == Role.Server,
+            install.Version,
+            install.ConfigDir,
+            ports.Number("grpc"),
+            ports.Number("grpc_tls"),
+            Pool.BecomesIP(address),
+            Address.IsLoopback(address),
+            ExpandText(level.Agent["client_addr"]) ?? "",
+            ExpandText(AclSettings.PrimaryIn(level.Agent))
+        );
+        return _security.ApplyPresets(level.Agent, blocks, datacenter, security);
+
+        string? ExpandText(Value? value) => value is ScalarValue scalar ? Text(placeholders.Expand(scalar)) : null;
+    }
+
+    private Draft AddServices(Draft draft)
+    {
+        draft.Placeholders.HasExpandedCollection = false;
+        var services = Services(draft.Level, draft.Placeholders);
+        var declared = draft.Level.Services;
+        if (draft.Placeholders.HasExpandedCollection)
+            declared = MapValue.Sorted(services.Select(ToEntry), declared.Origin);
+        return draft with { Services = services, DeclaredServices = declared };
+
+        Entry ToEntry(Service service) =>
+            new(service.Id, draft.Level.Services.Find(service.Id)?.KeySpan ?? draft.Host.Span, service.Definition);
+    }
+
+    private MapValue Expand(MapValue declared, Placeholders placeholders) =>
+        _types.Fit(declared, placeholders.Expand(declared), "");
+
+    /// <summary>Whether the port is set for the host or its group, and not for its whole datacenter.</summary>
+    public bool HasOwnPort(Draft draft, string name) =>
+        draft.Level.PortOf(name, _inventory.PortSets, draft.Placeholders)
+            is ScalarValue { Kind: not ScalarKind.Null } own
+        && own.Span
+            != (
+                draft.Datacenter.Level is { } above
+                    ? EffectiveLevel.Resolve(above, _levels).PortOf(name, _inventory.PortSets, draft.Placeholders)
+                    : null
+            )?.Span;
+
+    /// <summary>Null for an unmanaged host.</summary>
+    public Firewall? Firewall(Draft draft) =>
+        draft.Level.IsManaged ? _hostTasks.Firewall(draft.Level.Firewall, draft.Placeholders) : null;
+
+    /// <summary>The shared address of a load balancer. Null if it has none, or an invalid one.</summary>
+    public ScalarValue? Vip(Draft draft)
+    {
+        if (draft.Level.Vip is not { Kind: not ScalarKind.Null } written)
+            return null;
+        var address = ReadAddress(written, "vip", draft.Placeholders);
+        if (Address.IsIP(address))
+            return new ScalarValue(ScalarKind.String, address) { Origin = written.Origin };
+        if (address.Length > 0)
+            Findings.Add(
+                "invalid-address",
+                written.Span,
+                $"`vip` is the name `{address.Truncate()}`, but must be an IP address.",
+                "Use the IP address that the load balancers share."
+            );
+        return null;
+    }
+
+    /// <inheritdoc cref="Firewall"/>
+    public ImmutableArray<CustomFile> CustomFiles(Draft draft) =>
+        draft.Level.IsManaged ? _files.ReadHostFiles(draft.Level.Files, draft.Placeholders) : [];
+
+    private static int ReadPortOffset(EffectiveLevel level) =>
+        level.PortOffset is { Kind: ScalarKind.Integer } offset
+        && int.TryParse(offset.Text, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out var number)
+        && Math.Abs(number) <= 65535
+            ? number
+            : 0;
+
+    /// <param name="derived">An instance for this thread.</param>
+    public Agent Finish(Draft draft, DerivedKeys derived)
+    {
+        if (draft.Member is not { } member || draft.Install is not { } install)
+            throw new InvalidOperationException("a load balancer has no agent");
+        var declaredPorts = draft.Agent.Map("ports");
+        var ranges = draft.Offset == 0 ? [] : PortRange.InUse(member.Version, declaredPorts, draft.Services);
+        var ports = member.Ports.AreMoved
+            ? member.Ports.Config(member.IsServer, member.Version, declaredPorts, draft.PortSet, draft.Offset, ranges)
+            : null;
+        // Moved ports replace the declared ones, which would otherwise override them.
+        var declared = ports is null ? draft.Agent : draft.Agent.Without("ports");
+        var sources = draft.Sources;
+        var config = Merge.Prune(derived.AddDerivedKeys(declared, member, ports));
+        var agent = new Agent(member.Name, member.Datacenter, draft.Address, draft.Host.Span)
+        {
+            AddressSpan = draft.Host.Address?.Span ?? draft.Host.Span,
+            IsServer = member.IsServer,
+            Install = install,
+            Config = config,
+            DeclaredConfig = draft.Declared,
+            DeclaredServices = draft.DeclaredServices,
+            Services = draft.Services,
+            Apps = new AppReader(Findings).Read(draft.Level.Apps, draft.Placeholders),
+            Security = draft.Security,
+            IsManaged = draft.Level.IsManaged,
+            Pool = draft.Pool,
+            Firewall = Firewall(draft),
+            // The function would keep the placeholders of each host in memory.
+            Vars = draft.Level.Vars.IsEmpty ? () => MapValue.Empty : draft.Placeholders.Vars,
+            DnsForward = draft.Level is { IsManaged: true, DnsForward: { Kind: not ScalarKind.Null } resolver }
+                ? resolver
+                : null,
+            CustomFiles = CustomFiles(draft),
+            Backup = draft.Level.IsManaged ? _hostTasks.Backup(draft.Level.Backup, draft.Placeholders) : null,
+            Ports = member.Ports,
+            PortSet = draft.PortSet,
+            PortOffsetSpan = draft.Offset == 0 ? SourceSpan.None : draft.Level.PortOffset?.Span ?? SourceSpan.None,
+            Zone = Text(sources.Zone) is { Length: > 0 } zone ? zone : null,
+            Network = draft.Network,
+            Sources = sources,
+            WanAddress = member.WanAddress,
+            Settings = draft.Placeholders.Expand(
+                install.Supervisor ? draft.Level.SupervisorSettings : draft.Level.SystemdSettings
+            ),
+        };
+        agent = _tokens.AddTo(EnvoyProxies.AddTo(agent, Findings), draft.Security, draft.Agent);
+        return agent with
+        {
+            Secrets = _secrets.Read(agent.Config, agent.Services, draft.Placeholders),
+            Firewall = WebUi.OpenFirewall(agent, Findings),
+            Backup = agent.Backup?.WithDefaultToken(agent),
+        };
+    }
+
+    private ConsulInstall Install(EffectiveLevel level, Placeholders placeholders) =>
+        placeholders.Read(level.Consul, _knownInstalls, block => _installs.Read(level.Consul, block));
+
+    private Ports PortsOf(bool server, ConsulVersion version, MapValue declared, MapValue set, int offset)
+    {
+        var key = (server, version, declared, set, offset);
+        return _ports.GetOrAdd(key, _ => Ports.Resolve(server, version, declared, set, offset));
+    }
+
+    private ImmutableArray<Service> Services(EffectiveLevel level, Placeholders placeholders)
+    {
+        var declared = level.Services;
+        if (!_services.TryGetValue(declared, out var services))
+            _services[declared] = services = new DeclaredServices(declared);
+        return services.Read(placeholders, _types);
+    }
+
+    private string ReadAddress(ScalarValue? value, string key, Placeholders placeholders)
+    {
+        if (value is null or { Kind: ScalarKind.Null })
+            return "";
+        var expanded = placeholders.Expand(value);
+        // A placeholder without a value is reported already.
+        if (value.HasPlaceholders && ReferenceEquals(expanded, value))
+            return "";
+        var text = expanded.Text;
+        if (Address.IsValid(text))
+            return Address.Canonical(text);
+        Findings.Add(
+            "invalid-address",
+            value.Span,
+            $"`{text.Truncate()}` is not an IP address or DNS name.",
+            SuggestAddress(key, text),
+            shared: key
+        );
+        return "";
+    }
+
+    /// <summary>Load balancers forward TLS connections unchanged, so callers check the clients' certificates.</summary>
+    private ImmutableArray<string> TlsBalancerAddresses(DatacenterEntry datacenter)
+    {
+        if (_balancerAddresses.TryGetValue(datacenter, out var known))
+            return known;
+        return _balancerAddresses[datacenter] = [
+            .. from host in HostReferences.Indexed(datacenter)
+            where host.Host.Role == Role.LoadBalancer
+            let level = EffectiveLevel.Resolve(host.Host.Level, _levels)
+            where
+                level.Listeners["clients"] is ListValue offered
+                && offered.Items.Any(o => o is ScalarValue { Text: "https" or "grpc" or "grpc_tls" })
+            from written in new[] { host.Host.Address, level.Vip }
+            let address = AddressOf(datacenter, host.Host, host.Index, written)
+            where address.Length > 0
+            group address by address into one
+            select one.Key,
+        ];
+    }
+
+    private string AddressOf(DatacenterEntry datacenter, HostEntry host, int index) =>
+        AddressOf(datacenter, host, index, host.Address);
+
+    private string AddressOf(DatacenterEntry datacenter, HostEntry host, int index, ScalarValue? written)
+    {
+        if (written is null or { Kind: ScalarKind.Null })
+            return "";
+        var text = PlaceholdersOf(datacenter, host, index).Expand(written).Text;
+        return Address.IsValid(text) ? Address.Canonical(text) : "";
+    }
+
+    private bool HasAutoClients(DatacenterEntry datacenter)
+    {
+        foreach (var client in HostReferences.Indexed(datacenter).Where(h => h.Host.Role == Role.Client))
+        {
+            var tls = EffectiveLevel.Resolve(client.Host.Level, _levels).Security.Tls;
+            if (client.Host.Pool is not null)
+                tls = Tls.AddPoolDefaults(tls);
+            if (tls is null)
+                continue;
+            if (tls["clients"] is { HasPlaceholders: true })
+                tls = PlaceholdersOf(datacenter, client.Host, client.Index).Expand(tls);
+            if (Tls.IsAutomatic(tls))
+                return true;
+        }
+
+        return false;
+    }
+
+    /// <summary>The placeholders of another host. Their problems are reported with that host.</summary>
+    private Placeholders PlaceholdersOf(DatacenterEntry datacenter, HostEntry host, int index)
+    {
+        var level = EffectiveLevel.Resolve(host.Level, _levels);
+        var ignored = new FindingBag();
+        var facts = new HostFacts(_inventory.Name, datacenter.Name, host, index) { Zone = Text(level.Zone) };
+        return new Placeholders(facts, level.Vars, new ExpansionLimit(Limits.ExpandedText, ignored), ignored);
+    }
+
+    private MapValue ReadPortSet(EffectiveLevel level, Placeholders placeholders)
+    {
+        if (level.PortSet is not { Kind: ScalarKind.String } name)
+            return MapValue.Empty;
+        if (level.PortOffset is { Kind: ScalarKind.Integer } offset && offset.Text != "0")
+        {
+            Findings.Add(
+                "port-set-and-offset",
+                name.Span,
+                $"This host's ports are ambiguous. `port_set` selects a list of ports, but `port_offset` (at "
+                    + $"{offset.Span.Describe(name.Span)}) shifts the default ports.",
+                "Remove one of the two keys. If the host inherits `port_offset`, set `port_offset: null` on the host."
+            );
+            return MapValue.Empty;
+        }
+
+        var text = placeholders.Expand(name).Text;
+        if (_inventory.PortSets[text] is MapValue set)
+            return set;
+        var close = Suggestion.For(text, _inventory.PortSets.Entries.Select(e => e.Key));
+        var names = string.Join(", ", _inventory.PortSets.Entries.Select(e => e.Key));
+        var help = _inventory.PortSets.IsEmpty
+            ? "Add it to `port_sets`, with the ports that the host should use."
+            : $"Set `port_set` to one of these names: {names}.";
+        Findings.Add(
+            "undefined-port-set",
+            name.Span,
+            $"The port set `{text.Truncate()}` is not defined in `port_sets` at the top of the inventory.",
+            close is null ? help : $"Did you mean `{close}`?"
+        );
+        return MapValue.Empty;
+    }
+
+    private static string? Text(ScalarValue? value) =>
+        value is null or { Kind: ScalarKind.Null } ? null : value.Spelling;
+
+    private static string SuggestAddress(string key, string text)
+    {
+        if (text.Contains("{{", StringComparison.Ordinal))
+            return $"Set `{key}` to an IP address. {InventoryReader.PoolHelp}";
+        if (text.Contains('/', StringComparison.Ordinal))
+            return $"Remove the network mask from `{key}`.";
+        if (text.AsSpan().ContainsAny('[', ':'))
+            return $"Write `{key}` without brackets and port.";
+        return $"Set `{key}` to an IP address such as 10.0.0.1, or a DNS name such as host.example.com.";
+    }
+}

@@ -1,0 +1,47 @@
+using ConsulGen.Core.Formats;
+using ConsulGen.Core.Inventories;
+using ConsulGen.Core.Text;
+
+namespace ConsulGen.Core.Topologies;
+
+/// <summary>The secrets of a host. Their paths can contain placeholders.</summary>
+internal sealed class HostSecrets(ImmutableSortedDictionary<string, SecretDefinition> secrets, FindingBag findings)
+{
+    private readonly ImmutableSortedDictionary<string, SecretDefinition> _all = secrets.AddRange(
+        from name in GeneratedSecrets.Names
+        where !secrets.ContainsKey(name)
+        select KeyValuePair.Create(name, new SecretDefinition(name, SourceSpan.None, SecretSource.Generated, ""))
+    );
+
+    private readonly ImmutableArray<SecretDefinition> _own =
+    [.. secrets.Values.Where(s => s.Source == SecretSource.File && s.Text.Contains("${", StringComparison.Ordinal))];
+
+    public ImmutableSortedDictionary<string, SecretDefinition> Read(
+        MapValue config,
+        ImmutableArray<Service> services,
+        Placeholders placeholders
+    )
+    {
+        if (_own.IsEmpty || (!config.HoldsSecret && !services.Any(s => s.Definition.HoldsSecret)))
+            return _all;
+        var needed = SecretValue.NamesIn(config).Union(services.SelectMany(s => SecretValue.NamesIn(s.Definition)));
+        return _all.SetItems(
+            _own.Where(s => needed.Contains(s.Name)).Select(s => KeyValuePair.Create(s.Name, Expanded(s, placeholders)))
+        );
+    }
+
+    private SecretDefinition Expanded(SecretDefinition secret, Placeholders placeholders)
+    {
+        var path = placeholders
+            .Expand(new ScalarValue(ScalarKind.String, secret.Text) { Origin = new Origin(secret.Span, "secrets") })
+            .Text;
+        if (!NamePatterns.IsAbsolutePath(path))
+            findings.Add(
+                "invalid-path",
+                secret.Span,
+                $"`{path.Truncate()}` can't be the `file` of a secret.",
+                NamePatterns.PathHelp
+            );
+        return secret with { Text = path };
+    }
+}

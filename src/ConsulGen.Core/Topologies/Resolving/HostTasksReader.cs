@@ -1,0 +1,79 @@
+using ConsulGen.Core.Consul;
+using ConsulGen.Core.Formats;
+using ConsulGen.Core.Inventories;
+using ConsulGen.Core.Text;
+
+namespace ConsulGen.Core.Topologies;
+
+/// <summary>Reads a host's firewall and backup blocks. Hosts of a group share the results.</summary>
+internal sealed class HostTasksReader(FindingBag findings)
+{
+    /// <summary>In minutes.</summary>
+    private const int Year = 60 * 24 * 365;
+
+    private readonly NetworkListReader _sources = new(findings);
+    private readonly Dictionary<MapValue, Backup> _backups = new(ReferenceEqualityComparer.Instance);
+    private readonly Dictionary<MapValue, Firewall?> _firewalls = new(ReferenceEqualityComparer.Instance);
+
+    /// <param name="declared">The host's <c>firewall</c>.</param>
+    public Firewall? Firewall(MapValue declared, Placeholders placeholders) =>
+        declared.IsEmpty ? null : placeholders.Read(declared, _firewalls, ReadFirewall);
+
+    /// <param name="declared">The host's <c>backup</c>. An empty block in the inventory means the defaults.</param>
+    public Backup? Backup(MapValue declared, Placeholders placeholders) =>
+        declared.IsEmpty && !declared.Span.Exists
+            ? null
+            : placeholders.Read(declared, _backups, block => ReadBackup(block, declared.Span));
+
+    private Backup ReadBackup(MapValue block, SourceSpan span)
+    {
+        var usual = new Backup(span);
+        var seconds = GoDuration.Seconds(block.Text("every")) ?? 0;
+        return usual with
+        {
+            Source = block,
+            EveryMinutes = seconds >= 60 ? (int)Math.Min(seconds / 60, Year) : usual.EveryMinutes,
+            Keep = block.PositiveNumber("keep") ?? usual.Keep,
+            Dir = Path("dir") ?? usual.Dir,
+            TokenFile = Path("token_file"),
+            TextfileDir = Path("textfile_dir") ?? usual.TextfileDir,
+            OnEveryServer = block.Text("run_on") == "all",
+            After = [.. block["after"].ListItems<ScalarValue>().Select(word => word.Spelling)],
+        };
+
+        string? Path(string key)
+        {
+            if (block[key] is not ScalarValue { Kind: ScalarKind.String } value)
+                return null;
+            if (NamePatterns.IsAbsolutePath(value.Text))
+                return value.Text.TrimEnd('/');
+            findings.Add(
+                "invalid-path",
+                value.Span,
+                $"`{value.Text.Truncate()}` is not a valid value for `backup.{key}`.",
+                NamePatterns.PathHelp
+            );
+            return null;
+        }
+    }
+
+    private Firewall? ReadFirewall(MapValue block)
+    {
+        FirewallTool? tool = block.Text(LevelKey.FirewallTool) switch
+        {
+            "nftables" => FirewallTool.Nftables,
+            "firewalld" => FirewallTool.Firewalld,
+            "ufw" => FirewallTool.Ufw,
+            _ => null, // which the schema reports
+        };
+        var allowed = block
+            .Map("allow")
+            .Entries.Select(e => new AllowedSources(
+                e.Key,
+                _sources.Read("firewall.allow." + e.Key, e.Value, AllowedSources.Anyone),
+                e.KeySpan
+            ))
+            .ToImmutableArray();
+        return tool is null ? null : new Firewall(tool.Value, block, allowed);
+    }
+}

@@ -1,0 +1,195 @@
+using ConsulGen.Core.Consul;
+using ConsulGen.Core.Formats;
+using ConsulGen.Core.Inventories;
+using ConsulGen.Core.Text;
+
+namespace ConsulGen.Core.Topologies;
+
+/// <summary>
+/// Reads the effective <c>consul</c> block of a host. Its values become paths and parts of units, so special characters
+/// are errors.
+/// </summary>
+internal sealed class InstallReader(FindingBag findings)
+{
+    /// <param name="declared">The block with its placeholders.</param>
+    /// <param name="consul">The block after expansion.</param>
+    public ConsulInstall Read(MapValue declared, MapValue consul)
+    {
+        foreach (var entry in consul.Entries)
+            if (
+                entry.Value is not (ScalarValue { Kind: ScalarKind.String } or MapValue)
+                && entry.Key != "sandbox"
+                && declared[entry.Key] is { HasPlaceholders: true } value
+            )
+                findings.Add(
+                    "wrong-type",
+                    value.Span,
+                    $"`{entry.Key}` must be a string, but this placeholder has another type.",
+                    "Put the variable's value in quotes."
+                );
+        var user = Word(consul, "user", "consul", NamePatterns.IsUser, NamePatterns.UserHelp);
+        return new ConsulInstall(Version(consul))
+        {
+            Binary = Path(consul, "binary", "/usr/local/bin/consul"),
+            ConfigDir = Path(consul, "config_dir", "/etc/consul.d"),
+            Json = consul.Text("config_format") == "json",
+            User = user,
+            Group = Word(consul, "group", user, NamePatterns.IsUser, NamePatterns.UserHelp),
+            ServiceManager = ServiceManager(consul),
+            Unit = Unit(consul),
+            UnitDir = Path(consul, "unit_dir", "/etc/systemd/system"),
+            Source = consul,
+        };
+    }
+
+    private string ServiceManager(MapValue consul)
+    {
+        if (consul["service_manager"] is not MapValue commands)
+            return consul.Text("service_manager") is "supervisor" ? "supervisor" : "systemd";
+        foreach (var name in (string[])["start", "stop", "pid"])
+            if (commands[name] is not ListValue { Items.IsEmpty: false })
+                findings.Add(
+                    "missing-key",
+                    commands.Span,
+                    $"`service_manager` has no `{name}` command.",
+                    "Set `start`, `stop` and `pid`, each to a list such as `[sv, start, consul]`."
+                );
+        return "commands";
+    }
+
+    private ConsulVersion Version(MapValue consul)
+    {
+        if (consul["version"] is not ScalarValue { Kind: not ScalarKind.Null } value)
+            return ConsulVersion.Recommended;
+        if (ConsulVersion.Parse(value.Text) is not { } version)
+        {
+            // The schema check reports other types.
+            if (value.Kind == ScalarKind.String)
+                findings.Add(
+                    "unsupported-version",
+                    value.Span,
+                    $"`{value.Text.Truncate()}` is not a Consul release.",
+                    ReleaseLine.SuggestVersion(value.Text)
+                );
+            return ConsulVersion.Recommended;
+        }
+
+        if (version < ConsulVersion.Oldest)
+            findings.Add(
+                "unsupported-version",
+                value.Span,
+                $"ConsulGen doesn't support Consul {version}. The oldest supported release is {ConsulVersion.Oldest}.",
+                $"Upgrade the hosts to Consul {ConsulVersion.Oldest} or later, and set `consul.version` to that "
+                    + $"release."
+            );
+        return version;
+    }
+
+    private string Unit(MapValue consul)
+    {
+        var unit = Word(consul, "unit", "consul", NamePatterns.IsUnit, NamePatterns.UnitHelp);
+        return unit.EndsWith(".service", StringComparison.Ordinal) ? unit[..^".service".Length] : unit;
+    }
+
+    private string Path(MapValue consul, string key, string standard)
+    {
+        var path = Word(consul, key, standard, NamePatterns.IsAbsolutePath, NamePatterns.PathHelp);
+        return path.Length > 1 ? path.TrimEnd('/') : standard;
+    }
+
+    private string Word(MapValue consul, string key, string standard, Func<string, bool> isValid, string help)
+    {
+        if (consul[key] is not ScalarValue { Kind: ScalarKind.String } value)
+            return standard;
+        if (isValid(value.Text))
+            return value.Text;
+        findings.Add(
+            key is "user" or "group" or "unit" ? "invalid-name" : "invalid-path",
+            value.Span,
+            $"`{value.Text.Truncate()}` is not a valid value for `{key}`.",
+            help
+        );
+        return standard;
+    }
+}
+
+/// <summary>Checks paths in the files of agents. It reports a shared setting once for all its hosts.</summary>
+internal sealed class PathChecks(FindingBag findings)
+{
+    private readonly Dictionary<SourceSpan, string> _reported = [];
+    private readonly HashSet<object> _checked = new(ReferenceEqualityComparer.Instance);
+    private (ConsulInstall? Install, MapValue? Supervisor) _checkedDirectories;
+
+    public void Check(HostResolver.Draft draft, Agent agent)
+    {
+        // ConsulGen writes no files for these hosts, which can run any operating system.
+        if (!agent.IsManaged)
+            return;
+        CheckPaths(agent.Config);
+        CheckDirectories(draft, agent.Install);
+    }
+
+    /// <summary>systemd, supervisor and install.sh need absolute paths without special characters.</summary>
+    private void CheckPaths(MapValue config)
+    {
+        foreach (var key in (ReadOnlySpan<string>)["data_dir", "log_file", "pid_file"])
+        {
+            if (config[key] is SecretValue secret)
+                findings.Add(
+                    "invalid-path",
+                    secret.Span,
+                    $"`{key}` is a secret, but systemd needs to know this path.",
+                    "Write the path."
+                );
+            if (
+                config[key] is not ScalarValue { Kind: ScalarKind.String } path
+                || !_checked.Add(path)
+                || NamePatterns.IsAbsolutePath(path.Text)
+            )
+                continue;
+            // An empty log_file or pid_file means no file, but the agent doesn't start without data_dir.
+            if (path.Text.Length == 0 && key != "data_dir")
+                continue;
+            if (_reported.TryAdd(path.Span, key))
+                findings.Add(
+                    "invalid-path",
+                    path.Span,
+                    path.Text.Length == 0
+                        ? $"`{key}` is empty, but must be a path."
+                        : $"`{path.Text.Truncate()}` is not a valid value for `{key}`.",
+                    PortablePath.HasWindowsDrive(path.Text)
+                        ? "ConsulGen writes files only for Linux. For a Windows host, set `managed: false`."
+                        : NamePatterns.PathHelp
+                );
+        }
+    }
+
+    /// <summary>A directory can't have the path of a configuration file.</summary>
+    private void CheckDirectories(HostResolver.Draft draft, ConsulInstall install)
+    {
+        if (!draft.Level.Supervisor.HasPlaceholders && _checkedDirectories == (install, draft.Level.Supervisor))
+            return;
+        _checkedDirectories = (install, draft.Level.Supervisor);
+        var directory = install.Supervisor
+            ? draft.Placeholders.Expand(draft.Level.Supervisor).Text("conf_dir") ?? "/"
+            : install.UnitDir;
+        var unit = install.Supervisor ? directory : $"{directory}/{install.Unit}.service";
+        var inside = directory.StartsWith(install.ConfigDir + "/", StringComparison.Ordinal)
+            ? directory[(install.ConfigDir.Length + 1)..].Split('/')[0]
+            : "";
+        var isFile =
+            inside.EndsWith(".json", StringComparison.Ordinal) || inside.EndsWith(".hcl", StringComparison.Ordinal);
+        if (!isFile && !(install.ConfigDir + "/").StartsWith(unit + "/", StringComparison.Ordinal))
+            return;
+        var span = install.Source["unit_dir"]?.Span ?? install.Source["config_dir"]?.Span ?? draft.Host.Span;
+        if (install.Supervisor && !isFile)
+            return;
+        findings.Add(
+            "invalid-path",
+            span,
+            $"`{(isFile ? directory : install.ConfigDir)}` can't be a directory, because the agent has a file with "
+                + "this path.",
+            "Use another directory."
+        );
+    }
+}

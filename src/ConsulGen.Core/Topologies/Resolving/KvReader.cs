@@ -1,0 +1,77 @@
+using ConsulGen.Core.Formats;
+using ConsulGen.Core.Inventories;
+using ConsulGen.Core.Text;
+
+namespace ConsulGen.Core.Topologies;
+
+/// <summary>Reads the inventory's <c>kv</c>, and reports what Consul would reject.</summary>
+internal sealed partial class KvReader(ReferencedFiles files, FindingBag findings)
+{
+    /// <summary>A transaction takes 512 KiB of JSON, which has the value in Base64 (agent/txn_endpoint.go).</summary>
+    private const int MaxValueBytes = 390_000;
+
+    /// <summary>The deployment's own keys.</summary>
+    private const string ReservedPrefix = "consulgen/";
+
+    /// <param name="keys">After inheritance and placeholders.</param>
+    /// <returns>Without the keys that have errors.</returns>
+    public IEnumerable<KvPair> Read(string datacenter, MapValue keys) =>
+        from entry in keys.Entries
+        let isValid = CheckName(entry)
+        let value = ReadValue(entry)
+        where isValid && value is not null
+        let isCreatedOnce = (entry.Value as MapValue)?.Flag("once") is true
+        select new KvPair(datacenter, entry.Key, entry.KeySpan, value, isCreatedOnce);
+
+    private bool CheckName(Entry entry)
+    {
+        var isReserved = entry.Key.StartsWith(ReservedPrefix, StringComparison.Ordinal);
+        if (!isReserved && Name().IsMatch(entry.Key) && !entry.Key.Split('/').Any(part => part is "." or ".."))
+            return true;
+        findings.Add(
+            "invalid-name",
+            entry.KeySpan,
+            $"`{entry.Key.Truncate()}` can't be the name of a key.",
+            isReserved
+                ? $"Choose another prefix. Deployments keep their own data below `{ReservedPrefix}`."
+                : "Use up to 512 characters without spaces, `,`, `%` and `\\`. Don't begin with `/`, and leave out "
+                    + "`//`, `/./`, `/../` and placeholders."
+        );
+        return false;
+    }
+
+    private string? ReadValue(Entry entry)
+    {
+        static bool IsHidden(string name) => name.Length > 1 && name[0] == '.' && name[1] != '.';
+        var value = entry.Value switch
+        {
+            MapValue map when (map["value"] is null) == (map["file"] is null) => Report(
+                $"This key has {(map["value"] is null ? "neither `value` nor" : "both `value` and")} `file`.",
+                "Set one of them. To remove an inherited one, set it to `null`."
+            ),
+            MapValue map when map.Text("file")?.Split('/', '\\').Any(IsHidden) is true =>
+                Report("A hidden file can't be the value of a key, because it often has a password.", "Rename it."),
+            MapValue map when map["file"] is ScalarValue file =>
+                files.ReadContent(file, "invalid-path", findings)?.Text,
+            _ when ((entry.Value as MapValue)?["value"] ?? entry.Value) is ScalarValue scalar => scalar.Spelling,
+            // The schema check can't see what a placeholder stands for.
+            _ => Report("The value of a key can't be a list or a mapping.", "Write it as a string, or use `file`."),
+        };
+        return value is null || Encoding.UTF8.GetByteCount(value) <= MaxValueBytes
+            ? value
+            : Report($"This value has more than {MaxValueBytes} bytes, which Consul rejects.", "Split it up.");
+
+        string? Report(string message, string help)
+        {
+            findings.Add("value-not-allowed", entry.KeySpan, message, help);
+            return null;
+        }
+    }
+
+    /// <summary>
+    /// Transactions accept more, but Consul 2 rejects it, or a GET redirects to another key. <c>--prune</c> splits its
+    /// names at spaces and commas.
+    /// </summary>
+    [GeneratedRegex(@"^(?!/)(?!.*(//|\$\{))[^\s,%\\]{1,512}\z")]
+    private static partial Regex Name();
+}

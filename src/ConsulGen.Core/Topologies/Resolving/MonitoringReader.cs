@@ -1,0 +1,129 @@
+using ConsulGen.Core.Consul;
+using ConsulGen.Core.Formats;
+using ConsulGen.Core.Inventories;
+using ConsulGen.Core.Text;
+
+namespace ConsulGen.Core.Topologies;
+
+/// <summary>Reads the inventory's <c>prometheus</c> block.</summary>
+internal static class MonitoringReader
+{
+    /// <summary>The names of jobs that <c>scrape_agents</c> and <c>blackbox</c> create.</summary>
+    private static readonly ImmutableArray<string> ReservedJobs = ["consul", "consul-https", "probe-http", "probe-tcp"];
+
+    public static Monitoring? Read(MapValue? prometheus, FindingBag findings)
+    {
+        if (prometheus is null)
+            return null;
+        foreach (var job in prometheus.Map("jobs").Entries.Where(j => IsReserved(j.Key)))
+            findings.Add(
+                "value-not-allowed",
+                job.KeySpan,
+                $"ConsulGen already generates a scrape job with the name `{job.Key}`, and Prometheus rejects duplicate "
+                    + "names.",
+                "Rename this job."
+            );
+        foreach (var job in prometheus.Map("jobs").Entries.Where(j => j.Key.Trim().Length == 0))
+            findings.Add("invalid-name", job.KeySpan, "This scrape job has no name.", "Use a name as the key.");
+        if (prometheus.Flag("dashboard") is true && prometheus.Flag("scrape_agents") is not true)
+            findings.Add(
+                "missing-key",
+                prometheus["dashboard"]!.Span,
+                "The dashboard shows the metrics of the agents, but Prometheus doesn't scrape them.",
+                "Set `prometheus.scrape_agents` to `true`."
+            );
+        return new Monitoring
+        {
+            ScrapeAgents = prometheus.Flag("scrape_agents") ?? false,
+            Alerts = prometheus.Flag("alerts") ?? false,
+            AlertsSpan = prometheus["alerts"]?.Span ?? SourceSpan.None,
+            Dashboard = prometheus.Flag("dashboard") ?? false,
+            TokenFile = File(prometheus, "token_file", findings),
+            TokenFileSpan = prometheus["token_file"]?.Span ?? SourceSpan.None,
+            CaFile = File(prometheus, "ca_file", findings),
+            CaFileSpan = prometheus["ca_file"]?.Span ?? SourceSpan.None,
+            Client = Client(prometheus, findings),
+            Blackbox = prometheus.Text("blackbox"),
+            ScrapeInterval = prometheus.Text("scrape_interval"),
+            Addresses = new NetworkListReader(findings).Read("prometheus.address", prometheus["address"]),
+            Jobs =
+            [
+                .. prometheus
+                    .Map("jobs")
+                    .Entries.Where(e => e.Value is MapValue)
+                    .Select(e => ReadJob(e, (MapValue)e.Value))
+                    .OfType<ScrapeJob>(),
+            ],
+        };
+    }
+
+    /// <summary>Adds the file for the token that ConsulGen creates, if Prometheus asks agents with ACLs.</summary>
+    public static Monitoring? AddDefaultToken(Monitoring? monitoring, IEnumerable<Agent> agents)
+    {
+        // A written null means that Prometheus has no token.
+        if (monitoring is null or { TokenFileSpan.Exists: true } or { ScrapeAgents: false, Jobs.IsEmpty: true })
+            return monitoring;
+        var withAcls = agents.Where(a => a.Acl.IsOn).ToList();
+        if (withAcls.Count == 0 || !withAcls.TrueForAll(a => a.Version.Has(Feature.ChosenTokenSecrets)))
+            return monitoring;
+        var suffix = withAcls.Exists(a => a.Acl.Primary != withAcls[0].Acl.Primary) ? "-" + ScrapeToken.Domain : "";
+        return monitoring with { TokenFile = $"/etc/prometheus/consul{suffix}.token" };
+    }
+
+    private static bool IsReserved(string job) =>
+        ReservedJobs.Contains(job)
+        || job.StartsWith("consul@", StringComparison.Ordinal)
+        || job.StartsWith("consul-https@", StringComparison.Ordinal);
+
+    private static ScrapeJob? ReadJob(Entry entry, MapValue job)
+    {
+        // The schema check reports a job without a tag.
+        if (job.Text("tag") is not { } tag)
+            return null;
+        return new ScrapeJob(entry.Key, tag, entry.KeySpan)
+        {
+            MetricsPath = job.Text("metrics_path"),
+            Scheme = job.Text("scheme"),
+            Interval = job.Text("scrape_interval"),
+            MetaLabels = [.. job["meta_labels"].ListItems<ScalarValue>().Select(l => l.Text)],
+        };
+    }
+
+    private static (string Certificate, string Key)? Client(MapValue prometheus, FindingBag findings)
+    {
+        var certificate = File(prometheus, "cert_file", findings);
+        var key = File(prometheus, "key_file", findings);
+        if (certificate is not null && key is not null)
+            return (certificate, key);
+        if (
+            (prometheus["cert_file"] ?? prometheus["key_file"])
+            is { } half
+                and not ScalarValue { Kind: ScalarKind.Null }
+        )
+            findings.Add(
+                "missing-key",
+                half.Span,
+                "`cert_file` and `key_file` work only together.",
+                $"Add `{(key is null ? "key_file" : "cert_file")}`."
+            );
+        return null;
+    }
+
+    private static string? File(MapValue prometheus, string key, FindingBag findings)
+    {
+        if (prometheus[key] is not ScalarValue { Kind: ScalarKind.String } file)
+            return null;
+        if (
+            !NamePatterns.IsAbsolutePath(
+                key == "token_file" ? file.Text.Replace(ScrapeToken.Domain, "dc1", StringComparison.Ordinal) : file.Text
+            )
+        )
+            findings.Add(
+                "invalid-path",
+                file.Span,
+                $"`{file.Text.Truncate()}` is not a valid value for `{key}`.",
+                NamePatterns.PathHelp + " The file is on the Prometheus host."
+            );
+        return file.Text;
+    }
+}

@@ -1,0 +1,77 @@
+using ConsulGen.Core.Consul;
+using ConsulGen.Core.Formats;
+using ConsulGen.Core.Inventories;
+using ConsulGen.Core.Text;
+
+namespace ConsulGen.Core.Topologies;
+
+/// <summary>The inventory's <c>ui</c> block. The web UI has no port of its own: the HTTP API serves it.</summary>
+public static class WebUi
+{
+    /// <summary>The name of the port that browsers use, which is also the scheme of the URL.</summary>
+    public static string PortOf(Agent agent) => agent.Ports.Https.IsOpen ? "https" : "http";
+
+    /// <summary>The web UI of each datacenter that has one: at a load balancer, or else at the first agent.</summary>
+    public static IEnumerable<string> ListUrls(Topology topology) =>
+        topology.Datacenters.SelectMany(d =>
+            d.LoadBalancers.SelectMany(ListUrls).Concat(d.Agents.Select(UrlOf).OfType<string>()).Take(1)
+        );
+
+    private static IEnumerable<string> ListUrls(LoadBalancer balancer) =>
+        from listener in balancer.Listeners
+        let port = listener.Name.Name
+        where
+            port is "http" or "https"
+            && listener.Backends.Any()
+            && listener.Backends.All(a => a.Security.Ui is not null)
+        orderby port descending
+        select $"{port}://{Address.WithPort(balancer.PublicAddress, listener.Port)}";
+
+    /// <summary>Null without <c>ui</c>, or if other machines can't connect.</summary>
+    public static string? UrlOf(Agent agent)
+    {
+        if (agent.Security.Ui is null)
+            return null;
+        var port = PortOf(agent);
+        if (!Listening.IsOpen(agent, port))
+            return null;
+        if (agent.Pool is { } pool)
+            return pool.Api?.OriginalString;
+        return $"{port}://{Listening.EndpointFromOutside(agent, port)}";
+    }
+
+    internal static MapValue Resolve(MapValue block, MapValue? tls, AgentSecurity agent)
+    {
+        var keys = new SecurityKeys(block, agent);
+        keys.Add("ui_config.enabled", keys.DerivedFrom(null, ScalarValue.From(true)));
+        var isEncrypted = tls is null
+            ? keys.IsSet("tls.defaults.cert_file") || keys.IsSet("tls.https.cert_file")
+            : tls.Flag("https") is not false;
+        if (isEncrypted)
+            Tls.AddHttps(keys, block, agent, Tls.RequestsCertificate(tls, agent));
+        if (agent.Host.ClientAddress.Length > 0)
+            return keys.Generated;
+        // Consul rejects an address that is listed twice. With a name or its own bind_addr, the host's address may
+        // not be on any of its interfaces.
+        var binds =
+            agent.Host.IsLoopback ? "${address}"
+            : agent.Host.HasIP && agent.Declared["bind_addr"] is null ? "127.0.0.1 ${address}"
+            : "0.0.0.0";
+        keys.Add(isEncrypted ? "addresses.https" : "addresses.http", keys.DerivedFrom(null, ScalarValue.From(binds)));
+        return keys.Generated;
+    }
+
+    /// <summary>The host's firewall, with the sources in <c>ui.allow</c> added to those of the UI's port.</summary>
+    internal static Firewall? OpenFirewall(Agent agent, FindingBag findings)
+    {
+        if (agent.Firewall is not { } firewall || agent.Security.Ui?.Find("allow") is not { } allow)
+            return agent.Firewall;
+        var port = PortOf(agent);
+        var sources = new NetworkListReader(findings).Read("ui.allow", allow.Value, AllowedSources.Anyone);
+        var written = firewall.Allowed.Where(a => a.Port == port).SelectMany(a => a.Sources);
+        var allowed = firewall
+            .Allowed.Where(a => a.Port != port)
+            .Append(new AllowedSources(port, [.. written.Union(sources)], allow.KeySpan));
+        return firewall with { Allowed = [.. allowed.OrderBy(a => a.Port, StringComparer.Ordinal)] };
+    }
+}

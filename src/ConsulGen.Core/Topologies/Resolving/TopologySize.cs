@@ -1,0 +1,173 @@
+using ConsulGen.Core.Consul;
+using ConsulGen.Core.Formats;
+using ConsulGen.Core.Inventories;
+using ConsulGen.Core.Text;
+
+namespace ConsulGen.Core.Topologies;
+
+/// <summary>
+/// Checks how large the result of an inventory would be before creating it. Some parts grow with the product of
+/// servers, hosts, services or scrape jobs.
+/// </summary>
+public sealed class TopologySize
+{
+    /// <summary>Characters around a setting, such as quotes and indentation.</summary>
+    private const int Around = 8;
+
+    /// <summary>Characters of a server's address in another host's file.</summary>
+    private const int Address = 16;
+
+    private readonly FindingBag _findings;
+    private readonly Dictionary<Level, EffectiveLevel> _levels = new(ReferenceEqualityComparer.Instance);
+    private readonly Dictionary<EffectiveLevel, long> _characters = new(ReferenceEqualityComparer.Instance);
+    private int _servers;
+    private long _services;
+    private long _text;
+    private long _firewalls;
+    private long _copied;
+
+    private TopologySize(FindingBag findings) => _findings = findings;
+
+    /// <summary>Reports a finding and returns false if a limit is exceeded.</summary>
+    public static bool Check(Inventory inventory, FindingBag findings)
+    {
+        if (Limits.AreExceeded(findings))
+            return false;
+        if (inventory.Datacenters.Length > Limits.Datacenters)
+            Limits.Report(
+                findings,
+                inventory.Datacenters.OrderBy(d => d.Span.Line).ElementAt(Limits.Datacenters).Span,
+                $"{Limits.Count(Limits.Datacenters)} datacenters",
+                "Use one inventory for each group of federated datacenters."
+            );
+        new TopologySize(findings).Count(inventory);
+        return !Limits.AreExceeded(findings);
+    }
+
+    private void Count(Inventory inventory)
+    {
+        foreach (var datacenter in inventory.Datacenters)
+        {
+            var joined = datacenter.Hosts.Count(h => h.Role == Role.Server);
+            var networks = new Lazy<int>(() => Network.Aggregate(AddressesOf(datacenter)).Count());
+            // Each has two addresses.
+            var ranges = new Lazy<int>(() => Network.Ranges(AddressesOf(datacenter)).Count() * 2);
+            foreach (var host in datacenter.Hosts)
+                Count(host, joined, level =>
+                    (level.Firewall.Text(LevelKey.FirewallTool) == "nftables" ? ranges : networks).Value
+                );
+        }
+
+        if (
+            inventory.Prometheus?.Map("jobs") is { IsEmpty: false } jobs
+            && (long)jobs.Entries.Length * _servers > Limits.ScrapeTargets
+        )
+            Limits.Report(
+                _findings,
+                jobs.Entries[^1].KeySpan,
+                $"{Limits.Count(Limits.ScrapeTargets)} scrape jobs, counted once for each server",
+                "Use one tag for several services."
+            );
+    }
+
+    private static IEnumerable<string> AddressesOf(DatacenterEntry datacenter) =>
+        datacenter.Networks.IsEmpty
+            ? datacenter.Hosts.Select(h => h.Address?.Text ?? "").Where(Consul.Address.IsIP)
+            : datacenter.Networks;
+
+    /// <param name="addresses">The number of addresses in the firewall rules of a host. Each host has all of
+    /// them.</param>
+    private void Count(HostEntry host, int joined, Func<EffectiveLevel, int> addresses)
+    {
+        var level = ResolveAndCount(host.Level, host);
+        if (!_characters.TryGetValue(level, out var characters))
+            _characters[level] = characters = Characters(level);
+        characters += (long)joined * Address;
+        Pass(ref _text, characters, Limits.SettingsText, host.Span, "characters in the settings of its hosts");
+        if (!level.Firewall.IsEmpty)
+            Pass(
+                ref _firewalls,
+                (long)addresses(level) * Address,
+                Limits.SettingsText,
+                host.Span,
+                "characters in the firewalls of its hosts",
+                "Set the datacenter's `networks`, so that firewalls don't list each host."
+            );
+        if (host.Role == Role.Server && ++_servers == Limits.Servers + 1)
+            Limits.Report(
+                _findings,
+                host.Span,
+                $"{Limits.Count(Limits.Servers)} servers",
+                "Use 3 or 5 servers in each datacenter. All other hosts are clients."
+            );
+        if (host.Role != Role.LoadBalancer)
+            Pass(
+                ref _services,
+                level.Services.Entries.Length,
+                Limits.ServiceFiles,
+                host.Span,
+                "services, counted once for each host"
+            );
+    }
+
+    /// <summary>Resolves the levels from the top, and counts what each copies before the next one.</summary>
+    private EffectiveLevel ResolveAndCount(Level level, HostEntry host)
+    {
+        if (_levels.TryGetValue(level, out var known))
+            return known;
+        var above = level.Parent is { } parent ? ResolveAndCount(parent, host) : null;
+        if (_copied > Limits.InheritedValues && above is not null)
+            return _levels[level] = above;
+        var effective = EffectiveLevel.Resolve(level, _levels);
+        if (above is not null && !ReferenceEquals(effective, above))
+            Pass(
+                ref _copied,
+                CountCopiedEntries(effective.Settings, above.Settings),
+                Limits.InheritedValues,
+                host.Span,
+                "inherited values",
+                "Set values for groups instead of single hosts, or use several inventories."
+            );
+        return effective;
+    }
+
+    /// <summary>The number of entries in maps that a level copies because it changes them.</summary>
+    private static long CountCopiedEntries(MapValue effective, MapValue above)
+    {
+        if (ReferenceEquals(effective, above) || above.IsEmpty)
+            return 0;
+        long sum = effective.Entries.Length;
+        foreach (var entry in effective.Entries)
+            if (entry.Value is MapValue map && above[entry.Key] is MapValue inherited)
+                sum += CountCopiedEntries(map, inherited);
+        return sum;
+    }
+
+    private void Pass(
+        ref long sum,
+        long more,
+        int limit,
+        SourceSpan span,
+        string what,
+        string help = "Use several inventories."
+    )
+    {
+        if (sum <= limit && sum + more > limit)
+            Limits.Report(_findings, span, $"{Limits.Count(limit)} {what}", help);
+        sum += more;
+    }
+
+    private static long Characters(EffectiveLevel level) =>
+        Characters(level.Agent)
+        + Characters(level.Services)
+        + Characters(level.GetCopiedSettings(HostKinds.Agents | HostKinds.LoadBalancers));
+
+    private static long Characters(Value value) =>
+        value switch
+        {
+            ScalarValue scalar => scalar.Text.Length + Around,
+            ListValue list => list.Items.Sum(Characters) + Around,
+            MapValue map => map.Entries.Sum(e => e.Key.Length + Characters(e.Value)) + Around,
+            _ => Around,
+        };
+}

@@ -1,0 +1,165 @@
+using ConsulGen.Core.Formats;
+using ConsulGen.Core.Inventories;
+
+namespace ConsulGen.Core.Topologies;
+
+/// <summary>Lists all secrets of a cluster, and which machine gets which. See <see cref="ClusterSecrets"/>.</summary>
+internal sealed class SecretDistribution
+{
+    private readonly ClusterSecrets _cluster;
+    private readonly Topology _topology;
+    private readonly OrderedDictionary<string, RequiredValue> _values = [];
+    private readonly Dictionary<(string Datacenter, string Host), List<SecretCopy>> _copies = [];
+    private readonly Dictionary<(string Datacenter, string Host, string Secret), string> _tokenReferences = [];
+
+    public SecretDistribution(ClusterSecrets cluster, Topology topology)
+    {
+        _cluster = cluster;
+        _topology = topology;
+        foreach (var value in cluster.SharedValues)
+            _values[value.Reference] = value;
+        List<Agent> agents = [.. cluster.Agents];
+        if (cluster.Acl is { } acl)
+            AddTokens(acl, agents);
+        AddCertificates(agents);
+        foreach (var agent in agents)
+            AddValues(agent);
+        AddVipPassword();
+        if (NeedsCa || _values.Count > 0)
+            _values[SecretFiles.StateKey] = new RequiredValue(SecretKind.StateKey, SecretFiles.StateKey, null);
+    }
+
+    public bool NeedsCa { get; private set; }
+
+    public List<RequiredCertificate> Certificates { get; } = [];
+
+    public IEnumerable<RequiredValue> Values => _values.Values;
+
+    public List<SecretCopy> Prometheus { get; } = [];
+
+    public IReadOnlyList<SecretCopy> For(Host host) => _copies.GetValueOrDefault((host.Datacenter, host.Name)) ?? [];
+
+    private void AddTokens(AclObjects acl, List<Agent> agents)
+    {
+        var tokens = acl.Tokens.Select(t => (t, SecretKind.Token));
+        foreach (var (token, kind) in tokens.Concat(acl.GivenTokens.Select(t => (t, SecretKind.Given))))
+        {
+            if (ClusterSecrets.Locate(token).Reference is not { } reference)
+                continue;
+            _values[reference] = new RequiredValue(kind, reference, ClusterSecrets.DefinitionOf(token));
+            foreach (var (agent, secret) in token.Users)
+                _tokenReferences[(agent.Datacenter, agent.Name, secret)] = reference;
+            if (token is { App: { } app, Users: [var (host, _)] })
+                AddCopy(host, new SecretCopy(reference, null, app.SecretName));
+            if (token.Users is [(var pool, Pool.ManagementSecret)])
+            {
+                AddCopy(pool, new SecretCopy(reference, null, Pool.ManagementSecret));
+                // Unlike the token for snapshots, it works before the first deployment.
+                if (pool.ActiveBackup?.TokenFile is { } file)
+                    AddCopy(pool, new SecretCopy(reference, file));
+            }
+
+            if (token.Name == AclPolicies.Prometheus && _topology.Monitoring is { } monitoring)
+                Prometheus.Add(new SecretCopy(reference, ScrapeToken.FileOf(monitoring, acl.Primary)));
+            if (token.Name != AclPolicies.Snapshots)
+                continue;
+            foreach (var server in agents.Where(a => a.Acl.IsOn))
+                if (server.ActiveBackup?.TokenFile is { } path)
+                    AddCopy(server, new SecretCopy(reference, path));
+        }
+    }
+
+    private void AddCertificates(List<Agent> agents)
+    {
+        foreach (var agent in agents.Where(a => !Tls.HasExternalCertificates(a)))
+        {
+            var files = _topology.Alike.Share(agent, TlsFiles.UsedBy);
+            NeedsCa |= !files.Cas.IsEmpty || !files.Certificates.IsEmpty;
+            foreach (var path in files.Cas)
+                AddCopy(agent, new SecretCopy(SecretFiles.Ca, path));
+            foreach (var path in agent.Apps.Select(app => app.CaCopyOn(agent)).OfType<string>())
+                AddCopy(agent, new SecretCopy(SecretFiles.Ca, path));
+            if (files.Certificates.IsEmpty)
+                continue;
+            var certificate = _cluster.CertificateOf(agent);
+            Certificates.Add(certificate);
+            foreach (var (path, keyPath) in files.Certificates)
+            {
+                AddCopy(agent, new SecretCopy(certificate.Path, path));
+                AddCopy(agent, new SecretCopy(certificate.KeyPath, keyPath));
+            }
+        }
+
+        if (!NeedsCa || _topology.Monitoring is not { } monitoring)
+            return;
+        if (ScrapeTls.Ca(monitoring, agents) is { } ca)
+            Prometheus.Add(new SecretCopy(SecretFiles.Ca, ca));
+        if (ScrapeTls.Client(monitoring, agents) is not var (clientPath, clientKeyPath))
+            return;
+        var client = new RequiredCertificate(null, []);
+        Certificates.Add(client);
+        Prometheus.AddRange([new(client.Path, clientPath), new(client.KeyPath, clientKeyPath)]);
+    }
+
+    private void AddValues(Agent agent)
+    {
+        var used = SecretSplit.HasSecretService(agent) ? FindNames(agent) : _topology.Alike.Share(agent, FindNames);
+        foreach (var name in used.Names)
+        {
+            if (agent.Secrets.GetValueOrDefault(name) is not { Source: not SecretSource.Literal } secret)
+                continue;
+            var reference =
+                _tokenReferences.GetValueOrDefault((agent.Datacenter, agent.Name, name)) ?? AddValue(agent, name);
+            if (reference is not null)
+                AddCopy(agent, new(reference, secret.Source == SecretSource.File ? secret.Text : null, name));
+        }
+    }
+
+    private static UsedSecrets FindNames(Agent agent) => new([.. SecretValue.NamesIn(SecretSplit.SecretsOf(agent))]);
+
+    /// <returns>The reference. Null if the host must have the secret already.</returns>
+    private string? AddValue(Agent agent, string name)
+    {
+        var secret = ClusterSecrets.DefinitionOf(name, _topology);
+        foreach (var file in (ReadOnlySpan<string>)[SecretFiles.GossipKey, SecretFiles.ManagementToken])
+            if (_values.GetValueOrDefault(file)?.Definition is { } shared && shared.HasSameValue(secret))
+                return file;
+        var kind =
+            agent.Config["encrypt"] is SecretValue key && key.Name == name ? SecretKind.GossipKey
+            : secret.Source == SecretSource.Generated ? SecretKind.Token
+            : SecretKind.Given;
+        var isOnHost = kind == SecretKind.Given && secret.Source == SecretSource.File;
+        if (isOnHost || (kind != SecretKind.GossipKey && !agent.IsManaged))
+            return null;
+        // With the other tokens, so that rotating all of them after a theft replaces it too.
+        var isRecoveryToken = name == GeneratedSecrets.RecoveryToken && secret.Source == SecretSource.Generated;
+        var reference = isRecoveryToken ? $"{SecretFiles.Tokens}#servers.recovery" : $"{SecretFiles.Values}#{name}";
+        _values.TryAdd(reference, new RequiredValue(kind, reference, secret));
+        return reference;
+    }
+
+    private void AddVipPassword()
+    {
+        const string Reference = $"{SecretFiles.Values}#{VipPassword.Name}";
+        if (VipPassword.FileOf(_topology) is not { } path)
+            return;
+        foreach (var balancer in _cluster.Datacenters.SelectMany(d => d.LoadBalancers))
+            if (balancer is { Vip: not null, IsManaged: true })
+            {
+                _values[Reference] = new RequiredValue(SecretKind.Password, Reference, null);
+                AddCopy(balancer, new SecretCopy(Reference, path));
+            }
+    }
+
+    /// <summary>A file that the inventory's <c>files</c> puts at the same path wins.</summary>
+    private void AddCopy(Host host, SecretCopy copy)
+    {
+        if (!_copies.TryGetValue((host.Datacenter, host.Name), out var copies))
+            _copies[(host.Datacenter, host.Name)] = copies = [];
+        var isTaken = copy.Path is { } path && copies.Exists(c => c.Path == path);
+        if (!isTaken && !host.CustomFiles.Any(f => f.Path == copy.Path))
+            copies.Add(copy);
+    }
+
+    private sealed record UsedSecrets(ImmutableArray<string> Names);
+}

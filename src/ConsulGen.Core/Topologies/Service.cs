@@ -1,0 +1,43 @@
+using ConsulGen.Core.Formats;
+using ConsulGen.Core.Text;
+
+namespace ConsulGen.Core.Topologies;
+
+public sealed record Service(string Id, MapValue Definition)
+{
+    public string Name => Definition.Text("name") ?? Id;
+}
+
+/// <param name="Span">The position of its id, or of the check if it has none.</param>
+public sealed record ServiceCheck(string Id, MapValue Definition, SourceSpan Span)
+{
+    /// <summary>
+    /// Without an id, a check gets <c>service:ID</c>, with a number if there are several (<c>addServiceInternal</c> of
+    /// agent/agent.go, all versions). Checks whose id only the host knows are skipped.
+    /// </summary>
+    public static IEnumerable<ServiceCheck> FromService(MapValue service)
+    {
+        var checks = AgentDefinitions.ChecksOf(service);
+        for (var i = 0; i < checks.Length; i++)
+            if (
+                checks[i]["id"] is ScalarValue
+                {
+                    Kind: not ScalarKind.Null,
+                    HasPlaceholders: false,
+                    Text.Length: > 0
+                } id
+            )
+                yield return new ServiceCheck(id.Text, checks[i], id.Span);
+            else if (checks[i]["id"] is null && DefinitionKeys.IdOf(service) is { } owner)
+                yield return new ServiceCheck(
+                    $"service:{owner.Text}"
+                        + (checks.Length > 1 ? string.Create(CultureInfo.InvariantCulture, $":{i + 1}") : ""),
+                    checks[i],
+                    checks[i].Span
+                );
+    }
+}
+
+/// <summary>A service on a machine without an agent. An agent on another machine registers and checks it.</summary>
+/// <param name="Agent">An agent of the same datacenter.</param>
+public sealed record ExternalService(string Machine, string Address, Agent Agent, Service Service);

@@ -1,0 +1,30 @@
+using ConsulGen.Core.Topologies;
+
+namespace ConsulGen.Lint;
+
+/// <remarks>
+/// For requests without a token, an agent uses its default token: agent/http.go; github.com/hashicorp/consul issue
+/// 4025.
+/// </remarks>
+internal sealed class DefaultTokenIsManagement : LintRule
+{
+    public override void Check(Topology topology, Report report)
+    {
+        foreach (var domain in AclDomain.In(topology))
+        {
+            if (AclDomain.FirstToken(domain.Primary, topology) is not { } first)
+                continue;
+            var exposed = domain
+                .Agents.Where(a => a.Acl.DefaultToken is { } token && topology.IsSameSecret(token, first))
+                .ToList();
+            if (exposed is not [var agent, ..])
+                continue;
+            report(
+                agent.SpanOf(agent.Acl.DefaultToken),
+                $"The default token of {HostList.Summarize(exposed)} is the management token. Requests without a "
+                    + $"token use it, so anyone who can reach the API has full access.",
+                $"Set `{agent.Acl.KeyOf("default")}` to a token that allows only what the local services need."
+            );
+        }
+    }
+}

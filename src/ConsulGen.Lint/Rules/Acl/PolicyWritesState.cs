@@ -1,0 +1,31 @@
+using ConsulGen.Core.Text;
+using ConsulGen.Core.Topologies;
+
+namespace ConsulGen.Lint;
+
+internal sealed class PolicyWritesState : LintRule
+{
+    private const string Records = "consulgen/";
+
+    public override void Check(Topology topology, Report report)
+    {
+        // A token that can write ACLs can give itself any policy.
+        var policies = topology.AclDefinitions.Policies.Where(p =>
+            !p.Written.Any(r => r is { Resource: "acl", Access: "write" })
+        );
+        foreach (var policy in policies)
+        {
+            var keys = policy.Written.Where(r => r.Kind == "key").ToList();
+            // Of the prefixes that include all records, the longest applies.
+            var around = keys.Where(r => r.IsPrefix && Records.StartsWith(r.Label!, StringComparison.Ordinal));
+            var inside = keys.Where(r => r.Label!.StartsWith(Records, StringComparison.Ordinal));
+            if (inside.Append(around.MaxBy(r => r.Label!.Length)).FirstOrDefault(r => r?.Access == "write") is { } rule)
+                report(
+                    rule.Span,
+                    $"The policy `{policy.Name.Truncate()}` can write below `{Records}`, where "
+                        + $"deployments keep their lock and their records of hosts and objects.",
+                    $"Use another prefix, or add `key_prefix: {{ {Records}: read }}` to the policy."
+                );
+        }
+    }
+}
