@@ -95,6 +95,6 @@ public class CaseTests
     public Task the_diagram_shows_this(string name)
     {
         var topology = Inputs.Compile(Cases.Inventory("diagram", name)).Topology!;
-        return Snapshot.Check(SvgDiagram.Write(TopologyDiagram.FromTopology(topology)), "diagram/" + name, "svg");
+        return Snapshot.Check(TopologyDiagram.Draw(topology), "diagram/" + name, "mmd");
     }
 }

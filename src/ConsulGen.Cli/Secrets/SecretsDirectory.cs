@@ -189,8 +189,8 @@ internal sealed class SecretsDirectory : IDisposable
     {
         for (var directory = path; directory is not null; directory = Path.GetDirectoryName(directory))
         {
-            var files = new[] { Manifest.FileName, "topology.svg" };
-            if (Array.TrueForAll(files, f => File.Exists(Path.Join(directory, f))))
+            var manifest = Path.Join(directory, Manifest.FileName);
+            if (File.Exists(manifest) && Manifest.TryRead(File.ReadAllBytes(manifest), (_, _) => { }))
                 return directory;
         }
 

@@ -111,6 +111,9 @@ public sealed record HostEntry(string Name, SourceSpan Span, Role Role, Level Le
 
     public ScalarValue? NodeId { get; init; }
 
+    /// <summary>The path of its group below <c>groups</c>, such as <c>web/canary</c>. Null outside of groups.</summary>
+    public string? Group { get; init; }
+
     /// <summary>The <c>pool</c> of the group that it stands for. Null for a single host.</summary>
     public MapValue? Pool { get; init; }
 }

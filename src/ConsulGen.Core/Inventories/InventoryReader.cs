@@ -220,7 +220,8 @@ public sealed class InventoryReader
         string label,
         Level parent,
         Role role,
-        List<HostEntry> hosts
+        List<HostEntry> hosts,
+        string? path = null
     )
     {
         var level = ReadLevel(map, label, WithTraits(map, parent));
@@ -233,15 +234,18 @@ public sealed class InventoryReader
                 $"`{name.Text.Truncate()}` has no hosts, so its settings and services have no effect.",
                 "Add its machines to `hosts`, or remove it. " + PoolHelp
             );
+        var members = new List<HostEntry>();
         if (map["hosts"] is YamlMapping hostMap)
             foreach (var (key, value) in hostMap.Entries)
-                ReadHosts(key, value as YamlMapping, level, role, hosts, hostMap.Excluded);
+                ReadHosts(key, value as YamlMapping, level, role, members, hostMap.Excluded);
         if (map["pool"] is YamlMapping && role != Role.LoadBalancer && IsNodeName(name, name.Text) && HasRoom(name, 1))
-            hosts.Add(ReadPool(name, map, level, role));
+            members.Add(ReadPool(name, map, level, role));
+        hosts.AddRange(members.Select(member => member with { Group = path }));
+        var prefix = path is null ? "" : path + "/";
         if (map["groups"] is YamlMapping groups)
             foreach (var (key, value) in groups.Entries)
                 if (value is YamlMapping group)
-                    ReadGroup(key, group, $"group {key.Text} of {label}", level, role, hosts);
+                    ReadGroup(key, group, $"group {key.Text} of {label}", level, role, hosts, prefix + key.Text);
 
         static bool IsSettingOrEmpty(YamlEntry entry) =>
             entry.Key.Text is "hosts" or "groups"

@@ -61,6 +61,9 @@ public sealed record Agent(string Name, string Datacenter, string Address, Sourc
     /// <summary>Null, or a name with at least one character.</summary>
     public string? Zone { get; init; }
 
+    /// <inheritdoc cref="HostEntry.Group"/>
+    public string? Group { get; init; }
+
     /// <summary>
     /// The host's DNS resolver that forwards names to the agent: <c>systemd-resolved</c>, <c>dnsmasq</c> or
     /// <c>unbound</c>. Null if there is none.

@@ -85,6 +85,7 @@ public sealed class AlikeAgents
             WanAddress = null,
             Network = null,
             Zone = null,
+            Group = null,
             Span = default,
             AddressSpan = default,
             Sources = default,

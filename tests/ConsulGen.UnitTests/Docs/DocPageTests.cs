@@ -78,8 +78,13 @@ public sealed partial class DocPageTests
         using var scratch = new ScratchDirectory();
         scratch.Write("staging.yml", Block().Match(DocPage.Text("README.md")).Groups["text"].Value);
         Assert.Equal(0, CurrentDirectory.Run(scratch.Path, "build", "staging.yml").ExitCode);
-        var diagram = File.ReadAllText(scratch["output/staging/topology.svg"]);
-        Golden.CheckFile(Repository.PathOf("docs/staging.svg"), diagram);
+        var diagram = FindDiagram(File.ReadAllText(scratch["output/staging/README.md"]));
+        var readme = DocPage.Text("README.md");
+        var updated = readme.Replace(FindDiagram(readme), diagram, StringComparison.Ordinal);
+        Golden.CheckFile(Repository.PathOf("README.md"), updated);
+
+        static string FindDiagram(string page) =>
+            Block().Matches(page).Single(block => block.Groups["kind"].Value == "mermaid").Value;
     }
 
     /// <summary>The recording is from the lab. <c>LauncherTests</c> checks the output of <c>apply</c>.</summary>

@@ -56,6 +56,34 @@ public class ReadmeTests
     }
 
     [Theory]
+    [InlineData(1, 100)]
+    [InlineData(25, 4)]
+    public void the_diagram_is_short_and_does_not_depend_on_the_number_of_clients(int datacenters, int groups)
+    {
+        var diagram = Draw(clients: 100);
+
+        Assert.Equal(Draw(clients: 1), diagram);
+        Assert.InRange(diagram.Split('\n').Length, 20, 60);
+
+        string Draw(int clients)
+        {
+            List<string> lines = ["consul: { version: 1.21.4 }", "datacenters:"];
+            for (var d = 1; d <= datacenters; d++)
+            {
+                lines.Add($"  dc{d}:\n    servers: {{ hosts: {{ s{d}: {{ address: 10.{d}.0.1 }} }} }}");
+                lines.Add("    clients:\n      groups:");
+                for (var g = 1; g <= groups; g++)
+                {
+                    var hosts = $"'c{d}-{g}-[1:{clients}]': {{ address: '10.{d}.{g}.[1:{clients}]' }}";
+                    lines.Add($"        g{g}: {{ hosts: {{ {hosts} }} }}");
+                }
+            }
+
+            return TopologyDiagram.Draw(Inputs.Compile(string.Join('\n', lines)).Topology!);
+        }
+    }
+
+    [Theory]
     [InlineData("s1: { address: 10.0.0.1 }", "dc1 stops accepting writes if its server fails.")]
     [InlineData("\"s[1:3]\": { address: \"10.0.0.[1:3]\" }", "dc1 keeps working if one server fails.")]
     [InlineData("\"s[1:5]\": { address: \"10.0.0.[1:5]\" }", "dc1 keeps working if 2 servers fail.")]

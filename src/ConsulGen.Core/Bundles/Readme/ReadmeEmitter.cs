@@ -16,8 +16,6 @@ internal sealed class ReadmeEmitter : ITopologyEmitter
     {
         var model = new ReadmeModel(topology);
         yield return new("README.md", topology.Templates.Render("README.md", Escapes.Markdown, model));
-        if (topology.Hosts.Any())
-            yield return new("topology.svg", SvgDiagram.Write(TopologyDiagram.FromTopology(topology)));
     }
 }
 
@@ -59,6 +57,9 @@ internal sealed class ReadmeModel(Topology topology)
     public bool HasZones => topology.Agents.Any(a => a.Zone is not null);
 
     public IEnumerable<MemberRow> Members => topology.Datacenters.SelectMany(MemberRow.ForDatacenter);
+
+    /// <summary>A Mermaid flowchart, without its last line break.</summary>
+    public string Diagram => TopologyDiagram.Draw(topology).TrimEnd();
 
     public IEnumerable<string> Tolerances => topology.Datacenters.Select(FailureTolerance.Describe).OfType<string>();
 

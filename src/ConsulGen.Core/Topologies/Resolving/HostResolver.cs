@@ -302,6 +302,7 @@ internal sealed class HostResolver
             Zone = Text(sources.Zone) is { Length: > 0 } zone ? zone : null,
             Network = draft.Network,
             Sources = sources,
+            Group = draft.Host.Group,
             WanAddress = member.WanAddress,
             Settings = draft.Placeholders.Expand(
                 install.Supervisor ? draft.Level.SupervisorSettings : draft.Level.SystemdSettings
