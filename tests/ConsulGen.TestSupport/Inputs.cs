@@ -57,12 +57,12 @@ internal static class Inputs
     public static Compilation CompileWithAge(string yaml, string name = "inventory")
     {
         var files = Array.FindAll(ExampleFiles, file => yaml.Contains(file.Path, StringComparison.Ordinal));
-        var compilation = CompileFiles(
+        var input = new InventoryFiles(
             [new SourceText("inventory.yml", yaml)],
             name,
-            read: files.Length == 0 ? null : (path, _) => new(Array.Find(files, f => f.Path == path), "There is none."),
-            expected: files
+            files.Length == 0 ? null : (path, _) => new(Array.Find(files, f => f.Path == path), "There is none.")
         );
+        var compilation = InventoryCompiler.Compile(input with { JsonFiles = files });
         return AllowMissingVersion(compilation, yaml);
     }
 

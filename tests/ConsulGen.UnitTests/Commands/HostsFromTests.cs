@@ -152,7 +152,7 @@ public sealed class HostsFromTests : IDisposable
     }
 
     private Compilation Compile(string clients) =>
-        FindingReport.Compile(
+        InventoryCompiler.Compile(InventoryInput.Read(
             _scratch.Write(
                 "inventory.yml",
                 $$"""
@@ -165,7 +165,7 @@ public sealed class HostsFromTests : IDisposable
                 """
             ),
             new CliContext(TextReader.Null, TextWriter.Null, TextWriter.Null)
-        );
+        ));
 
     private ProgramResult Run(params string[] arguments) => CurrentDirectory.Run(_scratch.Path, arguments);
 }

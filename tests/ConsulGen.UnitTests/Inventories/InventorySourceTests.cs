@@ -38,7 +38,8 @@ public sealed class InventorySourceTests
                 clients: { hosts_from: { file: hosts.json }, hosts: { web2: null }, agent: { recursors+: [10.9.0.2] } }
             """
         );
-        AssertSameBundle(InventoryInput.Read(path, new(TextReader.Null, TextWriter.Null, TextWriter.Null)).Compile());
+        var input = InventoryInput.Read(path, new(TextReader.Null, TextWriter.Null, TextWriter.Null));
+        AssertSameBundle(InventoryCompiler.Compile(input));
     }
 
     [Fact]

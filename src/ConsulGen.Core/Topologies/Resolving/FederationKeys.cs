@@ -116,7 +116,8 @@ internal sealed class WanMembers
             .ToHashSet();
         Names = [.. withServers.Select(d => d.Name).Where(d => !_cutOff.Contains(d))];
 
-        static bool IsOff(Value? port) => port is ScalarValue { Text: var text } && (text == "0" || text.StartsWith('-'));
+        static bool IsOff(Value? port) =>
+            port is ScalarValue { Text: var text } && (text == "0" || text.StartsWith('-'));
     }
 
     /// <summary>Datacenters with a reachable server, in ordinal order.</summary>
