@@ -27,10 +27,15 @@ internal sealed class CheckRun(AuditCheck check, ObservedDatacenter datacenter, 
     /// <summary>Why data is missing, and the agent that it is about, if any.</summary>
     public List<(string Problem, string? Agent)> Problems { get; } = [];
 
-    /// <summary>False if the datacenter has nothing for this check, such as tokens without ACLs.</summary>
+    /// <summary>
+    /// Whether the check applies. False if the datacenter has nothing for this check, such as tokens without ACLs.
+    /// </summary>
     public bool Applies => _hasSeenData || !_hasMissedData;
 
-    /// <summary>Null if there is nothing to check. If that is a problem, the check counts as not checked.</summary>
+    /// <summary>
+    /// Returns the answer's value, or null if there is nothing to check. If that is a problem, the check counts as not
+    /// checked.
+    /// </summary>
     public T? Read<T>(Answer<T> answer, ObservedAgent? agent = null)
         where T : class
     {

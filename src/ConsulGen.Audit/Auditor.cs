@@ -16,6 +16,9 @@ public static class Auditor
         _ = KnownIssue.All;
     }
 
+    /// <summary>
+    /// Runs all checks on what was read from a cluster. A check whose data is missing counts as not checked.
+    /// </summary>
     /// <param name="ignored">
     /// Names of checks, and <c>CHECK:OBJECT</c> for single objects. In a federation, an object is
     /// <c>DATACENTER/NAME</c>.
@@ -123,6 +126,7 @@ public sealed record AuditFinding(
 /// <param name="Places">The agents or datacenters that it is about. Empty for the whole cluster.</param>
 public sealed record NotChecked(string Reason, ImmutableArray<string> Checks, ImmutableArray<string> Places);
 
+/// <summary>The result of an audit: findings, and the checks that passed, were ignored or couldn't run.</summary>
 /// <param name="Findings">The worst first.</param>
 public sealed record AuditReport(
     ObservedCluster Cluster,

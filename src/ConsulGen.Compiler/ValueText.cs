@@ -6,6 +6,7 @@ namespace ConsulGen.Compiler;
 /// <summary>Formats values on one line or as JSON, without secrets.</summary>
 public sealed class ValueText(params ImmutableArray<Compilation> compilations)
 {
+    /// <summary>Writes a value for a report, without secrets and control characters.</summary>
     public string Format(Value value) => SafeText.Sanitize(Write(value));
 
     /// <summary>Removes secrets and control characters from any text.</summary>

@@ -9,7 +9,10 @@ namespace ConsulGen.Import;
 /// <param name="ToCheck">Settings that the inventory doesn't have. A note names each of them, or its file.</param>
 public sealed record ImportCount(int Settings, int Files, int ToCheck)
 {
-    /// <summary>Also adds a finding for each setting that is neither in a host nor in another finding.</summary>
+    /// <summary>
+    /// Counts the imported settings. Also adds a finding for each setting that is neither in a host nor in another
+    /// finding.
+    /// </summary>
     public static ImportCount Create(
         IReadOnlyCollection<ConfigFile> files,
         IReadOnlyCollection<Launch> launches,

@@ -14,6 +14,7 @@ public sealed record ImportNote(Finding Finding, int Others)
     /// <summary>The other files with the same message.</summary>
     public ImmutableArray<string> OtherFiles { get; private init; } = [];
 
+    /// <summary>Makes one note of all findings that differ only in their position.</summary>
     public static ImmutableArray<ImportNote> FromFindings(FindingBag findings) =>
         [
             .. findings
@@ -63,7 +64,10 @@ public sealed record ImportNote(Finding Finding, int Others)
         return text.ToString();
     }
 
-    /// <summary>Such as <c>old/server1.json:3:5 and 2 other places: </c>. Empty without a position.</summary>
+    /// <summary>
+    /// The start of the note's line, such as <c>old/server1.json:3:5 and 2 other places: </c>. Empty without a
+    /// position.
+    /// </summary>
     public string Position
     {
         get

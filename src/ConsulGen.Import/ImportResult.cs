@@ -27,10 +27,10 @@ public sealed class ImportResult
 
     public IReadOnlyCollection<SourceText> Files { get; }
 
-    /// <summary>Without what was assumed.</summary>
+    /// <summary>The agents as their files describe them, without what was assumed.</summary>
     public ImmutableArray<ImportedHost> Agents { get; }
 
-    /// <summary>Empty if no agent was found.</summary>
+    /// <summary>The inventory as YAML. Empty if no agent was found.</summary>
     public string Inventory => Root.IsEmpty ? "" : YamlWriter.Write(Root, Comment, forEditing: true);
 
     /// <summary>The content of <see cref="Inventory"/>.</summary>
@@ -61,6 +61,9 @@ public sealed class ImportResult
     /// <summary>Whether a file in any format has settings or a command of an agent.</summary>
     public static bool MentionsAgent(string text) => UnreadFiles.MentionsAgent(text);
 
+    /// <summary>
+    /// Finds the agents in configuration files and units. What can't be read or converted becomes a note.
+    /// </summary>
     /// <param name="files">In ordinal order of their paths.</param>
     public static ImportResult FromFiles(IReadOnlyCollection<SourceText> files)
     {

@@ -32,7 +32,9 @@ internal static class InventoryWriter
     public static string NameOf(Federation federation) =>
         federation == Federation.MeshGateways ? "mesh_gateways" : federation.ToString().ToLowerInvariant();
 
-    /// <summary>False if servers are missing from the import, or if some may not vote.</summary>
+    /// <summary>
+    /// Whether the number of voters is even. False if servers are missing from the import, or if some may not vote.
+    /// </summary>
     private static bool HasEvenVoters(List<ImportedHost> servers) =>
         servers.Count % 2 == 0
         && !servers.Exists(s =>

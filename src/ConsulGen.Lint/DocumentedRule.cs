@@ -8,13 +8,15 @@ namespace ConsulGen.Lint;
 /// </summary>
 public abstract partial class DocumentedRule(string? name = null)
 {
-    /// <summary>By default, the name of the class in kebab-case. Users write it down, so it never changes.</summary>
+    /// <summary>
+    /// The name in findings. By default, the name of the class in kebab-case. Users write it down, so it never changes.
+    /// </summary>
     public string Name => field ??= name ?? JsonNamingPolicy.KebabCaseLower.ConvertName(GetType().Name);
 
-    /// <summary>In Markdown.</summary>
+    /// <summary>The text that <c>explain</c> prints, in Markdown.</summary>
     public virtual string Page => Resources.Text($"rules/{Name}.md", GetType().Assembly);
 
-    /// <summary>For a risk or a check, the highest one that it reports.</summary>
+    /// <summary>The default severity. For a risk or a check, the highest one that it reports.</summary>
     public virtual Severity Severity => Enum.Parse<Severity>(Heading.Groups["severity"].ValueSpan, ignoreCase: true);
 
     /// <summary>One short sentence without a period, for <c>consulgen explain</c>.</summary>

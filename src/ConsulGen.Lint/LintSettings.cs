@@ -10,6 +10,7 @@ public sealed class LintSettings(Profile profile)
     private readonly HashSet<string> _used = [];
     private readonly Dictionary<string, Severity> _severities = [];
 
+    /// <summary>Reads the <c>lint</c> block, and reports rules that don't exist or can't be changed.</summary>
     public static LintSettings Read(MapValue lint, Profile profile, FindingBag findings)
     {
         var settings = new LintSettings(profile);
@@ -34,7 +35,7 @@ public sealed class LintSettings(Profile profile)
     public IEnumerable<(SourceSpan Span, string Rule)> Unused =>
         _ignored.Where(i => !_used.Contains(i.Key)).Select(i => (i.Value, i.Key));
 
-    /// <summary>Null if the rule is off.</summary>
+    /// <summary>The rule's severity for this inventory, or null if the rule is off.</summary>
     public Severity? SeverityOf(RuleDescriptor rule) =>
         _severities.TryGetValue(rule.Name, out var own) ? own : ProfileCatalog.SeverityOf(rule, profile);
 

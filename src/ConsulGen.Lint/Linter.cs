@@ -13,6 +13,9 @@ public static class Linter
 
     private const string UnusedSuppression = "unused-suppression";
 
+    /// <summary>
+    /// Runs all rules in parallel, and adds their findings in a fixed order. <see cref="Finish"/> sets the severities.
+    /// </summary>
     public static void Run(Topology topology, FindingBag findings)
     {
         topology = topology.AsRegistered();

@@ -18,11 +18,12 @@ public enum Profile
 /// <summary>Rules with a different severity in a profile. The inventory's <c>lint.severity</c> has priority.</summary>
 public static class ProfileCatalog
 {
+    /// <summary>A rule whose severity depends on the profile.</summary>
     /// <param name="Dev">Null for the severity on the rule's page.</param>
     /// <param name="Production">Null for the severity on the rule's page.</param>
     public sealed record Row(string Rule, Severity? Dev, Severity? Production);
 
-    /// <summary>In ordinal order of names.</summary>
+    /// <summary>The rules that a profile changes, in ordinal order of names.</summary>
     public static readonly ImmutableArray<Row> Rows =
     [
         new("agent-settings-differ", null, Severity.Error),
@@ -49,7 +50,7 @@ public static class ProfileCatalog
 
     private static readonly ImmutableDictionary<string, Row> ByRule = Rows.ToImmutableDictionary(r => r.Rule);
 
-    /// <summary>Null if the rule is off.</summary>
+    /// <summary>The rule's severity in a profile, or null if the rule is off.</summary>
     public static Severity? SeverityOf(RuleDescriptor rule, Profile profile)
     {
         if (rule.IsForProduction && profile != Profile.Production)

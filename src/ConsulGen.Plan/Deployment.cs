@@ -11,8 +11,8 @@ namespace ConsulGen.Plan;
 public sealed record Deployment(ImmutableArray<string> Prune, bool StartsCluster, bool CreatesSecrets, string Command)
 {
     /// <summary>
-    /// With <c>deploy.hosts: external</c>: what comes before <see cref="Command"/>, as lines for a shell. Comments
-    /// stand for what the team's own tools do.
+    /// The shell lines that come before <see cref="Command"/> with <c>deploy.hosts: external</c>. Comments stand for
+    /// what the team's own tools do.
     /// </summary>
     public ImmutableArray<string> ExportCommands { get; private init; } = [];
 

@@ -6,6 +6,9 @@ namespace ConsulGen.Plan;
 /// <summary>Creates the plan of a change.</summary>
 public static class Planner
 {
+    /// <summary>
+    /// Compares two inventories, and finds the risks and the order of the change. Errors block the plan.
+    /// </summary>
     /// <param name="old">Null for a first start.</param>
     /// <returns>Null if one of the inventories isn't valid YAML.</returns>
     public static ChangePlan? CreatePlan(Compilation? old, Compilation next, PlanSettings? settings = null)
@@ -83,6 +86,7 @@ public static class Planner
     }
 }
 
+/// <summary>The options of <see cref="Planner.CreatePlan"/>.</summary>
 public sealed record PlanSettings
 {
     /// <summary>The new inventory, for the commands that apply it.</summary>
@@ -106,7 +110,7 @@ public sealed record PlanSettings
     /// <summary>What datacenters run instead of the old inventory, after runs with <c>--datacenter</c>.</summary>
     public Dictionary<string, Compilation> Others { get; init; } = [];
 
-    /// <summary>Such as <c>2027-01-31</c>, to find expired acceptances. Null skips this check.</summary>
+    /// <summary>The date, such as <c>2027-01-31</c>, to find expired acceptances. Null skips this check.</summary>
     public string? Today { get; init; }
 }
 
@@ -137,10 +141,12 @@ public sealed record ChangePlan(TopologyChange Change, ImmutableArray<Risk> Risk
     /// <summary>What a person must do after the deployment, in sentences.</summary>
     public ImmutableArray<string> After { get; init; } = [];
 
-    /// <summary>Null if the plan is blocked, or if nothing changes.</summary>
+    /// <summary>The command that applies the change, or null if the plan is blocked, or if nothing changes.</summary>
     public Deployment? Deployment { get; init; }
 
-    /// <summary>For <c>consulgen_approval</c>. Null if the plan is blocked, or if the playbook needs none.</summary>
+    /// <summary>
+    /// The value for <c>consulgen_approval</c>. Null if the plan is blocked, or if the playbook needs none.
+    /// </summary>
     public string? Approval { get; init; }
 
     /// <summary>The Git commit of the old inventory, which the cluster needn't run. Null for a file.</summary>

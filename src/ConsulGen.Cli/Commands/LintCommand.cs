@@ -90,7 +90,9 @@ internal static class LintCommand
     private static (string, int, int, string) Identify(Finding finding) =>
         (finding.Span.Path, finding.Span.Line, finding.Span.Column, finding.Message);
 
-    /// <summary>False if an inventory can't be read. The others are still checked.</summary>
+    /// <summary>
+    /// Runs the action for each inventory. False if an inventory can't be read. The others are still checked.
+    /// </summary>
     private static bool ForEach(LintOptions options, CliContext context, Action<Compilation> action)
     {
         var isComplete = true;

@@ -34,7 +34,9 @@ internal sealed class Workspace : IDisposable
 
     public string SecretsDirectory => _options.Secrets ?? SecretsRun.DefaultDirectory(Topology);
 
-    /// <summary>Null if the inventory needs no secrets, or if they are used as they are.</summary>
+    /// <summary>
+    /// The pending update of the secrets, or null if the inventory needs no secrets, or if they are used as they are.
+    /// </summary>
     public SecretsRun? Secrets { get; private set; }
 
     /// <summary>Whether a cluster gets its first CA, gossip key or management token.</summary>

@@ -6,7 +6,7 @@ namespace ConsulGen.Cli;
 /// <summary>Agents' own files, which <c>lint</c> gets instead of an inventory: a directory, or one file.</summary>
 internal static class AgentFilesInput
 {
-    /// <summary>False for an inventory and for a bundle.</summary>
+    /// <summary>Whether the path has agents' files. False for an inventory and for a bundle.</summary>
     /// <exception cref="InputException">A JSON file can't be read.</exception>
     public static bool Matches(string path, CliContext context) =>
         !File.Exists(path)

@@ -53,7 +53,10 @@ internal static class InputFile
         }
     }
 
-    /// <summary>False for pipes and devices, where reading could wait. True if the system doesn't tell.</summary>
+    /// <summary>
+    /// Whether the path is a regular file. False for pipes and devices, where reading could wait. True if the system
+    /// doesn't tell.
+    /// </summary>
     public static bool IsFile(string path) => !NativeMethods.IsSpecialFile(path);
 
     public static InputException TooLarge(string path, int maxBytes) =>

@@ -169,7 +169,9 @@ internal sealed class ApiClient : IDisposable
         && request.InnerException is not SocketException
         && request.HttpRequestError != HttpRequestError.InvalidResponse;
 
-    /// <summary>Null for an exception that neither the network nor the answer causes.</summary>
+    /// <summary>
+    /// The message for a failed request, or null for an exception that neither the network nor the answer causes.
+    /// </summary>
     private string? Describe(Exception error, string path) =>
         error switch
         {

@@ -69,7 +69,7 @@ internal sealed class ConnectionSettings
     /// <summary>The name that the certificate at <see cref="Url"/> must have.</summary>
     public string ServerName { get; }
 
-    /// <summary>Empty for those of the system.</summary>
+    /// <summary>The trusted CAs. Empty for those of the system.</summary>
     public X509Certificate2Collection Authorities { get; }
 
     public SslStreamCertificateContext? ClientCertificate { get; }

@@ -24,7 +24,7 @@ internal sealed class GrantReader(ApiClient client, string datacenter, string qu
 
     public async Task<IReadOnlyList<Grant>> ReadAnonymous() => await Resolve(await GetAnonymous());
 
-    /// <summary>Empty if the agent has no default token.</summary>
+    /// <summary>Reads the rights of the agent's default token. Empty if the agent has no default token.</summary>
     public async Task<IReadOnlyList<Grant>> ReadDefault(ApiClient agent) =>
         await FindSelf(agent, "?stale", sendsToken: false) is { AccessorId: not ObservedToken.Anonymous } token
             ? await Resolve(token)
@@ -41,7 +41,10 @@ internal sealed class GrantReader(ApiClient client, string datacenter, string qu
         return PolicyGrants.FromPolicy(link, policy.Rules) ?? throw Unknown($"the policy \"{link.Name}\"");
     }
 
-    /// <summary>Null if the request has no token, not even the agent's default token.</summary>
+    /// <summary>
+    /// Reads the policies and roles of a request's token. Null if the request has no token, not even the agent's
+    /// default token.
+    /// </summary>
     private static async Task<AclLinks?> FindSelf(ApiClient agent, string query, bool sendsToken)
     {
         try

@@ -60,7 +60,10 @@ internal static class ServedCertificates
         return shown;
     }
 
-    /// <summary>Empty for a certificate from <c>auto_encrypt</c>, which lasts 72 hours and renews itself.</summary>
+    /// <summary>
+    /// The certificates of a chain. Empty for a certificate from <c>auto_encrypt</c>, which lasts 72 hours and renews
+    /// itself.
+    /// </summary>
     public static IReadOnlyList<Certificate> Describe(X509Chain chain) =>
         chain.ChainElements is [var leaf, ..] && leaf.Certificate.RawDataMemory.Span.IndexOf("/agent/client/"u8) < 0
             ? [.. chain.ChainElements.Select(e => Describe(e.Certificate))]

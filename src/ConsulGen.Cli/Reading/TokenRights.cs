@@ -22,7 +22,9 @@ internal sealed class TokenRights
     /// <summary>The smallest policy with which the reader sees everything, in HCL.</summary>
     public static string Policy => string.Concat(Resources.Select(resource => RuleFor(resource) + "\n"));
 
-    /// <summary>False only if the asked agent has no ACLs. Its servers can still have them.</summary>
+    /// <summary>
+    /// Whether ACLs are on. False only if the asked agent has no ACLs. Its servers can still have them.
+    /// </summary>
     public bool HasAcls { get; private set; } = true;
 
     /// <summary>

@@ -15,7 +15,7 @@ internal static class FindingsFormats
 
     public static IEnumerable<string> Names => All.Select(f => f.Name);
 
-    /// <summary>Null if there is no such format.</summary>
+    /// <summary>The format with this name, or null if there is no such format.</summary>
     public static IFindingsFormat? Find(string name, bool color) =>
         Array.Find(All, f => f.Name == name).Make?.Invoke(color);
 }

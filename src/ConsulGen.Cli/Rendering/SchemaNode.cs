@@ -56,7 +56,7 @@ internal sealed class SchemaNode
         }
     }
 
-    /// <summary>Null if the schema doesn't have the path.</summary>
+    /// <summary>The part of the schema at a path of keys, or null if the schema doesn't have the path.</summary>
     public static SchemaNode? At(IEnumerable<string> path)
     {
         SchemaNode? place = new(InventorySchema.File);

@@ -3,7 +3,7 @@ namespace ConsulGen.Cli;
 /// <summary>The bytes of standard input, output and error, even if the caller has closed them.</summary>
 internal static class StandardStream
 {
-    /// <summary>Empty if it is closed.</summary>
+    /// <summary>Opens standard input. Empty if it is closed.</summary>
     public static Stream Input() => NativeMethods.IsInherited(0) ? Console.OpenStandardInput() : Stream.Null;
 
     /// <summary>If it is closed, writing fails, because the user would miss the result.</summary>

@@ -65,6 +65,7 @@ public enum FileEffect
     Restart,
 }
 
+/// <summary>A systemd unit, other than Consul or the proxy, that reads some of a host's files.</summary>
 /// <param name="Name">The name of a systemd unit, with its suffix.</param>
 public sealed record ExtraUnit(string Name, ExtraUnitKind Kind)
 {
@@ -83,6 +84,7 @@ public sealed record ExtraUnit(string Name, ExtraUnitKind Kind)
             : null;
 }
 
+/// <summary>How <c>install.sh</c> treats an <see cref="ExtraUnit"/>.</summary>
 public enum ExtraUnitKind
 {
     /// <summary>It runs only for the bundle's files, and is disabled when they are removed.</summary>

@@ -17,10 +17,10 @@ public sealed record AclRule(string Resource, string? Label, string Access, stri
     /// <summary>The resource without <c>_prefix</c>.</summary>
     public string Kind => IsPrefix ? Resource[..^Prefix.Length] : Resource;
 
-    /// <summary>Such as <c>service "web"</c>.</summary>
+    /// <summary>The resource with its label, such as <c>service "web"</c>.</summary>
     public string Subject => Label is null ? Resource : $"{Resource} {HclWriter.Quote(Label)}";
 
-    /// <summary>With a line feed at the end.</summary>
+    /// <summary>Writes the rule as HCL, with a line feed at the end.</summary>
     public string ToHcl()
     {
         if (Label is null)

@@ -21,6 +21,7 @@ public sealed record DeploySettings(
     /// <summary>Whether the team's own tools install the hosts, so that deployments use only the API.</summary>
     public bool HasExternalHosts => ExternalSpan.Exists;
 
+    /// <summary>Reads the inventory's <c>deploy</c>, and reports invalid values as findings.</summary>
     public static DeploySettings Read(MapValue map, FindingBag findings)
     {
         var api = map["api"] as ScalarValue;

@@ -7,7 +7,7 @@ namespace ConsulGen.Core.Inventories;
 /// Reports keys with nothing after their colon. YAML reads them as null, which removes a setting, but <c>tls:</c> looks
 /// as if it turned one on.
 /// </summary>
-public static class EmptyValues
+internal static class EmptyValues
 {
     public const string Rule = "empty-value";
 

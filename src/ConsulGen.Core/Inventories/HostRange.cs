@@ -24,7 +24,7 @@ public sealed class HostRange
     /// <summary>The number of names, at most <see cref="int.MaxValue"/>.</summary>
     public long Count { get; }
 
-    /// <summary>Null if the text contains no range.</summary>
+    /// <summary>Parses a text such as <c>web[01:20]</c>. Null if the text contains no range.</summary>
     public static HostRange? Parse(string text)
     {
         if (!text.Contains('[', StringComparison.Ordinal))

@@ -17,7 +17,7 @@ public sealed record Inventory(string Name)
         "roles",
     ];
 
-    /// <summary>False if the inventory is named after its file.</summary>
+    /// <summary>Whether it sets <c>name</c>. False if the inventory is named after its file.</summary>
     public bool HasName { get; init; }
 
     /// <summary>How a command names the inventory in its own directory: the file's name, or a dot.</summary>
@@ -32,7 +32,7 @@ public sealed record Inventory(string Name)
 
     public required Level Root { get; init; }
 
-    /// <summary>In ordinal order of names.</summary>
+    /// <summary>The entries of <c>datacenters</c>, in ordinal order of names.</summary>
     public ImmutableArray<DatacenterEntry> Datacenters { get; init; } = [];
 
     public FederationChoice Federation { get; init; }
@@ -43,7 +43,7 @@ public sealed record Inventory(string Name)
     /// <summary>Each port set maps Consul's port names to numbers.</summary>
     public MapValue PortSets { get; init; } = MapValue.Empty;
 
-    /// <summary>Null if the inventory has no <c>prometheus</c>.</summary>
+    /// <summary>The monitoring settings, or null if the inventory has no <c>prometheus</c>.</summary>
     public MapValue? Prometheus { get; init; }
 
     /// <summary>The files that replace built-in templates, by the names of these.</summary>
@@ -61,6 +61,7 @@ public sealed record Inventory(string Name)
     public ImmutableArray<RiskAcceptance> Risks { get; init; } = [];
 }
 
+/// <summary>A datacenter as the inventory defines it, with an entry for each host.</summary>
 /// <param name="Hosts">All roles, each in natural order of names.</param>
 public sealed record DatacenterEntry(string Name, SourceSpan Span, ImmutableArray<HostEntry> Hosts)
 {
@@ -75,7 +76,7 @@ public sealed record DatacenterEntry(string Name, SourceSpan Span, ImmutableArra
     /// <summary>Valid networks and addresses that should contain all hosts. Empty if it has none.</summary>
     public ImmutableArray<string> Networks { get; init; } = [];
 
-    /// <summary>In natural order of names.</summary>
+    /// <summary>The machines that have services but no agent, in natural order of names.</summary>
     public ImmutableArray<ExternalMachine> External { get; init; } = [];
 
     /// <summary>Its own <c>config_entries</c>, in the order of the file.</summary>
@@ -118,6 +119,7 @@ public sealed record HostEntry(string Name, SourceSpan Span, Role Role, Level Le
     public MapValue? Pool { get; init; }
 }
 
+/// <summary>Where the value of a secret comes from.</summary>
 public enum SecretSource
 {
     /// <summary>An environment variable, which <c>consulgen secrets</c> reads.</summary>
@@ -136,6 +138,7 @@ public enum SecretSource
     Generated,
 }
 
+/// <summary>An entry of the inventory's <c>secrets</c>.</summary>
 /// <param name="Text">The variable, the command line, the path, or the secret itself; empty if it is
 /// generated.</param>
 public sealed record SecretDefinition(string Name, SourceSpan Span, SecretSource Source, string Text)

@@ -25,6 +25,9 @@ public sealed class InventoryReader
         _values = new ValueReader(findings);
     }
 
+    /// <summary>
+    /// Reads the merged YAML, and expands its ranges and traits. Mistakes are findings, and the rest is still read.
+    /// </summary>
     /// <param name="root">The merged document.</param>
     /// <param name="defaultName">The file's name without its extension, for an inventory without a name.</param>
     public static Inventory Read(YamlMapping root, string defaultName, FindingBag findings) =>

@@ -52,7 +52,7 @@ public sealed record LevelKey(
         new("zone", IsMap: false),
     ];
 
-    /// <summary>In ordinal order of names.</summary>
+    /// <summary>The keys that levels inherit, in ordinal order of names.</summary>
     public static readonly ImmutableArray<LevelKey> All =
     [.. WithReader.Concat(ReadCopiedKeys()).OrderBy(key => key.Name, StringComparer.Ordinal)];
 

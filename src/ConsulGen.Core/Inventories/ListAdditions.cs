@@ -7,7 +7,7 @@ namespace ConsulGen.Core.Inventories;
 /// Finds keys with a plus, which add to an inherited list: <c>"tags+": [a]</c> becomes the key <c>tags</c> with <see
 /// cref="YamlScalar.Adds"/>. If the mapping also has <c>tags</c>, the items are added to that.
 /// </summary>
-public sealed class ListAdditions
+internal sealed class ListAdditions
 {
     /// <summary>Blocks that can contain lists.</summary>
     private static readonly ImmutableHashSet<string> Blocks =

@@ -7,7 +7,7 @@ namespace ConsulGen.Core.Inventories;
 /// The inventory's <c>traits</c>: named sets of values that levels use. A trait overrides what the level inherits, and
 /// the level's own values override the trait. A trait overrides the traits that it uses itself.
 /// </summary>
-public sealed class Traits
+internal sealed class Traits
 {
     private readonly SortedDictionary<string, Trait> _traits = new(StringComparer.Ordinal);
     private readonly Dictionary<(Level Above, string Name), Level> _taken = [];

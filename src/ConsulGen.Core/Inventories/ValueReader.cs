@@ -17,7 +17,7 @@ public enum ValueRules
 }
 
 /// <summary>Converts YAML nodes to values that know their level. Keys are sorted.</summary>
-public sealed class ValueReader(FindingBag findings)
+internal sealed class ValueReader(FindingBag findings)
 {
     public Value Read(YamlNode node, string level, ValueRules rules)
     {
@@ -72,11 +72,13 @@ public sealed class ValueReader(FindingBag findings)
         return value is null ? null : new Entry(key.Name, name.Span, value);
     }
 
-    /// <summary>Empty if the key is missing or has another type, which the schema check reports.</summary>
+    /// <summary>
+    /// Reads the mapping at a key. Empty if the key is missing or has another type, which the schema check reports.
+    /// </summary>
     public MapValue Map(YamlMapping? parent, string key, string level, ValueRules rules) =>
         parent?[key] is YamlMapping mapping ? ReadMap(mapping, level, rules) : MapValue.Empty;
 
-    /// <summary>Null if the key is missing. A null in the file is a scalar too.</summary>
+    /// <summary>Reads the scalar at a key. Null if the key is missing. A null in the file is a scalar too.</summary>
     public ScalarValue? Scalar(YamlMapping? parent, string key, string level) =>
         parent?[key] is YamlScalar scalar ? (ScalarValue)Read(scalar, level, ValueRules.Plain) : null;
 

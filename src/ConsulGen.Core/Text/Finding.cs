@@ -28,7 +28,9 @@ public sealed record Finding(string Rule, Severity Severity, SourceSpan Span, st
     }
 }
 
-/// <summary>In ascending order, so that severities can be compared with a threshold.</summary>
+/// <summary>
+/// How serious a finding is, in ascending order, so that severities can be compared with a threshold.
+/// </summary>
 public enum Severity
 {
     Info,

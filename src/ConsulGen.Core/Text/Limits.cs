@@ -8,7 +8,7 @@ public static class Limits
 {
     public const string Rule = "inventory-too-large";
 
-    /// <summary>For all files of an inventory. 20,000 hosts without ranges need 2 MB.</summary>
+    /// <summary>The largest size of all files of an inventory. 20,000 hosts without ranges need 2 MB.</summary>
     public const int Bytes = 16 * 1024 * 1024;
 
     /// <summary>Keys and values, of all files.</summary>
@@ -19,7 +19,9 @@ public static class Limits
 
     public const int Datacenters = 200;
 
-    /// <summary>In all datacenters. Each server's files contain the addresses of the others.</summary>
+    /// <summary>
+    /// The largest number of servers, in all datacenters. Each server's files contain the addresses of the others.
+    /// </summary>
     public const int Servers = 1_000;
 
     /// <summary>Each host that inherits a service has a file for it.</summary>
@@ -61,6 +63,6 @@ public static class Limits
 
     public static bool AreExceeded(FindingBag findings) => findings.Findings.Any(f => f.Rule == Rule);
 
-    /// <summary>Such as <c>10,000</c>.</summary>
+    /// <summary>Writes a number for a message, such as <c>10,000</c>.</summary>
     public static string Count(int limit) => limit.ToString("N0", CultureInfo.InvariantCulture);
 }

@@ -3,11 +3,13 @@ namespace ConsulGen.Core.Text;
 /// <summary>Numbers with nouns, such as "1 server" or "2 servers".</summary>
 public static class Quantity
 {
+    /// <summary>Writes a count with its noun, such as <c>1 server</c> or <c>3 servers</c>.</summary>
     /// <param name="many">The plural, if it isn't the noun with an "s".</param>
     public static string Format(long count, string noun, string? many = null) =>
         $"{count} {(count == 1 ? noun : many ?? noun + "s")}";
 }
 
+/// <summary>Shortens long values for messages.</summary>
 public static class TruncatedText
 {
     private const string Dots = "...";

@@ -71,7 +71,7 @@ public static class ForbiddenCharacters
         return -1;
     }
 
-    /// <summary>Such as <c>U+000D</c>.</summary>
+    /// <summary>The character's code point, such as <c>U+000D</c>.</summary>
     public static string Name(char c) => string.Create(CultureInfo.InvariantCulture, $"U+{(int)c:X4}");
 
     private static bool IsForbidden(char c) =>

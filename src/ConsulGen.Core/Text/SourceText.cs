@@ -13,7 +13,7 @@ public sealed class SourceText(string path, string text)
     /// <summary>The path that other files are relative to. Unlike <see cref="Path"/>, it has no revision.</summary>
     public string Location { get; init; } = path;
 
-    /// <summary>Without the byte order mark, which editors don't count as a column.</summary>
+    /// <summary>The file's content, without the byte order mark, which editors don't count as a column.</summary>
     public string Text { get; } = text.StartsWith('\ufeff') ? text[1..] : text;
 
     private int[] LineStarts => _lineStarts ??= FindLineStarts(Text);
@@ -93,7 +93,8 @@ public readonly record struct SourceSpan(SourceText? Source, int Line, int Colum
     }
 
     /// <summary>
-    /// Such as <c>line 9</c>, or <c>dc1.yml:9:5</c> if the file differs from that of <paramref name="from"/>.
+    /// The position for a message, such as <c>line 9</c>, or <c>dc1.yml:9:5</c> if the file differs from that of
+    /// <paramref name="from"/>.
     /// </summary>
     public string Describe(SourceSpan from) =>
         ReferenceEquals(from.Source, Source) ? $"line {Line}" : $"{Path}:{Line}:{Column}";

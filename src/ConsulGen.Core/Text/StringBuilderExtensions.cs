@@ -1,5 +1,6 @@
 namespace ConsulGen.Core.Text;
 
+/// <summary>Builds text whose lines end with a line feed on each operating system.</summary>
 public static class StringBuilderExtensions
 {
     /// <summary>Appends a line that ends with a line feed on every system.</summary>

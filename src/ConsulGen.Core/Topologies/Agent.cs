@@ -17,7 +17,10 @@ public sealed record Agent(string Name, string Datacenter, string Address, Sourc
 
     public ConsulVersion Version => Install.Version;
 
-    /// <summary>Without <c>consul.version</c>, a managed agent gets the default one. Others can run any.</summary>
+    /// <summary>
+    /// Whether the inventory determines its version. Without <c>consul.version</c>, a managed agent gets the default
+    /// one. Others can run any.
+    /// </summary>
     public bool HasKnownVersion => Install.IsPinned || IsManaged;
 
     /// <summary>The configuration that the agent reads, with derived keys. Secrets are references.</summary>
@@ -38,7 +41,7 @@ public sealed record Agent(string Name, string Datacenter, string Address, Sourc
     internal IEnumerable<string> ListedServiceNames =>
         Services.Where(s => Tenancy.IsDefault(s.Definition)).Select(s => s.Name).Distinct();
 
-    /// <summary>In ordinal order of names.</summary>
+    /// <summary>The applications that use this agent, in ordinal order of names.</summary>
     public ImmutableArray<App> Apps { get; init; } = [];
 
     /// <summary>The inventory's secrets, with the paths of this host.</summary>
@@ -58,7 +61,7 @@ public sealed record Agent(string Name, string Datacenter, string Address, Sourc
     /// <summary>The <c>port_offset</c> that applies. None if there isn't one.</summary>
     public SourceSpan PortOffsetSpan { get; init; }
 
-    /// <summary>Null, or a name with at least one character.</summary>
+    /// <summary>The failure zone, or null if it has none. Never empty.</summary>
     public string? Zone { get; init; }
 
     /// <inheritdoc cref="HostEntry.Group"/>
@@ -70,7 +73,7 @@ public sealed record Agent(string Name, string Datacenter, string Address, Sourc
     /// </summary>
     public ScalarValue? DnsForward { get; init; }
 
-    /// <summary>Null without backups. Only servers make them.</summary>
+    /// <summary>The schedule of snapshots, or null without backups. Only servers make them.</summary>
     public Backup? Backup { get; init; }
 
     /// <summary>Whether ConsulGen runs an Envoy for each of its sidecars and gateways.</summary>
@@ -104,12 +107,15 @@ public sealed record Agent(string Name, string Datacenter, string Address, Sourc
     /// <summary>Identifies the agent's gossip port. Agents on one machine differ in address or port.</summary>
     public (NetworkAddress Address, Port Port) GossipEndpoint => (NetworkAddress, Ports.SerfLan);
 
-    /// <summary>If <c>node_name</c> is missing or empty, Consul uses the host's name (run with 1.21.4).</summary>
+    /// <summary>
+    /// The agent's name in the cluster. If <c>node_name</c> is missing or empty, Consul uses the host's name (run with
+    /// 1.21.4).
+    /// </summary>
     public string NodeName => Config.Text("node_name") is { Length: > 0 } name ? name : Name;
 
     /// <summary>
-    /// In lower case, as Consul stores it. Null if Consul creates one, which it also does for an empty id (all
-    /// versions).
+    /// The <c>node_id</c>, in lower case, as Consul stores it. Null if Consul creates one, which it also does for an
+    /// empty id (all versions).
     /// </summary>
     public string? NodeId => Config.Text("node_id") is { Length: > 0 } id ? id.ToLowerInvariant() : null;
 
@@ -140,7 +146,10 @@ public sealed record ConsulInstall(ConsulVersion Version)
     /// <summary>The <see cref="Method"/> of a binary that a package or an image provides.</summary>
     public const string External = "external";
 
-    /// <summary>False if the inventory sets no valid version, so that the recommended release is used.</summary>
+    /// <summary>
+    /// Whether the inventory chooses the version. False if the inventory sets no valid version, so that the recommended
+    /// release is used.
+    /// </summary>
     public bool IsPinned { get; private init; }
 
     public string Binary { get; init; } = "/usr/local/bin/consul";

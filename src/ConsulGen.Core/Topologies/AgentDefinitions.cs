@@ -31,8 +31,10 @@ public sealed class AgentDefinitions
     /// <summary>All checks: the agent's own, and those of services and sidecars.</summary>
     public ImmutableArray<MapValue> Checks { get; }
 
+    /// <summary>Collects the services and checks that an agent registers.</summary>
     public static AgentDefinitions FromAgent(Agent agent) => new(agent, []);
 
+    /// <summary>Collects the services and checks of each agent, in the same order.</summary>
     public static ImmutableArray<AgentDefinitions> FromAgent(ImmutableArray<Agent> agents)
     {
         // One list for all of them saves memory.
@@ -133,7 +135,7 @@ public static class DefinitionKeys
     public static ScalarValue? IdOf(MapValue service) =>
         service["id"] is SecretValue ? null : Scalar(service, "id") ?? Scalar(service, "name");
 
-    /// <summary>For messages, such as <c>service `web`</c>.</summary>
+    /// <summary>Names a service in a message, such as <c>service `web`</c>.</summary>
     public static string Describe(MapValue service) =>
         IdOf(service) is { } id ? $"service `{id.Text.Truncate()}`" : "this service";
 
@@ -198,7 +200,10 @@ public static class DefinitionKeys
             _ => true,
         };
 
-    /// <summary>False if another rule reports one of its keys, so that its meaning isn't clear.</summary>
+    /// <summary>
+    /// Whether the version knows all keys of a service or check. False if another rule reports one of its keys, so that
+    /// its meaning isn't clear.
+    /// </summary>
     public static bool IsKnown(MapValue definition, string prefix, ConsulVersion version)
     {
         foreach (var entry in definition.Entries)

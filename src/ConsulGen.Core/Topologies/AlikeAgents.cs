@@ -53,7 +53,10 @@ public sealed class AlikeAgents
         }
     }
 
-    /// <summary>Null if the host shares no work with others. A copy of an agent never does.</summary>
+    /// <summary>
+    /// The clients that are like this host, or null if the host shares no work with others. A copy of an agent never
+    /// does.
+    /// </summary>
     public AlikeGroup? GroupOf(Host host) => _groups.GetValueOrDefault(host);
 
     /// <summary>Creates an object once for all agents that are like this one. Thread-safe.</summary>

@@ -7,13 +7,13 @@ namespace ConsulGen.Core.Topologies;
 /// <summary>How often a server saves a snapshot of its datacenter, and where.</summary>
 public sealed record Backup(SourceSpan Span)
 {
-    /// <summary>In <see cref="After"/>, it stands for the path of the snapshot.</summary>
+    /// <summary>The placeholder in <see cref="After"/> that stands for the path of the snapshot.</summary>
     public const string FilePlaceholder = "file";
 
     /// <summary>The inventory's block, after placeholders are expanded.</summary>
     public MapValue Source { get; init; } = MapValue.Empty;
 
-    /// <summary>At least 1.</summary>
+    /// <summary>The minutes between two snapshots, at least 1.</summary>
     public int EveryMinutes { get; init; } = 60;
 
     /// <summary>Another server can become the leader, so two intervals without a backup are normal.</summary>

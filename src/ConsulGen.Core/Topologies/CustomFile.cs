@@ -28,4 +28,5 @@ public sealed record CustomFile(string Name, string Path, SourceSpan Span)
     public MapValue Variables { get; init; } = MapValue.Empty;
 }
 
+/// <summary>An entry of <c>files</c>, with its text for one host.</summary>
 public sealed record ExpandedFile(CustomFile File, string Text);

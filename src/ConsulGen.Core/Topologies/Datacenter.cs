@@ -39,7 +39,7 @@ public sealed record Datacenter(
     /// <inheritdoc cref="DatacenterEntry.Networks"/>
     public ImmutableArray<string> Networks { get; init; } = [];
 
-    /// <summary>In the order of the machines' names.</summary>
+    /// <summary>The services of machines without an agent, in the order of the machines' names.</summary>
     public ImmutableArray<ExternalService> External { get; init; } = [];
 
     /// <summary>Replaces agents everywhere, also behind load balancers and for their external services.</summary>

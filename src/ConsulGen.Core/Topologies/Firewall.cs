@@ -5,6 +5,7 @@ using ConsulGen.Core.Text;
 
 namespace ConsulGen.Core.Topologies;
 
+/// <summary>The firewall for which a bundle has rules.</summary>
 public enum FirewallTool
 {
     Nftables,
@@ -32,7 +33,7 @@ public sealed record AllowedSources(string Port, ImmutableArray<string> Sources,
 }
 
 /// <summary>Names and paths of a host's firewall. They differ for each agent on a machine.</summary>
-public readonly record struct FirewallUnit(Host Host)
+internal readonly record struct FirewallUnit(Host Host)
 {
     public string Unit => Host is Agent agent ? agent.Install.Unit : "consul-lb";
 

@@ -29,10 +29,13 @@ public abstract record Host(string Name, string Datacenter, string Address, Sour
 
     public HostSources Sources { get; init; }
 
-    /// <summary>False if something else manages the host. The bundle has no files for it then.</summary>
+    /// <summary>
+    /// Whether ConsulGen manages the host. False if something else manages the host. The bundle has no files for it
+    /// then.
+    /// </summary>
     public bool IsManaged { get; init; } = true;
 
-    /// <summary>Null for a single host.</summary>
+    /// <summary>The pool that this host stands for, or null for a single host.</summary>
     public Pool? Pool { get; init; }
 
     /// <summary>Whether its files are installed one by one. The machines of a pool get theirs from an image.</summary>
@@ -53,10 +56,12 @@ public abstract record Host(string Name, string Datacenter, string Address, Sour
     /// <summary>Whether a deployment goes on without the host if it is unreachable.</summary>
     public bool IsOptional => Settings.Flag("optional") is true;
 
-    /// <summary>For the bundle's own Ansible inventory. Null if it is <see cref="Address"/>.</summary>
+    /// <summary>
+    /// The <c>ansible_host</c> of the bundle's own Ansible inventory. Null if it is <see cref="Address"/>.
+    /// </summary>
     public string? SshHost => Settings.Map("ssh").Text("host");
 
-    /// <summary>For the bundle's own Ansible inventory. Null if SSH chooses it.</summary>
+    /// <summary>The <c>ansible_user</c> of the bundle's own Ansible inventory. Null if SSH chooses it.</summary>
     public string? SshUser => Settings.Map("ssh").Text("user");
 
     /// <summary><c>debian</c> or <c>redhat</c>: whose paths the host's packages use. Null means Debian's.</summary>
@@ -70,7 +75,7 @@ public abstract record Host(string Name, string Datacenter, string Address, Sour
     /// <summary>The <c>consul.binary</c> that a host without an agent inherits, with its placeholders.</summary>
     public string? InheritedBinary { get; init; }
 
-    /// <summary>Null without a firewall.</summary>
+    /// <summary>The settings of <c>firewall</c>, or null without a firewall.</summary>
     public Firewall? Firewall { get; init; }
 
     /// <summary>
@@ -84,7 +89,9 @@ public abstract record Host(string Name, string Datacenter, string Address, Sour
     /// <summary>The host's directory in the bundle.</summary>
     public string BundlePath => $"{(Pool is null ? "hosts" : "pools")}/{Datacenter}/{Name}";
 
-    /// <summary>Such as "pool of 3 servers" or "pool of clients". Null for a single host.</summary>
+    /// <summary>
+    /// Names the pool in a message, such as "pool of 3 servers" or "pool of clients". Null for a single host.
+    /// </summary>
     public string? DescribePool() =>
         Pool is null ? null : "pool of " + (Role == Role.Server ? Quantity.Format(Size, "server") : "clients");
 
@@ -94,7 +101,7 @@ public abstract record Host(string Name, string Datacenter, string Address, Sour
             ? $"{Name} in {Datacenter} and {other.Name} in {other.Datacenter}"
             : $"{Name} and {other.Name}";
 
-    /// <summary>True if the inventory has the same host twice, which <c>duplicate-node-name</c> reports.</summary>
+    /// <summary>Whether the inventory has the same host twice, which <c>duplicate-node-name</c> reports.</summary>
     public bool IsDuplicateOf(Host other) =>
         Datacenter == other.Datacenter && string.Equals(Name, other.Name, StringComparison.OrdinalIgnoreCase);
 }

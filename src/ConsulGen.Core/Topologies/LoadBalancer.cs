@@ -11,7 +11,7 @@ public sealed record LoadBalancer(string Name, string Datacenter, string Address
 {
     public override Role Role => Role.LoadBalancer;
 
-    /// <summary>In the order of Consul's ports, servers before clients.</summary>
+    /// <summary>The ports that it forwards, in the order of Consul's ports, servers before clients.</summary>
     public ImmutableArray<Listener> Listeners { get; init; } = [];
 
     /// <summary>Additional nginx directives. Empty for haproxy.</summary>
@@ -35,6 +35,7 @@ public sealed record LoadBalancer(string Name, string Datacenter, string Address
     public bool AnswersUdp(Listener listener) => listener.Name.Name == "dns" && !IsHaproxy;
 }
 
+/// <summary>A port of a load balancer, with the agents to which it forwards connections.</summary>
 /// <param name="Port">The load balancer's own port, with its offset.</param>
 /// <param name="Backends">The agents of this role with an open port. If there are none, a rule reports it.</param>
 public sealed record Listener(PortName Name, int Port, Role Role, ImmutableArray<Agent> Backends, SourceSpan Span)

@@ -38,7 +38,7 @@ public sealed record Monitoring
     /// <summary>Addresses and networks of the Prometheus machines, for firewalls.</summary>
     public ImmutableArray<string> Addresses { get; init; } = [];
 
-    /// <summary>In ordinal order of names.</summary>
+    /// <summary>The jobs for services, in ordinal order of names.</summary>
     public ImmutableArray<ScrapeJob> Jobs { get; init; } = [];
 
     /// <summary>The address of an agent's port if Prometheus runs on the agent's host. Otherwise, null.</summary>
@@ -48,6 +48,7 @@ public sealed record Monitoring
             : null;
 }
 
+/// <summary>A Prometheus job that scrapes the services with a tag.</summary>
 /// <param name="Tag">The job scrapes services with this tag.</param>
 public sealed record ScrapeJob(string Name, string Tag, SourceSpan Span)
 {

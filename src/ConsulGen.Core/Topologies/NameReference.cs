@@ -4,6 +4,7 @@ using ConsulGen.Core.Text;
 
 namespace ConsulGen.Core.Topologies;
 
+/// <summary>What a <see cref="NameReference"/> refers to.</summary>
 public enum NameKind
 {
     Datacenter,
@@ -103,7 +104,7 @@ public sealed record NameOwner(string Kind, string Name, string? Datacenter, Map
     public const string Upstream = "upstream";
     public const string Watch = "watch";
 
-    /// <summary>For the middle of a sentence, such as "the prepared query `db`".</summary>
+    /// <summary>Names the owner in the middle of a sentence, such as "the prepared query `db`".</summary>
     public override string ToString() =>
         Kind switch
         {

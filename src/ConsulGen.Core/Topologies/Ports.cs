@@ -60,6 +60,10 @@ public sealed class Ports
         return false;
     }
 
+    /// <summary>
+    /// Resolves each port from the port set, the agent's <c>ports</c>, the version's default and the offset. It reports
+    /// nothing: rules check the range.
+    /// </summary>
     /// <param name="declared">The agent's <c>ports</c>.</param>
     /// <param name="set">The host's port set, or empty.</param>
     /// <param name="offset">Is added to every open port.</param>

@@ -3,17 +3,19 @@ using ConsulGen.Core.Text;
 
 namespace ConsulGen.Core.Topologies;
 
+/// <summary>A service that an agent registers, with its definition in Consul's keys.</summary>
 public sealed record Service(string Id, MapValue Definition)
 {
     public string Name => Definition.Text("name") ?? Id;
 }
 
+/// <summary>A health check of a service, with the ID that Consul gives it.</summary>
 /// <param name="Span">The position of its id, or of the check if it has none.</param>
 public sealed record ServiceCheck(string Id, MapValue Definition, SourceSpan Span)
 {
     /// <summary>
-    /// Without an id, a check gets <c>service:ID</c>, with a number if there are several (<c>addServiceInternal</c> of
-    /// agent/agent.go, all versions). Checks whose id only the host knows are skipped.
+    /// Lists the checks of a service. Without an id, a check gets <c>service:ID</c>, with a number if there are several
+    /// (<c>addServiceInternal</c> of agent/agent.go, all versions). Checks whose id only the host knows are skipped.
     /// </summary>
     public static IEnumerable<ServiceCheck> FromService(MapValue service)
     {

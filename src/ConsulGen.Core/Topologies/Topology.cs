@@ -55,7 +55,8 @@ public sealed class Topology
     public ImmutableArray<Agent> DistinctAgents => _distinct.Value;
 
     /// <summary>
-    /// For rules that don't read services. It is much shorter if a check contains the address of its host.
+    /// One agent for each configuration, for rules that don't read services. It is much shorter than
+    /// <see cref="DistinctAgents"/> if a check contains the address of its host.
     /// </summary>
     public ImmutableArray<Agent> DistinctConfigs => _distinctConfigs.Value;
 
@@ -120,7 +121,7 @@ public sealed class Topology
     /// <summary>The hosts that a deployment connects to.</summary>
     public IEnumerable<Host> SshHosts => Deploy.HasExternalHosts ? [] : DeployedHosts;
 
-    /// <summary>Such as "3 hosts", "1 pool" or "3 hosts and 2 pools".</summary>
+    /// <summary>Counts hosts for a message, such as "3 hosts", "1 pool" or "3 hosts and 2 pools".</summary>
     /// <param name="noun">For one host that isn't a pool.</param>
     public static string DescribeCount(IEnumerable<Host> hosts, string noun = "host")
     {
@@ -134,10 +135,10 @@ public sealed class Topology
     /// <inheritdoc cref="Inventory.Path"/>
     public string InventoryPath { get; init; } = "inventory.yml";
 
-    /// <summary>Null without Prometheus.</summary>
+    /// <summary>The settings of <c>prometheus</c>, or null without Prometheus.</summary>
     public Monitoring? Monitoring { get; init; }
 
-    /// <summary>In the order of the inventory.</summary>
+    /// <summary>The configuration entries that a deployment writes, in the order of the inventory.</summary>
     public ImmutableArray<ConfigEntry> ConfigEntries { get; init; } = [];
 
     /// <summary>Those of <see cref="ConfigEntries"/> that it gets. Its own replace those with the same name.</summary>
@@ -151,10 +152,10 @@ public sealed class Topology
     /// <summary><see cref="ConfigEntries"/>, then the entries in <c>config_entries.bootstrap</c> of servers.</summary>
     public ImmutableArray<ConfigEntry> AllConfigEntries => _allEntries.Value;
 
-    /// <summary>By datacenter, and in each in ordinal order of keys.</summary>
+    /// <summary>The keys of the KV store, by datacenter, and in each in ordinal order of keys.</summary>
     public ImmutableArray<KvPair> KvPairs { get; init; } = [];
 
-    /// <summary>By datacenter, and in each in ordinal order of names.</summary>
+    /// <summary>The queries that a deployment writes, by datacenter, and in each in ordinal order of names.</summary>
     public ImmutableArray<PreparedQuery> PreparedQueries { get; init; } = [];
 
     public IEnumerable<ExternalService> ExternalServices => Datacenters.SelectMany(d => d.External);
@@ -279,7 +280,7 @@ public sealed class Topology
 /// agents are equal if they have the same datacenter, role, version, installation, and declared values without
 /// placeholders. Addresses and ports can still differ, so rules about these must look at all agents.
 /// </summary>
-public static class DistinctAgents
+internal static class DistinctAgents
 {
     /// <param name="services">The services that count as settings of an agent.</param>
     public static ImmutableArray<Agent> Filter(IEnumerable<Agent> agents, Func<Agent, MapValue> services)

@@ -19,7 +19,7 @@ public sealed record ImportedHost(string Name, string Datacenter, bool IsServer,
     /// <summary>All settings except services. Secrets are references.</summary>
     public MapValue Agent { get; init; } = MapValue.Empty;
 
-    /// <summary>By id.</summary>
+    /// <summary>The service definitions, by id.</summary>
     public MapValue Services { get; init; } = MapValue.Empty;
 
     /// <summary>ConsulGen can't configure such a host.</summary>
@@ -35,7 +35,9 @@ public sealed record ImportedHost(string Name, string Datacenter, bool IsServer,
     /// <summary>The inventory's <c>tls</c> block.</summary>
     public MapValue Tls { get; init; } = MapValue.Empty;
 
-    /// <summary>Null if the playbook finds the host by its name or address.</summary>
+    /// <summary>
+    /// The host's name in Ansible's inventory, or null if the playbook finds the host by its name or address.
+    /// </summary>
     public string? AnsibleName =>
         Found.Facts.Text("ansible_name") is { } name
         && name != Address

@@ -37,7 +37,7 @@ internal sealed class ConfigDecoder(FindingBag findings)
         return MapValue.Sorted(entries.Values, map.Origin);
     }
 
-    /// <summary>Null if Consul doesn't have the key.</summary>
+    /// <summary>The key for a name or its alias, or null if Consul doesn't have the key.</summary>
     public static AgentKey? KeyOf(string prefix, string name) =>
         AgentKeys.Instance.Find(prefix, name)
         ?? AgentKeys.Instance.ResolveAlias(prefix, name)

@@ -56,7 +56,7 @@ public sealed record ConfigFile(SourceText Source, MapValue Config)
 
     public string Path => Source.Path;
 
-    /// <summary>Empty for the current directory.</summary>
+    /// <summary>The directory that contains the file. Empty for the current directory.</summary>
     public string DirectoryPath => ImportPath.ParentOf(Path);
 
     /// <summary>The file's name without its extension.</summary>
@@ -67,7 +67,7 @@ public sealed record ConfigFile(SourceText Source, MapValue Config)
     /// <summary>Whether it can be an agent's only file.</summary>
     public bool IsComplete => Config.Entries.Count(e => MainFileKeys.Contains(e.Key)) > 1;
 
-    /// <summary>Null if the file isn't for Consul agents, which is reported.</summary>
+    /// <summary>Parses an HCL or JSON file. Null if the file isn't for Consul agents, which is reported.</summary>
     public static ConfigFile? Read(SourceText source, FindingBag findings)
     {
         if (source.Text.AsSpan().TrimStart().StartsWith("["))

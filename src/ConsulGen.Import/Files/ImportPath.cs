@@ -63,6 +63,9 @@ public readonly record struct ImportPath(string Host, string? OnHost)
         return (directory.StartsWith('/') ? "/" : "") + string.Join('/', parts);
     }
 
+    /// <summary>
+    /// Splits a directory at <c>rootfs</c> or <c>etc</c> into the host's directory and the path on the host.
+    /// </summary>
     public static ImportPath FromPath(string directory)
     {
         var parts = directory.Split('/');

@@ -42,6 +42,7 @@ public sealed class AgentLinter
 
     private AgentLinter(ImportResult import) => _import = import;
 
+    /// <summary>Runs the lint rules on imported agents. Findings have the positions in the agents' files.</summary>
     /// <param name="release">For agents whose files don't show one. Null for the newest that has their keys.</param>
     /// <returns>Null if the files have neither an agent nor a syntax error.</returns>
     public static Compilation? Run(ImportResult import, ConsulVersion? release, Profile profile)

@@ -58,6 +58,7 @@ public sealed partial class LiveObjects(ApiReader read, string? directory)
     /// <summary>What couldn't be read, in sentences.</summary>
     public List<string> Problems { get; } = [];
 
+    /// <summary>Reads the objects of the datacenters, and the keys below the prefixes.</summary>
     /// <param name="datacenters">The primary one comes first.</param>
     /// <param name="prefixes">Of the keys to read.</param>
     public void Read(IReadOnlyList<string> datacenters, IEnumerable<string> prefixes, bool hasAcls)

@@ -20,10 +20,12 @@ public sealed record ObservedCluster(int Format, DateTimeOffset Time, IReadOnlyL
 public sealed record Answer<T>(T? Value = null, string? Problem = null)
     where T : class
 {
+    /// <summary>Converts the value if there is one, and keeps the problem.</summary>
     public Answer<TResult> Select<TResult>(Func<T, TResult?> convert)
         where TResult : class => new(Value is null ? null : convert(Value), Problem);
 }
 
+/// <summary>What was read from one datacenter. Each answer can be missing, with a reason.</summary>
 public sealed record ObservedDatacenter(string Name)
 {
     /// <summary>The leader's Raft address, which is empty without a leader. A problem if no server answers.</summary>
@@ -53,7 +55,7 @@ public sealed record ObservedDatacenter(string Name)
     /// <summary>The followers that autopilot calls healthy, but that didn't reach an index of the leader.</summary>
     public required Answer<IReadOnlyList<string>> StalledServers { get; init; }
 
-    /// <summary>In a secondary datacenter, only its local tokens.</summary>
+    /// <summary>The ACL tokens. In a secondary datacenter, only its local tokens.</summary>
     public required Answer<TokenList> Tokens { get; init; }
 
     /// <summary>Those of <see cref="Tokens"/> that can write ACLs. With a problem too, there can be more.</summary>
@@ -103,6 +105,7 @@ public sealed record ObservedDatacenter(string Name)
 /// <param name="Name">Of a node, or the ID of a service or check.</param>
 public sealed record Mismatch(MismatchKind Kind, string Name);
 
+/// <summary>How the catalog differs from what an agent has registered.</summary>
 [JsonConverter(typeof(JsonStringEnumConverter<MismatchKind>))]
 public enum MismatchKind
 {
@@ -122,10 +125,12 @@ public enum MismatchKind
     Outdated,
 }
 
+/// <summary>A token with far-reaching rights, without its secret.</summary>
 /// <param name="Description">Empty if it has none, or if it seems to contain a secret.</param>
 /// <param name="WritesAllKeys">False for a token with a purpose such as snapshots or replication.</param>
 public sealed record PrivilegedToken(string AccessorId, string Description, bool WritesAllKeys);
 
+/// <summary>An auth method, with the claims that it maps.</summary>
 /// <param name="Claims">The claims of a JWT that it maps.</param>
 public sealed record ObservedAuthMethod(string Name, bool TokensExpire, IReadOnlyList<string> Claims);
 
@@ -155,13 +160,16 @@ public sealed record ObservedAgent(string Name, bool IsServer)
     public Answer<IReadOnlyList<string>>? MissingData { get; init; }
 }
 
+/// <summary>A server's metrics about the size of its data. Null stands for a missing metric.</summary>
 /// <param name="Keys">Null if the server doesn't report it.</param>
 /// <param name="FreeRaftLogBytes">The free pages of <c>raft.db</c>. Null if the server doesn't report them.</param>
 public sealed record ServerGauges(double? Keys = null, double? FreeRaftLogBytes = null);
 
+/// <summary>The subject and lifetime of an X.509 certificate.</summary>
 /// <param name="Subject">The common name.</param>
 public sealed record Certificate(string Subject, bool IsCa, DateTimeOffset NotBefore, DateTimeOffset NotAfter);
 
+/// <summary>The tokens of a datacenter. Tokens from logins are only counted.</summary>
 /// <param name="Created">The tokens that no login created.</param>
 /// <param name="LoginsWithoutExpiry">The number of tokens that never expire, by the name of their auth method.</param>
 public sealed record TokenList(

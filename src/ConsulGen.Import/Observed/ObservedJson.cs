@@ -24,10 +24,13 @@ public static class ObservedJson
             WriteIndented = true,
         };
 
+    /// <summary>Writes the file of <c>audit --save</c>: JSON in UTF-8, with a line feed at its end.</summary>
     public static byte[] Write(ObservedCluster cluster) =>
         [.. JsonSerializer.SerializeToUtf8Bytes(cluster, CreateOptions().For<ObservedCluster>()), (byte)'\n'];
 
-    /// <summary>Null if <see cref="Write"/> of this version didn't write the bytes.</summary>
+    /// <summary>
+    /// Parses the file of <c>audit --save</c>. Null if <see cref="Write"/> of this version didn't write the bytes.
+    /// </summary>
     public static ObservedCluster? Parse(byte[] json)
     {
         var options = CreateOptions();

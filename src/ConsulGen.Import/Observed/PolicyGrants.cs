@@ -10,7 +10,10 @@ public static class PolicyGrants
 
     private static readonly string[] Unlabeled = ["acl", "keyring", "operator"];
 
-    /// <summary>Null for a policy that isn't built in. The rules of the others differ between versions.</summary>
+    /// <summary>
+    /// The rights of a built-in policy. Null for a policy that isn't built in. The rules of the others differ between
+    /// versions.
+    /// </summary>
     public static IEnumerable<Grant>? FromBuiltIn(AclLink policy)
     {
         if (policy.Id is not (AclLink.Management or ReadOnlyPolicy))
@@ -21,7 +24,10 @@ public static class PolicyGrants
             .Concat(Unlabeled.Select(kind => new Grant(policy.Name, kind, access)));
     }
 
-    /// <summary>Null if the rules have something that ConsulGen doesn't know, such as a namespace.</summary>
+    /// <summary>
+    /// Parses a policy's rules into rights. Null if the rules have something that ConsulGen doesn't know, such as a
+    /// namespace.
+    /// </summary>
     public static IEnumerable<Grant>? FromPolicy(AclLink policy, string rules)
     {
         var findings = new FindingBag();

@@ -74,7 +74,7 @@ internal static class CommonValues
         return keys;
     }
 
-    /// <summary>Null if the level above shouldn't have a value.</summary>
+    /// <summary>The value that most hosts share, or null if the level above shouldn't have a value.</summary>
     private static Value? MostFrequent(Value?[] values, string path)
     {
         var present = values.OfType<Value>().ToList();

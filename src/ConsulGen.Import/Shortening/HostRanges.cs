@@ -12,7 +12,7 @@ internal readonly record struct NumberedText(string Before, string Behind, long 
 {
     private const int MaxDigits = 9;
 
-    /// <summary>Null if no range contains both.</summary>
+    /// <summary>The range that starts with two texts, or null if no range contains both.</summary>
     public static NumberedText? Between(string first, string second)
     {
         if (first == second)

@@ -14,13 +14,17 @@ public sealed record AgentCommand(string Binary, MapValue Lists, MapValue Values
     /// <summary>Longer than any real command.</summary>
     private const int MaxWords = 10_000;
 
-    /// <summary>With <c>-dev</c>, an agent is a server that keeps its data in memory.</summary>
+    /// <summary>
+    /// Whether the command has <c>-dev</c>. With <c>-dev</c>, an agent is a server that keeps its data in memory.
+    /// </summary>
     public bool IsDev { get; init; }
 
     /// <summary>Whether it names files, or has a variable that could name them.</summary>
     public bool MayReadFiles { get; private init; }
 
-    /// <summary>With <c>-config-format</c>, Consul reads files of any name.</summary>
+    /// <summary>
+    /// Whether the command sets the format of its files. With <c>-config-format</c>, Consul reads files of any name.
+    /// </summary>
     public bool HasFormat { get; private init; }
 
     /// <summary>Whether it contains the agent's role or addresses.</summary>
@@ -89,6 +93,9 @@ public sealed record AgentCommand(string Binary, MapValue Lists, MapValue Values
 
     public static bool IsConfigFile(string path) => Path.GetExtension(path) is ".hcl" or ".json";
 
+    /// <summary>
+    /// Reads the flags of <c>consul agent</c> as settings and paths. Flags that it can't convert are findings.
+    /// </summary>
     /// <param name="words">The arguments after <c>agent</c>.</param>
     public static AgentCommand Read(string binary, ImmutableArray<string> words, SourceSpan span, FindingBag findings)
     {

@@ -6,7 +6,7 @@ namespace ConsulGen.Import;
 /// Flags of <c>consul agent</c> that set a configuration key (agent/config/flags.go of 1.4 and 1.16). The table has
 /// only flags whose name differs from the key's.
 /// </summary>
-public static class AgentFlags
+internal static class AgentFlags
 {
     private static readonly Dictionary<string, string> Others = new(StringComparer.Ordinal)
     {

@@ -73,7 +73,9 @@ internal static partial class UnitReader
     public static bool IsSetByConsulGen(string key, bool wasSet) =>
         Replaced.Contains(key) || (!wasSet && $"{OwnDirectives} {OwnOptions}".Split(' ').Contains(key));
 
-    /// <summary>Null if the unit doesn't start an agent.</summary>
+    /// <summary>
+    /// Reads how a systemd unit and its drop-ins start Consul. Null if the unit doesn't start an agent.
+    /// </summary>
     /// <param name="fileAt">The text of the same machine's file at an absolute path; null if it isn't there.</param>
     /// <param name="name">Null for the name of the file.</param>
     /// <param name="running">The command of the unit's agent, if that is known.</param>

@@ -41,7 +41,7 @@ internal sealed partial record EffectiveConfig(MapValue Config, MapValue Service
         );
     }
 
-    /// <summary>Null if the command has no absolute path.</summary>
+    /// <summary>The path of the Consul binary, or null if the command has no absolute path.</summary>
     public string? Binary =>
         BinaryPath().Match(AgentCommand.WithoutDoubleSlashes(StartLine)) is { Success: true } path ? path.Value : null;
 

@@ -27,7 +27,9 @@ public sealed class ImportVerification
         _addresses = topology.Agents.ToLookup(a => (a.Datacenter, a.Name), a => a.Address);
     }
 
-    /// <summary>In the order of datacenters and hosts. Hosts with the same difference share one.</summary>
+    /// <summary>
+    /// The settings that differ, in the order of datacenters and hosts. Hosts with the same difference share one.
+    /// </summary>
     public ImmutableArray<ImportDifference> Differences { get; private init; } = [];
 
     /// <summary>What couldn't be compared, and why. Each starts with the names of hosts or files.</summary>
@@ -36,6 +38,7 @@ public sealed class ImportVerification
     /// <summary>How every takeover changes units. Each starts with the names of hosts.</summary>
     public ImmutableArray<string> Expected { get; private init; } = [];
 
+    /// <summary>Compares each imported agent's original settings with those that the topology would give it.</summary>
     public static ImportVerification Run(ImportResult import, Topology topology)
     {
         var verification = new ImportVerification(import, topology);

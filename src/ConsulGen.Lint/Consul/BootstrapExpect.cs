@@ -17,7 +17,7 @@ public static class BootstrapExpect
     /// <summary>Whether a server counts for the first election.</summary>
     public static bool IsCounted(Agent server) => !Voters.IsMarked(server.Config);
 
-    /// <summary>Null if it isn't set.</summary>
+    /// <summary>The server's <c>bootstrap_expect</c>, or null if it isn't set.</summary>
     public static int? ValueOf(Agent server) => server.Config.Number(Key);
 
     /// <summary>

@@ -3,7 +3,7 @@ using ConsulGen.Core.Topologies;
 
 namespace ConsulGen.Lint;
 
-public static class ClientAddress
+internal static class ClientAddress
 {
     /// <summary>
     /// An empty <c>client_addr</c>, with which the agent listens on no address. Null if it isn't empty.

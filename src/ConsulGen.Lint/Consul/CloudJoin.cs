@@ -9,7 +9,7 @@ namespace ConsulGen.Lint;
 /// Cloud discovery in a join list: <c>provider=aws tag_key=consul tag_value=prod</c>.
 /// Source: github.com/hashicorp/go-discover in each release from 1.1.0 to 1.19.2.
 /// </summary>
-public static partial class CloudJoin
+internal static partial class CloudJoin
 {
     /// <summary>Required keys, without those that a provider can find on the machine.</summary>
     private static readonly ImmutableArray<(string Provider, ImmutableArray<string> Needs)> Needed =

@@ -4,7 +4,7 @@ namespace ConsulGen.Lint;
 /// Addresses of checks and metrics that Consul passes to Go's net.Dial: a host and a port, which can be a name such as
 /// <c>syslog</c> (tried with 1.10.11 and 1.18.2).
 /// </summary>
-public static class DialAddress
+internal static class DialAddress
 {
     /// <summary>Why a connection fails, as the end of a sentence, and the fix. Null if it can work.</summary>
     public static (string Problem, string Help)? FindProblem(string address)

@@ -3,7 +3,7 @@ using ConsulGen.Core.Formats;
 namespace ConsulGen.Lint;
 
 /// <summary>Names that work in DNS: up to 63 letters, digits and hyphens (agent/agent.go, all versions).</summary>
-public static class DnsLabel
+internal static class DnsLabel
 {
     private const int Longest = 63;
 
@@ -24,7 +24,7 @@ public static class DnsLabel
     }
 }
 
-public static class DatacenterName
+internal static class DatacenterName
 {
     /// <summary>
     /// Whether Consul accepts the name. It converts names to lower case, and an empty one means the agent's own
@@ -34,7 +34,7 @@ public static class DatacenterName
 }
 
 /// <summary>Ids of nodes and secrets of tokens are UUIDs.</summary>
-public static class NodeId
+internal static class NodeId
 {
     /// <summary>Like Consul, accepts any version and variant (tried with 1.1.0 to 1.10.11).</summary>
     public static bool IsUuid(string text) =>

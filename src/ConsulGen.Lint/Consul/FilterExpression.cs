@@ -1,7 +1,7 @@
 namespace ConsulGen.Lint;
 
 /// <summary>Consul's filter language (github.com/hashicorp/go-bexpr 0.1.2, grammar.peg; tried with 1.18.2).</summary>
-public static partial class FilterExpression
+internal static partial class FilterExpression
 {
     private const string Word = "[a-zA-Z][a-zA-Z0-9_]*";
     private const string Text = """(?:`[^`]*`|"(?:[^"\\\n]|\\[abfnrtvxuU0-7\\])*")""";

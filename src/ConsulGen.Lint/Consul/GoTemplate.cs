@@ -6,7 +6,7 @@ namespace ConsulGen.Lint;
 /// Finds syntax errors in address templates: Go's text/template with the functions of go-sockaddr. The result of a
 /// template depends on the host.
 /// </summary>
-public static partial class GoTemplate
+internal static partial class GoTemplate
 {
     /// <summary>
     /// Functions of go-sockaddr (template/template.go in Consul 1.10; half of them were tried with 1.1.0 and 1.10.11).

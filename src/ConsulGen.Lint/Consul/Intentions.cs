@@ -76,6 +76,7 @@ public sealed class Intentions
     }
 }
 
+/// <summary>What the intentions decide about a call, and the source that decides it.</summary>
 /// <param name="Allows">Null if it depends on the request, or on something that isn't in the inventory.</param>
 /// <param name="Source">The intention in the inventory. Null for the default.</param>
 public readonly record struct Intention(bool? Allows, MapValue? Source);

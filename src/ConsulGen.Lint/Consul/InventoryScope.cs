@@ -6,7 +6,9 @@ namespace ConsulGen.Lint;
 /// <summary>What an inventory shows of its cluster. No finding may rest on a part that it doesn't show.</summary>
 internal static class InventoryScope
 {
-    /// <summary>False if servers can be joined to a datacenter outside the inventory.</summary>
+    /// <summary>
+    /// Whether the inventory has all datacenters. False if servers can be joined to a datacenter outside the inventory.
+    /// </summary>
     public static bool ShowsAllDatacenters(Topology topology)
     {
         var known = AgentsByAddress.IndexByWanAddress([.. topology.Datacenters]);
@@ -19,15 +21,24 @@ internal static class InventoryScope
                 .All(item => JoinEntry.Parse(item) is { } entry && known.ContainsKey(entry.Host));
     }
 
-    /// <summary>False if an app, or a host that something else configures, can register other services.</summary>
+    /// <summary>
+    /// Whether the inventory has all services. False if an app, or a host that something else configures, can register
+    /// other services.
+    /// </summary>
     public static bool ShowsAllServices(Topology topology) =>
         ShowsAllDatacenters(topology)
         && topology.Agents.All(a => a.IsManaged && a.Apps.All(app => app.Preset == AppPreset.Envoy));
 
-    /// <summary>False for an imported cluster, which keeps the objects that you delete from its inventory.</summary>
+    /// <summary>
+    /// Whether the inventory has all objects in Consul. False for an imported cluster, which keeps the objects that you
+    /// delete from its inventory.
+    /// </summary>
     public static bool ShowsAllObjects(Topology topology) => !topology.IsImported;
 
-    /// <summary>False if the datacenter's servers are elsewhere, or if something else configures them.</summary>
+    /// <summary>
+    /// Whether the inventory has the servers' settings. False if the datacenter's servers are elsewhere, or if
+    /// something else configures them.
+    /// </summary>
     public static bool ShowsServers(Datacenter datacenter) =>
         !datacenter.Servers.IsEmpty && datacenter.Servers.All(s => s.IsManaged);
 

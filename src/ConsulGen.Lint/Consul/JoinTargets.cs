@@ -17,7 +17,7 @@ public sealed class JoinTargets(IReadOnlyDictionary<string, List<Agent>> address
     public List<Agent>? Find(Agent joiner) =>
         joiner.Config["start_join"] is null && joiner.RetryJoin is { } list ? Find(list, joiner) : null;
 
-    /// <summary>Null if one of the entries can't be resolved.</summary>
+    /// <summary>The agents that a join list names, or null if one of the entries can't be resolved.</summary>
     public List<Agent>? Find(ListValue list, Agent joiner)
     {
         // 127.0.0.1 is a different machine for each agent. Derived lists don't contain it.

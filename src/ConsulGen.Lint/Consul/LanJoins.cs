@@ -3,7 +3,7 @@ using ConsulGen.Core.Topologies;
 
 namespace ConsulGen.Lint;
 
-public static class LanJoins
+internal static class LanJoins
 {
     /// <summary>Whether the inventory gives the agent <c>retry_join: []</c>, and no other join list.</summary>
     public static bool HasOnlyEmptyList(Agent agent) =>

@@ -8,7 +8,7 @@ namespace ConsulGen.Lint;
 /// <summary>A port that a host opens, and its addresses.</summary>
 /// <param name="Binds">Can contain 0.0.0.0 or ::, which mean all addresses.</param>
 /// <param name="Span">The setting that contains the port. If there is none, the host.</param>
-public sealed record PortBinding(Host Host, string Name, int Port, ImmutableArray<string> Binds, SourceSpan Span)
+internal sealed record PortBinding(Host Host, string Name, int Port, ImmutableArray<string> Binds, SourceSpan Span)
 {
     public static IEnumerable<PortBinding> Find(Host host) =>
         host switch
@@ -72,7 +72,7 @@ public sealed record PortBinding(Host Host, string Name, int Port, ImmutableArra
 /// The ports that an agent's sidecars and gateways open: their own port, those of exposed paths and metrics, and one
 /// for each upstream (agent/xds/listeners.go). Ports that Consul chooses are free, so they aren't included.
 /// </summary>
-public static class ProxyPorts
+internal static class ProxyPorts
 {
     public static IEnumerable<(string Name, ScalarValue Port, string Bind)> List(Agent agent)
     {

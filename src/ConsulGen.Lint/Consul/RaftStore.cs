@@ -6,7 +6,7 @@ namespace ConsulGen.Lint;
 /// <summary>The storage of a server's Raft log: <c>wal</c> or <c>boltdb</c>.</summary>
 public static class RaftStore
 {
-    /// <summary>Null if the configuration doesn't say.</summary>
+    /// <summary>The configured backend, or null if the configuration doesn't say.</summary>
     private static string? SettingOf(Agent server)
     {
         var backend = server.Config.Map("raft_logstore").Text("backend");

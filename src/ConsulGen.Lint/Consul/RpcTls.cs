@@ -19,6 +19,7 @@ public readonly record struct RpcTls(
 {
     public bool PresentsCertificate => HasCertificate || UsesAutoEncrypt;
 
+    /// <summary>Reads what an agent offers and requires on RPC connections.</summary>
     public static RpcTls FromAgent(Agent agent)
     {
         var settings = agent.Tls;
@@ -34,7 +35,7 @@ public readonly record struct RpcTls(
         );
     }
 
-    /// <summary>Null if the call works.</summary>
+    /// <summary>Why a call to the server fails, or null if the call works.</summary>
     public RpcFailure? FailureTo(RpcTls server)
     {
         if (server.RequiresClientCertificate && !(PrefersTls && PresentsCertificate))

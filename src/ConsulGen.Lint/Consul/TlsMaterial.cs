@@ -4,7 +4,7 @@ using ConsulGen.Core.Topologies;
 namespace ConsulGen.Lint;
 
 /// <summary>The CA and certificate without which an agent with TLS doesn't start.</summary>
-public static class TlsMaterial
+internal static class TlsMaterial
 {
     /// <summary>Whether the agent doesn't start because of this interface.</summary>
     public static bool IsMissing(Agent agent, TlsSettings settings, string side) =>

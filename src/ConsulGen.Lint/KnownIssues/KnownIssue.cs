@@ -38,7 +38,7 @@ public sealed class KnownIssue(
         ]
     );
 
-    /// <summary>By subject, and in each the oldest first.</summary>
+    /// <summary>All known bugs, by subject, and in each the oldest first.</summary>
     public static ImmutableArray<KnownIssue> All => Table.Value;
 
     public FirstReleases Since { get; } = FirstReleases.Parse(since);
@@ -68,7 +68,9 @@ public sealed class KnownIssue(
     public bool Affects(Agent agent, Datacenter datacenter, Topology topology) =>
         AffectsAgent(agent, datacenter) && AffectsCluster(topology);
 
-    /// <summary>Without <see cref="AffectsCluster"/>, which is the same for all agents.</summary>
+    /// <summary>
+    /// Whether the bug affects an agent. It doesn't include <see cref="AffectsCluster"/>, which is the same for all.
+    /// </summary>
     public bool AffectsAgent(Agent agent, Datacenter datacenter) => affectsAgent(agent, datacenter);
 
     /// <summary>

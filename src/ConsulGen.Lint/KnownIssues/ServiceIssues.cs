@@ -5,7 +5,7 @@ using ConsulGen.Core.Topologies;
 namespace ConsulGen.Lint;
 
 /// <summary>Bugs of services, checks and the UI.</summary>
-public static class ServiceIssues
+internal static class ServiceIssues
 {
     private static readonly KnownIssue ReloadWithCentralConfig = new(
         "1.5.0",

@@ -196,7 +196,10 @@ internal static class TlsIssues
     private static bool JoinsOverCloud(Agent agent) =>
         agent.RetryJoin is { } list && list.Items.Any(i => i is ScalarValue entry && CloudJoin.IsCloudJoin(entry.Text));
 
-    /// <summary>False if the list has an entry that only the host can resolve, such as cloud discovery.</summary>
+    /// <summary>
+    /// Whether each entry of <c>retry_join</c> matches. False if the list has an entry that only the host can resolve,
+    /// such as cloud discovery.
+    /// </summary>
     private static bool AllJoinEntries(Agent agent, Func<JoinEntry, bool> matches) =>
         agent.RetryJoin is { Items: [_, ..] items }
         && items.All(i => JoinEntry.Parse(i) is { } entry && matches(entry));

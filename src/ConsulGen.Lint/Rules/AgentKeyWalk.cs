@@ -11,6 +11,7 @@ namespace ConsulGen.Lint;
 /// </summary>
 public static class AgentKeyWalk
 {
+    /// <summary>One key of an agent's configuration, with its row in the table of keys.</summary>
     /// <param name="Path">As in the table, such as <c>ports.http</c>. For an unknown key, its path in the
     /// inventory.</param>
     /// <param name="Key">Null if the table doesn't have it.</param>
@@ -41,7 +42,9 @@ public static class AgentKeyWalk
         }
     }
 
-    /// <summary>By reference, because a visit is large and goes to several rules.</summary>
+    /// <summary>
+    /// Receives each key. It is passed by reference, because a visit is large and goes to several rules.
+    /// </summary>
     public delegate void EffectiveVisit(Agent agent, in Visit visit);
 
     /// <param name="visit">Returns whether to visit the keys below this one.</param>

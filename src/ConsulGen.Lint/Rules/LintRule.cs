@@ -57,7 +57,10 @@ internal abstract class ConfigRule : AgentRule
 /// <summary>A rule of <c>lint</c>. Without a class of its own, the code that reads the inventory reports it.</summary>
 public class RuleDescriptor(string? name = null) : DocumentedRule(name)
 {
-    /// <summary>False if the inventory can't be built with such a finding.</summary>
+    /// <summary>
+    /// Whether an inventory can ignore the rule or change its severity. False if the inventory can't be built with such
+    /// a finding.
+    /// </summary>
     public virtual bool IsConfigurable => Severity != Severity.Error;
 
     /// <summary>Whether the rule is off except in the production profile or with an explicit severity.</summary>
@@ -119,7 +122,7 @@ public sealed class RuleMessage
     public override string ToString() => _text.ToString();
 }
 
-public static class AgentSpans
+internal static class AgentSpans
 {
     /// <summary>The position of a value, or of the host if the value is derived or missing.</summary>
     public static SourceSpan SpanOf(this Agent agent, Value? value) => (value?.Span ?? SourceSpan.None).SpanOr(agent);
@@ -132,7 +135,7 @@ public static class AgentSpans
     public static SourceSpan SpanOr(this SourceSpan span, Agent agent) => span.Exists ? span : agent.Span;
 }
 
-public static class PinnedVersion
+internal static class PinnedVersion
 {
     public static bool IsPinned(Agent agent) => agent.Install.IsPinned;
 
@@ -140,7 +143,7 @@ public static class PinnedVersion
     public static SourceSpan SpanOf(Agent agent) => agent.SpanOf(agent.Install.Source["version"]);
 }
 
-public static class KeyPlaceholder
+internal static class KeyPlaceholder
 {
     /// <summary>Whether a key contains <c>${</c>. One rule reports these keys, and the others skip them.</summary>
     public static bool IsIn(string key) => key.Contains("${", StringComparison.Ordinal);

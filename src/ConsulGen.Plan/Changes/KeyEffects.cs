@@ -89,6 +89,9 @@ public static class KeyEffects
         "verify_server_hostname",
     ];
 
+    /// <summary>
+    /// Decides what a running agent needs to apply the change of one key. Unknown keys need a restart.
+    /// </summary>
     public static KeyChange Classify(string path, Value? old, Value? next, Agent before, Agent after)
     {
         var effect = FindInventoryKeyEffect(path, next, after)

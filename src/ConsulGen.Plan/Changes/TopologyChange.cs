@@ -16,7 +16,7 @@ public sealed record TopologyChange(
     ImmutableArray<AgentChange> Agents
 )
 {
-    /// <summary>In ordinal order of datacenters and names.</summary>
+    /// <summary>The changes of load balancers, in ordinal order of datacenters and names.</summary>
     public ImmutableArray<LoadBalancerChange> LoadBalancers { get; init; } = [];
 
     /// <summary>The name under which the cluster runs. Null if it isn't known.</summary>
@@ -152,7 +152,7 @@ public sealed record DatacenterChange(string Name, Datacenter? Old, Datacenter? 
 /// <param name="New">Null for a removed agent.</param>
 public sealed record AgentChange(Agent? Old, Agent? New)
 {
-    /// <summary>In ordinal order of paths. Empty for a new or removed agent.</summary>
+    /// <summary>The changed keys, in ordinal order of paths. Empty for a new or removed agent.</summary>
     public ImmutableArray<KeyChange> Keys { get; init; } = [];
 
     /// <summary>The new agent, or the old one if it is removed.</summary>
@@ -177,7 +177,7 @@ public sealed record AgentChange(Agent? Old, Agent? New)
             ? (old.Version, next.Version)
             : null;
 
-    /// <summary>Null if the effective value stays the same.</summary>
+    /// <summary>The change of a key, or null if the effective value stays the same.</summary>
     public KeyChange? Key(string path) => Keys.FirstOrDefault(k => k.Path == path && !k.KeepsValue);
 
     /// <summary>The changes at and below a path.</summary>
@@ -223,16 +223,15 @@ public sealed record KeyChange(string Path, Value? Old, Value? New, ChangeClass 
                 or ["consul", "version"];
 
     /// <summary>
-    /// True if the effective value stays, for example if only its key is renamed or a default is written down.
+    /// Whether the effective value stays, for example if only its key is renamed or a default is written down.
     /// </summary>
     public bool KeepsValue { get; init; }
 
-    /// <summary>True if the old inventory has the value under another key.</summary>
+    /// <summary>Whether the old inventory has the value under another key.</summary>
     public bool IsRename { get; init; }
 
     /// <summary>
-    /// For a port or a join list: the agent's port before and after, which applies where the value names none. Off for
-    /// other keys.
+    /// The agent's port before and after, which applies where a port or a join list names none. Off for other keys.
     /// </summary>
     public (Port Old, Port New) Ports { get; init; }
 
@@ -252,7 +251,7 @@ public sealed record KeyChange(string Path, Value? Old, Value? New, ChangeClass 
         }
     }
 
-    /// <summary>For the start of a message: "`bootstrap_expect` changes from 3 to 5".</summary>
+    /// <summary>Writes the start of a message: "`bootstrap_expect` changes from 3 to 5".</summary>
     public string Describe() =>
         (Old, New) switch
         {

@@ -16,6 +16,7 @@ public sealed record Stage(StageAction Action, ImmutableArray<Host> Hosts)
     public bool StopsWrites { get; init; }
 }
 
+/// <summary>What a deployment does in a stage.</summary>
 public enum StageAction
 {
     OpenFirewalls,

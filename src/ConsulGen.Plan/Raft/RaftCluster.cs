@@ -6,7 +6,7 @@ namespace ConsulGen.Plan;
 /// A model of a datacenter's Raft cluster. The quorum depends on all voters, whether they run or not. A new server gets
 /// a vote when it was stable for a while (autopilot's <c>server_stabilization_time</c>, by default 10 s). Immutable.
 /// </summary>
-public sealed class RaftCluster
+internal sealed class RaftCluster
 {
     public static readonly RaftCluster Empty = new(
         ImmutableSortedDictionary.Create<string, RaftServer>(StringComparer.Ordinal),
@@ -31,7 +31,7 @@ public sealed class RaftCluster
     /// <summary>The number of voters that must run for writes and elections.</summary>
     public int Quorum => new Quorum(Voters).Size;
 
-    /// <summary>False without voters.</summary>
+    /// <summary>Whether enough voters run. False without voters.</summary>
     public bool HasQuorum => Voters > 0 && RunningVoters >= Quorum;
 
     /// <summary>A cluster in which these servers run.</summary>
@@ -98,4 +98,4 @@ public sealed class RaftCluster
 
 /// <param name="Zone">The redundancy zone, in which one server votes. Null if it has none, and for a read
 /// replica.</param>
-public readonly record struct RaftServer(bool IsVoter, bool IsRunning, string? Zone = null);
+internal readonly record struct RaftServer(bool IsVoter, bool IsRunning, string? Zone = null);

@@ -3,6 +3,7 @@ using ConsulGen.Core.Text;
 
 namespace ConsulGen.Plan;
 
+/// <summary>A risk that doesn't block the plan, with the reason that the inventory gives.</summary>
 /// <param name="Until">The last day of the acceptance, such as <c>2027-01-31</c>. Null if it has no end.</param>
 public sealed record AcceptedRisk(Risk Risk, string Reason, string? Until);
 

@@ -3,7 +3,7 @@ namespace ConsulGen.Plan;
 /// <summary>All risks of <c>plan</c>. A test fails if a class or a page is missing here.</summary>
 public static class RiskCatalog
 {
-    /// <summary>In ordinal order of names.</summary>
+    /// <summary>The risks, in ordinal order of names.</summary>
     public static readonly ImmutableArray<RiskRule> Rules =
     [
         new AclEnforced(),

@@ -6,13 +6,15 @@ namespace ConsulGen.Plan;
 /// <summary>Checks a change for one kind of risk. Rules have no state.</summary>
 public abstract class RiskRule : DocumentedRule
 {
-    /// <summary>False if the deployment would fail after one of its errors anyway.</summary>
+    /// <summary>
+    /// Whether <c>risks</c> can accept its errors. False if the deployment would fail after one of its errors anyway.
+    /// </summary>
     public virtual bool CanBeAccepted => true;
 
     /// <summary>When a person must follow its help, because the deployment can't. Null if it is only advice.</summary>
     public virtual Timing? ManualTask => null;
 
-    /// <summary>True if its warning is about something that users lose.</summary>
+    /// <summary>Whether its warning is about something that users lose.</summary>
     public virtual bool InterruptsServices => false;
 
     /// <summary>Checks the difference between the inventories.</summary>

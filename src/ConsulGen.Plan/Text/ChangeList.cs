@@ -5,6 +5,7 @@ using ConsulGen.Core.Topologies;
 
 namespace ConsulGen.Plan;
 
+/// <summary>Whether something is new, changed or gone.</summary>
 public enum DifferenceKind
 {
     Added,
@@ -22,7 +23,7 @@ public sealed record Change(DifferenceKind Kind, string Type, ImmutableArray<str
     /// <summary>Keys with their changed values, without secrets.</summary>
     public ImmutableArray<(string Key, string Value)> Details { get; init; } = [];
 
-    /// <summary>Of objects in Consul: their names for <c>--prune</c>, such as <c>entry:mesh/mesh</c>.</summary>
+    /// <summary>The names for <c>--prune</c> of objects in Consul, such as <c>entry:mesh/mesh</c>.</summary>
     public ImmutableArray<string> PruneNames { get; init; } = [];
 }
 

@@ -17,6 +17,7 @@ public abstract class Transition(string name, string title)
     /// </summary>
     public abstract TransitionResult Phases(Compilation old, Compilation next);
 
+    /// <summary>The phases of a transition, or the reason why there are none.</summary>
     /// <param name="Problem">Why there are no phases, and what to do instead. Null if there are.</param>
     public sealed record TransitionResult(ImmutableArray<Phase> Phases, string? Problem = null)
     {
@@ -40,7 +41,7 @@ public sealed record Phase(string Name, Compilation Base, ImmutableArray<Fix> Ed
 /// <summary>All transitions. A new one is a class in this directory and a line here.</summary>
 public static class TransitionCatalog
 {
-    /// <summary>In ordinal order of names.</summary>
+    /// <summary>The kinds of transitions, in ordinal order of names.</summary>
     public static readonly ImmutableArray<Transition> All =
     [
         new AclTransition(),

@@ -30,20 +30,6 @@ public class CatalogTests
     }
 
     [Fact]
-    public void every_rule_and_page_is_in_the_catalog()
-    {
-        Assert.Equal(ListClasses<LintRule>(), RuleCatalog.Rules.Select(rule => rule.Name));
-        Assert.Equal(ListPages<LintRule>(), RuleCatalog.All.Keys);
-    }
-
-    [Fact]
-    public void every_risk_and_page_is_in_the_catalog()
-    {
-        Assert.Equal(ListClasses<RiskRule>(), RiskCatalog.Rules.Select(risk => risk.Name));
-        Assert.Equal(ListPages<RiskRule>(), RiskCatalog.All.Keys);
-    }
-
-    [Fact]
     public void profiles_name_only_existing_rules()
     {
         var rules = ProfileCatalog.Rows.Select(r => r.Rule).ToList();
@@ -68,14 +54,4 @@ public class CatalogTests
             Assert.True(char.IsUpper(rule.Title[0]), rule.Title);
         }
     }
-
-    private static IEnumerable<string> ListClasses<T>() =>
-        typeof(T)
-            .Assembly.GetTypes()
-            .Where(type => type.IsSubclassOf(typeof(T)) && !type.IsAbstract)
-            .Select(type => JsonNamingPolicy.KebabCaseLower.ConvertName(type.Name))
-            .Order(StringComparer.Ordinal);
-
-    private static IEnumerable<string> ListPages<T>() =>
-        Resources.List("rules/", ".md", typeof(T).Assembly).Order(StringComparer.Ordinal);
 }

@@ -11,6 +11,7 @@ internal sealed class AppEmitter : IHostEmitter
         host is Agent agent ? AppFile.ListFor(agent, topology).Select(f => f.File) : [];
 }
 
+/// <summary>A file that an app reads, with the action that loads it.</summary>
 /// <param name="Action"><c>reload</c> or <c>restart</c>: what the app needs to read a change of the file.
 /// <c>none</c> if a deployment restarts it.</param>
 public sealed record AppFile(App App, HostFile File, string Action)

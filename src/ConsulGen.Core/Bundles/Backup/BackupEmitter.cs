@@ -53,7 +53,7 @@ internal sealed class BackupModel(Agent agent, Backup backup, HttpApi api)
 
     public bool OnEveryServer => backup.OnEveryServer;
 
-    /// <summary>Empty without ACLs.</summary>
+    /// <summary>The path of the token's file on the host. Empty without ACLs.</summary>
     public string TokenFile => backup.TokenFile ?? "";
 
     public string TextfileDir => backup.TextfileDir;

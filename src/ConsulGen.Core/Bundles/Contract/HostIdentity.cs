@@ -13,6 +13,9 @@ namespace ConsulGen.Core.Bundles;
 /// <param name="RaftAddress">ADDRESS:PORT. Null unless it is a server whose address is known before it starts.</param>
 public sealed record HostIdentity(string Role, string? Node, string Address, int? GossipPort, string? RaftAddress)
 {
+    /// <summary>
+    /// The role, name and addresses by which the cluster knows a host. Only servers have a Raft address.
+    /// </summary>
     public static HostIdentity FromHost(Host host) =>
         host switch
         {
@@ -34,7 +37,7 @@ public sealed record HostIdentity(string Role, string? Node, string Address, int
         return string.Join(' ', parts.OfType<string>());
     }
 
-    /// <summary>Null if only the host knows its address.</summary>
+    /// <summary>The server's <c>IP:PORT</c> in Raft, or null if only the host knows its address.</summary>
     private static string? RaftAddressOf(Agent server)
     {
         var address = server.AdvertisedAddress;

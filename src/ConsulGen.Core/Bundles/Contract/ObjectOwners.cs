@@ -7,7 +7,9 @@ namespace ConsulGen.Core.Bundles;
 /// </summary>
 public static class ObjectOwners
 {
-    /// <summary>Null if the token is shared, as in a pool, or if the inventory defines it.</summary>
+    /// <summary>
+    /// The one agent that uses the token, or null if the token is shared, as in a pool, or if the inventory defines it.
+    /// </summary>
     public static Agent? FindOwner(AclToken token) =>
         token.Users is [({ Pool: null } agent, _)] && token.Name.Contains(agent.Name, StringComparison.Ordinal)
             ? agent

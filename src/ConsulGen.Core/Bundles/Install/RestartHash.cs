@@ -8,7 +8,7 @@ namespace ConsulGen.Core.Bundles;
 /// A hash of an agent's <see cref="RestartSettings"/>. If it changes, <c>install.sh</c> restarts the agent, and the
 /// plan says so.
 /// </summary>
-public static class RestartHash
+internal static class RestartHash
 {
     /// <summary>In lower-case hex.</summary>
     public static string Compute(Agent agent, Topology topology)

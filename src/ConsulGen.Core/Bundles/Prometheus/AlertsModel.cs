@@ -37,7 +37,10 @@ internal sealed class AlertsModel(Topology topology)
     /// <summary>See <see cref="Feature.ExpiryMetrics"/>.</summary>
     public bool HasCertificates => topology.Agents.Any(HasOwnCertificate);
 
-    /// <summary>False if servers renew the certificates of some clients, which they do every three days.</summary>
+    /// <summary>
+    /// Whether to alert on the certificates of clients. False if servers renew the certificates of some clients, which
+    /// they do every three days.
+    /// </summary>
     public bool HasClientCertificates =>
         topology.Agents.Any(a => !a.IsServer && HasOwnCertificate(a))
         && !topology.Agents.Any(a => !a.IsServer && !HasOwnCertificate(a) && a.Tls.IsOn);

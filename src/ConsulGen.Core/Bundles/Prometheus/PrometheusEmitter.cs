@@ -15,6 +15,9 @@ public sealed class PrometheusEmitter : ITopologyEmitter
 
     private static readonly string[] CredentialKeys = ["ca_file", "cert_file", "credentials_file", "key_file"];
 
+    /// <summary>
+    /// Writes a whole <c>prometheus.yml</c>, and a file with only its jobs. Nothing without <c>prometheus</c>.
+    /// </summary>
     public IEnumerable<BundleFile> Emit(Topology topology)
     {
         if (topology.Monitoring is not { } monitoring)

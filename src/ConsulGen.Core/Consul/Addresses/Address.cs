@@ -101,7 +101,7 @@ public static class Address
 
     public static bool IsValid(string text) => IsIP(text) || IsName(text);
 
-    /// <summary>For URLs and nginx, with IPv6 addresses in brackets.</summary>
+    /// <summary>Writes <c>ADDRESS:PORT</c> for URLs and nginx, with IPv6 addresses in brackets.</summary>
     public static string WithPort(string address, int port) =>
         string.Create(
             CultureInfo.InvariantCulture,

@@ -16,7 +16,10 @@ public static class Network
     /// </summary>
     public static bool IsCidr(string text) => Parse(text) is not null;
 
-    /// <summary>Null unless the text is in CIDR notation. Bits after the prefix are cleared.</summary>
+    /// <summary>
+    /// Parses a network such as <c>10.0.0.0/8</c>. Null unless the text is in CIDR notation. Bits after the prefix are
+    /// cleared.
+    /// </summary>
     public static IPNetwork? Parse(string text) =>
         Address.IsIP(text.Split('/')[0]) && IPNetwork.TryParse(text, out var network) ? network : null;
 
@@ -107,7 +110,7 @@ public static class Network
     /// <summary>The highest number with this many bits. A shift by 128 bits wouldn't change the number.</summary>
     private static UInt128 HostMask(int bits) => bits == 128 ? UInt128.MaxValue : (UInt128.One << bits) - 1;
 
-    /// <summary>In network byte order.</summary>
+    /// <summary>The address as a number, in network byte order.</summary>
     public static UInt128 NumberOf(IPAddress address)
     {
         var number = UInt128.Zero;

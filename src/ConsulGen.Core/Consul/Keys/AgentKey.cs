@@ -23,7 +23,8 @@ public sealed class AgentKey
     }
 
     /// <summary>
-    /// Such as <c>acl.tokens.agent</c>. <c>[]</c> means each item of a list, and <c>.*</c> each value of a map.
+    /// The key with its parents, such as <c>acl.tokens.agent</c>. <c>[]</c> means each item of a list, and <c>.*</c>
+    /// each value of a map.
     /// </summary>
     public string Path { get; }
 

@@ -24,7 +24,7 @@ public sealed class AgentKeys
 
     public static AgentKeys Instance => Table.Value;
 
-    /// <summary>In ordinal order of paths.</summary>
+    /// <summary>The keys of all versions, in ordinal order of paths.</summary>
     public ImmutableArray<AgentKey> All { get; }
 
     /// <summary>The keys that have this field in the file.</summary>

@@ -114,7 +114,7 @@ public readonly struct EntryFields(MapValue map)
         }
     }
 
-    /// <summary>Empty if the key is missing, or if its value is a secret.</summary>
+    /// <summary>The text at a key. Empty if the key is missing, or if its value is a secret.</summary>
     public string Text(string key) => EntryKeys.Text(map, key);
 
     /// <summary>Whether the value differs from Go's zero value.</summary>

@@ -7,7 +7,7 @@ namespace ConsulGen.Core.Consul;
 /// <c>EnableTagOverride</c>. The API ignores case, but accepts few names with underscores
 /// (agent/structs/service_definition.go, check_type.go).
 /// </summary>
-public static class RegistrationKeys
+internal static class RegistrationKeys
 {
     /// <summary>In a file a missing weight is 1. The API takes it as 0 (Consul 1.12 to 1.21).</summary>
     private static readonly MapValue DefaultWeights = MapValue.Derived(

@@ -79,7 +79,10 @@ public sealed class AllowedValues
         ("vsphere", "1.2.2", null)
     );
 
-    /// <summary>In any case. Source: CHANGELOG 1.7.0; tried with 1.6.5, which refuses ERROR, and 1.8.4.</summary>
+    /// <summary>
+    /// The values of <c>log_level</c>, in any case. Source: CHANGELOG 1.7.0; tried with 1.6.5, which refuses ERROR, and
+    /// 1.8.4.
+    /// </summary>
     public static readonly AllowedValues LogLevels = new(
         ("DEBUG", Always, null),
         ("ERR", Always, null),

@@ -31,7 +31,9 @@ public sealed record EnvoyVersions(int Oldest, int Newest, int OldestPatch = 0)
         [(2, 1)] = new(37, 39),
     };
 
-    /// <summary>Null for releases that aren't in the table.</summary>
+    /// <summary>
+    /// The versions of Envoy that a Consul version supports, or null for releases that aren't in the table.
+    /// </summary>
     /// <remarks>
     /// Patches of some lines change the Envoy releases: CHANGELOG 1.20.3 and 2.0.0, and the history of ENVOY_VERSIONS
     /// in 1.21 and 1.22. For 2.0.0, the limit is unconfirmed, so it is the lower one.

@@ -71,7 +71,10 @@ public sealed record ReleaseLine(int Major, int Minor, int Community, int Enterp
     public static ReleaseLine? Find(ConsulVersion version) =>
         All.FirstOrDefault(l => l.Major == version.Major && l.Minor == version.Minor);
 
-    /// <summary>False for releases such as 1.25.0 and 1.20.99. True if one can be newer than the table.</summary>
+    /// <summary>
+    /// Whether HashiCorp can have published the version. False for releases such as 1.25.0 and 1.20.99. True if one can
+    /// be newer than the table.
+    /// </summary>
     public static bool CanExist(ConsulVersion version)
     {
         if (Find(version) is { } line)
@@ -96,7 +99,7 @@ public sealed record ReleaseLine(int Major, int Minor, int Community, int Enterp
     public ConsulVersion LastRelease(string? edition) =>
         Release(edition is null ? Community : Enterprise) with { Edition = edition };
 
-    /// <summary>Such as <c>1.21</c>.</summary>
+    /// <summary>The major and minor version, such as <c>1.21</c>.</summary>
     public override string ToString() => string.Create(CultureInfo.InvariantCulture, $"{Major}.{Minor}");
 
     private ConsulVersion Release(int patch) => new(Major, Minor, patch);

@@ -1,5 +1,6 @@
 namespace ConsulGen.Core.Consul;
 
+/// <summary>Turns an interval into a schedule for cron.</summary>
 public static class CronTime
 {
     /// <summary>The five fields of a crontab for an interval. Null if cron can't express it.</summary>

@@ -3,7 +3,7 @@ namespace ConsulGen.Core.Consul;
 /// <summary>Go's durations, which Consul uses: <c>90s</c>, <c>1h30m</c>, <c>1.5s</c>.</summary>
 public static class GoDuration
 {
-    /// <summary>Null if the text is no duration.</summary>
+    /// <summary>Parses a duration such as <c>1h30m</c> into seconds. Null if the text is no duration.</summary>
     public static double? Seconds(string? text)
     {
         if (text is "0" or "+0" or "-0")

@@ -186,7 +186,9 @@ internal readonly record struct HclToken(HclTokenKind Kind, int Start, int Lengt
 /// <summary>Converts HCL 1 literals to values, like hcl/strconv and hcl/token of github.com/hashicorp/hcl v1.</summary>
 internal static class HclLiterals
 {
-    /// <summary>Null if it is no number. A leading zero means octal, and <c>0x</c> means hexadecimal.</summary>
+    /// <summary>
+    /// Parses a number. Null if it is no number. A leading zero means octal, and <c>0x</c> means hexadecimal.
+    /// </summary>
     public static ScalarValue? Number(ReadOnlySpan<char> text)
     {
         var negative = text.StartsWith('-');

@@ -85,7 +85,7 @@ internal sealed class TemplateMapping(object source, JsonSerializerContext? mode
         return ValueTask.CompletedTask;
     }
 
-    /// <summary>Null for an unknown name or a secret.</summary>
+    /// <summary>The value of a name, or null for an unknown name or a secret.</summary>
     private FluidValue? Find(string name)
     {
         if (source is MapValue map)

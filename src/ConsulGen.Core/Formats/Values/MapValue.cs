@@ -72,7 +72,7 @@ public sealed class MapValue : Value
     public static MapValue Derived(params IEnumerable<(string Key, Value Value)> entries) =>
         Sorted(ToEntries(entries), Origin.Derived);
 
-    /// <summary>Null if the key is missing.</summary>
+    /// <summary>The entry with its position, or null if the key is missing.</summary>
     public Entry? Find(string key)
     {
         var at = IndexOf(key);
@@ -126,6 +126,7 @@ public sealed class MapValue : Value
     /// <summary>Replaces each value. Returns the same map if nothing changes.</summary>
     public MapValue Select(Func<Entry, Value> change) => Select(change, static (entry, change) => change(entry));
 
+    /// <summary>Replaces each value by the function's result. The keys stay.</summary>
     /// <param name="state">Is passed to the function, which saves a closure for each map.</param>
     public MapValue Select<T>(T state, Func<Entry, T, Value> change)
     {

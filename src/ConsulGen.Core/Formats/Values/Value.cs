@@ -63,6 +63,7 @@ public abstract class Value
         });
 }
 
+/// <summary>The type of a scalar, as in YAML's core schema.</summary>
 public enum ScalarKind
 {
     Null,
@@ -103,6 +104,7 @@ public sealed class ScalarValue(ScalarKind kind, string text) : Value
     public override string ToString() => Text;
 }
 
+/// <summary>An immutable list of values.</summary>
 public sealed class ListValue(ImmutableArray<Value> items) : Value
 {
     public ImmutableArray<Value> Items { get; } = items;
@@ -145,6 +147,7 @@ public sealed class ListValue(ImmutableArray<Value> items) : Value
         new([.. items.Select(ScalarValue.From)]) { Origin = Origin.Derived };
 }
 
+/// <summary>Reads values whose type isn't known yet.</summary>
 public static class ValueExtensions
 {
     /// <summary>The items of this type. Empty if the value is missing, or is not a list.</summary>

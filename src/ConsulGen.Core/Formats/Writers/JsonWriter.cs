@@ -15,6 +15,7 @@ public static partial class JsonWriter
         Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping,
     };
 
+    /// <summary>Writes a map as a JSON document, in the order of its entries.</summary>
     /// <exception cref="InvalidOperationException">It contains a secret.</exception>
     public static string Write(MapValue root)
     {

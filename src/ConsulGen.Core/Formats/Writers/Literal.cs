@@ -3,7 +3,7 @@ using System.Buffers;
 namespace ConsulGen.Core.Formats;
 
 /// <summary>Double-quoted strings with backslash escapes, for JSON, HCL 1 and YAML.</summary>
-public static class Literal
+internal static class Literal
 {
     private static readonly SearchValues<char> Plain = SearchValues.Create(
         " !#%&'()*+,-./0123456789:;<=>?@ABCDEFGHIJKLMNOPQRSTUVWXYZ[]^_`abcdefghijklmnopqrstuvwxyz{|}~"
@@ -51,7 +51,7 @@ public static class Literal
 }
 
 /// <summary>Numbers in the form that JSON, HCL 1, YAML 1.1 and YAML 1.2 all read as the same number.</summary>
-public static partial class Numbers
+internal static partial class Numbers
 {
     /// <summary>
     /// Throws for numbers that not all formats have: HCL 1 reads a leading zero as octal, and JSON has no infinity.
@@ -89,7 +89,9 @@ internal static class InlineList
 {
     private const int Columns = 100;
 
-    /// <summary>Null if the list contains other values or doesn't fit into the line.</summary>
+    /// <summary>
+    /// Writes a list of scalars on one line. Null if the list contains other values or doesn't fit into the line.
+    /// </summary>
     /// <param name="taken">The number of columns for the rest of the line.</param>
     public static string? Format(ListValue list, Func<Value, string> scalar, int taken)
     {

@@ -146,7 +146,7 @@ public static class NginxDirectives
 
     public static IEnumerable<string> All => OfServer.Concat(OfUpstream).Concat(OfStream).Distinct();
 
-    /// <summary>Empty if nginx doesn't know the directive.</summary>
+    /// <summary>The blocks in which nginx allows a directive. Empty if nginx doesn't know the directive.</summary>
     public static IEnumerable<NginxContext> SpansOf(string directive)
     {
         if (OfServer.Contains(directive))

@@ -3,7 +3,7 @@ namespace ConsulGen.Core.Formats;
 /// <summary>The user's values for a directive, in the format's own syntax.</summary>
 internal static class OverrideValues
 {
-    /// <summary>Empty for null, one value for a scalar, and several for a list.</summary>
+    /// <summary>The values of a directive. Empty for null, one value for a scalar, and several for a list.</summary>
     public static ImmutableArray<string> Read(Entry entry) =>
         entry.Value switch
         {

@@ -14,6 +14,9 @@ public sealed partial class YamlWriter
 
     private int Columns => _isForEditing ? 120 : 100;
 
+    /// <summary>
+    /// Writes a value as a YAML document, with quotes wherever a reader could take a string for another type.
+    /// </summary>
     /// <param name="root">A map or a list.</param>
     /// <param name="forEditing">For a file that people continue to edit: without unnecessary quotes, and with short
     /// mappings on one line. Otherwise, all strings are in double quotes.</param>
@@ -57,7 +60,7 @@ public sealed partial class YamlWriter
         }
     }
 
-    /// <summary>Null if the value needs several lines.</summary>
+    /// <summary>The value in flow style, or null if the value needs several lines.</summary>
     private string? OneLine(Value value, int column)
     {
         if (value is not (MapValue { IsEmpty: false } or ListValue { Items.IsEmpty: false }))

@@ -6,7 +6,7 @@ namespace ConsulGen.Core.Formats;
 /// Merges the files of a directory into one inventory. Mappings are merged. Any other key that two files define is an
 /// error.
 /// </summary>
-public static class YamlMerge
+internal static class YamlMerge
 {
     /// <summary>If a file has more duplicate keys, it is probably another inventory.</summary>
     private const int Slips = 2;
@@ -14,7 +14,9 @@ public static class YamlMerge
     private const string Apart =
         "All files in a directory are one inventory. To check separate inventories, run `consulgen lint DIR/*.yml`.";
 
-    /// <summary>Null if the files have different names, so that they are several inventories.</summary>
+    /// <summary>
+    /// Merges the files of a directory. Null if the files have different names, so that they are several inventories.
+    /// </summary>
     /// <param name="documents">At least one, in the order of their file names.</param>
     public static YamlMapping? Merge(IReadOnlyList<YamlMapping> documents, FindingBag findings)
     {

@@ -13,6 +13,7 @@ public abstract class YamlNode(SourceSpan span)
     public bool IsBlank => this is YamlScalar { Plain: true, Text: "" };
 }
 
+/// <summary>A YAML scalar as the author wrote it, before it has a type.</summary>
 /// <param name="plain">Whether it has no quotes, so that its text determines its type.</param>
 public sealed class YamlScalar(SourceSpan span, string text, bool plain) : YamlNode(span)
 {
@@ -24,11 +25,13 @@ public sealed class YamlScalar(SourceSpan span, string text, bool plain) : YamlN
     public bool Adds { get; init; }
 }
 
+/// <summary>A YAML list with its position.</summary>
 public sealed class YamlSequence(SourceSpan span, ImmutableArray<YamlNode> items) : YamlNode(span)
 {
     public ImmutableArray<YamlNode> Items { get; } = items;
 }
 
+/// <summary>A key of a YAML mapping with its value.</summary>
 public readonly record struct YamlEntry(YamlScalar Key, YamlNode Value);
 
 /// <summary>A mapping in the order of the file. Its keys are scalars and differ.</summary>
@@ -39,7 +42,9 @@ public sealed class YamlMapping(SourceSpan span, ImmutableArray<YamlEntry> entri
     /// <summary>Values of duplicate and overridden keys. They are ignored, but can contain secrets.</summary>
     public ImmutableArray<YamlEntry> Duplicates { get; init; } = [];
 
-    /// <summary>For <c>hosts</c>: removed and overridden names, which ranges and <c>hosts_from</c> skip.</summary>
+    /// <summary>
+    /// The removed and overridden names of a <c>hosts</c> mapping, which ranges and <c>hosts_from</c> skip.
+    /// </summary>
     public ImmutableHashSet<string> Excluded { get; init; } = [];
 
     /// <summary>The same mapping with other entries.</summary>
@@ -66,7 +71,7 @@ public sealed class YamlMapping(SourceSpan span, ImmutableArray<YamlEntry> entri
 /// <c>0x1F</c> and <c>0o17</c> are integers. An integer with more than 64 bits is a float, which no key of Consul
 /// accepts as an integer.
 /// </summary>
-public static class CoreSchema
+internal static class CoreSchema
 {
     /// <summary>The scalar's kind and canonical text.</summary>
     public static (ScalarKind Kind, string Text) Resolve(YamlScalar scalar)

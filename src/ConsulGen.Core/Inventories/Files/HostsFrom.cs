@@ -126,7 +126,9 @@ public sealed class HostsFrom
         return null;
     }
 
-    /// <summary>Null if the file isn't exported from <c>deploy.ansible_inventory</c>.</summary>
+    /// <summary>
+    /// Exports a list of hosts from Ansible. Null if the file isn't exported from <c>deploy.ansible_inventory</c>.
+    /// </summary>
     private SourceText? Export(YamlScalar file, Options options)
     {
         if (_files.Export is null || _ansibleInventory is not { IsNull: false } || !options.ContainsKey("group"))
@@ -175,7 +177,10 @@ public sealed class HostsFrom
         }
     }
 
-    /// <summary>False if the host can't be in this group. That is no mistake if a nested group has it.</summary>
+    /// <summary>
+    /// Assigns a host to a group. False if the host can't be in this group. That is no mistake if a nested group has
+    /// it.
+    /// </summary>
     private bool Take(YamlScalar host, YamlScalar group, string path)
     {
         var name = host.Text.Truncate();

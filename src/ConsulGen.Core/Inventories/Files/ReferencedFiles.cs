@@ -8,6 +8,7 @@ namespace ConsulGen.Core.Inventories;
 /// <param name="directory">Links must not lead out of it. Null for the inventory's repository.</param>
 public delegate FileResult FileReader(string path, string? directory);
 
+/// <summary>The text of a file that an inventory names, or the reason why it can't be read.</summary>
 /// <param name="Text">Null if the file can't be read.</param>
 /// <param name="Problem">The reason, as a sentence.</param>
 public sealed record FileResult(SourceText? Text, string Problem = "");
@@ -29,7 +30,7 @@ public sealed class ReferencedFiles(FileReader? read)
 {
     private readonly Dictionary<(string Path, string? Directory), FileResult> _results = [];
 
-    /// <summary>Null if the files of <c>hosts_from</c> are read as they are.</summary>
+    /// <summary>Exports hosts from Ansible. Null if the files of <c>hosts_from</c> are read as they are.</summary>
     public AnsibleExporter? Export { get; init; }
 
     /// <summary>In the order in which they were read.</summary>

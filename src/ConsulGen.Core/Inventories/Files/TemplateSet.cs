@@ -34,7 +34,7 @@ public sealed class TemplateSet
 
     public static TemplateSet BuiltIn { get; } = new([]);
 
-    /// <summary>In ordinal order.</summary>
+    /// <summary>The names of the built-in templates, in ordinal order.</summary>
     public static IEnumerable<string> Names => Resources.List(ResourcePrefix);
 
     /// <param name="name">One of <see cref="Names"/>.</param>

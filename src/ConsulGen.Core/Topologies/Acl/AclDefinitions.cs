@@ -30,7 +30,9 @@ public sealed record AclDefinitions
 
     public ImmutableArray<AclGrant> ApiTokens { get; init; } = [];
 
-    /// <summary>Null if ConsulGen leaves the anonymous token alone.</summary>
+    /// <summary>
+    /// The rights of requests without a token, or null if ConsulGen leaves the anonymous token alone.
+    /// </summary>
     public AclGrant? Anonymous { get; init; }
 
     public ImmutableArray<AuthMethod> AuthMethods { get; init; } = [];

@@ -11,13 +11,15 @@ public readonly struct AclSettings(Agent agent)
 {
     private readonly MapValue _acl = agent.Config.Map("acl");
 
-    /// <summary>In the older spelling, <c>acl_datacenter</c> alone turns ACLs on.</summary>
+    /// <summary>Whether ACLs are enabled. In the older spelling, <c>acl_datacenter</c> alone turns ACLs on.</summary>
     public bool IsOn => IsSwitchedOn(_acl.Flag("enabled"), IsSet(agent.Config["acl_datacenter"]));
 
     /// <summary>Whether a request is refused if no rule allows it.</summary>
     public bool DeniesByDefault => IsOn && DefaultPolicy is ScalarValue { Text: "deny" };
 
-    /// <summary>Null if it isn't set. Consul's default is <c>allow</c>.</summary>
+    /// <summary>
+    /// The default policy in either spelling, or null if it isn't set. Consul's default is <c>allow</c>.
+    /// </summary>
     public Value? DefaultPolicy => _acl["default_policy"] ?? agent.Config["acl_default_policy"];
 
     /// <summary>Whether the agent has a token for its own requests.</summary>
@@ -39,7 +41,7 @@ public readonly struct AclSettings(Agent agent)
 
     public bool HasDnsToken => HasDefaultToken || DnsTokenKey is not null && IsSet(_acl.At("tokens", "dns"));
 
-    /// <summary>Null before 1.17.0, which has no DNS token.</summary>
+    /// <summary>The key of the token for DNS queries, or null before 1.17.0, which has no DNS token.</summary>
     public string? DnsTokenKey => agent.Version.Has(Feature.DnsToken) ? "acl.tokens.dns" : null;
 
     /// <summary>The token for requests that have none.</summary>
@@ -83,7 +85,9 @@ public readonly struct AclSettings(Agent agent)
     /// </summary>
     public bool GetsTokensFromApi => PersistsTokens && !HasToken;
 
-    /// <summary>In the older spelling, the replication token alone turns replication on.</summary>
+    /// <summary>
+    /// Whether token replication is enabled. In the older spelling, the replication token alone turns replication on.
+    /// </summary>
     public bool ReplicatesTokens =>
         IsSwitchedOn(
             _acl.Flag("enable_token_replication") ?? agent.Config.Flag("enable_acl_replication"),
@@ -95,7 +99,10 @@ public readonly struct AclSettings(Agent agent)
 
     public bool IsInPrimary => string.Equals(Primary, agent.Datacenter, StringComparison.OrdinalIgnoreCase);
 
-    /// <summary>Null if the agent names no primary datacenter. Its own datacenter is the primary one then.</summary>
+    /// <summary>
+    /// The primary datacenter in lower case. Null if the agent names no primary datacenter. Its own datacenter is the
+    /// primary one then.
+    /// </summary>
     public string? NamedPrimary => (PrimaryValue as ScalarValue)?.Text.ToLowerInvariant();
 
     public Value? PrimaryValue => PrimaryIn(agent.Config);

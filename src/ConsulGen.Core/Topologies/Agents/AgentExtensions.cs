@@ -93,7 +93,7 @@ public static class AgentExtensions
         /// </summary>
         public string? Resolver => DnsService.FromAgent(agent) is null ? null : agent.DnsForward?.Text;
 
-        /// <summary>Without a trailing slash. Null if the agent has none.</summary>
+        /// <summary>The <c>data_dir</c>, without a trailing slash. Null if the agent has none.</summary>
         public string? DataDirectory =>
             agent.Config.Text("data_dir") is { Length: > 1 } data ? data.TrimEnd('/') : null;
     }

@@ -10,8 +10,8 @@ namespace ConsulGen.Core.Topologies;
 public static class CertificateNames
 {
     /// <summary>
-    /// In the format of openssl, such as <c>DNS:server.dc1.consul</c> or <c>IP:10.0.0.1</c>, without duplicates. The
-    /// name of the role is first.
+    /// The names that an agent's certificate needs, in the format of openssl, such as <c>DNS:server.dc1.consul</c> or
+    /// <c>IP:10.0.0.1</c>, without duplicates. The name of the role is first.
     /// </summary>
     /// <param name="fronts">Load balancers that forward TLS connections to the agent. Callers use their
     /// names.</param>

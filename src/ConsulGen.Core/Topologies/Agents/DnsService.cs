@@ -8,13 +8,18 @@ public sealed record DnsService(string Address, int Port)
     /// <summary>The port of resolvers.</summary>
     public const int StandardPort = 53;
 
-    /// <summary>Null if DNS is off, or if only the host knows the address.</summary>
+    /// <summary>
+    /// Where the agent answers DNS queries from its own host, or null if DNS is off, or if only the host knows the
+    /// address.
+    /// </summary>
     public static DnsService? FromAgent(Agent agent) =>
         agent.Ports.Dns.IsOpen && Listening.LocalAddressOf(agent, "dns") is { } address
             ? new DnsService(address, agent.Ports.Dns.Number)
             : null;
 
-    /// <summary>In lower case, without dots at its ends. An empty domain means all names, as in Consul.</summary>
+    /// <summary>
+    /// The agent's DNS domain, in lower case, without dots at its ends. An empty domain means all names, as in Consul.
+    /// </summary>
     public static string DomainOf(Agent agent) => Domain(agent, "domain") ?? "consul";
 
     /// <summary><c>domain</c> and <c>alt_domain</c> (since 1.5.2).</summary>

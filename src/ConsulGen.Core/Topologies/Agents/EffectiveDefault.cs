@@ -131,6 +131,9 @@ public static class NormalizedValue
         && !ValueComparison.AreEqual(one, other)
         && ValueComparison.AreEqual(Normalize(path, one), Normalize(path, other));
 
+    /// <summary>
+    /// Returns one spelling for all values of an agent key that mean the same. Invalid values stay as they are.
+    /// </summary>
     public static Value Normalize(string path, Value value) =>
         value switch
         {
@@ -149,6 +152,9 @@ public static class NormalizedValue
         return text == scalar.Text ? scalar : ScalarValue.From(text);
     }
 
+    /// <summary>
+    /// Returns one spelling for all scalars of an agent key that mean the same. Durations become seconds.
+    /// </summary>
     /// <param name="text">A scalar as in YAML.</param>
     public static string Normalize(string path, string text)
     {

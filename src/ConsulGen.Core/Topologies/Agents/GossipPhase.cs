@@ -30,6 +30,7 @@ public readonly record struct GossipPhase(bool HasKey, bool VerifiesIncoming, bo
             _ => null,
         };
 
+    /// <summary>Reads the agent's gossip settings. With a key, both kinds of verification are on by default.</summary>
     public static GossipPhase FromAgent(Agent agent)
     {
         var hasKey = HasKeyIn(agent);

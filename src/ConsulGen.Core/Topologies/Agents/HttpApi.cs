@@ -29,6 +29,7 @@ public sealed record HttpApi
     /// </summary>
     public bool IsGuessed { get; private init; }
 
+    /// <summary>How commands on the host reach the agent's API. It prefers HTTP to HTTPS.</summary>
     /// <returns>Null if the agent has no HTTP API.</returns>
     public static HttpApi? FromAgent(Agent agent) => Plain(agent) ?? Encrypted(agent);
 
@@ -97,7 +98,7 @@ public sealed record HttpApi
     private static string? Text(TlsSettings tls, string key) =>
         tls.Find(TlsSettings.Https, key) is { IsSet: true, Value: var value } ? value.ToString() : null;
 
-    /// <summary>Null if the agent doesn't listen.</summary>
+    /// <summary>The local address for a scheme, or null if the agent doesn't listen.</summary>
     private static (string Address, bool IsGuessed)? At(Agent agent, string scheme)
     {
         var binds = Listening.KnownBindsOf(agent, scheme);
@@ -113,7 +114,7 @@ public sealed record HttpApi
 }
 
 /// <summary>A <c>consul</c> command for an agent, to run on the agent's host.</summary>
-public static class ConsulCommand
+internal static class ConsulCommand
 {
     /// <summary>
     /// Adds the options that the command needs to find the agent. They come before other arguments, because Consul

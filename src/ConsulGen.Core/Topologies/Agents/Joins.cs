@@ -10,7 +10,10 @@ public readonly record struct JoinEntry(string Host, int? Port)
 {
     public bool IsLoopback => Host is "127.0.0.1" or "::1" or "localhost";
 
-    /// <summary>Null for a URL, a template, or cloud discovery, which only the host can resolve.</summary>
+    /// <summary>
+    /// Parses <c>HOST</c> or <c>HOST:PORT</c> from a join list. Null for a URL, a template, or cloud discovery, which
+    /// only the host can resolve.
+    /// </summary>
     public static JoinEntry? Parse(Value value)
     {
         if (
@@ -31,6 +34,7 @@ public readonly record struct JoinEntry(string Host, int? Port)
     }
 }
 
+/// <summary>Finds out whether servers join other datacenters.</summary>
 public static class WanJoins
 {
     /// <summary>

@@ -166,7 +166,10 @@ public static class ServiceAddress
 /// </summary>
 public static class AdvertisedAddress
 {
-    /// <summary>If the agent detects its address itself, this is the host's address in the inventory.</summary>
+    /// <summary>
+    /// The address that the agent advertises. If the agent detects its address itself, this is the host's address in
+    /// the inventory.
+    /// </summary>
     public static string Find(Agent agent) => SettingOf(agent)?.Text ?? agent.Address;
 
     /// <summary>The address of a server in the WAN pool.</summary>

@@ -20,7 +20,7 @@ public readonly struct MetricsSettings(Agent agent)
             _ => true,
         };
 
-    /// <summary>In seconds. Null if the value can't be parsed.</summary>
+    /// <summary>The <c>prometheus_retention_time</c>, in seconds. Null if the value can't be parsed.</summary>
     public double? Retention =>
         _telemetry["prometheus_retention_time"] is ScalarValue { Kind: ScalarKind.String } time
             ? GoDuration.Seconds(time.Text)
@@ -57,7 +57,7 @@ public readonly struct MetricsSettings(Agent agent)
 }
 
 /// <summary>The port from which Prometheus reads an agent's metrics.</summary>
-public static class MetricsPort
+internal static class MetricsPort
 {
     /// <summary>
     /// The port's name. Null if the agent has no HTTP API. Prefers TLS, so that tokens are encrypted.

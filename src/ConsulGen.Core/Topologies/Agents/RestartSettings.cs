@@ -35,6 +35,9 @@ public static class RestartSettings
         "ui_dir",
     ];
 
+    /// <summary>
+    /// Returns the keys that require a restart, normalized, under their newest names, and without defaults.
+    /// </summary>
     /// <param name="config">The agent's configuration, or a part of it.</param>
     public static MapValue Select(Agent agent, MapValue config)
     {
@@ -85,7 +88,9 @@ public static class RestartSettings
         && Address.IsAny(agent.BindAddress ?? "0.0.0.0")
         && (path == "advertise_addr" || agent.AdvertisedAddress == agent.Address);
 
-    /// <summary>Null if the key wasn't renamed, or if several keys replace it.</summary>
+    /// <summary>
+    /// The key that replaces this one, or null if the key wasn't renamed, or if several keys replace it.
+    /// </summary>
     private static AgentKey? NewestNameOf(string path) =>
         AgentKeys.Instance.Find(path) is { Replacements: [.., { Companions.IsEmpty: true, Difference: null } last] } key
         && AgentKeys.Instance.Find(last.Key) is { } newest

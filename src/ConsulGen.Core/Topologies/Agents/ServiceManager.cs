@@ -8,12 +8,12 @@ public static class ServiceTimes
     /// <summary>An agent that has run this long counts as started.</summary>
     public const string Start = "10";
 
-    /// <summary>Longer than a graceful leave, which can take 15 s, and its drain time.</summary>
+    /// <summary>The seconds to wait for a stop. A graceful leave can take 15 s, plus its drain time.</summary>
     public const string Stop = "30";
 }
 
 /// <summary>Names of other programs on a host.</summary>
-public static class HostTools
+internal static class HostTools
 {
     /// <summary>A value of <c>dns_forward</c>.</summary>
     public const string Resolved = "systemd-resolved";
@@ -31,6 +31,7 @@ public static class HostTools
 /// </remarks>
 public readonly record struct StopBehavior(bool Leaves, string Setting, Value? Value)
 {
+    /// <summary>Finds out from its unit and its settings whether the agent leaves the cluster when it stops.</summary>
     public static StopBehavior FromAgent(Agent agent)
     {
         var service = agent.Systemd.Map("Service");

@@ -8,7 +8,7 @@ namespace ConsulGen.Core.Topologies;
 /// </summary>
 public readonly struct StreamingSettings(Agent agent)
 {
-    /// <summary>Null if it isn't set.</summary>
+    /// <summary>The value of <c>rpc.enable_streaming</c>, or null if it isn't set.</summary>
     public ScalarValue? ServesValue => agent.Config.Map("rpc")["enable_streaming"] as ScalarValue;
 
     public bool Serves =>

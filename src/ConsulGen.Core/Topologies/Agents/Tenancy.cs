@@ -27,7 +27,10 @@ public static class Tenancy
     public static IEnumerable<string> Options(MapValue definition) =>
         Find(definition).Select(e => $"-{e.Key.ToLowerInvariant()}={e.Value}");
 
-    /// <summary>Null for <c>default</c>, which all servers and all agents of the community edition use.</summary>
+    /// <summary>
+    /// The agent's admin partition, or null for <c>default</c>, which all servers and all agents of the community
+    /// edition use.
+    /// </summary>
     public static string? PartitionOf(Agent agent) =>
         agent is { IsServer: false, Version.IsEnterprise: true }
         && agent.Config.Text("partition") is { } name

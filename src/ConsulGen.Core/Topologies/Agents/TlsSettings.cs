@@ -3,6 +3,7 @@ using ConsulGen.Core.Formats;
 
 namespace ConsulGen.Core.Topologies;
 
+/// <summary>A TLS setting of an agent, with the key under which it is written.</summary>
 /// <param name="Stanza">The block in <c>tls</c>. Null for a top-level key.</param>
 public readonly record struct TlsSetting(string? Stanza, string Name, Value Value)
 {
@@ -11,7 +12,7 @@ public readonly record struct TlsSetting(string? Stanza, string Name, Value Valu
 
     public bool IsOn => Value is ScalarValue { Kind: ScalarKind.Boolean, Text: "true" };
 
-    /// <summary>For Consul, an empty string means not set.</summary>
+    /// <summary>Whether it has a value. For Consul, an empty string means not set.</summary>
     public bool IsSet => Value is not ScalarValue { Text: "" };
 }
 
@@ -150,7 +151,7 @@ public readonly struct TlsSettings(Agent agent)
 }
 
 /// <summary>The TLS files that an agent's settings name by absolute path, without duplicates.</summary>
-public sealed record TlsFiles(ImmutableArray<string> Cas, ImmutableArray<(string Certificate, string Key)> Certificates)
+internal sealed record TlsFiles(ImmutableArray<string> Cas, ImmutableArray<(string Certificate, string Key)> Certificates)
 {
     /// <summary>An example of a file in a directory of CAs.</summary>
     private const string InDirectory = "/consul-agent-ca.pem";
@@ -200,7 +201,7 @@ public static class TlsCurves
 
     private const string HighestVersion = "TLSv1_3";
 
-    /// <summary>In Consul's spelling.</summary>
+    /// <summary>The groups for the key exchange, in Consul's spelling.</summary>
     public static readonly ImmutableArray<string> Groups = ["P-256", "P-384", "P-521", "X25519", "X25519MLKEM768"];
 
     /// <summary>Whether an interface with TLS uses the new default groups.</summary>

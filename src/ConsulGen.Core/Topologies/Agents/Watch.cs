@@ -11,6 +11,6 @@ public readonly record struct Watch(MapValue Definition)
     /// <summary>The handler's program and arguments: a list, or only the program.</summary>
     public Value? Args => Definition["args"];
 
-    /// <summary>False if the watch uses the agent's default token.</summary>
+    /// <summary>Whether it has its own token. False if the watch uses the agent's default token.</summary>
     public bool HasToken => DefinitionKeys.IsSet(Definition, "token") || DefinitionKeys.IsSet(Definition, "token_file");
 }

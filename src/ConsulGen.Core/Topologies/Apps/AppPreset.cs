@@ -34,10 +34,10 @@ public sealed class AppPreset
     /// <summary>Those that <c>apps</c> can name.</summary>
     public static IReadOnlyDictionary<string, AppPreset> All => field ??= Loaded.Value.Remove(EnvoyName);
 
-    /// <summary>For the sidecars and gateways of hosts with <c>envoy: true</c>.</summary>
+    /// <summary>The preset for the sidecars and gateways of hosts with <c>envoy: true</c>.</summary>
     public static AppPreset Envoy => Loaded.Value[EnvoyName];
 
-    /// <summary>For programs without a preset of their own.</summary>
+    /// <summary>The preset for applications without one of their own.</summary>
     public static AppPreset Generic => All["generic"];
 
     public string Name { get; }

@@ -7,7 +7,10 @@ namespace ConsulGen.Core.Topologies;
 /// <param name="Primary">In lower case, as Consul compares it.</param>
 public sealed record AclDomain(string Primary, ImmutableArray<Agent> Agents)
 {
-    /// <summary>In ordinal order of primary datacenters. Agents without ACLs aren't included.</summary>
+    /// <summary>
+    /// Groups the agents that share their ACLs, in ordinal order of primary datacenters. Agents without ACLs aren't
+    /// included.
+    /// </summary>
     public static ImmutableArray<AclDomain> In(Topology topology) =>
         [
             .. topology

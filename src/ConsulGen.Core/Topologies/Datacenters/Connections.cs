@@ -344,6 +344,7 @@ public sealed record Callers(string Id, string Name, ImmutableArray<string> Sour
 
     public bool IsAnyone => ReferenceEquals(this, Anyone);
 
+    /// <summary>Names a group of hosts, with the distinct addresses from which they connect.</summary>
     /// <param name="isNear">Whether the ports are in the callers' datacenter. Otherwise, callers can also use their WAN
     /// addresses.</param>
     public static Callers FromHosts(string id, string name, IEnumerable<Host> hosts, bool isNear) =>

@@ -124,6 +124,7 @@ public sealed class MeshServices
     }
 }
 
+/// <summary>A connection from a service in the mesh to one of its upstreams.</summary>
 /// <param name="Caller">The name of the calling service.</param>
 /// <param name="Upstream">Its definition of the upstream.</param>
 public sealed record MeshCall(Agent Agent, string Caller, string Destination, MapValue Upstream);

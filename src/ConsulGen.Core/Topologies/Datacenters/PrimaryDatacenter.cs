@@ -9,7 +9,7 @@ namespace ConsulGen.Core.Topologies;
 /// </summary>
 public static class PrimaryDatacenter
 {
-    /// <summary>In lower case. Null if no agent names it.</summary>
+    /// <summary>The name of the primary datacenter, in lower case. Null if no agent names it.</summary>
     public static string? NameIn(Topology topology)
     {
         foreach (var agent in topology.Agents)

@@ -53,7 +53,7 @@ internal sealed record ServiceDiscovery(Host Host, string Scheme, int Port, stri
 }
 
 /// <summary>The TLS files with which Prometheus connects to agents.</summary>
-public static class ScrapeTls
+internal static class ScrapeTls
 {
     private const string DefaultCa = "/etc/prometheus/consul-ca.pem";
 
@@ -93,7 +93,7 @@ public static class ScrapeToken
     /// <summary>The placeholder for the primary datacenter in the path of the token file.</summary>
     public const string Domain = "${datacenter}";
 
-    /// <summary>Null if there is no token file.</summary>
+    /// <summary>The path of Prometheus's token for a primary datacenter, or null if there is no token file.</summary>
     /// <param name="primary">The primary datacenter of an <see cref="AclDomain"/>.</param>
     public static string? FileOf(Monitoring monitoring, string primary) =>
         monitoring.TokenFile?.Replace(Domain, primary, StringComparison.Ordinal);

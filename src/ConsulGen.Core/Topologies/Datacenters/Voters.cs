@@ -18,6 +18,7 @@ public static class Voters
         return [.. servers.Where(s => MayVote(s) && (Autopilot.ZoneOf(s) is not { } zone || zones.Add(zone)))];
     }
 
+    /// <summary>The servers of a datacenter that can be voters at the same time.</summary>
     public static ImmutableArray<Agent> Select(Datacenter datacenter) => Select(datacenter.Servers);
 
     /// <summary>Whether the server is no read replica.</summary>

@@ -37,7 +37,8 @@ public sealed class JoinedDatacenters(List<Datacenter> datacenters)
     public bool AreJoined(Datacenter one, Datacenter other) => Root(one.Name) == Root(other.Name);
 
     /// <summary>
-    /// Null if no server joins another datacenter, which is intended, or if the inventory doesn't say who joins whom.
+    /// Groups the datacenters that join each other. Null if no server joins another datacenter, which is intended, or
+    /// if the inventory doesn't say who joins whom.
     /// </summary>
     public static JoinedDatacenters? Find(List<Datacenter> datacenters)
     {

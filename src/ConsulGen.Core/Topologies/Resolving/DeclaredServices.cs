@@ -4,7 +4,7 @@ using ConsulGen.Core.Text;
 namespace ConsulGen.Core.Topologies;
 
 /// <summary>The services of a level, for all hosts that share it. The key is the default for id and name.</summary>
-public sealed class DeclaredServices
+internal sealed class DeclaredServices
 {
     private readonly ImmutableArray<(string Key, MapValue Definition)> _declared;
     private readonly ImmutableArray<Service> _services;

@@ -58,7 +58,9 @@ internal sealed class EffectiveLevel(MapValue settings)
 
     public ScalarValue? PortSet { get; } = settings["port_set"] as ScalarValue;
 
-    /// <summary>False if something else manages the hosts. The bundle has no files for them then.</summary>
+    /// <summary>
+    /// The value of <c>managed</c>. False if something else manages the hosts. The bundle has no files for them then.
+    /// </summary>
     public ScalarValue? Managed { get; } = settings["managed"] as ScalarValue;
 
     public bool IsManaged => Managed is not { Kind: ScalarKind.Boolean, Text: "false" };

@@ -161,6 +161,7 @@ public sealed class ExpandedTypes(FindingBag findings)
         return value;
     }
 
+    /// <summary>Converts a scalar to a type of the table of keys, such as <c>int</c>.</summary>
     /// <param name="type">Of an agent key, such as <c>uint</c>.</param>
     /// <returns>Null if the text is no value of that type.</returns>
     public static ScalarValue? ConvertScalar(ScalarValue scalar, string type) =>

@@ -11,7 +11,7 @@ namespace ConsulGen.Core.Topologies;
 /// </summary>
 /// <param name="addressOf">The address of a host, which can't depend on other hosts. Empty if there is
 /// none.</param>
-public sealed class HostReferences(Inventory inventory, Func<DatacenterEntry, HostEntry, int, string> addressOf)
+internal sealed class HostReferences(Inventory inventory, Func<DatacenterEntry, HostEntry, int, string> addressOf)
 {
     private const string Prefix = "hosts.";
     private const string Suffix = ".address";

@@ -76,13 +76,13 @@ internal sealed class HostResolver
         /// <summary>The same settings after expansion.</summary>
         public MapValue Agent { get; init; } = MapValue.Empty;
 
-        /// <summary>Null for a load balancer.</summary>
+        /// <summary>How Consul is installed. Null for a load balancer.</summary>
         public ConsulInstall? Install { get; init; }
 
         /// <inheritdoc cref="Topologies.Host.Network"/>
         public string? Network { get; init; }
 
-        /// <summary>Null for a load balancer.</summary>
+        /// <summary>What other agents must know about this one. Null for a load balancer.</summary>
         public DerivedKeys.Member? Member { get; init; }
 
         public Pool? Pool { get; init; }
@@ -228,7 +228,7 @@ internal sealed class HostResolver
                     : null
             )?.Span;
 
-    /// <summary>Null for an unmanaged host.</summary>
+    /// <summary>Resolves a host's firewall. Null for an unmanaged host.</summary>
     public Firewall? Firewall(Draft draft) =>
         draft.Level.IsManaged ? _hostTasks.Firewall(draft.Level.Firewall, draft.Placeholders) : null;
 

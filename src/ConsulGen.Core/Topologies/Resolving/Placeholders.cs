@@ -10,7 +10,7 @@ namespace ConsulGen.Core.Topologies;
 /// Consul's own templates, <c>{{ … }}</c>, stay as they are.
 /// </summary>
 /// <param name="facts">Null for values that belong to no host.</param>
-public sealed class Placeholders(HostFacts? facts, MapValue vars, ExpansionLimit limit, FindingBag findings)
+internal sealed class Placeholders(HostFacts? facts, MapValue vars, ExpansionLimit limit, FindingBag findings)
 {
     private const int MaxDepth = 16;
 
@@ -39,7 +39,9 @@ public sealed class Placeholders(HostFacts? facts, MapValue vars, ExpansionLimit
     /// <summary>Whether a placeholder was replaced by a list or a map. Callers reset it.</summary>
     public bool HasExpandedCollection { get; set; }
 
-    /// <summary>Null while the host's own address is read, which can't depend on other hosts.</summary>
+    /// <summary>
+    /// Looks up other hosts. Null while the host's own address is read, which can't depend on other hosts.
+    /// </summary>
     public HostReferences? HostReferences { get; set; }
 
     public MapValue Vars() => Merge.Prune(Expand(vars));
@@ -376,7 +378,7 @@ public sealed class Placeholders(HostFacts? facts, MapValue vars, ExpansionLimit
 /// <summary>The values of a host's placeholders, except variables.</summary>
 /// <param name="inventory">The bundle's name.</param>
 /// <param name="index">The host's number among the hosts of its role in the datacenter, from 1.</param>
-public sealed class HostFacts(string inventory, string datacenter, HostEntry host, int index)
+internal sealed class HostFacts(string inventory, string datacenter, HostEntry host, int index)
 {
     public static readonly ImmutableArray<string> Names =
     [
@@ -391,7 +393,9 @@ public sealed class HostFacts(string inventory, string datacenter, HostEntry hos
 
     public string Datacenter { get; } = datacenter;
 
-    /// <summary>Null before it is known, and for a host without an address. Empty for an invalid one.</summary>
+    /// <summary>
+    /// The host's address. Null before it is known, and for a host without an address. Empty for an invalid one.
+    /// </summary>
     public string? Address { get; set; }
 
     public string? Zone { get; set; }
@@ -399,7 +403,9 @@ public sealed class HostFacts(string inventory, string datacenter, HostEntry hos
     /// <summary>Before its own placeholders are expanded. Null for a host.</summary>
     public Pool? Pool { get; } = host.Pool is null ? null : new Pool(host.Name, host.Pool, []);
 
-    /// <summary>False if there is no such fact. A null means that this host doesn't have it.</summary>
+    /// <summary>
+    /// Looks up a built-in placeholder. False if there is no such fact. A null means that this host doesn't have it.
+    /// </summary>
     public bool TryGet(ReadOnlySpan<char> name, out string? fact)
     {
         fact = name switch
@@ -424,7 +430,7 @@ public sealed class HostFacts(string inventory, string datacenter, HostEntry hos
 /// Limits the text that placeholders expand to. A long variable that thousands of hosts use is short in the inventory.
 /// </summary>
 /// <param name="characters">The limit for the hosts of one thread.</param>
-public sealed class ExpansionLimit(long characters, FindingBag findings)
+internal sealed class ExpansionLimit(long characters, FindingBag findings)
 {
     public bool TryTake(int length, SourceSpan span)
     {

@@ -27,6 +27,10 @@ public sealed class TopologyResolver
         _findings = findings;
     }
 
+    /// <summary>
+    /// Resolves each host's inherited settings, placeholders and derived keys. Mistakes are findings. The topology then
+    /// has all that could be resolved, and must not be built.
+    /// </summary>
     /// <param name="files">Reads the files of <c>kv</c>. Without it, their keys are skipped.</param>
     public static Topology Resolve(Inventory inventory, FindingBag findings, ReferencedFiles? files = null) =>
         new TopologyResolver(inventory, findings).Resolve(files ?? new ReferencedFiles(null));

@@ -21,8 +21,8 @@ public sealed record AclObjects(string Primary, ImmutableArray<AclPolicy> Polici
         Policies.IsEmpty && Tokens.IsEmpty && Definitions is { Roles: [], AuthMethods: [], Anonymous: null };
 
     /// <summary>
-    /// For each primary datacenter with ACLs, unless one of its agents runs a Consul release that can't create tokens
-    /// with a chosen secret.
+    /// The objects of each primary datacenter with ACLs, unless one of its agents runs a Consul version that can't
+    /// create tokens with a chosen secret.
     /// </summary>
     public static ImmutableArray<AclObjects> In(Topology topology) =>
         [
@@ -290,9 +290,10 @@ public sealed record AclToken(string Name)
 
     public ImmutableList<NodeIdentity> NodeIdentities { get; init; } = [];
 
-    /// <summary>Null unless it is the token of an app.</summary>
+    /// <summary>The app that uses the token. Null unless it is the token of an app.</summary>
     public App? App { get; init; }
 
+    /// <summary>A token with the grant's policies and roles, sorted by name.</summary>
     public static AclToken FromGrant(string name, AclGrant grant) =>
         new(name)
         {
@@ -300,6 +301,7 @@ public sealed record AclToken(string Name)
             Roles = grant.Roles.Select(r => r.Text).ToImmutableSortedSet(StringComparer.Ordinal),
         };
 
+    /// <summary>Consul's built-in rights for the agent of one node.</summary>
     /// <param name="Datacenter">In lower case, as Consul stores it.</param>
     public readonly record struct NodeIdentity(string NodeName, string Datacenter);
 }

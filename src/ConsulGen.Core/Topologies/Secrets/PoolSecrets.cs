@@ -24,6 +24,9 @@ public sealed class PoolSecrets(Agent pool, Topology topology)
     public IEnumerable<string> Versioned =>
         _copies.Select(c => c.Reference).Where(r => r != _gossipKey).Distinct().Order(StringComparer.Ordinal);
 
+    /// <summary>
+    /// Writes the JSON document from which a pool's machines read their secrets. It contains their values.
+    /// </summary>
     /// <param name="getValue">The secret with a reference.</param>
     /// <param name="getHash">Its hash in <c>index.json</c>. The engine computes the same version from these.</param>
     /// <param name="oldGossipKey">The key before a rotation. Null if there is none.</param>

@@ -112,6 +112,7 @@ public sealed record RequiredCertificate(Agent? Agent, IEnumerable<LoadBalancer>
     private string Stem => Agent?.BundlePath ?? Holder;
 }
 
+/// <summary>What a secret is for, which decides how its value is created.</summary>
 public enum SecretKind
 {
     /// <summary>16, 24 or 32 bytes in Base64. A running cluster keeps the one that it has.</summary>

@@ -61,7 +61,10 @@ internal sealed class LoopbackAddress : LintRule
     private static (string Address, SourceSpan Span) Wan(Agent agent) =>
         FindAddress(agent, AdvertisedAddress.WanSettingOf(agent));
 
-    /// <summary>Empty for a template. A derived address has the position of the host's address.</summary>
+    /// <summary>
+    /// The address of a setting, or else of the host. Empty for a template. A derived address has the position of the
+    /// host's address.
+    /// </summary>
     private static (string Address, SourceSpan Span) FindAddress(Agent agent, ScalarValue? setting)
     {
         if (setting is null)

@@ -5,6 +5,7 @@ using ConsulGen.Core.Topologies;
 
 namespace ConsulGen.Lint;
 
+/// <summary>Reports an auth method for Nomad whose tokens expire. <c>audit</c> shares its check.</summary>
 /// <remarks>github.com/hashicorp/nomad issue 24354. Tried with Consul 1.21.4.</remarks>
 public sealed class NomadTokensExpire : LintRule
 {

@@ -49,7 +49,7 @@ internal sealed class GossipKeyDiffers : LintRule
     /// <summary>The source of a key, or its value, which messages must never show.</summary>
     private sealed record GossipKey(SecretSource Source, string Text);
 
-    /// <summary>Null if the agent has no key.</summary>
+    /// <summary>The agent's gossip key, or null if the agent has no key.</summary>
     private static GossipKey? KeyOf(Agent agent, Topology topology) =>
         agent.GossipKey switch
         {

@@ -29,7 +29,8 @@ internal sealed class AgentUsesSystemDirectory : LintRule
     }
 
     /// <summary>
-    /// Null if the agent can own the directory, or if it is only the parent of programs' directories.
+    /// Names the kind of a system directory. Null if the agent can own the directory, or if it is only the parent of
+    /// programs' directories.
     /// </summary>
     private static string? KindOf(Agent agent, WritableDirectory written) =>
         StandardDirectories.OwnerOf(written.Path) switch

@@ -67,7 +67,9 @@ internal sealed class RetryJoinUnreachable : LintRule
 
         public bool IsAlone(Agent agent) => !_connected.Contains(agent);
 
-        /// <summary>Null if the inventory doesn't show which agents join each other.</summary>
+        /// <summary>
+        /// Finds which agents join each other. Null if the inventory doesn't show that.
+        /// </summary>
         public static Joins? Find(Datacenter datacenter)
         {
             var joins = new Joins();

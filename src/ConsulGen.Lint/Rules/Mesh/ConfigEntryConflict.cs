@@ -5,6 +5,7 @@ using ConsulGen.Core.Topologies;
 
 namespace ConsulGen.Lint;
 
+/// <summary>Reports configuration entries that Consul refuses because of other entries.</summary>
 /// <remarks>
 /// agent/consul/state/config_entry.go. A new leader creates the entries of its configuration one after the other, and
 /// gives up leadership if one is rejected: github.com/hashicorp/consul issue 8228. Tested with 1.6.5 to 1.21.

@@ -56,7 +56,7 @@ internal sealed class DuplicateNodeId : LintRule
         }
     }
 
-    /// <summary>False for an empty ID, which Consul ignores.</summary>
+    /// <summary>Whether the agent sets <c>node_id</c>. False for an empty ID, which Consul ignores.</summary>
     private static bool HasId(Agent agent) => agent.NodeId is not null;
 
     private static SourceSpan FindSpan(Agent agent) => agent.Config["node_id"]?.Span ?? agent.Span;

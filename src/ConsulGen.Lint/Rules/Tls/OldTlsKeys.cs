@@ -74,7 +74,10 @@ internal sealed class OldTlsKeys : LintRule
 
     private static string Braces(IEnumerable<string> entries) => $"{{ {string.Join(", ", entries)} }}";
 
-    /// <summary>Null unless each key has its own line. Comments at the end of a line move with their key.</summary>
+    /// <summary>
+    /// Rewrites keys in block style. Null unless each key has its own line. Comments at the end of a line move with
+    /// their key.
+    /// </summary>
     private static Fix? FixLines(List<Entry> entries, ILookup<string, Setting> stanzas)
     {
         var first = entries[0].KeySpan;
@@ -105,7 +108,7 @@ internal sealed class OldTlsKeys : LintRule
             source.Line(entry.KeySpan.Line)[(entry.Value.Span.Column - 1 + entry.Value.Span.Text.Length)..];
     }
 
-    /// <summary>Null unless the keys are between braces on one line.</summary>
+    /// <summary>Rewrites keys in flow style. Null unless the keys are between braces on one line.</summary>
     private static Fix? FixInline(List<Entry> entries, ILookup<string, Setting> stanzas)
     {
         var first = entries[0].KeySpan;

@@ -94,7 +94,10 @@ internal sealed class ClientPortChanged : RiskRule
             );
     }
 
-    /// <summary>False for ports that a newer release opens by default. Nothing used them before.</summary>
+    /// <summary>
+    /// Whether the agent's old version has the port. False for ports that a newer release opens by default. Nothing
+    /// used them before.
+    /// </summary>
     private static bool HasPort(AgentChange agent, string port) =>
         PortName.Find(port) is { } name && agent.Old is { } old && name.ExistsIn(old.Version);
 

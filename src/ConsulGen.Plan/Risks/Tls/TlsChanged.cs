@@ -110,7 +110,10 @@ internal sealed class TlsChanged : RiskRule
         }
     }
 
-    /// <summary>False if only the release changes what the settings mean. That is default-changed.</summary>
+    /// <summary>
+    /// Whether the agent's TLS settings change. False if only the release changes what the settings mean. That is
+    /// default-changed.
+    /// </summary>
     private static bool IsReconfigured(AgentChange agent)
     {
         if (agent is not { Old: { } old, New: { } next })

@@ -3,7 +3,7 @@ using ConsulGen.Core.Consul;
 namespace ConsulGen.Plan;
 
 /// <summary>Agents that stay and change their release.</summary>
-public static class ServerUpgrades
+internal static class ServerUpgrades
 {
     private static bool IsUpgraded(this AgentChange agent) => agent.VersionChange() is var (old, next) && next > old;
 

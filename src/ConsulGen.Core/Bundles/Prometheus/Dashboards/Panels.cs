@@ -257,7 +257,7 @@ internal sealed record Panel(string Title, string Unit, string Description, para
 
 /// <param name="Expression">PromQL with Grafana's variables.</param>
 /// <param name="Legend">Can contain labels in double braces. <c>__auto</c> is Grafana's default.</param>
-public sealed record Query(string Expression, string Legend);
+internal sealed record Query(string Expression, string Legend);
 
 /// <summary>Panels under one heading.</summary>
 internal sealed record PanelRow(string Title, ImmutableArray<Panel> Panels);

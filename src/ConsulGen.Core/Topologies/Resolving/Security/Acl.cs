@@ -8,7 +8,7 @@ namespace ConsulGen.Core.Topologies;
 /// The inventory's <c>acl</c> block: Consul's keys of <c>acl</c>, with defaults. Before 1.4.0, <c>acl_datacenter</c>
 /// turns ACLs on, and only servers use the default policy (ACL guide of 1.3).
 /// </summary>
-public static class Acl
+internal static class Acl
 {
     private static readonly ImmutableArray<string> Tuning =
     [

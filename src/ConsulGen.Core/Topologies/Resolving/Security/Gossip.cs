@@ -5,7 +5,7 @@ namespace ConsulGen.Core.Topologies;
 /// <summary>
 /// The inventory's <c>gossip</c> block: one key for all agents, and the phase in which encryption is introduced.
 /// </summary>
-public static class Gossip
+internal static class Gossip
 {
     public static MapValue Resolve(MapValue block, AgentSecurity agent)
     {

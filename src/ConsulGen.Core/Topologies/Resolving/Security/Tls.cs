@@ -26,6 +26,7 @@ public static class Tls
     /// <summary>Whether another program keeps the agent's CA, certificate and key on its host.</summary>
     public static bool HasExternalCertificates(Agent agent) => agent.Security.Tls?.Text("certificates") == "external";
 
+    /// <summary>Turns the <c>tls</c> preset into an agent's keys, in the spelling of its version.</summary>
     public static MapValue Resolve(MapValue block, AgentSecurity agent)
     {
         var keys = new SecurityKeys(block, agent);

@@ -27,7 +27,7 @@ public static class WebUi
         orderby port descending
         select $"{port}://{Address.WithPort(balancer.PublicAddress, listener.Port)}";
 
-    /// <summary>Null without <c>ui</c>, or if other machines can't connect.</summary>
+    /// <summary>The URL of the agent's web UI, or null without <c>ui</c>, or if other machines can't connect.</summary>
     public static string? UrlOf(Agent agent)
     {
         if (agent.Security.Ui is null)

@@ -47,7 +47,7 @@ internal sealed class EntrySet(IReadOnlyList<EntryFields> entries, bool isComple
     public IEnumerable<EntryFields> FindAll(params string[] kinds) =>
         entries.Where(e => kinds.Contains(e.Kind) && !IsElsewhere(e));
 
-    /// <summary>False if the running cluster may have it.</summary>
+    /// <summary>Whether an entry certainly doesn't exist. False if the running cluster may have it.</summary>
     public bool IsMissing(string kind, string name) => isComplete && Find(kind, name) is null;
 
     /// <summary>
