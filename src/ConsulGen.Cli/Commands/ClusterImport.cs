@@ -61,9 +61,10 @@ internal sealed class ClusterImport(ImportOptions options, CliContext context)
             var result = context.Progress.Pause(() =>
                 ExternalProgram.Run(new ProcessStartInfo("ansible-playbook", arguments))
             );
-            return Directory.Exists(collected)
-                ? use(ImportInput.FromDirectory(collected), directory.FullName)
-                : throw new DeployException($"Ansible has reached no host of {options.Hosts}.", result.Error);
+            if (Directory.Exists(collected))
+                return use(ImportInput.FromDirectory(collected), directory.FullName);
+            var details = AnsibleVersion.ExplainFailure("ansible-playbook", result.Error);
+            throw new DeployException($"Ansible has reached no host of {options.Hosts}.", details);
         }
         finally
         {

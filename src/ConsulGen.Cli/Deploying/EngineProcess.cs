@@ -100,10 +100,11 @@ internal sealed class EngineProcess : IDisposable
         _process!.WaitForExit();
         var output = _output!.Wait(TimeSpan.FromSeconds(1)) ? _output.Result : [];
         var lines = output.SelectMany(text => text.Split('\n')).Where(line => line.Trim().Length > 0);
+        var lastLines = string.Join('\n', lines.TakeLast(ShownOutputLines));
         return new DeployException(
             $"{_process.StartInfo.FileName} has ended with exit code {_process.ExitCode}, and without a result."
                 + (IsConnected ? "" : " Nothing was changed."),
-            string.Join('\n', lines.TakeLast(ShownOutputLines))
+            AnsibleVersion.ExplainFailure(_process.StartInfo.FileName, lastLines)
         );
     }
 
@@ -138,7 +139,7 @@ internal sealed class EngineProcess : IDisposable
         }
         catch (Win32Exception)
         {
-            var package = start.FileName == "python3" ? "Python 3" : "ansible-core 2.14 or later";
+            var package = start.FileName == "python3" ? "Python 3" : "it with `pipx install ansible-core`";
             throw new InputException($"{start.FileName} is not in the PATH. Install {package}. Nothing was changed.");
         }
 

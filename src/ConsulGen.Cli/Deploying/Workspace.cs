@@ -159,15 +159,19 @@ internal sealed class Workspace : IDisposable
 
     private static string ExportHosts(string path, WorkspaceOptions options, CliContext context)
     {
-        var start = new ProcessStartInfo("ansible-inventory", ["-i", UserPath.ExpandHome(path), "--list"]);
+        // ansible-core 2.22 masks parts of what it displays. --output gets the data, and a pipe keeps it off the disk.
+        string[] arguments = ["-i", UserPath.ExpandHome(path), "--list", "--output", "/dev/stdout"];
+        var start = new ProcessStartInfo("ansible-inventory", arguments);
+        start.Environment["ANSIBLE_VERBOSE_TO_STDERR"] = "true";
         // Otherwise, Ansible only warns about an inventory that it can't read.
         start.Environment["ANSIBLE_INVENTORY_ANY_UNPARSED_IS_FAILED"] = "true";
         var result = context.Progress.Pause(() =>
             ExternalProgram.Run(AnsibleVault.WithPassword(start, options.VaultPasswordFile), input: "")
         );
-        return result.ExitCode == 0
-            ? result.Output
-            : throw new DeployException($"Can't export the hosts of {path}. Nothing was changed.", result.Error);
+        if (result.ExitCode == 0)
+            return result.Output;
+        var details = AnsibleVersion.ExplainFailure(start.FileName, result.Error);
+        throw new DeployException($"Can't export the hosts of {path}. Nothing was changed.", details);
     }
 
     private BundleComparison CompareBundle(Bundle bundle, bool force)

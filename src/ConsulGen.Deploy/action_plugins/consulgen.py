@@ -10,4 +10,5 @@ class ActionModule(ActionBase):  # type: ignore[misc]
     def run(self, tmp: Any = None, task_vars: Any = None) -> Any:
         super().run(tmp, task_vars)
         load = runpy.run_path(task_vars["playbook_dir"] + "/consulgen_deploy/load.py")["load"]
-        return load("entry.ansible_plugin").run_task(self, task_vars)
+        with load("entry.ansible_version").explaining_errors(task_vars):
+            return load("entry.ansible_plugin").run_task(self, task_vars)

@@ -158,6 +158,8 @@
 
       FACTS = "consulgen-facts.json"
       directory, name, failure = Path(sys.argv[1]), sys.argv[2], sys.argv[3]
+      if "publickey" in failure:
+          failure = failure.strip() + " If your SSH key has a passphrase, run `ssh-add` first."
       host = directory / name.replace("/", "_").lstrip(".")
       os.umask(0o077)
       directory.mkdir(exist_ok=True)

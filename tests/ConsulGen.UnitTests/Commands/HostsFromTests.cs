@@ -102,6 +102,26 @@ public sealed class HostsFromTests : IDisposable
         Assert.All(errors, error => Assert.DoesNotMatch("s3cr3t|7357", error.Span.Source!.Text + error.Message));
     }
 
+    [Theory]
+    [InlineData("7357", "$REDACTED$")]
+    [InlineData("east", "$REDACTED$")]
+    [InlineData("w1.lan", "w1.$REDACTED$")]
+    [InlineData("ansible_host", "$REDACTED$_host")]
+    [InlineData("10.0.1.2", "$REDACTED$.2")]
+    [InlineData("\"a\"}", "\"$REDACTED$a\"}")]
+    public void names_the_cause_if_ansible_has_redacted_the_export(string text, string redacted)
+    {
+        _scratch.Write("a.json", Ansible.Replace(text, redacted, StringComparison.Ordinal));
+        reports_one_cause_and_no_secret("hosts_from: { group: east, zone: p.az }", "a.json", "ansible-core 2.22");
+    }
+
+    [Fact]
+    public void ignores_redacted_variables_that_it_does_not_use()
+    {
+        _scratch.Write("a.json", Ansible.Replace("s3cr3t", "$REDACTED$", StringComparison.Ordinal));
+        selects_hosts("hosts_from: { group: east, zone: p.az }", "w1.lan=10.0.1.1a w2=10.0.1.22");
+    }
+
     [Fact]
     public void findings_of_rules_point_into_the_masked_file()
     {

@@ -9,21 +9,32 @@ namespace ConsulGen.Core.Inventories;
 /// </summary>
 internal sealed partial class HostList
 {
+    /// <summary>What ansible-core 2.22 displays for a value of an encrypted file, also inside other words.</summary>
+    public const string Redacted = "$REDACTED$";
+
+    private readonly bool _hasRedactions;
     private readonly FindingBag _syntax = new();
     private readonly MapValue? _root;
 
     /// <summary>The indexes in the text at which used keys and values start.</summary>
     private readonly HashSet<int> _used = [];
     private List<string>? _groups;
+    private SourceSpan? _redaction;
     private int _remainingSteps = 400 * Limits.Hosts;
 
     public HostList(SourceText source)
     {
         Source = source;
         _root = source.Text.AsSpan().TrimStart().StartsWith('{') ? ConfigText.Read(source, _syntax) : null;
+        _hasRedactions = source.Text.Contains(Redacted, StringComparison.Ordinal);
+        // A redacted number has no quotes, and redacted keys can repeat.
+        _redaction = _hasRedactions ? SyntaxError : null;
     }
 
     public SourceText Source { get; private set; }
+
+    /// <summary>The first place where <see cref="Redacted"/> hides something that was read so far, or null.</summary>
+    public SourceSpan? Redaction => _redaction is { } span ? span with { Source = Source } : null;
 
     /// <summary>The first mistake in the syntax. Null if there is none.</summary>
     public SourceSpan? SyntaxError =>
@@ -164,18 +175,40 @@ internal sealed partial class HostList
     private List<ScalarValue> Names(string group, string key)
     {
         List<ScalarValue> names = [.. Get(Get(_root, group), key).ListItems<ScalarValue>()];
-        names.ForEach(name => Use(name.Span));
+        foreach (var name in names)
+        {
+            Use(name.Span);
+            NoteRedaction(name.Text, name.Span);
+        }
+
         return names;
     }
 
     private IEnumerable<string> Keys() => _root!.Entries.Select(e => e.Key);
 
-    private Value? Get(Value? map, string key)
+    private Value? Get(Value? parent, string key)
     {
-        if ((map as MapValue)?.Find(key) is not { } entry)
+        if (parent is not MapValue map)
             return null;
-        Use(entry.KeySpan);
-        return entry.Value;
+        if (map.Find(key) is { } entry)
+        {
+            Use(entry.KeySpan);
+            if (entry.Value is ScalarValue scalar)
+                NoteRedaction(scalar.Text, scalar.Span);
+            return entry.Value;
+        }
+
+        // A redacted key can be the missing one.
+        if (_hasRedactions)
+            foreach (var other in map.Entries)
+                NoteRedaction(other.Key, other.KeySpan);
+        return null;
+    }
+
+    private void NoteRedaction(string text, SourceSpan span)
+    {
+        if (text.Contains(Redacted, StringComparison.Ordinal))
+            _redaction ??= span;
     }
 
     private HostListException NotFound(SourceSpan at, string kind, string name, IEnumerable<string> known) =>

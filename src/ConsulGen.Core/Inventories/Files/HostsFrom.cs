@@ -112,14 +112,24 @@ public sealed class HostsFrom
         else if ((Export(name, options) ?? _files.ReadPart(name, Rule, _findings)) is { } file)
         {
             var list = _lists.GetOrAdd(file, _ => new HostList(file));
-            if (list.SyntaxError is not { } error)
+            if (list.Redaction is { } redaction)
+                _findings.Add(
+                    Rule,
+                    redaction,
+                    $"Ansible has replaced a part of this export with `{HostList.Redacted}`. ansible-core 2.22 and "
+                        + "later hide each value of an encrypted file in what they print, also inside other words.",
+                    "Set `deploy.ansible_inventory` and run `consulgen prepare`, or export the hosts with "
+                        + "`ansible-inventory --list --output FILE`. Remove the secrets before you commit that file."
+                );
+            else if (list.SyntaxError is { } error)
+                _findings.Add(
+                    Rule,
+                    error,
+                    "A file with hosts must be one JSON object, without comments or repeated keys.",
+                    "Write it with `ansible-inventory --list` or `terraform output -json`, or map names to addresses."
+                );
+            else
                 return list;
-            _findings.Add(
-                Rule,
-                error,
-                "A file with hosts must be one JSON object, without comments or repeated keys.",
-                "Write it with `ansible-inventory --list` or `terraform output -json`, or map names to addresses."
-            );
         }
 
         _isUnreadable = true;

@@ -1,4 +1,4 @@
-"""The tasks of site.yml. Only this module and ansible_shell.py know Ansible, from ansible-core 2.14 to 2.20."""
+"""The tasks of site.yml. Only the modules ansible_*.py import Ansible."""
 
 import functools
 import hashlib
@@ -18,7 +18,8 @@ from ..model.errors import DeployError
 from ..model.options import SHELL_COMMANDS, parse_options
 from ..run.deployment import Environment
 from ..run.operator import Launcher, Operator, Result
-from .ansible_shell import AnsibleMachines
+from .ansible_shell import AnsibleMachines, render_value
+from .ansible_version import describe_untested_version
 from .engine import run_command
 
 Variables = dict[str, Any]
@@ -80,7 +81,7 @@ def run_engine(action: Any, variables: Variables) -> dict[str, Any]:
 
     def get_variable(name: str) -> object:
         value = variables.get(name)
-        return value if value is None or name in SHELL_COMMANDS else action._templar.template(value)
+        return value if value is None or name in SHELL_COMMANDS else render_value(action._templar, value)
 
     selected = {str(name) for name in variables["ansible_play_hosts_all"]}
     active = [str(name) for name in variables["ansible_play_hosts"]]
@@ -97,6 +98,7 @@ def run_engine(action: Any, variables: Variables) -> dict[str, Any]:
             limit=selected if variables.get("ansible_limit") else None,
             dropped=selected - set(active),
             unsaved_secrets=operator.read_unsaved_secrets(),
+            failure_note=describe_untested_version(),
         )
         result = run_command(load_bundle(variables), options, environment)
     except DeployError as error:

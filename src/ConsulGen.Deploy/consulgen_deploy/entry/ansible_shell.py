@@ -18,6 +18,7 @@ from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 from typing import IO, Any
 
+import ansible.errors
 from ansible import constants, context
 from ansible.errors import AnsibleError
 from ansible.inventory.host import Host
@@ -32,6 +33,9 @@ from ..model.errors import Unreachable
 STARTED = "consulgen-started"  # A command prints it first, so that sudo's messages can be told from its own.
 # Ansible's error if sudo has refused, and ssh then takes more than a second to exit, as on a busy machine.
 SLOW_EXIT = "Timeout (1s) waiting for privilege escalation"
+# With ansible-core 2.19 and later, a template that returns `omit` raises this. Earlier versions return a placeholder.
+OMITTED_ERROR: Any = getattr(ansible.errors, "AnsibleValueOmittedError", ())
+LOCAL_CONNECTIONS = ("local", "ansible.builtin.local", "ansible.legacy.local")
 
 
 class AnsibleMachines:
@@ -69,6 +73,7 @@ class AnsibleMachines:
         task._parent = original._task._parent
         task.delegate_to = None
         play = task._parent._play
+        task.connection = play.connection  # With ansible-core 2.21 and later, the task has that of localhost.
         manager = task.get_variable_manager()
         host = manager._inventory.get_host(name) or Host(name)
         variables = manager.get_vars(play=play, host=host, task=task)
@@ -81,12 +86,38 @@ class AnsibleMachines:
         def create_action() -> Any:
             with self._lock:
                 connection = create_connection(task, play_context, variables, templar)
+                if connection.transport == "local":
+                    require_local_choice(host, variables, templar)
             return type(original)(
                 task, connection, play_context, original._loader, templar, original._shared_loader_obj
             )
 
-        python = str(templar.template(constants.config.get_config_value("INTERPRETER_PYTHON", variables=variables)))
+        interpreter = constants.config.get_config_value("INTERPRETER_PYTHON", variables=variables)
+        python = str(render_value(templar, interpreter) or "auto")
         return AnsibleShell(name, create_action, "" if python.startswith("auto") else python)
+
+
+def render_value(templar: Any, value: Any) -> Any:
+    """Returns the value of a variable with its templates filled in, or None if it is `omit`."""
+    try:
+        rendered = templar.template(value)
+    except OMITTED_ERROR:
+        return None
+    return None if rendered == templar.available_variables.get("omit") else rendered
+
+
+def require_local_choice(host: Any, variables: dict[str, Any], templar: Any) -> None:
+    """Raises AnsibleError unless the user has chosen the local connection for this host.
+
+    It doesn't ask the task or the play, which Ansible can rewrite. For a loopback address that isn't in the inventory,
+    Ansible makes up an implicit host, whose variables are not the user's.
+    """
+    chosen = render_value(templar, variables.get("ansible_connection")) or context.CLIARGS.get("connection")
+    if host.implicit or chosen not in LOCAL_CONNECTIONS:
+        raise AnsibleError(
+            "Ansible would run this host's commands on your own machine. Set `ansible_connection` for the host in "
+            "your Ansible inventory: `ssh`, or `local` if it is this machine"
+        )
 
 
 def find_passwords(action: Any, variables: dict[str, Any]) -> dict[str, Any]:
@@ -104,11 +135,13 @@ def find_passwords(action: Any, variables: dict[str, Any]) -> dict[str, Any]:
 
 def create_connection(task: Any, play_context: Any, variables: dict[str, Any], templar: Any) -> Any:
     def get_variable(name: str, default: Any) -> Any:
-        return default if variables.get(name) is None else templar.template(variables[name])
+        value = render_value(templar, variables.get(name))
+        return default if value is None else value
 
     def set_options(kind: str, plugin: Any) -> None:
         names = constants.config.get_plugin_vars(kind, plugin._load_name)
-        options = {name: templar.template(variables[name]) for name in names if name in variables}
+        values = {name: render_value(templar, variables[name]) for name in names if name in variables}
+        options = {name: value for name, value in values.items() if value is not None}
         plugin.set_options(task_keys=task_keys, var_options=options)
 
     play_context.connection = get_variable("ansible_connection", task.connection)

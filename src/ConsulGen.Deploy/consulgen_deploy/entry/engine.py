@@ -27,6 +27,8 @@ def run_command(bundle: Bundle, options: Options, environment: Environment) -> R
         result = run_with_log(Deployment(bundle, options, environment), workflow)
     except DeployError as error:
         result = Result(errors=error.problems, summary=f"{bundle.contract.name}: failed. Nothing was changed.")
+    if result.errors and environment.failure_note:
+        result.notes.append(environment.failure_note)
     environment.operator.finish(result)
     return result
 

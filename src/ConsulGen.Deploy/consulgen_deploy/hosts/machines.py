@@ -367,6 +367,8 @@ def describe_ssh_error(text: str) -> str:
     """Returns the cause in a few words, from the many lines that Ansible and ssh print."""
     for cause in SSH_CAUSES:
         match = re.search(cause, text)
+        if match and "publickey" in match[0]:  # With ansible-core 2.19 and later, ssh can't ask for a passphrase.
+            return f"{match[0]}. If your SSH key has a passphrase, run `ssh-add` first"
         if match:
             return match[0]
     if "waiting for privilege escalation" in text:  # Ansible also says this if the host doesn't answer at all.

@@ -37,6 +37,7 @@ class Environment:
     limit: set[str] | None = None  # the names that --limit selects. None without it.
     dropped: set[str] = field(default_factory=set)  # the names that failed in an earlier play
     unsaved_secrets: Unsaved = field(default_factory=dict)
+    failure_note: str = ""  # a possible cause, for a run that ends with errors
 
 
 class Deployment(Facts):
