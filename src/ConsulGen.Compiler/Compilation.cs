@@ -34,6 +34,12 @@ public sealed record Compilation
     /// <summary>The findings of all stages, sorted by position, without duplicates.</summary>
     public ImmutableArray<Finding> Findings { get; init; } = [];
 
+    /// <summary>The errors and warnings that the inventory ignores or lowers, with their original severity.</summary>
+    public ImmutableArray<Finding> Suppressed { get; internal init; } = [];
+
+    /// <summary>Whether it is the cluster's record of an inventory, from <see cref="CompileDeployed"/>.</summary>
+    public bool IsDeployedSource { get; private init; }
+
     /// <summary>What the author wrote, or null if the input isn't valid YAML or is too large.</summary>
     public Inventory? Inventory { get; internal init; }
 
@@ -80,6 +86,23 @@ public sealed record Compilation
         return InventoryCompiler.Compile(_input.Replace(changed));
     }
 
+    /// <summary>Adds findings for the agents that other clusters' inventories define too.</summary>
+    /// <param name="inventories">All that are checked together. They can include this one, and its bases.</param>
+    public Compilation CompareWith(IEnumerable<Compilation> inventories)
+    {
+        if (Topology is null || FromAgentFiles)
+            return this;
+        var others = inventories
+            .Where(other => !other.FromAgentFiles && !Extends(other) && !other.Extends(this))
+            .Select(other => other.Topology)
+            .OfType<Topology>()
+            .Where(other => other.Name != Topology.Name && InventoryOverlap.Find(Topology, other).Any())
+            .ToList();
+        return others.Count == 0 ? this : InventoryCompiler.Compile(_input, Options with { OtherClusters = others });
+    }
+
+    private bool Extends(Compilation other) => Bases.Any(file => other.Sources.Any(file.IsSameFile));
+
     /// <summary>Replaces secrets in a text that contains values of the inventory.</summary>
     public string WithoutSecrets(string text) => Secrets?.Hide(text) ?? text;
 
@@ -88,7 +111,7 @@ public sealed record Compilation
 
     /// <summary>Resolves the <c>deploy/source.json</c> of an earlier deployment. Null if it can't be read.</summary>
     /// <remarks>
-    /// It is only linted if this inventory has a warning, which could be new. Errors of <c>lint</c> are left out,
+    /// It is only linted if this inventory has a finding that could be new. Errors of <c>lint</c> count as suppressed,
     /// because the source lacks the comments that suppress them.
     /// </remarks>
     public Compilation? CompileDeployed(string source)
@@ -99,9 +122,10 @@ public sealed record Compilation
         var deployed = InventoryCompiler.Compile(input, new CompileOptions { Lint = false });
         if (deployed.Topology is null)
             return null;
-        var linted = Findings.Any(IsWarning) ? InventoryCompiler.Compile(input) : deployed;
+        var linted = Findings.Any(IsWarning) || !Suppressed.IsEmpty ? InventoryCompiler.Compile(input) : deployed;
         var findings = deployed.Findings.RemoveAll(IsWarning).AddRange(linted.Findings.Where(IsWarning));
-        return deployed with { Findings = findings };
+        var suppressed = linted.Suppressed.AddRange(linted.Findings.Where(f => f.Severity == Severity.Error));
+        return deployed with { Findings = findings, Suppressed = suppressed, IsDeployedSource = true };
 
         static bool IsWarning(Finding finding) => finding.Severity == Severity.Warning;
     }

@@ -1,4 +1,5 @@
 using ConsulGen.Core.Inventories;
+using ConsulGen.Core.Topologies;
 
 namespace ConsulGen.Compiler;
 
@@ -16,4 +17,7 @@ public sealed record CompileOptions
 
     /// <summary>Exports the hosts of <c>hosts_from</c> from Ansible again. Null reads the committed export.</summary>
     public AnsibleExporter? ExportHosts { get; init; }
+
+    /// <summary>Other inventories, whose agents must not have the addresses and ports of this one's.</summary>
+    public IReadOnlyList<Topology> OtherClusters { get; init; } = [];
 }

@@ -43,6 +43,7 @@ public static class InventoryCompiler
         // 4. Check the deployment.
         TodoComments.Report(parsed.YamlFiles, findings);
         ReportUnusedFiles(input, options, usedFiles, findings);
+        InventoryOverlap.Report(topology, options.OtherClusters, findings);
         if (options.Lint)
             Linter.Run(topology, findings);
         NewerConsul.SoftenFindings(topology, findings);
@@ -54,10 +55,12 @@ public static class InventoryCompiler
         if (reported.All(f => f.Severity != Severity.Error) && ReportBundleProblems(topology, findings))
             reported = Linter.Finish(findings, settings, suppressions);
 
+        var suppressed = Linter.FindSuppressed(findings, settings, suppressions);
         var secrets = SecretFinder.Find(root);
         return parsed with
         {
             Findings = [.. PrepareForDisplay(reported, parsed, secrets)],
+            Suppressed = [.. PrepareForDisplay(suppressed, parsed, secrets)],
             Inventory = inventory,
             Topology = topology,
             Source = new InventorySource(root, files, secrets.Spans),

@@ -1,16 +1,36 @@
 using ConsulGen.Core.Formats;
+using ConsulGen.Core.Inventories;
 using ConsulGen.Core.Text;
 
 namespace ConsulGen.Compiler;
 
 /// <summary>Formats values on one line or as JSON, without secrets.</summary>
-public sealed class ValueText(params ImmutableArray<Compilation> compilations)
+public sealed partial class ValueText(params ImmutableArray<Compilation> compilations)
 {
     /// <summary>Writes a value for a report, without secrets and control characters.</summary>
     public string Format(Value value) => SafeText.Sanitize(Write(value));
 
     /// <summary>Removes secrets and control characters from any text.</summary>
     public string Format(string text) => SafeText.Sanitize(Hide(text));
+
+    /// <summary>
+    /// Removes secrets from a line of a host's file. There, a secret can have escapes, or come from the team's own
+    /// template. So the line ends at a name that suggests a secret, or where the words of a secret begin.
+    /// </summary>
+    public string FormatFileLine(string line)
+    {
+        var end = line.Length;
+        foreach (var name in NameOfValue().Matches(line).Where(m => SecretNames.IsOption(m.Groups["name"].Value)))
+            end = Math.Min(end, name.Index + name.Length);
+        foreach (var secret in compilations.SelectMany(c => c.SecretSpans))
+        {
+            var words = WordSeparator().Split(secret.Text).Where(word => word.Length > 0).ToList();
+            if (words.Count > 0 && words.TrueForAll(word => line.Contains(word, StringComparison.Ordinal)))
+                end = Math.Min(end, line.IndexOf(words[0], StringComparison.Ordinal));
+        }
+
+        return Format(end == line.Length ? line : line[..end] + Hidden);
+    }
 
     /// <summary>A secret reference is <c>{ "secret": name }</c>.</summary>
     public JsonNode? ToJson(Value value) =>
@@ -55,6 +75,13 @@ public sealed class ValueText(params ImmutableArray<Compilation> compilations)
             text = compilation.WithoutSecrets(text);
         return text;
     }
+
+    [GeneratedRegex(@"(?<![\w-])(?<name>(?>[\w-]+))""?(\s*[=:]\s*|\s+)")]
+    private static partial Regex NameOfValue();
+
+    /// <summary>An escape of YAML, or a character that a format can escape.</summary>
+    [GeneratedRegex(@"\\u\w{4}|\\x\w\w|\\.|[^A-Za-z0-9]")]
+    private static partial Regex WordSeparator();
 }
 
 /// <summary>Describes where a value comes from, such as <c>prod.yml:4:27 (inventory)</c> or <c>derived</c>.</summary>

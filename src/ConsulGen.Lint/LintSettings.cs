@@ -10,6 +10,8 @@ public sealed class LintSettings(Profile profile)
     private readonly HashSet<string> _used = [];
     private readonly Dictionary<string, Severity> _severities = [];
 
+    internal Profile Profile => profile;
+
     /// <summary>Reads the <c>lint</c> block, and reports rules that don't exist or can't be changed.</summary>
     public static LintSettings Read(MapValue lint, Profile profile, FindingBag findings)
     {

@@ -36,8 +36,13 @@ public static class Linter
             findings.Add(bag);
 
         LintRule.Report ReportOf(int i) =>
-            (span, message, help, fix) =>
-                found[i].Add(rules[i].Name, span, message.ToString(), help, fix, message.Shared);
+            (span, message, help, fix, mayBeNew) =>
+            {
+                if (mayBeNew)
+                    found[i].Add(NewerConsul.CreateWarning(span));
+                else
+                    found[i].Add(rules[i].Name, span, message.ToString(), help, fix, message.Shared);
+            };
 
         void CheckKeys()
         {
@@ -63,7 +68,7 @@ public static class Linter
         foreach (
             var (span, rule) in suppressions.Unused.Concat(settings.Unused.Where(u => u.Rule != UnusedSuppression))
         )
-            if (!settings.Ignores(UnusedSuppression))
+            if (!RuleCatalog.All[rule].ComparesInventories && !settings.Ignores(UnusedSuppression))
                 shown.Add(
                     new Finding(
                         UnusedSuppression,
@@ -90,6 +95,21 @@ public static class Linter
             ? sorted
             : Limit(sorted, findings.FirstOmitted);
     }
+
+    /// <summary>The errors and warnings that the inventory hides or lowers, with their profile's severity.</summary>
+    public static ImmutableArray<Finding> FindSuppressed(
+        FindingBag findings,
+        LintSettings settings,
+        Suppressions suppressions
+    ) =>
+        [
+            .. from finding in findings.Findings.DistinctBy(f => (f.Rule, f.Span))
+            let rule = RuleCatalog.All[finding.Rule]
+            let original = ProfileCatalog.SeverityOf(rule, settings.Profile)
+            where original >= Severity.Warning
+            where suppressions.Hides(finding) || settings.Ignores(rule.Name) || settings.SeverityOf(rule) < original
+            select finding with { Severity = original.Value },
+        ];
 
     /// <summary>The findings of a list count as equal, so that they keep their order.</summary>
     private static int Compare(Finding a, Finding b) =>

@@ -21,6 +21,12 @@ public sealed record Deployment(ImmutableArray<string> Prune, bool StartsCluster
 
     internal static Deployment Create(TopologyChange change, ClusterObjects objects, string inventory)
     {
+        if (change.IsTakeover)
+        {
+            var command = Shell.Line("consulgen", "apply", inventory);
+            return new Deployment([], StartsCluster: false, CreatesSecrets: false, command);
+        }
+
         ImmutableArray<string> prune = [.. FindRemovals(change, objects).Distinct()];
         var starts = change.Datacenters.Any(d => !d.IsLive && d.New?.Servers.Any(s => s.IsManaged) is true);
         var createsSecrets = change.New.RequiredSecrets.Clusters.Any(c => HasFirstSecrets(c, change));

@@ -30,7 +30,7 @@ internal static class ManualTasks
             .. ForManagementToken(change).Select(text => (Timing.Before, text)),
             .. ForGossipKey(change).Select(text => (Timing.Before, text)),
             .. ForExternalBinaries(change).Select(text => (Timing.Before, text)),
-            .. ForUnmanagedHosts(change),
+            .. change.IsTakeover ? [] : ForUnmanagedHosts(change),
             .. ForPools(change),
             .. ForDatacenters(change).Select(text => (Timing.After, text)),
             .. (canBuild ? ForApps(change) : []).Select(text => (Timing.After, text)),

@@ -9,21 +9,34 @@ internal static class NewWarnings
     /// <param name="risks">A known bug that one of them reports isn't repeated.</param>
     public static ImmutableArray<Finding> Find(Compilation? old, Compilation next, List<Risk> risks)
     {
-        var gist = new MessageGist(old?.Topology, next.Topology);
-        var known = (old?.Findings ?? []).CountBy(f => (f.Rule, gist.Extract(f.Message))).ToDictionary();
+        var warnings = next.Findings.Where(f => f.Severity == Severity.Warning).ToList();
+        var unseen = Subtract(warnings, old, next).ToHashSet();
         var added = ImmutableArray.CreateBuilder<Finding>();
-        foreach (var warning in next.Findings.Where(f => f.Severity == Severity.Warning))
+        foreach (var warning in warnings)
         {
-            var key = (warning.Rule, gist.Extract(warning.Message));
             if (RuleCatalog.All[warning.Rule] is KnownBadRelease)
                 added.AddRange(ListNewBugs(warning, old?.Topology, next.Topology!, risks));
-            else if (known.GetValueOrDefault(key) > 0)
-                known[key]--;
-            else
+            else if (unseen.Contains(warning))
                 added.Add(warning);
         }
 
         return added.ToImmutable();
+    }
+
+    /// <summary>Leaves out the findings that the old inventory has too, also if it suppresses them.</summary>
+    public static IEnumerable<Finding> Subtract(IEnumerable<Finding> findings, Compilation? old, Compilation next)
+    {
+        var gist = new MessageGist(old?.Topology, next.Topology);
+        var earlier = old is null ? [] : old.Findings.Concat(old.Suppressed).DistinctBy(f => (f.Span, f.Message));
+        var known = earlier.CountBy(f => (f.Rule, gist.Extract(f.Message))).ToDictionary();
+        foreach (var finding in findings)
+        {
+            var key = (finding.Rule, gist.Extract(finding.Message));
+            if (known.GetValueOrDefault(key) > 0)
+                known[key]--;
+            else
+                yield return finding;
+        }
     }
 
     /// <summary>The warning stands for all bugs of a version. Without an old cluster, all of them are new.</summary>

@@ -24,28 +24,32 @@ public static class Planner
         foreach (var (name, running) in settings.Others)
             change = change.ReplaceDatacenter(name, TopologyDifference.Compare(running.Topology!, topology, canBuild));
         var objects = new ClusterObjects(change);
-        var stages = next.HasErrors ? [] : Schedule.Create(change, objects);
+        // The order of a takeover depends on what the hosts run today.
+        var stages = next.HasErrors || change.IsTakeover ? [] : Schedule.Create(change, objects);
         ImmutableArray<RiskAcceptance> acceptances =
         [
             .. next.Inventory?.Risks ?? [],
             .. settings.AcceptedRisks.Select(risk => new RiskAcceptance(risk, SourceSpan.None, [], "--accept", null)),
         ];
+        var earlier = old?.Inventory?.Risks ?? [];
         var found = FindRisks(settings, (rule, report) => rule.Check(change, report));
-        var (risks, accepted) = AcceptedRisks.Split(found, acceptances, settings.Today);
+        var (risks, accepted) = AcceptedRisks.Split(found, acceptances, earlier, settings.Today);
         // The order of a blocked change would only repeat its errors.
         if (!next.HasErrors && !risks.Any(r => r.Severity == Severity.Error))
         {
             found.AddRange(FindRisks(settings, (rule, report) => rule.Check(change, stages, report)));
-            (risks, accepted) = AcceptedRisks.Split(found, acceptances, settings.Today);
+            (risks, accepted) = AcceptedRisks.Split(found, acceptances, earlier, settings.Today);
         }
 
+        var text = old is null ? new ValueText(next) : new ValueText(old, next);
         var plan = new ChangePlan(change, risks)
         {
             Errors = [.. next.Findings.Where(f => f.Severity == Severity.Error)],
             OldErrors = [.. old?.Findings.Where(f => f.Severity == Severity.Error) ?? []],
             NewWarnings = NewWarnings.Find(old, next, found),
             Accepted = accepted,
-            Changes = ChangeList.Create(change, objects, old is null ? new(next) : new(old, next), settings.Hosts),
+            Changes = ChangeList.Create(change, objects, text, settings.Hosts),
+            Unchecked = next.HasErrors ? [] : new UncheckedChanges(old, next, change, text).Find(objects),
         };
         if (plan.Verdict == Verdict.Blocked)
             return plan;
@@ -132,6 +136,9 @@ public sealed record ChangePlan(TopologyChange Change, ImmutableArray<Risk> Risk
 
     public ImmutableArray<Change> Changes { get; init; } = [];
 
+    /// <summary>The parts of the change that no rule judges. They don't block the plan.</summary>
+    public ImmutableArray<UncheckedChange> Unchecked { get; init; } = [];
+
     /// <summary>What the deployment does, in order. Empty for a blocked plan.</summary>
     public ImmutableArray<Stage> Stages { get; init; } = [];
 
@@ -155,13 +162,36 @@ public sealed record ChangePlan(TopologyChange Change, ImmutableArray<Risk> Risk
     /// <summary>Whether the inventory was deleted.</summary>
     public bool IsDeletion { get; init; }
 
+    /// <summary>The branch that has changed the inventory since <see cref="Base"/>, or null if none has.</summary>
+    public string? NewerBranch { get; init; }
+
+    public bool HasManualTasks => !Before.IsEmpty || !After.IsEmpty;
+
+    /// <summary>
+    /// The most serious thing that a reviewer must read, or null if there is none. Manual tasks and accepted risks
+    /// don't count.
+    /// </summary>
+    public Severity? HighestSeverity
+    {
+        get
+        {
+            if (Verdict == Verdict.Blocked)
+                return Severity.Error;
+            if (IsDeletion || !Unchecked.IsEmpty || !NewWarnings.IsEmpty || Stages.Any(s => s.StopsWrites))
+                return Severity.Warning;
+            return Risks.Where(r => RiskCatalog.All[r.Rule].ManualTask is null).Max(r => (Severity?)r.Severity);
+        }
+    }
+
     public Verdict Verdict
     {
         get
         {
             if (!Errors.IsEmpty || Risks.Any(r => r.Severity == Severity.Error))
                 return Verdict.Blocked;
-            if (!Before.IsEmpty || !After.IsEmpty)
+            if (!Unchecked.IsEmpty)
+                return Verdict.NotChecked;
+            if (HasManualTasks)
                 return Verdict.ManualTasks;
             if (Changes.IsEmpty)
                 return Verdict.NoChange;
@@ -180,6 +210,9 @@ public enum Verdict
 
     /// <summary>A person must also do something.</summary>
     ManualTasks,
+
+    /// <summary>No rule judges a part of it.</summary>
+    NotChecked,
 
     /// <summary>It would break the running cluster, or the new inventory has errors.</summary>
     Blocked,

@@ -26,9 +26,17 @@ internal sealed partial class RulePage(string path) : ExamplePage(path)
         return new RulePage(Repository.PathOf(path));
     }
 
-    /// <summary>Only the page about it shows that a release is old.</summary>
+    /// <summary>Only the page about it shows that a release is old, or has a second inventory.</summary>
     public Compilation Compile(string yaml) =>
-        Lines[0] == "# unmaintained-release" ? Inputs.CompileWithAge(yaml) : Inputs.Compile(yaml);
+        Lines[0] switch
+        {
+            "# unmaintained-release" => Inputs.CompileWithAge(yaml),
+            "# inventories-overlap" => Inputs.Compile(yaml).CompareWith([Inputs.Compile(OtherInventory)]),
+            _ => Inputs.Compile(yaml),
+        };
+
+    private const string OtherInventory =
+        "name: prod\ndatacenters: { dc1: { servers: { hosts: { node1: { address: 10.0.0.1 } } } } }";
 
     /// <summary>Findings as on the pages, without the path.</summary>
     public static string Render(IEnumerable<Finding> findings)

@@ -60,16 +60,18 @@ internal static class LintCommand
 
         // Fix all inventories first, because they can share files.
         var isComplete = !options.Fix || ForEach(options, context, inventory => InventoryFixer.Run(inventory, context));
+        var inventories = new List<Compilation>();
+        if (isComplete)
+            isComplete = ForEach(options, context, inventories.Add);
         var compilations = new List<Compilation>();
         var reported = new HashSet<(string, int, int, string)>();
-        if (isComplete)
-            isComplete = ForEach(options, context, inventory =>
-            {
-                // Report a mistake in a shared file only once.
-                var findings = inventory.Findings.RemoveAll(f => reported.Contains(Identify(f)));
-                reported.UnionWith(findings.Where(f => f.Span.Exists).Select(Identify));
-                compilations.Add(inventory with { Findings = findings });
-            });
+        foreach (var inventory in inventories.Select(one => one.CompareWith(inventories)))
+        {
+            // Report a mistake in a shared file only once.
+            var findings = inventory.Findings.RemoveAll(f => reported.Contains(Identify(f)));
+            reported.UnionWith(findings.Where(f => f.Span.Exists).Select(Identify));
+            compilations.Add(inventory with { Findings = findings });
+        }
 
         // A baseline can't hide that an inventory can't be read.
         if (!isComplete || options.Baseline is null || compilations.Any(c => c.Topology is null))

@@ -1,5 +1,6 @@
 using CommandLine;
 using ConsulGen.Core.Formats;
+using ConsulGen.Core.Text;
 
 namespace ConsulGen.Cli.Commands;
 
@@ -17,7 +18,7 @@ internal sealed class PlanOptions : CommandOptions
     )]
     public IEnumerable<string> Inventories { get; set; } = [];
 
-    [Option("base", MetaValue = "REV", HelpText = "Read the old inventory from this Git revision.")]
+    [Option("base", MetaValue = "REV", HelpText = "Compare with this Git commit, or with a branch's merge base.")]
     public string? Base { get; set; }
 
     [PlanFormatChoices]
@@ -37,6 +38,13 @@ internal sealed class PlanOptions : CommandOptions
     )]
     public string? Today { get; set; }
 
+    [Option(
+        "fail-on",
+        Default = Severity.Error,
+        HelpText = "Exit with 1 at this severity: error, warning or info. \"Not checked\" counts as a warning."
+    )]
+    public Severity FailOn { get; set; }
+
     [Option("color", Default = ColorMode.Auto, HelpText = ColorHelp)]
     public ColorMode Color { get; set; }
 }
@@ -50,10 +58,6 @@ internal static class PlanCommand
 {
     public static readonly ImmutableArray<string> Formats = ["text", "markdown", "json"];
 
-    /// <param name="Old">Null for a new inventory.</param>
-    /// <param name="New">Null for a deleted one.</param>
-    private sealed record Pair(string Path, Compilation? Old, Compilation? New, string? Commit = null);
-
     public static int Run(PlanOptions options, CliContext context)
     {
         if (!Formats.Contains(options.Format))
@@ -61,24 +65,29 @@ internal static class PlanCommand
         if (options.Today is { } today && !DateOnly.TryParseExact(today, "yyyy-MM-dd", out _))
             throw new InputException($"\"{today}\" is not a date such as 2027-01-31.");
         List<string> paths = [.. options.Inventories];
-        var pairs = options.Base is { } revision ? ReadFromGit(revision, paths, context) : ReadFiles(paths, context);
+        var pairs = options.Base is { } revision
+            ? InventoryChange.FromGit(revision, paths, context)
+            : ReadFiles(paths, context);
         var isList = options.Base is not null && (paths.Count > 1 || paths.Exists(GitRevision.IsPattern));
         isList |= pairs.Count > 1;
         if (isList && options.Format == "json")
             throw new InputException("--format json needs a single inventory.");
-        var verdicts = pairs.ConvertAll(pair => Write(pair, isList, options, context));
-        if (verdicts.Contains(null))
-            return ExitCode.Usage;
-        return verdicts.Max() switch
-        {
-            Verdict.Blocked => ExitCode.GateFails,
-            Verdict.ManualTasks when options.DetailedExitCode => ExitCode.ManualTasks,
-            Verdict.Safe when options.DetailedExitCode => ExitCode.SafeChange,
-            _ => ExitCode.Ok,
-        };
+        var plans = pairs.ConvertAll(pair => Write(pair, isList, options, context));
+        return plans.Contains(null) ? ExitCode.Usage : ChooseExitCode([.. plans.OfType<ChangePlan>()], options);
     }
 
-    private static List<Pair> ReadFiles(List<string> paths, CliContext context)
+    private static int ChooseExitCode(List<ChangePlan> plans, PlanOptions options)
+    {
+        if (plans.Exists(plan => plan.Verdict == Verdict.Blocked || plan.HighestSeverity >= options.FailOn))
+            return ExitCode.GateFails;
+        if (!options.DetailedExitCode)
+            return ExitCode.Ok;
+        if (plans.Exists(plan => plan.HasManualTasks))
+            return ExitCode.ManualTasks;
+        return plans.Exists(plan => plan.Verdict != Verdict.NoChange) ? ExitCode.SafeChange : ExitCode.Ok;
+    }
+
+    private static List<InventoryChange> ReadFiles(List<string> paths, CliContext context)
     {
         if (paths.Count is 0 or > 2 || paths is [InventoryInput.DefaultPath])
             throw new InputException(
@@ -87,67 +96,30 @@ internal static class PlanCommand
             );
         var path = paths.ElementAtOrDefault(1) ?? InventoryInput.DefaultPath;
         var (old, next) = InventoryPair.Compile(paths[0], path, context);
-        return [new Pair(path, old, next)];
-    }
-
-    private static List<Pair> ReadFromGit(string revision, List<string> patterns, CliContext context)
-    {
-        var git = new GitRevision(revision);
-        var pairs = new List<Pair>();
-        if (patterns.Exists(pattern => pattern is "" or "-"))
-            throw new InputException("--base needs the path of an inventory.");
-        var paths = patterns
-            .DefaultIfEmpty(InventoryInput.DefaultPath)
-            .SelectMany(pattern => git.Expand(Path.TrimEndingDirectorySeparator(pattern)).DefaultIfEmpty(pattern))
-            .ToList();
-        foreach (var path in paths)
-        {
-            if (!Path.Exists(path) && git.Compile(path) is { } old)
-            {
-                // A deleted base is no deleted cluster.
-                if (!old.IsIncomplete || old.Topology!.Hosts.Any())
-                    pairs.Add(new Pair(path, old, null));
-                continue;
-            }
-
-            var compilation = InventoryCompiler.Compile(InventoryInput.Read(path, context));
-            foreach (var found in BaseInventory.Expand(path, compilation, paths, context))
-                pairs.Add(new Pair(found.Path, git.Compile(found.Path), found.Inventory, git.Abbreviate(path)));
-        }
-
-        pairs = [.. pairs.DistinctBy(pair => Path.GetFullPath(pair.Path))];
-
-        // A moved file is still the same cluster.
-        foreach (var added in pairs.FindAll(p => p.Old is null))
-            if (pairs.Find(p => p.New is null && p.Old!.Topology?.Name == added.New!.Topology?.Name) is { } deleted)
-            {
-                pairs[pairs.IndexOf(added)] = added with { Old = deleted.Old };
-                pairs.Remove(deleted);
-            }
-
-        return pairs;
+        return [new InventoryChange(path, old, next)];
     }
 
     /// <param name="isList">Prints the path first, and nothing for an inventory that changes nothing.</param>
     /// <returns>Null if an inventory can't be read.</returns>
-    private static Verdict? Write(Pair pair, bool isList, PlanOptions options, CliContext context)
+    private static ChangePlan? Write(InventoryChange pair, bool isList, PlanOptions options, CliContext context)
     {
+        var path = pair.InventoryPath;
         var settings = new PlanSettings
         {
-            InventoryPath = pair.Path == "-" ? "INVENTORY" : pair.Path,
+            InventoryPath = path == "-" ? "INVENTORY" : path,
             IsSameFile = options.Base is not null,
             Today = options.Today,
         };
         var plan = pair.New is null
             ? Planner.CreateForDeletion(pair.Old!)
             : Planner.CreatePlan(pair.Old, pair.New, settings);
-        plan = plan is null ? null : plan with { Base = pair.Commit };
-        if (isList && plan is { Verdict: Verdict.NoChange, NewWarnings.IsEmpty: true })
-            return plan.Verdict;
+        plan = plan is null ? null : plan with { Base = pair.Commit, NewerBranch = pair.NewerBranch };
+        if (isList && plan is { Verdict: Verdict.NoChange } && PlanText.IsRoutine(plan))
+            return plan;
         var color = context.UseColor(options.Color);
         var output = context.Out;
         if (isList)
-            output.Write(options.Format == "markdown" ? $"\n# {Markdown.Code(pair.Path)}\n\n" : $"\n{pair.Path}\n");
+            output.Write(options.Format == "markdown" ? $"\n# {Markdown.Code(path)}\n\n" : $"\n{path}\n");
         if (plan is null)
         {
             // A comment must not show the text of an inventory as Markdown.
@@ -162,6 +134,6 @@ internal static class PlanCommand
             new PlanMarkdownFormat(output).Write(plan);
         else
             new PlanTextFormat(color, output).Write(plan);
-        return plan?.Verdict;
+        return plan;
     }
 }

@@ -1,3 +1,5 @@
+using ConsulGen.Core.Text;
+
 namespace ConsulGen.Cli;
 
 /// <summary>
@@ -30,7 +32,7 @@ internal sealed record PlanGate(ChangePlan? Plan, ImmutableArray<string>? Approv
         return plans.Find(plan => plan is { Verdict: Verdict.Blocked }) is { } blocked
             ? new PlanGate(blocked, null)
             : new PlanGate(
-                plans.Find(plan => plan is { Verdict: not Verdict.NoChange }),
+                plans.Find(plan => plan is { Verdict: not Verdict.NoChange } or { HighestSeverity: Severity.Warning }),
                 [.. sources.Select(inventory.Source!.ComputeApproval)]
             );
 

@@ -10,9 +10,12 @@ namespace ConsulGen.Cli;
 /// Reads inventories from a commit, with the files that they name. It follows links inside the repository. Every method
 /// throws <see cref="InputException"/> if Git can't answer, so that a missing file always means a new inventory.
 /// </summary>
-internal sealed class GitRevision(string revision)
+/// <param name="usesMergeBase">Whether a branch stands for the commit at which the work tree left it. A commit or a tag
+/// is always read exactly, or a rollback would show no change.</param>
+internal sealed class GitRevision(string revision, bool usesMergeBase = false)
 {
-    private readonly Dictionary<string, string> _commits = [];
+    /// <summary>For the root of each repository: the commit to read, and the one that the revision names.</summary>
+    private readonly Dictionary<string, (string Read, string Named)> _commits = [];
 
     /// <returns>Null if the commit has no such file or directory.</returns>
     public Compilation? Compile(string path)
@@ -36,7 +39,40 @@ internal sealed class GitRevision(string revision)
     }
 
     /// <summary>The start of the commit's hash, in the repository of a path that was compiled.</summary>
-    public string Abbreviate(string path) => _commits[RootOf(path)][..7];
+    public string Abbreviate(string path) => FindCommits(path).Read[..7];
+
+    /// <summary>The revision, if it has changed an inventory since the merge base. Otherwise null.</summary>
+    /// <param name="old">The inventory at the merge base, or null if it didn't exist.</param>
+    public string? FindNewerBranch(string path, Compilation? old)
+    {
+        var (read, named) = FindCommits(path);
+        if (read == named)
+            return null;
+        return new GitRevision(revision).Compile(path)?.Source?.Text == old?.Source?.Text ? null : revision;
+    }
+
+    /// <summary>Compiles each YAML file that the work tree lacks, after its directory if that is gone too.</summary>
+    /// <param name="path">Any path in the repository.</param>
+    public IEnumerable<Compilation?> CompileDeleted(string path)
+    {
+        var files = Git(path, "", "ls-tree", "-r", "-z", "--name-only", FindCommits(path).Read)
+            .Output.Split('\0')
+            .Where(file => InventoryInput.IsPartOfDirectory(file) && !file.Any(char.IsControl))
+            .Select(file => Path.GetRelativePath(".", Path.Join(RootOf(path), file)))
+            .Where(file => !File.Exists(file) && MayBeInventory(file))
+            .ToList();
+        var directories = files.Select(InventoryInput.DirectoryOf).Distinct().Where(d => !Directory.Exists(d));
+        // A directory of several inventories isn't valid as one.
+        return directories.Select(Compile).Where(one => one is { HasErrors: false }).Concat(files.Select(Compile));
+    }
+
+    private bool MayBeInventory(string file)
+    {
+        if (file.Split('/', '\\').Contains("rootfs"))
+            return false;
+        var bytes = Find(file).Bytes.AsSpan();
+        return bytes.IndexOf("datacenters"u8) >= 0 || bytes.IndexOf("extends"u8) >= 0;
+    }
 
     /// <summary>The current commit at a path, with <c>-dirty</c> if files differ from it. Null without one.</summary>
     public static string? DescribeHead(string path)
@@ -118,8 +154,7 @@ internal sealed class GitRevision(string revision)
         if (path.Any(char.IsControl))
             throw Unreadable(path, "Its name has a control character.");
         var root = RootOf(path);
-        if (!_commits.TryGetValue(root, out var commit))
-            _commits[root] = commit = FindCommit(path);
+        var commit = FindCommits(path).Read;
         var relative = Path.GetRelativePath(root, path).Replace('\\', '/').TrimEnd('/');
         var answer = Git(
             path,
@@ -135,18 +170,59 @@ internal sealed class GitRevision(string revision)
         );
     }
 
-    private string FindCommit(string path)
+    private (string Read, string Named) FindCommits(string path) =>
+        _commits.GetOrAdd(RootOf(path), _ =>
+        {
+            var named = ParseCommit(path, revision)
+                ?? throw new InputException($"There is no revision {revision}. {SuggestFetch(path)}");
+            return (usesMergeBase && IsBranch(path) ? FindMergeBase(path, named) : named, named);
+        });
+
+    private bool IsBranch(string path)
     {
-        string[] arguments = ["rev-parse", "--quiet", "--verify", "--end-of-options", revision + "^{commit}"];
+        var name = Ask(path, "rev-parse", "--verify", "--symbolic-full-name", "--end-of-options", revision);
+        return name?.Split('/') is ["refs", "heads" or "remotes", ..];
+    }
+
+    /// <returns>The branch's own commit if the histories are unrelated.</returns>
+    private string FindMergeBase(string path, string branch)
+    {
+        if (ParseCommit(path, "HEAD") is not { } head || head == branch)
+            return branch;
+        // During a merge, the work tree already has the changes of both sides.
+        var merging = ParseCommit(path, "MERGE_HEAD") ?? head;
+        if (Ask(path, "merge-base", branch, head, merging) is { } mergeBase)
+            return mergeBase;
+        if (IsShallow(path))
+            throw new InputException($"This shallow clone lacks the merge base with {revision}. {SuggestFetch(path)}");
+        return branch;
+    }
+
+    private string SuggestFetch(string path)
+    {
+        var isShallow = IsShallow(path);
+        string[] fetch = isShallow ? ["git", "fetch", "--unshallow"] : ["git", "fetch"];
+        var remotes = Git(path, "", "remote").Output.Split('\n').Append("origin");
+        var name = revision.Split('^', '~')[0];
+        // A clone of a single branch stores another one only if the command says where.
+        if (name.Split('/', 2) is [var remote, var branch] && remotes.Contains(remote))
+            return $"Run `{Shell.Line([.. fetch, remote, $"{branch}:refs/remotes/{name}"])}`.";
+        var isCommit = name == "HEAD" || name.All(char.IsAsciiHexDigit);
+        if (isShallow && (isCommit || ParseCommit(path, name) is not null))
+            return $"Run `{Shell.Line(fetch)}`.";
+        return $"Check its name. For a branch that you haven't checked out, write origin/{revision}.";
+    }
+
+    private bool IsShallow(string path) => Ask(path, "rev-parse", "--is-shallow-repository") == "true";
+
+    private string? ParseCommit(string path, string name) =>
+        Ask(path, "rev-parse", "--quiet", "--verify", "--end-of-options", name + "^{commit}");
+
+    /// <summary>Git's answer of one line, or null if it exits with 1, which means that there is none.</summary>
+    private string? Ask(string path, params string[] arguments)
+    {
         var result = ExternalProgram.Run(new ProcessStartInfo("git", ["-C", RootOf(path), .. arguments]), "");
-        if (result.ExitCode != 1)
-            return Check(result, path).Output.Trim();
-        var remotes = Git(path, "", "remote").Output.Split('\n');
-        var advice =
-            revision.Split('/', 2) is [var remote, var branch] && remotes.Append("origin").Contains(remote)
-                ? $"Run `{Shell.Line("git", "fetch", remote, branch)}`."
-                : "Check its name, or fetch it. A shallow clone lacks older commits.";
-        throw new InputException($"There is no revision {revision}. {advice}");
+        return result.ExitCode == 1 ? null : Check(result, path).Output.Trim();
     }
 
     private string RootOf(string path) =>

@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.Net;
+using ConsulGen.Core.Consul;
 
 namespace ConsulGen.Cli;
 
@@ -38,7 +39,7 @@ internal sealed class GrantReader(ApiClient client, string datacenter, string qu
         var policy = await GetOnce(_policies, "policy", link);
         if (policy.Datacenters is [_, ..] only && !only.Contains(datacenter))
             return [];
-        return PolicyGrants.FromPolicy(link, policy.Rules) ?? throw Unknown($"the policy \"{link.Name}\"");
+        return Grants.Parse(link.Name, policy.Rules) ?? throw Unknown($"the policy \"{link.Name}\"");
     }
 
     /// <summary>

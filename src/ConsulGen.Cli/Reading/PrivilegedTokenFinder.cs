@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.Net;
+using ConsulGen.Core.Consul;
 
 namespace ConsulGen.Cli;
 

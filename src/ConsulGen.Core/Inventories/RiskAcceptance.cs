@@ -16,7 +16,11 @@ public sealed record RiskAcceptance(
     string? Until
 )
 {
-    /// <summary>Skips incomplete risks, which the schema check reports.</summary>
+    /// <summary>Whether both say the same, wherever they are written.</summary>
+    public bool IsSameAs(RiskAcceptance other) =>
+        Accept == other.Accept && Reason == other.Reason && Until == other.Until && Hosts.SequenceEqual(other.Hosts);
+
+    /// <summary>Reads <c>risks</c>. Skips incomplete risks, which the schema check reports.</summary>
     public static ImmutableArray<RiskAcceptance> Read(YamlMapping root, FindingBag findings)
     {
         if (root["risks"] is not YamlSequence risks)

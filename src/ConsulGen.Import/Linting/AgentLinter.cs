@@ -15,6 +15,7 @@ public sealed class AgentLinter
     private static readonly ImmutableHashSet<string> OfInventories =
     [
         "agent-uses-system-directory",
+        "flag-configures-agent",
         "forbidden-character",
         "invalid-override",
         "invalid-path",

@@ -1,4 +1,5 @@
 using System.Text.Json.Serialization;
+using ConsulGen.Core.Consul;
 
 namespace ConsulGen.Import;
 
@@ -176,25 +177,3 @@ public sealed record TokenList(
     IReadOnlyList<ObservedToken> Created,
     IReadOnlyDictionary<string, int> LoginsWithoutExpiry
 );
-
-/// <summary>
-/// One rule that applies to a token. The text of a policy isn't kept, because comments can have secrets.
-/// </summary>
-/// <param name="Source">The name of the policy, or of the identity.</param>
-/// <param name="Kind">Such as <c>key</c> or <c>operator</c>.</param>
-/// <param name="Label">Null for a kind without names.</param>
-/// <param name="Access"><c>deny</c>, <c>read</c>, <c>list</c> or <c>write</c>.</param>
-/// <param name="Intentions">Only for services. Null if it follows from <paramref name="Access"/>.</param>
-public sealed record Grant(
-    string Source,
-    string Kind,
-    string Access,
-    string? Label = null,
-    bool IsPrefix = false,
-    string? Intentions = null
-)
-{
-    /// <summary>Whether the rule is about all objects of its kind.</summary>
-    [JsonIgnore]
-    public bool CoversAll => Label is null || (IsPrefix && Label.Length == 0);
-}

@@ -19,7 +19,15 @@ public abstract class LintRule(bool isConfigurable = true, bool isForProduction 
     public abstract void Check(Topology topology, Report report);
 
     /// <summary>Reports a finding: position, message, help, and an exact fix if there is one.</summary>
-    public delegate void Report(SourceSpan span, RuleMessage message, string help, Fix? fix = null);
+    /// <param name="mayBeNew">Whether the agent's Consul is newer than ConsulGen, and could know the word at the
+    /// position. The finding is then the warning of <see cref="NewerConsul"/>.</param>
+    public delegate void Report(
+        SourceSpan span,
+        RuleMessage message,
+        string help,
+        Fix? fix = null,
+        bool mayBeNew = false
+    );
 }
 
 /// <summary>A rule that checks each datacenter on its own.</summary>
@@ -77,6 +85,9 @@ public class RuleDescriptor(string? name = null) : DocumentedRule(name)
 
     /// <summary>Whether it reports a missing definition. For a base, another inventory can add it.</summary>
     public bool ReportsUndefined { get; init; }
+
+    /// <summary>Whether it needs several inventories. To ignore it is then never an unused suppression.</summary>
+    public bool ComparesInventories { get; init; }
 }
 
 /// <summary>

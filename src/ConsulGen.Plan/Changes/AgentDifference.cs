@@ -30,6 +30,11 @@ internal sealed class AgentDifference(Topology oldTopology, Topology newTopology
         Collect("", old.Config, next.Config, pairs);
         CollectServices(old, next, pairs);
         Collect("consul.", InstallationOf(old), InstallationOf(next), pairs);
+        if (old.Install.Method != next.Install.Method)
+            pairs.Add(("consul.install", old.Install.Source["install"], next.Install.Source["install"]));
+        // Each version has its own checksums.
+        if (old.Version == next.Version)
+            Collect("consul.sha256.", old.Install.Source.Map("sha256"), next.Install.Source.Map("sha256"), pairs);
         Collect("", old.Settings, next.Settings, pairs);
         if (next.IsServer)
             pairs.RemoveAll(p => p.Path == "rejoin");

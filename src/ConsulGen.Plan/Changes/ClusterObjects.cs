@@ -22,6 +22,9 @@ internal sealed record ClusterObject(string Type, string Scope, string Name, str
     /// <summary>What an ACL object allows, such as <c>service "web": write</c>.</summary>
     public ImmutableArray<string> Rights { get; init; } = [];
 
+    /// <summary>The names of the policies and roles of a token or role. Others can give the same rights.</summary>
+    public ImmutableArray<string> Links { get; init; } = [];
+
     /// <summary>The definition of an entry, service, query or auth method, or the value of a key.</summary>
     public MapValue Body { get; init; } = MapValue.Empty;
 }
@@ -74,6 +77,7 @@ internal sealed partial class ClusterObjects(TopologyChange change)
             where
                 pair is not ({ } a, { } b)
                 || !a.Rights.SequenceEqual(b.Rights)
+                || !a.Links.SequenceEqual(b.Links)
                 || !ValueComparison.AreEqual(a.Body, b.Body)
             select pair,
         ];
@@ -188,6 +192,7 @@ internal sealed partial class ClusterObjects(TopologyChange change)
             yield return new ClusterObject(Token, acl.Primary, token.Name, "token:" + token.Name)
             {
                 Owner = owner,
+                Links = [.. token.Policies, .. token.Roles],
                 // The same words for every host, so that their tokens share one line.
                 Rights = [.. rights.Select(r => owner is null ? r : NameOwnNode(r, owner))],
             };
@@ -205,6 +210,7 @@ internal sealed partial class ClusterObjects(TopologyChange change)
             yield return new ClusterObject(Role, acl.Primary, role.Name, "role:" + role.Name)
             {
                 Rights = [.. RightsOf(roles[role.Name])],
+                Links = [.. roles[role.Name].Policies],
                 Body = Description(role.Description),
             };
         foreach (var (datacenter, name, _, body) in definitions.AuthMethods)

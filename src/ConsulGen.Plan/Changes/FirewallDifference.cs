@@ -47,8 +47,12 @@ internal sealed class FirewallDifference(Topology oldTopology, Topology newTopol
         return new KeyChange("firewall", AgentDifference.ValueOf(was), AgentDifference.ValueOf(becomes), default)
         {
             Note = note.Length > 0 ? note : "the same ports stay open",
+            OpenedToEveryone = was is null ? [] : [.. ListPublicPorts(after).Except(ListPublicPorts(before))],
         };
     }
+
+    private static IEnumerable<string> ListPublicPorts(ILookup<string, Callers> ports) =>
+        ports.Where(port => port.Any(callers => callers.IncludesInternet)).Select(port => port.Key);
 
     private static ILookup<string, Callers> CallersByPort(Host host, Topology topology) =>
         (host.Firewall is null ? [] : Connections.ForTopology(topology).OpenPortsOf(host))

@@ -38,6 +38,8 @@ public static class KeyEffects
         ("connect.ca_config", ChangeClass.Restart, ChangeClass.NoEffect, CaInRaft),
         ("connect.ca_provider", ChangeClass.Restart, ChangeClass.NoEffect, CaInRaft),
         ("consul.commands", ChangeClass.NoEffect, ChangeClass.NoEffect, "only a deployment runs them"),
+        ("consul.install", ChangeClass.NoEffect, ChangeClass.NoEffect, "only a deployment uses it"),
+        ("consul.sha256", ChangeClass.NoEffect, ChangeClass.NoEffect, "only a deployment uses it"),
         ("consul.config_format", ChangeClass.NoEffect, ChangeClass.NoEffect, "the same settings in another format"),
         (
             "consul.service_manager",
@@ -127,10 +129,7 @@ public static class KeyEffects
             "backup" when next is null => new(ChangeClass.NoEffect, "backups stop; saved snapshots stay"),
             "dns_forward" when next is null => new(ChangeClass.NoEffect, "the host stops resolving Consul's names"),
             _ when path.StartsWith("apps.", StringComparison.Ordinal) => new(ChangeClass.NoEffect),
-            _ when path.StartsWith("files.", StringComparison.Ordinal) => new(
-                ChangeClass.NoEffect,
-                "your own file, which Consul doesn't read"
-            ),
+            _ when path.StartsWith("files.", StringComparison.Ordinal) => new(ChangeClass.NoEffect, "your own file"),
             _ => null,
         };
 

@@ -26,6 +26,9 @@ public sealed record TopologyChange(
     public ImmutableDictionary<string, TopologyChange> Replacements { get; init; } =
         ImmutableDictionary<string, TopologyChange>.Empty;
 
+    /// <summary>Whether it is the first inventory of a cluster that already runs.</summary>
+    public bool IsTakeover => New.IsImported && Old.Datacenters.IsEmpty;
+
     /// <summary>The servers, then the clients, then the load balancers.</summary>
     public IEnumerable<HostChange> Hosts =>
         Agents
@@ -220,7 +223,7 @@ public sealed record KeyChange(string Path, Value? Old, Value? New, ChangeClass 
         Class == ChangeClass.NoEffect
         && Path.Split('.')
             is ["ansible_name" or "managed" or "optional" or "os_family" or "ssh" or "zone", ..]
-                or ["consul", "version"];
+                or ["consul", "install" or "sha256" or "version", ..];
 
     /// <summary>
     /// Whether the effective value stays, for example if only its key is renamed or a default is written down.
@@ -234,6 +237,9 @@ public sealed record KeyChange(string Path, Value? Old, Value? New, ChangeClass 
     /// The agent's port before and after, which applies where a port or a join list names none. Off for other keys.
     /// </summary>
     public (Port Old, Port New) Ports { get; init; }
+
+    /// <summary>The ports that a changed firewall newly opens to everyone.</summary>
+    public ImmutableArray<string> OpenedToEveryone { get; init; } = [];
 
     /// <summary>Why the change has this class, if it isn't obvious.</summary>
     public string? Note { get; init; }

@@ -14,6 +14,7 @@ internal static class TopologyDifference
         var firewalls = new FirewallDifference(old, next);
         var difference = new AgentDifference(old, next, withFiles);
         var updates = new HostUpdates(old, next, withFiles);
+        var templates = withFiles ? CompareTemplates(old, next) : [];
         var matches = HostMatching.Match(old, next).ToArray();
         ParallelWork.For(matches.Length, i =>
         {
@@ -22,6 +23,7 @@ internal static class TopologyDifference
                 before is null || after is null
                     ? []
                     : With(difference.Compare(before, after), firewalls.Compare(before, after));
+            keys = AddTemplates(keys, before, after);
             matches[i] = matches[i] with { Keys = keys, Update = updates.Find(before, after, keys) };
         });
         var agents = StableOrder.Sort(matches, (a, b) => Compare(a.Agent, b.Agent));
@@ -34,14 +36,29 @@ internal static class TopologyDifference
             .Distinct()
             .Order(StringComparer.Ordinal);
         var datacenters = names.Select(n => new DatacenterChange(n, Find(old, n), Find(next, n), [.. byDatacenter[n]]));
-        return new TopologyChange(old, next, [.. datacenters], agents)
+        var balancers =
+            from balancer in LoadBalancers(old, next, firewalls, withFiles)
+            let keys = AddTemplates(balancer.Keys, balancer.Old, balancer.New)
+            select balancer with { Keys = keys, Update = updates.Find(balancer.Old, balancer.New, keys) };
+        return new TopologyChange(old, next, [.. datacenters], agents) { LoadBalancers = [.. balancers] };
+
+        // Any template can be the reason why a host's files differ.
+        ImmutableArray<KeyChange> AddTemplates(ImmutableArray<KeyChange> keys, Host? before, Host? after)
         {
-            LoadBalancers = ImmutableArray.CreateRange(
-                LoadBalancers(old, next, firewalls, withFiles),
-                balancer => balancer with { Update = updates.Find(balancer.Old, balancer.New, balancer.Keys) }
-            ),
-        };
+            if (templates.Count == 0 || before is null || after is not { IsManaged: true })
+                return keys;
+            if (HostEffects.CompareFiles(before, old, after, next) is null)
+                return keys;
+            return [.. keys.UnionBy(templates, key => key.Path).OrderBy(key => key.Path, StringComparer.Ordinal)];
+        }
     }
+
+    /// <summary>The team's own templates that are new, changed or removed, with their hashes.</summary>
+    public static List<KeyChange> CompareTemplates(Topology old, Topology next) =>
+        [
+            .. Compare(old.Templates.Hashes(""), next.Templates.Hashes(""))
+                .Select(key => key with { Path = "templates." + key.Path, Class = ChangeClass.NoEffect }),
+        ];
 
     private static ImmutableArray<KeyChange> With(IEnumerable<KeyChange> keys, KeyChange? firewall) =>
         firewall is null ? [.. keys] : [.. keys.Append(firewall).OrderBy(k => k.Path, StringComparer.Ordinal)];

@@ -10,10 +10,12 @@ public sealed record AcceptedRisk(Risk Risk, string Reason, string? Until);
 /// <summary>Applies the inventory's <c>risks</c>.</summary>
 internal static class AcceptedRisks
 {
+    /// <param name="earlier">Those of the old inventory. Without an <c>until</c>, they cover nothing new.</param>
     /// <param name="today">Such as <c>2027-01-31</c>. Null if no acceptance expires.</param>
     public static (ImmutableArray<Risk> Remaining, ImmutableArray<AcceptedRisk> Accepted) Split(
         IEnumerable<Risk> risks,
         ImmutableArray<RiskAcceptance> acceptances,
+        ImmutableArray<RiskAcceptance> earlier,
         string? today
     )
     {
@@ -22,14 +24,12 @@ internal static class AcceptedRisks
         foreach (var risk in risks.Order(Comparer<Risk>.Create(Risk.Compare)))
         {
             var matching = acceptances.Where(a => Covers(a, risk)).ToList();
-            if (matching.Find(a => !IsExpired(a, today)) is { } valid)
+            if (matching.Find(a => ExplainEnd(a, earlier, today) is null) is { } valid)
                 accepted.Add(new AcceptedRisk(risk, valid.Reason, valid.Until));
+            else if (matching is [var ended, ..])
+                remaining.Add(risk with { Message = $"{risk.Message} {ExplainEnd(ended, earlier, today)}" });
             else
-                remaining.Add(
-                    matching is [{ } expired, ..]
-                        ? risk with { Message = $"{risk.Message} It was accepted until {expired.Until}." }
-                        : risk
-                );
+                remaining.Add(risk);
         }
 
         return ([.. remaining], [.. accepted]);
@@ -40,7 +40,18 @@ internal static class AcceptedRisks
         && (risk.Severity < Severity.Error || RiskCatalog.All[risk.Rule].CanBeAccepted)
         && (acceptance.Hosts.IsEmpty || risk.Hosts.All(acceptance.Hosts.ToHashSet().Contains));
 
-    // Dates in this form sort as text.
-    private static bool IsExpired(RiskAcceptance acceptance, string? today) =>
-        today is not null && acceptance.Until is { } until && string.CompareOrdinal(until, today) < 0;
+    /// <summary>Why an acceptance no longer applies, or null if it does.</summary>
+    private static string? ExplainEnd(RiskAcceptance acceptance, ImmutableArray<RiskAcceptance> earlier, string? today)
+    {
+        if (acceptance.Until is { } until)
+        {
+            // Dates in this form sort as text.
+            var isExpired = today is not null && string.CompareOrdinal(until, today) < 0;
+            return isExpired ? $"It was accepted until {until}." : null;
+        }
+
+        return earlier.Any(acceptance.IsSameAs)
+            ? "Its entry in `risks` was for an earlier change. To accept this one too, give the entry a new reason."
+            : null;
+    }
 }

@@ -78,11 +78,12 @@ internal sealed class ChangeList(TopologyChange change, ValueText text)
             Details = MergeKeys(hosts.First().Keys.SelectMany((key, i) => DescribeKey([.. hosts], key.Path, i))),
         };
 
-    private static string DescribeEffect(List<HostChange> hosts)
+    private string DescribeEffect(List<HostChange> hosts)
     {
         var role = hosts[0].Role + (hosts.Count > 1 && hosts[0].Host.Pool is null ? "s" : "");
         return hosts[0].Update switch
         {
+            HostUpdate.Add when change.IsTakeover => $"running {role}",
             HostUpdate.Add when hosts[0].Host.Pool is not null => $"new {role}",
             HostUpdate.Restart when hosts[0].Host.Pool is not null => $"{role}: replace its machines",
             HostUpdate.Add => $"new {role}, {HostNames.Short(hosts.Select(h => h.Host.Address).Distinct(), 3)}",

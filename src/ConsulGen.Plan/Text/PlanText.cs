@@ -15,6 +15,8 @@ public static class PlanText
     /// <summary>With more datacenters in one line, hosts are only counted.</summary>
     private const int MaxDatacenters = 2;
 
+    private const string AcceptedSentence = "Risky, but you have accepted the risk.";
+
     /// <summary>The name of a value in JSON, such as <c>no-change</c>.</summary>
     public static string Describe<T>(T value)
         where T : struct, Enum => JsonNamingPolicy.KebabCaseLower.ConvertName(value.ToString());
@@ -22,51 +24,67 @@ public static class PlanText
     /// <summary>How much care a plan needs that isn't blocked, such as "Safe."</summary>
     public static string Judgment(ChangePlan plan)
     {
+        var caution = DescribeCaution(plan);
+        if (plan.Unchecked.IsEmpty)
+            return caution ?? "Safe.";
+        return $"Not checked: you must review a part of this change yourself. {caution}".TrimEnd();
+    }
+
+    private static string? DescribeCaution(ChangePlan plan)
+    {
         var warnings = plan
             .Risks.Where(r => r.Severity == Severity.Warning)
             .Select(r => RiskCatalog.All[r.Rule])
             .ToList();
         if (plan.Accepted.Any(a => a.Risk.Severity == Severity.Error))
-            return "Risky, but you have accepted the risk.";
+            return AcceptedSentence;
         if (plan.Stages.Any(s => s.StopsWrites))
             return "Causes an outage: writes fail while a server is down.";
         if (warnings.Exists(r => r.InterruptsServices))
             return "Can interrupt your services. Read the warnings first.";
         if (warnings.Exists(r => r.ManualTask is null) || !plan.NewWarnings.IsEmpty)
             return "Read the warnings first.";
-        return "Safe.";
+        return plan.Accepted.Any(a => a.Risk.Severity == Severity.Warning) ? AcceptedSentence : null;
     }
 
     /// <summary>The first line.</summary>
     public static string Sentence(ChangePlan plan)
     {
         var judgment = Judgment(plan);
-        var task = plan.Change.Old.Datacenters.IsEmpty ? "starts a new cluster" : "deploys this change";
+        var task = "deploys this change";
+        if (plan.Change.IsTakeover)
+            task = "takes over the running cluster";
+        else if (plan.Change.Old.Datacenters.IsEmpty)
+            task = "starts a new cluster";
         return plan.Verdict switch
         {
             _ when plan.IsDeletion => "The inventory was deleted, but its cluster keeps running.",
+            Verdict.NoChange when !IsRoutine(plan) => $"{judgment} No host or object changes.",
             Verdict.NoChange => plan.Base is null ? "Nothing changes." : $"No change since {plan.Base}.",
             Verdict.Blocked when !plan.Errors.IsEmpty =>
                 $"Blocked: the new inventory has {Quantity.Format(plan.Errors.Length, "error")}.",
             Verdict.Blocked => "Blocked: this change would break the running cluster.",
+            _ when plan.Deployment is null => judgment,
             _ when NeedsOwnTools(plan) =>
                 $"{judgment} Your tools install the hosts, and `consulgen apply` does the rest.",
-            Verdict.ManualTasks => $"{judgment} `consulgen apply` {task}, and you must also do something by hand.",
+            _ when plan.HasManualTasks =>
+                $"{judgment} `consulgen apply` {task}, and you must also do something by hand.",
             _ => $"{judgment} `consulgen apply` {task}.",
         };
     }
 
-    /// <summary>Whether a reviewer has no warning and no task to read.</summary>
+    /// <summary>Whether a reviewer has no warning and no accepted risk to read.</summary>
     public static bool IsRoutine(ChangePlan plan) =>
-        plan.Verdict <= Verdict.Safe
-        && !plan.Stages.Any(s => s.StopsWrites)
-        && Findings(plan).All(f => f.Finding.Severity == Severity.Info);
+        plan.HighestSeverity is null or Severity.Info && plan.Accepted.All(a => a.Risk.Severity == Severity.Info);
 
     /// <summary>The size of each datacenter, and whether the old inventory can be trusted.</summary>
     public static IEnumerable<string> Summary(ChangePlan plan)
     {
-        foreach (var names in plan.Change.Datacenters.GroupBy(DescribeSize, d => d.Name))
+        foreach (var names in plan.Change.Datacenters.GroupBy(d => DescribeSize(d, plan.Change), d => d.Name))
             yield return $"{HostNames.Short(names)}: {names.Key}";
+        if (plan.NewerBranch is { } branch)
+            yield return $"This branch is behind {branch}, which has changed the inventory since {plan.Base}. The plan "
+                + $"shows only your changes. Merge {branch} to check them together.";
         if (plan.OldErrors is [var first, ..])
             yield return $"The old inventory has {Quantity.Format(plan.OldErrors.Length, "error")} (`{first.Rule}`), "
                 + "so it may not describe the running cluster, and you can't build it for a rollback.";
@@ -223,7 +241,7 @@ public static class PlanText
     }
 
     /// <summary>Such as <c>3 -> 5 servers, tolerates 1 -> 2 server failures, 20 clients</c>.</summary>
-    private static string DescribeSize(DatacenterChange datacenter)
+    private static string DescribeSize(DatacenterChange datacenter, TopologyChange change)
     {
         var old = datacenter.Old ?? datacenter.New!;
         var next = datacenter.New ?? datacenter.Old!;
@@ -234,9 +252,8 @@ public static class PlanText
         var allVote = before.Voters == oldServers && after.Voters == newServers;
         string?[] parts =
         [
-            datacenter.Old is null ? "new"
-            : datacenter.New is null ? "removed"
-            : null,
+            datacenter.Old is null && !change.IsTakeover ? "new" : null,
+            datacenter.New is null ? "removed" : null,
             Count(oldServers, newServers, "server"),
             allVote ? null : Count(before.Voters, after.Voters, "voter"),
             after.Voters == 0 ? null : "tolerates " + Count(before.Tolerance, after.Tolerance, "server failure"),

@@ -47,14 +47,15 @@ public sealed class PlanBaseTests : IDisposable
     [ConsumerFact("git")]
     public void new_deleted_and_moved_inventories_are_reported()
     {
-        _repository.Write("inventories/gone.yml", Hosts);
-        _repository.Write("inventories/same.yml", Hosts);
+        _repository.Write("inventories/gone.yml", Hosts.Replace("10.0.", "10.1.", StringComparison.Ordinal));
+        _repository.Write("inventories/same.yml", Hosts.Replace("10.0.", "10.2.", StringComparison.Ordinal));
         _repository.Write("inventories/a.yml", "name: moved\nagent: { log_level: WARN }\n" + Hosts);
         Commit();
         File.Delete(_repository["inventories/gone.yml"]);
         File.Delete(_repository["inventories/a.yml"]);
         _repository.Write("inventories/b.yml", "name: moved\n" + Hosts);
-        _repository.Write("inventories/first.yml", "gossip: {}\n" + Hosts);
+        var otherHosts = Hosts.Replace("10.0.", "10.3.", StringComparison.Ordinal);
+        _repository.Write("inventories/first.yml", "gossip: {}\n" + otherHosts);
 
         var plans = Plan(4, "inventories/*.yml");
         Assert.Equal(
@@ -87,7 +88,7 @@ public sealed class PlanBaseTests : IDisposable
         Plan(2, "nothing/*.yml");
         Assert.Equal(2, Tool.Run("plan", "--base", "no-such-branch", _repository["broken.yml"]).ExitCode);
         Assert.Contains(
-            "There is no revision origin/main. Run `git fetch origin main`.",
+            "There is no revision origin/main. Run `git fetch origin main:refs/remotes/origin/main`.",
             Tool.Run("plan", "--base", "origin/main", _repository["broken.yml"]).Error,
             StringComparison.Ordinal
         );
@@ -147,9 +148,65 @@ public sealed class PlanBaseTests : IDisposable
         }
     }
 
-    private string Plan(int exitCode, string inventory)
+    [ConsumerFact("git")]
+    public void a_renamed_file_is_the_same_cluster()
     {
-        string[] command = [.. Tool.Program, "plan", "--base", "HEAD", inventory, "--detailed-exitcode"];
+        _repository.Write("prod.yml", Hosts);
+        Commit();
+        Git("mv", "prod.yml", "production.yml");
+
+        Assert.Contains("Set `name: prod`.", Plan(1, "*.yml"), StringComparison.Ordinal);
+        Assert.Contains("Set `name: prod`.", Plan(1, "production.yml"), StringComparison.Ordinal);
+        _repository.Write("production.yml", "name: prod\n" + Hosts);
+        Assert.Equal("", Plan(0, "*.yml"));
+
+        _repository.Write("staging.yml", Hosts);
+        Assert.Contains("warning inventories-overlap", Plan(3, "*.yml"), StringComparison.Ordinal);
+    }
+
+    [ConsumerFact("git")]
+    public void a_branch_is_compared_at_the_merge_base_and_a_tag_exactly()
+    {
+        CreateBranchBehindTrunk();
+
+        var plan = Plan(3, "prod.yml", "trunk");
+        Assert.Contains("This branch is behind trunk", plan, StringComparison.Ordinal);
+        Assert.DoesNotContain("consul.version", plan, StringComparison.Ordinal);
+        Git("tag", "upgraded", "trunk");
+        Assert.Contains("version-downgraded", Plan(1, "prod.yml", "upgraded"), StringComparison.Ordinal);
+    }
+
+    [ConsumerTheory("git")]
+    [InlineData("origin/trunk", "--single-branch")]
+    [InlineData("origin/trunk", "--no-single-branch")]
+    [InlineData("HEAD^", "--single-branch")]
+    public void the_printed_command_repairs_a_shallow_clone(string revision, string option)
+    {
+        CreateBranchBehindTrunk();
+        Git("clone", "-q", "--depth=1", option, "file://" + _repository.Path, "clone");
+
+        var error = Tool.Run("plan", "--base", revision, _repository["clone/prod.yml"]).Error;
+        Git(["-C", "clone", .. error.Split('`')[1].Split(' ')[1..]]);
+        Assert.Contains("log_level", Plan(3, "clone/prod.yml", revision), StringComparison.Ordinal);
+    }
+
+    /// <summary>The branch trunk upgrades Consul, and the current branch changes a setting.</summary>
+    private void CreateBranchBehindTrunk()
+    {
+        var old = Hosts.Replace("2.1.0", "1.22.7", StringComparison.Ordinal);
+        _repository.Write("prod.yml", old);
+        Commit();
+        Git("checkout", "-qb", "trunk");
+        _repository.Write("prod.yml", Hosts);
+        Commit();
+        Git("checkout", "-qb", "feature", "HEAD^");
+        _repository.Write("prod.yml", old + "agent: { log_level: debug }\n");
+        Commit();
+    }
+
+    private string Plan(int exitCode, string inventory, string revision = "HEAD")
+    {
+        string[] command = [.. Tool.Program, "plan", "--base", revision, inventory, "--detailed-exitcode"];
         var ran = Run.Program(command[0], command[1..], directory: _repository.Path);
         Assert.True(ran.ExitCode == exitCode, $"{inventory}: {ran}");
         return ran.Out;

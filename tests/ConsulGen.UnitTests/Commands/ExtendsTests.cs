@@ -100,7 +100,7 @@ public sealed class ExtendsTests : IDisposable
     {
         _scratch.Write("base.yml", "traits: { spare: {} }\nagent: { Log_Level: WARN }\n");
         _scratch.Write("prod.yml", "extends: base.yml\n" + Cluster);
-        _scratch.Write("test.yml", "extends: base.yml\n" + Cluster);
+        _scratch.Write("test.yml", "extends: base.yml\n" + Cluster.Replace("10.0.", "10.1.", StringComparison.Ordinal));
 
         var findings = Run(1, "lint base.yml prod.yml test.yml");
         Assert.StartsWith("base.yml:2:10: error", findings, StringComparison.Ordinal);

@@ -79,9 +79,9 @@ public sealed class LintAgentFilesTests : IDisposable
     }
 
     [Theory]
-    [InlineData("", "Type=notify", "s/consul.service:3:1: warning override-breaks-agent")]
+    [InlineData("", "Type=notify", "s/consul.service:3:1: error override-breaks-agent")]
     [InlineData("retry_join = [\"a\", \"b\"]", "Type=notify", null)]
-    [InlineData("retry_join = [\"a\", \"b\"]", "WatchdogSec=30", "3:1: warning override-breaks-agent")]
+    [InlineData("retry_join = [\"a\", \"b\"]", "WatchdogSec=30", "3:1: error override-breaks-agent")]
     [InlineData("", "KillSignal=SIGINT\nExecStop=/usr/bin/consul leave", "4:1: warning leave-on-terminate-server")]
     [InlineData("limits { http_max_conns_per_client = 5000 }", "LimitNOFILE=1024", "3:1: error file-limit-too-low")]
     public void rules_about_units_read_the_units(string config, string directives, string? finding)

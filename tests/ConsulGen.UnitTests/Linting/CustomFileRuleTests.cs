@@ -78,7 +78,8 @@ public sealed class CustomFileRuleTests : IDisposable
     [InlineData("x", "can't be the `dest`")]
     public void custom_files_need_their_own_paths(string dest, string said)
     {
-        var result = Lint($"files: {{ t: {{ text: x, dest: {dest} }} }}");
+        const string Ignore = "lint: { ignore: { custom-file-configures-agent: a test } }";
+        var result = Lint($"files: {{ t: {{ text: x, dest: {dest} }} }}\n{Ignore}");
         Assert.Equal(1, result.ExitCode);
         Assert.Contains(said, result.Out, StringComparison.Ordinal);
     }

@@ -41,7 +41,7 @@ public sealed class NewerConsulTests
                 servers: { hosts: { "s[1:3]": { address: "10.0.0.[1:3]" } } }
                 clients:
                   hosts:
-                    web: { address: 10.0.1.1, consul: { version: {{client}} }, agent: { retry_jion: [a] } }
+                    web: { address: 10.0.1.1, consul: { version: {{client}} }, agent: { mcp_gateway: [a] } }
             """
         );
         Assert.Equal(isError, compilation.Findings.Any(f => f.Rule == "unknown-agent-key"));

@@ -1,3 +1,4 @@
+using ConsulGen.Core.Consul;
 using ConsulGen.Core.Text;
 
 namespace ConsulGen.Audit;

@@ -1,3 +1,5 @@
+using ConsulGen.Core.Consul;
+
 namespace ConsulGen.Audit;
 
 internal sealed class ScriptChecksWithoutToken : AuditCheck

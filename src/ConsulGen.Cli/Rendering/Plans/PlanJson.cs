@@ -23,6 +23,7 @@ internal static class PlanJson
             ["new_warnings"] = List(plan.NewWarnings.Select(Describe)),
             ["risks"] = List(plan.Risks.Select(Describe)),
             ["accepted"] = List(plan.Accepted.Select(Describe)),
+            ["not_checked"] = List(plan.Unchecked.Select(Describe)),
             ["changes"] = List(plan.Changes.Select(Describe)),
             ["before"] = List(plan.Before),
             ["stages"] = List(plan.Stages.Select(Describe)),
@@ -71,6 +72,16 @@ internal static class PlanJson
             ["title"] = change.Title,
             ["effect"] = change.Effect,
             ["details"] = List(change.Details.Select(d => new JsonObject { ["key"] = d.Key, ["value"] = d.Value })),
+        };
+
+    private static JsonObject Describe(UncheckedChange change) =>
+        new()
+        {
+            ["subject"] = change.Subject,
+            ["reason"] = change.Reason,
+            ["path"] = change.Span.Exists ? change.Span.Path : null,
+            ["line"] = change.Span.Exists ? change.Span.Line : null,
+            ["diff"] = List(change.Lines),
         };
 
     private static JsonObject Describe(Stage stage) =>

@@ -11,7 +11,7 @@ internal sealed class PlanMarkdownFormat(TextWriter output)
     {
         var icon = plan.Verdict switch
         {
-            Verdict.NoChange => "",
+            Verdict.NoChange when PlanText.IsRoutine(plan) => "",
             Verdict.Blocked => "⛔ ",
             _ when PlanText.IsRoutine(plan) => "✅ ",
             _ => "⚠️ ",
@@ -27,6 +27,7 @@ internal sealed class PlanMarkdownFormat(TextWriter output)
                 output.WriteLine($"  - {name}: {Markdown.Sentence(text)}");
         }
 
+        WriteSection("**Not checked**", Fence("diff", PlanTextFormat.Describe(plan.Unchecked)));
         WriteSection("**Changes**", Fence("diff", PlanTextFormat.Describe(plan.Changes)));
         WriteSection("**Before**", plan.Before.Select(task => "- " + Markdown.Sentence(task)));
         WriteSection("**Order**", PlanText.Order(plan).Select((line, i) => $"{i + 1}. {Markdown.Sentence(line)}"));

@@ -29,6 +29,23 @@ internal sealed class PlanTextFormat(bool color, TextWriter output)
         }
     }
 
+    /// <summary>Each unchecked part with its reason, and the lines that it changes on one host.</summary>
+    public static IEnumerable<string> Describe(ImmutableArray<UncheckedChange> changes)
+    {
+        ImmutableArray<string> shown = [];
+        foreach (var change in changes)
+        {
+            var place = change.Span.Exists ? $" ({change.Span.Path}:{change.Span.Line})" : "";
+            yield return $"? {change.Subject}{place}";
+            yield return $"    {change.Reason}";
+            if (change.Lines.SequenceEqual(shown))
+                continue;
+            shown = change.Lines;
+            foreach (var line in shown)
+                yield return line;
+        }
+    }
+
     /// <summary>Lines for a shell. The playbook needs its approval also if only the inventory's text differs.</summary>
     public static IEnumerable<string> ListCommands(ChangePlan plan)
     {
@@ -45,6 +62,7 @@ internal sealed class PlanTextFormat(bool color, TextWriter output)
         WriteVerdict(plan, PlanText.Sentence(plan));
         WriteLines(PlanText.Summary(plan));
         WriteFindings(plan);
+        WriteSection("Not checked", Describe(plan.Unchecked));
         WriteSection("Changes", Describe(plan.Changes));
         WriteSection("Before", plan.Before);
         WriteSection("Order", PlanText.Order(plan).Select((line, i) => $"{i + 1}. {line}"));
@@ -67,6 +85,7 @@ internal sealed class PlanTextFormat(bool color, TextWriter output)
         WriteLines(Describe([.. plan?.Changes ?? [], .. others]));
         if (plan is not null)
             WriteFindings(plan);
+        WriteSection("Not checked", Describe(plan?.Unchecked ?? []));
         WriteSection("Before", plan?.Before ?? []);
         WriteSection("Order", steps.Select((step, i) => $"{i + 1}. {step}"));
         WriteSection("After", plan?.After ?? []);

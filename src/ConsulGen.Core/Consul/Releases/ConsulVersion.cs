@@ -72,6 +72,9 @@ public readonly record struct ConsulVersion(int Major, int Minor, int Patch) : I
     /// <summary>The newest known release if this one is newer, or this release.</summary>
     public ConsulVersion ClampedToNewest => this > Newest ? Newest with { Edition = Edition } : this;
 
+    /// <summary>Whether HashiCorp can have published it after the newest version that ConsulGen knows.</summary>
+    public bool IsNewerThanKnown => this > Newest && ReleaseLine.CanExist(this);
+
     public bool Has(Feature feature) => feature.HoldsFor(this);
 
     /// <summary>Whether both have the same minor release.</summary>

@@ -22,7 +22,6 @@ public sealed partial class InventorySource
         "id",
         "imported_from",
         "name",
-        "risks",
     ];
 
     private static readonly JsonSerializerOptions Readable = new()

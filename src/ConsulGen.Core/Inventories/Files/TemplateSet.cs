@@ -84,6 +84,9 @@ public sealed class TemplateSet
                 .Select(r => (r.Key, (Value)ScalarValue.From(new Content(r.Value.Source.Text).Hash[..8])))
         );
 
+    /// <summary>The team's own file for a template, or null if the built-in one is used.</summary>
+    public SourceText? FindReplacement(string name) => _replacements.GetValueOrDefault(name)?.Source;
+
     /// <summary>Parses each template once.</summary>
     internal static Template LoadBuiltIn(string name) => Parsed.GetOrAdd(name, ParseBuiltIn);
 

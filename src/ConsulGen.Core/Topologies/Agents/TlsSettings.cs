@@ -151,7 +151,10 @@ public readonly struct TlsSettings(Agent agent)
 }
 
 /// <summary>The TLS files that an agent's settings name by absolute path, without duplicates.</summary>
-internal sealed record TlsFiles(ImmutableArray<string> Cas, ImmutableArray<(string Certificate, string Key)> Certificates)
+internal sealed record TlsFiles(
+    ImmutableArray<string> Cas,
+    ImmutableArray<(string Certificate, string Key)> Certificates
+)
 {
     /// <summary>An example of a file in a directory of CAs.</summary>
     private const string InDirectory = "/consul-agent-ca.pem";

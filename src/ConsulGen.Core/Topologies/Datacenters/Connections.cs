@@ -337,12 +337,18 @@ public sealed record Callers(string Id, string Name, ImmutableArray<string> Sour
 {
     private readonly Lazy<ImmutableArray<string>> _networks = new(() => [.. Network.Aggregate(Sources)]);
 
+    // The largest private network is fc00::/7.
+    private readonly Lazy<bool> _hasHugeNetwork = new(() => Sources.Any(s => Network.Parse(s)?.PrefixLength < 7));
+
     public static readonly Callers Anyone = new("anyone", "anyone", []);
 
     /// <summary>The sources as the smallest possible list of networks.</summary>
     public ImmutableArray<string> Networks => _networks.Value;
 
     public bool IsAnyone => ReferenceEquals(this, Anyone);
+
+    /// <summary>Whether it is anyone, or has a network that is larger than each private one.</summary>
+    public bool IncludesInternet => IsAnyone || _hasHugeNetwork.Value;
 
     /// <summary>Names a group of hosts, with the distinct addresses from which they connect.</summary>
     /// <param name="isNear">Whether the ports are in the callers' datacenter. Otherwise, callers can also use their WAN

@@ -6,6 +6,7 @@ Only the planner knows all risks. It approves a pair unless the change is blocke
 import hashlib
 from collections.abc import Iterator
 
+from ..model.contract import AcceptedRisk
 from ..model.errors import DeployError
 from ..model.options import UNKNOWN_INVENTORY
 from ..model.state import abbreviate_source
@@ -52,6 +53,12 @@ def list_sources_by_datacenter(facts: Facts) -> dict[str, list[str]]:
 
 def list_deployed_sources(facts: Facts) -> list[str]:
     return list(dict.fromkeys(source for own in list_sources_by_datacenter(facts).values() for source in own))
+
+
+def list_acceptances(facts: Facts) -> list[AcceptedRisk]:
+    """Returns the inventory's accepted risks. One without a date ends when the inventory has reached each host."""
+    is_deployed = list_deployed_sources(facts) == [facts.bundle.read_source()]
+    return [risk for risk in facts.contract.accepted_risks if risk.until or not is_deployed]
 
 
 def find_missing_approvals(facts: Facts) -> Iterator[str]:

@@ -21,6 +21,7 @@ from ..model.options import (
 from ..model.secrets import list_public_keys
 from ..model.state import abbreviate_accessor
 from . import federation, leaderless
+from .approvals import list_acceptances
 from .facts import Facts
 from .host_actions import lacks_gossip_key, list_agents, list_changed_checks, list_server_addresses
 from .identity import find_other_inventory
@@ -202,7 +203,7 @@ def find_risks(facts: Facts, datacenter: str) -> Iterator[str]:
     """
     today = format_utc_now()[:10]
     for name, hosts, text in list_risks(facts, datacenter):
-        is_accepted = any(risk.covers(name, hosts, today) for risk in facts.contract.accepted_risks)
+        is_accepted = any(risk.covers(name, hosts, today) for risk in list_acceptances(facts))
         if not is_accepted and name not in facts.options.accept:
             yield f"{text} To go on anyway, add {facts.options.spell_accept(name)}."
 

@@ -6,38 +6,47 @@ namespace ConsulGen.Lint;
 
 internal sealed class UnknownAgentKey : LintRule
 {
-    public override void Check(Topology topology, Report report) => AgentKeyWalk.WalkDeclared(topology.Agents, visit =>
-        {
-            if (visit.Key is not null)
-                return true;
-            // Only the community edition rejects these keys (all versions).
-            if (
-                visit is
-                { Version.IsEnterprise: true, Prefix: "service." or "check.", Entry.Key: "namespace" or "partition" }
-            )
-                return false;
-            if (AgentKeys.Instance.ResolveAlias(visit.Prefix, visit.Entry.Key) is not null)
-                return false;
-            var names = AgentKeys.Instance.GetChildren(visit.Prefix).Select(k => k.Name);
-            var close = Suggestion.For(visit.Entry.Key, names);
-            if (close is not null && string.Equals(close, visit.Entry.Key, StringComparison.OrdinalIgnoreCase))
-                report(
-                    visit.Entry.KeySpan,
-                    $"`{visit.Name}` should be `{close}`. Consul accepts both, but if both are set, it ignores "
-                        + $"`{visit.Name}`.",
-                    $"Rename the key to `{close}`.",
-                    visit.Rename(close)
-                );
-            else
-                report(
-                    visit.Entry.KeySpan,
-                    $"Consul refuses to start, because `{visit.Name}` is not a configuration key.",
-                    ReplacedKeys.ReplacementFor(visit.Name)
-                        ?? (close is not null ? $"Did you mean `{close}`?" : SuggestOtherPath(visit)),
-                    Suggestion.IsSure(visit.Entry.Key, close, names) ? visit.Rename(close!) : null
-                );
+    public override void Check(Topology topology, Report report)
+    {
+        foreach (var agents in topology.Agents.GroupBy(agent => agent.Version.IsNewerThanKnown))
+            AgentKeyWalk.WalkDeclared(agents, visit => Check(visit, isNewerConsul: agents.Key, report));
+    }
+
+    /// <returns>Whether to check the keys below this one.</returns>
+    private static bool Check(AgentKeyWalk.Visit visit, bool isNewerConsul, Report report)
+    {
+        if (visit.Key is not null)
+            return true;
+        // Only the community edition rejects these keys (all versions).
+        if (
+            visit is
+            { Version.IsEnterprise: true, Prefix: "service." or "check.", Entry.Key: "namespace" or "partition" }
+        )
             return false;
-        });
+        if (AgentKeys.Instance.ResolveAlias(visit.Prefix, visit.Entry.Key) is not null)
+            return false;
+        var names = AgentKeys.Instance.GetChildren(visit.Prefix).Select(k => k.Name);
+        var close = Suggestion.For(visit.Entry.Key, names);
+        var isTypo = close is not null && Suggestion.IsTypo(visit.Entry.Key, close);
+        if (close is not null && string.Equals(close, visit.Entry.Key, StringComparison.OrdinalIgnoreCase))
+            report(
+                visit.Entry.KeySpan,
+                $"`{visit.Name}` should be `{close}`. Consul accepts both, but if both are set, it ignores "
+                    + $"`{visit.Name}`.",
+                $"Rename the key to `{close}`.",
+                visit.Rename(close)
+            );
+        else
+            report(
+                visit.Entry.KeySpan,
+                $"Consul refuses to start, because `{visit.Name}` is not a configuration key.",
+                ReplacedKeys.ReplacementFor(visit.Name)
+                    ?? (close is not null ? $"Did you mean `{close}`?" : SuggestOtherPath(visit)),
+                Suggestion.IsSure(visit.Entry.Key, close, names) ? visit.Rename(close!) : null,
+                mayBeNew: isNewerConsul && !isTypo
+            );
+        return false;
+    }
 
     /// <summary>Suggests another place or a longer name for the key.</summary>
     private static string SuggestOtherPath(AgentKeyWalk.Visit visit)

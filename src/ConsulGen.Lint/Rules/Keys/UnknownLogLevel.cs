@@ -21,7 +21,8 @@ internal sealed class UnknownLogLevel : AgentRule
         report(
             agent.SpanOf(agent.Config["log_level"]),
             $"Consul {agent.Version} refuses to start, because it doesn't support `log_level: {level.Truncate()}`.",
-            $"Use one of {string.Join(", ", known)}."
+            $"Use one of {string.Join(", ", known)}.",
+            mayBeNew: agent.Version.IsNewerThanKnown && Suggestion.For(level.ToUpperInvariant(), known) is null
         );
     }
 }

@@ -23,7 +23,8 @@ internal sealed class UnknownSyslogFacility : ConfigRule
             report(
                 agent.SpanOf(facility),
                 $"The agent doesn't start, because `{facility.Text.Truncate()}` is not a syslog facility.",
-                "Use `DAEMON`, or one of `LOCAL0` to `LOCAL7`."
+                "Use `DAEMON`, or one of `LOCAL0` to `LOCAL7`.",
+                mayBeNew: agent.Version.IsNewerThanKnown
             );
     }
 }

@@ -32,7 +32,8 @@ internal sealed class InvalidConfigEntry : LintRule
                     + $"`{word.Truncate()}`.",
                 AllowedValues.ConfigEntryKinds.NextWith(word, agent.Version) is { } next
                     ? $"Use Consul {(next.IsEnterprise ? "Enterprise " : "")}{next} or later, or remove this entry."
-                    : Suggestion.Ask(word, known) ?? $"Use one of {string.Join(", ", known)}."
+                    : Suggestion.Ask(word, known) ?? $"Use one of {string.Join(", ", known)}.",
+                mayBeNew: agent.Version.IsNewerThanKnown && !IsKnownKind(word)
             );
         else if (NeedsName(word, agent.Version) && entry["name"] is null or ScalarValue { Text: "" })
             report(
@@ -85,4 +86,7 @@ internal sealed class InvalidConfigEntry : LintRule
             "service-defaults" => version.Has(Feature.ServiceDefaultsNeedName),
             _ => false,
         };
+
+    private static bool IsKnownKind(string kind) =>
+        AllowedValues.ConfigEntryKinds.KnownTo(ConsulVersion.Newest with { Edition = "ent" }).Contains(kind);
 }

@@ -18,7 +18,8 @@ internal sealed class UnknownCaProvider : ConfigRule
                 agent.SpanOf(provider),
                 $"The agent doesn't start, because Consul {agent.Version} has no CA provider "
                     + $"`{provider.Text.Truncate()}`.",
-                $"Use one of {string.Join(", ", known)}."
+                $"Use one of {string.Join(", ", known)}.",
+                mayBeNew: agent.Version.IsNewerThanKnown
             );
         else if (FindProblem(agent, provider.Text, new(connect.Map("ca_config"))) is var (reason, help))
             report(

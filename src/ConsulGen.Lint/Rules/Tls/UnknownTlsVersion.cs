@@ -20,7 +20,8 @@ internal sealed class UnknownTlsVersion : ConfigRule
                 agent.SpanOf(word),
                 $"The agent doesn't start, because Consul {agent.Version} doesn't support `tls_min_version: "
                     + $"{word.Text.Truncate()}`.",
-                $"Use one of {string.Join(", ", AllowedValues.TlsVersions.KnownTo(agent.Version))}."
+                $"Use one of {string.Join(", ", AllowedValues.TlsVersions.KnownTo(agent.Version))}.",
+                mayBeNew: agent.Version.IsNewerThanKnown
             );
     }
 }

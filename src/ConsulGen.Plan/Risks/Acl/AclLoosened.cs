@@ -46,18 +46,5 @@ internal sealed class AclLoosened : DatacenterRisk
                 off.Select(a => a.Name)
             );
         }
-
-        var allowing = datacenter.KeptServers.FindKept((old, next) =>
-            old.Acl.DeniesByDefault && next.Acl is { IsOn: true, DeniesByDefault: false }
-        );
-        if (allowing is [var server, ..])
-            report(
-                Severity.Warning,
-                server.SpanOf([.. Keys]),
-                $"{datacenter.Name} will allow every request that no ACL rule denies, even without a token.",
-                "Keep `default_policy: deny`. Give the anonymous token, or the client that is denied, a policy "
-                    + "with the rights that it needs.",
-                allowing.Select(a => a.Name)
-            );
     }
 }

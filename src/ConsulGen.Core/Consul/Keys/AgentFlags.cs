@@ -1,12 +1,10 @@
-using ConsulGen.Core.Consul;
-
-namespace ConsulGen.Import;
+namespace ConsulGen.Core.Consul;
 
 /// <summary>
 /// Flags of <c>consul agent</c> that set a configuration key (agent/config/flags.go of 1.4 and 1.16). The table has
 /// only flags whose name differs from the key's.
 /// </summary>
-internal static class AgentFlags
+public static class AgentFlags
 {
     private static readonly Dictionary<string, string> Others = new(StringComparer.Ordinal)
     {

@@ -1,0 +1,84 @@
+namespace ConsulGen.Cli;
+
+/// <summary>The two versions of an inventory that <c>plan</c> compares.</summary>
+/// <param name="Old">Null for a new inventory.</param>
+/// <param name="New">Null for a deleted one.</param>
+internal sealed record InventoryChange(string InventoryPath, Compilation? Old, Compilation? New)
+{
+    /// <summary>The start of the hash of the old version's commit, or null if it is a file.</summary>
+    public string? Commit { get; private init; }
+
+    /// <summary>The branch that has changed the inventory since that commit, or null if none has.</summary>
+    public string? NewerBranch { get; private init; }
+
+    /// <summary>Pairs the inventories on disk with those of a revision, also if their files were renamed.</summary>
+    /// <param name="revision">For a branch, the old version is that of the merge base.</param>
+    /// <param name="patterns">Paths, which can have <c>*</c> and <c>?</c>.</param>
+    /// <exception cref="InputException">Git can't answer, or an inventory can't be read.</exception>
+    public static List<InventoryChange> FromGit(string revision, List<string> patterns, CliContext context)
+    {
+        if (patterns.Exists(pattern => pattern is "" or "-"))
+            throw new InputException("--base needs the path of an inventory.");
+        var git = new GitRevision(revision, usesMergeBase: true);
+        var paths = patterns
+            .DefaultIfEmpty(InventoryInput.DefaultPath)
+            .Select(Path.TrimEndingDirectorySeparator)
+            .SelectMany(pattern => git.Expand(pattern).DefaultIfEmpty(pattern))
+            .ToList();
+        var changes = paths
+            .SelectMany(path => Read(path, paths, git, context))
+            .DistinctBy(change => Path.GetFullPath(change.InventoryPath))
+            .ToList();
+        foreach (var added in changes.FindAll(change => change.Old is null))
+            FollowRename(added, changes, git);
+
+        var oldOnes = changes.Select(change => change.Old).OfType<Compilation>().ToList();
+        var newOnes = changes.Select(change => change.New).OfType<Compilation>().ToList();
+        return changes.ConvertAll(change => change with
+        {
+            Old = change.Old?.CompareWith(oldOnes),
+            New = change.New?.CompareWith(newOnes),
+        });
+    }
+
+    private static IEnumerable<InventoryChange> Read(string path, List<string> all, GitRevision git, CliContext context)
+    {
+        if (!Path.Exists(path) && git.Compile(path) is { } deleted)
+        {
+            // A deleted base is no deleted cluster.
+            if (!deleted.IsIncomplete || deleted.Topology!.Hosts.Any())
+                yield return new InventoryChange(path, deleted, null);
+            yield break;
+        }
+
+        var compilation = InventoryCompiler.Compile(InventoryInput.Read(path, context));
+        foreach (var found in BaseInventory.Expand(path, compilation, all, context))
+        {
+            var old = git.Compile(found.Path);
+            yield return new InventoryChange(found.Path, old, found.Inventory)
+            {
+                Commit = git.Abbreviate(found.Path),
+                NewerBranch = git.FindNewerBranch(found.Path, old),
+            };
+        }
+    }
+
+    /// <summary>A new file continues a deleted inventory that has its name or one of its servers.</summary>
+    private static void FollowRename(InventoryChange added, List<InventoryChange> changes, GitRevision git)
+    {
+        if (added.New!.Topology is not { } topology)
+            return;
+        var deleted = changes.Where(change => change.New is null).Select(change => change.Old).ToList();
+        var old = deleted.Find(one => one!.Topology?.Name == topology.Name)
+            ?? deleted.Concat(git.CompileDeleted(added.InventoryPath)).FirstOrDefault(IsContinued);
+        if (old is null)
+            return;
+        changes[changes.IndexOf(added)] = added with { Old = old };
+        changes.RemoveAll(change => change.New is null && ReferenceEquals(change.Old, old));
+
+        bool IsContinued(Compilation? one) =>
+            one?.Topology is { } other
+            && !changes.Exists(change => change.New?.Topology?.Name == other.Name && !ReferenceEquals(change, added))
+            && InventoryOverlap.Find(topology, other).Any(pair => pair.Other.IsServer);
+    }
+}

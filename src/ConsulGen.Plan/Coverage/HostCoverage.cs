@@ -1,0 +1,150 @@
+using ConsulGen.Core.Consul;
+using ConsulGen.Core.Formats;
+using ConsulGen.Core.Text;
+using ConsulGen.Core.Topologies;
+
+namespace ConsulGen.Plan;
+
+/// <summary>A changed key of one host that no rule judges.</summary>
+/// <param name="Old">Null for a new host.</param>
+internal sealed record UncheckedKey(Host? Old, Host New, string Path, SourceSpan Span);
+
+/// <summary>Looks up the changed keys of each host in <see cref="KeyCoverage"/>.</summary>
+internal static class HostCoverage
+{
+    private const string Sidecar = "connect.sidecar_service.";
+
+    public static IEnumerable<UncheckedKey> FindUnchecked(TopologyChange change)
+    {
+        List<(Host? Old, Host? New, ImmutableArray<KeyChange> Keys)> hosts =
+        [
+            .. change.Agents.Select(agent => ((Host?)agent.Old, (Host?)agent.New, agent.Keys)),
+            .. change.LoadBalancers.Select(balancer => ((Host?)balancer.Old, (Host?)balancer.New, balancer.Keys)),
+        ];
+        var kept = hosts.FindAll(host => host.Old is not null && host.New is not null);
+        foreach (var (old, next, keys) in kept)
+            foreach (var key in keys.SelectMany(SplitMaps).Where(key => !IsJudged(key, next!, old)))
+                yield return new UncheckedKey(old, next!, key.Path, key.Span);
+
+        // A new host brings nothing new with the lines that it shares with running hosts.
+        HashSet<SourceSpan>? running = null;
+        foreach (var added in hosts.Where(host => host.Old is null).Select(host => host.New!))
+            foreach (var key in ListSettings(added, change.New).Where(key => !IsJudged(key, added, old: null)))
+            {
+                running ??= [.. kept.SelectMany(host => ListSettings(host.New!, change.New)).Select(k => k.Span)];
+                if (!running.Contains(key.Span))
+                    yield return new UncheckedKey(null, added, key.Path, key.Span);
+            }
+    }
+
+    /// <summary>The settings and own files that the inventory gives a host, each as a new key.</summary>
+    private static IEnumerable<KeyChange> ListSettings(Host host, Topology topology)
+    {
+        IEnumerable<Entry> entries =
+        [
+            .. (host as Agent)?.DeclaredConfig.Entries ?? [],
+            .. host.Settings.Entries.Where(entry => entry.Key != "ssh"),
+            new Entry("files", SourceSpan.None, AgentDifference.FilesOf(topology, host)),
+        ];
+        return entries.SelectMany(entry => SplitMaps(new KeyChange(entry.Key, null, entry.Value, default)));
+    }
+
+    /// <summary>Turns the change of a map, or of a service's checks, into one for each value in it.</summary>
+    private static IEnumerable<KeyChange> SplitMaps(KeyChange key)
+    {
+        if (key is { Old: ListValue before, New: ListValue after } && AreSameChecks(key.Path, before, after))
+            return before.Items.Zip(after.Items).SelectMany(check =>
+                SplitMaps(key with { Path = key.Path.TrimEnd('s'), Old = check.First, New = check.Second })
+            );
+        if (key.Old is not (null or MapValue) || key.New is not (null or MapValue))
+            return [key];
+        var old = key.Old as MapValue ?? MapValue.Empty;
+        var next = key.New as MapValue ?? MapValue.Empty;
+        return old
+            .Entries.Concat(next.Entries)
+            .Select(entry => entry.Key)
+            .Distinct()
+            .Where(name => !ValueComparison.AreEqual(old[name], next[name]))
+            .SelectMany(name => SplitMaps(key with { Path = $"{key.Path}.{name}", Old = old[name], New = next[name] }));
+    }
+
+    private static bool AreSameChecks(string path, ListValue before, ListValue after) =>
+        path.EndsWith(".checks", StringComparison.Ordinal) && before.Items.Length == after.Items.Length;
+
+    private static bool IsJudged(KeyChange key, Host host, Host? old)
+    {
+        if (key.KeepsValue)
+            return true;
+        var names = key.Path.Split('.');
+        return names switch
+        {
+            ["backup"] or ["consul", "service_manager"] => true,
+            ["consul", "version"] => !((Agent)host).Version.IsNewerThanKnown,
+            ["files" or "systemd", ..] when IsDerived(key) => true,
+            ["managed"] => !host.IsManaged,
+            ["nginx", .., var directive] => KeyCoverage.IsJudged("nginx." + directive, key.New),
+            ["services", _, ..] => IsServiceKeyJudged(key, (Agent)host, old as Agent),
+            _ when AgentKeys.Instance.Find(names[0]) is null => KeyCoverage.IsJudged(key.Path, key.New),
+            _ => !IsWritten(names, host, old) || KeyCoverage.IsJudged("agent." + key.Path, key.New),
+        };
+    }
+
+    /// <summary>Whether the author sets an agent's key. ConsulGen knows the effect of those that it derives.</summary>
+    private static bool IsWritten(string[] names, Host host, Host? old)
+    {
+        return IsSetFor(host) || IsSetFor(old);
+
+        bool IsSetFor(Host? one) =>
+            one is Agent agent && (Contains(agent.DeclaredConfig, names) || IsInAclPreset(agent));
+
+        bool IsInAclPreset(Agent agent) => names is ["acl", _, ..] && Contains(agent.Security.Acl, names[1..]);
+
+        // A key can contain dots, such as the name of a service in `service_ttl`.
+        static bool Contains(Value? value, string[] path) =>
+            value is MapValue map && (map[string.Join('.', path)] is not null || Contains(map[path[0]], path[1..]));
+    }
+
+    private static bool IsServiceKeyJudged(KeyChange key, Agent agent, Agent? old)
+    {
+        // An ID can contain dots.
+        var id = agent
+            .Services.Concat(old?.Services ?? [])
+            .Select(service => service.Id)
+            .Where(one => key.Path.StartsWith($"services.{one}.", StringComparison.Ordinal))
+            .MaxBy(one => one.Length);
+        if (id is null)
+            return false;
+        var before = old?.Services.FirstOrDefault(service => service.Id == id)?.Definition;
+        var after = agent.Services.FirstOrDefault(service => service.Id == id)?.Definition;
+        var path = key.Path[$"services.{id}.".Length..];
+        // service-removed judges a removal.
+        if (after is null || IsDerived(key))
+            return true;
+        if (RunsCommand(path, key.New))
+            return false;
+        // Nothing depends on a new service yet.
+        if (before is null)
+            return true;
+        // checks-start-critical judges a new check, and the deployment waits until it passes.
+        if (path.Split('.')[0] is "check" or "checks" && KeepsChecks(before, after))
+            return true;
+        var moved = key.Old is null ? null : MoveToPort(key.Old, before["port"], after["port"]);
+        return ValueComparison.AreEqual(moved, key.New)
+            || KeyCoverage.IsJudged("services." + path.Replace(Sidecar, "", StringComparison.Ordinal), key.New);
+    }
+
+    private static bool IsDerived(KeyChange key) =>
+        key.Old?.Span.Exists is not true && key.New?.Span.Exists is not true;
+
+    private static bool KeepsChecks(MapValue before, MapValue after) =>
+        AgentDefinitions
+            .ChecksOf(before)
+            .All(check => AgentDefinitions.ChecksOf(after).Any(other => ValueComparison.AreEqual(check, other)));
+
+    /// <summary>What a check's target becomes if it follows its service to another port.</summary>
+    private static Value MoveToPort(Value value, Value? oldPort, Value? newPort) =>
+        value.ReplaceStrings(text => text.Replace($":{oldPort}", $":{newPort}", StringComparison.Ordinal));
+
+    private static bool RunsCommand(string path, Value? value) =>
+        path.Split('.')[^1] == "args" || value.ListItems<MapValue>().Any(check => check["args"] is not null);
+}

@@ -1,0 +1,61 @@
+using ConsulGen.Core.Text;
+using ConsulGen.Core.Topologies;
+
+namespace ConsulGen.Plan;
+
+internal sealed class PortExposed : RiskRule
+{
+    private const string NoFirewall = "have no firewall, so Consul's ports are open to everyone";
+
+    private static readonly ImmutableArray<string> ClientPorts = ["http", "https", "grpc", "grpc_tls", "dns"];
+
+    public override void Check(TopologyChange change, Report report)
+    {
+        var hadFirewalls = change.Old.Hosts.Any(h => h.IsManaged)
+            && change.Old.Hosts.All(h => !h.IsManaged || h.Firewall is not null);
+        var agents = change.Agents.Select(a => Describe(a.Old, a.New, a.Keys, hadFirewalls));
+        var balancers = change.LoadBalancers.Select(b => Describe(b.Old, b.New, b.Keys, hadFirewalls));
+        foreach (var exposed in agents.Concat(balancers).OfType<Exposure>().GroupBy(e => e.Effect))
+            report(
+                Severity.Warning,
+                exposed.Select(e => e.Span).FirstOrDefault(span => span.Exists, exposed.First().Host.Span),
+                $"{PlanText.Describe(exposed.Select(e => e.Host), change)} will {exposed.Key}.",
+                "Use `firewall`, and list only the networks of the callers in `firewall.allow`.",
+                exposed.Select(e => e.Host.Name)
+            );
+    }
+
+    private static Exposure? Describe(Host? old, Host? next, ImmutableArray<KeyChange> keys, bool hadFirewalls)
+    {
+        if (next is not { IsManaged: true })
+            return null;
+        if (next.Firewall is { } firewall)
+            return OpenToEveryone(next, keys.SelectMany(key => key.OpenedToEveryone), firewall.Span);
+        if (old is null)
+            return hadFirewalls ? new Exposure(next, NoFirewall, next.Span) : null;
+        if (old.Firewall is not null)
+            return new Exposure(next, NoFirewall, old.Firewall.Span);
+        if (keys.IsEmpty || !old.IsManaged)
+            return null;
+        var span = keys.Select(key => key.Span).FirstOrDefault(one => one.Exists);
+        var known = ListReachablePorts(old).ToList();
+        // A port with TLS exposes nothing that the plain API didn't.
+        if (known.Contains("http"))
+            known.AddRange(["https", "grpc_tls"]);
+        return OpenToEveryone(next, ListReachablePorts(next).Except(known), span);
+    }
+
+    private static Exposure? OpenToEveryone(Host host, IEnumerable<string> ports, SourceSpan span)
+    {
+        var names = string.Join(", ", ports);
+        return names == "" ? null : new Exposure(host, $"accept connections from everyone on port {names}", span);
+    }
+
+    private static IEnumerable<string> ListReachablePorts(Host host) =>
+        host is Agent agent
+            ? ClientPorts.Where(port => Listening.IsOpen(agent, port))
+            : ((LoadBalancer)host).Listeners.Select(listener => listener.Name.Name);
+
+    /// <param name="Effect">Continues "web1 will".</param>
+    private sealed record Exposure(Host Host, string Effect, SourceSpan Span);
+}

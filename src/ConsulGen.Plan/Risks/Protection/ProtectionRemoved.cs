@@ -1,0 +1,189 @@
+using ConsulGen.Core.Formats;
+using ConsulGen.Core.Text;
+using ConsulGen.Core.Topologies;
+
+namespace ConsulGen.Plan;
+
+/// <remarks>Source: Consul's documentation "Security model".</remarks>
+internal sealed class ProtectionRemoved : RiskRule
+{
+    private const string Help = "Keep the old setting. If you don't need this protection, accept the risk in `risks`.";
+
+    /// <param name="Keys">The keys at which to report it.</param>
+    /// <param name="IsLost">Gets the old and the new agent.</param>
+    /// <param name="Effect">Continues "3 agents in dc1 will".</param>
+    private sealed record Protection(string[] Keys, Func<Agent, Agent, bool> IsLost, string Effect);
+
+    private static readonly ImmutableArray<Protection> Protections =
+    [
+        // acl-loosened reports servers that disable ACLs.
+        new(
+            ["acl", "acl_default_policy"],
+            (old, next) => old.Acl.DeniesByDefault && !next.Acl.DeniesByDefault && (next.Acl.IsOn || !next.IsServer),
+            "allow every request that no ACL rule denies, even without a token."
+        ),
+        new(
+            ["acl.down_policy", "acl_down_policy"],
+            Gains(a => (a.Config.Map("acl").Text("down_policy") ?? a.Config.Text("acl_down_policy")) == "allow"),
+            "allow every request while the servers can't check its token."
+        ),
+        new(
+            ["acl.enable_key_list_policy"],
+            Loses(a => a.Config.Map("acl").Flag("enable_key_list_policy") is true),
+            "let each token that can read a key prefix list it too."
+        ),
+        new(
+            ["default_intention_policy"],
+            (old, next) =>
+                old.Acl.DeniesByDefault == next.Acl.DeniesByDefault
+                && !old.Mesh.AllowsCallsByDefault
+                && next.Mesh.AllowsCallsByDefault,
+            "allow each connection in the mesh that no intention denies."
+        ),
+        new(["encrypt_verify_incoming", "encrypt"], Loses(a => a.Gossip.VerifiesIncoming), "accept plain gossip."),
+        new(["encrypt_verify_outgoing", "encrypt"], Loses(a => a.Gossip.VerifiesOutgoing), "send plain gossip."),
+        new(
+            ["tls", "verify_incoming", "verify_incoming_rpc"],
+            (old, next) => next.IsServer && StopsVerifying(old, next, TlsSettings.Rpc),
+            "accept RPC connections without a client certificate."
+        ),
+        new(
+            ["tls", "verify_incoming", "verify_incoming_https"],
+            (old, next) =>
+                old.Ports.Https.IsOpen && next.Ports.Https.IsOpen && StopsVerifying(old, next, TlsSettings.Https),
+            "accept HTTPS requests without a client certificate."
+        ),
+        new(
+            ["tls"],
+            (old, next) =>
+                old.Ports.GrpcTls.IsOpen && next.Ports.GrpcTls.IsOpen && StopsVerifying(old, next, TlsSettings.Grpc),
+            "accept gRPC connections without a client certificate."
+        ),
+        new(
+            ["tls", "verify_outgoing"],
+            Loses(a => RpcTls.FromAgent(a).RequiresTls),
+            "no longer require TLS for connections to servers."
+        ),
+        new(
+            ["tls", "verify_server_hostname"],
+            Loses(a => a.Tls.VerifyServerHostname is not null),
+            "accept the certificate of any client as that of a server."
+        ),
+        new(
+            ["tls", "tls_min_version"],
+            (old, next) => TlsSettings.Interfaces.Any(side => MinorOfTls(next, side) < MinorOfTls(old, side)),
+            "accept an older version of TLS."
+        ),
+        new(
+            ["ports.http", "addresses.http", "client_addr"],
+            (old, next) => old.Ports.Https.IsOpen && !Listening.IsOpen(old, "http") && Listening.IsOpen(next, "http"),
+            "offer the API on the network without TLS."
+        ),
+        FromFlag("enable_script_checks", true, "run the commands of checks that are registered over the API."),
+        FromFlag("disable_remote_exec", false, "run the commands of `consul exec`."),
+        FromFlag("enable_debug", true, "offer profiles of the process over the API."),
+        FromFlag("disable_kv_key_validation", true, "no longer validate the names of keys."),
+        FromFlag("disable_http_unprintable_char_filter", true, "accept URLs with unprintable characters."),
+        new(
+            ["http_config.block_endpoints"],
+            (old, next) => BlockedEndpoints(old).Except(BlockedEndpoints(next)).Any(),
+            "answer requests to an endpoint that was blocked."
+        ),
+        FromAllowList("http_config.allow_write_http_from", "accept writes from any address."),
+        FromAllowList("serf_lan_allowed_cidrs", "accept gossip from any address."),
+        FromAllowList("serf_wan_allowed_cidrs", "accept WAN gossip from any address."),
+        new(["consul"], Loses(a => a.Install is { Systemd: true, HasSandbox: true }), "run without systemd's sandbox."),
+        new(["consul"], Gains(a => a.Install.User == "root" || a.Install.Group == "root"), "run as root."),
+        new(
+            ["consul"],
+            Loses(a => a.Install.Source["sha256"] is not null),
+            "get a binary without a pinned checksum."
+        ),
+        new(["services"], LosesHealthCheck, "lose a health check. A failed instance can then count as healthy."),
+        new(["backup"], (old, next) => next.IsServer && LosesBackups(old, next), "keep fewer snapshots, or none."),
+    ];
+
+    public override void Check(TopologyChange change, Report report)
+    {
+        foreach (var datacenter in change.Datacenters.Where(d => d.Old is not null))
+            CheckAgents(datacenter, report);
+        if (change.Old.Monitoring is { Alerts: true } old && change.New.Monitoring is not { Alerts: true })
+            report(
+                Severity.Warning,
+                old.AlertsSpan,
+                "Prometheus will no longer alert you if this cluster fails.",
+                Help,
+                change.Datacenters.Select(d => d.Name)
+            );
+    }
+
+    private static void CheckAgents(DatacenterChange datacenter, Report report)
+    {
+        var changed = datacenter.Agents.Where(a => a.New is not null && !a.IsSame).ToList();
+        foreach (var protection in Protections)
+        {
+            var agents = changed.FindAll(agent => IsLost(protection, agent, datacenter.Old!));
+            if (agents.Count > 0)
+                report(
+                    Severity.Warning,
+                    agents[0].SpanOf(protection.Keys),
+                    $"{AgentCount.Describe(agents, "agent")} in {datacenter.Name} will {protection.Effect}",
+                    Help,
+                    agents.Select(a => a.Name)
+                );
+        }
+    }
+
+    /// <summary>A new agent is compared with each running one that has its role.</summary>
+    private static bool IsLost(Protection protection, AgentChange agent, Datacenter running)
+    {
+        if (agent.Old is not null)
+            return protection.IsLost(agent.Old, agent.Agent);
+        var peers = agent.Agent.IsServer ? running.Servers : running.Clients;
+        return agent.Agent.IsManaged && !peers.IsEmpty && peers.All(peer => protection.IsLost(peer, agent.Agent));
+    }
+
+    private static Func<Agent, Agent, bool> Loses(Func<Agent, bool> has) => (old, next) => has(old) && !has(next);
+
+    private static Func<Agent, Agent, bool> Gains(Func<Agent, bool> has) => (old, next) => !has(old) && has(next);
+
+    private static Protection FromFlag(string key, bool unsafeValue, string effect) =>
+        new([key], Gains(agent => agent.Config.Flag(key) == unsafeValue), effect);
+
+    private static Protection FromAllowList(string key, string effect)
+    {
+        var path = key.Split('.');
+        return new([key], Loses(agent => agent.Config.At(path) is ListValue { Items.IsEmpty: false }), effect);
+    }
+
+    private static bool StopsVerifying(Agent old, Agent next, string side) =>
+        old.Tls.VerifyIncoming(side) is not null && next.Tls.VerifyIncoming(side) is null;
+
+    /// <summary>The last digit of <c>tls12</c> or <c>TLSv1_2</c>. The default is TLS 1.2.</summary>
+    private static char MinorOfTls(Agent agent, string side)
+    {
+        var last = $"{agent.Tls.Find(side, "tls_min_version")?.Value}".LastOrDefault();
+        return char.IsAsciiDigit(last) ? last : '2';
+    }
+
+    private static IEnumerable<string> BlockedEndpoints(Agent agent) =>
+        agent.Config.At("http_config", "block_endpoints").ListItems<ScalarValue>().Select(item => item.Text);
+
+    private static bool LosesHealthCheck(Agent old, Agent next)
+    {
+        var services = old.Services.Join(next.Services, s => s.Id, s => s.Id, (before, after) => (before, after));
+        return services.Any(service => CountChecks(service.after) < CountChecks(service.before));
+
+        static int CountChecks(Service service) => AgentDefinitions.ChecksOf(service.Definition).Length;
+    }
+
+    /// <summary>Whether backups stop, become less than half as frequent, or reach back less than half as far.</summary>
+    private static bool LosesBackups(Agent old, Agent next)
+    {
+        if (old.ActiveBackup is not { } before)
+            return false;
+        return next.ActiveBackup is not { } after
+            || after.EveryMinutes > 2 * before.EveryMinutes
+            || 2L * after.EveryMinutes * after.Keep < (long)before.EveryMinutes * before.Keep;
+    }
+}
