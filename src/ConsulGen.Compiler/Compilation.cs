@@ -1,4 +1,5 @@
 using ConsulGen.Core.Bundles;
+using ConsulGen.Core.Formats;
 using ConsulGen.Core.Inventories;
 using ConsulGen.Core.Text;
 using ConsulGen.Core.Topologies;
@@ -9,6 +10,7 @@ namespace ConsulGen.Compiler;
 public sealed record Compilation
 {
     private readonly InventoryFiles _input;
+    private readonly Lazy<Dictionary<SourceText, HashSet<int>>> _anchoredLines;
 
     internal Compilation(InventoryFiles input, CompileOptions options, ImmutableArray<SourceText> bases)
     {
@@ -18,6 +20,7 @@ public sealed record Compilation
         Bases = bases;
         YamlFiles = [.. bases, .. Sources.Where(source => !bases.Any(source.IsSameFile))];
         Files = YamlFiles;
+        _anchoredLines = new(() => YamlFiles.ToDictionary(file => file, YamlReader.FindAnchoredLines));
     }
 
     public CompileOptions Options { get; }
@@ -77,6 +80,10 @@ public sealed record Compilation
     internal ImmutableArray<SourceText> YamlFiles { get; }
 
     internal SecretFinder? Secrets { get; init; }
+
+    /// <summary>Whether a position is on a line of a YAML anchor's value. The inventory must be valid YAML.</summary>
+    public bool IsInAnchor(SourceSpan span) =>
+        span.Source is { } file && _anchoredLines.Value.GetValueOrDefault(file)?.Contains(span.Line) is true;
 
     /// <summary>Compiles the inventory again, with the default options, after changes to some of its files.</summary>
     /// <param name="edit">Gets each of <see cref="Files"/>, and returns it if it stays the same.</param>

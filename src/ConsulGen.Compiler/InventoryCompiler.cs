@@ -41,6 +41,7 @@ public static class InventoryCompiler
         ImmutableArray<SourceText> usedFiles = [.. parsed.YamlFiles, .. document.HostLists, .. files.Content];
 
         // 4. Check the deployment.
+        AnsibleHabits.Report(root, input.AnsibleDirectories, files, findings);
         TodoComments.Report(parsed.YamlFiles, findings);
         ReportUnusedFiles(input, options, usedFiles, findings);
         InventoryOverlap.Report(topology, options.OtherClusters, findings);
@@ -179,6 +180,7 @@ public static class InventoryCompiler
             // Never fix a list of hosts: its text is masked, and another program writes it.
             var canFix = finding.Fix is { } fix
                 && parsed.YamlFiles.Contains(fix.Span.Source!)
+                && !parsed.IsInAnchor(fix.Span)
                 && !secrets.MayContainSecret(fix.Span, fix.Text);
             yield return HideSecrets(finding, secrets) with { Fix = canFix ? finding.Fix : null };
         }

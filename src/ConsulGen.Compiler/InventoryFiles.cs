@@ -12,6 +12,9 @@ public sealed record InventoryFiles(IReadOnlyList<SourceText> Sources, string De
     /// <summary>The JSON files of its directory. Each gets a finding if the inventory doesn't name it.</summary>
     public IReadOnlyList<SourceText> JsonFiles { get; init; } = [];
 
+    /// <summary>The directories <c>group_vars</c> and <c>host_vars</c> in its directory, without a text.</summary>
+    public IReadOnlyList<SourceText> AnsibleDirectories { get; init; } = [];
+
     /// <summary>An inventory of one file, whose name without the extension is the default name.</summary>
     public static InventoryFiles FromText(string path, string yaml) =>
         new([new SourceText(path, yaml)], Path.GetFileNameWithoutExtension(path));

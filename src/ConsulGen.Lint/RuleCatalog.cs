@@ -241,6 +241,7 @@ public static class RuleCatalog
     /// <summary>The rules without a class. The code that reads and resolves the inventory reports them.</summary>
     private static readonly ImmutableArray<RuleDescriptor> ReaderRules =
     [
+        new("ansible-feature"),
         new("config-syntax"),
         new("duplicate-key"),
         new("empty-value"),

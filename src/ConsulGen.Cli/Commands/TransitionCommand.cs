@@ -60,7 +60,7 @@ internal static class TransitionCommand
         }
 
         var outcome = transition.Phases(old, next);
-        if (outcome.Problem is { } problem)
+        if ((outcome.Problem ?? DescribeEditedAnchor(outcome.Phases)) is { } problem)
         {
             context.Error.WriteLine("consulgen: " + problem);
             return ExitCode.GateFails;
@@ -71,6 +71,15 @@ internal static class TransitionCommand
         if (code == ExitCode.Ok)
             context.Note($"In this order, copy each phase over {options.Old}, and deploy it.");
         return code;
+    }
+
+    /// <summary>The error for a phase that would change an anchor, and so its aliases. Null if none does.</summary>
+    private static string? DescribeEditedAnchor(IEnumerable<Phase> phases)
+    {
+        var span = phases.SelectMany(p => p.Edits.Select(edit => edit.Span).Where(p.Base.IsInAnchor)).FirstOrDefault();
+        return span.Exists
+            ? $"A phase must change {span.Path}:{span.Line}, which is in a YAML anchor. Write this setting without it."
+            : null;
     }
 
     /// <summary>Prints the verdict of each phase, and what blocks it.</summary>

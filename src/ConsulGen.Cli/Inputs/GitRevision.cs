@@ -34,6 +34,7 @@ internal sealed class GitRevision(string revision, bool usesMergeBase = false)
         var input = new InventoryFiles(sources, name, (file, _) => ReadReferenced(file, RootOf(path)))
         {
             JsonFiles = InventoryInput.JsonFilesAmong(files),
+            AnsibleDirectories = InventoryInput.AnsibleDirectoriesAmong(files),
         };
         return InventoryCompiler.Compile(input);
     }

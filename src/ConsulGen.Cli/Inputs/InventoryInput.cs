@@ -47,6 +47,15 @@ internal static class InventoryInput
                 .Select(file => new SourceText(file.Replace('\\', '/'), "")),
         ];
 
+    /// <summary>The directories in which Ansible would look for variables, in ordinal order.</summary>
+    public static List<SourceText> AnsibleDirectoriesAmong(IEnumerable<string> paths) =>
+        [
+            .. paths
+                .Where(path => Path.GetFileName(path) is "group_vars" or "host_vars")
+                .Order(StringComparer.Ordinal)
+                .Select(path => new SourceText(path.Replace('\\', '/'), "")),
+        ];
+
     private static InventoryFiles FromDirectory(string path, CliContext context)
     {
         string[] files;
@@ -81,7 +90,11 @@ internal static class InventoryInput
         }
 
         var name = Path.GetFileName(Path.TrimEndingDirectorySeparator(Path.GetFullPath(path)));
-        return new InventoryFiles(sources, name, Reader(path)) { JsonFiles = JsonFilesAmong(visible) };
+        return new InventoryFiles(sources, name, Reader(path))
+        {
+            JsonFiles = JsonFilesAmong(visible),
+            AnsibleDirectories = AnsibleDirectoriesAmong(Directory.GetDirectories(path)),
+        };
     }
 
     /// <param name="home">The inventory's directory.</param>

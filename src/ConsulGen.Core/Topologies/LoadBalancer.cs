@@ -83,19 +83,16 @@ public static class NginxOverrides
     }
 
     /// <summary>All directives that belong to a listener, and whether they are for its upstream.</summary>
-    public static IEnumerable<(Entry Directive, bool OfUpstream)> All(MapValue nginx) =>
-        nginx.Entries.SelectMany(
-            IEnumerable<(Entry, bool)> (e) =>
-                e.Value switch
-                {
-                    not MapValue => [(e, false)],
-                    MapValue directives when e.Key == Upstream => directives.Entries.Select(d => (d, true)),
-                    MapValue when PortName.Find(e.Key) is null => [],
-                    MapValue listener => Part(listener, false)
-                        .Entries.Select(d => (d, false))
-                        .Concat(Part(listener, true).Entries.Select(d => (d, true))),
-                }
-        );
+    public static IEnumerable<(Entry Directive, bool OfUpstream)> All(MapValue nginx)
+    {
+        foreach (var block in PortName.All.Select(listener => nginx.Map(listener.Name)).Prepend(nginx))
+        {
+            foreach (var directive in Part(block, upstream: false).Without(Nginx.FirstRule).Entries)
+                yield return (directive, false);
+            foreach (var directive in Part(block, upstream: true).Without(Nginx.FirstRule).Entries)
+                yield return (directive, true);
+        }
+    }
 
     private static MapValue Part(MapValue directives, bool upstream) =>
         upstream ? directives.Map(Upstream) : MapValue.Sorted(directives.Entries.Where(e => e.Value is not MapValue));

@@ -126,7 +126,12 @@ internal static class HostileInputs
             2,
             "nesting-too-deep"
         ),
-        new("aliases of aliases", "a: &a [1, 1]\nb: [*a, *a]\n" + Dc, 2, "yaml-feature"),
+        new(
+            "aliases of aliases",
+            $"vars: {{ a0: &a0 [1], {List(30, i => $"a{i + 1}: &a0 [*a0, *a0]")} }}\n" + Dc,
+            2,
+            "inventory-too-large"
+        ),
     ];
 
     private static Input TooLarge(string what, string yaml) => new(what, yaml, 2, Limits.Rule);

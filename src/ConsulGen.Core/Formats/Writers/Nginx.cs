@@ -6,6 +6,12 @@ namespace ConsulGen.Core.Formats;
 /// <summary>Words of an nginx configuration.</summary>
 public static class Nginx
 {
+    /// <summary>
+    /// The key beside the directives that says whether <c>allow</c> or <c>deny</c> comes first. nginx uses the first
+    /// rule that matches (ngx_stream_access_module).
+    /// </summary>
+    public const string FirstRule = "first_rule";
+
     // Brackets are for IPv6 addresses.
     private static readonly SearchValues<char> Bare = SearchValues.Create(
         "+,-./0123456789:=@ABCDEFGHIJKLMNOPQRSTUVWXYZ[]_abcdefghijklmnopqrstuvwxyz"
@@ -74,7 +80,11 @@ public static class Nginx
     /// <exception cref="FormatException">A value would break the file.</exception>
     public static void Override(List<string> lines, MapValue overrides, bool isUpstream)
     {
-        foreach (var entry in overrides.Entries.OrderBy(e => e.Key, StringComparer.Ordinal))
+        var directives = overrides
+            .Without(FirstRule)
+            .Entries.OrderByDescending(entry => entry.Key == overrides.Text(FirstRule))
+            .ThenBy(entry => entry.Key, StringComparer.Ordinal);
+        foreach (var entry in directives)
         {
             if (!PlainWord.IsMadeOf(entry.Key, "_"))
                 throw new FormatException($"`{entry.Key}` can't be the name of a directive.");

@@ -5,9 +5,8 @@ using YamlDotNet.Core.Events;
 namespace ConsulGen.Core.Formats;
 
 /// <summary>
-/// Reads one YAML 1.2 document into a tree with exact positions. Anchors, aliases, merge keys and tags are errors,
-/// because a reviewer must see each value where it applies, and because nested aliases turn a small file into
-/// gigabytes.
+/// Reads one YAML 1.2 document into a tree with exact positions. An alias becomes a copy of its anchor's value, with
+/// that value's positions, and counts toward the limits on size. Tags are errors.
 /// </summary>
 public sealed partial class YamlReader
 {
@@ -16,24 +15,25 @@ public sealed partial class YamlReader
 
     private const int FewKeys = 8;
 
-    private const string Inherit = "Set common values once for the group or datacenter. Its hosts inherit them.";
-
     private readonly SourceText _source;
     private readonly FindingBag _findings;
     private readonly Parser _parser;
-    private readonly Scanner _scanner;
+    private readonly AnchorScanner _scanner;
 
     // Entries and items of mappings and lists that are still open. Inner ones follow outer ones.
     private readonly List<YamlEntry> _entries = [];
     private readonly List<YamlNode> _items = [];
     private readonly Stack<SourceSpan> _openBrackets = [];
+    private readonly Dictionary<AnchorName, YamlNode> _anchors = [];
+    private readonly List<(int First, int Last)> _anchoredLines = [];
+    private int _lineOfLastScalar;
     private int _remainingNodes;
 
     private YamlReader(SourceText source, FindingBag findings)
     {
         _source = source;
         _findings = findings;
-        _scanner = new Scanner(new StringReader(source.Text));
+        _scanner = new AnchorScanner(source.Text);
         _parser = new Parser(_scanner);
     }
 
@@ -81,6 +81,17 @@ public sealed partial class YamlReader
             );
             return null;
         }
+    }
+
+    /// <summary>The lines, from 1, of all values with an anchor. An edit there changes each alias too.</summary>
+    /// <param name="source">A file that <see cref="Read(SourceText, FindingBag)"/> can read.</param>
+    public static HashSet<int> FindAnchoredLines(SourceText source)
+    {
+        if (!source.Text.Contains('&', StringComparison.Ordinal))
+            return [];
+        var reader = new YamlReader(source, new FindingBag()) { _remainingNodes = Limits.Nodes };
+        reader.ReadDocument();
+        return [.. reader._anchoredLines.SelectMany(one => Enumerable.Range(one.First, one.Last - one.First + 1))];
     }
 
     private static void ReportForbidden(SourceText source, int index, FindingBag findings)
@@ -154,45 +165,100 @@ public sealed partial class YamlReader
     private YamlNode ReadNode(int depth)
     {
         var start = Current;
+        if (start is AnchorAlias alias)
+            return ReadAlias(alias, depth);
+        CountNode(Span(start), depth);
+        var node = ReadValue(start, depth);
+        if (start is NodeEvent { Anchor.IsEmpty: false } anchored)
+            AddAnchor(anchored.Anchor, anchored.Start, node);
+        else if (_scanner.FindAnchor(start.Start) is { } anchor)
+            AddAnchor(anchor.Value, anchor.Start, node);
+        return node;
+    }
+
+    private void CountNode(SourceSpan span, int depth)
+    {
         if (--_remainingNodes < 0)
             throw Stop(
                 Limits.Rule,
-                Span(start),
+                span,
                 $"The inventory has more than {Limits.Count(Limits.Nodes)} keys and values.",
                 "Use host ranges such as `web[1:50]`, and set common values once for their group."
             );
         if (depth > MaxDepth)
             throw Stop(
                 "nesting-too-deep",
-                Span(start),
+                span,
                 $"Lists and mappings are nested more than {MaxDepth} levels deep.",
                 "Remove some levels. A typical inventory has about 10."
             );
+    }
+
+    private void AddAnchor(AnchorName name, Mark start, YamlNode node)
+    {
+        _anchors[name] = node;
+        _anchoredLines.Add(((int)start.Line, Math.Max((int)start.Line, _lineOfLastScalar)));
+    }
+
+    private YamlNode ReadAlias(AnchorAlias alias, int depth)
+    {
+        if (_anchors.TryGetValue(alias.Value, out var node))
+            return Copy(node, Span(alias), depth);
+        // A password that starts with `*` is an alias too, so the message doesn't repeat the name.
+        throw Stop(
+            "yaml-syntax",
+            Span(alias),
+            "This alias has no anchor that ends above it in the same file.",
+            "Define the anchor with `&NAME` first. If this is text that starts with `*`, put it in quotes."
+        );
+    }
+
+    private YamlNode Copy(YamlNode node, SourceSpan alias, int depth)
+    {
+        CountNode(alias, depth);
+        if (node is YamlSequence list)
+            return new YamlSequence(list.Span, [.. list.Items.Select(CopyChild)]);
+        if (node is YamlMapping map)
+            return map.With(map.Entries.Select(e => new YamlEntry((YamlScalar)CopyChild(e.Key), CopyChild(e.Value))));
+        var scalar = (YamlScalar)node;
+        // The copies of a long text must not exceed the size of the largest file.
+        _remainingNodes -= scalar.Text.Length / (Limits.Bytes / Limits.Nodes);
+        return new YamlScalar(scalar.Span, scalar.Text, scalar.Plain);
+
+        YamlNode CopyChild(YamlNode child) => Copy(child, alias, depth + 1);
+    }
+
+    /// <summary>The entries that a merge key adds. In a list of mappings, the first one with a key wins.</summary>
+    private IEnumerable<YamlEntry> ReadMerge(YamlScalar key, YamlNode value)
+    {
+        var sources = value is YamlSequence list ? list.Items : [value];
+        if (sources.All(source => source is YamlMapping))
+            return sources.Cast<YamlMapping>().SelectMany(source => source.Written);
+        throw Stop(
+            "yaml-syntax",
+            key.Span,
+            "The merge key `<<` needs a mapping, or a list of mappings.",
+            "Write `<<: *NAME`, where `&NAME` marks a mapping."
+        );
+    }
+
+    private YamlNode ReadValue(ParsingEvent start, int depth)
+    {
         switch (start)
         {
-            case AnchorAlias alias:
-                throw Stop(
-                    "yaml-feature",
-                    Span(alias),
-                    $"Inventories can't contain YAML aliases such as `*{alias.Value}`.",
-                    Inherit
-                );
-            case NodeEvent { Anchor.IsEmpty: false } anchored:
-                throw Stop(
-                    "yaml-feature",
-                    Span(anchored),
-                    $"Inventories can't contain YAML anchors such as `&{anchored.Anchor}`.",
-                    Inherit
-                );
             case NodeEvent { Tag.IsEmpty: false } tagged when tagged.Tag.IsNonSpecific is false:
                 throw Stop(
                     "yaml-feature",
                     Span(tagged),
                     "Inventories can't contain YAML tags such as "
                         + $"`{tagged.Tag.Value.Replace("tag:yaml.org,2002:", "!!", StringComparison.Ordinal)}`.",
-                    "Remove the tag. To write a string, use quotes."
+                    tagged.Tag.Value == "!vault"
+                        ? "Write `{ secret: NAME }`, and define it in `secrets`. `consulgen secrets` encrypts its "
+                            + "value with Ansible Vault."
+                        : "Remove the tag. To write a string, use quotes."
                 );
             case Scalar scalar:
+                _lineOfLastScalar = (int)scalar.End.Line;
                 return ReadScalar(scalar);
             case SequenceStart { Style: SequenceStyle.Flow } or MappingStart { Style: MappingStyle.Flow }:
                 _openBrackets.Push(Span(start));
@@ -227,6 +293,7 @@ public sealed partial class YamlReader
         // For a few keys, a search is faster than a dictionary.
         Dictionary<string, YamlScalar>? keys = null;
         ImmutableArray<YamlEntry>.Builder? duplicates = null;
+        List<YamlEntry>? merged = null;
         for (_parser.MoveNext(); Current is not MappingEnd; _parser.MoveNext())
         {
             var keyNode = ReadNode(depth + 1);
@@ -237,10 +304,16 @@ public sealed partial class YamlReader
                     "This key is a list or a mapping, but keys must be words.",
                     "Put text that starts with `[` or `{` in quotes, such as `'{{ GetInterfaceIP \"eth0\" }}'`."
                 );
-            if (key is { Text: "<<", Plain: true })
-                throw Stop("yaml-feature", key.Span, "Inventories can't contain the YAML merge key `<<`.", Inherit);
             _parser.MoveNext();
             var value = ReadNode(depth + 1);
+            if (key is { Text: "<<", Plain: true })
+            {
+                // As in PyYAML, a second merge key wins over the first.
+                merged ??= [];
+                merged.InsertRange(0, ReadMerge(key, value));
+                continue;
+            }
+
             if (keys is null && _entries.Count - start >= FewKeys)
                 keys = _entries.Skip(start).ToDictionary(e => e.Key.Text, e => e.Key);
             if (First(key.Text) is { } first)
@@ -257,10 +330,11 @@ public sealed partial class YamlReader
 
         var entries = TakeFrom(_entries, start);
         // Block mappings start where their first key does.
-        return new YamlMapping(entries.Length > 0 && !isFlow ? entries[0].Key.Span : span, entries)
+        var mapping = new YamlMapping(entries.Length > 0 && !isFlow ? entries[0].Key.Span : span, entries)
         {
             Duplicates = duplicates?.ToImmutable() ?? [],
         };
+        return merged is null ? mapping : AddMerged(mapping, merged);
 
         YamlScalar? First(string name)
         {
@@ -271,6 +345,16 @@ public sealed partial class YamlReader
                     return _entries[i].Key;
             return null;
         }
+    }
+
+    /// <summary>A mapping's own keys win over merged ones, wherever the merge key is.</summary>
+    private static YamlMapping AddMerged(YamlMapping own, List<YamlEntry> merged)
+    {
+        var added = merged.ExceptBy(own.Entries.Select(entry => entry.Key.Text), entry => entry.Key.Text).ToList();
+        return new YamlMapping(own.Span, [.. own.Entries, .. added])
+        {
+            Duplicates = [.. own.Duplicates, .. merged.Except(added)],
+        };
     }
 
     private static ImmutableArray<T> TakeFrom<T>(List<T> open, int start)

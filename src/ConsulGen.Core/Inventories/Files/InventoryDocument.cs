@@ -41,8 +41,9 @@ public sealed class InventoryDocument(ReferencedFiles files, FindingBag findings
             .Select(b => b.Root)
             .Append(own)
             .Select(layer => ListAdditions.Mark(layer, findings))
+            .Select(YamlOverride.KeepAccessOrder)
             .Aggregate(overrides.ApplyToInventory);
-        return _hostsFrom.Expand(root, findings);
+        return _hostsFrom.Expand(overrides.ApplyRangeExceptions(root), findings);
     }
 
     private YamlMapping? Parse(SourceText source)

@@ -34,6 +34,85 @@ internal sealed class YamlOverride(FindingBag findings)
     /// </summary>
     public YamlMapping Flatten(YamlMapping root) => Flatten(root, Section.Level);
 
+    /// <summary>Records which of nginx's access rules a file has first, because later stages sort all keys.</summary>
+    public static YamlMapping KeepAccessOrder(YamlMapping root) =>
+        RewriteInLevels(root, Section.Level, "nginx", AddAccessOrder);
+
+    /// <summary>Applies entries such as <c>web17: null</c> to the range <c>web[01:36]</c> beside them.</summary>
+    public YamlMapping ApplyRangeExceptions(YamlMapping root) =>
+        RewriteInLevels(root, Section.Level, "hosts", ApplyExceptions);
+
+    /// <summary>Replaces the mapping at a key in each level that has one.</summary>
+    private static YamlMapping RewriteInLevels(
+        YamlMapping map,
+        Section section,
+        string key,
+        Func<YamlMapping, YamlMapping> rewrite
+    )
+    {
+        return map.With(map.Entries.Select(entry => entry with { Value = RewriteValue(entry) }));
+
+        YamlNode RewriteValue(YamlEntry entry)
+        {
+            if (entry.Value is not YamlMapping child)
+                return entry.Value;
+            if (section == Section.Level && entry.Key.Text == key)
+                return rewrite(child);
+            var inner = SectionOf(section, entry.Key.Text);
+            return inner is Section.Setting or Section.Other ? child : RewriteInLevels(child, inner, key, rewrite);
+        }
+    }
+
+    /// <summary>The new key is inherited like any other, so the nearest level's rules come first.</summary>
+    private static YamlMapping AddAccessOrder(YamlMapping directives)
+    {
+        var entries = directives
+            .Entries.Select(e => e.Value is YamlMapping listener ? e with { Value = AddAccessOrder(listener) } : e)
+            .ToList();
+        var first = entries.Find(entry => entry.Key.Text is "allow" or "deny" && !entry.Value.IsNull).Key;
+        if (first is not null && directives[Nginx.FirstRule] is null)
+            entries.Add(new YamlEntry(CreateWord(Nginx.FirstRule), CreateWord(first.Text)));
+        return directives.With(entries);
+
+        YamlScalar CreateWord(string text) => new(first.Span, text, plain: false);
+    }
+
+    /// <summary>Lets a host, or a smaller range, override or remove the members of a range that includes it.</summary>
+    private YamlMapping ApplyExceptions(YamlMapping hosts)
+    {
+        if (hosts.Entries.Length < 2 || hosts.Entries.All(entry => HostRange.Parse(entry.Key.Text) is null))
+            return hosts;
+        var pending = hosts.Entries.Where(entry => !hosts.Excluded.Contains(entry.Key.Text));
+        var defined = new HashSet<string>();
+        var exceptions = new List<YamlEntry>();
+        foreach (var entry in pending.OrderByDescending(CountHosts))
+        {
+            var names = ListNames(entry);
+            if (names.Count == CountHosts(entry) && defined.IsSupersetOf(names))
+                exceptions.Add(entry);
+            else if (entry.Value is YamlMapping)
+                defined.UnionWith(names);
+        }
+
+        var result = hosts.With(hosts.Entries.Except(exceptions));
+        foreach (var sameSize in exceptions.GroupBy(CountHosts))
+            result = ApplyToHosts(result, new YamlMapping(hosts.Span, [.. sameSize]));
+        return result;
+
+        static long CountHosts(YamlEntry entry) => HostRange.Parse(entry.Key.Text)?.Count ?? 1;
+    }
+
+    /// <summary>The hosts of an entry. Incomplete if the inventory's ranges are too large.</summary>
+    private HashSet<string> ListNames(YamlEntry entry)
+    {
+        if (HostRange.Parse(entry.Key.Text) is not { } range)
+            return [entry.Key.Text];
+        HashSet<string> names = [];
+        for (var i = 0; i < range.Count && --_remainingSteps > 0; i++)
+            names.Add(range[i]);
+        return names;
+    }
+
     private YamlMapping Flatten(YamlMapping map, Section section)
     {
         return map.With(
@@ -131,9 +210,7 @@ internal sealed class YamlOverride(FindingBag findings)
         {
             if (known.Contains(entry.Key.Text) || HostRange.Parse(entry.Key.Text) is not { } range)
                 return [entry];
-            HashSet<string> names = [];
-            for (var i = 0; i < range.Count && --_remainingSteps > 0; i++)
-                names.Add(range[i]);
+            var names = ListNames(entry);
             var overlaps = names.Overlaps(known) || FindInRanges(lower, names).Any();
             List<YamlEntry> members = overlaps ? [.. FindInRanges(upper.With([entry]), names)] : [];
             return overlaps && members.Count == range.Count ? members : [entry];

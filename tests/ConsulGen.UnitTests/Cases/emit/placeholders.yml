@@ -17,4 +17,4 @@ datacenters:
         s10: { address: 10.0.0.10 }
         s9: { address: 10.0.0.9, zone: b }
         s1: { address: 10.0.0.1, vars: { port: 9200 } }
-lint: { ignore: { api-without-acl: not what this case is about, zone-holds-quorum: the zone is only a word here } }
+lint: { ignore: { ansible-feature: braces must stay, api-without-acl: not what this case is about, zone-holds-quorum: the zone is only a word here } }
