@@ -253,6 +253,9 @@ internal sealed partial class SecurityBlockEdit
     [GeneratedRegex(@"^(\s*(\{\s*\}|null|~))?(?=\s*([,}]|$)|\s+#)", RegexOptions.CultureInvariant)]
     private static partial Regex EmptyBlock();
 
+    [GeneratedRegex(@"^ *(&\S+ *)?")]
+    private static partial Regex SpaceAndAnchor();
+
     /// <summary>Adds keys at the start of a block, in block or flow style.</summary>
     private static Fix? PrependKeys(MapValue block, List<string> keys)
     {
@@ -260,8 +263,8 @@ internal sealed partial class SecurityBlockEdit
             return null;
         var line = source.Line(span.Line);
         var at = line.IndexOf(':', span.Column - 1 + span.Length) + 1;
-        while (at > 0 && at < line.Length && line[at] == ' ')
-            at++;
+        if (at > 0)
+            at += SpaceAndAnchor().Match(line[at..]).Length;
         if (at > 0 && line.AsSpan(at).StartsWith("true", StringComparison.OrdinalIgnoreCase))
             return new Fix(span with { Column = at + 1, Length = "true".Length }, $"{{ {string.Join(", ", keys)} }}");
         if (at > 0 && at < line.Length && line[at] == '{')
