@@ -20,12 +20,14 @@ public sealed partial class ValueText(params ImmutableArray<Compilation> compila
     public string FormatFileLine(string line)
     {
         var end = line.Length;
+        // Most formats double a backslash.
+        var wordsOfLine = ListWords(line).Union(ListWords(line.Replace(@"\\", @"\", StringComparison.Ordinal)));
         foreach (var name in NameOfValue().Matches(line).Where(m => SecretNames.IsOption(m.Groups["name"].Value)))
             end = Math.Min(end, name.Index + name.Length);
         foreach (var secret in compilations.SelectMany(c => c.SecretSpans))
         {
-            var words = WordSeparator().Split(secret.Text).Where(word => word.Length > 0).ToList();
-            if (words.Count > 0 && words.TrueForAll(word => line.Contains(word, StringComparison.Ordinal)))
+            var words = ListWords(secret.Text);
+            if (words.Count > 0 && words.TrueForAll(wordsOfLine.Contains))
                 end = Math.Min(end, line.IndexOf(words[0], StringComparison.Ordinal));
         }
 
@@ -53,6 +55,8 @@ public sealed partial class ValueText(params ImmutableArray<Compilation> compila
         };
 
     private const string Hidden = "(hidden)";
+
+    private static List<string> ListWords(string text) => [.. WordSeparator().Split(text).Where(word => word != "")];
 
     private bool IsHidden(Value value) => compilations.Any(c => c.SecretSpans.Contains(value.Span));
 

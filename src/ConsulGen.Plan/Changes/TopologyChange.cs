@@ -241,6 +241,9 @@ public sealed record KeyChange(string Path, Value? Old, Value? New, ChangeClass 
     /// <summary>The ports that a changed firewall newly opens to everyone.</summary>
     public ImmutableArray<string> OpenedToEveryone { get; init; } = [];
 
+    /// <summary>Whether ConsulGen derives the old and the new value, so that no line of an inventory has it.</summary>
+    internal bool IsDerived => Old?.Span.Exists is not true && New?.Span.Exists is not true;
+
     /// <summary>Why the change has this class, if it isn't obvious.</summary>
     public string? Note { get; init; }
 

@@ -12,8 +12,6 @@ internal sealed record UncheckedKey(Host? Old, Host New, string Path, SourceSpan
 /// <summary>Looks up the changed keys of each host in <see cref="KeyCoverage"/>.</summary>
 internal static class HostCoverage
 {
-    private const string Sidecar = "connect.sidecar_service.";
-
     public static IEnumerable<UncheckedKey> FindUnchecked(TopologyChange change)
     {
         List<(Host? Old, Host? New, ImmutableArray<KeyChange> Keys)> hosts =
@@ -54,12 +52,15 @@ internal static class HostCoverage
     {
         if (key is { Old: ListValue before, New: ListValue after } && AreSameChecks(key.Path, before, after))
             return before.Items.Zip(after.Items).SelectMany(check =>
-                SplitMaps(key with { Path = key.Path.TrimEnd('s'), Old = check.First, New = check.Second })
+                SplitMaps(key with { Old = check.First, New = check.Second })
             );
         if (key.Old is not (null or MapValue) || key.New is not (null or MapValue))
             return [key];
         var old = key.Old as MapValue ?? MapValue.Empty;
         var next = key.New as MapValue ?? MapValue.Empty;
+        // An empty map can turn something on, as in `sidecar_service: {}`.
+        if (old.IsEmpty && next.IsEmpty && key is { Old: not null, New: null })
+            return [key];
         return old
             .Entries.Concat(next.Entries)
             .Select(entry => entry.Key)
@@ -78,15 +79,48 @@ internal static class HostCoverage
         var names = key.Path.Split('.');
         return names switch
         {
-            ["backup"] or ["consul", "service_manager"] => true,
+            ["apps", _, ..] => IsAppJudged(names[1], (Agent)host, old as Agent),
+            ["backup"] => KeepsBackupFiles((old as Agent)?.Backup, ((Agent)host).Backup),
+            ["consul", "service_manager"] => true,
             ["consul", "version"] => !((Agent)host).Version.IsNewerThanKnown,
-            ["files" or "systemd", ..] when IsDerived(key) => true,
+            ["files" or "systemd", ..] when key.IsDerived => true,
+            ["firewall"] => OnlyAddsPrivateCallers(old?.Firewall, host.Firewall),
             ["managed"] => !host.IsManaged,
             ["nginx", .., var directive] => KeyCoverage.IsJudged("nginx." + directive, key.New),
-            ["services", _, ..] => IsServiceKeyJudged(key, (Agent)host, old as Agent),
+            ["services", _, ..] => ServiceCoverage.IsJudged(key, (Agent)host, old as Agent),
             _ when AgentKeys.Instance.Find(names[0]) is null => KeyCoverage.IsJudged(key.Path, key.New),
             _ => !IsWritten(names, host, old) || KeyCoverage.IsJudged("agent." + key.Path, key.New),
         };
+    }
+
+    /// <summary>A running app can lose its token, or its state in Consul, if its settings change.</summary>
+    private static bool IsAppJudged(string name, Agent agent, Agent? old)
+    {
+        var before = old?.Apps.FirstOrDefault(app => app.Name == name);
+        var after = agent.Apps.FirstOrDefault(app => app.Name == name);
+        if (before is null)
+            return true;
+        // An Envoy follows its service.
+        if (before.Preset == AppPreset.Envoy)
+            return agent.Settings.Flag("envoy") is true;
+        return ValueComparison.AreEqual(before.Settings, after?.Settings);
+    }
+
+    /// <summary>Only the host knows what is behind another path.</summary>
+    private static bool KeepsBackupFiles(Backup? old, Backup? next) =>
+        old is null || next is null || (old.Dir == next.Dir && (old.TokenFile ?? next.TokenFile) == next.TokenFile);
+
+    /// <summary>The inventory doesn't show who is in a network. Risks judge a new or removed firewall.</summary>
+    private static bool OnlyAddsPrivateCallers(Firewall? old, Firewall? next)
+    {
+        if (old is null || next is null)
+            return true;
+        var added = ListCallers(next).Except(ListCallers(old));
+        return !ListCallers(old).Except(ListCallers(next)).Any()
+            && added.All(one => one.Source == AllowedSources.Anyone || Address.IsPrivate(one.Source.Split('/')[0]));
+
+        static IEnumerable<(string Port, string Source)> ListCallers(Firewall firewall) =>
+            firewall.Allowed.SelectMany(allowed => allowed.Sources, (allowed, source) => (allowed.Port, source));
     }
 
     /// <summary>Whether the author sets an agent's key. ConsulGen knows the effect of those that it derives.</summary>
@@ -103,48 +137,4 @@ internal static class HostCoverage
         static bool Contains(Value? value, string[] path) =>
             value is MapValue map && (map[string.Join('.', path)] is not null || Contains(map[path[0]], path[1..]));
     }
-
-    private static bool IsServiceKeyJudged(KeyChange key, Agent agent, Agent? old)
-    {
-        // An ID can contain dots.
-        var id = agent
-            .Services.Concat(old?.Services ?? [])
-            .Select(service => service.Id)
-            .Where(one => key.Path.StartsWith($"services.{one}.", StringComparison.Ordinal))
-            .MaxBy(one => one.Length);
-        if (id is null)
-            return false;
-        var before = old?.Services.FirstOrDefault(service => service.Id == id)?.Definition;
-        var after = agent.Services.FirstOrDefault(service => service.Id == id)?.Definition;
-        var path = key.Path[$"services.{id}.".Length..];
-        // service-removed judges a removal.
-        if (after is null || IsDerived(key))
-            return true;
-        if (RunsCommand(path, key.New))
-            return false;
-        // Nothing depends on a new service yet.
-        if (before is null)
-            return true;
-        // checks-start-critical judges a new check, and the deployment waits until it passes.
-        if (path.Split('.')[0] is "check" or "checks" && KeepsChecks(before, after))
-            return true;
-        var moved = key.Old is null ? null : MoveToPort(key.Old, before["port"], after["port"]);
-        return ValueComparison.AreEqual(moved, key.New)
-            || KeyCoverage.IsJudged("services." + path.Replace(Sidecar, "", StringComparison.Ordinal), key.New);
-    }
-
-    private static bool IsDerived(KeyChange key) =>
-        key.Old?.Span.Exists is not true && key.New?.Span.Exists is not true;
-
-    private static bool KeepsChecks(MapValue before, MapValue after) =>
-        AgentDefinitions
-            .ChecksOf(before)
-            .All(check => AgentDefinitions.ChecksOf(after).Any(other => ValueComparison.AreEqual(check, other)));
-
-    /// <summary>What a check's target becomes if it follows its service to another port.</summary>
-    private static Value MoveToPort(Value value, Value? oldPort, Value? newPort) =>
-        value.ReplaceStrings(text => text.Replace($":{oldPort}", $":{newPort}", StringComparison.Ordinal));
-
-    private static bool RunsCommand(string path, Value? value) =>
-        path.Split('.')[^1] == "args" || value.ListItems<MapValue>().Any(check => check["args"] is not null);
 }

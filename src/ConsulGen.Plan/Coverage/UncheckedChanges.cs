@@ -18,7 +18,7 @@ public sealed record UncheckedChange(string Subject, string Reason, SourceSpan S
 /// <param name="old">Null for a first start.</param>
 internal sealed class UncheckedChanges(Compilation? old, Compilation next, TopologyChange change, ValueText text)
 {
-    private const string UnknownSetting = "ConsulGen has no rule for this setting or value.";
+    private const string UnknownSetting = "No rule judges all that this change can do.";
     private const string UnknownHosts =
         "No earlier inventory shows what runs today. Compare it with `consulgen apply --check --diff`.";
     private const string OwnTemplate = "ConsulGen can't tell what your own template does.";
@@ -89,8 +89,10 @@ internal sealed class UncheckedChanges(Compilation? old, Compilation next, Topol
                     ? null
                     : "ConsulGen checks that Consul accepts this entry, but not what it does to your traffic.";
             case ClusterObjects.AuthMethod:
-                return "ConsulGen can't tell who can log in with it.";
+                return "ConsulGen can't tell what this means for those who log in with it.";
             case ClusterObjects.Key:
+                if (before is { IsCreatedOnce: true })
+                    return "Without `once`, the deployment overwrites the value that the key has now.";
                 return after is null ? UnknownUsers : null;
             case ClusterObjects.Token or ClusterObjects.Role or ClusterObjects.Policy:
                 var losesRights = before is not null && before.Rights.Except(after?.Rights ?? []).Any();
@@ -108,11 +110,18 @@ internal sealed class UncheckedChanges(Compilation? old, Compilation next, Topol
     private static bool IsEntryJudged(MapValue before, MapValue after)
     {
         var kind = new EntryFields(after.IsEmpty ? before : after).Kind;
+        // No rule reads which HTTP requests an intention allows.
+        if (!ValueComparison.AreEqual(ListHttpIntentions(before), ListHttpIntentions(after)))
+            return false;
         return before
             .Entries.Concat(after.Entries)
-            .Where(entry => !ValueComparison.AreEqual(before[entry.Key], after[entry.Key]))
-            .Select(entry => entry.Key.ToLowerInvariant())
-            .All(key => key is "kind" or "name" || KeyCoverage.IsJudged($"config_entries.{kind}.{key}", null));
+            .Select(entry => entry.Key)
+            .Where(key => !ValueComparison.AreEqual(before[key], after[key]))
+            .Where(key => key.ToLowerInvariant() is not ("kind" or "name"))
+            .All(key => KeyCoverage.IsJudged($"config_entries.{kind}.{key.ToLowerInvariant()}", after[key]));
+
+        static ListValue ListHttpIntentions(MapValue entry) =>
+            new([.. new EntryFields(entry).Items("sources").Where(s => s.Has("permissions")).Select(s => s.Map)]);
     }
 
     /// <summary>The keys that decide which cluster a deployment changes, and with which secrets.</summary>

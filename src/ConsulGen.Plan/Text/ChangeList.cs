@@ -244,11 +244,11 @@ internal sealed class ChangeList(TopologyChange change, ValueText text)
         return "(generated)";
     }
 
-    private string Short(Value? value) =>
-        value is null
-            ? "not set"
-            : TruncatedText.Truncate(
-                value is ScalarValue ? text.Format(value).Trim('"') : text.Format(value),
-                MaxValue
-            );
+    private string Short(Value? value)
+    {
+        if (value is null)
+            return "not set";
+        var formatted = text.Format(value);
+        return (formatted.StartsWith('"') ? formatted[1..^1] : formatted).Truncate(MaxValue);
+    }
 }

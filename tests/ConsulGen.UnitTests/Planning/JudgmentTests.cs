@@ -7,6 +7,14 @@ public sealed class JudgmentTests
     private const string OneServer = "servers: { hosts: { server2: null, server3: null } }";
     private const string Acceptance = "risks: [{ accept: failure-tolerance-lowered, reason: a test }]";
 
+    private const string Upstreams =
+        "services:\n api:\n  port: 90\n  connect:\n   sidecar_service:\n    proxy:\n     upstreams: ";
+
+    private const string Permissions =
+        "config_entries:\n- { kind: service-defaults, name: web, protocol: http }\n"
+        + "- kind: service-intentions\n  name: web\n  sources:\n  - name: api\n    permissions:\n"
+        + "    - action: deny\n      http:\n        path_prefix: ";
+
     private static readonly Compilation Running = SecuredCluster.Compile();
 
     [Theory]
@@ -92,6 +100,31 @@ public sealed class JudgmentTests
         var text = Print(Plan(edit));
         Assert.StartsWith("Blocked", text, StringComparison.Ordinal);
         Assert.Contains(shown, text, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("", "clients: { services: { web: { port: 808 } } }")]
+    [InlineData("", "servers: { backup: { dir: /dev/shm/backup } }")]
+    [InlineData("", "acl: { api_tokens: { metrics: { policies: [global-management] } } }")]
+    [InlineData("", "config_entries: [{ kind: service-defaults, name: web, protocol: http }]")]
+    [InlineData("kv: { counter: { value: 0, once: true } }", "kv: { counter: { once: false } }")]
+    [InlineData("firewall: { allow: { dns: [10.8.0.0/24] } }", "firewall: { allow: null }")]
+    [InlineData("clients: { apps: { shop: { policies: [app] } } }", "clients: { apps: null }")]
+    [InlineData(
+        "services: { db: { tags: [primary] } }\nprepared_queries: { db: { service: db, tags: [primary] } }",
+        "services: { db: { tags: [main] } }"
+    )]
+    [InlineData(Upstreams + "[{ destination_name: web, local_bind_port: 9191 }]", Upstreams + "null")]
+    [InlineData(
+        Upstreams + "null",
+        Upstreams + "[{ destination_name: web, local_bind_port: 9191, local_bind_address: 0.0.0.0 }]"
+    )]
+    [InlineData(Permissions + "/admin", Permissions + "/")]
+    public void a_change_of_what_others_depend_on_is_not_plainly_safe(string before, string after)
+    {
+        var plan = Planner.CreatePlan(SecuredCluster.Compile(before), SecuredCluster.Compile(before, after))!;
+        // A warning of lint could be about something else.
+        Assert.True((plan with { NewWarnings = [] }).HighestSeverity == Severity.Warning, Print(plan));
     }
 
     [Fact]

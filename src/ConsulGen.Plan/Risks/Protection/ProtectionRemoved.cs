@@ -100,7 +100,7 @@ internal sealed class ProtectionRemoved : RiskRule
             "get a binary without a pinned checksum."
         ),
         new(["services"], LosesHealthCheck, "lose a health check. A failed instance can then count as healthy."),
-        new(["backup"], (old, next) => next.IsServer && LosesBackups(old, next), "keep fewer snapshots, or none."),
+        new(["backup"], (old, next) => next.IsServer && LosesBackups(old, next), "save or keep fewer snapshots."),
     ];
 
     public override void Check(TopologyChange change, Report report)

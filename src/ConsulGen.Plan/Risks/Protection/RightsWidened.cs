@@ -6,7 +6,7 @@ namespace ConsulGen.Plan;
 
 internal sealed class RightsWidened : RiskRule
 {
-    private const string OwnToken = "Give these rights to a new token in `acl.api_tokens`, for only those who need it.";
+    private const string OwnToken = "Give each user a token in `acl.api_tokens`, with only the rights that it needs.";
 
     public override void Check(TopologyChange change, Report report)
     {
@@ -31,13 +31,26 @@ internal sealed class RightsWidened : RiskRule
             var holders = old.Definitions.GrantsIn(change.Old).ToLookup(holder => holder.Name);
             foreach (var holder in next.Definitions.GrantsIn(change.New).Where(h => h != next.Definitions.Anonymous))
             {
-                var before = holders[holder.Name].SelectMany(one => old.GrantsOf(AclToken.FromGrant(one.Name, one)));
-                var broad = FindGained(before, next.GrantsOf(AclToken.FromGrant(holder.Name, holder))).FindAll(IsBroad);
-                if (broad.Count > 0 && holders.Contains(holder.Name))
-                    yield return (holder.Span, $"`{holder.Name.Truncate()}` gets broad rights: {Describe(broad)}.");
+                var before = holders[holder.Name].SelectMany(one => ListGrants(old, one)).ToList();
+                var after = ListGrants(next, holder);
+                if (!holders.Contains(holder.Name))
+                {
+                    if (after.FindAclWrite() is not null)
+                        yield return (holder.Span, $"`{holder.Name.Truncate()}` can create tokens with all rights.");
+                    continue;
+                }
+
+                var notable = FindGained(before, after).FindAll(grant => IsBroad(grant) || WasDenied(grant, before));
+                if (notable.Count > 0)
+                    yield return (holder.Span, $"`{holder.Name.Truncate()}` gets more rights: {Describe(notable)}.");
             }
         }
     }
+
+    private static IEnumerable<Grant> ListGrants(AclObjects acl, AclGrant holder) =>
+        acl.GrantsOf(AclToken.FromGrant(holder.Name, holder));
+
+    private static bool WasDenied(Grant grant, List<Grant> before) => FindDeciding(before, grant)?.Access == "deny";
 
     private static bool IsBroad(Grant grant) =>
         grant.CoversAll && (grant.Access == "write" || grant.Intentions == "write" || grant.Kind is "acl" or "keyring");

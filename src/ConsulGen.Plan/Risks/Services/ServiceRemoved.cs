@@ -36,11 +36,11 @@ internal sealed class ServiceRemoved : RiskRule
                 "Check that nothing uses it. To rename a service, register both names until all its users have moved.",
                 instances.Select(i => i.Agent.Name)
             );
-        ReportTags(datacenter, next, left, report);
+        ReportTags(datacenter, topology, left, report);
     }
 
     /// <summary>Reports tags that no instance of a remaining service has anymore.</summary>
-    private static void ReportTags(DatacenterChange datacenter, Datacenter next, HashSet<string> left, Report report)
+    private static void ReportTags(DatacenterChange datacenter, Topology topology, HashSet<string> left, Report report)
     {
         var lost = (
             from agent in datacenter.Agents
@@ -52,24 +52,31 @@ internal sealed class ServiceRemoved : RiskRule
         ).ToList();
         if (lost.Count == 0)
             return;
-        var kept = next
-            .Agents.SelectMany(a => a.Services)
+        var kept = datacenter
+            .New!.Agents.SelectMany(a => a.Services)
             .SelectMany(s => TagsOf(s).Select(t => (s.Name, t)))
             .ToHashSet();
         var gone = lost.Where(l => !kept.Contains((l.Service.Name, l.Tag)));
         foreach (var service in gone.GroupBy(l => l.Service.Name))
         {
-            var (agent, first, tag) = service.First();
+            var (agent, first, tag) = service.FirstOrDefault(s => IsUsed(s.Service, s.Tag, topology), service.First());
             report(
-                Severity.Info,
+                IsUsed(first, tag, topology) ? Severity.Warning : Severity.Info,
                 agent.SpanOf($"services.{first.Id}.tags", "services"),
                 $"No instance of {first.Name} in {datacenter.Name} will have the tag `{tag.Truncate()}`. "
                     + "Lookups with this tag find nothing.",
-                "Check that no DNS name, template or Prometheus job uses the tag.",
+                "Check that no DNS name, template, prepared query or Prometheus job uses the tag.",
                 service.Select(s => s.Agent.Name)
             );
         }
     }
+
+    private static bool IsUsed(Service service, string tag, Topology topology) =>
+        topology.Monitoring?.Jobs.Any(job => job.Tag == tag) is true
+        || topology.PreparedQueries.Any(query =>
+            query.Definition.Text("service") == service.Name
+            && query.Definition["tags"].ListItems<ScalarValue>().Any(one => one.Text.TrimStart('!') == tag)
+        );
 
     private static IEnumerable<string> TagsOf(Service service) =>
         service.Definition["tags"] is ListValue tags ? tags.Items.OfType<ScalarValue>().Select(t => t.Text) : [];
