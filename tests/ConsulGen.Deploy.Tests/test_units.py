@@ -67,9 +67,18 @@ class Reading(Case):
             found.get("gossip.key")
 
     def test_a_damaged_file_is_not_quoted(self):
-        found = self.open_secrets(lambda directory: (directory / "tokens.json").write_text('{"a": "secret'))
-        with self.refuses(r"tokens.json is damaged. Restore it.$"):
+        found = self.open_secrets(lambda directory: next(directory.glob("tokens/*")).write_text('{"a": "secret'))
+        with self.refuses(r"tokens/\w+.json is damaged. Restore it.$"):
             found.get("tokens.json#snapshots")
+
+    def test_git_may_convert_line_ends(self):
+        text = (FIXTURES / "secrets0/ca.pem").read_bytes()
+        found = self.open_secrets(lambda directory: (directory / "ca.pem").write_bytes(text.replace(b"\n", b"\r\n")))
+        self.assertEqual(found.get("ca.pem"), text.decode().rstrip())
+
+    def test_an_index_with_a_conflict_names_the_repair(self):
+        with self.refuses("index.json has a merge conflict. Run `consulgen prepare`"):
+            self.open_secrets(lambda directory: (directory / "index.json").write_text("<<<<<<< a\n=======\n>>>>>>> b"))
 
     def test_each_certificate_has_its_own_public_key(self):
         found = self.open_secrets()

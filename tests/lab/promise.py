@@ -34,14 +34,18 @@ def root_of(machine):
     return f"/proc/{(RUN / f'{machine}.pid').read_text().strip()}/root"
 
 
-def secret(directory, reference):
-    file, _, key = reference.partition("#")
+def read_index(directory):
+    return json.loads((directory / "index.json").read_text())["secrets"]
+
+
+def secret(directory, reference, field="file"):
+    file = read_index(directory)[reference].get(field, reference)
     text = (directory / file).read_text()
     if text.startswith("$ANSIBLE_VAULT"):
         text = subprocess.run(
             ["ansible-vault", "view", directory / file], capture_output=True, text=True, check=True
         ).stdout
-    return json.loads(text)[key] if key else text.strip()
+    return text.strip() if file == reference else json.loads(text)[reference.split("#")[-1]]
 
 
 class Host:
@@ -223,11 +227,10 @@ def check_acl(server):
         check_links(f"token {name}", found, token)
         expect(f"token {name}", found.get("NodeIdentities") or None, token.get("node_identities"))
         known.add(found.get("AccessorID"))
-    if (server.secrets / "previous.json").exists():
-        previous = json.loads(secret(server.secrets, "previous.json"))
-        known.update(
-            (server.ask("acl/token/self", v) or {}).get("AccessorID") for k, v in previous.items() if "token" in k
-        )
+    for reference, entry in read_index(server.secrets).items():
+        if "token" in reference and "previous" in entry:
+            previous = secret(server.secrets, reference, "previous_file")
+            known.add((server.ask("acl/token/self", previous) or {}).get("AccessorID"))
     others = [
         t["Description"] for t in server.ask("acl/tokens") if t["AccessorID"] not in known and not t.get("AuthMethod")
     ]

@@ -193,11 +193,11 @@ internal static class SecretsCommand
 
     /// <summary>Whether the cluster accepts a secret's previous value until it is dropped and deployed.</summary>
     private static bool IsKeptInCluster(string reference) =>
-        SecretStore.FileOf(reference) is SecretFiles.Ca or SecretFiles.Tokens or SecretFiles.ManagementToken;
+        SecretReference.GroupOf(reference) is SecretFiles.Ca or SecretFiles.Tokens or SecretFiles.ManagementToken;
 
     /// <summary>What the previous value of a rotated secret still does.</summary>
     private static string Effect(string reference) =>
-        SecretStore.FileOf(reference) switch
+        SecretReference.GroupOf(reference) switch
         {
             SecretFiles.Ca =>
                 "Hosts still trust the old CA. When all have new certificates, run this and deploy again:",

@@ -6,13 +6,15 @@ namespace ConsulGen.Cli;
 /// <summary>Options of the commands that use an inventory together with its bundle and its secrets.</summary>
 internal abstract class WorkspaceOptions : CommandOptions
 {
+    public const string DefaultOutput = "output";
+
     private const string PathHelp = "A file or a directory. Default: " + DefaultInventory + ".";
 
     [Value(0, MetaName = "INVENTORY", Default = DefaultInventory, HelpText = PathHelp)]
     public string Inventory { get; set; } = DefaultInventory;
 
-    [Option('o', "output", Default = "output", MetaValue = "DIR", HelpText = "The bundle is in DIR/NAME.")]
-    public string Output { get; set; } = "output";
+    [Option('o', "output", Default = DefaultOutput, MetaValue = "DIR", HelpText = "The bundle is in DIR/NAME.")]
+    public string Output { get; set; } = DefaultOutput;
 
     [Option("secrets", MetaValue = "DIR", HelpText = SecretsHelp)]
     public string? Secrets { get; set; }

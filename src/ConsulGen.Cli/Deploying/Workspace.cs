@@ -194,6 +194,7 @@ internal sealed class Workspace : IDisposable
         var request = new SecretsRequest(_options.Inventory)
         {
             Output = _options.Secrets,
+            Bundles = _options.Output,
             NewCluster = mayCreate,
             VaultPasswordFile = _options.VaultPasswordFile,
         };

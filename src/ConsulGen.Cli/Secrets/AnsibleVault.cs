@@ -48,7 +48,7 @@ internal sealed class AnsibleVault(VaultPasswords passwords, ProgressLine progre
                 $"{file} is encrypted. Add --vault-password-file FILE, or set vault_password_file in ansible.cfg."
             );
         if (Parse(text) is not var (salt, signature, data))
-            throw new SecretsException($"{file} is damaged. Restore it from Git or from a backup.");
+            throw SecretsException.Damaged(file);
         foreach (var password in vault._passwords.ReadAll())
         {
             var (cipherKey, signingKey, counter) = DeriveKeys(password, salt);

@@ -1,5 +1,7 @@
 using ConsulGen.Core.Formats;
+using ConsulGen.Core.Text;
 using ConsulGen.Core.Topologies;
+using static ConsulGen.Cli.SecretReference;
 using static ConsulGen.Core.Topologies.SecretFiles;
 
 namespace ConsulGen.Cli;
@@ -41,26 +43,21 @@ internal sealed class ClusterUpdate(SecretsRun run, ClusterSecrets required, Sec
     /// <summary>Problems go to <see cref="SecretsRun.Problems"/>.</summary>
     public void Update()
     {
-        if (
-            store.Index is null
-            && source is null
-            && (store.Has(Tokens) || (store.Has("hosts") && !run.Request.NewCluster))
-        )
+        if (store is { Index: { } ours, TheirIndex: { } theirs })
+        {
+            store.Load(new IndexMerge(store, ours, theirs).Merge(run.PrepareCommand));
+            Report("merged", SecretFiles.Index);
+        }
+
+        CheckRekey();
+        var hasTokens = store.Has(Tokens) || store.UnlistedTables[Tokens].Count > 0;
+        if (store.Index is null && source is null && (hasTokens || (store.Has("hosts") && !run.Request.NewCluster)))
             throw new SecretsException(
                 $"{store.Describe(SecretFiles.Index)} is missing. Restore it, because hosts remember the cluster's "
                     + $"ID. If the directory never had one, add {Shell.Line("--from", run.DirectoryPath)}."
             );
-        foreach (var reference in Dropped)
-        {
-            if (store.Entries.GetValueOrDefault(reference)?.Previous is null)
-                throw new SecretsException($"{store.Describe(reference)} has no previous value.");
-            store.DropPrevious(reference);
-            Report("dropped", "previous value", reference.Split('#')[^1]);
-        }
-
-        store.CheckPrevious();
-        var retired = store.Entries.Keys.Where(reference => SecretStore.FileOf(reference) == Retired);
-        store.CheckFile(Retired, retired);
+        DropPrevious();
+        UpdateRetired();
         var values = new SecretValues(this);
         foreach (var value in required.Values)
             run.Try(() => values.Update(value));
@@ -70,6 +67,9 @@ internal sealed class ClusterUpdate(SecretsRun run, ClusterSecrets required, Sec
         if (_missing.Count > 0)
             throw new SecretsException(DescribeMissing());
         DeleteUnneeded();
+        store.CheckPrevious();
+        if (run.Problems.Count == 0)
+            DeleteUnlistedTables();
     }
 
     /// <summary>Like <see cref="Update"/> for <c>--check</c>. It needs only the index and certificates.</summary>
@@ -77,10 +77,11 @@ internal sealed class ClusterUpdate(SecretsRun run, ClusterSecrets required, Sec
     {
         if (store.Index is null)
             throw new SecretsException($"{store.Describe(SecretFiles.Index)} is missing.");
+        store.CheckMerged();
         foreach (var value in required.Values.Where(v => !store.Entries.ContainsKey(v.Reference)))
-            run.Problems.Add($"{store.Describe(value.Reference)} is missing.");
-        foreach (var (file, references) in store.SecretFileReferences)
-            run.Try(() => store.CheckFile(file, references));
+            run.Problems.Add($"{value.Name} is missing in {store.Directory}.");
+        run.Try(CheckRekey);
+        CheckFiles(store.ListSecretValues());
         if (!required.NeedsCa)
             return;
         var ca = new CertificateAuthority(ReadPublic(Ca), store);
@@ -101,7 +102,7 @@ internal sealed class ClusterUpdate(SecretsRun run, ClusterSecrets required, Sec
     {
         if (store.Index is null ? run.Request.NewCluster : source is null)
             return true;
-        _missing.Add(reference.Split('#')[^1]);
+        _missing.Add(NameOf(reference));
         return false;
     }
 
@@ -125,6 +126,68 @@ internal sealed class ClusterUpdate(SecretsRun run, ClusterSecrets required, Sec
             store.Damaged(reference, "is missing").Message
                 + (rotateName is null ? "" : $" To replace it, add {RotateOption(rotateName)}.")
         );
+
+    /// <summary>Tokens that were added after the rotation of their group have no previous value.</summary>
+    private void DropPrevious()
+    {
+        var rotated = Dropped.Where(reference => store.Entries.GetValueOrDefault(reference)?.Previous is not null);
+        if (Dropped.Count > 0 && !rotated.Any())
+            throw new SecretsException($"{store.Describe(Dropped.First())} has no previous value.");
+        foreach (var reference in rotated)
+        {
+            store.DropPrevious(reference);
+            Report("dropped", "previous value", NameOf(reference));
+        }
+    }
+
+    private void CheckFiles(IEnumerable<StoredValue> values)
+    {
+        foreach (var file in values.GroupBy(value => value.File))
+            run.Try(() => store.CheckFile(file.Key, file));
+    }
+
+    /// <summary>Finds the files that one branch has added while another one has changed the Vault password.</summary>
+    private void CheckRekey()
+    {
+        var files = store.ListFilesWithoutRekey();
+        if (files.Count == 0)
+            return;
+        if (!run.IsEncrypted)
+            throw new SecretsException(
+                $"{store.Describe(StateKey)} was encrypted again, so these files can have an old Vault password: "
+                    + $"{HostNames.Short(files)}. To check them, update the secrets with the password."
+            );
+        // This fails if the user's own password is the old one.
+        store.Get(StateKey);
+        files.RemoveAll(CanDecrypt);
+        if (files.Count > 0)
+            throw new SecretsException(
+                $"Some files in {store.Directory} still have an old Vault password. Run this with your password files:"
+                    + "\n    ansible-vault rekey --vault-password-file OLD --new-vault-password-file NEW "
+                    + Shell.Line([.. files.Select(store.Files.Describe)])
+            );
+    }
+
+    private bool CanDecrypt(string file)
+    {
+        try
+        {
+            return store.Files.ReadText(file) is not null;
+        }
+        catch (SecretsException)
+        {
+            return false;
+        }
+    }
+
+    /// <summary>No inventory names the retired management tokens, so the index gets all that are on disk.</summary>
+    private void UpdateRetired()
+    {
+        CheckFiles(store.ListSecretValues().Where(value => GroupOf(value.Reference) == Retired));
+        foreach (var file in store.UnlistedTables[Retired])
+            foreach (var (reference, token) in store.ReadTable(Retired, file))
+                store.Set(reference, token);
+    }
 
     private void ForEachCertificate(Action<RequiredCertificate> action)
     {
@@ -181,16 +244,44 @@ internal sealed class ClusterUpdate(SecretsRun run, ClusterSecrets required, Sec
             .Concat(required.NeedsCa ? [Ca, CaKey, NextCaKey] : []);
         foreach (var reference in store.Entries.Keys.Except(needed).ToList())
         {
-            var isToken = SecretStore.FileOf(reference) == Tokens;
-            var isCertificate =
-                reference.Split('/') is ["hosts" or "pools", _, _] or ["prometheus.pem" or "prometheus-key.pem"];
+            var isToken = IsToken(reference);
+            var isCertificate = IsIssued(reference);
             if (!isToken && !isCertificate && store.Get(reference) is not null)
                 continue;
             if (isToken)
-                Report("deleted", "ACL token", reference.Split('#', 2)[1]);
+                Report("deleted", "ACL token", NameOf(reference));
             else if (isCertificate && store.Entries[reference].Expires is not null)
                 Report("deleted", "certificate", Path.GetFileNameWithoutExtension(reference));
             store.Remove(reference);
         }
+    }
+
+    /// <summary>A merge leaves a table behind if each branch has removed some of its tokens.</summary>
+    private void DeleteUnlistedTables()
+    {
+        var listed = store.ListSecretFiles();
+        foreach (var (group, files) in store.UnlistedTables)
+            foreach (var file in files.Where(file => !listed.Contains(file)))
+                DeleteUnlistedTable(group, file);
+    }
+
+    /// <exception cref="SecretsException">It has a value that could be newer than the index.</exception>
+    private void DeleteUnlistedTable(string group, string file)
+    {
+        foreach (var (reference, value) in store.ReadTable(group, file))
+        {
+            var isSpare = store.Entries.ContainsKey(reference)
+                ? store.Matches(reference, value) || store.GetPrevious(reference) == value
+                : IsToken(reference) || IsIssued(reference);
+            if (!isSpare)
+                throw new SecretsException(
+                    $"{store.Describe(file)} has a value of {NameOf(reference)} that {SecretFiles.Index} doesn't list. "
+                        + "If the cluster uses it, restore the index that lists it. Otherwise, run:\n    "
+                        + Shell.Line("rm", store.Describe(file))
+                );
+        }
+
+        store.Files.Delete(file);
+        Report("deleted", file, reason: "nothing uses it");
     }
 }

@@ -1,48 +1,135 @@
 using System.Text.Encodings.Web;
 using System.Text.Json.Serialization;
+using ConsulGen.Core.Topologies;
 
 namespace ConsulGen.Cli;
 
-/// <summary><c>index.json</c>: whose secrets a directory has, and how to recognize each. It is public.</summary>
+/// <summary>The public <c>index.json</c>: whose secrets a directory has, and how to find and recognize each.</summary>
 /// <param name="Cluster">The inventory's name.</param>
 /// <param name="Secrets">By reference.</param>
-internal sealed record SecretIndex(string Cluster, Guid Id, SortedDictionary<string, IndexEntry> Secrets)
+internal sealed record SecretIndex(string Cluster, Guid Id, IDictionary<string, IndexEntry> Secrets)
 {
     /// <summary>The primary datacenter of a separate cluster. Otherwise null.</summary>
     public string? Datacenter { get; init; }
 
     /// <summary>The addresses of the servers. They tell inventories apart that have the default name.</summary>
     public string[]? Servers { get; init; }
+
+    /// <returns>Null if the text is damaged, or names a file outside of the directory.</returns>
+    public static SecretIndex? TryParse(string json)
+    {
+        try
+        {
+            var index = JsonSerializer.Deserialize(json, SecretsJson.Strict.SecretIndex);
+            return index is not null && index.Secrets.All(secret => IsValid(secret.Key, secret.Value)) ? index : null;
+        }
+        catch (JsonException)
+        {
+            return null;
+        }
+    }
+
+    /// <summary>Writes JSON with one line for each secret, so that Git never mixes the fields of two values.</summary>
+    public string Format()
+    {
+        var lines = Secrets
+            .OrderBy(secret => SectionOf(secret.Key))
+            .ThenBy(secret => secret.Key, StringComparer.Ordinal)
+            .Select(secret => FormatLine(secret.Key, secret.Value));
+        var empty = this with { Secrets = new Dictionary<string, IndexEntry>() };
+        var frame = JsonSerializer.Serialize(empty, SecretsJson.Strict.SecretIndex);
+        var secrets = $"\"secrets\": {{\n{string.Join(",\n", lines)}\n  }}";
+        return frame.Replace("\"secrets\": {}", secrets, StringComparison.Ordinal);
+    }
+
+    private static string FormatLine(string reference, IndexEntry entry)
+    {
+        var name = JsonSerializer.Serialize(reference, SecretsJson.Strict.String);
+        var fields = JsonSerializer.Serialize(entry, SecretsJson.Strict.IndexEntry);
+        return $"    {name}: {string.Join(' ', fields.Split('\n', StringSplitOptions.TrimEntries))}";
+    }
+
+    /// <summary>
+    /// Changes of neighboring lines conflict. So the hosts' tokens, such as <c>dc1.web1.agent</c>, stay away from those
+    /// of people, and the last line, which has no comma, is always the same secret.
+    /// </summary>
+    private static int SectionOf(string reference)
+    {
+        if (SecretReference.IsToken(reference) && SecretReference.NameOf(reference).Contains('.'))
+            return 0;
+        return reference == SecretFiles.StateKey ? 2 : 1;
+    }
+
+    private static bool IsValid(string reference, IndexEntry? entry) =>
+        entry is { Hash: not null }
+        && entry.Hash.All(char.IsAsciiHexDigit)
+        && (entry.Previous is null) == (entry.PreviousFile is null)
+        && !reference.Any(char.IsControl)
+        && entry.ListValues(reference).All(value => IsInside(value.File));
+
+    private static bool IsInside(string path) =>
+        !path.Any(c => c == '\\' || char.IsControl(c)) && path.Split('/').All(name => name is not ("" or "." or ".."));
 }
 
+/// <summary>What the index says about one secret.</summary>
 /// <param name="Created">When the directory got this value, in UTC.</param>
 internal sealed record IndexEntry(DateTime Created)
 {
-    /// <summary>Of the value in UTF-8, in hex. Null in <c>values.json</c>, whose values someone could guess.</summary>
+    /// <summary>The table that has the value. Null if the reference names the file.</summary>
+    public string? File { get; init; }
+
+    /// <summary>Of the value in UTF-8, in hex. Null for the user's own values, which someone could guess.</summary>
     public string? Sha256 { get; init; }
 
-    /// <summary>For <c>values.json</c>: the hash of that file's secret salt and the value.</summary>
+    /// <summary>For the user's own values: the hash of their table's secret salt and the value.</summary>
     public string? Salted { get; init; }
 
     public DateTime? NotBefore { get; init; }
 
     public DateTime? Expires { get; init; }
 
-    /// <summary>The hash of the value in <c>previous.json</c>.</summary>
+    /// <summary>The hash of the value before a rotation, until that value is dropped.</summary>
     public string? Previous { get; init; }
 
-    /// <summary>The hash of a host's encrypted key. While it stays the same, nothing has to decrypt the key.</summary>
+    /// <summary>The table that has the previous value.</summary>
+    public string? PreviousFile { get; init; }
+
+    /// <summary>
+    /// Of a token or a host's key: a hash of <see cref="Hash"/> and the encrypted file. While it and
+    /// <see cref="Vault"/> stay the same, nothing has to decrypt the file to check it.
+    /// </summary>
     public string? Encrypted { get; init; }
+
+    /// <summary>
+    /// The hash of the encrypted <c>state.key</c> at that check. Each update decrypts that file, and a new password
+    /// changes it.
+    /// </summary>
+    public string? Vault { get; init; }
 
     /// <summary>
     /// Of a host's certificate: a hash of all that its last verification depended on. While it stays the same, nothing
     /// has to parse the certificate or its key.
     /// </summary>
     public string? Verified { get; init; }
+
+    [JsonIgnore]
+    public string Hash => Sha256 ?? Salted!;
+
+    public StoredValue Locate(string reference) => new(reference, File ?? SecretReference.GroupOf(reference), Hash);
+
+    public StoredValue? LocatePrevious(string reference) =>
+        Previous is null ? null : new(reference, PreviousFile!, Previous);
+
+    /// <summary>The current value, and the previous one if there is one.</summary>
+    public StoredValue[] ListValues(string reference) =>
+        LocatePrevious(reference) is { } previous ? [Locate(reference), previous] : [Locate(reference)];
 }
 
+/// <summary>Where the current or the previous value of a secret is, and its hash.</summary>
+internal sealed record StoredValue(string Reference, string File, string Hash);
+
 [JsonSerializable(typeof(SecretIndex))]
-[JsonSerializable(typeof(SortedDictionary<string, string>), TypeInfoPropertyName = "Table")]
+[JsonSerializable(typeof(Dictionary<string, string>), TypeInfoPropertyName = "Table")]
 internal sealed partial class SecretsJson : JsonSerializerContext
 {
     public static SecretsJson Strict { get; } =

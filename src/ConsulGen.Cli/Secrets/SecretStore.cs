@@ -1,306 +1,345 @@
 using System.Security.Cryptography;
-using System.Text.Json.Serialization.Metadata;
 using ConsulGen.Core.Formats;
 using ConsulGen.Core.Text;
 using ConsulGen.Core.Topologies;
+using static ConsulGen.Cli.SecretReference;
 
 namespace ConsulGen.Cli;
 
 /// <summary>
-/// The secrets of one cluster by reference, with their index. It reads a file when it is first needed, and keeps
-/// changes in memory. Every method can throw <see cref="SecretsException"/> for a file that it can't read.
+/// The secrets of one cluster by reference, with their index. It keeps changes in memory. Every method can throw
+/// <see cref="SecretsException"/> for a file that it can't read.
 /// </summary>
+/// <remarks>
+/// Git can't merge an encrypted file, and a file for each token would be slow. So each run writes its new values of a
+/// group into a new table, which later runs don't change. The index says which table has a value, and a table is
+/// deleted when the index no longer lists it.
+/// </remarks>
 internal sealed class SecretStore
 {
-    private const string Salt = SecretFiles.Values + "#.salt";
+    private const string Salt = ".salt";
 
-    private readonly AnsibleVault? _vault;
+    private static readonly string[] Groups =
+    [
+        SecretFiles.Tokens,
+        SecretFiles.Values,
+        SecretFiles.Retired,
+        SecretFiles.Previous,
+    ];
+
     private readonly DateTime _now;
-    private readonly string _fullPath;
-    private readonly Dictionary<string, string?> _onDisk = [];
-    private readonly Dictionary<string, string?> _original = [];
-    private readonly Dictionary<string, string?> _changed = [];
-    private readonly Dictionary<string, SortedDictionary<string, string>> _tables = [];
-    private readonly HashSet<string> _changedTables = [];
+    private HashSet<string> _listedAtStart = [];
 
     /// <param name="directory">As the user has typed it.</param>
     public SecretStore(string directory, AnsibleVault? vault, DateTimeOffset now)
     {
         Directory = directory;
-        _fullPath = Path.GetFullPath(directory);
-        _vault = vault;
+        Files = new SecretFileCache(directory, vault);
         _now = DateTime.UnixEpoch.AddSeconds(now.ToUnixTimeSeconds());
-        if (ReadFile(SecretFiles.Index) is not { } text)
-            return;
-        Index = Parse(text, SecretsJson.Strict.SecretIndex, SecretFiles.Index);
-        foreach (var (reference, entry) in Index.Secrets)
-            Entries[reference] = entry is not null && IsPlain(reference) ? entry : throw Damaged(SecretFiles.Index);
+        var text = Files.ReadRaw(SecretFiles.Index);
+        if (text is not null && ConflictMarkers.AreIn(text))
+        {
+            TheirIndex = ParseIndex(ConflictMarkers.ReadTheirs(text));
+            text = ConflictMarkers.ReadOurs(text);
+        }
+
+        Load(text is null ? null : ParseIndex(text));
     }
 
     public string Directory { get; }
 
-    /// <summary>As it was read. Null if the directory has none.</summary>
-    public SecretIndex? Index { get; }
+    public SecretFileCache Files { get; }
+
+    /// <summary>As it was read, with our side of merge conflicts. Null if the directory has none.</summary>
+    public SecretIndex? Index { get; private set; }
+
+    /// <summary>The index with their side of its merge conflicts. Null if it has none.</summary>
+    public SecretIndex? TheirIndex { get; }
 
     /// <summary>The index with all changes so far.</summary>
     public SortedDictionary<string, IndexEntry> Entries { get; } = new(StringComparer.Ordinal);
 
-    /// <summary>The references in each file that isn't public. <c>previous.json</c> has none of its own.</summary>
-    public IEnumerable<(string File, IEnumerable<string> References)> SecretFileReferences =>
-        Entries
-            .Where(e => e.Value.Expires is null)
-            .GroupBy(e => FileOf(e.Key), e => e.Key, (file, references) => (file, references))
-            .Append((SecretFiles.Previous, []));
+    /// <summary>By group: the tables that <see cref="Index"/> doesn't list, as after a merge or its loss.</summary>
+    public Dictionary<string, List<string>> UnlistedTables { get; } = [];
 
-    /// <summary>Secret files in the index that aren't encrypted on disk.</summary>
+    /// <summary>Secret files that aren't encrypted on disk.</summary>
     public IEnumerable<string> PlainFiles =>
-        SecretFileReferences.Select(f => f.File).Where(f => ReadFile(f) is { } text && !AnsibleVault.IsEncrypted(text));
+        ListSecretFiles().Where(file => Files.ReadRaw(file) is not null && !Files.IsEncrypted(file));
 
     /// <summary>Whether the directory has secrets, and none of them is encrypted.</summary>
-    public bool IsPlainText =>
-        Index is not null
-        && !SecretFileReferences.Any(f => ReadFile(f.File) is { } text && AnsibleVault.IsEncrypted(text));
+    public bool IsPlainText => Index is not null && !ListSecretFiles().Any(Files.IsEncrypted);
 
-    public static string FileOf(string reference) => reference.Split('#')[0];
+    private string VaultHash => Files.HashRaw(SecretFiles.StateKey)[..16];
 
     public static string Hash(string text) => Content.HashOf(Encoding.UTF8.GetBytes(text));
 
-    /// <summary>For messages: <c>secrets/gossip.key</c>, or <c>dc1.web1.agent in secrets/tokens.json</c>.</summary>
-    public string Describe(string reference) =>
-        reference.Split('#', 2) is [var file, var key] ? $"{key} in {Describe(file)}" : Path.Join(Directory, reference);
+    /// <summary>Starts from this index.</summary>
+    public void Load(SecretIndex? index)
+    {
+        Index = index;
+        Entries.Clear();
+        foreach (var (reference, entry) in index?.Secrets.AsEnumerable() ?? [])
+            Entries[reference] = entry;
+        _listedAtStart = ListSecretFiles();
+        foreach (var group in Groups)
+            UnlistedTables[group] = [.. Files.ListTables(group).Where(file => !_listedAtStart.Contains(file))];
+    }
 
-    public bool Has(string file) => Path.Exists(Path.Join(Directory, file));
+    /// <summary>The current and previous values in the index, except for those in public files.</summary>
+    public IEnumerable<StoredValue> ListSecretValues() =>
+        Entries.SelectMany(entry =>
+            entry.Value.ListValues(entry.Key).Where(value => entry.Value.Expires is null || value.File != entry.Key)
+        );
+
+    public HashSet<string> ListSecretFiles() => [.. ListSecretValues().Select(value => value.File)];
+
+    /// <summary>For messages: <c>secrets/gossip.key</c>, or <c>dc1.web1.agent in secrets/tokens/ID.json</c>.</summary>
+    public string Describe(string reference)
+    {
+        var path = Files.Describe(Entries.GetValueOrDefault(reference)?.File ?? GroupOf(reference));
+        return IsInGroup(reference) ? $"{NameOf(reference)} in {path}" : path;
+    }
+
+    public bool Has(string file) => Files.Has(file);
 
     /// <returns>The value without trailing line feeds. Null if it is missing.</returns>
-    public string? Get(string reference)
-    {
-        if (reference.Split('#', 2) is [var file, var key])
-            return Table(file).GetValueOrDefault(key);
-        return _changed.TryGetValue(reference, out var value) ? value : Original(reference);
-    }
+    public string? Get(string reference) => FindFile(reference) is { } file ? Read(reference, file) : null;
 
     /// <summary>Like <see cref="Get"/>, but a value that is missing or differs from the index is an error.</summary>
     public string GetChecked(string reference) =>
         Get(reference) is { } value && Matches(reference, value) ? value : throw Damaged(reference);
 
+    /// <returns>The value before a rotation. Null if there is none.</returns>
+    public string? GetPrevious(string reference) =>
+        Entries.GetValueOrDefault(reference)?.PreviousFile is { } file ? Read(reference, file) : null;
+
+    /// <summary>The values in a table of this group, by reference.</summary>
+    public IEnumerable<(string Reference, string Value)> ReadTable(string group, string file) =>
+        Files
+            .ReadTable(file)
+            .Where(pair => pair.Key != Salt)
+            .Select(pair => (group == SecretFiles.Previous ? pair.Key : $"{group}#{pair.Key}", pair.Value));
+
     /// <summary>Whether the index has the reference with this value.</summary>
     public bool Matches(string reference, string value) =>
-        Entries.GetValueOrDefault(reference) is { } entry && (entry.Sha256 ?? entry.Salted) == Hash(reference, value);
+        Entries.TryGetValue(reference, out var entry)
+        && entry.Hash == Hash(reference, entry.Locate(reference).File, value);
 
     /// <summary>Whether the index has the reference with another value.</summary>
     public bool Differs(string reference, string value) => Entries.ContainsKey(reference) && !Matches(reference, value);
 
-    /// <summary>Whether a file is encrypted, and has the same bytes as when it was last checked.</summary>
-    public bool IsUnchanged(string file) =>
-        Entries.GetValueOrDefault(file)?.Encrypted is { } hash && ReadFile(file) is { } text && Hash(text) == hash;
+    /// <summary>Whether the file has the value with this hash.</summary>
+    public bool Holds(StoredValue stored) =>
+        Read(stored.Reference, stored.File) is { } value
+        && Hash(stored.Reference, stored.File, value.TrimEnd('\r')) == stored.Hash;
 
-    /// <summary>Whether a file has the value in the index. An unchanged file isn't decrypted.</summary>
-    public bool IsIntact(string file) => IsUnchanged(file) || (Get(file) is { } value && Matches(file, value));
+    /// <summary>Whether a secret's encrypted file and the password are the same as when it was last checked.</summary>
+    public bool IsUnchanged(string reference) =>
+        Entries.TryGetValue(reference, out var entry) && HasSameFile(reference, entry) && entry.Vault == VaultHash;
+
+    /// <summary>Whether a secret has the value in the index. An unchanged file isn't decrypted.</summary>
+    public bool IsIntact(string reference) =>
+        IsUnchanged(reference) || (Get(reference) is { } value && Matches(reference, value));
+
+    /// <summary>The files that stayed the same when <c>state.key</c> was encrypted again.</summary>
+    public List<string> ListFilesWithoutRekey()
+    {
+        if (!Files.IsEncrypted(SecretFiles.StateKey))
+            return [];
+        var missed = Entries.Where(entry => entry.Value.Vault != VaultHash && HasSameFile(entry.Key, entry.Value));
+        return [.. missed.Select(entry => entry.Value.Locate(entry.Key).File).Distinct()];
+    }
 
     /// <summary>Stores a value, and puts it into the index.</summary>
     /// <param name="dates">Of a certificate, in UTC.</param>
     public void Set(string reference, string value, (DateTime NotBefore, DateTime Expires)? dates = null)
     {
-        var isSalted = FileOf(reference) == SecretFiles.Values;
-        if (isSalted && Get(Salt) is null)
-            Put(Salt, RandomNumberGenerator.GetHexString(32, lowercase: true));
-        Put(reference, value);
         var entry = Entries.GetValueOrDefault(reference);
-        Entries[reference] = new IndexEntry(Matches(reference, value) ? entry!.Created : _now)
+        var created = Matches(reference, value) ? entry!.Created : _now;
+        var file = Write(reference, value);
+        var hash = Hash(reference, file, value);
+        Entries[reference] = new IndexEntry(created)
         {
-            Sha256 = isSalted ? null : Hash(value),
-            Salted = isSalted ? Hash(reference, value) : null,
+            File = IsInGroup(reference) ? file : null,
+            Sha256 = IsSalted(reference) ? null : hash,
+            Salted = IsSalted(reference) ? hash : null,
             NotBefore = dates?.NotBefore,
             Expires = dates?.Expires,
             Previous = entry?.Previous,
+            PreviousFile = entry?.PreviousFile,
         };
     }
 
     public void Remove(string reference)
     {
         DropPrevious(reference);
-        Put(reference, null);
+        if (!IsInGroup(reference))
+            Files.Delete(reference);
         Entries.Remove(reference);
     }
 
-    /// <summary>Call it before <see cref="Set"/> replaces the value.</summary>
+    /// <summary>Call it before <see cref="Set"/> replaces the value. A value in a table stays there.</summary>
     public void KeepPrevious(string reference, string value)
     {
-        if (Entries[reference].Previous is not null)
+        var entry = Entries[reference];
+        if (entry.Previous is not null)
             throw new SecretsException(
                 $"The last rotation of {Describe(reference)} isn't finished. Deploy it, and then run this command with "
                     + $"{Shell.Line("--drop-previous", reference)}."
             );
-        Put($"{SecretFiles.Previous}#{reference}", value);
-        Entries[reference] = Entries[reference] with { Previous = Hash(reference, value) };
+        var file = entry.Locate(reference).File;
+        if (!IsInGroup(reference))
+        {
+            file = Files.NameNewTable(SecretFiles.Previous);
+            Files.WriteInTable(file, reference, value);
+        }
+
+        Entries[reference] = entry with { Previous = Hash(reference, file, value), PreviousFile = file };
     }
 
     public void DropPrevious(string reference)
     {
         if (Entries.GetValueOrDefault(reference) is not { Previous: not null } entry)
             return;
-        var previous = $"{SecretFiles.Previous}#{reference}";
         // Without a deployment since the rotation, the cluster accepts only this token.
         // The servers of a pool create their own again, as long as they run with it.
-        var isOfPool = reference.Split('#') is [SecretFiles.Tokens, var name] && Pool.IsManagementToken(name);
-        if ((reference == SecretFiles.ManagementToken || isOfPool) && Get(previous) is { } token)
-            Retire(token);
-        Put(previous, null);
-        Entries[reference] = entry with { Previous = null };
+        var isOfPool = IsToken(reference) && Pool.IsManagementToken(NameOf(reference));
+        if ((reference == SecretFiles.ManagementToken || isOfPool) && GetPrevious(reference) is { } token)
+            Set($"{SecretFiles.Retired}#{Hash(token)[..16]}", token);
+        Entries[reference] = entry with { Previous = null, PreviousFile = null };
     }
 
-    /// <summary>Keeps a management token that a cluster or one of its backups can still have.</summary>
-    public void Retire(string token) => Set($"{SecretFiles.Retired}#{Hash(token)[..16]}", token);
-
     /// <summary>
-    /// Checks a secret file against the index, without a password. It can be missing, as in a checkout with only the
-    /// public files.
+    /// Checks a secret file against the index, as far as possible without a password. It can be missing, as in a
+    /// checkout with only the public files.
     /// </summary>
-    public void CheckFile(string file, IEnumerable<string> references)
+    public void CheckFile(string file, IEnumerable<StoredValue> values)
     {
-        if (ReadFile(file) is not { } text)
+        if (Files.ReadRaw(file) is not { } text)
             return;
-        if (_vault is null && AnsibleVault.IsEncrypted(text))
+        if (!Files.HasPassword && AnsibleVault.IsEncrypted(text))
         {
             if (!AnsibleVault.IsComplete(text))
                 throw Damaged(file);
+            return;
         }
-        else if (file == SecretFiles.Previous)
-            CheckPrevious();
-        else if (!references.All(reference => ReadValue(reference) is { } value && Matches(reference, value)))
-            throw Damaged(file, text.Length == 0 ? "is empty" : $"is not the one in {SecretFiles.Index}");
 
-        string? ReadValue(string reference) =>
-            reference.EndsWith("-key.pem", StringComparison.Ordinal) && reference == file
-                ? PemFile.ReadKey(this, file).Pem
-                : Get(reference)?.TrimEnd('\r');
+        var isRight = IsPrivateKey(file) ? Matches(file, PemFile.ReadKey(this, file).Pem) : values.All(Holds);
+        if (!isRight)
+            throw Damaged(file, text.Length == 0 ? "is empty" : $"is not the one in {SecretFiles.Index}");
     }
 
-    /// <summary>Checks that <c>previous.json</c> has exactly the values in the index.</summary>
-    public void CheckPrevious()
+    /// <summary>Checks that the index has no conflict markers.</summary>
+    public void CheckMerged()
     {
-        var table = Table(SecretFiles.Previous);
-        if (table.Any(p => Entries.GetValueOrDefault(p.Key)?.Previous != Hash(p.Key, p.Value)))
-            throw Damaged(SecretFiles.Previous);
-        if (Entries.FirstOrDefault(e => e.Value.Previous is not null && !table.ContainsKey(e.Key)).Key is { } lost)
+        if (TheirIndex is not null)
             throw new SecretsException(
-                $"{Describe($"{SecretFiles.Previous}#{lost}")} is missing. Restore it. If every host has the new "
-                    + $"value, add {Shell.Line("--drop-previous", lost)}."
+                $"{Describe(SecretFiles.Index)} has a merge conflict. `consulgen prepare` repairs it."
             );
     }
 
+    /// <summary>Checks that the directory has the previous values in the index.</summary>
+    public void CheckPrevious()
+    {
+        foreach (var (reference, entry) in Entries)
+            if (entry.LocatePrevious(reference) is { } previous && !Holds(previous))
+                throw new SecretsException(
+                    $"{Describe(previous.File)} lacks the previous value of {NameOf(reference)}. Restore it. If every "
+                        + $"host has the new value, add {Shell.Line("--drop-previous", reference)}."
+                );
+    }
+
     /// <summary>
-    /// The files to write, and those to delete, whose text is null. A vault encrypts all secrets. From now on, the
-    /// store treats them as written.
+    /// The files to write, and those to delete, whose text is null. With a password, all secrets are encrypted. From
+    /// now on, the store treats them as written.
     /// </summary>
     public Dictionary<string, string?> Finish(SecretIndex index)
     {
-        foreach (var file in _changedTables)
-            _changed[file] = _tables[file] is { Count: > 0 } table
-                ? JsonSerializer.Serialize(table, SecretsJson.Strict.Table)
-                : null;
-        foreach (var file in _vault is null ? [] : PlainFiles)
-            _changed.TryAdd(file, Original(file));
-        var files = _changed
-            .Where(f => f.Value is not null || Has(f.Key))
-            .ToDictionary(f => f.Key, f => f.Value is null ? null : f.Value + "\n");
-        if (_vault is not null)
-            Encrypt(files, _vault);
-        var text = JsonSerializer.Serialize(index with { Secrets = Entries }, SecretsJson.Strict.SecretIndex) + "\n";
-        if (text != ReadFile(SecretFiles.Index))
-            files[SecretFiles.Index] = text;
-        foreach (var (file, content) in files)
-            _onDisk[file] = content;
-        return files;
+        foreach (var file in _listedAtStart.Except(ListSecretFiles()).Where(file => !Entries.ContainsKey(file)))
+            Files.Delete(file);
+        var changes = Files.HasPassword ? TakeEncryptedChanges() : Files.TakeChanges(IsPublic);
+        var text = (index with { Secrets = Entries }).Format() + "\n";
+        if (text != Files.ReadRaw(SecretFiles.Index))
+            changes[SecretFiles.Index] = text;
+        return changes;
     }
 
     public SecretsException Damaged(string reference, string problem = "is damaged") =>
-        new($"{Describe(reference)} {problem}. Restore it from Git or from a backup.");
+        SecretsException.Damaged(Describe(reference), problem);
 
-    private void Encrypt(Dictionary<string, string?> files, AnsibleVault vault)
+    private Dictionary<string, string?> TakeEncryptedChanges()
     {
-        var secret = files
-            .Where(f => f.Value is not null && Entries.GetValueOrDefault(f.Key)?.Expires is null)
-            .ToList();
-        foreach (var (file, text) in secret.Zip(vault.Encrypt([.. secret.Select(f => f.Value!)])))
-            files[file.Key] = text;
-        foreach (var key in Entries.Keys.Where(IsHostKey).ToList())
-            if ((files.GetValueOrDefault(key) ?? (_original.ContainsKey(key) ? ReadFile(key) : null)) is { } text)
-                Entries[key] = Entries[key] with { Encrypted = Hash(text) };
-
-        static bool IsHostKey(string reference) =>
-            reference.StartsWith("hosts/", StringComparison.Ordinal)
-            && reference.EndsWith("-key.pem", StringComparison.Ordinal);
-    }
-
-    private void Put(string reference, string? value)
-    {
-        if (reference.Split('#', 2) is [var file, var key])
+        foreach (var file in PlainFiles)
+            Files.Rewrite(file);
+        // Only these grow with the number of hosts. Each update decrypts the other secrets.
+        var numerous = Entries.Keys.Where(key => IsToken(key) || (IsPrivateKey(key) && IsIssued(key)));
+        var intact = numerous.Where(IsIntact).ToList();
+        var changes = Files.TakeChanges(IsPublic);
+        foreach (var reference in intact)
         {
-            if (Get(reference) == value)
-                return;
-            _changedTables.Add(file);
-            if (value is null)
-                Table(file).Remove(key);
-            else
-                Table(file)[key] = value;
+            var entry = Entries[reference];
+            Entries[reference] = entry with { Encrypted = HashFile(entry.Locate(reference)), Vault = VaultHash };
         }
-        else if (value is null || _changed.ContainsKey(reference) || _original.GetValueOrDefault(reference) != value)
+
+        return changes;
+    }
+
+    /// <summary>The file that the index names, or else a table that has the secret. Null if there is none.</summary>
+    private string? FindFile(string reference)
+    {
+        if (!IsInGroup(reference))
+            return reference;
+        if (Entries.TryGetValue(reference, out var entry))
+            return entry.Locate(reference).File;
+        // Users hand over values in a file with the group's name. A listed table can still have a removed token, which
+        // must not come back.
+        var group = GroupOf(reference);
+        if (!_listedAtStart.Contains(group) && Read(reference, group) is not null)
+            return group;
+        var tables = UnlistedTables[group].FindAll(file => Read(reference, file) is not null);
+        if (tables.DistinctBy(file => Read(reference, file)).Count() > 1)
+            throw new SecretsException(
+                $"{HostNames.Short(tables.Select(Files.Describe))} have different values of {NameOf(reference)}. "
+                    + $"Restore {SecretFiles.Index}, or put the right value into {Files.Describe(group)}."
+            );
+        return tables.FirstOrDefault();
+    }
+
+    private string? Read(string reference, string file) =>
+        file == reference ? Files.ReadText(file) : Files.ReadTable(file).GetValueOrDefault(NameOf(reference));
+
+    /// <returns>The file that has the value now.</returns>
+    private string Write(string reference, string value)
+    {
+        if (!IsInGroup(reference))
         {
-            _changed[reference] = value;
+            Files.Write(reference, value);
+            return reference;
         }
-    }
 
-    private SortedDictionary<string, string> Table(string file)
-    {
-        if (_tables.TryGetValue(file, out var known))
-            return known;
-        var table = Original(file) is { } text ? Parse(text, SecretsJson.Strict.Table, file) : [];
-        if (table.ContainsValue(null!))
-            throw Damaged(file);
-        _tables[file] = new(table, StringComparer.Ordinal);
-        return _tables[file];
-    }
-
-    private string? Original(string file)
-    {
-        if (_original.TryGetValue(file, out var known))
-            return known;
-        var text = ReadFile(file);
-        if (text is not null && AnsibleVault.IsEncrypted(text))
-            text = AnsibleVault.Decrypt(_vault, text, Describe(file));
-        return _original[file] = text?.TrimEnd('\n');
-    }
-
-    /// <summary>Reads each file once. Devices and pipes have no length, and reading them might never end.</summary>
-    private string? ReadFile(string file)
-    {
-        if (_onDisk.TryGetValue(file, out var known))
-            return known;
-        var info = new FileInfo(Path.Join(_fullPath, file));
-        if (info.Exists && info.Attributes.HasFlag(FileAttributes.ReparsePoint))
-            info = (FileInfo)info.ResolveLinkTarget(returnFinalTarget: true)!;
-        return _onDisk[file] = !info.Exists ? null
-            : info.Length == 0 ? ""
-            : Encoding.UTF8.GetString(File.ReadAllBytes(info.FullName));
-    }
-
-    private T Parse<T>(string json, JsonTypeInfo<T> type, string file)
-    {
-        try
+        var file = FindFile(reference);
+        if (file is null || Read(reference, file) != value)
         {
-            return JsonSerializer.Deserialize(json, type) ?? throw Damaged(file);
+            file = Files.NameNewTable(GroupOf(reference));
+            Files.WriteInTable(file, NameOf(reference), value);
         }
-        catch (JsonException)
-        {
-            throw Damaged(file);
-        }
+
+        if (IsSalted(reference) && !Files.ReadTable(file).ContainsKey(Salt))
+            Files.WriteInTable(file, Salt, RandomNumberGenerator.GetHexString(32, lowercase: true));
+        return file;
     }
 
-    private string Hash(string reference, string value) =>
-        Hash(FileOf(reference) == SecretFiles.Values ? Get(Salt) + value : value);
+    private SecretIndex ParseIndex(string text) => SecretIndex.TryParse(text) ?? throw Damaged(SecretFiles.Index);
 
-    private static bool IsPlain(string reference) =>
-        !reference.Any(c => c == '\\' || char.IsControl(c))
-        && FileOf(reference).Split('/').All(name => name is not ("" or "." or ".."));
+    private bool IsPublic(string file) => Entries.GetValueOrDefault(file)?.Expires is not null;
+
+    private bool HasSameFile(string reference, IndexEntry entry) =>
+        entry.Encrypted is not null && entry.Encrypted == HashFile(entry.Locate(reference));
+
+    private string HashFile(StoredValue value) => Hash(value.Hash + Files.HashRaw(value.File))[..32];
+
+    private string Hash(string reference, string file, string value) =>
+        Hash(IsSalted(reference) ? Files.ReadTable(file).GetValueOrDefault(Salt) + value : value);
+
+    private static bool IsSalted(string reference) => GroupOf(reference) == SecretFiles.Values;
 }

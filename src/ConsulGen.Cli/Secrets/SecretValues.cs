@@ -19,8 +19,10 @@ internal sealed class SecretValues(ClusterUpdate update)
     public void Update(RequiredValue required)
     {
         var reference = required.Reference;
+        var offered = FindOffered(required) ?? FindCollected(required);
+        if (offered is null && !update.Rotates(reference) && _store.IsUnchanged(reference))
+            return;
         var stored = _store.Get(reference)?.TrimEnd('\r');
-        var offered = FindOffered(required) ?? FindCollected(required, stored);
         if (update.Rotates(reference))
         {
             Rotate(required, stored, offered);
@@ -102,7 +104,7 @@ internal sealed class SecretValues(ClusterUpdate update)
     }
 
     /// <summary>The value that the agents below <c>--from</c> run with, or the operator's management token.</summary>
-    private (string Value, string Origin)? FindCollected(RequiredValue required, string? stored)
+    private (string Value, string Origin)? FindCollected(RequiredValue required)
     {
         if (update.Run.Collected is not { } collected)
             return null;
@@ -114,7 +116,7 @@ internal sealed class SecretValues(ClusterUpdate update)
                     + $"one into {update.Source?.Describe(required.Reference)}."
             );
         var own = ConnectionSettings.ReadToken(update.Run.Variable);
-        if (values is [] && stored is null && required.Kind == SecretKind.ManagementToken)
+        if (values is [] && required.Kind == SecretKind.ManagementToken && _store.Get(required.Reference) is null)
         {
             origin = "The variable CONSUL_HTTP_TOKEN";
             values = own is [_, ..] ? [own] : [];

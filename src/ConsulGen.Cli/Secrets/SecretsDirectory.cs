@@ -60,7 +60,7 @@ internal sealed class SecretsDirectory : IDisposable
     /// <summary>Whether the file is below a directory of secrets, also through a link.</summary>
     public static bool Contains(string file)
     {
-        string[] others = [SecretFiles.Ca, SecretFiles.GossipKey, SecretFiles.ManagementToken, SecretFiles.Values];
+        string[] others = [SecretFiles.Ca, SecretFiles.GossipKey, SecretFiles.ManagementToken, SecretFiles.StateKey];
         for (var parent = Directory.GetParent(LinkPolicy.NameOf(file)); parent is not null; parent = parent.Parent)
         {
             var directory = parent.FullName;
@@ -203,4 +203,8 @@ internal sealed class SecretsDirectory : IDisposable
 /// <summary>
 /// <c>consulgen secrets</c> can't go on. The message tells the user why, and how to fix it. It contains no secret.
 /// </summary>
-internal sealed class SecretsException(string message) : Exception(message);
+internal sealed class SecretsException(string message) : Exception(message)
+{
+    public static SecretsException Damaged(string subject, string problem = "is damaged") =>
+        new($"{subject} {problem}. Restore it from Git or from a backup.");
+}

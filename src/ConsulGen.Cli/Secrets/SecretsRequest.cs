@@ -9,6 +9,9 @@ internal sealed record SecretsRequest(string Inventory)
     /// <summary>The directory of the secrets, or null for the default.</summary>
     public string? Output { get; init; }
 
+    /// <summary>The directory of the bundles, for the commands in messages. Null if the command builds none.</summary>
+    public string? Bundles { get; init; }
+
     public bool NewCluster { get; init; }
 
     public string? From { get; init; }

@@ -61,6 +61,20 @@ internal sealed class SecretsRun(SecretsRequest request, Topology topology, CliC
     /// <summary>The <c>consulgen secrets</c> command for the same inventory and directory.</summary>
     public string Command(params string[] more) => Shell.Line([.. ListWords("secrets", "-o"), .. more]);
 
+    /// <summary>The command that repairs the files after a merge.</summary>
+    public string PrepareCommand
+    {
+        get
+        {
+            if (request.Bundles is not { } bundles)
+                return Command();
+            var words = ListWords("prepare", "--secrets");
+            if (bundles != WorkspaceOptions.DefaultOutput)
+                words.AddRange(["-o", bundles]);
+            return Shell.Line([.. words]);
+        }
+    }
+
     /// <summary>The next command that brings changed secrets to the hosts.</summary>
     public string DeployCommand =>
         topology.Deploy.HasExternalHosts && request.NewCluster
@@ -98,6 +112,8 @@ internal sealed class SecretsRun(SecretsRequest request, Topology topology, CliC
     {
         Vault = FindVault();
         Open();
+        foreach (var cluster in Clusters)
+            cluster.Store.CheckMerged();
         if (topology.Pools.FirstOrDefault(p => p.BundlePath == name) is { } pool)
             return ShowPool(pool);
         var secrets =
@@ -125,12 +141,12 @@ internal sealed class SecretsRun(SecretsRequest request, Topology topology, CliC
     {
         var store = Open(DirectoryPath, topology.RequiredSecrets.ClusterOf(pool));
         store.CheckPrevious();
-        var oldGossipKey = store.Get($"{SecretFiles.Previous}#{SecretFiles.GossipKey}");
+        var oldGossipKey = store.GetPrevious(SecretFiles.GossipKey);
         return new PoolSecrets(pool, topology).WriteDocument(store.GetChecked, GetHash, oldGossipKey);
 
         string GetHash(string reference) =>
             store.Entries.GetValueOrDefault(reference) is { } entry
-                ? entry.Sha256 ?? entry.Salted ?? ""
+                ? entry.Hash
                 : throw new SecretsException($"{store.Describe(reference)} is missing. Run `{Command()}`.");
     }
 
@@ -213,7 +229,8 @@ internal sealed class SecretsRun(SecretsRequest request, Topology topology, CliC
         var required = cluster.Required;
         if (Vault is not null && store.PlainFiles.Any())
             cluster.Report("encrypted", Quantity.Format(store.PlainFiles.Count(), "file"));
-        var index = new SecretIndex(topology.Name, (store.Index ?? cluster.Source?.Index)?.Id ?? Guid.NewGuid(), [])
+        var id = (store.Index ?? cluster.Source?.Index)?.Id ?? Guid.NewGuid();
+        var index = new SecretIndex(topology.Name, id, store.Entries)
         {
             Datacenter = required.Directory is "" ? null : required.Directory,
             Servers = HasDefaultName ? [.. ServersOf(required)] : null,
@@ -243,6 +260,7 @@ internal sealed class SecretsRun(SecretsRequest request, Topology topology, CliC
         foreach (var required in topology.RequiredSecrets.Clusters.Where(c => !c.IsEmpty))
         {
             var source = request.From is null ? null : Open(request.From, required);
+            source?.CheckMerged();
             Clusters.Add(new ClusterUpdate(this, required, Open(DirectoryPath, required), source));
         }
 
@@ -287,7 +305,7 @@ internal sealed class SecretsRun(SecretsRequest request, Topology topology, CliC
         return store;
     }
 
-    /// <summary>A name is a short name, a reference, or a JSON file for all its entries.</summary>
+    /// <summary>A name is a short name, a reference, or a group for all its secrets.</summary>
     private void Select(string? name, Func<ClusterUpdate, HashSet<string>> selection)
     {
         if (name is null)
@@ -306,7 +324,7 @@ internal sealed class SecretsRun(SecretsRequest request, Topology topology, CliC
                         [.. Clusters.SelectMany(c => c.Rotatable.Select(s => c.Qualify(s.Name)))]
                     )
             );
-        var files = found.Select(f => f.Cluster.Qualify(SecretStore.FileOf(f.Reference))).Distinct().ToList();
+        var files = found.Select(f => f.Cluster.Qualify(SecretReference.GroupOf(f.Reference))).Distinct().ToList();
         if (files.Count > 1)
             throw new InputException(
                 $"Several secrets have the name \"{name}\". Choose one: "
@@ -318,7 +336,7 @@ internal sealed class SecretsRun(SecretsRequest request, Topology topology, CliC
     /// <summary><c>app-vault</c> stands for that app's tokens on all hosts.</summary>
     private static List<string> NamesOf(string reference, string name)
     {
-        List<string> names = [name, reference, SecretStore.FileOf(reference)];
+        List<string> names = [name, reference, SecretReference.GroupOf(reference)];
         var parts = name.Split('.');
         if (parts.Length >= 3 && parts[^1].StartsWith("app-", StringComparison.Ordinal))
             names.Add(parts[^1]);

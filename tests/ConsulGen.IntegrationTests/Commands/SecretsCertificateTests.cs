@@ -108,15 +108,16 @@ public sealed class SecretsCertificateTests : SecretsFixture
 
     [Theory]
     [InlineData("gossip.key")]
-    [InlineData("tokens.json")]
+    [InlineData("tokens/")]
     [InlineData("ca-key.pem")]
     [InlineData("hosts/dc1/web1-key.pem")]
-    [InlineData("previous.json")]
-    public void the_check_finds_an_empty_or_damaged_file(string file)
+    [InlineData("previous/")]
+    public void the_check_finds_an_empty_or_damaged_file(string kind)
     {
         Succeed(Secured, "--new-cluster");
         Succeed(Secured, "--rotate", "gossip.key");
         Succeed(Secured, "--check");
+        var file = FindFile(kind);
         var text = Read(file);
         foreach (var damaged in (string[])["", text[..(text.Length / 2)], "$ANSIBLE_VAULT;1.1;AES256\n3132"])
         {
@@ -194,7 +195,7 @@ public sealed class SecretsCertificateTests : SecretsFixture
         Succeed(Secured, "--check");
         Assert.Equal(files, Files());
         var more = Fail(Edit(Secured, "[1:2]", "[1:3]"), "--check");
-        Says($"dc1.web3.agent in {Keys}/tokens.json is missing", more);
+        Says($"dc1.web3.agent is missing in {Keys}", more);
         Says("web3.pem is missing", more);
         Now += TimeSpan.FromDays(340);
         Says("web1.pem is valid only until 2027-12-23", Fail(Secured, "--check"));

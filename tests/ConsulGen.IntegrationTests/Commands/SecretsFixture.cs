@@ -86,11 +86,14 @@ public abstract partial class SecretsFixture : IDisposable
         return new ProgramResult(code, output.ToString(), error.ToString());
     }
 
-    /// <summary>The value of a file, or of <c>FILE#KEY</c>.</summary>
-    protected string Read(string reference) =>
-        reference.Split('#', 2) is [var file, var key]
-            ? (string)JsonNode.Parse(Read(file))![key]!
-            : File.ReadAllText(Path.Join(Keys, reference)).TrimEnd('\n');
+    /// <summary>The text of a file, or the value of <c>GROUP#NAME</c>.</summary>
+    protected string Read(string reference) => PlainSecrets.Read(Keys, reference);
+
+    protected string FileOf(string reference) => PlainSecrets.FileOf(Keys, reference);
+
+    /// <summary>The only file whose path starts with this text, such as <c>tokens/</c>.</summary>
+    protected string FindFile(string start) =>
+        Assert.Single(Files().Keys, file => file.StartsWith(start, StringComparison.Ordinal));
 
     protected void Write(string file, string text)
     {

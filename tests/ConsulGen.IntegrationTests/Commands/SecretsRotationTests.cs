@@ -17,9 +17,9 @@ public sealed class SecretsRotationTests : SecretsFixture
         "next-ca-key.pem",
         "gossip.key",
         "management.token",
-        "tokens.json",
-        "values.json",
-        "previous.json",
+        "tokens/",
+        "values/",
+        "previous/",
         "hosts/dc1/web1.pem",
         "hosts/dc1/web1-key.pem",
     ];
@@ -40,10 +40,11 @@ public sealed class SecretsRotationTests : SecretsFixture
         }
 
         Succeed(Secured);
-        var retired = JsonNode.Parse(Read("retired.json"))!.AsObject().Select(p => $"{p.Value}");
+        var files = Files().Keys.Where(file => file.StartsWith("retired/", StringComparison.Ordinal)).ToList();
+        var retired = files.SelectMany(file => JsonNode.Parse(Read(file))!.AsObject()).Select(p => $"{p.Value}");
         Assert.Equal(dropped.Order(), retired.Order());
-        Write("retired.json", "{}");
-        Says("retired.json", Fail(Secured));
+        Write(files[0], "{}");
+        Says(files[0], Fail(Secured));
     }
 
     [Fact]
@@ -57,21 +58,24 @@ public sealed class SecretsRotationTests : SecretsFixture
 
     [Theory]
     [MemberData(nameof(KindsOfFiles))]
-    public void a_damaged_file_is_an_error_that_names_it(string file)
+    public void a_damaged_file_is_an_error_that_names_it(string kind)
     {
         Create();
-        var other = Read(file);
+        var other = Read(FindFile(kind));
         Directory.Delete(Keys, recursive: true);
         Create();
         Variables.Clear();
+        var file = FindFile(kind);
         var own = Read(file);
+        // A conflict between two whole indexes can be repaired.
+        var theirs = kind == "index.json" ? other[..^9] : other;
         string[] damages =
         [
             "",
             own[..(own.Length / 2)],
-            $"<<<<<<< HEAD\n{own}\n=======\n{other}\n>>>>>>> theirs\n",
+            $"<<<<<<< HEAD\n{own}\n=======\n{theirs}\n>>>>>>> theirs\n",
             other,
-            .. Kinds.Where(k => k != file).Select(Read),
+            .. Kinds.Where(k => k != kind).Select(FindFile).Select(Read),
         ];
         foreach (var damaged in damages)
         {
@@ -96,7 +100,7 @@ public sealed class SecretsRotationTests : SecretsFixture
     public void a_lost_secret_does_not_come_back_by_itself(string file, string advice)
     {
         Succeed(Secured, "--new-cluster");
-        Delete(file);
+        Delete(FindFile(Path.GetFileNameWithoutExtension(file)));
         Says(advice, Fail(Secured));
         Assert.Equal(file == "management.token" ? 1 : 0, Secrets(Secured, "--rotate", file).ExitCode);
     }
@@ -123,15 +127,16 @@ public sealed class SecretsRotationTests : SecretsFixture
         var (old, other) = (Read(reference), Read("tokens.json#dc1.web2.agent"));
         Says($"-o {Keys} --drop-previous {name}\n", Succeed(Secured, "--rotate", name).Error);
         Assert.NotEqual(old, Read(reference));
-        Assert.Equal((old, other), (Read("previous.json#" + reference), Read("tokens.json#dc1.web2.agent")));
+        Assert.Equal((old, other), (PlainSecrets.ReadPrevious(Keys, reference), Read("tokens.json#dc1.web2.agent")));
         Assert.Equal("", Succeed(Secured).Out);
         Says("isn't finished", Fail(Secured, "--rotate", name));
 
         var files = Files();
+        string[] previous = reference.Contains('#') ? [] : [FindFile("previous/")];
         var asksToDeploy = Succeed(Secured, "--drop-previous", name).Error.Contains("Next,", StringComparison.Ordinal);
         Assert.Equal(reference.Contains("token", StringComparison.Ordinal), asksToDeploy);
-        string[] retired = name == "management.token" ? ["retired.json"] : [];
-        Assert.Equal(["index.json", "previous.json", .. retired], ChangedSince(files));
+        string[] retired = name == "management.token" ? [FindFile("retired/")] : [];
+        Assert.Equal(["index.json", .. previous, .. retired], ChangedSince(files));
         Says("has no previous value", Fail(Secured, "--drop-previous", name));
     }
 
@@ -146,7 +151,7 @@ public sealed class SecretsRotationTests : SecretsFixture
         Variables["KEY"] = Key;
         Says("KEY has another value", Fail(Inventory));
         Succeed(Inventory, "--rotate", "gossip.key");
-        Assert.Equal((Key, old), (Read("gossip.key"), Read("previous.json#gossip.key")));
+        Assert.Equal((Key, old), (Read("gossip.key"), PlainSecrets.ReadPrevious(Keys, "gossip.key")));
 
         Write("management.token", Uuid);
         Says("management.token is not the one in index.json", Fail(Inventory));
@@ -160,7 +165,7 @@ public sealed class SecretsRotationTests : SecretsFixture
         Succeed(Secured, "--new-cluster");
         var (files, old) = (Files(), Read("ca.pem"));
         Says("--rotate ca\n", Succeed(Secured, "--rotate", "ca").Error);
-        Assert.Equal(["ca.pem", "index.json", "next-ca-key.pem", "previous.json"], ChangedSince(files));
+        Assert.Equal(["ca.pem", "index.json", "next-ca-key.pem", FindFile("previous/")], ChangedSince(files));
         var next = Edit(Read("ca.pem"), old + "\n", "");
         Assert.Equal("", Succeed(Secured).Out);
         Says("The old CA still issues", Fail(Secured, "--drop-previous", "ca"));

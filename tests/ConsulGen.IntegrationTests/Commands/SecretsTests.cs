@@ -49,7 +49,8 @@ public sealed class SecretsTests : SecretsFixture
         foreach (var host in topology.Hosts)
             foreach (var copy in topology.RequiredSecrets.For(host))
             {
-                Assert.NotEmpty(Read(topology.RequiredSecrets.ClusterOf(host).PathOf(copy.Reference)));
+                var directory = Path.Join(Keys, topology.RequiredSecrets.ClusterOf(host).Directory);
+                Assert.NotEmpty(PlainSecrets.Read(directory, copy.Reference));
                 Assert.NotEqual(SecretFiles.CaKey, copy.Reference);
             }
     }
@@ -110,9 +111,10 @@ public sealed class SecretsTests : SecretsFixture
     public void separate_clusters_share_nothing()
     {
         Succeed(Separate, "--new-cluster");
-        Assert.All(["gossip.key", "management.token", "ca.pem", "index.json#id"], reference =>
+        Assert.All(["gossip.key", "management.token", "ca.pem"], reference =>
             Assert.NotEqual(Read("dc1/" + reference), Read("dc2/" + reference))
         );
+        Assert.DoesNotContain($"{JsonNode.Parse(Read("dc1/index.json"))!["id"]}", Read("dc2/index.json").Split('"'));
         Assert.Equal(2, Secrets(Separate, "--rotate", "gossip.key").ExitCode);
         Assert.Equal("rotated     gossip.key in dc2\n", Succeed(Separate, "--rotate", "dc2/gossip.key").Out);
         Says("Move the files", Fail(Secured, "--new-cluster"));
@@ -152,10 +154,7 @@ public sealed class SecretsTests : SecretsFixture
             ["deleted     certificate of web2", "deleted     ACL token of dc1.web2.agent"],
             Succeed(Edit(Secured, "[1:2]", "[1:1]")).Lines
         );
-        Assert.Equal(
-            ["hosts/dc1/web2-key.pem", "hosts/dc1/web2.pem", "index.json", "tokens.json"],
-            ChangedSince(files)
-        );
+        Assert.Equal(["hosts/dc1/web2-key.pem", "hosts/dc1/web2.pem", "index.json"], ChangedSince(files));
     }
 
     [Fact]
@@ -172,15 +171,28 @@ public sealed class SecretsTests : SecretsFixture
         var old = CreateElsewhere(Secured, "old");
         Says("has the secrets of prod", Fail("name: staging\n" + Secured, "--from", old));
         var before = Files(old);
+        before.Remove(PlainSecrets.FileOf(old, "tokens.json#dc1.web1.agent"), out var tokens);
         File.Delete(old + "/index.json");
         File.Move(old + "/ca.pem", old + "/consul-agent-ca.pem");
         File.Move(old + "/ca-key.pem", old + "/consul-agent-ca-key.pem");
 
         Assert.DoesNotContain("created", Succeed(Secured, "--from", old).Out, StringComparison.Ordinal);
-        Assert.Equal(["index.json"], ChangedSince(before));
+        Assert.Equal(["index.json", FindFile("tokens/")], ChangedSince(before));
+        Assert.Equal(tokens, Files()[FindFile("tokens/")]);
         Assert.Equal("", Succeed(Secured, "--from", old).Out);
         File.WriteAllText(old + "/gossip.key", Key + "\n");
         Says($"{old}/gossip.key has another value", Fail(Secured, "--from", old));
+    }
+
+    [Fact]
+    public void tokens_that_the_user_has_put_into_the_directory_are_kept_and_encrypted()
+    {
+        Write("tokens.json", $$"""{ "dc1.web1.agent": "{{Uuid}}" }""");
+        Succeed(Secured, "--new-cluster", "--from", Keys);
+        Assert.Equal(Uuid, Read("tokens.json#dc1.web1.agent"));
+
+        Succeed(Secured, "--vault-password-file", Scratch.Write("password", "correct horse"));
+        Assert.All(Files().Values, text => Assert.DoesNotContain(Uuid, text, StringComparison.Ordinal));
     }
 
     [Fact]
@@ -217,7 +229,7 @@ public sealed class SecretsTests : SecretsFixture
     {
         Variables["AGENT"] = Uuid;
         Succeed("secrets: { agent_token: { env: AGENT } }\n" + Secured, "--new-cluster");
-        var tokens = JsonNode.Parse(Read("tokens.json"))!.AsObject();
+        var tokens = JsonNode.Parse(Read(FindFile("tokens/")))!.AsObject();
         Assert.Equal(["AGENT", "servers.recovery"], tokens.Select(token => token.Key));
         Assert.Equal(Uuid, (string)tokens["AGENT"]!);
     }
@@ -417,7 +429,7 @@ public sealed class SecretsTests : SecretsFixture
         var more = Edit(Secured, "[1:2]", "[1:3]");
         Succeed(more, vault);
         Assert.Equal(
-            ["hosts/dc1/web3-key.pem", "hosts/dc1/web3.pem", "index.json", "tokens.json"],
+            ["hosts/dc1/web3-key.pem", "hosts/dc1/web3.pem", "index.json", FileOf("tokens.json#dc1.web3.agent")],
             ChangedSince(files)
         );
         (files, Now) = (Files(), Now.AddDays(350));

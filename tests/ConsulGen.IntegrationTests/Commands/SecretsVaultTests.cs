@@ -25,7 +25,7 @@ public sealed class SecretsVaultTests : SecretsFixture
         Configure(settings);
         Succeed(Secured, "--new-cluster");
         Assert.StartsWith($"$ANSIBLE_VAULT;{header}\n", Read("gossip.key"), StringComparison.Ordinal);
-        string[] files = [.. ((string[])["gossip.key", "tokens.json", "ca-key.pem"]).Select(f => $"{Keys}/{f}")];
+        string[] files = [$"{Keys}/gossip.key", $"{Keys}/{FindFile("tokens/")}", $"{Keys}/ca-key.pem"];
 
         RunAnsibleVault(["decrypt", .. files]);
         var key = Read("gossip.key");
@@ -58,14 +58,17 @@ public sealed class SecretsVaultTests : SecretsFixture
         Says(error, Fail(Secured, "--new-cluster"));
     }
 
-    [Fact]
-    public void notices_one_changed_digit_in_a_verified_key()
+    [Theory]
+    [InlineData("hosts/dc1/web1-key.pem")]
+    [InlineData("tokens/")]
+    public void notices_one_changed_digit_in_a_verified_file(string kind)
     {
         Configure("vault_password_file = password");
         Succeed(Secured, "--new-cluster");
-        var text = Read("hosts/dc1/web1-key.pem");
-        Write("hosts/dc1/web1-key.pem", text[..^2] + (text.EndsWith("30", StringComparison.Ordinal) ? "31" : "30"));
-        Says("Can't decrypt " + Keys + "/hosts/dc1/web1-key.pem", Fail(Secured));
+        var file = FindFile(kind);
+        var text = Read(file);
+        Write(file, text[..^2] + (text.EndsWith("30", StringComparison.Ordinal) ? "31" : "30"));
+        Says($"Can't decrypt {Keys}/{file}", Fail(Secured));
     }
 
     [Fact]

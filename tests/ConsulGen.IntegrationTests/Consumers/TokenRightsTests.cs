@@ -173,10 +173,7 @@ public sealed class TokenRightsTests : IDisposable
         }
     }
 
-    private string Secret(string reference) =>
-        reference.Split('#') is [var file, var key]
-            ? (string)JsonNode.Parse(Secret(file))![key]!
-            : File.ReadAllText(_directory["keys/" + reference]).TrimEnd();
+    private string Secret(string reference) => PlainSecrets.Read(_directory["keys"], reference);
 
     private static string Dig(string agent, string name) =>
         Run.Program("dig", ["+short", "+time=2", "+tries=1", "-p", "8600", "@" + agent, name]).Out.Trim();

@@ -130,8 +130,9 @@ public sealed class TakeoverTests : IDisposable
         TakeOverSecrets();
 
         Assert.Equal((Key + "\n", "no-uuid\n"), (Read("secrets/gossip.key"), Read("secrets/management.token")));
-        Assert.Matches("\"dc1.c1.agent\": \"two\",\\s+\"dc1.s1.agent\": \"one\"", Read("secrets/tokens.json"));
-        Assert.Contains("\"redis_password\": \"three\"", Read("secrets/values.json"), StringComparison.Ordinal);
+        Assert.Equal("one", PlainSecrets.Read(_scratch["secrets"], "tokens.json#dc1.s1.agent"));
+        Assert.Equal("two", PlainSecrets.Read(_scratch["secrets"], "tokens.json#dc1.c1.agent"));
+        Assert.Equal("three", PlainSecrets.Read(_scratch["secrets"], "values.json#redis_password"));
         Assert.Equal(new ProgramResult(0, "", ""), Consulgen("secrets", "prod.yml", "-o", "secrets", "--quiet"));
     }
 

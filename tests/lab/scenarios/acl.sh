@@ -2,8 +2,6 @@
 # The inventory's own ACL objects and an app's token, in two datacenters. It starts with acl.yml.
 . "${BASH_SOURCE[0]%/*}/common.sh"
 
-token_of() { grep -oP "\"$1\": *\"\K[^\"]+" "$HOME/secrets/tokens.json"; }
-
 can_write() { # HOST KEY TOKEN
     on "$1" "curl -fsS -H @- -X PUT 127.0.0.1:8500/v1/kv/$2" <<<"X-Consul-Token: $3" &>/dev/null
 }
@@ -20,8 +18,8 @@ fi
 
 change 'first start'
 says 'Start or restart billing on server2'
-eventually can_write server2 billing/a "$(token_of ci)"
-can_write server2 other/a "$(token_of ci)" && false
+eventually can_write server2 billing/a "$(show_secret ci)"
+can_write server2 other/a "$(show_secret ci)" && false
 on server2 "runuser -u deploy -- sh -ac '. /etc/consul-apps/billing/consul.env; consul kv put billing/b 1'"
 on server2 'runuser -u consul -- cat /etc/consul-apps/billing/token' 2>/dev/null && false
 
@@ -45,13 +43,13 @@ says 'Nothing was changed'
 api server1 "acl/role/$(id_of role Readers)" -X DELETE >/dev/null
 
 title 'a new role, a changed policy and a rotated token'
-old=$(token_of dc2.server2.app-billing) before=$(processes server2)
+old=$(show_secret dc2.server2.app-billing) before=$(processes server2)
 rotate --rotate app-billing
 succeeds deploy
 says 'created role readers' 'updated policy billing' 'restart billing on server2'
 never_says reloaded
 eventually can_write server2 other/a "$old"
-eventually can_write server2 other/a "$(token_of dc2.server2.app-billing)"
+eventually can_write server2 other/a "$(show_secret dc2.server2.app-billing)"
 [[ $(processes server2) == "$before" ]]
 
 title 'deletions'

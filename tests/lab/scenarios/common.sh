@@ -48,6 +48,8 @@ answer() { # TEXT COMMAND...: runs the command on a terminal, and types the text
 
 rotate() { consulgen secrets "$INVENTORY" -o "$HOME/secrets" --quiet "$@" >/dev/null; }
 
+show_secret() { consulgen secrets "$INVENTORY" -o "$HOME/secrets" --quiet --show "$1"; }
+
 processes() { for host; do on "$host" 'pgrep -x --oldest consul'; done; } # A backup starts others.
 
 start_writer() { # HOST: writes all the time, and notes what Consul has acknowledged

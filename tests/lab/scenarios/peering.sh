@@ -80,7 +80,7 @@ succeeds launch status
 
 title 'the link is cut'
 for datacenter in dc1 dc2; do
-    jq -r .prometheus "$HOME/secrets/$datacenter/tokens.json" >"$HOME/consul-$datacenter.token"
+    show_secret "$datacenter/prometheus" >"$HOME/consul-$datacenter.token"
 done
 sed "s|/etc/prometheus|$HOME|; s|rules/|$bundle/prometheus/&|" prometheus/prometheus.yml >"$HOME/prometheus.yml"
 prometheus --config.file "$HOME/prometheus.yml" --storage.tsdb.path "$HOME/metrics" \

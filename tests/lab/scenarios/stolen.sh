@@ -33,9 +33,9 @@ for step in --rotate --rotate --drop-previous; do
     change "$step the CA"
 done
 
-[[ ! -e $HOME/secrets/previous.json && $(api server1 agent/members) != *web2* ]]
+[[ $(<"$HOME/secrets/index.json") != *previous* && $(api server1 agent/members) != *web2* ]]
 [[ $(api server1 operator/keyring) != *"$(<"$old/gossip.key")"* ]]
-mapfile -t tokens < <(grep -ohE '[0-9a-f-]{36}' "$old"/{management.token,tokens.json})
+mapfile -t tokens < <(grep -ohE '[0-9a-f-]{36}' "$old"/{management.token,tokens/*})
 for token in "${tokens[@]}"; do
     [[ $(status_for "$token") == 403 ]]
 done

@@ -267,7 +267,7 @@ cp "$output" "$HOME/output.1"
 
 title 'no output has a secret, and nothing that was collected stays'
 [[ ! $(find "$HOME/tmp" -name 'consulgen-*') ]]
-{ echo "$key"; cat secrets/prod/{*.token,tokens.json} 2>/dev/null | grep -oE '[0-9a-f-]{36}|xiaopaluliu\w+' || true; } \
+{ echo "$key"; cat secrets/prod/{*.token,tokens/*} 2>/dev/null | grep -oE '[0-9a-f-]{36}|xiaopaluliu\w+' || true; } \
     >"$HOME/values"
 [[ ! $(cat "$HOME"/output.? "$HOME/verify" prod.yml | grep -Ff "$HOME/values" -e '@file L' || true) ]]
 

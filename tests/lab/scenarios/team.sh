@@ -7,10 +7,10 @@ mkdir "$HOME/mirror" # The playbook must copy Consul.
 prepare && cd "$HOME"
 sed -i 's/^server1 /server1.example.org /; s/^web2 /shop /; /^server[23] /d' hosts.ini
 cat secrets/{gossip.key,management.token} >values
-grep -ohE '[0-9a-f-]{36}' secrets/tokens.json >>values
+grep -ohE '[0-9a-f-]{36}' secrets/tokens/* >>values
 grep -hv -e - secrets/hosts/dc1/*-key.pem >>values
 echo 'vault password' >password
-ansible-vault encrypt --vault-password-file password secrets/{*.key,*.token,tokens.json,hosts/*/*-key.pem} &>/dev/null
+ansible-vault encrypt --vault-password-file password secrets/{*.key,*.token,tokens/*,hosts/*/*-key.pem} &>/dev/null
 on web1 'echo deploy:secret | chpasswd && sed -i s/NOPASSWD:// /etc/sudoers.d/deploy'
 on web2 'echo "Defaults requiretty" >>/etc/sudoers.d/deploy'
 cat >site.yml <<'YAML'

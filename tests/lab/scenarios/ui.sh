@@ -19,7 +19,7 @@ on server1 'systemctl start consul-backup && ls /var/lib/consul-backup/*.snap'
 
 own_address=$(ip -o route get 10.0.0.1 | grep -oP 'src \K\S+')
 change 'the firewall lets this machine through' "s|192.0.2.0/24|$own_address|"
-token=$(grep -oP '"colleagues": *"\K[^"]+' "$HOME/secrets/tokens.json")
+token=$(show_secret colleagues)
 [[ $(request "$url/v1/catalog/nodes") == '[]' ]]
 request -X PUT -H @- "$url/v1/kv/a" <<<"X-Consul-Token: $token" | grep -q 'Permission denied'
 

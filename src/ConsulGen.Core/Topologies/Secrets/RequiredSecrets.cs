@@ -5,7 +5,8 @@ namespace ConsulGen.Core.Topologies;
 
 /// <summary>
 /// The secrets that a topology needs, and which host gets which. A secret is named by its reference: the path of its
-/// file in the cluster's directory of secrets, or <c>FILE#KEY</c> for an entry of a JSON file.
+/// file in the cluster's directory of secrets, or <c>GROUP#NAME</c>. Only that directory's index says which file has
+/// the value of such a name.
 /// </summary>
 public sealed class RequiredSecrets
 {
@@ -56,7 +57,7 @@ public sealed class RequiredSecrets
         datacenter.Agents is [var first, ..] ? first.Acl.Primary : datacenter.Name.ToLowerInvariant();
 }
 
-/// <summary>The files in a cluster's directory of secrets.</summary>
+/// <summary>The files in a cluster's directory of secrets, and the groups of secrets that share files.</summary>
 public static class SecretFiles
 {
     public const string Index = "index.json";
@@ -64,11 +65,14 @@ public static class SecretFiles
     public const string CaKey = "ca-key.pem";
     public const string GossipKey = "gossip.key";
     public const string ManagementToken = "management.token";
+
+    /// <summary>The other ACL tokens. A group is named as the file in which users hand over its values.</summary>
     public const string Tokens = "tokens.json";
 
     /// <summary>Secrets that the inventory defines for other purposes, and the password of keepalived.</summary>
     public const string Values = "values.json";
 
+    /// <summary>What secrets with their own file were before a rotation.</summary>
     public const string Previous = "previous.json";
 
     /// <summary>Dropped management tokens, by their hash. A cluster or a restored backup can still have one.</summary>

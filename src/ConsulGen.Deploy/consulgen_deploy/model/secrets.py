@@ -38,7 +38,7 @@ def decrypt_with_command(path: Path, _: bytes) -> bytes:
 
 
 class Secrets:
-    """A reference is a file's path in the directory, or FILE#KEY for an entry of a JSON file."""
+    """A reference is a file's path in the directory, or GROUP#NAME. The index says which JSON file has that name."""
 
     def __init__(
         self, bundle_name: str, cluster: Cluster, directory: str, decrypt: Decrypt, unsaved: Unsaved | None = None
@@ -84,15 +84,13 @@ class Secrets:
         """
         if reference in self._lasting:
             return self._lasting[reference]
-        file, _, key = reference.partition("#")
-        value = self._read_table(file).get(key) if key else self._read_text(file).rstrip("\n")
         entry = self._index.get(reference)
-        if not isinstance(value, str) or entry is None:
+        if entry is None:
             raise DeployError(f"{self._directory} lacks {reference}. Run `consulgen secrets`.")
+        file = entry.get("file", reference.partition("#")[0])
+        value = self._read_value(reference, file)
         if entry.get("sha256") not in (None, hashlib.sha256(value.encode()).hexdigest()):
-            raise DeployError(
-                f"{self._directory}/{reference} doesn't match its checksum in index.json. Restore the file."
-            )
+            raise DeployError(f"{self._directory}/{file} doesn't match its checksum in index.json. Restore the file.")
         now = format_utc_now()
         if "expires" in entry and entry["expires"] < now:
             raise DeployError(f"{self._directory}/{reference} expired on {entry['expires']}. Run `consulgen secrets`.")
@@ -100,7 +98,6 @@ class Secrets:
             raise DeployError(f"{self._directory}/{reference} isn't valid before {entry['not_before']}.")
         if "expires" not in entry:
             self._lasting[reference] = value
-        self.values.add(value)
         return value
 
     def resolve(self, location: SecretLocation | None) -> str:
@@ -113,16 +110,13 @@ class Secrets:
         """Returns the value before `consulgen secrets --rotate`. Empty if there is none."""
         if location is None or "secret" not in location:
             return ""
-        value: str = self._read_optional_table("previous.json").get(location["secret"], "")
-        if value:
-            self.values.add(value)
-        return value
+        reference = location["secret"]
+        file = self._index.get(reference, {}).get("previous_file")
+        return self._read_value(reference, file) if file else ""
 
     def list_retired_tokens(self) -> list[str]:
         """Returns management tokens that `consulgen secrets --drop-previous` has dropped."""
-        tokens = list(self._read_optional_table("retired.json").values())
-        self.values.update(tokens)
-        return tokens
+        return [self.get(reference) for reference in self._index if reference.startswith("retired.json#")]
 
     def find_expiry(self, reference: str) -> str:
         """Returns when the secret expires, in UTC, such as 2027-01-31T12:00:00Z. Empty if the secret doesn't expire."""
@@ -166,14 +160,21 @@ class Secrets:
             raise FileNotFoundError(name)
         return text.encode()
 
-    def _exists(self, name: str) -> bool:
-        return self._unsaved[name] is not None if name in self._unsaved else (self._directory / name).exists()
+    def _read_value(self, reference: str, file: str) -> str:
+        name = reference.split("#", 1)[-1]
+        value = self._read_text(file).rstrip("\n") if file == reference else self._read_table(file).get(name)
+        if not isinstance(value, str):
+            raise DeployError(f"{self._directory / file} lacks {name}. Restore the file.")
+        self.values.add(value)
+        return value
 
     def _read_text(self, name: str) -> str:
         path = self._directory / name
         if name not in self._texts:
             try:
-                content = self._read_bytes(name)
+                content = self._read_bytes(name).replace(b"\r\n", b"\n")  # Git can convert line ends.
+                if b"\n>>>>>>> " in content:
+                    raise DeployError(f"{path} has a merge conflict. Run `consulgen prepare`.")
                 if content.startswith(VAULT_HEADER):
                     content = self._decrypt(path, content)
                 self._texts[name] = content.decode()
@@ -190,11 +191,6 @@ class Secrets:
             except (TypeError, ValueError):
                 raise DeployError(f"{self._directory / name} is damaged. Restore it.") from None
         return self._tables[name]
-
-    def _read_optional_table(self, name: str) -> dict[str, Any]:
-        if name not in self._tables and not (self._index and self._exists(name)):
-            self._tables[name] = {}
-        return self._read_table(name)
 
 
 # The extensions 2.5.29.14 and 2.5.29.35 in DER, up to the first four bytes of the identifier (RFC 5280, 4.2.1).
