@@ -1,5 +1,3 @@
-using System.Text.Json.Nodes;
-
 namespace ConsulGen.Tests.Support;
 
 /// <summary>Reads a cluster's directory of plain secrets, without the code that has written it.</summary>
@@ -7,7 +5,7 @@ internal static class PlainSecrets
 {
     /// <summary>The text of a file, or the value of <c>GROUP#NAME</c>.</summary>
     public static string Read(string directory, string reference) =>
-        reference.Contains('#')
+        reference.Contains('#', StringComparison.Ordinal)
             ? ReadInTable(directory, FileOf(directory, reference), reference)
             : File.ReadAllText(Path.Join(directory, reference)).TrimEnd('\n');
 

@@ -82,6 +82,7 @@ internal sealed class ClusterUpdate(SecretsRun run, ClusterSecrets required, Sec
             run.Problems.Add($"{value.Name} is missing in {store.Directory}.");
         run.Try(CheckRekey);
         CheckFiles(store.ListSecretValues());
+        CheckTablesExist();
         if (!required.NeedsCa)
             return;
         var ca = new CertificateAuthority(ReadPublic(Ca), store);
@@ -130,8 +131,8 @@ internal sealed class ClusterUpdate(SecretsRun run, ClusterSecrets required, Sec
     /// <summary>Tokens that were added after the rotation of their group have no previous value.</summary>
     private void DropPrevious()
     {
-        var rotated = Dropped.Where(reference => store.Entries.GetValueOrDefault(reference)?.Previous is not null);
-        if (Dropped.Count > 0 && !rotated.Any())
+        var rotated = Dropped.Where(key => store.Entries.GetValueOrDefault(key)?.Previous is not null).ToList();
+        if (Dropped.Count > 0 && rotated.Count == 0)
             throw new SecretsException($"{store.Describe(Dropped.First())} has no previous value.");
         foreach (var reference in rotated)
         {
@@ -144,6 +145,16 @@ internal sealed class ClusterUpdate(SecretsRun run, ClusterSecrets required, Sec
     {
         foreach (var file in values.GroupBy(value => value.File))
             run.Try(() => store.CheckFile(file.Key, file));
+    }
+
+    /// <summary><c>git commit -a</c> takes the index, but leaves out a new table.</summary>
+    private void CheckTablesExist()
+    {
+        // A checkout can have only the public files.
+        if (!store.Has(StateKey))
+            return;
+        foreach (var file in store.ListSecretFiles().Except(store.Entries.Keys).Where(file => !store.Has(file)))
+            run.Problems.Add($"{store.Describe(file)} is missing. Commit it together with the index, or restore it.");
     }
 
     /// <summary>Finds the files that one branch has added while another one has changed the Vault password.</summary>

@@ -77,6 +77,16 @@ public sealed class SecretsMergeTests : SecretsFixture
     }
 
     [ConsumerFact("git")]
+    public void the_check_finds_a_new_token_whose_file_was_not_committed()
+    {
+        Succeed(Inventory("a1 w1 ci"), Vault);
+        Git("commit", "-qam", "token");
+        Git("clean", "-qf");
+
+        Says(FileOf("tokens.json#ci") + " is missing", Fail(Inventory("a1 w1 ci"), "--check"));
+    }
+
+    [ConsumerFact("git")]
     public void an_old_index_deletes_no_newer_token()
     {
         Branch("ours", "a1 w1", "--rotate", "dc1.w1.agent");

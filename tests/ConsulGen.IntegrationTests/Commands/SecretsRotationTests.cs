@@ -132,7 +132,7 @@ public sealed class SecretsRotationTests : SecretsFixture
         Says("isn't finished", Fail(Secured, "--rotate", name));
 
         var files = Files();
-        string[] previous = reference.Contains('#') ? [] : [FindFile("previous/")];
+        string[] previous = reference.Contains('#', StringComparison.Ordinal) ? [] : [FindFile("previous/")];
         var asksToDeploy = Succeed(Secured, "--drop-previous", name).Error.Contains("Next,", StringComparison.Ordinal);
         Assert.Equal(reference.Contains("token", StringComparison.Ordinal), asksToDeploy);
         string[] retired = name == "management.token" ? [FindFile("retired/")] : [];

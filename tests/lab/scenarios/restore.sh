@@ -2,7 +2,6 @@
 # Backups are listed, tried and restored: into the running cluster, and into new machines with other addresses.
 . "${BASH_SOURCE[0]%/*}/common.sh"
 
-
 back_up() { # prints the name for `restore`
     local server
     server=$(leader web1) && on "$server" systemctl start consul-backup
