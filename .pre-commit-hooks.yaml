@@ -9,7 +9,7 @@
   require_serial: true
 - id: consulgen-build
   name: check that the Consul bundle is up to date
-  description: Set args to the inventory.
+  description: Set args to the inventories.
   entry: packaging/ci/consulgen build --check --quiet
   language: script
   pass_filenames: false

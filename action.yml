@@ -64,16 +64,16 @@ runs:
         INVENTORIES: ${{ inputs.inventories }}
         BUNDLES: ${{ inputs.bundles }}
       run: |
-        IFS=$'\n' failed=0
-        for inventory in $INVENTORIES; do consulgen build --check -o "$BUNDLES" "$inventory" || failed=1; done
-        exit "$failed"
+        IFS=$'\n'
+        consulgen build --check -o "$BUNDLES" $INVENTORIES
     - name: Show what the change does
-      if: ${{ !cancelled() && github.event_name == 'pull_request' }}
+      if: ${{ !cancelled() && (github.event_name == 'pull_request' || github.event_name == 'merge_group') }}
       shell: bash
       env:
         INVENTORIES: ${{ inputs.inventories }}
         WANTS_COMMENT: ${{ inputs.comment }}
         PULL: ${{ github.event.pull_request.number }}
+        QUEUE_BASE: ${{ github.event.merge_group.base_sha }}
         GH_TOKEN: ${{ inputs.token }}
       run: |
         plan=$RUNNER_TEMP/plan.md ended=0
@@ -81,13 +81,15 @@ runs:
         mark="<!-- consulgen $(cksum <<<"$INVENTORIES") -->"
         echo "$mark" >"$plan"
         # GitHub merged both branches in this commit. Its first parent is the target branch.
-        git fetch --quiet --depth=2 origin "$GITHUB_SHA"
+        # A merge queue can rebase several commits instead, so it names the base.
+        base=${QUEUE_BASE:-$GITHUB_SHA^1}
+        git fetch --quiet --depth=2 origin "${QUEUE_BASE:-$GITHUB_SHA}"
         mapfile -t patterns < <(grep . <<<"$INVENTORIES")
-        consulgen plan --format markdown --base "$GITHUB_SHA^1" -- "${patterns[@]}" >>"$plan" || ended=$?
+        consulgen plan --format markdown --base "$base" -- "${patterns[@]}" >>"$plan" || ended=$?
         ((ended < 2)) || echo "The plan failed. The job's log says why." >>"$plan"
         cat "$plan" >>"$GITHUB_STEP_SUMMARY"
         truncate --size='<65000' "$plan" # the limit of a comment
-        [[ $WANTS_COMMENT == true ]] || exit "$ended"
+        [[ $WANTS_COMMENT == true && -z $QUEUE_BASE ]] || exit "$ended"
 
         issues=repos/$GITHUB_REPOSITORY/issues
         ours=".[] | select(.user.type == \"Bot\" and (.body | startswith(\"$mark\"))) | .id"

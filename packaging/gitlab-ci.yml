@@ -22,7 +22,7 @@ consulgen:
       failed=0
       consulgen lint --format gitlab --quiet $INVENTORIES >consulgen.json || true
       consulgen lint $INVENTORIES || failed=1
-      for inventory in $INVENTORIES; do consulgen build --check -o "$BUNDLES" "$inventory" || failed=1; done
+      consulgen build --check -o "$BUNDLES" $INVENTORIES || failed=1
       if [ -n "${CI_MERGE_REQUEST_IID:-}" ]; then
         git fetch --quiet --depth 1 origin "$CI_MERGE_REQUEST_DIFF_BASE_SHA"
         echo '**What this change does to Consul**' >plan.md

@@ -59,7 +59,7 @@ public class StageBenchmarks
     }
 
     [Benchmark]
-    public BundleIndex Render() => BundleBuilder.Build(Made(_topology)).Index();
+    public IReadOnlyList<string> Render() => BundleBuilder.Build(Made(_topology)).Render(_ => { });
 
     private static T Made<T>(T? value)
         where T : class => value ?? throw new InvalidOperationException("the stage before made nothing");

@@ -84,7 +84,9 @@ public sealed record Compilation
     public string WithoutSecrets(string text) => Secrets?.Hide(text) ?? text;
 
     /// <summary>Creates the bundle, or returns null if there are errors.</summary>
-    public Bundle? Build() => Topology is null || HasErrors ? null : BundleBuilder.Build(Topology, Source);
+    /// <param name="vendor">Adds the engine and what it reads, also without <c>deploy.vendor</c>.</param>
+    public Bundle? Build(bool vendor = false) =>
+        Topology is null || HasErrors ? null : BundleBuilder.Build(Topology, Source, vendor);
 
     /// <summary>Resolves the <c>deploy/source.json</c> of an earlier deployment. Null if it can't be read.</summary>
     /// <remarks>

@@ -1,3 +1,5 @@
+using System.Collections.Concurrent;
+
 namespace ConsulGen.Tests.Support;
 
 internal static class Bundles
@@ -9,15 +11,9 @@ internal static class Bundles
         {
             get
             {
-                var manifest = bundle.Index().Manifest;
-                return
-                [
-                    .. Enumerable
-                        .Range(0, bundle.Parts)
-                        .SelectMany(bundle.Part)
-                        .Append(manifest)
-                        .OrderBy(f => f.Path, StringComparer.Ordinal),
-                ];
+                var files = new ConcurrentBag<BundleFile>();
+                bundle.Render(files.Add);
+                return [.. files.OrderBy(f => f.Path, StringComparer.Ordinal)];
             }
         }
     }

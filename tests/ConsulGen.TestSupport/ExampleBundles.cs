@@ -7,14 +7,15 @@ internal static class ExampleBundles
     {
         var directory = Path.Join(AppContext.BaseDirectory, "examples");
         foreach (var name in Repository.Inventories)
-            new BundleWriter(directory).Write(Build(name), force: true);
+            new BundleWriter(directory).Write(Inputs.Built(Compile(name), vendor: true), force: true);
         return directory;
     });
 
-    public static Bundle Build(string name) =>
-        Inputs.Built(Inputs.CompileFile(Repository.PathOf($"inventories/{name}.yml")));
+    public static Bundle Build(string name) => Inputs.Built(Compile(name));
 
-    /// <summary>Where a file is on the disk. The first call writes all bundles beside the tests.</summary>
+    /// <summary>Where a file is on the disk. The first call writes all bundles, vendored, beside the tests.</summary>
     /// <param name="path">Begins with the name of a bundle, such as <c>mesh/hosts</c>.</param>
     public static string PathOf(string path = "") => Path.Join(Root.Value, path);
+
+    private static Compilation Compile(string name) => Inputs.CompileFile(Repository.PathOf($"inventories/{name}.yml"));
 }

@@ -73,11 +73,21 @@ internal static class Inputs
         );
 
     /// <summary>The bundle of an inventory without errors.</summary>
-    public static Bundle Build(string yaml) => Built(Compile(yaml));
+    public static Bundle Build(string yaml, bool vendor = false) => Built(Compile(yaml), vendor);
 
-    public static Bundle Built(Compilation compilation) =>
-        compilation.Build()
+    public static Bundle Built(Compilation compilation, bool vendor = false) =>
+        compilation.Build(vendor)
         ?? throw new InvalidOperationException(string.Join("\n", compilation.Findings.Select(Show)));
+
+    /// <summary>Writes the bundle as <c>apply</c> gives it to the engine. Returns false if there are errors.</summary>
+    public static bool TryWriteVendored(string inventory, string outputDirectory)
+    {
+        var context = new CliContext(TextReader.Null, TextWriter.Null, TextWriter.Null);
+        if (InventoryCompiler.Compile(InventoryInput.Read(inventory, context)).Build(vendor: true) is not { } bundle)
+            return false;
+        new BundleWriter(outputDirectory).Write(bundle, force: true);
+        return true;
+    }
 
     public static string Text(this Bundle bundle, string path) =>
         bundle.Files.FirstOrDefault(f => f.Path == path)?.Text

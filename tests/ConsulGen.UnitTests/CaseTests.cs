@@ -77,7 +77,7 @@ public class CaseTests
         var inventory = Cases.Inventory("emit", name);
         var compilation = Inputs.Compile(inventory, name);
         Assert.Empty(compilation.Findings.Select(Inputs.Show));
-        var files = Inputs.Built(compilation).Files;
+        var files = Inputs.Built(compilation, vendor: true).Files;
         var patterns = inventory
             .Split('\n')
             .Where(line => line.StartsWith("# snapshot: ", StringComparison.Ordinal))

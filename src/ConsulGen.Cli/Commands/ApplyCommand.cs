@@ -83,6 +83,7 @@ internal sealed class ApplyCommand(ApplyOptions options, Workspace workspace, Cl
         using var workspace = Workspace.Prepare(options, MayCreateSecrets, context);
         if (options.Limit is not null)
             workspace.RequireSsh("--limit", "Leave it out. Your own tools decide which hosts change.");
+        workspace.CompareBundle();
         if (options.Locked && workspace.ChangedPaths.Any())
             throw new DeployException(
                 $"--locked doesn't allow changes to {string.Join(", ", workspace.ChangedPaths)}. Run "

@@ -1,5 +1,6 @@
 using CommandLine;
 using ConsulGen.Core.Bundles;
+using ConsulGen.Core.Formats;
 using ConsulGen.Core.Text;
 
 namespace ConsulGen.Cli.Commands;
@@ -10,8 +11,12 @@ namespace ConsulGen.Cli.Commands;
 [Verb("build", HelpText = "Check an inventory and write the files for every host.")]
 internal sealed class BuildOptions : CommonOptions
 {
-    [Value(0, MetaName = "INVENTORY", Default = DefaultInventory, HelpText = InventoryHelp)]
-    public string Inventory { get; set; } = DefaultInventory;
+    [Value(
+        0,
+        MetaName = "INVENTORY",
+        HelpText = "Files, directories, or - for standard input. Default: inventory.yml."
+    )]
+    public IEnumerable<string> Inventories { get; set; } = [];
 
     [Option('o', "output", Default = "output", MetaValue = "DIR", HelpText = "Write the bundle to DIR/NAME.")]
     public string Output { get; set; } = "output";
@@ -19,7 +24,7 @@ internal sealed class BuildOptions : CommonOptions
     [Option("check", HelpText = "Write nothing. Exit with 1 if the bundle is out of date.")]
     public bool Check { get; set; }
 
-    [Option("force", HelpText = "Overwrite files that someone edited or added in the bundle.")]
+    [Option("force", HelpText = "Delete files that no build wrote, if they are in the way or get deployed.")]
     public bool Force { get; set; }
 }
 
@@ -29,15 +34,37 @@ internal static class BuildCommand
     {
         context.Progress.Begin("Checking the inventory");
         _ = Task.Run(BundleBuilder.LoadTemplates);
-        var input = InventoryInput.Read(options.Inventory, context);
-        var compilation = InventoryCompiler.Compile(input, new CompileOptions { Profile = options.Profile });
         var exitCode = ExitCode.Ok;
-        foreach (var found in BaseInventory.Expand(options.Inventory, compilation, others: [], context))
-            exitCode = Math.Max(exitCode, Build(found.Inventory, options, context));
+        foreach (var (path, compilation) in CompileAll(options, context))
+            exitCode = Math.Max(exitCode, Build(path, compilation, options, context));
         return exitCode;
     }
 
-    private static int Build(Compilation compilation, BuildOptions options, CliContext context)
+    /// <summary>Compiles each inventory once, also if a base stands for it too.</summary>
+    /// <exception cref="InputException">One can't be read, or two would overwrite each other's bundle.</exception>
+    private static List<(string Path, Compilation Inventory)> CompileAll(BuildOptions options, CliContext context)
+    {
+        var found = new List<(string Path, Compilation Inventory)>();
+        foreach (var path in options.Inventories.DefaultIfEmpty(CommandOptions.DefaultInventory))
+        {
+            var input = InventoryInput.Read(path, context);
+            var compilation = InventoryCompiler.Compile(input, new CompileOptions { Profile = options.Profile });
+            found.AddRange(BaseInventory.Expand(path, compilation, options.Inventories, context));
+        }
+
+        var distinct = found.DistinctBy(one => LinkPolicy.NameOf(one.Path)).ToList();
+        foreach (var paths in distinct.GroupBy(one => one.Inventory.Topology?.Name, one => one.Path))
+        {
+            if (paths.Key is not null && paths.Count() > 1)
+                throw new InputException(
+                    $"{string.Join(" and ", paths)} would write the same bundle, {paths.Key}. Give each its own `name`."
+                );
+        }
+
+        return distinct;
+    }
+
+    private static int Build(string path, Compilation compilation, BuildOptions options, CliContext context)
     {
         var code = FindingReport.Write(
             [compilation],
@@ -56,41 +83,54 @@ internal static class BuildCommand
         LinkPolicy.Check(options.Output);
         context.Progress.Begin(options.Check ? "Comparing file" : "Building file");
         var writer = new BundleWriter(options.Output, context.Progress.Count);
-        return options.Check ? Check(writer, bundle, options, context) : Write(writer, bundle, options, context);
+        return options.Check ? Check(path, writer, bundle, options, context) : Write(writer, bundle, options, context);
     }
 
-    private static int Check(BundleWriter writer, Bundle bundle, BuildOptions options, CliContext context)
+    private static int Check(string path, BundleWriter writer, Bundle bundle, BuildOptions options, CliContext context)
     {
         var changes = writer.Compare(bundle);
         foreach (var change in changes.Changes)
             context.Out.WriteLine($"{Word(change.Kind),-8} {Target(options, bundle)}/{change.Path}");
-        context.Note(
-            changes.IsUpToDate
-                ? $"{Target(options, bundle)} is up to date."
-                : $"{Target(options, bundle)} is out of date: "
-                    + $"{Quantity.Format(changes.Changes.Length, "file differs", "files differ")}. Run: consulgen "
-                    + $"build {options.Inventory}{(options.Output == "output" ? "" : $" -o {options.Output}")}"
-        );
-        return changes.IsUpToDate ? ExitCode.Ok : ExitCode.GateFails;
+        if (changes.IsUpToDate)
+        {
+            context.Note($"{Target(options, bundle)} is up to date.");
+            return ExitCode.Ok;
+        }
+
+        List<string> command = ["consulgen", "build", path];
+        if (options.Output != "output")
+            command.AddRange("-o", options.Output);
+        var advice = "Run";
+        if (changes.ListForeignFiles().Count > 0)
+        {
+            advice = "No build wrote the foreign files. To delete them, run";
+            command.Add("--force");
+        }
+
+        var count = Quantity.Format(changes.Changes.Length, "file differs", "files differ");
+        context.Note($"{Target(options, bundle)} is out of date: {count}. {advice}: {Shell.Line([.. command])}");
+        return ExitCode.GateFails;
     }
 
     private static int Write(BundleWriter writer, Bundle bundle, BuildOptions options, CliContext context)
     {
         var changes = writer.Write(bundle, options.Force);
-        var kept = changes.Changes.Where(c => c.Kind is ChangeKind.Edited or ChangeKind.InTheWay).ToList();
-        var orForce = options.Force ? "" : ", or run the build with --force";
-        foreach (var change in kept)
+        var foreign = changes.ListForeignFiles();
+        foreach (var path in foreign)
             context.Out.WriteLine(
-                change.Kind == ChangeKind.Edited
-                    ? $"edited   {Target(options, bundle)}/{change.Path}: kept, because someone edited it. Move the "
-                        + $"change to the inventory{orForce}."
-                    : $"foreign  {Target(options, bundle)}/{change.Path}: kept, because no build wrote it. Remove "
-                        + $"it{orForce}."
+                $"foreign  {Target(options, bundle)}/{path}: no build wrote it. Move it to `files` in the inventory, "
+                    + "or delete it with --force."
             );
+        if (foreign.Count > 0)
+        {
+            context.Note($"{Target(options, bundle)} has foreign files. Nothing was written.");
+            return ExitCode.GateFails;
+        }
+
         context.Note($"{Target(options, bundle)}: {Summary(changes)}");
         if (changes.Changes.Count(c => c.Kind == ChangeKind.Added) == changes.Files)
             context.Note($"To deploy it, follow {Target(options, bundle)}/README.md.");
-        return kept.Count == 0 ? ExitCode.Ok : ExitCode.GateFails;
+        return ExitCode.Ok;
     }
 
     private static string Summary(BundleChanges changes)
@@ -105,6 +145,5 @@ internal static class BuildCommand
 
     private static string Target(BuildOptions options, Bundle bundle) => $"{options.Output.TrimEnd('/')}/{bundle.Name}";
 
-    private static string Word(ChangeKind kind) =>
-        kind == ChangeKind.InTheWay ? "foreign" : kind.ToString().ToLowerInvariant();
+    private static string Word(ChangeKind kind) => kind.ToString().ToLowerInvariant();
 }

@@ -57,6 +57,8 @@ internal static class RestoreCommand
             options.List || options.Check
                 ? Workspace.Open(options, context)
                 : Workspace.Prepare(options, mayCreateSecrets: _ => false, context);
+        if (!options.List && !options.Check)
+            workspace.CompareBundle();
         var launcher = new Launcher(workspace, options, context);
         launcher.Confirm = Confirm;
         var result = launcher.Run("restore", options.Check ? ["--check"] : []);

@@ -1,9 +1,7 @@
 using System.ComponentModel;
 using System.Diagnostics;
 using System.Net.Sockets;
-using ConsulGen.Core.Bundles;
 using ConsulGen.Core.Formats;
-using ConsulGen.Core.Text;
 using ConsulGen.Core.Topologies;
 
 namespace ConsulGen.Cli;
@@ -41,8 +39,6 @@ internal sealed class EngineProcess : IDisposable
         if (!topology.IsDeployable)
             throw new InputException("The inventory manages no host. To manage only its cluster, set `deploy.api`.");
         var bundle = workspace.StageBundle(PathOf("bundle"));
-        var engine = BundleBuilder.EngineFiles(topology).ToDictionary(f => f.Path, Content? (f) => f.Content);
-        OverlayDirectory.Create(PathOf("engine"), PathOf("nothing"), engine);
         _listener.Bind(new UnixDomainSocketEndPoint(PathOf("socket")));
         _listener.Listen(1);
         WriteVariables([
@@ -58,7 +54,7 @@ internal sealed class EngineProcess : IDisposable
         ]);
         var start = topology.SshHosts.Any()
             ? CreateAnsibleCommand(topology, bundle, [.. arguments, .. options.Rest])
-            : new ProcessStartInfo("python3", [PathOf("engine/deploy/run.py"), PathOf("variables.json")]);
+            : new ProcessStartInfo("python3", [$"{bundle}/deploy/run.py", PathOf("variables.json")]);
         foreach (var (name, value) in options.ListAnsibleDefaults())
             start.Environment.TryAdd(name, value);
         Start(AnsibleVault.WithPassword(start, options.VaultPasswordFile));
@@ -126,7 +122,7 @@ internal sealed class EngineProcess : IDisposable
         var hosts = UserPath.Resolve(topology.Deploy.AnsibleInventory) ?? $"{bundle}/deploy/inventory.yml";
         if (!Path.Exists(hosts))
             throw new InputException($"{hosts} doesn't exist. Correct `deploy.ansible_inventory`.");
-        var playbook = PathOf("engine/deploy/site.yml");
+        var playbook = $"{bundle}/deploy/site.yml";
         return new("ansible-playbook", ["-i", hosts, playbook, "-e", "@" + PathOf("variables.json"), .. arguments]);
     }
 

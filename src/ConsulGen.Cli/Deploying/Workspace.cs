@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using ConsulGen.Core.Bundles;
+using ConsulGen.Core.Formats;
 using ConsulGen.Core.Inventories;
 using ConsulGen.Core.Text;
 using ConsulGen.Core.Topologies;
@@ -15,15 +16,18 @@ internal sealed class Workspace : IDisposable
     private readonly WorkspaceOptions _options;
     private readonly CliContext _context;
     private readonly List<SourceText> _exports;
-    private readonly BundleComparison _comparison;
+    private readonly Bundle _bundle;
 
-    private Workspace(WorkspaceOptions options, Compilation inventory, Bundle bundle, bool force, CliContext context)
+    /// <summary>Whether the bundle differs from its directory, or null before they are compared.</summary>
+    private bool? _bundleDiffers;
+
+    private Workspace(WorkspaceOptions options, Compilation inventory, Bundle bundle, CliContext context)
     {
         _options = options;
-        Inventory = inventory;
         _context = context;
-        _comparison = CompareBundle(bundle, force);
-        _exports = [.. inventory.HostExports.Where(e => !File.Exists(e.Path) || File.ReadAllText(e.Path) != e.Text)];
+        _bundle = bundle;
+        _exports = [.. inventory.HostExports.Where(export => !IsOnDisk(export))];
+        Inventory = inventory;
     }
 
     public Compilation Inventory { get; }
@@ -48,22 +52,23 @@ internal sealed class Workspace : IDisposable
     public bool IsSaved { get; private set; }
 
     /// <summary>The files and directories that <see cref="Save"/> changes.</summary>
+    /// <remarks>Before that, the bundle is among them only after <see cref="CompareBundle"/>.</remarks>
     public IEnumerable<string> ChangedPaths
     {
         get
         {
             foreach (var export in _exports)
                 yield return export.Path;
-            if (_comparison.HasWork)
+            if (_bundleDiffers is true)
                 yield return BundleDirectory;
             if (Secrets?.Files.Count > 0)
                 yield return SecretsDirectory;
         }
     }
 
-    /// <summary>Exports the hosts again, and updates the secrets and the bundle in memory.</summary>
+    /// <summary>Exports the hosts again, and updates the secrets in memory.</summary>
     /// <param name="mayCreateSecrets">Whether the topology may get its first secrets.</param>
-    /// <exception cref="DeployException">The inventory, the secrets or the bundle has a problem.</exception>
+    /// <exception cref="DeployException">The inventory or the secrets have a problem.</exception>
     public static Workspace Prepare(WorkspaceOptions options, Func<Topology, bool> mayCreateSecrets, CliContext context)
     {
         var workspace = Compile(options, path => ExportHosts(path, options, context), context);
@@ -93,13 +98,19 @@ internal sealed class Workspace : IDisposable
             throw new InputException($"{what} needs SSH, but the inventory has `deploy.hosts: external`. {advice}");
     }
 
-    /// <summary>Shows the new bundle in a private directory, for the engine. Returns its path.</summary>
+    /// <summary>Compares the bundle with its directory, for a command that asks before it saves.</summary>
+    /// <exception cref="DeployException">The directory has foreign files.</exception>
+    public void CompareBundle()
+    {
+        _context.Progress.Begin("Comparing file");
+        NoteChanges(new BundleWriter(_options.Output, _context.Progress.Count).Compare(_bundle));
+    }
+
+    /// <summary>Writes a vendored bundle below a private directory, for the engine. Returns its path.</summary>
     public string StageBundle(string directory)
     {
-        var changes = _comparison.ListFilesToDelete().ToDictionary(path => path, Content? (_) => null);
-        foreach (var file in _comparison.ListPartsToWrite().SelectMany(part => part()))
-            changes[file.Path] = file.Content;
-        return OverlayDirectory.Create(directory, BundleDirectory, changes);
+        new BundleWriter(directory).Write(Inventory.Build(vendor: true)!, force: false);
+        return Path.Join(directory, Topology.Name);
     }
 
     /// <summary>The text of each file of secrets that <see cref="Save"/> writes. Null deletes it.</summary>
@@ -118,8 +129,8 @@ internal sealed class Workspace : IDisposable
             File.WriteAllText(export.Path, export.Text);
         }
 
-        if (_comparison.HasWork)
-            new BundleWriter(_options.Output).Write(_comparison.Survey);
+        if (_bundleDiffers is not false)
+            NoteChanges(new BundleWriter(_options.Output).Write(_bundle, force: false));
         IsSaved = true;
     }
 
@@ -137,7 +148,7 @@ internal sealed class Workspace : IDisposable
     /// <summary>Releases the lock of the secrets.</summary>
     public void Dispose() => Secrets?.Dispose();
 
-    /// <param name="export">Null if nothing will be saved. Edits in the bundle don't matter then.</param>
+    /// <param name="export">Null to use the exported hosts as they are.</param>
     private static Workspace Compile(WorkspaceOptions options, AnsibleExporter? export, CliContext context)
     {
         if (options.Inventory == "-")
@@ -150,7 +161,7 @@ internal sealed class Workspace : IDisposable
         var input = InventoryInput.Read(options.Inventory, context);
         var inventory = InventoryCompiler.Compile(input, new CompileOptions { ExportHosts = export });
         if (inventory.Build() is { } bundle)
-            return new Workspace(options, inventory, bundle, force: export is null, context);
+            return new Workspace(options, inventory, bundle, context);
         new TextFormat(context.UseColor(options.Color)).Write([inventory], context.Out);
         context.Out.Flush();
         const string Message = "The inventory has errors. Nothing was changed.";
@@ -174,17 +185,21 @@ internal sealed class Workspace : IDisposable
         throw new DeployException($"Can't export the hosts of {path}. Nothing was changed.", details);
     }
 
-    private BundleComparison CompareBundle(Bundle bundle, bool force)
+    /// <summary>Whether the file has this text. Git can have converted its line ends.</summary>
+    private static bool IsOnDisk(SourceText file) =>
+        File.Exists(file.Path) && File.ReadAllText(file.Path).ReplaceLineEndings() == file.Text.ReplaceLineEndings();
+
+    private void NoteChanges(BundleChanges changes)
     {
-        _context.Progress.Begin("Building file");
-        var comparison = new BundleWriter(_options.Output, _context.Progress.Count).Preview(bundle, force);
-        var kept = comparison.Changes.Changes.Where(c => c.Kind is ChangeKind.Edited or ChangeKind.InTheWay).ToList();
-        if (kept.Count > 0)
-            throw new DeployException(
-                $"{BundleDirectory} has files that no build wrote: {HostNames.Short(kept.Select(c => c.Path))}. Move "
-                    + "the changes to `files` or `templates` in the inventory, and run `consulgen build --force`."
-            );
-        return comparison;
+        _bundleDiffers = !changes.IsUpToDate;
+        var foreign = changes.ListForeignFiles();
+        if (foreign.Count == 0)
+            return;
+        var build = Shell.Line("consulgen", "build", _options.Inventory, "-o", _options.Output, "--force");
+        throw new DeployException(
+            $"{BundleDirectory} has files that no build wrote: {HostNames.Short(foreign)}. Move them to `files` in the "
+                + $"inventory, or delete them with `{build}`."
+        );
     }
 
     private void UpdateSecrets(bool mayCreate)

@@ -1,248 +1,111 @@
+using System.Collections.Concurrent;
 using ConsulGen.Core.Bundles;
 
 namespace ConsulGen.Cli;
 
-/// <summary>
-/// Compares the files that can have changed with the directory on disk, path by path. It decides what to report, to
-/// delete and to write, and changes nothing.
-/// </summary>
+/// <summary>The differences between a bundle and its directory: what to report, to delete and to write.</summary>
 internal sealed class BundleComparison
 {
-    private readonly string _directory;
-    private readonly bool _force;
-    private readonly bool _hasManifest;
-    private readonly Dictionary<string, ChangeKind> _changes = [];
-    private readonly List<BundleEntry> _toWrite = [];
-    private readonly Dictionary<string, DiskEntry> _disk = [];
+    private static readonly string[] DeployedDirectories =
+    [
+        "cluster",
+        "deploy",
+        "grafana",
+        "hosts",
+        "pools",
+        "prometheus",
+    ];
 
-    /// <summary>What the manifest on disk says about the files that can have changed, and about stale ones.</summary>
-    private readonly Dictionary<string, string> _formerHashes = [];
+    private readonly Dictionary<string, DiskEntry> _disk;
+    private readonly ConcurrentDictionary<string, BundleFile> _filesToWrite = [];
+    private readonly HashSet<string> _bundlePaths;
 
-    /// <summary>Files and links to delete. On macOS and Windows, a path in another case finds them too.</summary>
-    private readonly HashSet<string> _dropped = new(
-        OperatingSystem.IsLinux() ? StringComparer.Ordinal : StringComparer.OrdinalIgnoreCase
-    );
+    /// <summary>The directories that <see cref="FilesToWrite"/> go into.</summary>
+    private readonly HashSet<string> _requiredDirectories;
 
-    /// <summary>Directories to delete, if they contain only what is deleted too.</summary>
-    private readonly HashSet<string> _staleDirectories = [];
+    /// <summary>The paths that earlier builds wrote.</summary>
+    private readonly HashSet<string> _earlierPaths;
 
-    /// <summary>Whether each directory of the bundle can be created. It can't if something else has its path.</summary>
-    private readonly Dictionary<string, bool> _open = new() { [""] = true };
-
-    public BundleComparison(BundleSurvey survey, bool force)
+    /// <summary>Renders the bundle, and reads the directory. It changes nothing.</summary>
+    /// <param name="directory">A full path. It needn't exist.</param>
+    /// <param name="force">Whether to replace and delete foreign files.</param>
+    /// <param name="onFile">Called for each file, from several threads.</param>
+    /// <exception cref="IOException">The directory can't be read.</exception>
+    public BundleComparison(Bundle bundle, string directory, bool force, Action? onFile)
     {
-        survey.Place.Check();
-        (Survey, _force, _directory) = (survey, force, Path.GetFullPath(survey.Place.DirectoryPath));
-        if (survey is { HasManifest: true, Suspects.Count: 0 })
-            return;
-        var files = survey.Index.Files;
-        var isSettled = new bool[files.Length];
-        var stale = new List<string>();
-        var manifest = Find(Manifest.FileName) is { Kind: EntryKind.File, Length: > 0 }
-            ? File.ReadAllBytes(FullPath(Manifest.FileName))
-            : [];
-        // The manifest also shows what another build has changed since the survey.
-        _hasManifest = Manifest.TryRead(manifest, (path, hash) =>
+        _disk = DirectoryScan.Read(directory);
+        var paths = bundle.Render(file =>
         {
-            var at = survey.Index.IndexOf(path);
-            if (at < 0)
-                stale.Add(path);
-            if (at >= 0 && files[at].Sha256 == hash && !survey.Suspects.ContainsKey(path))
-                isSettled[at] = true;
-            else
-                _formerHashes[path] = hash;
+            onFile?.Invoke();
+            if (!FileContent.Matches(Path.Join(directory, file.Path), _disk.GetValueOrDefault(file.Path), file))
+                _filesToWrite[file.Path] = file;
         });
-        if (_hasManifest)
-            stale.ForEach(CompareStaleFile);
-        for (var i = 0; i < files.Length; i++)
-            if (!isSettled[i] || !_hasManifest)
-                CompareFile(files[i]);
-    }
+        _bundlePaths = [.. paths];
+        _requiredDirectories = [.. _filesToWrite.Keys.SelectMany(RelativePath.ListParents)];
+        var hasSameManifest = !_filesToWrite.ContainsKey(Manifest.FileName);
+        _earlierPaths = [.. hasSameManifest ? paths : EarlierBuilds.ReadManifest(directory)];
 
-    public BundleSurvey Survey { get; }
-
-    public BundleChanges Changes =>
-        new(
-            [.. _changes.Select(c => new BundleChange(c.Key, c.Value)).OrderBy(c => c.Path, StringComparer.Ordinal)],
-            Survey.Index.Files.Length
-        );
-
-    /// <summary>False if all differences are files that must be kept.</summary>
-    public bool HasWork => _toWrite.Count > 0 || _dropped.Count > 0;
-
-    /// <summary>Each function builds the files to write of one part, so that they aren't all in memory.</summary>
-    public List<Func<IEnumerable<BundleFile>>> ListPartsToWrite() =>
-        [
-            .. _toWrite
-                .GroupBy(file => file.Part, file => file.Path)
-                .Select<IGrouping<int, string>, Func<IEnumerable<BundleFile>>>(part =>
-                    part.Key == BundleIndex.PartOfManifest ? () => [Survey.Index.Manifest]
-                    : part.All(path => Survey.Suspects.GetValueOrDefault(path) is not null)
-                        ? () => part.Select(path => Survey.Suspects[path]!)
-                    : () => Survey.Bundle.Part(part.Key).IntersectBy(part, file => file.Path)
-                ),
-        ];
-
-    /// <summary>Whether an old file has this path, so that its directory exists. False for the manifest.</summary>
-    public bool Replaces(string path) =>
-        path != Manifest.FileName && _changes.GetValueOrDefault(path) == ChangeKind.Changed;
-
-    /// <summary>Without the manifest, which is replaced in one step.</summary>
-    public List<string> ListFilesToDelete() => [.. _dropped.Where(path => path != Manifest.FileName)];
-
-    /// <summary>Call it after the files are deleted. It returns directories one by one, when they are empty.</summary>
-    public IEnumerable<string> ListDirectoriesToDelete() =>
-        _staleDirectories
-            .Where(path => !_open.GetValueOrDefault(path) && Find(path).Kind == EntryKind.Directory)
-            .OrderDescending(StringComparer.Ordinal)
-            .Where(path => !Directory.EnumerateFileSystemEntries(FullPath(path)).Any());
-
-    private void CompareStaleFile(string path)
-    {
-        RelativePath.AddParents(_staleDirectories, path);
-        var entry = Find(path);
-        if (entry.Kind is not (EntryKind.File or EntryKind.Link))
-            return;
-        if (_force || (entry.Kind == EntryKind.File && IsAsWritten(path, Hash(path))))
-            Drop(path, ChangeKind.Removed);
-        else
-            Report(path, ChangeKind.Edited);
-    }
-
-    private void CompareFile(BundleEntry file)
-    {
-        if (!IsOpen(RelativePath.Parent(file.Path)))
-            return;
-        var entry = _dropped.Contains(file.Path) ? default : Find(file.Path);
-        var hash = entry.Kind == EntryKind.File ? Hash(file.Path) : "";
-        switch (entry.Kind)
+        Changes = ListChanges(force);
+        if (Changes.ListForeignFiles().Count > 0)
         {
-            case EntryKind.None:
-                Write(file, ChangeKind.Added);
-                break;
-            case EntryKind.File when hash == file.Sha256:
-                if (!FileContent.HasModeOf(entry.Mode, file.Executable))
-                    Write(file, ChangeKind.Changed);
-                break;
-            case EntryKind.File when _force || IsAsWritten(file.Path, hash):
-                Write(file, ChangeKind.Changed);
-                break;
-            case EntryKind.File:
-                Report(file.Path, IsOurs(file.Path) ? ChangeKind.Edited : ChangeKind.InTheWay);
-                break;
-            case EntryKind.Link when _force:
-                Write(file, ChangeKind.Changed);
-                break;
-            case EntryKind.Directory when (_force || _staleDirectories.Contains(file.Path)) && IsEmptied(file.Path):
-                _staleDirectories.Add(file.Path);
-                Write(file, ChangeKind.Added);
-                break;
-            default:
-                Report(file.Path, ChangeKind.InTheWay);
-                break;
+            _earlierPaths.UnionWith(EarlierBuilds.ReadUnfinishedMerge(directory));
+            Changes = ListChanges(force);
         }
     }
 
-    /// <summary>Whether everything in a directory is deleted.</summary>
-    private bool IsEmptied(string directory) =>
-        Directory
-            .EnumerateFileSystemEntries(FullPath(directory))
-            .Select(entry => $"{directory}/{Path.GetFileName(entry)}")
-            .All(path =>
-                _dropped.Contains(path)
-                || (_staleDirectories.Contains(path) && Find(path).Kind == EntryKind.Directory && IsEmptied(path))
-            );
+    public BundleChanges Changes { get; }
 
-    /// <summary>Finds nothing below a symbolic link.</summary>
-    private DiskEntry Find(string path)
+    /// <summary>The files that are missing or differ.</summary>
+    public IEnumerable<BundleFile> FilesToWrite => _filesToWrite.Values;
+
+    /// <summary>The files and links that are replaced or removed.</summary>
+    public IEnumerable<string> FilesToDelete =>
+        Changes.Changes.Where(c => c.Kind is ChangeKind.Changed or ChangeKind.Removed).Select(c => c.Path);
+
+    /// <summary>Returns the directories to delete if they become empty, each before its parent.</summary>
+    public IEnumerable<string> ListObsoleteDirectories()
     {
-        if (_disk.TryGetValue(path, out var known))
-            return known;
-        var isReachable = path.Length == 0 || Find(RelativePath.Parent(path)).Kind == EntryKind.Directory;
-        return _disk[path] = isReachable ? DiskEntry.Read(FullPath(path)) : default;
+        // A killed build can have deleted an earlier file, but not yet its directory.
+        var obsoleteFiles = _earlierPaths.Concat(FilesToDelete).Where(path => !_bundlePaths.Contains(path));
+        var parents = obsoleteFiles.SelectMany(RelativePath.ListParents).ToHashSet();
+        return _disk
+            .Keys.Where(path => IsDirectory(path) && !_requiredDirectories.Contains(path))
+            .Where(path => parents.Contains(path) || IsInPlaceOfFile(path))
+            .OrderDescending(StringComparer.Ordinal);
     }
 
-    /// <summary>
-    /// A file or link in the place of a directory is reported once, not for each file in the directory.
-    /// </summary>
-    private bool IsOpen(string directory)
+    private BundleChanges ListChanges(bool force)
     {
-        if (_open.TryGetValue(directory, out var known))
-            return known;
-        var open = IsOpen(RelativePath.Parent(directory));
-        if (open && Find(directory).Kind is EntryKind.File or EntryKind.Link && !_dropped.Contains(directory))
+        var changes = new List<BundleChange>();
+        foreach (var path in _filesToWrite.Keys)
         {
-            open = _force;
-            if (_force)
-                Drop(directory, ChangeKind.Removed);
+            if (!_disk.ContainsKey(path) || IsDirectory(path))
+                changes.Add(new(path, ChangeKind.Added));
             else
-                Report(directory, ChangeKind.InTheWay);
+                changes.Add(new(path, force || _earlierPaths.Contains(path) ? ChangeKind.Changed : ChangeKind.Foreign));
         }
 
-        return _open[directory] = open;
+        foreach (var path in _disk.Keys.Where(path => !IsDirectory(path) && !_bundlePaths.Contains(path)))
+        {
+            if (_earlierPaths.Contains(path))
+                changes.Add(new(path, ChangeKind.Removed));
+            else if (GetsDeployed(path) || _requiredDirectories.Contains(path) || IsInPlaceOfFile(path))
+                changes.Add(new(path, force ? ChangeKind.Removed : ChangeKind.Foreign));
+        }
+
+        return new BundleChanges([.. changes.OrderBy(c => c.Path, StringComparer.Ordinal)], _bundlePaths.Count);
     }
 
-    /// <summary>
-    /// The manifest doesn't contain its own hash. Any valid manifest can be replaced, because each build creates it
-    /// again.
-    /// </summary>
-    private bool IsAsWritten(string path, string hash) =>
-        _hasManifest && (path == Manifest.FileName || _formerHashes.GetValueOrDefault(path) == hash);
+    private bool IsDirectory(string path) => _disk[path].Kind == EntryKind.Directory;
 
-    private bool IsOurs(string path) => path == Manifest.FileName || (_hasManifest && _formerHashes.ContainsKey(path));
+    /// <summary>Whether the bundle has a file at this path, or at one of its parents.</summary>
+    private bool IsInPlaceOfFile(string path) => RelativePath.ListParents(path).Append(path).Any(_bundlePaths.Contains);
 
-    private void Write(BundleEntry file, ChangeKind kind)
+    private static bool GetsDeployed(string path)
     {
-        _toWrite.Add(file);
-        if (kind == ChangeKind.Changed)
-            _dropped.Add(file.Path);
-        Report(file.Path, kind);
+        var names = path.Split('/');
+        // Python writes its cache whenever a vendored playbook runs, and Git ignores it.
+        var isPythonCache = names[0] == "deploy" && names.Contains("__pycache__");
+        return DeployedDirectories.Contains(names[0]) && !isPythonCache;
     }
-
-    private void Drop(string path, ChangeKind kind)
-    {
-        _dropped.Add(path);
-        Report(path, kind);
-    }
-
-    private void Report(string path, ChangeKind kind) => _changes.TryAdd(path, kind);
-
-    private string Hash(string path) => FileContent.Hash(FullPath(path), Find(path).Length);
-
-    private string FullPath(string path) => Path.Join(_directory, path);
-}
-
-/// <summary>
-/// What a build did, or would do, to a bundle on disk, sorted by path. It ignores files that aren't part of the bundle.
-/// </summary>
-/// <param name="Files">Number of files in the bundle.</param>
-public sealed record BundleChanges(ImmutableArray<BundleChange> Changes, int Files)
-{
-    public bool IsUpToDate => Changes.IsEmpty;
-}
-
-/// <param name="Path">Relative to the bundle, with <c>/</c>.</param>
-public readonly record struct BundleChange(string Path, ChangeKind Kind);
-
-/// <summary>
-/// What a build does with a path. <see cref="Edited"/> and <see cref="InTheWay"/> are kept. If <c>--force</c> replaces
-/// them, they are <see cref="Changed"/> or <see cref="Removed"/>.
-/// </summary>
-public enum ChangeKind
-{
-    Added,
-
-    /// <summary>
-    /// An earlier build wrote it, and the new content or its executable bit differs.
-    /// </summary>
-    Changed,
-
-    /// <summary>An earlier build wrote it, and this one doesn't.</summary>
-    Removed,
-
-    /// <summary>An earlier build wrote it, and someone edited it since.</summary>
-    Edited,
-
-    /// <summary>No build wrote it: a file, a symbolic link, or a directory in the place of a file.</summary>
-    InTheWay,
 }

@@ -1,101 +1,132 @@
 using ConsulGen.Core.Bundles;
+using ConsulGen.Core.Text;
 
 namespace ConsulGen.Cli;
 
-/// <summary>
-/// Writes the files of a bundle that have changed. Files that no build wrote, or that someone edited, are kept. A build
-/// that is killed can leave files missing, but never an old file beside a new one: see <see cref="StagingDirectory"/>.
-/// It doesn't use fsync, because Git has the bundle after a power failure.
-/// </summary>
+/// <summary>Writes a bundle into the directory with its name: it renders, compares, and writes what differs.</summary>
+/// <remarks>
+/// New files first go into a staging directory, so that a full disk changes nothing. There is no fsync, because Git has
+/// the bundle after a power failure.
+/// </remarks>
 /// <param name="outputDirectory">The parent directory. It is created if it is missing.</param>
-/// <param name="onFile">Called for each file that is built, from several threads.</param>
-public sealed class BundleWriter(string outputDirectory, Action? onFile = null)
+/// <param name="onFile">Called for each file that is rendered, from several threads.</param>
+internal sealed class BundleWriter(string outputDirectory, Action? onFile = null)
 {
-    /// <summary>What <see cref="Write(Bundle, bool)"/> without force would report. Writes nothing.</summary>
+    /// <summary>Returns what <see cref="Write"/> would do without force. It writes nothing.</summary>
     /// <exception cref="BundleWriteException">The directory can't be read, or is a symbolic link.</exception>
-    public BundleChanges Compare(Bundle bundle) => Preview(bundle, force: false).Changes;
-
-    /// <summary>What <see cref="Write(Bundle, bool)"/> would do. Writes nothing.</summary>
-    /// <exception cref="BundleWriteException">The directory can't be read, or is a symbolic link.</exception>
-    internal BundleComparison Preview(Bundle bundle, bool force) =>
-        RunInBundleDirectory(bundle, "read", place => new BundleComparison(new(bundle, place, onFile), force));
-
-    /// <param name="bundle">The whole bundle.</param>
-    /// <param name="force">Replaces edited files, and other files and links in their place, but never a directory with
-    /// other files.</param>
-    /// <exception cref="BundleWriteException">The disk or another build is in the way.</exception>
-    public BundleChanges Write(Bundle bundle, bool force) =>
-        RunInBundleDirectory(bundle, "write", place =>
-        {
-            var survey = place.IsFree ? null : new BundleSurvey(bundle, place, onFile);
-            // This needs no lock, so the directory may be read-only. Another manifest always means work.
-            if (survey is { HasManifest: true } && !place.HasLeftovers && TryCompare(survey, force) is { } same)
-                return same.Changes;
-            return Write(bundle, place, survey, force);
-        });
-
-    /// <summary>Writes a bundle without building and reading all its files again.</summary>
-    /// <exception cref="BundleWriteException">The disk or another build is in the way.</exception>
-    internal BundleChanges Write(BundleSurvey survey) =>
-        RunInBundleDirectory(survey.Bundle, "write", place => Write(survey.Bundle, place, survey, force: false));
-
-    private BundleChanges Write(Bundle bundle, BundleDirectory place, BundleSurvey? survey, bool force)
-    {
-        Directory.CreateDirectory(outputDirectory);
-        using var buildLock =
-            LockFile.TryTake(place.Lock)
-            ?? throw new BundleWriteException(
-                $"Another build is writing {place.DirectoryPath}. Try again when it has finished."
-            );
-        place.Recover();
-        try
-        {
-            var staging = new StagingDirectory(place, bundle);
-            if (place.IsFree)
-            {
-                var files = staging.WriteFirstBundle(onFile).Files;
-                return new([.. files.Select(f => new BundleChange(f.Path, ChangeKind.Added))], files.Length);
-            }
-
-            // Another build may have created it in the meantime.
-            var comparison = new BundleComparison(survey ?? new(bundle, place, onFile), force);
-            if (comparison.HasWork)
-                staging.WriteChanges(comparison);
-            return comparison.Changes;
-        }
-        finally
-        {
-            place.TryRemoveStaging();
-        }
-    }
-
-    /// <summary>Null if something must be written.</summary>
-    private static BundleComparison? TryCompare(BundleSurvey survey, bool force)
+    public BundleChanges Compare(Bundle bundle)
     {
         try
         {
-            return new BundleComparison(survey, force) is { HasWork: false } same ? same : null;
-        }
-        catch (IOException)
-        {
-            return null; // Another build may be deleting files. With the lock, a failure is reported.
-        }
-    }
-
-    private T RunInBundleDirectory<T>(Bundle bundle, string verb, Func<BundleDirectory, T> action)
-    {
-        RelativePath.CheckName(bundle.Name);
-        var place = new BundleDirectory(outputDirectory, bundle.Name);
-        try
-        {
-            return action(place);
+            return new BundleComparison(bundle, GetDirectory(bundle.Name), force: false, onFile).Changes;
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            throw new BundleWriteException($"Can't {verb} {place.DirectoryPath}: {e.Message.TrimEnd('.')}.", e);
+            throw DescribeFailure("read", bundle, e);
         }
     }
+
+    /// <summary>Makes the directory match the bundle. If the result has foreign files, nothing was written.</summary>
+    /// <param name="force">Whether to replace and delete foreign files.</param>
+    /// <exception cref="BundleWriteException">The disk or another build is in the way.</exception>
+    public BundleChanges Write(Bundle bundle, bool force)
+    {
+        try
+        {
+            var directory = GetDirectory(bundle.Name);
+            var staging = GetDirectory($".{bundle.Name}.consulgen-new");
+            using var buildLock = TakeLock(bundle);
+            // A killed build can have left it.
+            DeleteStaging(staging);
+            try
+            {
+                return Directory.Exists(directory)
+                    ? Update(bundle, directory, staging, force)
+                    : Create(bundle, directory, staging);
+            }
+            finally
+            {
+                DeleteStaging(staging);
+            }
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            throw DescribeFailure("write", bundle, e);
+        }
+    }
+
+    private BundleChanges Create(Bundle bundle, string directory, string staging)
+    {
+        var staged = new FileTree(staging);
+        var paths = bundle.Render(file =>
+        {
+            onFile?.Invoke();
+            staged.Write(file);
+        });
+        Directory.Move(staging, directory);
+        return new BundleChanges([.. paths.Select(path => new BundleChange(path, ChangeKind.Added))], paths.Count);
+    }
+
+    private BundleChanges Update(Bundle bundle, string directory, string staging, bool force)
+    {
+        var comparison = new BundleComparison(bundle, directory, force, onFile);
+        if (comparison.Changes.IsUpToDate || comparison.Changes.ListForeignFiles().Count > 0)
+            return comparison.Changes;
+
+        // A new path is staged as it is, which proves that the file system accepts it. A replacement gets a number,
+        // because creating its directories would take longer than writing it.
+        var oldFiles = comparison.FilesToDelete.ToHashSet();
+        var files = new List<(BundleFile File, string StagedName)>();
+        foreach (var file in comparison.FilesToWrite)
+            files.Add((file, oldFiles.Contains(file.Path) ? $"{files.Count}" : $"new/{file.Path}"));
+        var staged = new FileTree(staging);
+        ParallelWork.ForEach(files, next => staged.Write(next.File with { Path = next.StagedName }));
+
+        // In this order, a killed build leaves no old file beside a new one, and none that the manifest doesn't list.
+        // A deployment refuses missing files, and the next build adds them.
+        var target = new FileTree(directory);
+        ParallelWork.ForEach(oldFiles.Where(path => path != Manifest.FileName).ToList(), target.Delete);
+        foreach (var path in comparison.ListObsoleteDirectories())
+            target.DeleteIfEmpty(path);
+        var manifestPath = Path.Join(directory, Manifest.FileName);
+        foreach (var manifest in files.Where(next => next.File.Path == Manifest.FileName))
+            File.Move(Path.Join(staging, manifest.StagedName), manifestPath, overwrite: true);
+        var others = files.FindAll(next => next.File.Path != Manifest.FileName);
+        ParallelWork.ForEach(others, next => target.MoveIn(Path.Join(staging, next.StagedName), next.File.Path));
+        return comparison.Changes;
+    }
+
+    /// <summary>Returns the full path of a subdirectory, which needn't exist.</summary>
+    private string GetDirectory(string name)
+    {
+        RelativePath.CheckName(name);
+        var path = Path.Join(outputDirectory, name);
+        if (DiskEntry.Read(path).Kind is EntryKind.File or EntryKind.Link)
+            throw new BundleWriteException(
+                $"{path} is a file or a symbolic link, but the bundle needs a directory there. Move it, or choose "
+                    + "another --output."
+            );
+        return Path.GetFullPath(path);
+    }
+
+    private LockFile TakeLock(Bundle bundle)
+    {
+        Directory.CreateDirectory(outputDirectory);
+        return LockFile.TryTake(Path.Join(outputDirectory, $".{bundle.Name}.consulgen-lock"))
+            ?? throw new BundleWriteException(
+                $"Another build is writing {Path.Join(outputDirectory, bundle.Name)}. Try again when it has finished."
+            );
+    }
+
+    private static void DeleteStaging(string staging)
+    {
+        if (Directory.Exists(staging))
+            Directory.Delete(staging, recursive: true);
+    }
+
+    private BundleWriteException DescribeFailure(string verb, Bundle bundle, Exception cause) =>
+        new($"Can't {verb} {Path.Join(outputDirectory, bundle.Name)}: {cause.Message.TrimEnd('.')}.", cause);
 }
 
-/// <summary>The disk stops a build. The message is for the user and names the path.</summary>
-public sealed class BundleWriteException(string message, Exception? inner = null) : Exception(message, inner);
+/// <summary>An error of the disk that stops a build. The message is for the user, and names the path.</summary>
+internal sealed class BundleWriteException(string message, Exception? inner = null) : Exception(message, inner);

@@ -8,17 +8,24 @@ namespace ConsulGen.Cli;
 /// <param name="Mode">Of a file. Not used on Windows.</param>
 internal readonly record struct DiskEntry(EntryKind Kind, long Length = 0, UnixFileMode Mode = default)
 {
-    public static DiskEntry Read(string path)
+    /// <summary>What .NET reports for a path that doesn't exist.</summary>
+    private const FileAttributes Missing = (FileAttributes)(-1);
+
+    public static DiskEntry Read(string path) => FromInfo(new FileInfo(path));
+
+    public static DiskEntry FromInfo(FileSystemInfo info)
     {
-        var info = new FileInfo(path);
-        var attributes = info.Attributes;
-        return (int)attributes == -1 ? default
-            : attributes.HasFlag(FileAttributes.ReparsePoint) ? new(EntryKind.Link)
-            : attributes.HasFlag(FileAttributes.Directory) ? new(EntryKind.Directory)
-            : new(EntryKind.File, info.Length, OperatingSystem.IsWindows() ? default : info.UnixFileMode);
+        if (info.Attributes == Missing)
+            return default;
+        if (info.Attributes.HasFlag(FileAttributes.ReparsePoint))
+            return new(EntryKind.Link);
+        if (info is not FileInfo file || info.Attributes.HasFlag(FileAttributes.Directory))
+            return new(EntryKind.Directory);
+        return new(EntryKind.File, file.Length, OperatingSystem.IsWindows() ? default : file.UnixFileMode);
     }
 }
 
+/// <summary>What is at a path.</summary>
 internal enum EntryKind
 {
     None,

@@ -17,6 +17,7 @@ internal sealed class ExportDirectory(string directory, string cluster)
 
     private readonly string _manifest = $".manifest-{cluster}.json";
 
+    /// <summary>Writes the files that differ, and deletes those that the export no longer has.</summary>
     /// <param name="stays">Whether to keep a path of an earlier export that isn't among the files.</param>
     /// <returns>The numbers of the files that it has written and deleted.</returns>
     /// <exception cref="DeployException">Another file is in the way, or the directory isn't private.</exception>
@@ -34,8 +35,10 @@ internal sealed class ExportDirectory(string directory, string cluster)
 
             var changed = wanted.Values.Where(file => found[file.Path] != file.Content.Hash).ToList();
             var deleted = stale.FindAll(path => found[path] is not null);
-            var kept = earlier.Where(file => !found.ContainsKey(file.Key)).Select(file => (file.Key, file.Value));
-            var manifest = WriteManifest([.. kept, .. wanted.Values.Select(file => (file.Path, file.Content.Hash))]);
+            var hashes = earlier.Where(file => !found.ContainsKey(file.Key)).ToDictionary();
+            foreach (var file in wanted.Values)
+                hashes[file.Path] = file.Content.Hash;
+            var manifest = new Manifest([.. hashes.Keys.Order(StringComparer.Ordinal)], hashes).Write().Text;
             locked.Commit([
                 .. changed.Select(file => (file.Path, (string?)file.Text)),
                 .. deleted.Select(path => (path, (string?)null)),
@@ -52,7 +55,7 @@ internal sealed class ExportDirectory(string directory, string cluster)
         }
     }
 
-    /// <summary>The mode and the <c>.gitignore</c> would also affect what others keep in the directory.</summary>
+    /// <summary>Sets the mode, and refuses a directory of others, whose files that would also affect.</summary>
     private void MakePrivate()
     {
         LinkPolicy.Check(directory);
@@ -66,29 +69,21 @@ internal sealed class ExportDirectory(string directory, string cluster)
         SetPrivateMode(directory);
     }
 
-    /// <returns>The SHA-256 of each file, by its path.</returns>
+    /// <summary>Returns the SHA-256 of each file of earlier exports, by its path.</summary>
     private Dictionary<string, string> ReadManifest()
     {
-        var hashes = new Dictionary<string, string>();
         var path = PathOf(_manifest);
-        return !File.Exists(path) || Manifest.TryRead(File.ReadAllBytes(path), (file, hash) => hashes[file] = hash)
-            ? hashes
-            : throw new DeployException($"{path} is damaged. Delete {directory}, and export again.");
+        if (!File.Exists(path))
+            return [];
+        return Manifest.Parse(File.ReadAllText(path))?.Hashes.ToDictionary()
+            ?? throw new DeployException($"{path} is damaged. Delete {directory}, and export again.");
     }
 
-    private static string WriteManifest(List<(string Path, string Hash)> files) =>
-        Manifest
-            .Write([
-                .. files
-                    .OrderBy(file => file.Path, StringComparer.Ordinal)
-                    .Select(file => new BundleEntry(file.Path, file.Hash, Executable: false, Part: 0)),
-            ])
-            .Text;
-
+    /// <summary>Returns the SHA-256 of a file on disk.</summary>
     /// <returns>Null if there is no such file. Empty if something else is in its way, such as a link.</returns>
     private string? ReadHash(string path)
     {
-        var parents = RelativePath.ParentsExcept(path, "").Select(parent => DiskEntry.Read(PathOf(parent)).Kind);
+        var parents = RelativePath.ListParents(path).Select(parent => DiskEntry.Read(PathOf(parent)).Kind);
         if (parents.Any(kind => kind is EntryKind.Link or EntryKind.File))
             return "";
         return DiskEntry.Read(PathOf(path)) switch
@@ -112,10 +107,10 @@ internal sealed class ExportDirectory(string directory, string cluster)
 
     private void DeleteEmptyParents(List<string> deleted)
     {
-        var parents = deleted.SelectMany(path => RelativePath.ParentsExcept(path, "")).Distinct();
-        foreach (var parent in parents.OrderByDescending(path => path.Length).Select(PathOf))
-            if (!Directory.EnumerateFileSystemEntries(parent).Any())
-                Directory.Delete(parent);
+        var parents = deleted.SelectMany(RelativePath.ListParents).Distinct();
+        var tree = new FileTree(Path.GetFullPath(directory));
+        foreach (var parent in parents.OrderByDescending(path => path.Length))
+            tree.DeleteIfEmpty(parent);
     }
 
     private static void SetPrivateMode(string path)

@@ -1,5 +1,4 @@
-using System.Security.Cryptography;
-using ConsulGen.Core.Text;
+using ConsulGen.Core.Bundles;
 
 namespace ConsulGen.Cli;
 
@@ -11,27 +10,26 @@ internal static class FileContent
     private const UnixFileMode Execute =
         UnixFileMode.UserExecute | UnixFileMode.GroupExecute | UnixFileMode.OtherExecute;
 
-    public static string Hash(string path, long length)
+    /// <summary>Whether a path has a regular file with the expected content and executable bit.</summary>
+    /// <param name="entry">What is at the path.</param>
+    public static bool Matches(string path, DiskEntry entry, BundleFile expected)
     {
+        if (entry.Kind != EntryKind.File || entry.Length != expected.Content.Bytes.Length)
+            return false;
+        // Git also stores only whether the owner can execute a file.
+        if (!OperatingSystem.IsWindows() && entry.Mode.HasFlag(UnixFileMode.UserExecute) != expected.Executable)
+            return false;
         // An empty file can be a pipe, where reading would wait.
-        if (length == 0)
-            return Content.HashOf([]);
-        using var stream = new FileStream(
-            path,
-            FileMode.Open,
-            FileAccess.Read,
-            FileShare.ReadWrite | FileShare.Delete,
-            bufferSize: 0
-        );
-        return Convert.ToHexStringLower(SHA256.HashData(stream));
+        return entry.Length == 0 || expected.Content.Bytes.SequenceEqual(File.ReadAllBytes(path));
     }
 
-    /// <summary>Creates a file whose mode doesn't depend on the umask.</summary>
-    /// <param name="umaskIsHarmless">Whether new files already get the right mode, which saves a system call for
-    /// each.</param>
-    public static void Create(string path, ReadOnlySpan<byte> content, bool executable, bool umaskIsHarmless)
+    /// <summary>Creates a file with the mode 0644 or 0755, whatever the umask is.</summary>
+    /// <exception cref="IOException">Something has the path already.</exception>
+    public static void Create(string path, ReadOnlySpan<byte> content, bool executable) =>
+        Create(path, content, executable ? Plain | Execute : Plain);
+
+    private static void Create(string path, ReadOnlySpan<byte> content, UnixFileMode mode)
     {
-        var mode = ModeOf(executable);
         var options = new FileStreamOptions
         {
             Mode = FileMode.CreateNew,
@@ -42,7 +40,7 @@ internal static class FileContent
         if (!OperatingSystem.IsWindows())
             options.UnixCreateMode = mode;
         using var stream = new FileStream(path, options);
-        if (!OperatingSystem.IsWindows() && !umaskIsHarmless)
+        if (!OperatingSystem.IsWindows())
             File.SetUnixFileMode(stream.SafeFileHandle, mode);
         stream.Write(content);
     }
@@ -60,9 +58,7 @@ internal static class FileContent
         var next = Path.Join(Path.GetDirectoryName(file), $".{Path.GetRandomFileName()}.consulgen");
         try
         {
-            Create(next, Encoding.UTF8.GetBytes(text), executable: false, umaskIsHarmless: true);
-            if (!OperatingSystem.IsWindows())
-                File.SetUnixFileMode(next, File.GetUnixFileMode(file));
+            Create(next, Encoding.UTF8.GetBytes(text), DiskEntry.Read(file).Mode);
             File.Move(next, file, overwrite: true);
         }
         finally
@@ -70,10 +66,4 @@ internal static class FileContent
             File.Delete(next);
         }
     }
-
-    public static UnixFileMode ModeOf(bool executable) => executable ? Plain | Execute : Plain;
-
-    /// <summary>Git also stores only whether the owner can execute a file.</summary>
-    public static bool HasModeOf(UnixFileMode mode, bool executable) =>
-        OperatingSystem.IsWindows() || mode.HasFlag(UnixFileMode.UserExecute) == executable;
 }

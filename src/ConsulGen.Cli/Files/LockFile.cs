@@ -13,7 +13,7 @@ internal sealed class LockFile : IDisposable
 
     private LockFile(FileStream stream) => _stream = stream;
 
-    /// <summary>Null if another run has the lock.</summary>
+    /// <summary>Takes the lock without waiting. Returns null if another run has it.</summary>
     /// <exception cref="IOException">The path is a symbolic link, or the file can't be created.</exception>
     public static LockFile? TryTake(string path)
     {

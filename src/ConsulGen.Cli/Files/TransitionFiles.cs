@@ -9,7 +9,8 @@ namespace ConsulGen.Cli;
 /// <param name="bundle">The bundle's name, which all phases keep.</param>
 internal sealed class TransitionFiles(string directory, string bundle)
 {
-    /// <returns>The path of each phase, with its compilation.</returns>
+    /// <summary>Writes all phases, and returns the path of each with its compilation.</summary>
+    /// <exception cref="InputException">Another file is in the way, or a file can't be written.</exception>
     public IReadOnlyList<(string Path, Compilation Phase)> Write(Transition transition, ImmutableArray<Phase> phases)
     {
         var files = new List<(string Path, string Text)>();
@@ -34,14 +35,9 @@ internal sealed class TransitionFiles(string directory, string bundle)
         LinkPolicy.Check(directory);
         foreach (var (path, _) in files)
             LinkPolicy.CheckToWrite(path);
-        if (
-            files
-                .Where(f => File.Exists(f.Path) && File.ReadAllText(f.Path) != f.Text)
-                .Select(f => f.Path)
-                .Concat(FindForeignFiles(written, files))
-                .FirstOrDefault() is
-            { } other
-        )
+        var differing = files.Where(f => File.Exists(f.Path) && File.ReadAllText(f.Path) != f.Text).Select(f => f.Path);
+        var other = differing.Concat(FindForeignFiles(written, files)).FirstOrDefault();
+        if (other is not null)
             throw new InputException(
                 $"{other} already exists with other content. Remove it, or choose another directory."
             );

@@ -1,4 +1,3 @@
-using ConsulGen.Core.Bundles;
 using ConsulGen.Core.Formats;
 using ConsulGen.Core.Topologies;
 
@@ -189,8 +188,7 @@ internal sealed class SecretsDirectory : IDisposable
     {
         for (var directory = path; directory is not null; directory = Path.GetDirectoryName(directory))
         {
-            var manifest = Path.Join(directory, Manifest.FileName);
-            if (File.Exists(manifest) && Manifest.TryRead(File.ReadAllBytes(manifest), (_, _) => { }))
+            if (EarlierBuilds.ReadManifest(directory).Any())
                 return directory;
         }
 

@@ -8,8 +8,6 @@ namespace ConsulGen.Core.Bundles;
 /// <summary>Creates a bundle from the files of all emitters, with a part for each host.</summary>
 public static class BundleBuilder
 {
-    private const string Hosts = "hosts/";
-
     /// <summary>Parses the usual templates, which takes a fifth of a small build. Thread-safe.</summary>
     public static void LoadTemplates()
     {
@@ -18,25 +16,26 @@ public static class BundleBuilder
         _ = TemplateModels.Default;
     }
 
+    /// <summary>Returns the bundle of a topology without errors. Its files are rendered on demand.</summary>
     /// <param name="source">Null for a bundle that is never deployed.</param>
-    public static Bundle Build(Topology topology, InventorySource? source = null)
+    /// <param name="vendor">
+    /// Adds the engine, its input and all hashes, as <c>deploy.vendor</c> does. Git can't merge those.
+    /// </param>
+    public static Bundle Build(Topology topology, InventorySource? source = null, bool vendor = false)
     {
+        vendor |= topology.Deploy.Vendor;
         var hosts = topology.DeployedHosts.OrderBy(h => h.BundlePath + "/", StringComparer.Ordinal).ToList();
         CheckDistinct(hosts.Select(h => h.BundlePath));
-        var pools = topology.Pools.SelectMany(pool => FilesOf(pool, topology));
         // Creating these few files takes as long as those of all hosts, so do it only once.
-        var shared = new Lazy<List<BundleFile>>(() => InOrder([.. SharedFiles(topology), .. pools, .. SourceFile()]));
-        return new Bundle(topology.Name, hosts.Count + 2, part => part == 0
-                ? shared.Value.FindAll(f => string.CompareOrdinal(f.Path, Hosts) < 0)
-            : part <= hosts.Count ? FilesOf(hosts[part - 1], topology)
-            : shared.Value.FindAll(f => string.CompareOrdinal(f.Path, Hosts) >= 0));
+        var shared = new Lazy<List<BundleFile>>(() => ListFirstPart(topology, source, vendor));
+        return new Bundle(topology.Name, hosts.Count + 1, CreatePart) { HasHashes = vendor };
 
-        BundleFile[] SourceFile() =>
-            source is not null && topology.IsDeployable ? [new(InventorySource.FileName, source.Text)] : [];
+        List<BundleFile> CreatePart(int part) => part == 0 ? shared.Value : FilesOf(hosts[part - 1], topology, vendor);
     }
 
     /// <summary>The files in a host's directory of the bundle. A host with <c>managed: false</c> has none.</summary>
-    public static List<BundleFile> FilesOf(Host host, Topology topology)
+    /// <param name="withHashes">Whether <c>install.conf</c> has the hashes that <c>install.sh</c> requires.</param>
+    public static List<BundleFile> FilesOf(Host host, Topology topology, bool withHashes = true)
     {
         if (!host.IsManaged)
             return [];
@@ -46,7 +45,7 @@ public static class BundleBuilder
         var placed = PlacedFiles(host, topology);
         var secrets = host is Agent secretive ? SecretsTemplate.For(secretive, topology) : null;
         var conf = host is Agent agent
-            ? InstallConf.Create(agent, topology, secrets!, placed)
+            ? InstallConf.Create(agent, topology, secrets!, placed, withHashes)
             : InstallConf.Create((LoadBalancer)host, topology, placed);
         var directory = host.BundlePath;
         // In ordinal order of paths.
@@ -106,19 +105,23 @@ public static class BundleBuilder
             .. EmitterCatalog.Hosts.Where(e => e is ISharedEmitter).SelectMany(e => e.Emit(agent, topology)),
         ];
 
-    /// <summary>The files that belong to no host, except the manifest.</summary>
+    /// <summary>The files that belong to no host or pool, except the manifest and the vendored ones.</summary>
     public static IEnumerable<BundleFile> SharedFiles(Topology topology) =>
-        EmitterCatalog
-            .Topology.SelectMany(e => e.Emit(topology))
-            .Concat(
-                topology.Deploy.Vendor ? EngineFiles(topology)
-                : topology.Pools.Any() ? new InstallEmitter().Emit(topology)
-                : []
-            );
+        EmitterCatalog.Topology.SelectMany(e => e.Emit(topology));
 
-    /// <summary>The playbook and <c>install.sh</c>, also if the bundle leaves them out.</summary>
-    public static IEnumerable<BundleFile> EngineFiles(Topology topology) =>
-        EmitterCatalog.Engine.SelectMany(e => e.Emit(topology));
+    private static List<BundleFile> ListFirstPart(Topology topology, InventorySource? source, bool vendor)
+    {
+        var files = SharedFiles(topology).ToList();
+        files.AddRange(topology.Pools.SelectMany(pool => FilesOf(pool, topology)));
+        if (vendor)
+            files.AddRange(EmitterCatalog.Vendored.SelectMany(emitter => emitter.Emit(topology)));
+        else if (topology.Pools.Any())
+            files.AddRange(new InstallEmitter().Emit(topology));
+        if (vendor && source is not null && topology.IsDeployable)
+            files.Add(new(InventorySource.FileName, source.Text));
+        CheckDistinct(files.Select(f => f.Path));
+        return files;
+    }
 
     /// <summary>Replaces secrets whose value is in the inventory.</summary>
     internal static Host InlinePlaintextSecrets(Host host, Topology topology) =>
@@ -137,13 +140,6 @@ public static class BundleBuilder
                     ),
                 ],
             };
-
-    private static List<BundleFile> InOrder(List<BundleFile> files)
-    {
-        files.Sort((a, b) => string.CompareOrdinal(a.Path, b.Path));
-        CheckDistinct(files.Select(f => f.Path));
-        return files;
-    }
 
     /// <summary>Some file systems ignore case.</summary>
     private static void CheckDistinct(IEnumerable<string> paths)

@@ -38,10 +38,14 @@ internal static class EmitterCatalog
         new AlertRulesEmitter(),
         new DashboardEmitter(),
         new ReadmeEmitter(),
-        new DeployEmitter(),
         new ClusterEmitter(),
     ];
 
-    /// <summary>The code that is the same for every bundle. Only <c>deploy.vendor</c> puts it there.</summary>
-    public static readonly ImmutableArray<ITopologyEmitter> Engine = [new InstallEmitter(), new PlaybookEmitter()];
+    /// <summary>The engine and its input, which only a vendored bundle has.</summary>
+    public static readonly ImmutableArray<ITopologyEmitter> Vendored =
+    [
+        new InstallEmitter(),
+        new PlaybookEmitter(),
+        new DeployEmitter(),
+    ];
 }

@@ -34,10 +34,10 @@ internal sealed class ListenerModel(LoadBalancer balancer, Listener listener, st
     public bool HasOwnBalancing => Overrides(upstream: true).Entries.Any(e => NginxDirectives.IsBalancing(e.Key));
 
     /// <summary>The size of nginx's shared state. A server needs less than a kilobyte (nginx 1.22).</summary>
-    public int ZoneKilobytes => 64 + (2 * listener.Backends.Length);
+    public int ZoneKilobytes => RoundUp(64 + (2 * listener.Backends.Length));
 
     /// <summary>For DNS over UDP, where each server is also a backup.</summary>
-    public int UdpZoneKilobytes => 64 + (4 * listener.Backends.Length);
+    public int UdpZoneKilobytes => RoundUp(64 + (4 * listener.Backends.Length));
 
     /// <param name="balancers">All load balancers that share a proxy.</param>
     public static List<ListenerModel> FromLoadBalancers(ImmutableArray<LoadBalancer> balancers) =>
@@ -49,6 +49,15 @@ internal sealed class ListenerModel(LoadBalancer balancer, Listener listener, st
 
     /// <summary>The inventory's directives for nginx's upstream or server.</summary>
     public MapValue Overrides(bool upstream) => NginxOverrides.Find(balancer.Nginx, listener.Name, upstream);
+
+    /// <summary>Rounds up to 512 kB, 4 MB, 32 MB and so on, so that one more backend rarely changes a size.</summary>
+    private static int RoundUp(int kilobytes)
+    {
+        var size = 512;
+        while (size < kilobytes)
+            size *= 8;
+        return size;
+    }
 }
 
 /// <param name="Address">With its port.</param>

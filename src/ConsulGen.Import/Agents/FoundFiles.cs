@@ -86,10 +86,8 @@ internal sealed class FoundFiles
     private static IEnumerable<SourceText> OnHosts(IReadOnlyCollection<SourceText> files)
     {
         var bundles = files
-            .Where(f =>
-                f.Path.EndsWith(Manifest.FileName, StringComparison.Ordinal)
-                && f.Text.Contains("\"sha256\"", StringComparison.Ordinal)
-            )
+            .Where(f => f.Path.EndsWith(Manifest.FileName, StringComparison.Ordinal))
+            .Where(f => Manifest.Parse(f.Text) is not null)
             .Select(f => f.Path[..^Manifest.FileName.Length])
             .ToHashSet(StringComparer.Ordinal);
         return files.Where(file =>

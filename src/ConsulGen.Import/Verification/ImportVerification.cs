@@ -48,7 +48,7 @@ public sealed class ImportVerification
         for (var part = 0; part < bundle.Parts; part++)
         {
             var files = bundle.Part(part);
-            // The parts between the first and the last one are those of hosts.
+            // The parts after the first one are those of hosts.
             if (
                 files.FirstOrDefault(f => f.Path.EndsWith("/install.conf", StringComparison.Ordinal)) is not { } conf
                 || !agents.Remove(conf.Path[..^"/install.conf".Length], out var agent)

@@ -170,6 +170,7 @@ def create_inventory(variant: Variant) -> dict[str, Any]:
         dc1["servers"]["agent"] = {"autopilot": {"max_trailing_logs": 999}}
     inventory = {
         "name": "prod",
+        "deploy": {"vendor": True},
         "consul": {
             "version": "1.21.4",
             **({"unit": "consul-agent", "config_format": "json"} if variant.renames_unit else {}),

@@ -35,7 +35,7 @@ def create_inventory(kind: str, commit: int) -> dict[str, Any]:
     return {
         "name": "prod",
         "consul": {"version": "1.21.4"},
-        "deploy": {"api": "http://127.0.0.1:8500"} if kind == "pools" else {},
+        "deploy": {"vendor": True, "api": "http://127.0.0.1:8500"} if kind == "pools" else {"vendor": True},
         "agent": {"retry_join": ["consul.example.org"], "node_meta": {"rack": "b" if commit else "a"}},
         **{key: {} for key in ("gossip", "tls", "acl")},
         "backup": {"every": "1h", "after": ["upload", "${file}"]},

@@ -31,7 +31,7 @@ public sealed class CompletionTests : IDisposable
     [InlineData("lint|--baseline|inv", "inventories", "inventory one.yml")]
     [InlineData("build|-o|inv", "inventories")]
     [InlineData("build|--output|=|o|--check|inv", "inventories", "inventory one.yml")]
-    [InlineData("build|-q|x.yml|inv")]
+    [InlineData("prepare|-q|x.yml|inv")]
     [InlineData("inspect|--host|inv")]
     [InlineData("init|--preset|si", "single")]
     [InlineData("init|inv", "inventories", "inventory one.yml")]

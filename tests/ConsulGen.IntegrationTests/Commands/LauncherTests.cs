@@ -183,7 +183,7 @@ public sealed class LauncherTests : IDisposable
 
         var check = Fails(Apply("--yes", "--", "--check"), "from the bundle. Nothing was changed.");
         Assert.DoesNotContain("is up to date", check.Error);
-        Assert.DoesNotContain("WARN", Read("output/prod/deploy/source.json"));
+        Assert.DoesNotContain("WARN", Read("output/prod/hosts/dc1/web1/rootfs/etc/consul.d/consul.hcl"));
 
         var limited = Succeeds(Apply("--yes", "--", "--limit", "web1"));
         Assert.Contains("The selected hosts of prod are up to date.", limited.Error);

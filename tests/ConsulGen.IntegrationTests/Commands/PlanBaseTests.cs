@@ -131,8 +131,8 @@ public sealed class PlanBaseTests : IDisposable
         var merged = Run.Program("git", merge, directory: _repository.Path);
         Assert.Contains("conflict in output/prod/manifest.json", merged.Out, StringComparison.Ordinal);
 
-        Directory.Delete(_repository["output/prod"], recursive: true);
         Build("agent: { log_level: WARN }\n");
+        Assert.Empty(Directory.GetFiles(_repository["output"], "service-*", SearchOption.AllDirectories));
         Git("add", "prod.yml", "output/prod");
         Git("commit", "-qm", "merged");
         Git("diff", "--exit-code");

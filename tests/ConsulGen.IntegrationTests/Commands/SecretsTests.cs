@@ -401,7 +401,9 @@ public sealed class SecretsTests : SecretsFixture
         Assert.Null(FindMeshCaSecrets(Secured));
 
         static JsonNode? FindMeshCaSecrets(string inventory) =>
-            JsonNode.Parse(Inputs.Build(inventory).Text("deploy/contract.json"))!["clusters"]![0]!["mesh_ca_secrets"];
+            JsonNode.Parse(ContractWriter.Write(Inputs.Compile(inventory).Topology!))!["clusters"]![0]![
+                "mesh_ca_secrets"
+            ];
     }
 
     [ConsumerFact("git", "ansible-vault")]

@@ -106,9 +106,8 @@ public sealed class TerminalOutputTests : IDisposable
         {
             File.WriteAllText(_scratch["out/x/" + order.Replace('/', '-')], "edited");
             text = text.Replace(
-                "\"files\": {",
-                $"\"files\": {{ {System.Text.Json.JsonSerializer.Serialize(order)}: {{ \"sha256\": "
-                    + $"\"{new string('a', 64)}\", \"mode\": \"0644\" }},",
+                "\"files\": [",
+                $"\"files\": [{JsonSerializer.Serialize(order.Replace('/', '-'))},",
                 StringComparison.Ordinal
             );
         }

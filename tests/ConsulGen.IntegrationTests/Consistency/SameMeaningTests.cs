@@ -67,7 +67,7 @@ public sealed class SameMeaningTests
 
         static Dictionary<string, string> Files(Compilation compilation) =>
             Inputs
-                .Built(compilation)
+                .Built(compilation, vendor: true)
                 .Files.Where(f => !f.Path.Contains("/rootfs/etc/consul", StringComparison.Ordinal))
                 .Where(f => Path.GetFileName(f.Path) is not ("install.conf" or "secrets.json" or "manifest.json"))
                 .Where(f => f.Path != "deploy/source.json") // It is the inventory, as it was spelled.

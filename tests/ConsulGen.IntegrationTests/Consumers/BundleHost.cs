@@ -40,14 +40,12 @@ internal sealed partial record BundleHost(string Bundle, string Datacenter, stri
     public static string Script => VendoredScript.Value;
 
     /// <summary>Gives a bundle the script that only <c>deploy.vendor</c> would add.</summary>
-    /// <returns>The bundle's directory.</returns>
-    public static string AddScript(string bundle)
+    public static void AddScript(string bundle)
     {
         var path = Path.Join(bundle, "install.sh");
         File.Copy(Script, path, overwrite: true);
         if (!OperatingSystem.IsWindows())
             File.SetUnixFileMode(path, (UnixFileMode)0b111_101_101);
-        return bundle;
     }
 
     public static IReadOnlyList<string> Bundles { get; } = [.. Repository.Inventories];

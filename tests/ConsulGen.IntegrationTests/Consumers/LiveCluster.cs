@@ -43,8 +43,8 @@ internal sealed class LiveCluster : IDisposable
         Directory.CreateDirectory(input + "/inventory");
         foreach (var source in inventory)
             File.WriteAllText($"{input}/inventory/{Path.GetFileName(source.Path)}", source.Text);
-        var built = Tool.Run("build", input + "/inventory", "-o", input, "--quiet");
-        Assert.True(built.ExitCode == 0, built.Out + built.Error);
+        if (!Inputs.TryWriteVendored(input + "/inventory", input))
+            Assert.Fail(Tool.Run("lint", input + "/inventory").Out);
         var topology = Inputs.CompileFiles([.. inventory], "inventory").Topology
             ?? throw new InvalidOperationException("no inventory");
         foreach (var agent in topology.Agents)

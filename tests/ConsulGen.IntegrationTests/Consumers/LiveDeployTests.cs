@@ -21,7 +21,7 @@ public sealed class LiveDeployTests(ITestOutputHelper log)
     [ConsulSince("1.21.4", "outage")]
     public void no_run_takes_the_unknown_for_fine(string version, string scenario) => Run(scenario, version);
 
-    [LabTheory("script")]
+    [LabTheory("script", "git")]
     [ConsulSince("1.7.3", "damaged")]
     [ConsulSince("1.7.3", "connections")]
     [ConsulSince("1.7.3", "drift")]

@@ -36,14 +36,15 @@ public sealed class LiveReadmeTests
             """
         );
 
-        CheckMembers(readme, output[output.LastIndexOf("== verify", StringComparison.Ordinal)..]);
+        var agents = Inputs.Compile(inventory).Topology!.Agents.Length;
+        CheckMembers(readme, agents, output[output.LastIndexOf("== verify", StringComparison.Ordinal)..]);
     }
 
     /// <summary>Comments after the commands contain the expected output.</summary>
-    private static void CheckMembers(string readme, string output)
+    private static void CheckMembers(string readme, int agents, string output)
     {
         var section = Block(readme, "Verify");
-        Assert.Equal(Sum(@"# (\d+) members?, all alive"), Regex.Count(output, @" alive +(server|client) "));
+        Assert.Equal(agents, Regex.Count(output, @" alive +(server|client) "));
         Assert.Equal(Sum(@"# (\d+) voters?"), Regex.Count(output, @" (leader|follower) +true "));
         Assert.Equal(Regex.Count(section, "one is the leader"), Regex.Count(output, @" leader +true "));
 

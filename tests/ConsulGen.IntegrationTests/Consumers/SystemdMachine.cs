@@ -20,9 +20,9 @@ internal static class SystemdMachine
         foreach (var (name, inventory) in bundles)
         {
             // All are versions of one cluster, because a host refuses the files of another.
-            var built = Tool.Run("build", directory.Write("prod.yml", inventory), "-o", directory["new"], "--quiet");
-            Assert.True(built.ExitCode == 0, built.Out + built.Error);
-            Directory.Move(BundleHost.AddScript(directory["new/prod"]), directory["bundles/" + name]);
+            var bundle = Inputs.Built(Inputs.Compile(inventory, "prod"), vendor: true);
+            new BundleWriter(directory["new"]).Write(bundle, force: false);
+            Directory.Move(directory["new/prod"], directory["bundles/" + name]);
         }
 
         directory.Write("story", story);

@@ -126,7 +126,7 @@ public sealed class EngineFixture : IDisposable
         bool TryPrepare(string side)
         {
             string[] secrets = ["secrets", InventoryOf(side), "-o", $"{directory}/{side}-secrets"];
-            return Tool.Run("build", InventoryOf(side), "-o", $"{directory}/{side}").ExitCode == 0
+            return Inputs.TryWriteVendored(InventoryOf(side), $"{directory}/{side}")
                 && (Tool.Run(secrets).ExitCode == 0 || Tool.Run([.. secrets, "--new-cluster"]).ExitCode == 0);
         }
     }

@@ -55,8 +55,8 @@ public class ImportedBundleTests
             scratch.Write("all/imported.yml", peered);
         }
 
-        var build = Tool.Run("build", scratch["all"], "-o", scratch["output"], "--quiet");
-        Assert.True(build.ExitCode == 0, build.Out + build.Error);
+        if (!Inputs.TryWriteVendored(scratch["all"], scratch["output"]))
+            Assert.Fail(Tool.Run("lint", scratch["all"]).Out);
 
         var first = AgentFiles(ExampleBundles.PathOf(name));
         Assert.NotEmpty(first);

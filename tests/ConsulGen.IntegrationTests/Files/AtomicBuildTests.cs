@@ -28,7 +28,7 @@ public sealed class AtomicBuildTests : IDisposable
             foreach (var path in Directory.EnumerateFiles(_output[""], "*", SearchOption.AllDirectories))
                 Assert.Equal(named.Text(Path.GetRelativePath(_output[""], path)), File.ReadAllText(path));
             var wanted = round % 2 == 0 ? old : next;
-            Assert.DoesNotMatch("Edited|InTheWay", _output.Build(wanted));
+            Assert.DoesNotMatch("Foreign", _output.Build(wanted));
             _output.AssertHolds(wanted);
             Assert.Single(Directory.GetDirectories(_output["hosts/h0"]));
         }
@@ -90,7 +90,7 @@ public sealed class AtomicBuildTests : IDisposable
         File.SetUnixFileMode(_output.Path, UnixFileMode.UserRead | UnixFileMode.UserExecute);
         var exception = Assert.Throws<BundleWriteException>(() => _output.Build(_second));
         Assert.Contains(_output.Path, exception.Message, StringComparison.Ordinal);
-        Assert.Equal("", _output.Build(_first));
+        Assert.Equal("", _output.Check(_first));
         _output.AssertHolds(_first);
     }
 

@@ -32,9 +32,9 @@ public sealed class BundleWriterTests : IDisposable
     public void touches_nothing_when_nothing_differs()
     {
         _output.Build(_two);
-        var before = _output.Inodes();
+        var before = _output.Inodes(OutputDirectory.Name);
         Assert.Equal("", _output.Build(_two));
-        Assert.Equal(before, _output.Inodes());
+        Assert.Equal(before, _output.Inodes(OutputDirectory.Name));
     }
 
     [Fact]
@@ -43,7 +43,7 @@ public sealed class BundleWriterTests : IDisposable
         _output.Build(_two);
         var before = _output.Inode("hosts/dc1/a/install.sh");
         var next = OutputDirectory.BundleOf(new BundleFile("README.md", "# new\n"), _two.Files[1]);
-        Assert.Equal("Changed README.md, Changed manifest.json", _output.Build(next));
+        Assert.Equal("Changed README.md", _output.Build(next));
         _output.AssertHolds(next);
         Assert.Equal(before, _output.Inode("hosts/dc1/a/install.sh"));
     }
@@ -151,7 +151,7 @@ public sealed class BundleWriterTests : IDisposable
             stream.WriteByte((byte)'y');
         }
 
-        Assert.Equal("Edited d3/f73", _output.Check(big));
+        Assert.Equal("Changed d3/f73", _output.Check(big));
     }
 
     [Theory]

@@ -12,78 +12,57 @@ public sealed class EditedFilesTests : IDisposable
     public void Dispose() => _output.Dispose();
 
     [Fact]
-    public void keeps_a_file_that_someone_edited()
+    public void replaces_an_edited_file()
     {
         _output.Put("a", "mine\n");
-        Assert.Equal("Edited a, Changed b, Changed manifest.json", _output.Check(_second));
-        Assert.Equal("Edited a, Changed b, Changed manifest.json", _output.Build(_second));
-        Assert.Equal(("mine\n", "2\n"), (_output.Read("a"), _output.Read("b")));
-        Assert.Equal("Edited a", _output.Build(_second));
-    }
-
-    [MachineFact(Needs.Linux)]
-    public void writes_nothing_when_all_that_differs_is_kept()
-    {
-        _output.Put("a", "mine\n");
-        var before = _output.Inodes();
-        Assert.Equal("Edited a", _output.Build(_first));
-        Assert.Equal(before, _output.Inodes());
-    }
-
-    [Fact]
-    public void replaces_an_edited_file_when_forced()
-    {
-        _output.Put("a", "mine\n");
-        Assert.Equal("Changed a", _output.Build(_first, force: true));
+        Assert.Equal("Changed a", _output.Check(_first));
+        Assert.Equal("Changed a", _output.Build(_first));
         _output.AssertHolds(_first);
     }
 
     [Fact]
-    public void accepts_an_edit_that_matches_the_new_bundle()
-    {
-        _output.Put("a", "2\n");
-        Assert.Equal("Changed b, Changed manifest.json", _output.Build(_second));
-        _output.AssertHolds(_second);
-    }
-
-    [Fact]
-    public void keeps_a_stale_file_that_someone_edited_and_then_leaves_it_alone()
+    public void removes_an_edited_file_that_the_bundle_no_longer_has()
     {
         _output.Put("a", "mine\n");
-        Assert.Equal("Edited a, Changed manifest.json", _output.Build(_withoutA));
-        Assert.Equal("mine\n", _output.Read("a"));
-        Assert.Equal("", _output.Build(_withoutA));
-    }
-
-    [Fact]
-    public void removes_an_edited_stale_file_when_forced()
-    {
-        _output.Put("a", "mine\n");
-        Assert.Equal("Removed a, Changed manifest.json", _output.Build(_withoutA, force: true));
+        Assert.Equal("Removed a, Changed manifest.json", _output.Build(_withoutA));
         _output.AssertHolds(_withoutA);
     }
 
     [Fact]
-    public void keeps_a_link_that_someone_put_in_the_place_of_a_stale_file()
+    public void replaces_a_link_in_the_place_of_its_file_and_keeps_the_target()
     {
-        File.Move(_output["a"], _output["moved"]);
-        File.CreateSymbolicLink(_output["a"], "moved");
-        Assert.Equal("Edited a, Changed manifest.json", _output.Build(_withoutA));
-        Assert.Equal("moved", new FileInfo(_output["a"]).LinkTarget);
-        Assert.Equal("1\n", _output.Read("moved"));
+        File.Move(_output["a"], _output.Outside("moved"));
+        File.CreateSymbolicLink(_output["a"], _output.Outside("moved"));
+        Assert.Equal("Changed a", _output.Check(_first));
+        Assert.Equal("Changed a, Changed b", _output.Build(_second));
+        _output.AssertHolds(_second);
+        Assert.Equal("1\n", File.ReadAllText(_output.Outside("moved")));
+    }
+
+    [Theory]
+    [InlineData("")]
+    [InlineData("||||||| base\n\"b\"\n")]
+    public void reads_both_sides_of_a_manifest_with_a_conflict(string ancestor)
+    {
+        var conflict = $"<<<<<<< ours\n\"a\"\n{ancestor}=======\n\"c\"\n>>>>>>> theirs\n";
+        _output.Put("manifest.json", $"{{ \"consulgen\": \"0\", \"files\": [\"manifest.json\",\n{conflict}] }}\n");
+        _output.Put("c", "1\n");
+        Assert.Equal("Removed a, Removed c, Changed manifest.json", _output.Build(_withoutA));
+        _output.AssertHolds(_withoutA);
     }
 
     [Theory]
     [InlineData("<<<<<<< HEAD\n")]
     [InlineData("{}\n")]
+    [InlineData("[]\n")]
     [InlineData("")]
-    [InlineData("""{ "format": 1, "files": { "../../victim": { "sha256": "00", "mode": "0644" } } }""")]
+    [InlineData("""{ "consulgen": "0", "files": ["../../victim", "a", "b", "manifest.json"] }""")]
     public void deletes_and_replaces_nothing_without_a_readable_manifest(string manifest)
     {
         _output.Put("manifest.json", manifest);
         File.WriteAllText(_output.Outside("victim"), "");
-        Assert.Equal("InTheWay a, InTheWay b, Edited manifest.json", _output.Build(_second));
-        Assert.Equal("Edited manifest.json", _output.Build(_withoutA));
+        Assert.Equal("Foreign a, Foreign b, Foreign manifest.json", _output.Build(_second));
+        Assert.Equal("Foreign manifest.json", _output.Build(_withoutA));
         Assert.Equal("1\n1\n" + manifest, _output.Read("a") + _output.Read("b") + _output.Read("manifest.json"));
         Assert.Equal("Changed a, Changed b, Changed manifest.json", _output.Build(_second, force: true));
         _output.AssertHolds(_second);
@@ -94,10 +73,7 @@ public sealed class EditedFilesTests : IDisposable
     public void treats_all_files_as_foreign_without_a_manifest()
     {
         File.Delete(_output["manifest.json"]);
-        Assert.Equal(
-            "InTheWay b, Added manifest.json",
-            _output.Build(OutputDirectory.BundleOf(new BundleFile("b", "2\n")))
-        );
+        Assert.Equal("Foreign a, Foreign b, Added manifest.json", _output.Build(_second));
         Assert.Equal("1\n1\n", _output.Read("a") + _output.Read("b"));
     }
 

@@ -13,26 +13,26 @@ public sealed class ForeignFilesTests : IDisposable
     {
         _output.Build(_first);
         _output.Put("notes.txt", "mine\n");
-        _output.Put("hosts/.hidden", "mine\n");
+        _output.Put("notes/.hidden", "mine\n");
         Directory.CreateDirectory(_output["empty/deeper"]);
         File.CreateSymbolicLink(_output["dangling"], "nowhere");
         var victim = Directory.CreateDirectory(_output.Outside("victim"));
         File.WriteAllText(Path.Join(victim.FullName, "file"), "");
-        Directory.CreateSymbolicLink(_output["hosts/link"], victim.FullName);
+        Directory.CreateSymbolicLink(_output["notes/link"], victim.FullName);
         if (!OperatingSystem.IsWindows())
             File.SetUnixFileMode(_output["empty"], UnixFileMode.UserRead | UnixFileMode.UserExecute);
         Assert.Equal("", _output.Check(_first));
-        string[] kept = ["notes.txt", "hosts/.hidden", "dangling", "hosts/link"];
+        string[] kept = ["notes.txt", "notes/.hidden", "dangling", "notes/link"];
         var inodes = kept.Select(_output.Inode).ToList();
 
         Assert.Equal("Removed hosts/a, Added hosts/b, Changed manifest.json", _output.Build(_second, force: true));
 
         Assert.Equal(
             "mine\nmine\n2\n",
-            _output.Read("notes.txt") + _output.Read("hosts/.hidden") + _output.Read("hosts/b")
+            _output.Read("notes.txt") + _output.Read("notes/.hidden") + _output.Read("hosts/b")
         );
         Assert.Equal("nowhere", new FileInfo(_output["dangling"]).LinkTarget);
-        Assert.Equal(victim.FullName, new FileInfo(_output["hosts/link"]).LinkTarget);
+        Assert.Equal(victim.FullName, new FileInfo(_output["notes/link"]).LinkTarget);
         Assert.True(Directory.Exists(_output["empty/deeper"]));
         Assert.True(File.Exists(Path.Join(victim.FullName, "file")));
         if (!OperatingSystem.IsWindows())
@@ -41,11 +41,30 @@ public sealed class ForeignFilesTests : IDisposable
             Assert.Equal(inodes, kept.Select(_output.Inode));
     }
 
+    [Theory]
+    [InlineData("hosts/.hidden")]
+    [InlineData("hosts/dc1/other/install.conf")]
+    [InlineData("cluster/dc1/kv.json")]
+    [InlineData("deploy/group_vars/all.yml")]
+    [InlineData("pools/dc1/web/rootfs/etc/motd")]
+    [InlineData("prometheus/rules/own.yml")]
+    public void finds_a_foreign_file_in_a_directory_that_gets_deployed(string path)
+    {
+        _output.Build(_first);
+        _output.Put(path, "mine\n");
+        Assert.Equal($"Foreign {path}", _output.Check(_first));
+        Assert.Equal($"Foreign {path}", _output.Build(_first));
+        Assert.Equal($"Removed {path}", _output.Build(_first, force: true));
+        _output.AssertHolds(_first);
+    }
+
+    /// <summary>If the first build listed it in the manifest, the second one would replace it.</summary>
     [Fact]
     public void keeps_a_foreign_file_that_is_in_the_way()
     {
         _output.Put("hosts/b", "mine\n");
-        Assert.Equal("InTheWay hosts/b, Added manifest.json", _output.Build(_second));
+        _output.Build(_second);
+        Assert.Equal("Foreign hosts/b, Added manifest.json", _output.Build(_second));
         Assert.Equal("mine\n", _output.Read("hosts/b"));
     }
 
@@ -66,7 +85,7 @@ public sealed class ForeignFilesTests : IDisposable
         var victim = _output.Outside("victim");
         File.WriteAllText(victim, "theirs\n");
         File.CreateSymbolicLink(_output["hosts/b"], victim);
-        var kind = force ? "Changed" : "InTheWay";
+        var kind = force ? "Changed" : "Foreign";
         Assert.Equal($"Removed hosts/a, {kind} hosts/b, Changed manifest.json", _output.Build(_second, force));
         Assert.Equal("theirs\n", File.ReadAllText(victim));
         if (force)
@@ -88,7 +107,7 @@ public sealed class ForeignFilesTests : IDisposable
         Directory.CreateSymbolicLink(_output["hosts"], victim);
         var expected = force
             ? "Removed hosts, Added hosts/b, Changed manifest.json"
-            : "InTheWay hosts, Changed manifest.json";
+            : "Foreign hosts, Added hosts/b, Changed manifest.json";
         Assert.Equal(expected, _output.Build(_second, force));
         Assert.Equal("1\n1\n", File.ReadAllText(Path.Join(victim, "a")) + File.ReadAllText(Path.Join(victim, "b")));
         if (force)
@@ -97,25 +116,21 @@ public sealed class ForeignFilesTests : IDisposable
             Assert.Equal(victim, new FileInfo(_output["hosts"]).LinkTarget);
     }
 
-    [Theory]
-    [InlineData(false)]
-    [InlineData(true)]
-    public void never_deletes_a_foreign_directory_with_something_in_it(bool force)
+    [Fact]
+    public void replaces_a_directory_with_foreign_files_only_when_forced()
     {
         _output.Put("hosts/b/mine", "mine\n");
-        Assert.Equal("InTheWay hosts/b, Added manifest.json", _output.Build(_second, force));
+        Assert.Equal("Added hosts/b, Foreign hosts/b/mine, Added manifest.json", _output.Build(_second));
         Assert.Equal("mine\n", _output.Read("hosts/b/mine"));
-        Assert.Equal("InTheWay hosts/b", _output.Check(_second));
+        _output.Build(_second, force: true);
+        _output.AssertHolds(_second);
     }
 
     [Fact]
-    public void replaces_an_empty_foreign_directory_only_when_forced()
+    public void replaces_an_empty_directory()
     {
-        Directory.CreateDirectory(_output["hosts/b"]);
-        Assert.Equal("InTheWay hosts/b, Added manifest.json", _output.Build(_second));
-        Assert.True(Directory.Exists(_output["hosts/b"]));
-        File.Delete(_output["manifest.json"]);
-        Assert.Equal("Added hosts/b, Added manifest.json", _output.Build(_second, force: true));
+        Directory.CreateDirectory(_output["hosts/b/empty"]);
+        Assert.Equal("Added hosts/b, Added manifest.json", _output.Build(_second));
         _output.AssertHolds(_second);
     }
 
@@ -165,10 +180,10 @@ public sealed class ForeignFilesTests : IDisposable
     {
         _output.Build(_first);
         File.Delete(_output["hosts/a"]);
-        Run.Program("mkfifo", [_output["hosts/a"], _output["hosts/pipe"]]);
-        var inode = _output.Inode("hosts/pipe");
-        Assert.Equal("Edited hosts/a", _output.Check(_first));
-        Assert.Equal("Edited hosts/a, Added hosts/b, Changed manifest.json", _output.Build(_second));
-        Assert.Equal(inode, _output.Inode("hosts/pipe"));
+        Run.Program("mkfifo", [_output["hosts/a"], _output["pipe"]]);
+        var inode = _output.Inode("pipe");
+        Assert.Equal("Changed hosts/a", _output.Check(_first));
+        Assert.Equal("Removed hosts/a, Added hosts/b, Changed manifest.json", _output.Build(_second));
+        Assert.Equal(inode, _output.Inode("pipe"));
     }
 }

@@ -16,7 +16,7 @@ public sealed class RandomDirectoryTests
         var victim = Directory.CreateDirectory(output.Outside("victim")).FullName;
         foreach (var name in new[] { "a", "b", "e" })
             File.WriteAllText(Path.Join(victim, name), "theirs\n");
-        var ours = new HashSet<(string, string)>();
+        var ours = new HashSet<string>();
         var writer = new BundleWriter(output.Path);
         for (var round = 0; round < 150; round++)
         {
@@ -34,43 +34,20 @@ public sealed class RandomDirectoryTests
             foreach (var (path, state) in before)
             {
                 // Only files in a manifest can be deleted.
-                if (state != "folder" && !ours.Contains((path, state)))
+                if (state != "folder" && !ours.Contains(path))
                     Assert.Equal(state, after.GetValueOrDefault(path));
             }
 
-            ours.UnionWith(bundle.Files.Select(f => (f.Path, "file " + f.Text)));
-            var kept = expected
-                .Where(c => c.Kind is ChangeKind.Edited or ChangeKind.InTheWay)
-                .Select(c => c.Path)
-                .ToList();
-            foreach (
-                var file in bundle.Files.Where(f =>
-                    !kept.Any(k => f.Path == k || f.Path.StartsWith(k + "/", StringComparison.Ordinal))
-                )
-            )
-                Assert.Equal("file " + file.Text, after.GetValueOrDefault(file.Path));
-
-            Assert.All(writer.Compare(bundle).Changes, c =>
-                Assert.True(c.Kind is ChangeKind.Edited or ChangeKind.InTheWay)
-            );
-            Assert.Equal(after, Snapshot(output));
-
-            if (random.Next(3) == 0)
+            if (expected.Exists(change => change.Kind == ChangeKind.Foreign))
             {
-                var forced = writer
-                    .Write(bundle, force: true)
-                    .Changes.Where(c => c.Kind is ChangeKind.Edited or ChangeKind.InTheWay)
-                    .ToList();
-                Assert.All(forced, c =>
-                    Assert.True(
-                        c.Kind == ChangeKind.InTheWay && Directory.EnumerateFileSystemEntries(output[c.Path]).Any()
-                    )
-                );
-                var now = Snapshot(output);
-                foreach (var file in bundle.Files.Where(f => !forced.Any(c => c.Path == f.Path)))
-                    Assert.Equal("file " + file.Text, now.GetValueOrDefault(file.Path));
+                Assert.Equal(before, after);
+                Assert.Empty(writer.Write(bundle, force: true).ListForeignFiles());
+                after = Snapshot(output);
             }
 
+            ours = [.. bundle.Files.Select(file => file.Path)];
+            Assert.All(bundle.Files, file => Assert.Equal("file " + file.Text, after.GetValueOrDefault(file.Path)));
+            Assert.Empty(writer.Compare(bundle).Changes);
             Assert.All(Directory.GetFiles(victim), f => Assert.Equal("theirs\n", File.ReadAllText(f)));
             Assert.Equal(3, Directory.GetFileSystemEntries(victim).Length);
             Assert.Equal(

@@ -33,7 +33,7 @@ public sealed class ExitTests
         {
             < 13 => new BuildOptions
             {
-                Inventory = "-",
+                Inventories = ["-"],
                 Output = output,
                 Check = true,
                 FailOn = Severity.Error,

@@ -16,9 +16,10 @@ public sealed partial class InjectionTests
             seed => HostileInventory.Text(seed, HostileInventory.ValueOf(seed)),
             (seed, text) =>
             {
-                if (Compile(HostileInventory.Text(seed, HostileInventory.Harmless)).Build() is not { } harmless)
+                var harmlessText = HostileInventory.Text(seed, HostileInventory.Harmless);
+                if (Compile(harmlessText).Build(vendor: true) is not { } harmless)
                     return;
-                if (Compile(text).Build() is not { } hostile)
+                if (Compile(text).Build(vendor: true) is not { } hostile)
                 {
                     refused++;
                     return;

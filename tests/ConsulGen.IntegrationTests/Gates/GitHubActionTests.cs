@@ -91,6 +91,23 @@ public sealed partial class GitHubActionTests
         }
     }
 
+    [ConsumerFact("git", "jq")]
+    public void a_merge_queue_plans_all_its_commits_and_writes_no_comment()
+    {
+        using var request = new PullRequest();
+        request.AddProgram("gh", Client);
+        var main = Run.Program("git", ["ls-remote", "origin", "refs/heads/main"], directory: request.Job).Out[..40];
+        request.SetServers(1);
+        string[] commit = ["-c", "user.name=t", "-c", "user.email=t@example.org", "commit", "-am", "second"];
+        Assert.Equal(0, Run.Program("git", commit, directory: request.Job).ExitCode);
+
+        Assert.Equal(1, Step(request, "Show what the change does", queueBase: main).ExitCode);
+
+        var summary = File.ReadAllText(Path.Join(request.Temp, "summary.md"));
+        Assert.Contains("failure-tolerance-lowered", summary, StringComparison.Ordinal);
+        Assert.False(File.Exists(Path.Join(request.Temp, "comments.json")));
+    }
+
     [ConsumerFact("shellcheck")]
     public void the_steps_pass_shellcheck()
     {
@@ -109,7 +126,7 @@ public sealed partial class GitHubActionTests
     public void scripts_contain_no_workflow_expressions() =>
         Assert.All(Steps(), step => Assert.DoesNotContain("${{", step.Script, StringComparison.Ordinal));
 
-    private static ProgramResult Step(PullRequest request, string name, string comment = "true")
+    private static ProgramResult Step(PullRequest request, string name, string comment = "true", string queueBase = "")
     {
         var (_, script, environment) = Steps().First(s => s.Name == name);
         var head = Run.Program("git", ["rev-parse", "HEAD"], directory: request.Job).Out.Trim();
@@ -120,6 +137,8 @@ public sealed partial class GitHubActionTests
         );
         if (values.ContainsKey("WANTS_COMMENT"))
             values["WANTS_COMMENT"] = comment;
+        if (values.ContainsKey("QUEUE_BASE"))
+            values["QUEUE_BASE"] = queueBase;
         values["GITHUB_SHA"] = head;
         values["GITHUB_REPOSITORY"] = "me/it";
         values["GITHUB_ACTION_PATH"] = Repository.Root;
@@ -133,6 +152,7 @@ public sealed partial class GitHubActionTests
         {
             "inputs.token" => "secret",
             "github.event.pull_request.number" => "7",
+            "github.event.merge_group.base_sha" => "",
             _ => Text(
                 (Action["inputs"] as YamlMapping)?[expression["inputs.".Length..]] is YamlMapping input
                     ? input["default"]

@@ -37,9 +37,9 @@ internal sealed class ImageHost : IDisposable
     public void Dispose() => _directory.Dispose();
 
     /// <summary>Replaces the files of the bundle, and keeps the secrets.</summary>
-    public void Build(string inventory)
+    public void Build(string inventory, bool vendor = true)
     {
-        foreach (var file in Inputs.Build(inventory).Files)
+        foreach (var file in Inputs.Build(inventory, vendor).Files)
         {
             const string Host = "hosts/dc1/web1/";
             if (file.Path.StartsWith(Host, StringComparison.Ordinal))

@@ -15,6 +15,18 @@ public sealed class InstallScriptTests : IDisposable
     public void Dispose() => _host.Dispose();
 
     [ConsumerFact("bash")]
+    public void refuses_files_without_the_hashes_that_decide_on_a_restart()
+    {
+        _host.Build(ImageHost.Inventory, vendor: false);
+
+        var ran = _host.Install();
+
+        Assert.Equal(2, ran.ExitCode);
+        Assert.Contains("consulgen export", ran.Error, StringComparison.Ordinal);
+        Assert.False(File.Exists(_host.Root + Config));
+    }
+
+    [ConsumerFact("bash")]
     public void installs_what_differs()
     {
         var first = _host.Install();

@@ -19,22 +19,4 @@ public sealed class LongNameTests : IDisposable
         );
         Assert.Equal(code, Tool.Run("build", path, "-o", _scratch["out"]).ExitCode);
     }
-
-    [Fact]
-    public void force_is_not_suggested_if_it_is_already_set()
-    {
-        var path = _scratch.Write(
-            "x.yml",
-            "consul: { version: 1.21.4 }\ndatacenters: { dc1: { servers: { hosts: { s: { address: 10.0.0.1 } } } } }\n"
-        );
-        _scratch.Write("out/x/README.md/foreign", "");
-        Assert.Contains(
-            "or run the build with --force",
-            Tool.Run("build", path, "-o", _scratch["out"]).Out,
-            StringComparison.Ordinal
-        );
-        var forced = Tool.Run("build", path, "-o", _scratch["out"], "--force");
-        Assert.Contains("Remove it.\n", forced.Out, StringComparison.Ordinal);
-        Assert.DoesNotContain("--force", forced.Out, StringComparison.Ordinal);
-    }
 }

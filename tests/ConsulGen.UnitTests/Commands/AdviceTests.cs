@@ -52,8 +52,8 @@ public sealed class AdviceTests
     public void a_part_exists_only_on_request(string path, string without, string with)
     {
         const string Open = "agent: { client_addr: 0.0.0.0 }\nacl: true\n";
-        Assert.DoesNotContain(Inputs.Build(Cluster + Open + without).Index().Files, file => file.Path == path);
-        Assert.Contains(Inputs.Build(Cluster + Open + with).Index().Files, file => file.Path == path);
+        Assert.DoesNotContain(Inputs.Build(Cluster + Open + without).Files, file => file.Path == path);
+        Assert.Contains(Inputs.Build(Cluster + Open + with).Files, file => file.Path == path);
     }
 
     [Fact]
@@ -76,7 +76,7 @@ public sealed class AdviceTests
         foreach (var bundle in Repository.Inventories.Select(ExampleBundles.Build))
         {
             var readme = bundle.Text("README.md");
-            foreach (var path in bundle.Index().Files.Select(file => file.Path))
+            foreach (var path in bundle.Files.Select(file => file.Path))
                 if (Regex.Match(path, @"/systemd/system/([\w-]+?)(-envoy-.*)?\.service$") is { Success: true } unit)
                     Assert.Contains($"| `{unit.Groups[1].Value}", readme, StringComparison.Ordinal);
                 else if (path.Contains("/sysctl.d/", StringComparison.Ordinal))

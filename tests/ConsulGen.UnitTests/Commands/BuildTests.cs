@@ -34,22 +34,27 @@ public sealed class BuildTests : IDisposable
         File.AppendAllText(_scratch["out/small/hosts/dc1/s2/rootfs/etc/consul.d/consul.hcl"], "#");
         var check = Tool.Run("build", inventory, "-o", _scratch["out"], "--check");
         Assert.Equal(1, check.ExitCode);
-        Assert.Equal($"edited   {_scratch["out"]}/small/hosts/dc1/s2/rootfs/etc/consul.d/consul.hcl\n", check.Out);
+        Assert.Equal($"changed  {_scratch["out"]}/small/hosts/dc1/s2/rootfs/etc/consul.d/consul.hcl\n", check.Out);
     }
 
     [Fact]
-    public void keeps_an_edited_file_and_says_so_unless_forced()
+    public void names_a_foreign_file_that_would_be_deployed_and_deletes_it_only_when_forced()
     {
-        var inventory = _scratch.Write("small.yml", Small);
-        Tool.Run("build", inventory, "-o", _scratch["out"]);
-        var edited = _scratch["out/small/README.md"];
-        File.WriteAllText(edited, "mine");
-        var again = Tool.Run("build", inventory, "-o", _scratch["out"]);
+        string[] build = ["build", _scratch.Write("small.yml", Small), "-o", _scratch["out"]];
+        Tool.Run(build);
+        var foreign = _scratch.Write("out/small/hosts/dc1/s2/rootfs/etc/consul.d/zz.hcl", "");
+
+        var check = Tool.Run([.. build, "--check"]);
+        Assert.Equal((1, $"foreign  {foreign}\n"), (check.ExitCode, check.Out));
+        Assert.EndsWith(" --force\n", check.Error, StringComparison.Ordinal);
+
+        var again = Tool.Run(build);
         Assert.Equal(1, again.ExitCode);
-        Assert.Contains("README.md: kept, because someone edited it", again.Out, StringComparison.Ordinal);
-        Assert.Equal("mine", File.ReadAllText(edited));
-        Assert.Equal(0, Tool.Run("build", inventory, "-o", _scratch["out"], "--force").ExitCode);
-        Assert.StartsWith("# small\n", File.ReadAllText(edited), StringComparison.Ordinal);
+        Assert.Contains("zz.hcl: no build wrote it", again.Out, StringComparison.Ordinal);
+        Assert.True(File.Exists(foreign));
+
+        Assert.Equal(0, Tool.Run([.. build, "--force"]).ExitCode);
+        Assert.False(File.Exists(foreign));
     }
 
     [Fact]
@@ -71,6 +76,22 @@ public sealed class BuildTests : IDisposable
         Assert.Equal(1, Tool.Run("build", inventory, "-o", _scratch["out"]).ExitCode);
         File.WriteAllText(inventory, Small);
         Assert.Equal(0, Tool.Run("build", inventory, "-o", _scratch["out"], "--check").ExitCode);
+    }
+
+    [Fact]
+    public void builds_several_inventories_unless_they_have_the_same_name()
+    {
+        var small = _scratch.Write("small.yml", Small);
+        var copy = _scratch.Write("copy.yml", Small);
+        var other = _scratch.Write("other.yml", Small.Replace("small", "other", StringComparison.Ordinal));
+
+        Assert.Equal(2, Tool.Run("build", small, copy, "-o", _scratch["out"]).ExitCode);
+        Assert.False(Directory.Exists(_scratch["out"]));
+
+        Assert.Equal(0, Tool.Run("build", small, other, small, "-o", _scratch["out"]).ExitCode);
+        File.Delete(_scratch["out/other/README.md"]);
+        var check = Tool.Run("build", other, small, "-o", _scratch["out"], "--check");
+        Assert.Equal((1, $"added    {_scratch["out"]}/other/README.md\n"), (check.ExitCode, check.Out));
     }
 
     [Fact]
@@ -103,7 +124,7 @@ public sealed class BuildTests : IDisposable
         var one = _scratch.Write("small.yml", Small);
         // The README's commands name the inventory's file.
         var differing = Tool.Run("build", one, "-o", _scratch["out"], "--check").Lines;
-        Assert.Equal(["README.md", Manifest.FileName], differing.Select(Path.GetFileName));
+        Assert.Equal(["README.md"], differing.Select(Path.GetFileName));
     }
 
     [Fact]

@@ -149,10 +149,7 @@ public sealed class ExtendsTests : IDisposable
         _scratch.Write("flat/inventory.yml", flat);
         Run(0, "build");
         var compared = CurrentDirectory.Run(_scratch.Path, "build", "flat/inventory.yml", "--check");
-        // These two also depend on how the inventory says it, for example with a range.
-        string[] spelled = [InventorySource.FileName, Manifest.FileName];
-        Assert.InRange(compared.ExitCode, 0, 1);
-        Assert.Empty(compared.Lines.Except(["", .. spelled.Select(path => "changed  output/inventory/" + path)]));
+        Assert.Equal((0, ""), (compared.ExitCode, compared.Out));
     }
 
     private string Run(int exitCode, string line)

@@ -43,14 +43,13 @@ public sealed class ReplacedTemplateTests : IDisposable
         var built = Tool.Run("build", inventory, "-o", _scratch["out"]);
 
         Assert.True(built.ExitCode == 0, built.Out + built.Error);
-        Assert.All(Directory.GetFiles(_scratch["out"], "*", SearchOption.AllDirectories), file =>
+        var expected = ExampleBundles.Build(example).Files.ToDictionary(file => file.Path, file => file.Text);
+        var bundle = Assert.Single(Directory.GetDirectories(_scratch["out"]));
+        Assert.All(Directory.GetFiles(bundle, "*", SearchOption.AllDirectories), file =>
         {
-            // Replaced alerts have no tests, and the source has the templates.
-            if (Path.GetFileName(file) is not ("manifest.json" or "source.json"))
-                Assert.Equal(
-                    File.ReadAllText(ExampleBundles.PathOf(file[_scratch["out"].Length..])),
-                    File.ReadAllText(file)
-                );
+            // Replaced alerts have no tests.
+            if (Path.GetFileName(file) != Manifest.FileName)
+                Assert.Equal(expected[Path.GetRelativePath(bundle, file).Replace('\\', '/')], File.ReadAllText(file));
         });
     }
 

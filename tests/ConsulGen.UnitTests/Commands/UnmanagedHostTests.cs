@@ -8,12 +8,12 @@ public sealed class UnmanagedHostTests : IDisposable
     public void Dispose() => _directory.Dispose();
 
     [Fact]
-    public async Task the_readme_counts_unmanaged_hosts_and_lists_their_settings()
+    public async Task the_readme_names_unmanaged_hosts_and_lists_their_settings()
     {
         File.Copy(Path.Join(Cases.DirectoryPath, "emit/managed-by-others.yml"), _directory["own.yml"]);
         Assert.Equal(0, Tool.Run("build", _directory["own.yml"], "-o", _directory.Path).ExitCode);
         await Snapshot.Check(File.ReadAllText(_directory["own/README.md"]), "readme/managed-by-others", "md");
-        var table = File.ReadAllText(_directory["own/deploy/inventory.yml"]);
+        var table = Inputs.Build(File.ReadAllText(_directory["own.yml"]), vendor: true).Text("deploy/inventory.yml");
         foreach (var host in new[] { "node1", "node2", "web2", "lb1" })
             Assert.Contains($" {host}:\n", table, StringComparison.Ordinal);
         foreach (var host in new[] { "node3", "web1", "lb2" })

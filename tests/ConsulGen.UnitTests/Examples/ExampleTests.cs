@@ -79,20 +79,22 @@ public class ExampleTests
 
     [Theory]
     [MemberData(nameof(Names))]
-    public void the_manifest_lists_every_other_file(string name)
+    public void the_manifest_lists_every_file(string name)
     {
         var bundle = ExampleBundles.Build(name);
-        List<string> listed = [];
-        Assert.True(Manifest.TryRead(Encoding.UTF8.GetBytes(bundle.Text(Manifest.FileName)), (p, _) => listed.Add(p)));
-        Assert.Equal(bundle.Files.Select(f => f.Path).Where(p => p != Manifest.FileName), listed);
+        Assert.Equal(bundle.Files.Select(f => f.Path), Manifest.Parse(bundle.Text(Manifest.FileName))?.Paths);
         Assert.DoesNotContain(bundle.Files, f => f.Executable);
     }
 
-    [Fact]
-    public void no_example_has_a_copy_of_the_engine()
+    [Theory]
+    [MemberData(nameof(Names))]
+    public void has_no_hashes_and_nothing_of_the_engine(string name)
     {
-        var files = Directory.GetFiles(ExampleBundles.PathOf(), "*", SearchOption.AllDirectories);
-        Assert.DoesNotContain(files, file => Path.GetFileName(file) is "install.sh" or "site.yml");
+        foreach (var file in ExampleBundles.Build(name).Files)
+        {
+            Assert.DoesNotMatch(@"^(deploy/|install\.sh)", file.Path);
+            Assert.DoesNotMatch("[0-9a-f]{64}", file.Text);
+        }
     }
 
     [Fact]

@@ -49,7 +49,7 @@ public class ReadmeTests
                 + "} } } }"
         );
         Assert.Contains(
-            @"| [web\[0001:1000\]](hosts/dc1) | 1000 clients | web\[0001:1000\].example.com |",
+            "| [clients](hosts/dc1) | client |",
             text,
             StringComparison.Ordinal
         );
@@ -103,8 +103,8 @@ public class ReadmeTests
         );
 
     [Theory]
-    [InlineData(true, "- Envoy 1.26 to 1.29 on c1\n")]
-    [InlineData(false, "Nothing here starts the sidecars and gateways of c1.")]
+    [InlineData(true, "- Envoy 1.26 to 1.29 on all clients\n")]
+    [InlineData(false, "Nothing here starts the sidecars and gateways of all clients.")]
     public void it_says_who_runs_envoy(bool hasEnvoy, string text) =>
         Assert.Contains(
             text,
@@ -115,6 +115,23 @@ public class ReadmeTests
             ),
             StringComparison.Ordinal
         );
+
+    [Fact]
+    public void it_names_groups_and_no_clients()
+    {
+        var text = WithClients(2);
+
+        Assert.Equal(text, WithClients(30));
+        Assert.Contains("- nftables on part of group db, group web/eu\n", text, StringComparison.Ordinal);
+
+        static string WithClients(int count) =>
+            Readme($$"""
+                dc1: { {{Servers}}, clients: { groups: {
+                  db: { hosts: { d1: { address: 10.0.2.1, firewall: nftables }, d2: { address: 10.0.2.2 } } },
+                  web: { firewall: nftables, groups: {
+                    eu: { hosts: { "w[1:{{count}}]": { address: "10.0.1.[1:{{count}}]" } } } } } } } }
+                """);
+    }
 
     [Fact]
     public void it_says_what_programs_need_if_the_api_demands_a_certificate()

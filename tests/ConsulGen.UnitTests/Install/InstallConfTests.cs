@@ -20,7 +20,7 @@ public sealed partial class InstallConfTests
     {
         var built = Cases
             .All("emit")
-            .SelectMany(name => Inputs.Build(Cases.Inventory("emit", name)).Files)
+            .SelectMany(name => Inputs.Build(Cases.Inventory("emit", name), vendor: true).Files)
             .Where(file => file.Path.EndsWith("/install.conf", StringComparison.Ordinal))
             .Select(file => file.Content.Text);
         var examples = Directory

@@ -73,7 +73,8 @@ public sealed class InventorySourceTests
     {
         var deployed = inventory.CompileDeployed(inventory.Source!.Text);
         Assert.NotNull(deployed);
-        Assert.Equal(ListFiles(Inputs.Built(inventory)), ListFiles(BundleBuilder.Build(deployed.Topology!)));
+        var restored = BundleBuilder.Build(deployed.Topology!, vendor: true);
+        Assert.Equal(ListFiles(Inputs.Built(inventory, vendor: true)), ListFiles(restored));
 
         // The README names the inventory's file.
         static IEnumerable<(string, string)> ListFiles(Bundle bundle) =>

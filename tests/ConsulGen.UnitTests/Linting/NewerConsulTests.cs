@@ -24,8 +24,7 @@ public sealed class NewerConsulTests
         var finding = Assert.Single(newer.Findings, f => f.Rule == "unknown-to-known-releases");
         Assert.Equal(Severity.Warning, finding.Severity);
         var bundle = Inputs.Built(newer);
-        var content = path == Manifest.FileName ? bundle.Index().Manifest.Text : bundle.Text(path);
-        Assert.Contains(text, content, StringComparison.Ordinal);
+        Assert.Contains(text, bundle.Text(path), StringComparison.Ordinal);
     }
 
     [Theory]

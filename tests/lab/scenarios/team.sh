@@ -1,5 +1,6 @@
 # shellcheck shell=bash source=common.sh
 # The playbook inside a team's own: their names, Ansible Vault, a sudo password, import_playbook, --tags and --limit.
+# Then the team changes to `consulgen apply`, and merges two branches.
 . "${BASH_SOURCE[0]%/*}/common.sh"
 
 edit '/server[23]:/d' 's/web2: { /&ansible_name: shop, /' 's/^consul: { /&install: local, /'
@@ -70,3 +71,26 @@ never_says 'server1: '
 
 title 'the bundle has no new files'
 consulgen build "$INVENTORY" -o bundles --check
+
+title 'two branches each add a host, and their merge is deployed as committed'
+git() { command git -c user.name=lab -c user.email=lab@example.org "$@"; }
+commit_edit() { # SED EXPRESSION...
+    edit "$@"
+    succeeds consulgen prepare "$INVENTORY" -o bundles --secrets secrets
+    git add "$INVENTORY" bundles secrets
+    git commit -q -m change
+}
+git init -q -b main
+commit_edit '/^deploy:/d' 's/install: local, //' '/^  dc1:/a\    networks: [10.0.0.0/16]'
+git checkout -q -b first main
+commit_edit '/web2:/i\        app1: { address: 10.0.1.3 }'
+git checkout -q -b second main
+commit_edit '/web2:/a\        web3: { address: 10.0.1.4 }'
+succeeds git merge --no-edit first
+succeeds consulgen build "$INVENTORY" -o bundles --check
+(cd bundles/prod && start_hosts && copy_programs)
+sed -i '/^\[all:vars\]/a ansible_become_password=secret' hosts.ini
+succeeds launch apply --yes --locked --prune web1 </dev/null
+says 'app1: ' 'web3: '
+(cd bundles/prod && LEFT_ALONE='server2 server3' check_promise)
+[[ ! $(git status --porcelain bundles secrets) ]]

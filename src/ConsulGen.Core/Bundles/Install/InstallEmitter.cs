@@ -38,7 +38,13 @@ internal static class InstallConf
         .. Enumerable.Range(0, 0xa0).Select(c => (char)c).Where(char.IsControl),
     ]);
 
-    public static StringBuilder Create(Agent agent, Topology topology, SecretsTemplate hidden, List<HostFile> files)
+    public static StringBuilder Create(
+        Agent agent,
+        Topology topology,
+        SecretsTemplate hidden,
+        List<HostFile> files,
+        bool withHashes
+    )
     {
         var install = agent.Install;
         var copies = topology.RequiredSecrets.For(agent);
@@ -52,10 +58,10 @@ internal static class InstallConf
         Set(text, "key", api?.Client?.Key);
         // The API starts last.
         Set(text, "listens", api is { Socket: null } ? api.Address.Split(':')[^1] : $"{agent.Ports.SerfLan.Number}");
-        Set(text, "restart_hash", RestartHash.Compute(agent, topology));
+        Set(text, "restart_hash", withHashes ? RestartHash.Compute(agent, topology) : null);
         var unit = files.Find(f => f.UnitHash is not null);
         Set(text, "unit_file", unit?.Path);
-        Set(text, "unit_hash", unit?.UnitHash);
+        Set(text, "unit_hash", withHashes ? unit?.UnitHash : null);
         Set(text, "backup", files.Exists(f => f.Path == install.BackupScript) ? install.BackupScript : null);
         Set(text, "backup_dir", agent.ActiveBackup?.Dir);
         Set(text, "backup_metric", agent.ActiveBackup is { } b ? $"{b.TextfileDir}/{install.Unit}-backup.prom" : null);

@@ -1,11 +1,10 @@
-using ConsulGen.Core.Text;
 using ConsulGen.Core.Topologies;
 
 namespace ConsulGen.Core.Bundles;
 
 /// <summary>Something that the bundle runs on hosts, or that changes their whole machine.</summary>
 /// <param name="Name">A unit, a program or a file.</param>
-/// <param name="Hosts">Their names in short, such as <c>web[1:3]</c>.</param>
+/// <param name="Hosts">Such as <c>server[1:3], group web</c>.</param>
 /// <param name="Purpose">Sentences in Markdown.</param>
 internal sealed record HostProgram(string Name, string Hosts, string Purpose)
 {
@@ -13,12 +12,12 @@ internal sealed record HostProgram(string Name, string Hosts, string Purpose)
         "Shortens TCP keepalive from 2 hours to 30 seconds **for the whole machine**, so that nginx notices a server "
         + "that has lost its power. nginx can't set that time for its own connections.";
 
-    /// <param name="topology">Without unmanaged hosts.</param>
+    /// <summary>Returns the programs of the managed hosts.</summary>
     public static IEnumerable<HostProgram> List(Topology topology) =>
-        from host in topology.Hosts
-        from program in ListFor(host, topology)
-        group host.Name by program into hosts
-        select new HostProgram(hosts.Key.Name, HostNames.Short(hosts.Distinct()), hosts.Key.Purpose);
+        from host in topology.Managed.Hosts
+        from program in ListFor(host, topology.Managed)
+        group host by program into hosts
+        select new HostProgram(hosts.Key.Name, HostSelection.Describe(hosts, topology), hosts.Key.Purpose);
 
     private static IEnumerable<(string Name, string Purpose)> ListFor(Host host, Topology topology)
     {
@@ -35,7 +34,8 @@ internal sealed record HostProgram(string Name, string Hosts, string Purpose)
 
     private static IEnumerable<(string Name, string Purpose)> ListFor(Agent agent)
     {
-        var (unit, user) = (agent.Install.Unit, agent.Install.User);
+        var unit = agent.Install.Unit;
+        var user = agent.Install.User;
         yield return (unit, $"The Consul agent. It runs as the user `{user}`, which is created if it is missing.");
         if (RaftReplay.IsProtected(agent))
             yield return (

@@ -25,29 +25,24 @@ internal sealed class ReadmeModel(Topology topology)
     private readonly Topology _managed = topology.Managed;
     private readonly RequiredSecrets _secrets = topology.RequiredSecrets;
 
+    /// <summary>A package of the operating system, and the hosts that require it.</summary>
     public sealed record Package(string Name, string Hosts);
 
+    /// <summary>A file with secrets on the machine of Prometheus.</summary>
     /// <param name="Names">Its secrets, for <c>secrets --show</c>.</param>
     public sealed record SecretFile(string Path, string[] Names);
 
+    /// <summary>An environment variable.</summary>
     public sealed record Variable(string Name, string Value);
 
+    /// <summary>The commands that verify a datacenter, on one of its hosts.</summary>
     /// <param name="Voters">Such as "3 voters". Null without servers.</param>
     /// <param name="TokenFile">Null without ACLs. It goes through a pipe, so no list of processes shows it.</param>
-    public sealed record Check(
-        string Address,
-        string ListMembers,
-        string Members,
-        string ListPeers,
-        string? Voters,
-        string? TokenFile
-    );
+    public sealed record Check(string Address, string ListMembers, string ListPeers, string? Voters, string? TokenFile);
 
     public string Name => topology.Name;
 
-    public int HostCount => topology.Hosts.Count();
-
-    public string Hosts => Topology.DescribeCount(topology.Hosts);
+    public bool IsEmpty => !topology.Hosts.Any();
 
     public IEnumerable<string> Versions =>
         _managed.Agents.Select(a => a.Version).Distinct().Order().Select(v => $"{v}");
@@ -70,9 +65,9 @@ internal sealed class ReadmeModel(Topology topology)
 
     public IEnumerable<Package> Packages =>
         from host in _managed.Hosts
-        from package in PackagesOf(host)
-        group host.Name by package into hosts
-        select new Package(hosts.Key, HostNames.Short(hosts.Distinct()));
+        from package in ListPackages(host)
+        group host by package into hosts
+        select new Package(hosts.Key, HostSelection.Describe(hosts, topology));
 
     /// <summary>Whether something else manages the servers, so that their cluster and its secrets exist.</summary>
     public bool ServersExist =>
@@ -126,7 +121,7 @@ internal sealed class ReadmeModel(Topology topology)
         }
     }
 
-    public IEnumerable<HostProgram> Programs => HostProgram.List(_managed);
+    public IEnumerable<HostProgram> Programs => HostProgram.List(topology);
 
     /// <inheritdoc cref="Inventories.Inventory.Path"/>
     public string Inventory => topology.InventoryPath;
@@ -146,10 +141,10 @@ internal sealed class ReadmeModel(Topology topology)
             .Select(v => v.Definition!.Text)
             .Distinct();
 
-    /// <summary>Null if no host runs Envoy.</summary>
+    /// <summary>The hosts that run Envoy, or null if none does.</summary>
     public string? EnvoyHosts => ListNames(_managed.Agents.Where(HostRequirements.RunsEnvoy));
 
-    /// <summary>Null if each sidecar and gateway has a unit.</summary>
+    /// <summary>The hosts whose sidecars or gateways have no unit, or null if there are none.</summary>
     public string? HostsWithoutEnvoy =>
         ListNames(
             _managed.Agents.Where(a => !a.HasEnvoy && a.Services.Any(s => DefinitionKeys.HasProxy(s.Definition)))
@@ -163,7 +158,7 @@ internal sealed class ReadmeModel(Topology topology)
 
     public bool HasPrometheus => topology.Monitoring is not null;
 
-    /// <summary>If separate clusters name the same CA file, it gets all their CAs.</summary>
+    /// <summary>Prometheus's secret files. If separate clusters name the same CA file, it gets all their CAs.</summary>
     public IEnumerable<SecretFile> PrometheusFiles =>
         from cluster in _secrets.Clusters
         from copy in cluster.Prometheus
@@ -185,13 +180,12 @@ internal sealed class ReadmeModel(Topology topology)
         select new Check(
             agent.SshHost ?? agent.Address,
             ConsulCommand.Create(agent, "members")!,
-            Quantity.Format(Tenancy.CountMembers(agent, datacenter.Whole.Agents), "member", "members"),
             ConsulCommand.Create(agent, "operator", "raft", "list-peers")!,
             voters > 0 ? Quantity.Format(voters, "voter", "voters") : null,
             cluster.ManagementToken?.Reference is { } file ? $"{Secrets}/{cluster.PathOf(file)}" : null
         );
 
-    private static IEnumerable<string> PackagesOf(Host host)
+    private static IEnumerable<string> ListPackages(Host host)
     {
         if (host is LoadBalancer balancer)
             yield return balancer.IsHaproxy ? "haproxy" : "nginx and its stream module (Debian: libnginx-mod-stream)";
@@ -201,20 +195,30 @@ internal sealed class ReadmeModel(Topology topology)
             yield return "Python 3";
         if (host is Agent { Install.Supervisor: true })
             yield return "supervisor";
-        if (host.Firewall is { Tool: var tool })
-            yield return tool.ToString().ToLowerInvariant();
+        if (host.Firewall is { } firewall)
+            yield return firewall.Tool.ToString().ToLowerInvariant();
         if (host is Agent agent && HostRequirements.RunsEnvoy(agent))
             yield return $"Envoy {EnvoyVersions.For(agent.Version)}".TrimEnd();
         if (host is Agent { Resolver: { } resolver })
             yield return resolver == HostTools.Resolved ? "systemd-resolved 247 or later" : resolver;
     }
 
-    private static string? ListNames(IEnumerable<Agent> agents) =>
-        HostNames.Short(agents.Select(a => a.Name)) is [_, ..] names ? names : null;
+    private string? ListNames(IEnumerable<Agent> agents)
+    {
+        var names = HostSelection.Describe(agents, topology);
+        return names.Length > 0 ? names : null;
+    }
 
-    private (Agent? Agent, HttpApi? Api) FindEncryptedApi() =>
-        _managed
-            .DistinctConfigs.OrderBy(a => a.IsServer)
-            .Select(a => (Agent: (Agent?)a, Api: HttpApi.FromAgent(a)))
-            .FirstOrDefault(a => a.Api is { Socket: null, Client: not null } or { Socket: null, Ca: not null });
+    /// <summary>Returns an agent whose API requires TLS, preferably a client.</summary>
+    private (Agent? Agent, HttpApi? Api) FindEncryptedApi()
+    {
+        foreach (var agent in _managed.DistinctConfigs.OrderBy(a => a.IsServer))
+        {
+            var api = HttpApi.FromAgent(agent);
+            if (api is { Socket: null } && (api.Client is not null || api.Ca is not null))
+                return (agent, api);
+        }
+
+        return (null, null);
+    }
 }

@@ -48,11 +48,14 @@ public sealed class ReferencedFiles(FileReader? read)
     /// Reads a file whose text reaches the bundle, and which must therefore be next to the file that names it, or
     /// below. Null after a finding, and without one if there is no reader.
     /// </summary>
-    internal SourceText? ReadContent(ScalarValue name, string rule, FindingBag findings)
+    /// <param name="verbatim">Keeps CRLF, which otherwise becomes LF, because Git can have converted the file.</param>
+    internal SourceText? ReadContent(ScalarValue name, string rule, FindingBag findings, bool verbatim = false)
     {
         var directory = PortablePath.Normalize(DirectoryOf(name.Span));
         if (read is null || Read(name.Text, name.Span, directory, rule, findings) is not { } text)
             return null;
+        if (!verbatim && text.Text.Contains("\r\n", StringComparison.Ordinal))
+            text = text.WithText(text.Text.Replace("\r\n", "\n", StringComparison.Ordinal));
         ContentReads.Add(new ContentRead(name, directory, text));
         return text;
     }

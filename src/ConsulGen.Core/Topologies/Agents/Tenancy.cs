@@ -38,10 +38,6 @@ public static class Tenancy
             ? name
             : null;
 
-    /// <summary>The number of these agents that <c>consul members</c> prints on one of them.</summary>
-    public static int CountMembers(Agent asked, IEnumerable<Agent> agents) =>
-        agents.Count(a => PartitionOf(a) == PartitionOf(asked));
-
     private static bool IsNonDefault(string name) =>
         name.Length > 0 && !name.Equals("default", StringComparison.OrdinalIgnoreCase);
 }

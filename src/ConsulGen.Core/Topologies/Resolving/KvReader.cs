@@ -52,7 +52,7 @@ internal sealed partial class KvReader(ReferencedFiles files, FindingBag finding
             MapValue map when map.Text("file")?.Split('/', '\\').Any(IsHidden) is true =>
                 Report("A hidden file can't be the value of a key, because it often has a password.", "Rename it."),
             MapValue map when map["file"] is ScalarValue file =>
-                files.ReadContent(file, "invalid-path", findings)?.Text,
+                files.ReadContent(file, "invalid-path", findings, verbatim: true)?.Text,
             _ when ((entry.Value as MapValue)?["value"] ?? entry.Value) is ScalarValue scalar => scalar.Spelling,
             // The schema check can't see what a placeholder stands for.
             _ => Report("The value of a key can't be a list or a mapping.", "Write it as a string, or use `file`."),

@@ -331,8 +331,8 @@ def match_machines(contract: Contract, inventory_names: Iterable[str]) -> dict[s
             matches.update((host.key, found[0]) for host in hosts)
     if missing:
         raise DeployError(
-            f"The Ansible inventory lacks {list_names(missing)}. Pass your Ansible inventory with -i, or use the "
-            "bundle's deploy/inventory.yml. If a host has another name there, set its `ansible_name`."
+            f"The Ansible inventory lacks {list_names(missing)}. Pass your Ansible inventory with -i, or use a "
+            "vendored bundle's deploy/inventory.yml. If a host has another name there, set its `ansible_name`."
         )
     return matches
 

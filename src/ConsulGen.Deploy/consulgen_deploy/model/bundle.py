@@ -87,8 +87,7 @@ class Bundle:
         """
         self.root = root
         try:
-            files = json.loads((root / "manifest.json").read_bytes())["files"]
-            self._hashes: dict[str, str] = {path: item["sha256"] for path, item in files.items()}
+            self._hashes: dict[str, str] = dict(json.loads((root / "manifest.json").read_bytes())["sha256"])
         except (OSError, ValueError, KeyError, TypeError):
             raise DeployError(f"{root}/manifest.json is missing or damaged. Run `consulgen build --force`.") from None
         self._host_paths: dict[str, list[str]] = {}

@@ -67,8 +67,8 @@ def find_missing_approvals(facts: Facts) -> Iterator[str]:
         else:
             yield (
                 f"{text} Run `consulgen apply`. Or run `consulgen plan --base COMMIT`, and add the "
-                f"{facts.options.spell('approval', ['ID'])} that it prints. COMMIT is the oldest one in "
-                f"`git log -S {abbreviate_source(deployed)}`."
+                f"{facts.options.spell('approval', ['ID'])} that it prints. COMMIT is the deployed one: if its bundle "
+                f"was vendored, the oldest in `git log -S {abbreviate_source(deployed)}`."
             )
 
 

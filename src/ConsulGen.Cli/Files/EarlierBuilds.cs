@@ -1,0 +1,65 @@
+using System.Diagnostics;
+using ConsulGen.Core.Bundles;
+
+namespace ConsulGen.Cli;
+
+/// <summary>Finds the paths that earlier builds wrote into a bundle's directory, also on another branch.</summary>
+internal static partial class EarlierBuilds
+{
+    /// <summary>Git's names for the other side of an operation that has stopped at a conflict.</summary>
+    private static readonly string[] OtherSides = ["MERGE_HEAD", "REBASE_HEAD", "CHERRY_PICK_HEAD", "REVERT_HEAD^"];
+
+    /// <summary>Returns the paths in the directory's manifest, from both sides of any conflict markers.</summary>
+    /// <returns>Nothing if the manifest is missing or damaged.</returns>
+    public static IEnumerable<string> ReadManifest(string directory)
+    {
+        var path = Path.Join(directory, Manifest.FileName);
+        if (DiskEntry.Read(path) is not { Kind: EntryKind.File, Length: > 0 })
+            return [];
+        var text = File.ReadAllText(path);
+        if (Manifest.Parse(text) is { } manifest)
+            return manifest.Paths;
+        return ListPaths(KeepSide(text, '<')).Concat(ListPaths(KeepSide(text, '=')));
+    }
+
+    /// <summary>Returns the paths in the manifests of the two commits that Git is merging, if it is.</summary>
+    /// <remarks>
+    /// If one branch removes a host and the other changes it, Git keeps the changed files, although the merged manifest
+    /// has no trace of them.
+    /// </remarks>
+    public static IEnumerable<string> ReadUnfinishedMerge(string directory)
+    {
+        if (LinkPolicy.WorkTreeOf(directory) is not { } repository)
+            return [];
+        var path = Path.GetRelativePath(repository, Path.Join(directory, Manifest.FileName)).Replace('\\', '/');
+        var theirs = OtherSides.SelectMany(ReadCommit).ToList();
+        return theirs.Count == 0 ? [] : theirs.Concat(ReadCommit("HEAD"));
+
+        IEnumerable<string> ReadCommit(string revision)
+        {
+            var git = new ProcessStartInfo("git", ["-C", repository, "cat-file", "blob", $"{revision}:{path}"]);
+            return ListPaths(ExternalProgram.Run(git, input: "").Output);
+        }
+    }
+
+    private static IReadOnlyList<string> ListPaths(string json) => Manifest.Parse(json)?.Paths ?? [];
+
+    /// <summary>Resolves each conflict with the lines that follow the marker made of this character.</summary>
+    private static string KeepSide(string text, char marker)
+    {
+        var kept = new StringBuilder();
+        var isKept = true;
+        foreach (var line in text.Split('\n'))
+        {
+            if (ConflictMarker().IsMatch(line))
+                isKept = line[0] == marker || line[0] == '>';
+            else if (isKept)
+                kept.Append(line);
+        }
+
+        return kept.ToString();
+    }
+
+    [GeneratedRegex("^[<|=>]{7}")]
+    private static partial Regex ConflictMarker();
+}

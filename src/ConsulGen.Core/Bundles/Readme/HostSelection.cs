@@ -1,0 +1,43 @@
+using ConsulGen.Core.Inventories;
+using ConsulGen.Core.Text;
+using ConsulGen.Core.Topologies;
+
+namespace ConsulGen.Core.Bundles;
+
+/// <summary>Names hosts in the README. Clients appear as their groups, so that one more changes no line.</summary>
+internal static class HostSelection
+{
+    private const int MaxGroups = 8;
+
+    /// <summary>Returns a text such as <c>server[1:3], group web</c>. It is empty without hosts.</summary>
+    /// <param name="hosts">Hosts of the topology.</param>
+    public static string Describe(IEnumerable<Host> hosts, Topology topology)
+    {
+        var byRole = hosts.ToLookup(host => host.Role == Role.Client);
+        var named = HostNames.Short(byRole[false].Select(host => host.Name).Distinct());
+        var groups = DescribeClients([.. byRole[true].Cast<Agent>()], topology);
+        return string.Join(", ", named.Length > 0 ? groups.Prepend(named) : groups);
+    }
+
+    private static List<string> DescribeClients(List<Agent> clients, Topology topology)
+    {
+        if (clients.Count == 0)
+            return [];
+        var all = topology.Agents.Where(agent => !agent.IsServer).ToLookup(agent => agent.Group);
+        if (clients.Count == all.Sum(group => group.Count()))
+            return ["all clients"];
+
+        var texts = new List<string>();
+        foreach (var group in clients.GroupBy(client => client.Group).OrderBy(g => g.Key ?? "", NaturalOrder.Instance))
+        {
+            if (group.Key is null)
+                texts.Add("some clients");
+            else if (group.Count() == all[group.Key].Count())
+                texts.Add($"group {group.Key}");
+            else
+                texts.Add($"part of group {group.Key}");
+        }
+
+        return texts.Count <= MaxGroups ? texts : [.. texts.Take(MaxGroups), "other groups"];
+    }
+}
