@@ -86,6 +86,7 @@ public sealed class MergeTests(ITestOutputHelper output)
     public void everyday_branches_merge_in_pairs()
     {
         using var repository = CreateRepository([.. Branches.Select(branch => branch.Name)]);
+        Assert.NotEmpty(repository.Git("grep", "-l", "ANSIBLE_VAULT", "main", "--", "secrets"));
         var independent = 0;
         var failures = new List<string>();
 
@@ -158,12 +159,9 @@ public sealed class MergeTests(ITestOutputHelper output)
         var conflicts = repository.Merge(ours, theirs);
         Assert.DoesNotContain("prod.yml", conflicts);
         var problems = conflicts.Length > 0 ? conflicts : repository.RunGate();
-        if (problems.Length > 0)
-        {
-            repository.Prepare();
-            Assert.Empty(repository.RunGate());
-        }
-
+        repository.Prepare();
+        // If the gate has passed, `apply --locked` must find nothing to change.
+        Assert.Empty(problems.Length > 0 ? repository.RunGate() : repository.Git("status", "--porcelain"));
         return problems;
     }
 

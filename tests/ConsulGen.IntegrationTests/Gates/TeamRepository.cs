@@ -9,11 +9,12 @@ internal sealed class TeamRepository : IDisposable
     public TeamRepository(string inventory)
     {
         _scratch.Write("repository/prod.yml", inventory);
+        _scratch.Write("password", "test");
         Git("init", "-q", "-b", "main");
         Git("config", "user.name", "test");
         Git("config", "user.email", "test@example.org");
         Git("config", "gc.auto", "0");
-        Prepare();
+        Prepare("--new-cluster");
         Commit();
     }
 
@@ -42,16 +43,21 @@ internal sealed class TeamRepository : IDisposable
         return conflicts;
     }
 
-    public void Prepare()
+    public void Prepare(params string[] options)
     {
-        var ran = Tool.Run("build", this["prod.yml"], "-o", this["output"]);
+        string[] secrets = ["--secrets", this["secrets"], "--vault-password-file", _scratch["password"]];
+        var ran = Tool.Run(["prepare", this["prod.yml"], "-o", this["output"], .. secrets, .. options]);
         Assert.True(ran.ExitCode == 0, ran.ToString());
     }
 
     /// <summary>Runs the checks of a pull request, and returns the output of those that fail.</summary>
     public string[] RunGate()
     {
-        ProgramResult[] checks = [Tool.Run("build", this["prod.yml"], "-o", this["output"], "--check")];
+        ProgramResult[] checks =
+        [
+            Tool.Run("build", this["prod.yml"], "-o", this["output"], "--check"),
+            Tool.Run("secrets", this["prod.yml"], "-o", this["secrets"], "--check"),
+        ];
         return [.. checks.Where(check => check.ExitCode != 0).Select(check => check.Out + check.Error)];
     }
 
