@@ -10,6 +10,9 @@ inputs:
   profile:
     description: Severity of the rules. One of default, dev and production
     default: default
+  fail-on:
+    description: With warning, the plan also fails for a warning, and for a change that it can't check
+    default: error
   comment:
     description: Write the plan as a comment, which needs the permission pull-requests write
     default: 'true'
@@ -71,6 +74,7 @@ runs:
       shell: bash
       env:
         INVENTORIES: ${{ inputs.inventories }}
+        FAIL_ON: ${{ inputs.fail-on }}
         WANTS_COMMENT: ${{ inputs.comment }}
         PULL: ${{ github.event.pull_request.number }}
         QUEUE_BASE: ${{ github.event.merge_group.base_sha }}
@@ -85,7 +89,8 @@ runs:
         base=${QUEUE_BASE:-$GITHUB_SHA^1}
         git fetch --quiet --depth=2 origin "${QUEUE_BASE:-$GITHUB_SHA}"
         mapfile -t patterns < <(grep . <<<"$INVENTORIES")
-        consulgen plan --format markdown --base "$base" -- "${patterns[@]}" >>"$plan" || ended=$?
+        consulgen plan --format markdown --base "$base" --today "$(date -u +%F)" --fail-on "$FAIL_ON" \
+          -- "${patterns[@]}" >>"$plan" || ended=$?
         ((ended < 2)) || echo "The plan failed. The job's log says why." >>"$plan"
         cat "$plan" >>"$GITHUB_STEP_SUMMARY"
         truncate --size='<65000' "$plan" # the limit of a comment

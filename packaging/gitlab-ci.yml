@@ -9,6 +9,8 @@ consulgen:
     CONSULGEN_REVISION: main
     INVENTORIES: inventories/*.yml
     BUNDLES: output
+    # With warning, the plan also fails for a warning, and for a change that it can't check.
+    FAIL_ON: error
   rules:
     - if: $CI_PIPELINE_SOURCE == "merge_request_event"
     - if: $CI_COMMIT_BRANCH == $CI_DEFAULT_BRANCH
@@ -26,8 +28,8 @@ consulgen:
       if [ -n "${CI_MERGE_REQUEST_IID:-}" ]; then
         git fetch --quiet --depth 1 origin "$CI_MERGE_REQUEST_DIFF_BASE_SHA"
         echo '**What this change does to Consul**' >plan.md
-        (set -f && consulgen plan --format markdown --base "$CI_MERGE_REQUEST_DIFF_BASE_SHA" -- $INVENTORIES) \
-          >>plan.md || failed=1
+        (set -f && consulgen plan --format markdown --base "$CI_MERGE_REQUEST_DIFF_BASE_SHA" \
+          --today "$(date -u +%F)" --fail-on "$FAIL_ON" -- $INVENTORIES) >>plan.md || failed=1
         cat plan.md
       fi
     - |

@@ -21,7 +21,7 @@ internal sealed class BuildOptions : CommonOptions
     [Option('o', "output", Default = "output", MetaValue = "DIR", HelpText = "Write the bundle to DIR/NAME.")]
     public string Output { get; set; } = "output";
 
-    [Option("check", HelpText = "Write nothing. Exit with 1 if the bundle is out of date.")]
+    [Option("check", HelpText = "Write nothing. Exit with 1 if the bundle or committed secrets are out of date.")]
     public bool Check { get; set; }
 
     [Option("force", HelpText = "Delete files that no build wrote, if they are in the way or get deployed.")]
@@ -40,7 +40,7 @@ internal static class BuildCommand
         return exitCode;
     }
 
-    /// <summary>Compiles each inventory once, also if a base stands for it too.</summary>
+    /// <summary>Compiles each inventory once. An incomplete base is replaced by those that extend it.</summary>
     /// <exception cref="InputException">One can't be read, or two would overwrite each other's bundle.</exception>
     private static List<(string Path, Compilation Inventory)> CompileAll(BuildOptions options, CliContext context)
     {
@@ -83,7 +83,19 @@ internal static class BuildCommand
         LinkPolicy.Check(options.Output);
         context.Progress.Begin(options.Check ? "Comparing file" : "Building file");
         var writer = new BundleWriter(options.Output, context.Progress.Count);
-        return options.Check ? Check(path, writer, bundle, options, context) : Write(writer, bundle, options, context);
+        if (!options.Check)
+            return Write(writer, bundle, options, context);
+
+        var request = new SecretsRequest(path) { Check = true, Bundles = options.Output };
+        using var secrets = new SecretsRun(request, compilation.Topology!, context);
+        if (secrets.IsCommitted())
+            secrets.Try(secrets.CheckAgainstInventory);
+        if (secrets.Problems.Count == 0)
+            return Check(path, writer, bundle, options, context);
+        foreach (var problem in SecretsReport.DescribeProblems(secrets))
+            context.Out.WriteLine(problem);
+        context.Note($"{secrets.DirectoryPath} is out of date. Run: {secrets.PrepareCommand}");
+        return ExitCode.GateFails;
     }
 
     private static int Check(string path, BundleWriter writer, Bundle bundle, BuildOptions options, CliContext context)
@@ -128,7 +140,8 @@ internal static class BuildCommand
         }
 
         context.Note($"{Target(options, bundle)}: {Summary(changes)}");
-        if (changes.Changes.Count(c => c.Kind == ChangeKind.Added) == changes.Files)
+        var isFirstBuild = changes.Changes.Count(c => c.Kind == ChangeKind.Added) == changes.Files;
+        if (isFirstBuild)
             context.Note($"To deploy it, follow {Target(options, bundle)}/README.md.");
         return ExitCode.Ok;
     }

@@ -42,7 +42,7 @@ internal sealed class CertificateAuthority
             ?? throw store.Damaged(SecretFiles.CaKey, $"is not the key of a certificate in {SecretFiles.Ca}");
         Chain = BuildChain([issuer]) is (var chain, X509ChainStatusFlags.NoError) ? chain : [issuer];
         DatesOfAll = DatesOf(files.Certificates);
-        Fingerprint = SecretStore.Hash($"{files.Text} {(CanIssue ? issuer.Thumbprint : "")}");
+        Fingerprint = ComputeFingerprint(files, CanIssue ? issuer : null);
     }
 
     public static TimeSpan CertificateLifetime { get; } = TimeSpan.FromDays(365);
@@ -62,6 +62,13 @@ internal sealed class CertificateAuthority
 
     /// <summary>A hash of the certificates, and of which one has the key.</summary>
     public string Fingerprint { get; }
+
+    /// <summary>Each <see cref="Fingerprint"/> that a CA can have, for a caller that can't read its key.</summary>
+    public static IEnumerable<string> ListFingerprints(PemFile files) =>
+        files.Certificates.Append(null).Select(issuer => ComputeFingerprint(files, issuer));
+
+    private static string ComputeFingerprint(PemFile files, X509Certificate2? issuer) =>
+        SecretStore.Hash($"{files.Text} {issuer?.Thumbprint}");
 
     /// <summary>ConsulGen created it, and so may renew it.</summary>
     public bool IsOwn => IsSelfSigned(Chain[0]) && Chain[0].GetNameInfo(X509NameType.SimpleName, false) == Name;

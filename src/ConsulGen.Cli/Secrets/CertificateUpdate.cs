@@ -106,13 +106,18 @@ internal sealed class CertificateUpdate(ClusterUpdate update)
         _store.Set(path, new PemFile(certificates, null).Text, CertificateAuthority.DatesOf(certificates));
         if (key is not null)
             _store.Set(keyPath, key.Pem);
-        _store.Entries[path] = _store.Entries[path] with { Verified = HashInputs(required, ca) };
+        _store.Entries[path] = _store.Entries[path] with { Verified = HashInputs(required, ca.Fingerprint) };
     }
 
     /// <summary>Whether an earlier run has verified the same files for the same host and CA.</summary>
+    public bool WasVerified(RequiredCertificate required, string caFingerprint) =>
+        _store.Entries.GetValueOrDefault(required.Path) is { Verified: { } verified }
+        && verified == HashInputs(required, caFingerprint);
+
+    /// <summary>Whether it was verified, its files are intact, and neither it nor its CA expires soon.</summary>
     private bool IsVerified(RequiredCertificate required, CertificateAuthority ca) =>
-        _store.Entries.GetValueOrDefault(required.Path) is { Verified: { } verified } entry
-        && verified == HashInputs(required, ca)
+        _store.Entries.TryGetValue(required.Path, out var entry)
+        && WasVerified(required, ca.Fingerprint)
         && entry.NotBefore <= _now
         && entry.Expires > _soon
         && ca.DatesOfAll.NotBefore <= _now
@@ -121,13 +126,13 @@ internal sealed class CertificateUpdate(ClusterUpdate update)
         && _store.IsIntact(required.KeyPath);
 
     /// <summary>Covers all inputs of <see cref="CertificateAuthority.FindFault"/>, except for the time.</summary>
-    private string HashInputs(RequiredCertificate required, CertificateAuthority ca)
+    private string HashInputs(RequiredCertificate required, string caFingerprint)
     {
         var certificate = _store.Entries[required.Path];
         var key = _store.Entries.GetValueOrDefault(required.KeyPath);
         var role = required.Agent is { } agent ? $"{agent.Role} {agent.Datacenter} {DnsService.DomainOf(agent)}" : "";
         var dates = FormattableString.Invariant($"{certificate.NotBefore:s} {certificate.Expires:s}");
-        var text = string.Join('\n', [ca.Fingerprint, role, dates, certificate.Sha256, key?.Sha256, .. required.Names]);
+        var text = string.Join('\n', [caFingerprint, role, dates, certificate.Sha256, key?.Sha256, .. required.Names]);
         return SecretStore.Hash(text)[..32];
     }
 

@@ -75,14 +75,8 @@ internal sealed class ClusterUpdate(SecretsRun run, ClusterSecrets required, Sec
     /// <summary>Like <see cref="Update"/> for <c>--check</c>. It needs only the index and certificates.</summary>
     public void Check()
     {
-        if (store.Index is null)
-            throw new SecretsException($"{store.Describe(SecretFiles.Index)} is missing.");
-        store.CheckMerged();
-        foreach (var value in required.Values.Where(v => !store.Entries.ContainsKey(v.Reference)))
-            run.Problems.Add($"{value.Name} is missing in {store.Directory}.");
-        run.Try(CheckRekey);
+        CheckIndex();
         CheckFiles(store.ListSecretValues());
-        CheckTablesExist();
         if (!required.NeedsCa)
             return;
         var ca = new CertificateAuthority(ReadPublic(Ca), store);
@@ -93,6 +87,29 @@ internal sealed class ClusterUpdate(SecretsRun run, ClusterSecrets required, Sec
             if (certificate.Agent is not { IsManaged: false } || store.Entries.ContainsKey(certificate.Path))
                 CheckCertificate(certificate, ca);
         });
+    }
+
+    /// <summary>
+    /// Reports what <see cref="Update"/> would change because of the inventory. It reads only the index and the CA's
+    /// certificate, and no clock, so an expiry is no problem here.
+    /// </summary>
+    public void CheckAgainstInventory()
+    {
+        CheckIndex();
+        foreach (var reference in ListUnneeded().Where(one => IsToken(one) || IsIssued(one)))
+            run.Problems.Add($"{store.Describe(reference)} is no longer needed.");
+        if (!required.NeedsCa)
+            return;
+        var certificates = new CertificateUpdate(this);
+        // Without the CA's key, nothing creates certificates for unmanaged hosts.
+        var wanted = required.Certificates.Where(c => c.Agent?.IsManaged != false || store.Entries.ContainsKey(CaKey));
+        // Only the key shows which CA issues certificates. All hosts must agree on one.
+        var outdated = CertificateAuthority
+            .ListFingerprints(ReadPublic(Ca))
+            .Select(ca => wanted.Where(c => !certificates.WasVerified(c, ca) || !store.Has(c.Path)).ToList())
+            .MinBy(found => found.Count)!;
+        foreach (var certificate in outdated)
+            run.Problems.Add($"{store.Describe(certificate.Path)} is missing, or is for other names or another CA.");
     }
 
     /// <summary>
@@ -139,6 +156,26 @@ internal sealed class ClusterUpdate(SecretsRun run, ClusterSecrets required, Sec
             store.DropPrevious(reference);
             Report("dropped", "previous value", NameOf(reference));
         }
+    }
+
+    private void CheckIndex()
+    {
+        if (store.Index is null)
+            throw new SecretsException($"{store.Describe(SecretFiles.Index)} is missing.");
+        store.CheckMerged();
+        foreach (var value in required.Values.Where(v => !store.Entries.ContainsKey(v.Reference)))
+            run.Problems.Add($"{value.Name} is missing in {store.Directory}.");
+        run.Try(CheckRekey);
+        CheckTablesExist();
+    }
+
+    private List<string> ListUnneeded()
+    {
+        var needed = required
+            .Values.Select(v => v.Reference)
+            .Concat(required.Certificates.SelectMany(c => new[] { c.Path, c.KeyPath }))
+            .Concat(required.NeedsCa ? [Ca, CaKey, NextCaKey] : []);
+        return [.. store.Entries.Keys.Except(needed)];
     }
 
     private void CheckFiles(IEnumerable<StoredValue> values)
@@ -249,11 +286,7 @@ internal sealed class ClusterUpdate(SecretsRun run, ClusterSecrets required, Sec
     /// <summary>Deletes the certificates and tokens that no host needs. Other secrets may be the last copy.</summary>
     private void DeleteUnneeded()
     {
-        var needed = required
-            .Values.Select(v => v.Reference)
-            .Concat(required.Certificates.SelectMany(c => new[] { c.Path, c.KeyPath }))
-            .Concat(required.NeedsCa ? [Ca, CaKey, NextCaKey] : []);
-        foreach (var reference in store.Entries.Keys.Except(needed).ToList())
+        foreach (var reference in ListUnneeded())
         {
             var isToken = IsToken(reference);
             var isCertificate = IsIssued(reference);

@@ -106,6 +106,27 @@ internal sealed class SecretsRun(SecretsRequest request, Topology topology, CliC
             Try(cluster.Check);
     }
 
+    /// <summary>
+    /// Whether Git tracks an index in the directory, and that is in the inventory's repository. A stranger's pull
+    /// request can set the path.
+    /// </summary>
+    public bool IsCommitted()
+    {
+        if (!Directory.Exists(DirectoryPath) || LinkPolicy.WorkTreeOf(request.Inventory) is not { } root)
+            return false;
+        var path = Path.GetRelativePath(root, DirectoryPath).Replace('\\', '/');
+        string[] arguments = ["-C", root, "ls-files", "--", $"{path}/*{SecretFiles.Index}"];
+        return ExternalProgram.Run(new ProcessStartInfo("git", arguments), input: "").Output.Length > 0;
+    }
+
+    /// <inheritdoc cref="ClusterUpdate.CheckAgainstInventory"/>
+    public void CheckAgainstInventory()
+    {
+        Open();
+        foreach (var cluster in Clusters)
+            Try(cluster.CheckAgainstInventory);
+    }
+
     /// <summary>The value of one secret, or the document of a pool, such as <c>pools/dc1/workers</c>.</summary>
     /// <exception cref="InputException">No secret has this name, or several.</exception>
     public string Show(string name)

@@ -190,6 +190,27 @@ public sealed class PlanBaseTests : IDisposable
         Assert.Contains("log_level", Plan(3, "clone/prod.yml", revision), StringComparison.Ordinal);
     }
 
+    [ConsumerTheory("git")]
+    [InlineData("1:3", "1:5")]
+    [InlineData("1:3", "1:1")]
+    [InlineData("10.0.0.", "10.0.9.")]
+    public void the_gate_fails_if_committed_secrets_do_not_fit_the_inventory(string before, string after)
+    {
+        const string Secured = "tls: true\nacl: true\n" + Hosts;
+        _repository.Write("prod.yml", Secured);
+        Consulgen(0, "prepare", "prod.yml", "--new-cluster");
+        _repository.Write("prod.yml", Secured.Replace(before, after, StringComparison.Ordinal));
+        Consulgen(0, "build", "prod.yml");
+        Commit();
+        Consulgen(0, "build", "prod.yml", "--check");
+
+        Git("add", "--force", "secrets/prod/index.json");
+        var advice = Consulgen(1, "build", "prod.yml", "--check").Error.Split("Run: consulgen ")[1].Trim();
+        Assert.Equal("prepare prod.yml", advice);
+        Consulgen(0, advice.Split(' '));
+        Consulgen(0, "build", "prod.yml", "--check");
+    }
+
     /// <summary>The branch trunk upgrades Consul, and the current branch changes a setting.</summary>
     private void CreateBranchBehindTrunk()
     {
@@ -204,12 +225,15 @@ public sealed class PlanBaseTests : IDisposable
         Commit();
     }
 
-    private string Plan(int exitCode, string inventory, string revision = "HEAD")
+    private string Plan(int exitCode, string inventory, string revision = "HEAD") =>
+        Consulgen(exitCode, "plan", "--base", revision, inventory, "--detailed-exitcode").Out;
+
+    private ProgramResult Consulgen(int exitCode, params string[] arguments)
     {
-        string[] command = [.. Tool.Program, "plan", "--base", revision, inventory, "--detailed-exitcode"];
+        string[] command = [.. Tool.Program, .. arguments];
         var ran = Run.Program(command[0], command[1..], directory: _repository.Path);
-        Assert.True(ran.ExitCode == exitCode, $"{inventory}: {ran}");
-        return ran.Out;
+        Assert.True(ran.ExitCode == exitCode, $"{string.Join(' ', arguments)}: {ran}");
+        return ran;
     }
 
     private void Commit()
