@@ -1,7 +1,7 @@
 using ConsulGen.Cli;
 using ConsulGen.Cli.Commands;
 
-// Nearly every command needs them, and parsing the command line takes about as long.
+// Load the tables of keys and rules while the command line is parsed, which takes about as long.
 _ = Task.Run(InventoryCompiler.LoadTables);
 
 return CommandRunner.Run(args, CliContext.ForConsole());

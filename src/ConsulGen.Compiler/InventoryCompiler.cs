@@ -124,7 +124,7 @@ public static class InventoryCompiler
     /// <returns>Null if the inventory or its result is too large.</returns>
     private static Topology? ResolveTopology(Inventory inventory, ReferencedFiles? files, FindingBag findings)
     {
-        if (!TopologySize.Check(inventory, findings))
+        if (!TopologySize.IsWithinLimits(inventory, findings))
             return null;
         var topology = TopologyResolver.Resolve(inventory, findings, files);
         return Limits.AreExceeded(findings) ? null : topology;
@@ -164,7 +164,8 @@ public static class InventoryCompiler
 
     /// <returns>Whether it found a problem.</returns>
     private static bool ReportBundleProblems(Topology topology, FindingBag findings) =>
-        TemplateRendering.Check(topology, findings) || MachineFiles.Check(topology, CustomFiles.Rule, findings);
+        TemplateRendering.ReportProblems(topology, findings)
+        || MachineFiles.ReportConflicts(topology, CustomFiles.Rule, findings);
 
     /// <summary>Hides secrets, and removes the findings and fixes that don't apply to their file.</summary>
     private static IEnumerable<Finding> PrepareForDisplay(

@@ -161,6 +161,6 @@ internal static class ManualTasks
         topology.Monitoring is null
             ? []
             : BundleBuilder
-                .SharedFiles(topology)
+                .ClusterFiles(topology)
                 .Where(f => f.Path.StartsWith("prometheus/", StringComparison.Ordinal));
 }

@@ -21,7 +21,7 @@ internal static class CommandRunner
 
     public static int Run(string[] args, CliContext streams)
     {
-        var context = streams.Printed();
+        var context = streams.WithSanitizedOutput();
         try
         {
             var code = Dispatch(args, context);
@@ -72,7 +72,7 @@ internal static class CommandRunner
             launcher.Rest = [.. args.Skip(end + 1)];
         return result.Value is CommandOptions options
             ? Run(options, context)
-            : Explain(args, [.. result.Errors], context);
+            : ShowHelpOrUsageError(args, [.. result.Errors], context);
     }
 
     /// <summary>Messages tell users to add such options. The parser would keep only the last value of each.</summary>
@@ -103,7 +103,7 @@ internal static class CommandRunner
     }
 
     /// <summary>Answers <c>--help</c> and <c>--version</c>, which are no options of a class, and wrong usage.</summary>
-    private static int Explain(string[] args, List<Error> errors, CliContext context)
+    private static int ShowHelpOrUsageError(string[] args, List<Error> errors, CliContext context)
     {
         var usage = AllCommands.Usage();
         var command = usage.Commands.FirstOrDefault(c => c.Name == args.FirstOrDefault());

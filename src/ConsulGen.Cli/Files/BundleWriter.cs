@@ -73,27 +73,33 @@ internal sealed class BundleWriter(string outputDirectory, Action? onFile = null
         if (comparison.Changes.IsUpToDate || comparison.Changes.ListForeignFiles().Count > 0)
             return comparison.Changes;
 
-        // A new path is staged as it is, which proves that the file system accepts it. A replacement gets a number,
-        // because creating its directories would take longer than writing it.
-        var oldFiles = comparison.FilesToDelete.ToHashSet();
-        var files = new List<(BundleFile File, string StagedName)>();
-        foreach (var file in comparison.FilesToWrite)
-            files.Add((file, oldFiles.Contains(file.Path) ? $"{files.Count}" : $"new/{file.Path}"));
-        var staged = new FileTree(staging);
-        ParallelWork.ForEach(files, next => staged.Write(next.File with { Path = next.StagedName }));
+        var stagedPaths = StageFiles(comparison, staging);
 
         // In this order, a killed build leaves no old file beside a new one, and none that the manifest doesn't list.
         // A deployment refuses missing files, and the next build adds them.
         var target = new FileTree(directory);
-        ParallelWork.ForEach(oldFiles.Where(path => path != Manifest.FileName).ToList(), target.Delete);
+        ParallelWork.ForEach(comparison.FilesToDelete.Except([Manifest.FileName]).ToList(), target.Delete);
         foreach (var path in comparison.ListObsoleteDirectories())
             target.DeleteIfEmpty(path);
-        var manifestPath = Path.Join(directory, Manifest.FileName);
-        foreach (var manifest in files.Where(next => next.File.Path == Manifest.FileName))
-            File.Move(Path.Join(staging, manifest.StagedName), manifestPath, overwrite: true);
-        var others = files.FindAll(next => next.File.Path != Manifest.FileName);
-        ParallelWork.ForEach(others, next => target.MoveIn(Path.Join(staging, next.StagedName), next.File.Path));
+        if (stagedPaths.Remove(Manifest.FileName, out var manifest))
+            File.Move(Path.Join(staging, manifest), Path.Join(directory, Manifest.FileName), overwrite: true);
+        ParallelWork.ForEach(stagedPaths.ToList(), file => target.MoveIn(Path.Join(staging, file.Value), file.Key));
         return comparison.Changes;
+    }
+
+    /// <summary>Writes the new and changed files, and returns where each is in the staging directory.</summary>
+    private static Dictionary<string, string> StageFiles(BundleComparison comparison, string staging)
+    {
+        // A new path is staged as it is, which proves that the file system accepts it. A replacement gets a number,
+        // because creating its directories would take longer than writing it.
+        var replaced = comparison.FilesToDelete.ToHashSet();
+        var files = comparison.FilesToWrite.ToList();
+        var stagedPaths = new Dictionary<string, string>();
+        foreach (var (number, file) in files.Index())
+            stagedPaths[file.Path] = replaced.Contains(file.Path) ? $"replacement-{number}" : $"new/{file.Path}";
+        var staged = new FileTree(staging);
+        ParallelWork.ForEach(files, file => staged.Write(file with { Path = stagedPaths[file.Path] }));
+        return stagedPaths;
     }
 
     /// <summary>Returns the full path of a subdirectory, which needn't exist.</summary>

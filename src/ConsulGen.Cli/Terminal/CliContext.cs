@@ -49,7 +49,8 @@ internal sealed record CliContext(TextReader In, TextWriter Out, TextWriter Erro
     }
 
     /// <summary>The same streams, with a filter for control characters.</summary>
-    public CliContext Printed() => this with { Out = new SanitizingWriter(Out), Error = new SanitizingWriter(Error) };
+    public CliContext WithSanitizedOutput() =>
+        this with { Out = new SanitizingWriter(Out), Error = new SanitizingWriter(Error) };
 
     public static CliContext ForConsole()
     {

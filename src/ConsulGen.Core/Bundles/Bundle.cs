@@ -9,12 +9,12 @@ namespace ConsulGen.Core.Bundles;
 /// has no errors.
 /// </summary>
 /// <param name="parts">The number of parts.</param>
-/// <param name="make">Creates the files of a part. It returns the same files each time, and several threads can call
-/// it.</param>
-public sealed class Bundle(string name, int parts, Func<int, IReadOnlyList<BundleFile>> make)
+/// <param name="render">Creates the files of a part. It returns the same files each time, and several threads can
+/// call it.</param>
+public sealed class Bundle(string name, int parts, Func<int, IReadOnlyList<BundleFile>> render)
 {
-    /// <summary>A small bundle is worth a second thread too, because its shared files take half its time.</summary>
-    private const int MaxPortions = 128;
+    /// <summary>Threads take the parts in at most this many batches. So even a small bundle uses two.</summary>
+    private const int MaxBatches = 128;
 
     public string Name { get; } = name;
 
@@ -24,7 +24,7 @@ public sealed class Bundle(string name, int parts, Func<int, IReadOnlyList<Bundl
     public bool HasHashes { get; init; }
 
     /// <summary>Creates the files of a part, counted from 0. The manifest is in no part.</summary>
-    public IReadOnlyList<BundleFile> Part(int number) => make(number);
+    public IReadOnlyList<BundleFile> Part(int number) => render(number);
 
     /// <summary>Creates each file once, and the manifest last.</summary>
     /// <param name="onFile">Gets each file, on several threads.</param>
@@ -34,7 +34,7 @@ public sealed class Bundle(string name, int parts, Func<int, IReadOnlyList<Bundl
     {
         List<string> paths = [Manifest.FileName];
         var hashes = new ConcurrentDictionary<string, string>();
-        ParallelWork.For(Parts, RenderPart, portion: 1 + (Parts / MaxPortions));
+        ParallelWork.For(Parts, RenderPart, portion: 1 + (Parts / MaxBatches));
         paths.Sort(StringComparer.Ordinal);
         CheckUnique(paths);
         onFile(new BundleFile(Manifest.FileName, new Manifest(paths, hashes).Write()));

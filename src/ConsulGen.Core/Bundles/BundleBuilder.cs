@@ -5,7 +5,7 @@ using ConsulGen.Core.Topologies;
 
 namespace ConsulGen.Core.Bundles;
 
-/// <summary>Creates a bundle from the files of all emitters, with a part for each host.</summary>
+/// <summary>Creates a bundle from the files of all emitters: one part for each host, and one for the rest.</summary>
 public static class BundleBuilder
 {
     /// <summary>Parses the usual templates, which takes a fifth of a small build. Thread-safe.</summary>
@@ -27,10 +27,11 @@ public static class BundleBuilder
         var hosts = topology.DeployedHosts.OrderBy(h => h.BundlePath + "/", StringComparer.Ordinal).ToList();
         CheckDistinct(hosts.Select(h => h.BundlePath));
         // Creating these few files takes as long as those of all hosts, so do it only once.
-        var shared = new Lazy<List<BundleFile>>(() => ListFirstPart(topology, source, vendor));
+        var withoutHost = new Lazy<List<BundleFile>>(() => ListFilesWithoutHost(topology, source, vendor));
         return new Bundle(topology.Name, hosts.Count + 1, CreatePart) { HasHashes = vendor };
 
-        List<BundleFile> CreatePart(int part) => part == 0 ? shared.Value : FilesOf(hosts[part - 1], topology, vendor);
+        List<BundleFile> CreatePart(int part) =>
+            part == 0 ? withoutHost.Value : FilesOf(hosts[part - 1], topology, withHashes: vendor);
     }
 
     /// <summary>The files in a host's directory of the bundle. A host with <c>managed: false</c> has none.</summary>
@@ -43,17 +44,18 @@ public static class BundleBuilder
             return new PoolImage(pool, topology).ListBundleFiles();
         host = InlinePlaintextSecrets(host, topology);
         var placed = PlacedFiles(host, topology);
-        var secrets = host is Agent secretive ? SecretsTemplate.For(secretive, topology) : null;
-        var conf = host is Agent agent
-            ? InstallConf.Create(agent, topology, secrets!, placed, withHashes)
-            : InstallConf.Create((LoadBalancer)host, topology, placed);
         var directory = host.BundlePath;
-        // In ordinal order of paths.
-        var files = new List<BundleFile>(placed.Count + 2) { new($"{directory}/install.conf", new Content(conf)) };
-        foreach (var file in placed)
-            files.Add(new BundleFile($"{directory}/rootfs{file.Path}", file.Content));
-        if (secrets?.Content is { } template)
-            files.Add(new($"{directory}/secrets.json", template));
+        var confPath = $"{directory}/install.conf";
+        var files = placed.ConvertAll(file => new BundleFile($"{directory}/rootfs{file.Path}", file.Content));
+        if (host is LoadBalancer balancer)
+            return [new(confPath, new Content(InstallConf.Create(balancer, topology, placed))), .. files];
+
+        var agent = (Agent)host;
+        var secrets = SecretsTemplate.For(agent, topology);
+        var conf = InstallConf.Create(agent, topology, secrets, placed, withHashes);
+        files.Insert(0, new BundleFile(confPath, new Content(conf)));
+        if (secrets.Content is { } template)
+            files.Add(new BundleFile($"{directory}/secrets.json", template));
         return files;
     }
 
@@ -61,57 +63,54 @@ public static class BundleBuilder
     /// <param name="withCustomFiles">Includes files from the inventory's <c>files</c>.</param>
     public static List<HostFile> PlacedFiles(Host host, Topology topology, bool withCustomFiles = true)
     {
-        var files = new List<HostFile>(8);
-        var isShared = topology.Templates == TemplateSet.BuiltIn && topology.Alike.GroupOf(host) is not null;
-        if (host is LoadBalancer balancer)
-        {
-            // One proxy serves all load balancers of a machine, so each of their directories has all files.
-            ImmutableArray<LoadBalancer> balancers = [.. topology.Managed.MachineOf(balancer).LoadBalancers];
-            foreach (var emitter in EmitterCatalog.LoadBalancers)
-                files.AddRange(emitter.Emit(balancers, topology.Templates));
-            foreach (var one in balancers.Remove(balancer).Insert(0, balancer))
-                AddHostFiles(one);
-            files = [.. files.DistinctBy(f => f.Path, StringComparer.OrdinalIgnoreCase)];
-        }
-        else
-        {
-            var agent = (Agent)host;
-            foreach (var file in isShared ? topology.Alike.Share(agent, a => EmitShared(a, topology)) : [])
-                files.Add(file with { Content = file.Content.Replace(AlikeAgents.AnyName, agent.Name) });
-            foreach (var emitter in EmitterCatalog.Agents)
-                if (!isShared || emitter is not ISharedEmitter)
-                    files.AddRange(emitter.Emit(agent, topology.Templates));
-            AddHostFiles(host);
-        }
-
+        var hostEmitters = EmitterCatalog.Hosts.Where(emitter => withCustomFiles || emitter is not CustomFileEmitter);
+        var files = host is Agent agent
+            ? RenderAgentFiles(agent, topology, hostEmitters)
+            : RenderBalancerFiles((LoadBalancer)host, topology, hostEmitters);
         files.Sort((a, b) => string.CompareOrdinal(a.Path, b.Path));
         CheckDistinct(files.Select(f => f.Path));
         return files;
-
-        void AddHostFiles(Host one)
-        {
-            foreach (var emitter in EmitterCatalog.Hosts)
-                if (
-                    (withCustomFiles || emitter is not CustomFileEmitter)
-                    && (!isShared || emitter is not ISharedEmitter)
-                )
-                    files.AddRange(emitter.Emit(one, topology));
-        }
     }
 
-    private static HostFile[] EmitShared(Agent agent, Topology topology) =>
-        [
-            .. EmitterCatalog.Agents.Where(e => e is ISharedEmitter).SelectMany(e => e.Emit(agent, topology.Templates)),
-            .. EmitterCatalog.Hosts.Where(e => e is ISharedEmitter).SelectMany(e => e.Emit(agent, topology)),
-        ];
+    private static List<HostFile> RenderAgentFiles(Agent agent, Topology topology, IEnumerable<IHostEmitter> emitters)
+    {
+        var canUseCache = topology.Templates == TemplateSet.BuiltIn && topology.Alike.GroupOf(agent) is not null;
+        if (!canUseCache)
+            return Render(agent, _ => true);
+        var files = Render(agent, emitter => emitter is not ICachedEmitter);
+        var cached = topology.Alike.Share(agent, any => Render(any, emitter => emitter is ICachedEmitter));
+        foreach (var file in cached)
+            files.Add(file with { Content = file.Content.Replace(AlikeAgents.AnyName, agent.Name) });
+        return files;
+
+        List<HostFile> Render(Agent one, Func<object, bool> includes) =>
+            [
+                .. EmitterCatalog.Agents.Where(e => includes(e)).SelectMany(e => e.Emit(one, topology.Templates)),
+                .. emitters.Where(e => includes(e)).SelectMany(e => e.Emit(one, topology)),
+            ];
+    }
+
+    /// <summary>One proxy serves all load balancers of a machine, so each of their directories has all files.</summary>
+    private static List<HostFile> RenderBalancerFiles(
+        LoadBalancer balancer,
+        Topology topology,
+        IEnumerable<IHostEmitter> emitters
+    )
+    {
+        ImmutableArray<LoadBalancer> balancers = [.. topology.Managed.MachineOf(balancer).LoadBalancers];
+        var files = EmitterCatalog.LoadBalancers.SelectMany(e => e.Emit(balancers, topology.Templates)).ToList();
+        foreach (var one in balancers.Remove(balancer).Prepend(balancer))
+            files.AddRange(emitters.SelectMany(emitter => emitter.Emit(one, topology)));
+        return [.. files.DistinctBy(file => file.Path, StringComparer.OrdinalIgnoreCase)];
+    }
 
     /// <summary>The files that belong to no host or pool, except the manifest and the vendored ones.</summary>
-    public static IEnumerable<BundleFile> SharedFiles(Topology topology) =>
+    public static IEnumerable<BundleFile> ClusterFiles(Topology topology) =>
         EmitterCatalog.Topology.SelectMany(e => e.Emit(topology));
 
-    private static List<BundleFile> ListFirstPart(Topology topology, InventorySource? source, bool vendor)
+    private static List<BundleFile> ListFilesWithoutHost(Topology topology, InventorySource? source, bool vendor)
     {
-        var files = SharedFiles(topology).ToList();
+        var files = ClusterFiles(topology).ToList();
         files.AddRange(topology.Pools.SelectMany(pool => FilesOf(pool, topology)));
         if (vendor)
             files.AddRange(EmitterCatalog.Vendored.SelectMany(emitter => emitter.Emit(topology)));

@@ -26,10 +26,10 @@ internal interface IHostEmitter
 }
 
 /// <summary>
-/// An emitter that runs once for all <see cref="AlikeAgents"/>. Of an agent's own values, its built-in templates print
-/// only the name, and unchanged.
+/// Marks an emitter that runs once for each group of <see cref="AlikeAgents"/>, with a placeholder as the agent's name.
+/// Its files must not depend on the agent's address, and must contain the name only as it is.
 /// </summary>
-internal interface ISharedEmitter;
+internal interface ICachedEmitter;
 
 /// <summary>Writes files about the whole topology.</summary>
 internal interface ITopologyEmitter

@@ -12,7 +12,7 @@ public static class MachineFiles
     /// <param name="topology">Must have no errors, so that its files can be created.</param>
     /// <param name="customFileRule">The rule for custom files that conflict with other files of their host.</param>
     /// <returns>Whether it found a conflict.</returns>
-    public static bool Check(Topology topology, string customFileRule, FindingBag findings)
+    public static bool ReportConflicts(Topology topology, string customFileRule, FindingBag findings)
     {
         var found = false;
         if (topology.HasCustomFiles)

@@ -11,7 +11,7 @@ public static class TemplateRendering
     /// <summary>Renders all files with the inventory's templates, so that a build can't fail later.</summary>
     /// <param name="topology">Must have no errors.</param>
     /// <returns>Whether it found a problem.</returns>
-    public static bool Check(Topology topology, FindingBag findings)
+    public static bool ReportProblems(Topology topology, FindingBag findings)
     {
         if (topology.Templates == TemplateSet.BuiltIn)
             return false;

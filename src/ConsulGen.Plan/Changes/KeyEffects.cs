@@ -228,7 +228,7 @@ public static class KeyEffects
         foreach (var row in Table)
             if (IsAtOrBelow(row.Path))
                 return (row.Server, row.Client, row.Note);
-        foreach (var key in RestartSettings.OnlyAtFirstStart)
+        foreach (var key in RestartSettings.OnlyForStarting)
             if (IsAtOrBelow(key))
                 return (ChangeClass.NoEffect, ChangeClass.NoEffect, "read at the next start");
         return null;

@@ -51,7 +51,8 @@ public sealed class ExitTests
     {
         using var output = new StringWriter { NewLine = "\n" };
         using var error = new StringWriter { NewLine = "\n" };
-        var code = AllCommands.Run(options, new CliContext(new StringReader(input), output, error).Printed());
+        var context = new CliContext(new StringReader(input), output, error);
+        var code = AllCommands.Run(options, context.WithSanitizedOutput());
         return (code, output.ToString());
     }
 }

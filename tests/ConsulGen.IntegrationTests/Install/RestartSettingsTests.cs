@@ -139,7 +139,7 @@ public sealed class RestartSettingsTests
 
     [Fact]
     public void lists_only_keys_that_exist() =>
-        Assert.All(RestartSettings.OnlyAtFirstStart, k => Assert.NotNull(AgentKeys.Instance.Find(k)));
+        Assert.All(RestartSettings.OnlyForStarting, k => Assert.NotNull(AgentKeys.Instance.Find(k)));
 
     /// <summary>A reload applies a new token, and the playbook puts a new gossip key into the keyring.</summary>
     [Theory]

@@ -11,7 +11,7 @@ internal sealed class AgentConfigEmitter : IAgentEmitter
 {
     public IEnumerable<HostFile> Emit(Agent agent, TemplateSet templates)
     {
-        var config = SecretSplit.OpenPart(agent.Config);
+        var config = SecretSplit.WithoutSecrets(agent.Config);
         var path = AgentConfigFile.PathOf(agent);
         var text = path.EndsWith(".json", StringComparison.Ordinal)
             ? JsonWriter.Write(config)

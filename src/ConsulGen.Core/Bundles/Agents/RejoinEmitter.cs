@@ -8,7 +8,7 @@ namespace ConsulGen.Core.Bundles;
 /// Writes the service that brings a client back after it has lost all servers. Consul uses <c>retry_join</c> only at
 /// its start, and gossip reconnects only to failed members that still have their address (tried with 1.21.4).
 /// </summary>
-internal sealed class RejoinEmitter : IAgentEmitter, ISharedEmitter
+internal sealed class RejoinEmitter : IAgentEmitter, ICachedEmitter
 {
     public IEnumerable<HostFile> Emit(Agent agent, TemplateSet templates)
     {

@@ -9,7 +9,7 @@ namespace ConsulGen.Core.Bundles;
 /// Writes an agent's systemd unit. The inventory's directives have priority. Tried with systemd 252 and Consul 1.1.0 to
 /// 1.10.11.
 /// </summary>
-internal sealed class SystemdEmitter : IAgentEmitter, ISharedEmitter
+internal sealed class SystemdEmitter : IAgentEmitter, ICachedEmitter
 {
     public IEnumerable<HostFile> Emit(Agent agent, TemplateSet templates)
     {

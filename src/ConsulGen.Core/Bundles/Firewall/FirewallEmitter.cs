@@ -10,7 +10,7 @@ namespace ConsulGen.Core.Bundles;
 /// Writes a host's firewall. It only affects Consul's ports, so it locks nobody out, and works together with the host's
 /// other rules.
 /// </summary>
-internal sealed class FirewallEmitter : IHostEmitter, ISharedEmitter
+internal sealed class FirewallEmitter : IHostEmitter, ICachedEmitter
 {
     /// <summary>firewalld's limit, because it creates chains with this name.</summary>
     private const int LongestPolicyName = 17;

@@ -45,18 +45,16 @@ public readonly record struct ConsulVersion(int Major, int Minor, int Patch) : I
         if (edition is not (null or "ent" or "ent.fips1402" or "ent.fips1403"))
             return null;
         var release = plus < 0 ? text : text.AsSpan(0, plus);
-        // Each run reads hundreds of releases, so this doesn't split the text.
-        Span<int> numbers = stackalloc int[3];
-        var at = 0;
-        var digits = 0;
-        foreach (var c in release)
-            if (char.IsAsciiDigit(c) && digits++ < 4)
-                numbers[at] = (10 * numbers[at]) + c - '0';
-            else if (c == '.' && digits > 0 && at++ < 2)
-                digits = 0;
-            else
+        var numbers = new List<int>(3);
+        foreach (var range in release.Split('.'))
+        {
+            var digits = release[range];
+            if (digits.Length is 0 or > 4 || digits.ContainsAnyExceptInRange('0', '9'))
                 return null;
-        if (at != 2 || digits == 0)
+            numbers.Add(int.Parse(digits, CultureInfo.InvariantCulture));
+        }
+
+        if (numbers.Count != 3)
             return null;
         return new ConsulVersion(numbers[0], numbers[1], numbers[2]) { Edition = edition };
     }

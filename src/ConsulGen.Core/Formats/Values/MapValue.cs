@@ -72,6 +72,10 @@ public sealed class MapValue : Value
     public static MapValue Derived(params IEnumerable<(string Key, Value Value)> entries) =>
         Sorted(ToEntries(entries), Origin.Derived);
 
+    /// <summary>A map that has only one value, at a path of at least one key.</summary>
+    internal static MapValue Nest(ReadOnlySpan<string> path, Value value) =>
+        Derived((path[0], path.Length == 1 ? value : Nest(path[1..], value)));
+
     /// <summary>The entry with its position, or null if the key is missing.</summary>
     public Entry? Find(string key)
     {

@@ -9,8 +9,8 @@ namespace ConsulGen.Core.Topologies;
 /// </summary>
 public static class RestartSettings
 {
-    /// <summary>Keys that matter only at the first start of a cluster, of its mesh, or of an agent.</summary>
-    public static readonly ImmutableArray<string> OnlyAtFirstStart =
+    /// <summary>Keys that only help a cluster or an agent to start. A running agent has no use for a change.</summary>
+    public static readonly ImmutableArray<string> OnlyForStarting =
     [
         "bootstrap_expect",
         "config_entries.bootstrap",
@@ -44,10 +44,7 @@ public static class RestartSettings
         var renamed = new List<(AgentKey Key, Value Value)>();
         var part = Select(agent, config, "", renamed);
         foreach (var (key, value) in renamed)
-            part = Merge.Maps(
-                (MapValue)key.Names.Reverse().Aggregate(value, (inner, name) => MapValue.Derived([(name, inner)])),
-                part
-            );
+            part = Merge.Maps(MapValue.Nest(key.Names.AsSpan(), value), part);
         return part;
     }
 
@@ -59,7 +56,7 @@ public static class RestartSettings
         foreach (var entry in map.Entries)
         {
             var path = prefix + entry.Key;
-            if (IsReloaded(agent, path) || EffectiveDefault.IsDefault(path, entry.Value, agent))
+            if (NeedsNoRestart(agent, path) || EffectiveDefault.IsDefault(path, entry.Value, agent))
                 continue;
             if (IsGuessed(agent, path, entry.Value))
                 continue;
@@ -91,22 +88,24 @@ public static class RestartSettings
     /// <summary>
     /// The key that replaces this one, or null if the key wasn't renamed, or if several keys replace it.
     /// </summary>
-    private static AgentKey? NewestNameOf(string path) =>
-        AgentKeys.Instance.Find(path) is { Replacements: [.., { Companions.IsEmpty: true, Difference: null } last] } key
-        && AgentKeys.Instance.Find(last.Key) is { } newest
-        && newest.Type == key.Type
-            ? newest
-            : null;
+    private static AgentKey? NewestNameOf(string path)
+    {
+        if (AgentKeys.Instance.Find(path) is not { Replacements: [.., var last] } key)
+            return null;
+        var newest = AgentKeys.Instance.Find(last.Key);
+        var isPlainRename = last.Companions.IsEmpty && last.Difference is null && newest?.Type == key.Type;
+        return isPlainRename ? newest : null;
+    }
 
     /// <summary>
     /// Whether a reload applies the key, or the agent doesn't use it. For example, a client uses <c>ports.server</c>
     /// only when it requests its first certificate (agent/auto-config/server_addr.go).
     /// </summary>
-    private static bool IsReloaded(Agent agent, string path) =>
+    private static bool NeedsNoRestart(Agent agent, string path) =>
         !PartlyReloadable.Contains(path)
         && !agent.Tls.NeedsRestartForGrpc(path)
         && (
-            OnlyAtFirstStart.Contains(path)
+            OnlyForStarting.Contains(path)
             || (path == "ports.server" && !agent.IsServer)
             || (
                 AgentKeys.Instance.Find(path) is { } key

@@ -83,13 +83,11 @@ public sealed class AppPreset
         foreach (var (app, preset) in apps)
             foreach (var need in preset?.Needs.Entries ?? [])
             {
-                var value = need.Key.Split('.').Reverse().Aggregate(((MapValue)need.Value)["value"]!, Wrap);
+                var value = MapValue.Nest(need.Key.Split('.'), ((MapValue)need.Value)["value"]!);
                 agent = Merge.Maps((MapValue)MoveTo(value, new Origin(app.KeySpan, "app " + app.Key)), agent);
             }
 
         return agent;
-
-        static Value Wrap(Value inner, string key) => MapValue.Derived((key, inner));
     }
 
     internal static MapValue ReadYaml(string text)

@@ -74,7 +74,7 @@ internal sealed class HostResolver
         public MapValue Declared { get; init; } = Level.Agent;
 
         /// <summary>The same settings after expansion.</summary>
-        public MapValue Agent { get; init; } = MapValue.Empty;
+        public MapValue Expanded { get; init; } = MapValue.Empty;
 
         /// <summary>How Consul is installed. Null for a load balancer.</summary>
         public ConsulInstall? Install { get; init; }
@@ -130,7 +130,7 @@ internal sealed class HostResolver
         }
 
         return host.Role == Role.LoadBalancer
-            ? draft with { Agent = Expand(level.Agent, placeholders) }
+            ? draft with { Expanded = Expand(level.Agent, placeholders) }
             : AddServices(AddAgent(draft));
     }
 
@@ -169,7 +169,14 @@ internal sealed class HostResolver
             ports,
             draft.Pool
         );
-        return draft with { Security = blocks, Declared = declared, Agent = agent, Install = install, Member = member };
+        return draft with
+        {
+            Security = blocks,
+            Declared = declared,
+            Expanded = agent,
+            Install = install,
+            Member = member,
+        };
     }
 
     /// <summary>Whether a level below the datacenter has <c>ui</c>. Higher up, it is only for servers.</summary>
@@ -218,15 +225,16 @@ internal sealed class HostResolver
         _types.Fit(declared, placeholders.Expand(declared), "");
 
     /// <summary>Whether the port is set for the host or its group, and not for its whole datacenter.</summary>
-    public bool HasOwnPort(Draft draft, string name) =>
-        draft.Level.PortOf(name, _inventory.PortSets, draft.Placeholders)
-            is ScalarValue { Kind: not ScalarKind.Null } own
-        && own.Span
-            != (
-                draft.Datacenter.Level is { } above
-                    ? EffectiveLevel.Resolve(above, _levels).PortOf(name, _inventory.PortSets, draft.Placeholders)
-                    : null
-            )?.Span;
+    public bool HasOwnPort(Draft draft, string name)
+    {
+        var ownPort = draft.Level.PortOf(name, _inventory.PortSets, draft.Placeholders);
+        if (ownPort is not ScalarValue { Kind: not ScalarKind.Null })
+            return false;
+        if (draft.Datacenter.Level is not { } level)
+            return true;
+        var datacenter = EffectiveLevel.Resolve(level, _levels);
+        return ownPort.Span != datacenter.PortOf(name, _inventory.PortSets, draft.Placeholders)?.Span;
+    }
 
     /// <summary>Resolves a host's firewall. Null for an unmanaged host.</summary>
     public Firewall? Firewall(Draft draft) =>
@@ -266,15 +274,15 @@ internal sealed class HostResolver
     {
         if (draft.Member is not { } member || draft.Install is not { } install)
             throw new InvalidOperationException("a load balancer has no agent");
-        var declaredPorts = draft.Agent.Map("ports");
+        var declaredPorts = draft.Expanded.Map("ports");
         var ranges = draft.Offset == 0 ? [] : PortRange.InUse(member.Version, declaredPorts, draft.Services);
         var ports = member.Ports.AreMoved
             ? member.Ports.Config(member.IsServer, member.Version, declaredPorts, draft.PortSet, draft.Offset, ranges)
             : null;
         // Moved ports replace the declared ones, which would otherwise override them.
-        var declared = ports is null ? draft.Agent : draft.Agent.Without("ports");
+        var expanded = ports is null ? draft.Expanded : draft.Expanded.Without("ports");
         var sources = draft.Sources;
-        var config = Merge.Prune(derived.AddDerivedKeys(declared, member, ports));
+        var config = Merge.Prune(derived.AddDerivedKeys(expanded, member, ports));
         var agent = new Agent(member.Name, member.Datacenter, draft.Address, draft.Host.Span)
         {
             AddressSpan = draft.Host.Address?.Span ?? draft.Host.Span,
@@ -308,7 +316,7 @@ internal sealed class HostResolver
                 install.Supervisor ? draft.Level.SupervisorSettings : draft.Level.SystemdSettings
             ),
         };
-        agent = _tokens.AddTo(EnvoyProxies.AddTo(agent, Findings), draft.Security, draft.Agent);
+        agent = _tokens.AddTo(EnvoyProxies.AddTo(agent, Findings), draft.Security, draft.Expanded);
         return agent with
         {
             Secrets = _secrets.Read(agent.Config, agent.Services, draft.Placeholders),

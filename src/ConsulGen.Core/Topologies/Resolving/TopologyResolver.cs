@@ -259,7 +259,7 @@ public sealed class TopologyResolver
 
     private static LoadBalancer LoadBalancer(Draft draft, ImmutableArray<Agent> agents, HostResolver resolver)
     {
-        var ports = Ports.Resolve(true, ConsulVersion.Newest, draft.Agent.Map("ports"), draft.PortSet, 0);
+        var ports = Ports.Resolve(true, ConsulVersion.Newest, draft.Expanded.Map("ports"), draft.PortSet, 0);
         var listeners = ImmutableArray.CreateBuilder<Listener>();
         foreach (var role in new[] { Role.Server, Role.Client })
         {

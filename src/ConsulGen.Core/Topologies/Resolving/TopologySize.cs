@@ -29,7 +29,7 @@ public sealed class TopologySize
     private TopologySize(FindingBag findings) => _findings = findings;
 
     /// <summary>Reports a finding and returns false if a limit is exceeded.</summary>
-    public static bool Check(Inventory inventory, FindingBag findings)
+    public static bool IsWithinLimits(Inventory inventory, FindingBag findings)
     {
         if (Limits.AreExceeded(findings))
             return false;

@@ -36,7 +36,7 @@ internal static class SecretSplit
         };
 
     /// <summary>Without secrets, and without maps that had nothing else.</summary>
-    public static MapValue OpenPart(MapValue map)
+    public static MapValue WithoutSecrets(MapValue map)
     {
         if (!map.HoldsSecret)
             return map;
@@ -44,7 +44,7 @@ internal static class SecretSplit
         foreach (var entry in map.Entries)
             if (!entry.Value.HoldsSecret)
                 open.Add(entry);
-            else if (entry.Value is MapValue inner && OpenPart(inner) is { IsEmpty: false } rest)
+            else if (entry.Value is MapValue inner && WithoutSecrets(inner) is { IsEmpty: false } rest)
                 open.Add(entry with { Value = rest });
         return MapValue.Sorted(open.DrainToImmutable(), map.Origin);
     }

@@ -40,12 +40,12 @@ internal sealed class AclRuleNarrows : LintRule
     {
         var writes = rules.Where(r => r.Rule.Access == "write").ToList();
         var broad = writes.Where(r => r.Rule.IsPrefix).ToLookup(r => r.Rule.Kind);
-        var written = writes.Select(r => r.Rule.Subject).ToHashSet();
+        var writableSubjects = writes.Select(r => r.Rule.Subject).ToHashSet();
         // An exception within one policy, or with deny, is what its author wants.
         foreach (var (policy, rule) in rules.Where(r => r.Rule.Access is "read" or "list"))
         {
             var covering = broad[rule.Kind].Where(b => rule.Label!.StartsWith(b.Rule.Label!, StringComparison.Ordinal));
-            if (written.Contains(rule.Subject) || covering.Any(b => b.Policy == policy) || !covering.Any())
+            if (writableSubjects.Contains(rule.Subject) || covering.Any(b => b.Policy == policy) || !covering.Any())
                 continue;
             report(
                 rule.Span,

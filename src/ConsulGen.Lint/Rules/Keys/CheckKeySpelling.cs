@@ -8,20 +8,24 @@ namespace ConsulGen.Lint;
 /// </remarks>
 internal sealed class CheckKeySpelling : LintRule
 {
-    public override void Check(Topology topology, Report report) => AgentKeyWalk.WalkDeclared(topology.Agents, visit =>
-        {
-            if (
-                visit.Key is not null
-                || AgentKeys.Instance.ResolveAlias(visit.Prefix, visit.Entry.Key) is not { Name: var name }
-            )
-                return true;
-            report(
-                visit.Entry.KeySpan,
-                $"`{visit.Entry.Key}` works in Consul, but ConsulGen can find mistakes in this health check only if "
-                    + $"you write `{name}`.",
-                $"Rename the key to `{name}`.",
-                visit.Rename(name)
-            );
-            return false;
-        });
+    public override void Check(Topology topology, Report report) =>
+        AgentKeyWalk.WalkDeclared(topology.Agents, visit => CheckKey(visit, report));
+
+    /// <returns>Whether to check the keys below this one.</returns>
+    private static bool CheckKey(AgentKeyWalk.Visit visit, Report report)
+    {
+        if (
+            visit.Key is not null
+            || AgentKeys.Instance.ResolveAlias(visit.Prefix, visit.Entry.Key) is not { Name: var name }
+        )
+            return true;
+        report(
+            visit.Entry.KeySpan,
+            $"`{visit.Entry.Key}` works in Consul, but ConsulGen can find mistakes in this health check only if "
+                + $"you write `{name}`.",
+            $"Rename the key to `{name}`.",
+            visit.Rename(name)
+        );
+        return false;
+    }
 }

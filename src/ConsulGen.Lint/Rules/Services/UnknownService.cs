@@ -11,7 +11,7 @@ internal sealed class UnknownService : LintRule
 
     public override void Check(Topology topology, Report report)
     {
-        var references = NameReference.FindServices(topology).ToLookup(r => r.Owner.Kind == NameOwner.Query);
+        var references = NameReference.FindServices(topology).ToList();
         if (references.Count == 0)
             return;
         var services = (
@@ -19,10 +19,12 @@ internal sealed class UnknownService : LintRule
             from service in defined.Services
             select (defined.Agent.Datacenter, Name: service.Text("name") ?? "")
         ).ToLookup(s => s.Datacenter, s => s.Name);
-        CheckQueries(topology, references[true], services, report);
-        CheckSpelling(topology, references[false], [.. services.SelectMany(names => names)], report);
+        var inQueries = references.FindAll(reference => reference.Owner.Kind == NameOwner.Query);
+        var elsewhere = references.FindAll(reference => reference.Owner.Kind != NameOwner.Query);
+        CheckQueries(topology, inQueries, services, report);
+        CheckSpelling(topology, elsewhere, [.. services.SelectMany(names => names)], report);
         // agent/consul/state/peering.go skips this name.
-        foreach (var (name, owner, _) in references[false])
+        foreach (var (name, owner, _) in elsewhere)
             if (owner.Kind == "exported-services" && name.Text == OwnService)
                 report(
                     name.Span,

@@ -20,7 +20,7 @@ internal sealed class AutoConfigIncomplete : LintRule
         foreach (var agent in topology.DistinctConfigs.Where(a => a.Version.Has(Feature.AutoConfig)))
         {
             var auto = agent.Config.Map("auto_config");
-            if (auto.Flag("enabled") is true && OfClient(agent, auto) is var (lacks, help))
+            if (auto.Flag("enabled") is true && FindClientProblem(agent, auto) is var (lacks, help))
                 report(
                     agent.SpanOf(auto["enabled"]),
                     $"The agent doesn't start with `auto_config.enabled`, because {lacks}.",
@@ -28,7 +28,7 @@ internal sealed class AutoConfigIncomplete : LintRule
                 );
             if (
                 auto.Map("authorization").Flag("enabled") is true
-                && OfServer(agent, auto.Map("authorization")) is var (needs, fix)
+                && FindServerProblem(agent, auto.Map("authorization")) is var (needs, fix)
             )
                 report(
                     agent.SpanOf(auto.Map("authorization")["enabled"]),
@@ -63,7 +63,7 @@ internal sealed class AutoConfigIncomplete : LintRule
     /// <summary>
     /// In the order in which Consul checks them. The host can have CONSUL_INTRO_TOKEN, so intro_token is not required.
     /// </summary>
-    private static (string Lacks, string Help)? OfClient(Agent agent, MapValue auto)
+    private static (string Lacks, string Help)? FindClientProblem(Agent agent, MapValue auto)
     {
         if (agent.IsServer)
             return ("it is a server", "Set `auto_config.enabled` only for clients.");
@@ -78,7 +78,7 @@ internal sealed class AutoConfigIncomplete : LintRule
         return null;
     }
 
-    private static (string Lacks, string Help)? OfServer(Agent agent, MapValue authorization)
+    private static (string Lacks, string Help)? FindServerProblem(Agent agent, MapValue authorization)
     {
         if (!agent.IsServer)
             return ("it is a client", "Set `auto_config.authorization` only for servers.");

@@ -1,0 +1,227 @@
+using System.Buffers;
+using ConsulGen.Core.Consul;
+using ConsulGen.Core.Formats;
+using ConsulGen.Core.Inventories;
+using ConsulGen.Core.Text;
+using ConsulGen.Core.Topologies;
+
+namespace ConsulGen.Core.Bundles;
+
+/// <summary>
+/// <c>install.conf</c>: what <c>install.sh</c> and the engine must know about a host. <c>install-conf.tsv</c> describes
+/// its format and each key.
+/// </summary>
+internal static class InstallConf
+{
+    private static readonly SearchValues<char> Controls = SearchValues.Create([
+        .. Enumerable.Range(0, 0xa0).Select(c => (char)c).Where(char.IsControl),
+    ]);
+
+    public static StringBuilder Create(
+        Agent agent,
+        Topology topology,
+        SecretsTemplate hidden,
+        List<HostFile> files,
+        bool withHashes
+    )
+    {
+        var install = agent.Install;
+        var copies = topology.RequiredSecrets.For(agent);
+        var common = topology.Alike.Share(agent, a => new CommonLines(a));
+        var text = AppendHead(agent, topology, agent.Role.Name, install.ServiceManager, install.Unit);
+        text.Append(common.Installation);
+        var api = HttpApi.FromAgent(agent);
+        Set(text, "api", api?.Address);
+        Set(text, "ca", api?.Ca);
+        Set(text, "cert", api?.Client?.Certificate);
+        Set(text, "key", api?.Client?.Key);
+        // The API starts last.
+        Set(text, "listens", api is { Socket: null } ? api.Address.Split(':')[^1] : $"{agent.Ports.SerfLan.Number}");
+        Set(text, "restart_hash", withHashes ? RestartHash.Compute(agent, topology) : null);
+        var unit = files.Find(f => f.UnitHash is not null);
+        Set(text, "unit_file", unit?.Path);
+        Set(text, "unit_hash", withHashes ? unit?.UnitHash : null);
+        Set(text, "backup", files.Exists(f => f.Path == install.BackupScript) ? install.BackupScript : null);
+        Set(text, "backup_dir", agent.ActiveBackup?.Dir);
+        Set(text, "backup_metric", agent.ActiveBackup is { } b ? $"{b.TextfileDir}/{install.Unit}-backup.prom" : null);
+        Set(text, "backup_max_age", agent.ActiveBackup?.MaxAgeSeconds.ToString(CultureInfo.InvariantCulture));
+        text.Append(common.Encryption);
+        SetTokens(text, agent, topology);
+        text.Append(common.Directories);
+        if (DnsService.FromAgent(agent) is { } dns && agent.Resolver is not null)
+        {
+            var name = "consul.service." + DnsService.DomainOf(agent);
+            Set(text, "dns_forward", $"{agent.Resolver} {name} {dns.Address} {dns.Port}");
+        }
+
+        AppendFiles(text, agent, files);
+        foreach (var (app, file, action) in AppFile.ListFor(agent, topology))
+            Set(text, "app_file", $"{app.Name} {action} {file.Path}");
+
+        var secrets = hidden.Names.ConvertAll(name => agent.Secrets[name]);
+        // The files that the agent reads and the bundle doesn't have.
+        var paths = common
+            .RequiredFiles.Union(secrets.Where(s => s.Source == SecretSource.File).Select(s => s.Text))
+            .Union(copies.Select(copy => copy.Path).OfType<string>());
+        foreach (var path in paths.Where(path => !files.Exists(f => f.Path == path)))
+        {
+            var (mode, group, isForApp) = AgentPaths.AccessOfSecret(agent, path, secrets.Exists(s => s.Text == path));
+            var effect = isForApp ? "none" : "reload";
+            Set(text, "secret_file", $"{mode} root {group} {effect} {path}");
+        }
+
+        foreach (var secret in secrets)
+            Set(text, "secret", secret.Source == SecretSource.File ? $"{secret.Name} {secret.Text}" : secret.Name);
+        foreach (var name in hidden.RestartNames)
+            Set(text, "restart_secret", name);
+        AppendSources(text, copies);
+        return text;
+    }
+
+    /// <summary>Whether the server creates the management token from a file if it is the first leader.</summary>
+    public static bool TakesManagementToken(Agent agent, Topology topology) =>
+        agent is { IsServer: true, Acl: { IsOn: true, IsInPrimary: true, FirstToken: null } }
+        && topology.RequiredSecrets.ClusterOf(agent).Acl is not null;
+
+    /// <summary>Where <c>install.sh</c> finds a secret, below the host's directory.</summary>
+    public static string PathOf(SecretCopy copy) => copy.Path is null ? $"secrets/{copy.Name}" : $"rootfs{copy.Path}";
+
+    private static void SetTokens(StringBuilder text, Agent agent, Topology topology)
+    {
+        if ((agent.Acl.TokenFor("agent") ?? agent.Acl.DefaultToken) is SecretValue token)
+            Set(text, "agent_token", topology.RequiredSecrets.Locate(agent, token)?.Reference);
+        if (agent is { IsServer: true, Acl.RecoveryToken: SecretValue recovery })
+            Set(text, "recovery_token", topology.RequiredSecrets.Locate(agent, recovery)?.Reference);
+        if (TakesManagementToken(agent, topology))
+        {
+            var spelling = KeySpellings.For("acl.tokens.initial_management", agent.Version);
+            Set(text, "initial_token_key", spelling?.Path.Split('.')[^1] ?? "master");
+        }
+    }
+
+    /// <summary>For an image. Its machines create the agent's user, directories and secrets at boot.</summary>
+    public static StringBuilder CreateForPool(Agent pool, Topology topology, List<HostFile> files)
+    {
+        var text = AppendHead(pool, topology, pool.Role.Name, pool.Install.ServiceManager, pool.Install.Unit);
+        Set(text, "pool", "yes");
+        Set(text, "binary", pool.Install.Binary);
+        Set(text, "version", pool.Version.ToString());
+        Set(text, "install", pool.Install.Method);
+        Set(text, "program", "python3 python3");
+        AppendFiles(text, pool, files);
+        return text;
+    }
+
+    public static StringBuilder Create(LoadBalancer balancer, Topology topology, List<HostFile> files)
+    {
+        var copies = topology.RequiredSecrets.For(balancer);
+        var text = AppendHead(balancer, topology, "load_balancer", balancer.Software, new FirewallUnit(balancer).Unit);
+        foreach (var port in balancer.Listeners.Select(l => $"{l.Port}").Distinct())
+            Set(text, "listens", port);
+        AppendFiles(text, balancer, files);
+        foreach (var copy in copies)
+            Set(text, "secret_file", $"0600 root root reload {copy.Path}");
+        AppendSources(text, copies);
+        return text;
+    }
+
+    private static void AppendSources(StringBuilder text, IReadOnlyList<SecretCopy> copies)
+    {
+        foreach (var copy in copies)
+            Set(text, "source", $"{copy.Reference} {PathOf(copy)}");
+    }
+
+    private static StringBuilder AppendHead(Host host, Topology topology, string role, string manager, string unit)
+    {
+        var text = new StringBuilder(capacity: 2048);
+        text.Line("# Generated by consulgen. Edit the inventory, not this file.");
+        Set(text, "cluster", topology.Name);
+        Set(text, "datacenter", host.Datacenter);
+        Set(text, "node", host.Name);
+        Set(text, "address", host.Pool is null ? host.Address : null);
+        Set(text, "role", role);
+        Set(text, "identity", HostIdentity.FromHost(host).ToString());
+        Set(text, "service_manager", manager);
+        Set(text, "unit", unit);
+        return text;
+    }
+
+    private static void AppendFiles(StringBuilder text, Host host, List<HostFile> files)
+    {
+        foreach (var file in files)
+        {
+            var effect = file.ExtraUnit?.Name ?? file.Effect.ToString().ToLowerInvariant();
+            Set(text, "file", string.Join(' ', file.Mode, file.Owner, file.Group, effect, file.Path));
+        }
+
+        foreach (var (name, kind) in files.Select(f => f.ExtraUnit).OfType<ExtraUnit>().Distinct())
+            Set(text, "extra_unit", $"{name} {kind.ToString().ToLowerInvariant()}");
+        foreach (var (name, value) in HostRequirements.List(host, files))
+            Set(text, name, value);
+        if (host.Firewall is not { Tool: var tool })
+            return;
+        var firewall = FirewallEmitter.Describe(host);
+        Set(text, "firewall", tool.ToString().ToLowerInvariant());
+        Set(text, "firewall_name", firewall.Name);
+        Set(text, "firewall_rules", firewall.RulesFile);
+    }
+
+    private static void Set(StringBuilder text, string name, string? value)
+    {
+        // A path with a line break cannot be written, so install.sh does not look for that file.
+        if (value is not null && !value.ContainsAny(Controls))
+            text.Append(name).Append('=').Line(value);
+    }
+
+    /// <summary>What is the same for <see cref="AlikeAgents"/>.</summary>
+    private sealed class CommonLines
+    {
+        public CommonLines(Agent agent)
+        {
+            var install = agent.Install;
+            foreach (var (name, line) in install.ServiceCommands)
+                Set(Installation, $"{name}_command", line);
+            Set(Installation, "binary", install.Binary);
+            Set(Installation, "version", install.Version.ToString());
+            Set(Installation, "install", install.Method);
+            foreach (var checksum in install.Source.Map("sha256").Entries)
+                Set(Installation, "sha256", $"{checksum.Key} {checksum.Value}");
+            Set(Installation, "config_dir", install.ConfigDir);
+            Set(Installation, "data_dir", agent.DataDirectory?.TrimEnd('/'));
+            Set(Installation, "user", install.User);
+            Set(Installation, "group", install.Group);
+            Set(Encryption, "gossip_secret", (agent.Config["encrypt"] as SecretValue)?.Name);
+            Set(Encryption, "gossip_key", agent.Config.Text("encrypt") is { Length: > 0 } key ? key : null);
+            Set(Encryption, "ca_file", TlsFiles.UsedBy(agent).Cas.FirstOrDefault());
+            SetRpcTls(agent);
+            foreach (var (name, value) in HostRequirements.ListSecuritySettings(agent))
+                Set(Encryption, name, value);
+            foreach (var (path, mode, owner, group) in AgentPaths.Directories(agent).Where(d => d.Mode.Length > 0))
+                Set(Directories, "directory", $"{mode} {owner} {group} {path}");
+            RequiredFiles = [.. AgentFiles.RequiredFiles(agent).Select(f => f.Path)];
+        }
+
+        public StringBuilder Installation { get; } = new();
+
+        public StringBuilder Encryption { get; } = new();
+
+        public StringBuilder Directories { get; } = new();
+
+        public string[] RequiredFiles { get; }
+
+        /// <summary>The engine opens a connection to a server with these, to prove new certificates.</summary>
+        private void SetRpcTls(Agent agent)
+        {
+            var tls = agent.Tls;
+            if (tls.VerifyOutgoing(TlsSettings.Rpc) is null || tls.GetsCertificate)
+                return;
+            foreach (var name in (string[])["ca", "cert", "key"])
+                Set(Encryption, $"rpc_{name}", FindFile($"{name}_file") ?? FindFile($"{name}_path"));
+            var domain = DnsService.DomainOf(agent);
+            if (tls.VerifyServerHostname is not null)
+                Set(Encryption, "rpc_server_name", $"server.{agent.Datacenter.ToLowerInvariant()}.{domain}");
+
+            string? FindFile(string key) => (tls.Find(TlsSettings.Rpc, key)?.Value as ScalarValue)?.Text;
+        }
+    }
+}
