@@ -109,7 +109,7 @@ public sealed class JudgmentTests
     [InlineData("", "config_entries: [{ kind: service-defaults, name: web, protocol: http }]")]
     [InlineData("kv: { counter: { value: 0, once: true } }", "kv: { counter: { once: false } }")]
     [InlineData("firewall: { allow: { dns: [10.8.0.0/24] } }", "firewall: { allow: null }")]
-    [InlineData("clients: { apps: { shop: { policies: [app] } } }", "clients: { apps: null }")]
+    [InlineData("clients: { apps: { shop: { user: shop } } }", "clients: { apps: null }")]
     [InlineData(
         "services: { db: { tags: [primary] } }\nprepared_queries: { db: { service: db, tags: [primary] } }",
         "services: { db: { tags: [main] } }"
