@@ -176,8 +176,21 @@ internal sealed class GitRevision(string revision, bool usesMergeBase = false)
         {
             var named = ParseCommit(path, revision)
                 ?? throw new InputException($"There is no revision {revision}. {SuggestFetch(path)}");
-            return (usesMergeBase && IsBranch(path) ? FindMergeBase(path, named) : named, named);
+            if (usesMergeBase && IsBranch(path))
+                return (FindMergeBase(path, named), named);
+            CheckUnambiguous(path);
+            return (named, named);
         });
+
+    /// <summary>Git prefers a tag to a branch of the same name.</summary>
+    private void CheckUnambiguous(string path)
+    {
+        string[] candidates = [$"refs/heads/{revision}", $"refs/remotes/{revision}", $"refs/tags/{revision}"];
+        var refs = Git(path, "", ["for-each-ref", "--format=%(refname)", .. candidates]).Output.Split('\n');
+        var found = candidates.Intersect(refs).ToList();
+        if (found.Count > 1)
+            throw new InputException($"{revision} is ambiguous. Write {string.Join(" or ", found)}.");
+    }
 
     private bool IsBranch(string path)
     {

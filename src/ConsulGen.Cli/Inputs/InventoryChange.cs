@@ -1,3 +1,5 @@
+using ConsulGen.Core.Topologies;
+
 namespace ConsulGen.Cli;
 
 /// <summary>The two versions of an inventory that <c>plan</c> compares.</summary>
@@ -63,7 +65,7 @@ internal sealed record InventoryChange(string InventoryPath, Compilation? Old, C
         }
     }
 
-    /// <summary>A new file continues a deleted inventory that has its name or one of its servers.</summary>
+    /// <summary>A new file continues a deleted inventory that has its name, its ID or one of its servers.</summary>
     private static void FollowRename(InventoryChange added, List<InventoryChange> changes, GitRevision git)
     {
         if (added.New!.Topology is not { } topology)
@@ -79,6 +81,11 @@ internal sealed record InventoryChange(string InventoryPath, Compilation? Old, C
         bool IsContinued(Compilation? one) =>
             one?.Topology is { } other
             && !changes.Exists(change => change.New?.Topology?.Name == other.Name && !ReferenceEquals(change, added))
-            && InventoryOverlap.Find(topology, other).Any(pair => pair.Other.IsServer);
+            && IsSameCluster(topology, other);
     }
+
+    private static bool IsSameCluster(Topology one, Topology other) =>
+        one.Name == other.Name
+        || (one.Identity.Id is not null && one.Identity.Id == other.Identity.Id)
+        || InventoryOverlap.Find(one, other).Any(pair => pair.Other.IsServer);
 }

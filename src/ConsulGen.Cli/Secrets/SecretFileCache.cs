@@ -30,6 +30,11 @@ internal sealed partial class SecretFileCache(string directory, AnsibleVault? va
     /// <summary>The table for this run's new values of a group. No other branch has a file with this name.</summary>
     public string NameNewTable(string group) => $"{Path.GetFileNameWithoutExtension(group)}/{_newTable}";
 
+    /// <summary>Whether a run can have given this path to a table of the group.</summary>
+    public static bool IsTableOf(string group, string file) =>
+        RelativePath.Parent(file) == Path.GetFileNameWithoutExtension(group)
+        && TableName().IsMatch(Path.GetFileName(file));
+
     /// <summary>The tables on disk that earlier runs have written for a group.</summary>
     public IEnumerable<string> ListTables(string group)
     {

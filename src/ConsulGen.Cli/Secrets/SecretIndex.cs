@@ -65,7 +65,11 @@ internal sealed record SecretIndex(string Cluster, Guid Id, IDictionary<string, 
         && entry.Hash.All(char.IsAsciiHexDigit)
         && (entry.Previous is null) == (entry.PreviousFile is null)
         && !reference.Any(char.IsControl)
-        && entry.ListValues(reference).All(value => IsInside(value.File));
+        && entry.ListValues(reference).All(value => IsInside(value.File) && IsOwnFile(value));
+
+    /// <summary>A run deletes a table that has no more values, so the index must not name another file.</summary>
+    private static bool IsOwnFile(StoredValue value) =>
+        value.File == value.Reference || SecretStore.IsTable(value.File);
 
     private static bool IsInside(string path) =>
         !path.Any(c => c == '\\' || char.IsControl(c)) && path.Split('/').All(name => name is not ("" or "." or ".."));

@@ -73,6 +73,10 @@ internal sealed class SecretStore
 
     public static string Hash(string text) => Content.HashOf(Encoding.UTF8.GetBytes(text));
 
+    /// <summary>Whether a relative path is that of a table, from a run or from a user.</summary>
+    public static bool IsTable(string file) =>
+        Array.Exists(Groups, group => file == group || SecretFileCache.IsTableOf(group, file));
+
     /// <summary>Starts from this index.</summary>
     public void Load(SecretIndex? index)
     {

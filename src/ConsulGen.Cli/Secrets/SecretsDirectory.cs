@@ -77,6 +77,7 @@ internal sealed class SecretsDirectory : IDisposable
     {
         if (files.Count == 0)
             return;
+        RefuseLinkedParents(files.Select(file => file.Path));
         try
         {
             Stage(Deletions, string.Join('\n', files.Where(f => f.Text is null).Select(f => f.Path)));
@@ -133,14 +134,20 @@ internal sealed class SecretsDirectory : IDisposable
         _isNewAndEmpty = false;
         var committed = PathOf(Committed);
         var deletions = Path.Join(committed, Deletions);
-        foreach (var file in Directory.GetFiles(committed, "*", SearchOption.AllDirectories).Where(f => f != deletions))
+        var deleted = File.Exists(deletions) ? File.ReadAllLines(deletions) : [];
+        var written = Directory
+            .GetFiles(committed, "*", SearchOption.AllDirectories)
+            .Where(file => file != deletions)
+            .Select(file => Path.GetRelativePath(committed, file).Replace('\\', '/'))
+            .ToList();
+        RefuseLinkedParents([.. deleted, .. written, .. written.Select(path => $"{Committed}/{path}")]);
+        foreach (var path in written)
         {
-            var target = PathOf(Path.GetRelativePath(committed, file));
-            CreateDirectory(Path.GetDirectoryName(target)!);
-            File.Move(file, target, overwrite: true);
+            CreateDirectory(Path.GetDirectoryName(PathOf(path))!);
+            File.Move(Path.Join(committed, path), PathOf(path), overwrite: true);
         }
 
-        foreach (var path in File.Exists(deletions) ? File.ReadAllLines(deletions) : [])
+        foreach (var path in deleted)
         {
             RelativePath.Check(path);
             File.Delete(PathOf(path));
@@ -148,6 +155,14 @@ internal sealed class SecretsDirectory : IDisposable
 
         Sync(Directory.GetDirectories(_path, "*", SearchOption.AllDirectories), _path);
         Directory.Delete(committed, recursive: true);
+    }
+
+    /// <summary>A link that someone has committed could lead secrets and deletions anywhere.</summary>
+    private void RefuseLinkedParents(IEnumerable<string> paths)
+    {
+        foreach (var parent in paths.SelectMany(RelativePath.ListParents).Distinct().Select(PathOf))
+            if (new DirectoryInfo(parent).LinkTarget is not null)
+                throw new SecretsException($"{parent} is a symbolic link. Replace it with a directory.");
     }
 
     private void DeleteStaged()

@@ -45,8 +45,13 @@ internal static class FileDifference
             return [];
         return BundleBuilder
             .PlacedFiles(host, topology)
+            .Where(file => !MayBeSecret(file, host))
             .ToDictionary(file => file.Path, file => file.Content.Text.Split('\n').Where(line => line != "").ToArray());
     }
+
+    /// <summary>Whether it is a team's own file that other users can't read.</summary>
+    private static bool MayBeSecret(HostFile file, Host host) =>
+        file.Mode[^1] < '4' && host.CustomFiles.Any(own => own.Path == file.Path);
 
     private static List<string> Compare(string[] old, string[] next)
     {
@@ -56,8 +61,10 @@ internal static class FileDifference
         var after = next[start..^end];
         var removed = before.ExceptBy(after.Select(WithoutAlignment), WithoutAlignment).ToArray();
         var added = after.ExceptBy(before.Select(WithoutAlignment), WithoutAlignment).ToArray();
-        var hasOnlyMovedLines = removed.Length == 0 && added.Length == 0;
-        return hasOnlyMovedLines ? Mark(before, after) : Mark(removed, added);
+        var oldOrder = before.Except(removed).Select(WithoutAlignment);
+        var newOrder = after.Except(added).Select(WithoutAlignment);
+        var hasMovedLines = !oldOrder.SequenceEqual(newOrder) || (removed.Length == 0 && added.Length == 0);
+        return hasMovedLines ? Mark(before, after) : Mark(removed, added);
     }
 
     /// <summary>A longer key moves the equals signs of its neighbors in HCL.</summary>

@@ -79,6 +79,8 @@ internal static class HostCoverage
         var names = key.Path.Split('.');
         return names switch
         {
+            // The inventory doesn't show what is behind another name or path.
+            ["ansible_name"] or ["consul", "binary"] or ["pid_file"] => old is null || key.IsDerived,
             ["apps", _, ..] => IsAppJudged(names[1], (Agent)host, old as Agent),
             ["backup"] => KeepsBackupFiles((old as Agent)?.Backup, ((Agent)host).Backup),
             ["consul", "service_manager"] => true,
@@ -87,11 +89,14 @@ internal static class HostCoverage
             ["firewall"] => OnlyAddsPrivateCallers(old?.Firewall, host.Firewall),
             ["managed"] => !host.IsManaged,
             ["nginx", .., var directive] => KeyCoverage.IsJudged("nginx." + directive, key.New),
+            ["recursors"] => !ListTexts(key.Old).Except(ListTexts(key.New)).Any(),
             ["services", _, ..] => ServiceCoverage.IsJudged(key, (Agent)host, old as Agent),
             _ when AgentKeys.Instance.Find(names[0]) is null => KeyCoverage.IsJudged(key.Path, key.New),
             _ => !IsWritten(names, host, old) || KeyCoverage.IsJudged("agent." + key.Path, key.New),
         };
     }
+
+    private static IEnumerable<string> ListTexts(Value? list) => list.ListItems<ScalarValue>().Select(one => one.Text);
 
     /// <summary>A running app can lose its token, or its state in Consul, if its settings change.</summary>
     private static bool IsAppJudged(string name, Agent agent, Agent? old)
@@ -117,7 +122,7 @@ internal static class HostCoverage
             return true;
         var added = ListCallers(next).Except(ListCallers(old));
         return !ListCallers(old).Except(ListCallers(next)).Any()
-            && added.All(one => one.Source == AllowedSources.Anyone || Address.IsPrivate(one.Source.Split('/')[0]));
+            && added.All(one => one.Source == AllowedSources.Anyone || Network.IsPrivate(one.Source));
 
         static IEnumerable<(string Port, string Source)> ListCallers(Firewall firewall) =>
             firewall.Allowed.SelectMany(allowed => allowed.Sources, (allowed, source) => (allowed.Port, source));

@@ -27,7 +27,16 @@ internal sealed class UncheckedChanges(Compilation? old, Compilation next, Topol
     {
         if (change.IsTakeover)
             return [new UncheckedChange("the imported cluster", UnknownHosts, SourceSpan.None)];
-        return [.. ForHosts(), .. ForOtherTemplates(), .. ForObjects(objects), .. ForDeployment(), .. ForFindings()];
+        return
+        [
+            .. ForHosts(),
+            .. ForNewInstances(),
+            .. ForPublicNetworks(),
+            .. ForOtherTemplates(),
+            .. ForObjects(objects),
+            .. ForDeployment(),
+            .. ForFindings(),
+        ];
     }
 
     private IEnumerable<UncheckedChange> ForHosts()
@@ -59,6 +68,39 @@ internal sealed class UncheckedChanges(Compilation? old, Compilation next, Topol
             ["consul", "version"] => $"ConsulGen knows no version after Consul {ConsulVersion.Newest}.",
             _ => UnknownSetting,
         };
+
+    /// <summary>A new instance with a port that no running one has may be another program with the same name.</summary>
+    private IEnumerable<UncheckedChange> ForNewInstances()
+    {
+        const string Reason = "It gets requests for the running instances of this name, which have another port.";
+        foreach (var datacenter in change.Datacenters)
+        {
+            var instances = (
+                from agent in datacenter.Agents
+                from service in agent.New?.Services ?? []
+                let isNew = agent.Old?.Services.Any(one => one.Name == service.Name) is not true
+                select (service.Name, Port: service.Definition.Number("port"), service.Definition.Span, IsNew: isNew)
+            ).ToList();
+            var runningPorts = instances.Where(one => !one.IsNew).ToLookup(one => one.Name, one => one.Port);
+            foreach (var added in instances.Where(one => one.IsNew).DistinctBy(one => (one.Name, one.Port)))
+                if (runningPorts.Contains(added.Name) && !runningPorts[added.Name].Contains(added.Port))
+                    yield return new UncheckedChange(text.Format($"new instance of {added.Name}"), Reason, added.Span);
+        }
+    }
+
+    private IEnumerable<UncheckedChange> ForPublicNetworks()
+    {
+        const string Reason = "The firewalls let it in, and the inventory doesn't show whose it is.";
+        if (!change.Old.Hosts.Any(host => host.Firewall is not null))
+            return [];
+        var known = new AddressSet(ListTrusted(change.Old));
+        return from network in ListTrusted(change.New).Distinct()
+               where Network.IsValid(network) && !Network.IsPrivate(network) && !known.Contains(network)
+               select new UncheckedChange($"the public source {network}", Reason, SourceSpan.None);
+
+        static IEnumerable<string> ListTrusted(Topology topology) =>
+            topology.Datacenters.SelectMany(one => one.Networks).Concat(topology.Monitoring?.Addresses ?? []);
+    }
 
     /// <summary>The changed templates that no running host shows: those of new hosts, and of Prometheus.</summary>
     private IEnumerable<UncheckedChange> ForOtherTemplates() =>
@@ -93,14 +135,19 @@ internal sealed class UncheckedChanges(Compilation? old, Compilation next, Topol
             case ClusterObjects.Key:
                 if (before is { IsCreatedOnce: true })
                     return "Without `once`, the deployment overwrites the value that the key has now.";
-                return after is null ? UnknownUsers : null;
+                var losesValue = before is not null && string.IsNullOrEmpty(after?.Body.Text("value"));
+                return losesValue ? UnknownUsers : null;
             case ClusterObjects.Token or ClusterObjects.Role or ClusterObjects.Policy:
-                var losesRights = before is not null && before.Rights.Except(after?.Rights ?? []).Any();
+                var losesRights = before is not null && LosesRights(before.Rights, after?.Rights ?? []);
                 return losesRights && IsDefinedByAuthor(before!) ? UnknownUsers : null;
             default:
                 return before is null ? null : UnknownUsers;
         }
     }
+
+    private static bool LosesRights(ImmutableArray<string> before, ImmutableArray<string> after) =>
+        before.Except(after).Any()
+        || after.Except(before).Any(right => right.Contains(": deny", StringComparison.Ordinal));
 
     private bool IsDefinedByAuthor(ClusterObject item) =>
         item.Type == ClusterObjects.Token

@@ -165,6 +165,31 @@ public sealed class PlanBaseTests : IDisposable
     }
 
     [ConsumerFact("git")]
+    public void a_renamed_file_with_the_same_name_is_the_same_cluster_on_other_servers()
+    {
+        _repository.Write("prod.yml", "name: prod\n" + Hosts);
+        Commit();
+        Git("rm", "-q", "prod.yml");
+        _repository.Write("live.yml", "name: prod\n" + Hosts.Replace("10.0.0.", "10.0.9.", StringComparison.Ordinal));
+
+        var plan = Tool.Run("plan", "--base", "HEAD", _repository["live.yml"]).Out;
+        Assert.Contains("10.0.0.", plan, StringComparison.Ordinal);
+        Assert.DoesNotContain("starts a new cluster", plan, StringComparison.Ordinal);
+    }
+
+    [ConsumerFact("git")]
+    public void a_name_of_both_a_tag_and_a_branch_is_refused()
+    {
+        CreateBranchBehindTrunk();
+        Git("tag", "trunk");
+
+        var ran = Tool.Run("plan", "--base", "trunk", _repository["prod.yml"]);
+        Assert.Equal(2, ran.ExitCode);
+        Assert.Contains("refs/heads/trunk or refs/tags/trunk", ran.Error, StringComparison.Ordinal);
+        Assert.Contains("log_level", Plan(3, "prod.yml", "refs/heads/trunk"), StringComparison.Ordinal);
+    }
+
+    [ConsumerFact("git")]
     public void a_branch_is_compared_at_the_merge_base_and_a_tag_exactly()
     {
         CreateBranchBehindTrunk();

@@ -339,6 +339,32 @@ public sealed class SecretsTests : SecretsFixture
         Assert.Equal("mine", File.ReadAllText(Scratch["other"]));
     }
 
+    [MachineFact(Needs.Linux)]
+    public void no_secret_is_written_through_a_linked_directory()
+    {
+        Succeed(Secured, "--new-cluster");
+        Directory.Move(Path.Join(Keys, "tokens"), Scratch["other"]);
+        Directory.CreateSymbolicLink(Path.Join(Keys, "tokens"), Scratch["other"]);
+
+        Says("is a symbolic link", Secrets(Secured, "--rotate", "dc1.web1.agent").Error);
+        Assert.Single(Directory.GetFiles(Scratch["other"]));
+    }
+
+    [Fact]
+    public void the_index_cannot_name_a_foreign_file()
+    {
+        Succeed(Secured, "--new-cluster");
+        File.WriteAllText(Path.Join(Keys, "notes.json"), "{}");
+        var index = JsonNode.Parse(Read("index.json"))!;
+        var entry = index["secrets"]!["tokens.json#dc1.web1.agent"]!.DeepClone();
+        entry["file"] = "notes.json";
+        index["secrets"]!["tokens.json#unused"] = entry;
+        File.WriteAllText(Path.Join(Keys, "index.json"), index.ToJsonString());
+
+        Says("index.json is damaged", Secrets(Secured).Error);
+        Assert.True(File.Exists(Path.Join(Keys, "notes.json")));
+    }
+
     [Fact]
     public void no_secret_gets_into_a_bundle()
     {

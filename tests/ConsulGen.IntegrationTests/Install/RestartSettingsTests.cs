@@ -160,7 +160,8 @@ public sealed class RestartSettingsTests
         Inputs
             .Build(
                 $"consul: {{ version: 1.21.4 }}\n{keys}\ndatacenters: {{ dc1: {{ servers: {{ hosts: {{ \"s[1:3]\": {{ "
-                    + "address: \"10.0.0.[1:3]\" } } } } }\n"
+                    + "address: \"10.0.0.[1:3]\" } } } } }\n",
+                vendor: true
             )
             .Text("hosts/dc1/s1/install.conf");
 

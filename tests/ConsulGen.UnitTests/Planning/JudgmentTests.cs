@@ -119,6 +119,17 @@ public sealed class JudgmentTests
         Upstreams + "null",
         Upstreams + "[{ destination_name: web, local_bind_port: 9191, local_bind_address: 0.0.0.0 }]"
     )]
+    [InlineData("", "datacenters: { dc1: { networks: [10.0.0.0/16, 198.51.100.0/24] } }")]
+    [InlineData("", "prometheus: { address: 198.51.100.1 }")]
+    [InlineData("", "firewall: { allow: { dns: [192.168.0.0/15] } }")]
+    [InlineData("", "servers: { services: { web: { port: 81, check: { tcp: 'localhost:81', interval: 5s } } } }")]
+    [InlineData("", "servers: { hosts: { server1: { ansible_name: other } } }")]
+    [InlineData("", "systemd: { Unit: { Wants: other.target } }")]
+    [InlineData("", "agent: { pid_file: /opt/consul/other }")]
+    [InlineData("", "acl: { policies: { app: { key_prefix: { app/db: deny } } } }")]
+    [InlineData("", "acl: { policies: { app: { service: { web: { policy: write, intentions: write } } } } }")]
+    [InlineData("agent: { recursors: [10.0.0.53] }", "agent: { recursors: [198.51.100.1] }")]
+    [InlineData("kv: { app/db: db1 }", "kv: { app/db: '' }")]
     [InlineData(Permissions + "/admin", Permissions + "/")]
     public void a_change_of_what_others_depend_on_is_not_plainly_safe(string before, string after)
     {
@@ -155,6 +166,14 @@ public sealed class JudgmentTests
         var text = Print(Plan("systemd: { Service: { Environment: 'VAULT_TOKEN=hun%ter2000' } }", Ignore));
         Assert.Contains("+ Environment=", text, StringComparison.Ordinal);
         Assert.DoesNotContain("ter2000", text, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void changed_lines_leave_out_a_private_file()
+    {
+        var text = Print(Plan("files: { x: { dest: /etc/x, mode: '0600', text: sesame } }"));
+        Assert.StartsWith("Not checked", text, StringComparison.Ordinal);
+        Assert.DoesNotContain("sesame", text, StringComparison.Ordinal);
     }
 
     [Theory]

@@ -5,6 +5,19 @@ namespace ConsulGen.Core.Consul;
 /// <summary>IP networks in CIDR notation, or single addresses.</summary>
 public static class Network
 {
+    private static readonly AddressSet PrivateRanges = new([
+        "10.0.0.0/8",
+        "100.64.0.0/10",
+        "127.0.0.0/8",
+        "172.16.0.0/12",
+        "192.168.0.0/16",
+        "::1",
+        "fc00::/7",
+    ]);
+
+    /// <summary>Whether the internet routes none of its addresses. False for invalid text.</summary>
+    public static bool IsPrivate(string network) => IsValid(network) && PrivateRanges.Contains(network);
+
     public static bool IsIPv4(string network) => Address.IsIPv4(network.Split('/')[0]);
 
     /// <summary>Doesn't accept bits after the prefix, because firewalls treat these differently.</summary>

@@ -1,3 +1,4 @@
+using ConsulGen.Core.Consul;
 using ConsulGen.Core.Formats;
 using ConsulGen.Core.Text;
 using ConsulGen.Core.Topologies;
@@ -159,11 +160,13 @@ internal sealed class ProtectionRemoved : RiskRule
     private static bool StopsVerifying(Agent old, Agent next, string side) =>
         old.Tls.VerifyIncoming(side) is not null && next.Tls.VerifyIncoming(side) is null;
 
-    /// <summary>The last digit of <c>tls12</c> or <c>TLSv1_2</c>. The default is TLS 1.2.</summary>
+    /// <summary>The last digit of <c>tls12</c> or <c>TLSv1_2</c>.</summary>
     private static char MinorOfTls(Agent agent, string side)
     {
         var last = $"{agent.Tls.Find(side, "tls_min_version")?.Value}".LastOrDefault();
-        return char.IsAsciiDigit(last) ? last : '2';
+        if (char.IsAsciiDigit(last))
+            return last;
+        return DefaultChanges.All.First(change => change.Key == "tls_min_version").In(agent.Version)[^1];
     }
 
     private static IEnumerable<string> BlockedEndpoints(Agent agent) =>

@@ -53,7 +53,8 @@ internal sealed class RightsWidened : RiskRule
     private static bool WasDenied(Grant grant, List<Grant> before) => FindDeciding(before, grant)?.Access == "deny";
 
     private static bool IsBroad(Grant grant) =>
-        grant.CoversAll && (grant.Access == "write" || grant.Intentions == "write" || grant.Kind is "acl" or "keyring");
+        grant.Intentions == "write"
+        || (grant.CoversAll && (grant.Access == "write" || grant.Kind is "acl" or "keyring"));
 
     /// <summary>The rules that allow more than before, also because a narrower rule is gone.</summary>
     private static List<Grant> FindGained(IEnumerable<Grant> old, IEnumerable<Grant> next)
