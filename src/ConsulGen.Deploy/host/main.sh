@@ -380,8 +380,9 @@ main() {
     if [[ $role == load_balancer ]]; then service=$service_manager; fi
     [[ $root || $EUID == 0 ]] || fail 'run this as root'
     [[ ! ${conf[pool]-} || $subcommand == @(check|apply) ]] || fail 'a pool supports only check and apply' 2
-    if [[ $role != load_balancer && ! ${conf[pool]-} && ! ${conf[restart_hash]-} ]]; then
-        fail "$host_dir lacks the hashes that decide on a restart. Install the output of: consulgen export" 2
+    if [[ $subcommand == @(check|apply) && $role != load_balancer && ! ${conf[pool]-} ]]; then
+        [[ ${conf[restart_hash]-} ]] ||
+            fail "$host_dir lacks the hashes that decide on a restart. Install the output of: consulgen export" 2
     fi
 
     find_service_manager

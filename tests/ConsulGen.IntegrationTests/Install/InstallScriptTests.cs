@@ -26,6 +26,17 @@ public sealed class InstallScriptTests : IDisposable
         Assert.False(File.Exists(_host.Root + Config));
     }
 
+    /// <summary>The engine has no hashes for a host that the inventory no longer has.</summary>
+    [ConsumerFact("bash")]
+    public void removes_a_host_without_those_hashes()
+    {
+        Assert.Equal(0, _host.Install().ExitCode);
+        _host.Build(ImageHost.Inventory, vendor: false);
+
+        Assert.Equal(0, _host.Call("remove").ExitCode);
+        Assert.False(File.Exists(_host.Root + Config));
+    }
+
     [ConsumerFact("bash")]
     public void installs_what_differs()
     {
