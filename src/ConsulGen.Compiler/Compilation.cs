@@ -16,6 +16,7 @@ public sealed record Compilation
     {
         _input = input;
         Options = options;
+        LintSettings = new LintSettings(options.Profile);
         Sources = [.. input.Sources];
         Bases = bases;
         YamlFiles = [.. bases, .. Sources.Where(source => !bases.Any(source.IsSameFile))];
@@ -24,6 +25,9 @@ public sealed record Compilation
     }
 
     public CompileOptions Options { get; }
+
+    /// <summary>The inventory's <c>lint</c> block, which knows the rule of each finding.</summary>
+    public LintSettings LintSettings { get; internal init; }
 
     /// <summary>The inventory's file, or the files of its directory.</summary>
     public ImmutableArray<SourceText> Sources { get; }
@@ -72,7 +76,7 @@ public sealed record Compilation
                 return false;
             if (Inventory.Datacenters.All(d => d.Hosts.IsEmpty))
                 return true;
-            return !Inventory.HasName && Findings.Any(f => RuleCatalog.All[f.Rule].ReportsUndefined);
+            return !Inventory.HasName && Findings.Any(f => LintSettings.Rules[f.Rule].ReportsUndefined);
         }
     }
 

@@ -45,19 +45,24 @@ public static class InventoryCompiler
         TodoComments.Report(parsed.YamlFiles, findings);
         ReportUnusedFiles(input, options, usedFiles, findings);
         InventoryOverlap.Report(topology, options.OtherClusters, findings);
+        var settings = LintSettings.Read(inventory.Lint, options.Profile, findings);
+        var secrets = SecretFinder.Find(root);
         if (options.Lint)
+        {
             Linter.Run(topology, findings);
+            CustomLinter.Run(settings.CustomRules, topology, secrets, findings);
+        }
+
         NewerConsul.SoftenFindings(topology, findings);
 
         // 5. Apply the inventory's severities and suppressions. If no error is left, check the generated files too.
-        var settings = LintSettings.Read(inventory.Lint, options.Profile, findings);
-        var suppressions = Suppressions.FromYaml(parsed.YamlFiles, findings);
+        var suppressions = Suppressions.FromYaml(parsed.YamlFiles, settings, findings);
         var reported = Linter.Finish(findings, settings, suppressions);
         if (reported.All(f => f.Severity != Severity.Error) && ReportBundleProblems(topology, findings))
             reported = Linter.Finish(findings, settings, suppressions);
 
         var suppressed = Linter.FindSuppressed(findings, settings, suppressions);
-        var secrets = SecretFinder.Find(root);
+        parsed = parsed with { LintSettings = settings };
         return parsed with
         {
             Findings = [.. PrepareForDisplay(reported, parsed, secrets)],
@@ -176,7 +181,7 @@ public static class InventoryCompiler
     {
         foreach (var finding in findings)
         {
-            if (RuleCatalog.All[finding.Rule].ReportsUnused && parsed.Bases.Contains(finding.Span.Source!))
+            if (parsed.LintSettings.Rules[finding.Rule].ReportsUnused && parsed.Bases.Contains(finding.Span.Source!))
                 continue;
             // Never fix a list of hosts: its text is masked, and another program writes it.
             var canFix = finding.Fix is { } fix

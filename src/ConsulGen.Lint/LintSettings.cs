@@ -3,24 +3,31 @@ using ConsulGen.Core.Text;
 
 namespace ConsulGen.Lint;
 
-/// <summary>The inventory's <c>lint</c> block: ignored rules with their reasons, and other severities.</summary>
+/// <summary>The inventory's <c>lint</c> block: custom rules, ignored rules, and other severities.</summary>
 public sealed class LintSettings(Profile profile)
 {
     private readonly Dictionary<string, SourceSpan> _ignored = [];
     private readonly HashSet<string> _used = [];
     private readonly Dictionary<string, Severity> _severities = [];
 
+    /// <summary>The rules of <c>lint.custom</c>, in ordinal order of names.</summary>
+    public ImmutableArray<CustomRule> CustomRules { get; private init; } = [];
+
+    /// <summary>The built-in and the custom rules, by name.</summary>
+    public IReadOnlyDictionary<string, RuleDescriptor> Rules =>
+        field ??= RuleCatalog.All.Values.Concat(CustomRules).DistinctBy(r => r.Name).ToDictionary(r => r.Name);
+
     internal Profile Profile => profile;
 
     /// <summary>Reads the <c>lint</c> block, and reports rules that don't exist or can't be changed.</summary>
     public static LintSettings Read(MapValue lint, Profile profile, FindingBag findings)
     {
-        var settings = new LintSettings(profile);
+        var settings = new LintSettings(profile) { CustomRules = CustomRule.ReadAll(lint.Map("custom"), findings) };
         foreach (var entry in lint.Map("ignore").Entries)
-            if (Find(entry.Key, entry.KeySpan, findings) is { } rule)
+            if (settings.Find(entry.Key, entry.KeySpan, findings) is { } rule)
                 settings._ignored[rule] = entry.KeySpan;
         foreach (var entry in lint.Map("severity").Entries)
-            if (Find(entry.Key, entry.KeySpan, findings) is { } rule && Parse(entry.Value) is { } severity)
+            if (settings.Find(entry.Key, entry.KeySpan, findings) is { } rule && Parse(entry.Value) is { } severity)
                 settings._severities[rule] = severity;
         return settings;
     }
@@ -43,9 +50,9 @@ public sealed class LintSettings(Profile profile)
 
     /// <summary>Finds a rule by its name.</summary>
     /// <returns>Null, with a finding, if there is no such rule or it can't be changed.</returns>
-    public static string? Find(string name, SourceSpan span, FindingBag findings)
+    internal string? Find(string name, SourceSpan span, FindingBag findings)
     {
-        if (RuleCatalog.All.GetValueOrDefault(name) is { } rule)
+        if (Rules.GetValueOrDefault(name) is { } rule)
         {
             if (rule.IsConfigurable)
                 return rule.Name;
@@ -62,12 +69,12 @@ public sealed class LintSettings(Profile profile)
             "unknown-rule",
             span,
             $"There is no lint rule with the name `{name}`.",
-            Suggestion.Ask(name, RuleCatalog.All.Keys) ?? "To list all rules, run `consulgen explain`."
+            Suggestion.Ask(name, Rules.Keys) ?? "To list all rules, run `consulgen explain`."
         );
         return null;
     }
 
-    private static Severity? Parse(Value value) =>
+    internal static Severity? Parse(Value? value) =>
         (value as ScalarValue)?.Text switch
         {
             "error" => Severity.Error,
@@ -94,8 +101,8 @@ public sealed class Suppressions
     private readonly HashSet<SourceSpan> _used = [];
 
     /// <summary>Reads the comments of YAML files, and reports those without a known rule or a reason.</summary>
-    public static Suppressions FromYaml(IEnumerable<SourceText> files, FindingBag findings) =>
-        Read(files.SelectMany(file => YamlComments.With(file, Mark)), findings);
+    public static Suppressions FromYaml(IEnumerable<SourceText> files, LintSettings settings, FindingBag findings) =>
+        Read(files.SelectMany(file => YamlComments.With(file, Mark)), settings, findings);
 
     /// <summary>Reads the comments of HCL files, and reports those without a known rule or a reason.</summary>
     public static Suppressions FromAgentFiles(IEnumerable<SourceText> files, FindingBag findings)
@@ -106,14 +113,14 @@ public sealed class Suppressions
             let start = file.Line(line).IndexOf("# " + Mark, StringComparison.Ordinal)
             where start >= 0
             select new SourceSpan(file, line, start + 1, file.Line(line).Length - start);
-        return Read(comments, findings);
+        return Read(comments, new LintSettings(Profile.Default), findings);
     }
 
-    private static Suppressions Read(IEnumerable<SourceSpan> comments, FindingBag findings)
+    private static Suppressions Read(IEnumerable<SourceSpan> comments, LintSettings settings, FindingBag findings)
     {
         var suppressions = new Suppressions();
         foreach (var comment in comments)
-            suppressions.Read(comment, findings);
+            suppressions.Read(comment, settings, findings);
         return suppressions;
     }
 
@@ -129,7 +136,7 @@ public sealed class Suppressions
     public IEnumerable<(SourceSpan Span, string Rule)> Unused =>
         _comments.Where(c => !_used.Contains(c.Value)).Select(c => (c.Value, c.Key.Rule));
 
-    private void Read(SourceSpan comment, FindingBag findings)
+    private void Read(SourceSpan comment, LintSettings settings, FindingBag findings)
     {
         if (comment.Source is not { } source)
             return;
@@ -154,7 +161,7 @@ public sealed class Suppressions
             return;
         }
 
-        if (LintSettings.Find(words[0], span, findings) is not { } rule)
+        if (settings.Find(words[0], span, findings) is not { } rule)
             return;
         var about = (
             source,

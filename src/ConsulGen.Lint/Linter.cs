@@ -62,13 +62,13 @@ public static class Linter
             .Findings.Where(f =>
                 !suppressions.Hides(f)
                 && !settings.Ignores(f.Rule)
-                && settings.SeverityOf(RuleCatalog.All[f.Rule]) is not null
+                && settings.SeverityOf(settings.Rules[f.Rule]) is not null
             )
             .ToList();
         foreach (
             var (span, rule) in suppressions.Unused.Concat(settings.Unused.Where(u => u.Rule != UnusedSuppression))
         )
-            if (!RuleCatalog.All[rule].ComparesInventories && !settings.Ignores(UnusedSuppression))
+            if (!settings.Rules[rule].ComparesInventories && !settings.Ignores(UnusedSuppression))
                 shown.Add(
                     new Finding(
                         UnusedSuppression,
@@ -80,7 +80,7 @@ public static class Linter
                     )
                 );
         var all = shown
-            .Select(f => f with { Severity = settings.SeverityOf(RuleCatalog.All[f.Rule]) ?? f.Severity })
+            .Select(f => f with { Severity = settings.SeverityOf(settings.Rules[f.Rule]) ?? f.Severity })
             .GroupBy(f => f with { Message = f.Shared ?? f.Message, Shared = null, Help = "", Fix = null })
             .Select(Combine)
             .ToList();
@@ -88,7 +88,7 @@ public static class Linter
         [
             .. all.GroupBy(f => (f.Rule, f.Span))
                 .SelectMany(LimitPerPosition)
-                .OrderBy(f => RuleCatalog.All[f.Rule].ComesLast)
+                .OrderBy(f => settings.Rules[f.Rule].ComesLast)
                 .ThenBy(f => f, Comparer<Finding>.Create(Compare)),
         ];
         return sorted.Length <= Limits.Findings && findings.FirstOmitted is null
@@ -104,16 +104,18 @@ public static class Linter
     ) =>
         [
             .. from finding in findings.Findings.DistinctBy(f => (f.Rule, f.Span))
-            let rule = RuleCatalog.All[finding.Rule]
+            let rule = settings.Rules[finding.Rule]
             let original = ProfileCatalog.SeverityOf(rule, settings.Profile)
             where original >= Severity.Warning
             where suppressions.Hides(finding) || settings.Ignores(rule.Name) || settings.SeverityOf(rule) < original
             select finding with { Severity = original.Value },
         ];
 
+    private static bool ReportsList(string rule) => RuleCatalog.All.GetValueOrDefault(rule) is { ReportsList: true };
+
     /// <summary>The findings of a list count as equal, so that they keep their order.</summary>
     private static int Compare(Finding a, Finding b) =>
-        a.Span == b.Span && a.Rule == b.Rule && RuleCatalog.All[a.Rule].ReportsList ? 0 : Finding.Compare(a, b);
+        a.Span == b.Span && a.Rule == b.Rule && ReportsList(a.Rule) ? 0 : Finding.Compare(a, b);
 
     /// <summary>
     /// Limits the number of findings. The dropped ones can be errors, so this is reported as an error.
@@ -145,7 +147,7 @@ public static class Linter
     private static IEnumerable<Finding> LimitPerPosition(IGrouping<(string Rule, SourceSpan Span), Finding> place)
     {
         var findings = place.ToList();
-        if (findings.Count <= MaxPerSpan || RuleCatalog.All[place.Key.Rule].ReportsList)
+        if (findings.Count <= MaxPerSpan || ReportsList(place.Key.Rule))
             return findings;
         var last = findings[MaxPerSpan - 1];
         var more = $"{last.Message} {Quantity.Format(findings.Count - MaxPerSpan, "more finding")} like this "

@@ -249,6 +249,7 @@ public static class RuleCatalog
         new("invalid-acl-rule"),
         new("invalid-address"),
         new("invalid-custom-file"),
+        new("invalid-custom-rule"),
         new("invalid-extends"),
         new("invalid-hosts-from"),
         new("invalid-name"),

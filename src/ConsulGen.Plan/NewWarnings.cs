@@ -14,7 +14,7 @@ internal static class NewWarnings
         var added = ImmutableArray.CreateBuilder<Finding>();
         foreach (var warning in warnings)
         {
-            if (RuleCatalog.All[warning.Rule] is KnownBadRelease)
+            if (next.LintSettings.Rules[warning.Rule] is KnownBadRelease)
                 added.AddRange(ListNewBugs(warning, old?.Topology, next.Topology!, risks));
             else if (unseen.Contains(warning))
                 added.Add(warning);

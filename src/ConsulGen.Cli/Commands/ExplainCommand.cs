@@ -19,6 +19,9 @@ internal sealed class ExplainOptions : CommandOptions
         HelpText = "A rule, a risk, a check, a key, or a version of Consul. Without it, lists the first three."
     )]
     public string Rule { get; set; } = "";
+
+    [Value(1, MetaName = "INVENTORY", HelpText = "For a custom rule. Default: " + DefaultInventory + ".")]
+    public string? Inventory { get; set; }
 }
 
 internal sealed class RuleChoicesAttribute : ChoicesAttribute
@@ -41,7 +44,10 @@ internal static class ExplainCommand
             return ListRules(context);
         if (ConsulVersion.Parse(options.Rule) is { } version)
             return ListKnownBugs(version, context);
-        var page = RuleCatalog.Page(options.Rule) ?? RiskCatalog.Page(options.Rule) ?? CheckCatalog.Page(options.Rule);
+        var page = FindCustomPage(options.Rule, options.Inventory, context)
+            ?? RuleCatalog.Page(options.Rule)
+            ?? RiskCatalog.Page(options.Rule)
+            ?? CheckCatalog.Page(options.Rule);
         if (page is not null)
         {
             context.Out.Write(page);
@@ -75,13 +81,29 @@ internal static class ExplainCommand
             return ExitCode.Ok;
         }
 
+        var usesDefault = options.Inventory is null && File.Exists(InventoryInput.DefaultPath);
+        if (usesDefault && FindCustomPage(options.Rule, InventoryInput.DefaultPath, context) is { } custom)
+        {
+            context.Out.Write(custom);
+            return ExitCode.Ok;
+        }
+
+        const string Help = "For a custom rule, add its inventory. To list all rules, run: consulgen explain";
         var close = KeySynonyms.Find(options.Rule, KeySynonyms.Keys)
             ?? Suggestion.ForArgument(options.Rule, [.. PageNames])
             ?? Suggestion.For(options.Rule, AgentKeys.Instance.All.Select(k => k.Path).Concat(InventoryKeyPage.Names));
         throw new InputException(
             $"Unknown rule or key \"{options.Rule}\". "
-                + (close is null ? "To list all rules, run: consulgen explain" : $"Did you mean \"{close}\"?")
+                + (close is null ? Help : $"Did you mean \"{close}\"?")
         );
+    }
+
+    private static string? FindCustomPage(string name, string? path, CliContext context)
+    {
+        if (path is null)
+            return null;
+        var inventory = InventoryCompiler.Compile(InventoryInput.Read(path, context), new() { Lint = false });
+        return inventory.LintSettings.CustomRules.FirstOrDefault(rule => rule.Name == name)?.Page;
     }
 
     private static int ListKnownBugs(ConsulVersion version, CliContext context)

@@ -13,11 +13,12 @@ internal sealed class SarifFormat(int maxResults = 25_000) : IFindingsFormat
         var shown =
             all.Count <= maxResults ? all : [.. all.OrderByDescending(r => r.Finding.Severity).Take(maxResults)];
         ImmutableArray<string> rules = [.. shown.Select(r => r.Finding.Rule).Distinct().Order(StringComparer.Ordinal)];
+        var known = compilations.SelectMany(c => c.LintSettings.Rules.Values).ToLookup(rule => rule.Name);
         var driver = new JsonObject
         {
             ["name"] = "consulgen",
             ["version"] = ProgramVersion.Number,
-            ["rules"] = List(rules.Select(rule => Describe(RuleCatalog.All[rule]))),
+            ["rules"] = List(rules.Select(rule => Describe(known[rule].First()))),
         };
         var run = new JsonObject { ["tool"] = new JsonObject { ["driver"] = driver } };
         if (shown.Count < all.Count)

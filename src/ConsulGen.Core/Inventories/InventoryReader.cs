@@ -53,7 +53,7 @@ public sealed class InventoryReader
             AclObjects = root["acl"] is YamlMapping acl
                 ? _values.ReadMap(new(acl.Span, [.. acl.Entries.Where(IsAclObject)]), "inventory", ValueRules.Lines)
                 : MapValue.Empty,
-            Lint = _values.Map(root, "lint", "inventory", ValueRules.Plain),
+            Lint = _values.Map(root, "lint", "inventory", ValueRules.Lines),
             ConfigEntries = ReadEntries(root, "inventory"),
             Risks = RiskAcceptance.Read(root, _findings),
         };

@@ -27,7 +27,15 @@ internal sealed class UncheckedChanges(Compilation? old, Compilation next, Topol
     {
         if (change.IsTakeover)
             return [new UncheckedChange("the imported cluster", UnknownHosts, SourceSpan.None)];
-        return [.. ForHosts(), .. ForOtherTemplates(), .. ForObjects(objects), .. ForDeployment(), .. ForFindings()];
+        return
+        [
+            .. ForHosts(),
+            .. ForOtherTemplates(),
+            .. ForObjects(objects),
+            .. ForDeployment(),
+            .. ForCustomRules(),
+            .. ForFindings(),
+        ];
     }
 
     private IEnumerable<UncheckedChange> ForHosts()
@@ -148,6 +156,26 @@ internal sealed class UncheckedChanges(Compilation? old, Compilation next, Topol
             ("id", topology.Identity.Id),
             ("imported_from", string.Join(' ', topology.Identity.ImportedFrom)),
         ];
+
+    /// <summary>A change could otherwise pass by weakening the rule that it breaks.</summary>
+    private IEnumerable<UncheckedChange> ForCustomRules()
+    {
+        const string Reason = "The rule may no longer report what it did before.";
+        string[] keys = ["assert", "for", "when"];
+        // Rules are for the review, and do nothing to the cluster.
+        if (old is null || old.IsDeployedSource)
+            yield break;
+        foreach (var before in old.LintSettings.CustomRules)
+        {
+            if (next.LintSettings.Rules.GetValueOrDefault(before.Name) is not CustomRule after)
+                yield return new UncheckedChange($"the removed rule {before.Name}", Reason, SourceSpan.None);
+            else if (
+                next.LintSettings.SeverityOf(after) < old.LintSettings.SeverityOf(before)
+                || keys.Any(key => before.Definition.Text(key) != after.Definition.Text(key))
+            )
+                yield return new UncheckedChange($"the changed rule {before.Name}", Reason, after.Span);
+        }
+    }
 
     /// <summary>The words of a newer Consul, and the findings that this change brings but the team ignores.</summary>
     private IEnumerable<UncheckedChange> ForFindings()

@@ -43,6 +43,18 @@ internal sealed class TemplateMapping(object source, JsonSerializerContext? mode
             _ => value,
         };
 
+    public static FluidValue ConvertScalar(ScalarValue scalar)
+    {
+        if (scalar.Kind == ScalarKind.Null)
+            return NilValue.Instance;
+        if (scalar.Kind == ScalarKind.Boolean)
+            return BooleanValue.Create(scalar.Text == "true");
+        var isNumber = scalar.Kind != ScalarKind.String && !IsCode(scalar);
+        if (isNumber && decimal.TryParse(scalar.Text, NumberStyles.Float, CultureInfo.InvariantCulture, out var number))
+            return NumberValue.Create(number);
+        return StringValue.Create(scalar.Spelling);
+    }
+
     public override ValueTask<FluidValue> GetValueAsync(string name, TemplateContext context)
     {
         var value = Find(name);
@@ -98,20 +110,11 @@ internal sealed class TemplateMapping(object source, JsonSerializerContext? mode
     private FluidValue Convert(object? value, string name) =>
         value switch
         {
-            null or SecretValue or ScalarValue { Kind: ScalarKind.Null } => NilValue.Instance,
+            null or SecretValue => NilValue.Instance,
             string text => StringValue.Create(text),
             bool flag => BooleanValue.Create(flag),
             int number => NumberValue.Create(number),
-            ScalarValue { Kind: ScalarKind.Boolean } scalar => BooleanValue.Create(scalar.Text == "true"),
-            ScalarValue { Kind: ScalarKind.Integer or ScalarKind.Float } scalar
-                when !IsCode(scalar)
-                    && decimal.TryParse(
-                        scalar.Text,
-                        NumberStyles.Float,
-                        CultureInfo.InvariantCulture,
-                        out var number
-                    ) => NumberValue.Create(number),
-            ScalarValue scalar => StringValue.Create(scalar.Spelling),
+            ScalarValue scalar => ConvertScalar(scalar),
             ListValue list => ArrayValue.Create(new LazyItems(list.Items, item => Convert(item, name + "[]"))),
             IEnumerable items => ArrayValue.Create([.. items.Cast<object?>().Select(i => Convert(i, name + "[]"))]),
             _ => new TemplateMapping(value, models, PathOf(name)),

@@ -1,0 +1,92 @@
+using ConsulGen.Core.Consul;
+using ConsulGen.Core.Formats;
+using ConsulGen.Core.Topologies;
+
+namespace ConsulGen.Lint;
+
+/// <summary>The variables of custom rules. <c>invalid-custom-rule.md</c> documents them.</summary>
+internal static class RuleVariables
+{
+    /// <summary>More than the schema allows for a pool of servers.</summary>
+    private const int MaxPoolSize = 100;
+
+    private static readonly ScalarValue Nil = new(ScalarKind.Null, "null");
+
+    private static readonly (string Key, Func<Host, Value> Read)[] HostKeys =
+    [
+        ("address", host => host.Pool is null ? host.Address : (Value)Nil),
+        ("agent", host => host is Agent agent ? agent.Config : Nil),
+        ("consul_version", host => TextOrNil((host as Agent)?.Version.ToString())),
+        ("datacenter", host => host.Datacenter),
+        ("group", host => TextOrNil((host as Agent)?.Group)),
+        ("managed", host => host.IsManaged),
+        ("name", host => host.Name),
+        ("node_name", host => host is Agent { Pool: null } agent ? agent.NodeName : host.Name),
+        ("pool", host => host.Pool is not null),
+        ("role", host => host.Role.Name),
+        ("services", host => new ListValue(host is Agent agent ? DescribeServices(agent) : [])),
+        ("vars", host => host.Vars()),
+        ("version", host => host is Agent agent ? DescribeVersion(agent.Version) : Nil),
+        ("zone", host => host.Sources.Zone ?? Nil),
+    ];
+
+    private static readonly string[] ServiceKeys =
+    [
+        .. AgentKeys.Instance.All.Where(key => key.Path == "service." + key.Name).Select(key => key.Name),
+    ];
+
+    /// <summary>The variables of a rule for this subject, each with its keys. Null for an unknown subject.</summary>
+    public static Dictionary<string, string[]>? ListNames(string subject)
+    {
+        if (subject is not ("datacenter" or "host" or "service"))
+            return null;
+        var names = new Dictionary<string, string[]>
+        {
+            ["name"] = ["size"],
+            ["datacenter"] = ["clients", "load_balancers", "name", "servers"],
+        };
+        if (subject != "datacenter")
+            names["host"] = [.. HostKeys.Select(key => key.Key)];
+        if (subject == "service")
+            names["service"] = ServiceKeys;
+        return names;
+    }
+
+    public static MapValue DescribeHost(Host host) =>
+        MapValue.InOrder(HostKeys.Select(key => (key.Key, key.Read(host))));
+
+    /// <param name="hosts">The result of <see cref="DescribeHost"/> for each of its hosts.</param>
+    public static MapValue DescribeDatacenter(Datacenter datacenter, Dictionary<Host, MapValue> hosts)
+    {
+        return MapValue.InOrder(
+            ("clients", List(datacenter.Clients)),
+            ("load_balancers", List(datacenter.LoadBalancers)),
+            ("name", datacenter.Name),
+            ("servers", List(datacenter.Servers))
+        );
+
+        // A pool of five servers counts as five.
+        ListValue List(IEnumerable<Host> members) =>
+            new([.. members.SelectMany(host => Enumerable.Repeat(hosts[host], Math.Clamp(host.Size, 1, MaxPoolSize)))]);
+    }
+
+    /// <summary>Each service has all of its checks in <c>checks</c>, however the inventory writes them.</summary>
+    private static ImmutableArray<Value> DescribeServices(Agent agent)
+    {
+        var definitions = AgentDefinitions.FromAgent(agent);
+        return [.. definitions.Services.Select(Describe)];
+
+        MapValue Describe(MapValue service)
+        {
+            var id = DefinitionKeys.IdOf(service)?.Text ?? "";
+            var attached = definitions.OwnChecks.Where(check => check.Text("service_id") == id);
+            var checks = new ListValue([.. AgentDefinitions.ChecksOf(service), .. attached]);
+            return Merge.Maps([new Entry("checks", default, checks)], service.Without("checks"));
+        }
+    }
+
+    private static MapValue DescribeVersion(ConsulVersion version) =>
+        MapValue.InOrder(("major", version.Major), ("minor", version.Minor), ("patch", version.Patch));
+
+    private static ScalarValue TextOrNil(string? text) => text is null ? Nil : ScalarValue.From(text);
+}
