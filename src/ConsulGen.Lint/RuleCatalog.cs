@@ -117,6 +117,7 @@ public static class RuleCatalog
         new InvalidPrefixFilter(),
         new InvalidPrimaryDatacenter(),
         new InvalidRecursor(),
+        new InvalidScrapeSetting(),
         new InvalidSocketMode(),
         new InvalidUiSetting(),
         new InvalidWatch(),

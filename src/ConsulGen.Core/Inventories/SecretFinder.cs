@@ -160,16 +160,25 @@ public sealed class SecretFinder
         // Their names are the author's choice, such as deploy-token, and they contain only names and rules.
         if (IsReference(entry.Value) || (parent == "acl" && entry.Key.Text is "api_tokens" or "policies" or "roles"))
             return;
+        // The path of a file with a header's value is no secret.
+        if (parent == "http_headers" && entry.Value is YamlMapping { Entries: [{ Key.Text: "files" }] })
+            return;
         if (IsGossipBlock(entry))
             AddKey((YamlMapping)entry.Value);
         if (
             (IsSecretKey(entry.Key.Text) && !IsBlock(entry))
+            || IsScrapeCredential(parent, entry)
             || (entry.Value is YamlScalar scalar && IsSecret(parent, entry.Key.Text, scalar.Text))
         )
             AddAll(entry.Value);
         else
             Walk(entry.Value, entry.Key.Text);
     }
+
+    /// <summary>Prometheus's keys for inline credentials, whose names alone don't tell.</summary>
+    private static bool IsScrapeCredential(string parent, YamlEntry entry) =>
+        (parent, entry.Key.Text) is ("authorization", "credentials") or ("tls_config", "key")
+        || entry is { Key.Text: "secrets", Value: YamlSequence };
 
     private static bool IsSecret(string parent, string key, string text) =>
         Names.Contains(key)

@@ -1,4 +1,5 @@
 using ConsulGen.Core.Consul;
+using ConsulGen.Core.Formats;
 using ConsulGen.Core.Text;
 
 namespace ConsulGen.Core.Topologies;
@@ -35,6 +36,9 @@ public sealed record Monitoring
 
     public string? ScrapeInterval { get; init; }
 
+    /// <summary>The keys of <c>global</c>, which Prometheus gets as they are.</summary>
+    public MapValue Global { get; init; } = MapValue.Empty;
+
     /// <summary>Addresses and networks of the Prometheus machines, for firewalls.</summary>
     public ImmutableArray<string> Addresses { get; init; } = [];
 
@@ -57,6 +61,9 @@ public sealed record ScrapeJob(string Name, string Tag, SourceSpan Span)
     public string? Scheme { get; init; }
 
     public string? Interval { get; init; }
+
+    /// <summary>Its other keys, which Prometheus gets as they are.</summary>
+    public MapValue Settings { get; init; } = MapValue.Empty;
 
     /// <summary>Keys of a service's <c>meta</c> that become labels. If it is empty, all do, under safe names.</summary>
     public ImmutableArray<string> MetaLabels { get; init; } = [];

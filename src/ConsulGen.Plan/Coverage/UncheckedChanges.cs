@@ -32,6 +32,7 @@ internal sealed class UncheckedChanges(Compilation? old, Compilation next, Topol
             .. ForHosts(),
             .. ForOtherTemplates(),
             .. ForObjects(objects),
+            .. ForPrometheus(),
             .. ForDeployment(),
             .. ForCustomRules(),
             .. ForFindings(),
@@ -130,6 +131,27 @@ internal sealed class UncheckedChanges(Compilation? old, Compilation next, Topol
 
         static ListValue ListHttpIntentions(MapValue entry) =>
             new([.. new EntryFields(entry).Items("sources").Where(s => s.Has("permissions")).Select(s => s.Map)]);
+    }
+
+    /// <summary>The changed keys that Prometheus gets as they are.</summary>
+    private IEnumerable<UncheckedChange> ForPrometheus()
+    {
+        const string Reason = "It can make Prometheus drop samples, or scrape other targets.";
+        if (change.New.Monitoring is not { } monitoring)
+            return [];
+        var earlier = change.Old.Monitoring ?? new Monitoring();
+        var oldJobs = earlier.Jobs.ToLookup(job => job.Name, job => job.Settings);
+        var ofJobs = monitoring.Jobs.SelectMany(job =>
+            Compare("jobs", $"jobs.{job.Name}", oldJobs[job.Name].FirstOrDefault(MapValue.Empty), job.Settings)
+        );
+        return Compare("global", "global", earlier.Global, monitoring.Global).Concat(ofJobs);
+
+        IEnumerable<UncheckedChange> Compare(string row, string path, MapValue before, MapValue after) =>
+            from key in before.Entries.Concat(after.Entries).Select(entry => entry.Key).Distinct()
+            where !ValueComparison.AreEqual(before[key], after[key])
+            where !KeyCoverage.IsJudged($"prometheus.{row}.{key}", after[key])
+            let span = after.Find(key)?.KeySpan ?? SourceSpan.None
+            select new UncheckedChange(text.Format($"prometheus.{path}.{key}"), Reason, span);
     }
 
     /// <summary>The keys that decide which cluster a deployment changes, and with which secrets.</summary>

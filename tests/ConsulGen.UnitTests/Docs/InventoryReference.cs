@@ -36,6 +36,7 @@ internal static partial class InventoryReference
         "file",
         "secret",
         "prometheus",
+        "relabel_config",
         "lint",
         "risk",
     ];

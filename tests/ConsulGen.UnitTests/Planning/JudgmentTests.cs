@@ -28,6 +28,7 @@ public sealed class JudgmentTests
     [InlineData("systemd: { Service: { LimitNOFILE: 131072 } }")]
     [InlineData("nginx: { proxy_connect_timeout: 3s }")]
     [InlineData("prometheus: { jobs: { web: { tag: metrics } } }")]
+    [InlineData("prometheus: { global: { external_labels: { env: prod } } }")]
     [InlineData("kv: { app/color: blue }")]
     public void an_everyday_change_is_safe(string edit)
     {
@@ -42,6 +43,8 @@ public sealed class JudgmentTests
     [InlineData("templates: { consul.service: consul.service.liquid }", "+ # our line")]
     [InlineData("templates: { bind-address.socket: bind-address.socket.liquid }", "+ # our line")]
     [InlineData("templates: { alerts.yml: alerts.yml.liquid }", "? templates.alerts.yml")]
+    [InlineData("prometheus: { global: { sample_limit: 1 } }", "? prometheus.global.sample_limit")]
+    [InlineData("prometheus: { jobs: { a: { tag: a, relabel_configs: [{ action: drop }] } } }", "a.relabel_configs")]
     [InlineData("nginx: { deny: all }", "deny all;")]
     [InlineData("files: { x: { dest: /etc/cron.d/x, text: hello } }", ":/etc/cron.d/x\n  + hello")]
     [InlineData("agent: { gossip_lan: { probe_timeout: 1ms } }", "? gossip_lan.probe_timeout")]

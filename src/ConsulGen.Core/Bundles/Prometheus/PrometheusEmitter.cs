@@ -23,10 +23,8 @@ public sealed class PrometheusEmitter : ITopologyEmitter
         if (topology.Monitoring is not { } monitoring)
             yield break;
         var interval = ScalarValue.From(monitoring.ScrapeInterval ?? "15s");
-        var document = new List<(string, Value)>
-        {
-            ("global", MapValue.InOrder(("scrape_interval", interval), ("evaluation_interval", interval))),
-        };
+        var global = AddSettings([("scrape_interval", interval), ("evaluation_interval", interval)], monitoring.Global);
+        var document = new List<(string, Value)> { ("global", global) };
         if (monitoring.Alerts)
             document.Add(("rule_files", ListValue.From(["rules/consul.rules.yml"])));
         (string, Value) jobs = ("scrape_configs", CreateJobs(topology, monitoring));
@@ -49,7 +47,11 @@ public sealed class PrometheusEmitter : ITopologyEmitter
     /// <summary>The paths of the certificates, keys and tokens that Prometheus reads, on its own machine.</summary>
     public static IEnumerable<string> ListCredentialFiles(Topology topology)
     {
-        return topology.Monitoring is null ? [] : FindIn(CreateJobs(topology, topology.Monitoring));
+        if (topology.Monitoring is not { } monitoring)
+            return [];
+        // The files in a job's own settings aren't for Consul.
+        var plainJobs = monitoring.Jobs.Select(job => job with { Settings = MapValue.Empty });
+        return FindIn(CreateJobs(topology, monitoring with { Jobs = [.. plainJobs] }));
 
         static IEnumerable<string> FindIn(Value value) =>
             value is MapValue map
@@ -233,7 +235,21 @@ public sealed class PrometheusEmitter : ITopologyEmitter
         var tags = ListValue.From([scrape.Tag]);
         job.Add(("consul_sd_configs", new ListValue([.. asked.Select(a => a.For("tags", tags))])));
         job.Add(("relabel_configs", new ListValue([.. Relabel.Steps(scrape, hasSidecars)])));
-        return MapValue.InOrder(job);
+        return AddSettings(job, scrape.Settings);
+    }
+
+    /// <summary>The author's scalars replace generated ones. Lists follow the generated items.</summary>
+    private static MapValue AddSettings(List<(string Key, Value Value)> generated, MapValue settings)
+    {
+        var merged = new OrderedDictionary<string, Value>(generated.Select(e => KeyValuePair.Create(e.Key, e.Value)));
+        foreach (var (key, _, value) in settings.Entries)
+            merged[key] = (merged.GetValueOrDefault(key), value) switch
+            {
+                (ListValue first, ListValue own) => new ListValue([.. first.Items, .. own.Items]),
+                (MapValue first, MapValue own) => Merge.Maps(MapValue.Sorted(first.Entries), own),
+                _ => value,
+            };
+        return MapValue.InOrder(merged.Select(entry => (entry.Key, entry.Value)));
     }
 
     /// <summary>

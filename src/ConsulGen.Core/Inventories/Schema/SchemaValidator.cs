@@ -151,6 +151,8 @@ internal sealed class SchemaFindings(YamlJsonReader reader, FindingBag findings)
     {
         if (KeySynonyms.Find(key, schema.Properties.Keys) is not null)
             return null;
+        if (schema.Properties.ContainsKey(key + "_file"))
+            return $"Keep the value in a file, and set `{key}_file` to its path.";
         if (key == "pool")
             return "Only `servers`, `clients` and their groups can be a pool.";
         // Beside the datacenters, a role counts as one more datacenter, in which its own keys are unknown.

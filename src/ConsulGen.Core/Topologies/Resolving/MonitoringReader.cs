@@ -44,7 +44,8 @@ internal static class MonitoringReader
             CaFileSpan = prometheus["ca_file"]?.Span ?? SourceSpan.None,
             Client = Client(prometheus, findings),
             Blackbox = prometheus.Text("blackbox"),
-            ScrapeInterval = prometheus.Text("scrape_interval"),
+            ScrapeInterval = prometheus.Map("global").Text("scrape_interval") ?? prometheus.Text("scrape_interval"),
+            Global = Merge.Prune(prometheus.Map("global")).Without("scrape_interval"),
             Addresses = new NetworkListReader(findings).Read("prometheus.address", prometheus["address"]),
             Jobs =
             [
@@ -85,6 +86,7 @@ internal static class MonitoringReader
             MetricsPath = job.Text("metrics_path"),
             Scheme = job.Text("scheme"),
             Interval = job.Text("scrape_interval"),
+            Settings = Merge.Prune(job).Without("meta_labels", "metrics_path", "scheme", "scrape_interval", "tag"),
             MetaLabels = [.. job["meta_labels"].ListItems<ScalarValue>().Select(l => l.Text)],
         };
     }

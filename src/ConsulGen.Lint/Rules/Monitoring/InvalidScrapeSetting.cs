@@ -1,0 +1,94 @@
+using ConsulGen.Core.Consul;
+using ConsulGen.Core.Formats;
+using ConsulGen.Core.Inventories;
+using ConsulGen.Core.Topologies;
+
+namespace ConsulGen.Lint;
+
+/// <remarks>Sources: config/config.go and model/relabel/relabel.go of Prometheus.</remarks>
+internal sealed partial class InvalidScrapeSetting() : LintRule(isConfigurable: false)
+{
+    private const string Rejected = "Prometheus rejects its configuration, because ";
+
+    public override void Check(Topology topology, Report report)
+    {
+        if (topology.Monitoring is not { } monitoring)
+            return;
+        var interval = monitoring.ScrapeInterval ?? "15s";
+        CheckTimeout(monitoring.Global, interval, report);
+        foreach (var job in monitoring.Jobs)
+        {
+            CheckTimeout(job.Settings, job.Interval ?? interval, report);
+            CheckCredentials(job.Settings, report);
+            foreach (var key in (string[])["relabel_configs", "metric_relabel_configs"])
+                foreach (var rule in job.Settings[key].ListItems<MapValue>())
+                    CheckRelabeling(rule, report);
+        }
+    }
+
+    private static void CheckTimeout(MapValue settings, string interval, Report report)
+    {
+        if (GoDuration.Seconds(settings.Text("scrape_timeout")) > GoDuration.Seconds(interval))
+            report(
+                settings["scrape_timeout"]!.Span,
+                Rejected + "`scrape_timeout` is longer than the scrape interval.",
+                $"Use {interval} or less."
+            );
+    }
+
+    private static void CheckCredentials(MapValue job, Report report)
+    {
+        string[] methods = ["authorization", "basic_auth", "bearer_token_file", "oauth2"];
+        foreach (var method in job.Entries.Where(entry => methods.Contains(entry.Key)).Skip(1))
+            report(method.KeySpan, Rejected + "this job authenticates in several ways.", "Keep only one of them.");
+
+        Entry[] named =
+        [
+            .. job.Map("params").Entries,
+            .. job.Map("oauth2").Map("endpoint_params").Entries,
+            .. job.Map("http_headers").Entries.Where(header => (header.Value as MapValue)?["values"] is not null),
+        ];
+        var inTexts = job.Without("relabel_configs", "metric_relabel_configs")
+            .Leaves()
+            .Where(value => value.Texts().Any(SecretNames.ContainsSecret));
+        foreach (var secret in named.Where(e => SecretNames.IsName(e.Key)).Select(e => e.Value).Concat(inTexts))
+            report(
+                secret.Span,
+                "This credential would be in the bundle, where everyone can read it.",
+                "Keep it in a file on the Prometheus host, and use a key such as `authorization.credentials_file`."
+            );
+    }
+
+    private static void CheckRelabeling(MapValue rule, Report report)
+    {
+        var action = rule.Text("action") ?? "replace";
+        string[] required = action switch
+        {
+            "hashmod" => ["modulus", "target_label"],
+            "dropequal" or "keepequal" or "lowercase" or "replace" or "uppercase" => ["target_label"],
+            _ => [],
+        };
+        foreach (var key in required.Where(key => string.IsNullOrEmpty(rule.Text(key))))
+            report(rule.Span, $"{Rejected}the action `{action}` requires `{key}`.", $"Add `{key}`.");
+
+        string[] forbidden = action switch
+        {
+            "labeldrop" or "labelkeep" => ["modulus", "replacement", "separator", "source_labels", "target_label"],
+            "dropequal" or "keepequal" => ["modulus", "regex", "replacement", "separator"],
+            "lowercase" or "uppercase" => ["replacement"],
+            _ => [],
+        };
+        foreach (var entry in rule.Entries.Where(entry => forbidden.Contains(entry.Key)))
+            report(entry.KeySpan, $"{Rejected}the action `{action}` takes no `{entry.Key}`.", "Remove it.");
+
+        if (rule["regex"] is ScalarValue regex && GlobOrLookaround().IsMatch(regex.Text))
+            report(
+                regex.Span,
+                Rejected + "this is not a regular expression of RE2.",
+                "Write `.*` for any text. In place of a lookahead, use the action `drop` or `keep`."
+            );
+    }
+
+    [GeneratedRegex(@"\A[*+?]|(?<!\\)\(\?<?[=!]")]
+    private static partial Regex GlobOrLookaround();
+}

@@ -1,0 +1,23 @@
+# snapshot: prometheus/prometheus.yml
+consul: { version: 2.1.0 }
+acl: true
+agent: { client_addr: 0.0.0.0 }
+prometheus:
+  global: { external_labels: { env: prod, shard: 1 }, scrape_interval: 30s, evaluation_interval: 1m }
+  jobs:
+    web:
+      tag: web
+      metrics_path: /metrics?format=text
+      params: { module: [a] }
+      sample_limit: 5000
+      body_size_limit: 10MB
+      scrape_timeout: 20s
+      honor_labels: true
+      basic_auth: { username: prometheus, password_file: /etc/prometheus/web.password }
+      tls_config: { server_name: web, min_version: TLS12 }
+      relabel_configs: [{ source_labels: [node], target_label: instance, replacement: "${1}:80" }]
+      metric_relabel_configs: [{ source_labels: [__name__], regex: go_.*, action: drop }]
+datacenters:
+  dc1:
+    servers:
+      hosts: { "s[1:3]": { address: "10.0.0.[1:3]" } }
