@@ -47,7 +47,7 @@ internal sealed class ApplyOptions : InstallOptions
     [Option("changed", HelpText = "Contact only hosts with changed files or secrets, or with pending work.")]
     public bool Changed { get; set; }
 
-    [Option("limit", MetaValue = "PATTERN", HelpText = "Change only these hosts, as in Ansible.")]
+    [Option("limit", MetaValue = "PATTERN", HelpText = "Change only these hosts or groups, as in Ansible.")]
     public string? Limit { get; set; }
 
     [Option("datacenter", MetaValue = "NAMES", HelpText = "Change only these datacenters, while others are off.")]
@@ -74,7 +74,7 @@ internal sealed class ApplyOptions : InstallOptions
 
 internal sealed class ApplyCommand(ApplyOptions options, Workspace workspace, CliContext context)
 {
-    private readonly Launcher _launcher = new(workspace, options, context);
+    private readonly Launcher _launcher = new(workspace, options, context) { Limit = options.Limit };
     private bool _isOutOfDate;
     private bool _isFirst;
 
@@ -99,7 +99,7 @@ internal sealed class ApplyCommand(ApplyOptions options, Workspace workspace, Cl
 
     private int Run()
     {
-        List<string> arguments = options.Limit is { } limit ? ["--limit", limit] : [];
+        List<string> arguments = [];
         if (options.Check)
             arguments.Add("--check");
         if (options.Diff)

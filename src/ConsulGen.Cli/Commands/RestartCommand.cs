@@ -27,7 +27,7 @@ internal sealed class RestartOptions : ChangeOptions
     [Option("drain", MetaValue = "SECONDS", HelpText = "Leave DNS this early. Default: 10 for hosts with services.")]
     public int? Drain { get; set; }
 
-    [Option("limit", MetaValue = "PATTERN", HelpText = "Restart only these hosts, as in Ansible.")]
+    [Option("limit", MetaValue = "PATTERN", HelpText = "Restart only these hosts or groups, as in Ansible.")]
     public string? Limit { get; set; }
 
     [Option("datacenter", MetaValue = "NAMES", HelpText = "Restart only these datacenters, while others are off.")]
@@ -60,10 +60,10 @@ internal static class RestartCommand
     {
         using var workspace = Workspace.Open(options, context);
         workspace.RequireSsh("restart", "Run `install.sh restart` and `install.sh ping` on one host at a time.");
-        var launcher = new Launcher(workspace, options, context);
+        var launcher = new Launcher(workspace, options, context) { Limit = options.Limit };
         launcher.Confirm = preview =>
             launcher.ConfirmText(preview, options.Yes || preview.IsCheck, "--yes") ? [] : null;
-        List<string> arguments = options.Limit is { } limit ? ["--limit", limit] : [];
+        List<string> arguments = [];
         if (options.Check)
             arguments.Add("--check");
         return launcher.RunAndReport("restart", arguments);

@@ -57,6 +57,8 @@ internal sealed class EngineProcess : IDisposable
             : new ProcessStartInfo("python3", [$"{bundle}/deploy/run.py", PathOf("variables.json")]);
         foreach (var (name, value) in options.ListAnsibleDefaults())
             start.Environment.TryAdd(name, value);
+        // Otherwise, Ansible only warns about a typo in its own --limit, and nobody sees that.
+        start.Environment["ANSIBLE_HOST_PATTERN_MISMATCH"] = "error";
         Start(AnsibleVault.WithPassword(start, options.VaultPasswordFile));
     }
 

@@ -25,6 +25,9 @@ internal sealed class Launcher(Workspace workspace, LauncherOptions options, Cli
     /// <summary>Runs the user's command with these environment variables, and returns when it has ended.</summary>
     public Action<Dictionary<string, string>> RunSession { get; set; } = _ => { };
 
+    /// <summary>The pattern of <c>--limit</c>, or null for all hosts.</summary>
+    public string? Limit { get; init; }
+
     /// <summary>For the history: what the confirmed plan changes, in a line. Empty if only its steps say.</summary>
     public string Change { get; set; } = "";
 
@@ -44,6 +47,8 @@ internal sealed class Launcher(Workspace workspace, LauncherOptions options, Cli
         (string, JsonNode?)[] own = [("command", command), ("log", options.Log), ("default_log", FindDefaultLog())];
         if (command is "restore" or "recover" or "restart" or "deploy")
             own = [.. own, ("apps", AppStates.Describe(workspace.Topology))];
+        if (Limit is not null)
+            own = [.. own, ("limit", Limit), ("limit_names", ListOwnNames())];
         engine.Start(workspace, options, [.. own, .. options.ListVariables()], arguments);
         return context.Progress.Pause(() => Converse(engine));
     }
@@ -121,6 +126,18 @@ internal sealed class Launcher(Workspace workspace, LauncherOptions options, Cli
         var code = Report(result);
         context.Note(result.Summary);
         return code;
+    }
+
+    /// <summary>For each name of a host, role or group, the keys of its hosts, such as <c>dc1/web1</c>.</summary>
+    private JsonObject ListOwnNames()
+    {
+        var names =
+            from datacenter in workspace.Inventory.Inventory!.Datacenters
+            from host in datacenter.Hosts
+            let key = $"{datacenter.Name}/{host.Name}"
+            from name in (string[])[key, host.Name, host.Role.Key, .. host.Group?.Split('/') ?? []]
+            group key by name;
+        return new(names.Select(keys => KeyValuePair.Create(keys.Key, (JsonNode?)JsonText.List(keys))));
     }
 
     /// <summary>In the state directory of the XDG Base Directory Specification. Null if the user has no home.</summary>

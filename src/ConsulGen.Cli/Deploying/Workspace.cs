@@ -176,13 +176,22 @@ internal sealed class Workspace : IDisposable
         start.Environment["ANSIBLE_VERBOSE_TO_STDERR"] = "true";
         // Otherwise, Ansible only warns about an inventory that it can't read.
         start.Environment["ANSIBLE_INVENTORY_ANY_UNPARSED_IS_FAILED"] = "true";
-        var result = context.Progress.Pause(() =>
-            ExternalProgram.Run(AnsibleVault.WithPassword(start, options.VaultPasswordFile), input: "")
-        );
-        if (result.ExitCode == 0)
-            return result.Output;
-        var details = AnsibleVersion.ExplainFailure(start.FileName, result.Error);
-        throw new DeployException($"Can't export the hosts of {path}. Nothing was changed.", details);
+        start = AnsibleVault.WithPassword(start, options.VaultPasswordFile);
+        // Otherwise, Ansible also reads host_vars and group_vars in the current directory. A deployment doesn't.
+        var empty = Directory.CreateTempSubdirectory("consulgen-");
+        start.ArgumentList.Add("--playbook-dir=" + empty.FullName);
+        var result = context.Progress.Pause(() => ExternalProgram.Run(start, input: ""));
+        empty.Delete(recursive: true);
+        if (result.ExitCode != 0)
+        {
+            var details = AnsibleVersion.ExplainFailure(start.FileName, result.Error);
+            throw new DeployException($"Can't export the hosts of {path}. Nothing was changed.", details);
+        }
+
+        // A warning can mean that Ansible has skipped some hosts.
+        if (result.Error.Length > 0)
+            context.Error.Write($"Ansible says about {path}:\n{result.Error}\n");
+        return result.Output;
     }
 
     /// <summary>Whether the file has this text. Git can have converted its line ends.</summary>

@@ -26,4 +26,24 @@ public sealed class AnsibleExportTests
         Assert.Equal(0, Tool.Run("build", $"{example}/production.yml", "-o", scratch["output"]).ExitCode);
         Assert.Equal(0, Tool.Run("build", scratch["production.yml"], "-o", scratch["output"], "--check").ExitCode);
     }
+
+    [ConsumerFact("ansible-inventory")]
+    public void prepare_shows_ansibles_warnings_and_ignores_the_current_directory()
+    {
+        using var scratch = new ScratchDirectory();
+        scratch.Write("hosts/a", "[web]\nweb1.example.org ansible_host=10.0.0.1\n");
+        scratch.Write("hosts/b.yml", "web: { host: { web2: {} } }");
+        scratch.Write("host_vars/web1.example.org.yml", "ansible_host: 10.9.9.9");
+        scratch.Write(
+            "prod.yml",
+            "consul: { version: 2.1.0 }\ndeploy: { ansible_inventory: hosts }\n"
+                + "datacenters: { dc1: { servers: { hosts_from: { file: hosts.json, group: web } } } }"
+        );
+
+        string[] arguments = [.. Tool.Program.Skip(1), "prepare", "prod.yml"];
+        var ran = Run.Program(Tool.Program[0], arguments, directory: scratch.Path);
+
+        Assert.Contains("unexpected key", ran.Error, StringComparison.Ordinal);
+        Assert.Contains("10.0.0.1", File.ReadAllText(scratch["hosts.json"]), StringComparison.Ordinal);
+    }
 }

@@ -169,7 +169,8 @@ public sealed class LauncherTests : IDisposable
         _scratch.Write("prod.yml", "federation: none\n" + Inventory + SecondDatacenter);
         Start();
         Edit("INFO", "WARN");
-        Succeeds(Apply("--yes", "--limit", "web1"));
+        Fails(Apply("--yes", "--limit", "clients:!wbe2"), "matches no host or group");
+        Succeeds(Apply("--yes", "--limit", "clients:&dc1/web1"));
         Edit(SecondDatacenter, "");
 
         Fails(Apply("--yes"), "--prune far1");

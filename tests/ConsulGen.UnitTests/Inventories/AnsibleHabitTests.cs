@@ -115,4 +115,18 @@ public sealed class AnsibleHabitTests
         directory.Write("prod/group_vars/all.yml", "agent: { log_level: TRACE }");
         Assert.Contains("doesn't read `group_vars`", Tool.Run("lint", directory["prod"]).Out, StringComparison.Ordinal);
     }
+
+    [Fact]
+    public void an_export_can_exclude_a_host_and_have_the_old_name_of_ansible_host()
+    {
+        const string Export = """
+            { "_meta": { "hostvars": { "web1.example.org": { "ansible_ssh_host": "10.0.1.1" } } },
+              "web": { "hosts": ["web1.example.org", "bastion"] } }
+            """;
+        const string Yaml = "datacenters: { a: { servers: { hosts_from: { file: a.json, group: 'web:!bastion' } } } }";
+        var file = new SourceText("a.json", Export);
+        var inventory = Inputs.CompileFiles([new("a.yml", Yaml)], "a", read: (_, _) => new(file));
+
+        Assert.Equal("10.0.1.1", Assert.Single(inventory.Topology!.Agents).Address);
+    }
 }

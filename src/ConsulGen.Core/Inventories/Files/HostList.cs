@@ -19,6 +19,7 @@ internal sealed partial class HostList
     /// <summary>The indexes in the text at which used keys and values start.</summary>
     private readonly HashSet<int> _used = [];
     private List<string>? _groups;
+    private ILookup<string, (string Group, ScalarValue Host)>? _hosts;
     private SourceSpan? _redaction;
     private int _remainingSteps = 400 * Limits.Hosts;
 
@@ -151,13 +152,13 @@ internal sealed partial class HostList
             .Select(h => new Entry(h.Text, h.Span, Get(Get(meta, "hostvars"), h.Text) ?? MapValue.Empty));
     }
 
-    /// <summary>The hosts of a group and of its children, at any depth.</summary>
+    /// <summary>The hosts of a group and of its children, at any depth, or the host with this name.</summary>
     private List<ScalarValue> Members(string group, SourceSpan at)
     {
         // An empty group appears only as the child of another.
         _groups ??= [.. Keys().SelectMany(name => Names(name, "children").Select(c => c.Text).Append(name))];
         if (!_groups.Contains(group))
-            throw NotFound(at, "group", group, _groups);
+            return [FindHost(group) ?? throw NotFound(at, "group", group, _groups)];
         List<ScalarValue> hosts = [];
         HashSet<string> seen = [group];
         for (Queue<string> waiting = new([group]); waiting.TryDequeue(out var name);)
@@ -170,6 +171,22 @@ internal sealed partial class HostList
         return (_remainingSteps -= hosts.Count + _groups.Count) > 0
             ? hosts
             : throw new HostListException(at, "The inventory selects too many groups.", "Use fewer groups.");
+    }
+
+    private ScalarValue? FindHost(string name)
+    {
+        _hosts ??= (
+            from parent in _root!.Entries
+            from member in ((parent.Value as MapValue)?["hosts"]).ListItems<ScalarValue>()
+            select (Group: parent.Key, Host: member)
+        ).ToLookup(pair => pair.Host.Text);
+        if (!_hosts.Contains(name))
+            return null;
+        // The export must keep the host, and the keys that lead to it.
+        var (group, host) = _hosts[name].First();
+        Get(Get(_root, group), "hosts");
+        Use(host.Span);
+        return host;
     }
 
     private List<ScalarValue> Names(string group, string key)

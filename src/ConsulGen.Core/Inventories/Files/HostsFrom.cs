@@ -233,6 +233,12 @@ public sealed class HostsFrom
         var chosen = options.GetValueOrDefault("address")?.Text;
         var variable = chosen ?? (options.ContainsKey("group") ? "ansible_host" : "address");
         var address = host.Value is ScalarValue ? host.Value : list.Variable(host.Value, variable);
+        if (address is null && chosen is null && list.Variable(host.Value, "ansible_ssh_host") is { } older)
+        {
+            variable = "ansible_ssh_host";
+            address = older;
+        }
+
         // Without the variable, Ansible connects to the name. One without a dot is often only an alias of SSH.
         yield return Entry(
             "address",

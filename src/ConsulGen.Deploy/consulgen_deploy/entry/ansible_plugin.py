@@ -96,6 +96,7 @@ def run_engine(action: Any, variables: Variables) -> dict[str, Any]:
             decrypt=decrypt,
             inventory={str(name) for name in variables["groups"]["all"]},
             limit=selected if variables.get("ansible_limit") else None,
+            groups={str(group): [str(name) for name in names] for group, names in variables["groups"].items()},
             dropped=selected - set(active),
             unsaved_secrets=operator.read_unsaved_secrets(),
             failure_note=describe_untested_version(),

@@ -15,7 +15,7 @@ from ..phases.contacts import unlock
 from ..phases.records import copy_state
 from ..phases.step import Phase, as_phase, list_titles
 from ..policy.approvals import require_approvals
-from ..run.deployment import Deployment, Environment
+from ..run.deployment import Deployment, Environment, apply_limit
 from ..run.operator import Result
 from ..workflows import Workflow, choose_workflow
 
@@ -24,6 +24,7 @@ def run_command(bundle: Bundle, options: Options, environment: Environment) -> R
     try:
         workflow = choose_workflow(bundle, options)
         options = replace(options, is_check=options.is_check or not workflow.change)
+        environment = apply_limit(bundle, options, environment)
         result = run_with_log(Deployment(bundle, options, environment), workflow)
     except DeployError as error:
         result = Result(errors=error.problems, summary=f"{bundle.contract.name}: failed. Nothing was changed.")

@@ -3,8 +3,8 @@
 import os
 import re
 import shlex
-from collections.abc import Callable, Iterable, Sequence, Set
-from dataclasses import dataclass, fields
+from collections.abc import Callable, Iterable, Mapping, Sequence, Set
+from dataclasses import dataclass, field, fields
 from typing import Any, Optional
 
 from .apps import AppKind
@@ -45,6 +45,8 @@ SHELL_COMMANDS = (
     "consulgen_after",
     "consulgen_inventory_arguments",
     "consulgen_output_arguments",
+    "consulgen_limit",
+    "consulgen_limit_names",
 )
 SET_BY_ANSIBLE = ("is_check", "shows_diff")  # options without a variable
 
@@ -90,6 +92,8 @@ class Options:
     inventory_arguments: str = "INVENTORY"  # its path and the options for its secrets, quoted for a shell
     output_arguments: str = ""  # the option for the bundle's directory, unless that is the default
     apps: Sequence[AppKind] = ()  # what ConsulGen knows about Vault, Patroni and the other presets
+    limit: Optional[str] = None  # the pattern of its --limit
+    limit_names: Mapping[str, Sequence[str]] = field(default_factory=dict)  # host keys, by host, role and group
     asks: bool = False  # A person confirms the preview, with its removals and new datacenters.
     # What Ansible's own options set:
     is_check: bool = False  # Nothing is written, not even the lock.
@@ -179,5 +183,7 @@ PARSERS_BY_NAME: dict[str, Parser] = {
     "binaries": parse_path,
     "log": parse_path,
     "apps": parse_apps,
+    "limit": parse_text,
+    "limit_names": lambda _, value: value,
     "drain": lambda name, value: 0 if str(value) == "0" else parse_seconds(name, value),
 }

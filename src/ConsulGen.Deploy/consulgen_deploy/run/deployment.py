@@ -5,11 +5,12 @@ from __future__ import annotations
 import contextlib
 import functools
 from collections.abc import Callable
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from typing import TypeVar
 
 from ..consul.api import Api, Login, Transport
-from ..hosts.machines import Machine, Machines
+from ..hosts.limit import Names, select_machines
+from ..hosts.machines import Machine, Machines, match_machines
 from ..hosts.relay_client import Lock, LockLost, Relay, create_lock_holder
 from ..model.bundle import Bundle
 from ..model.clock import Clock
@@ -38,6 +39,18 @@ class Environment:
     dropped: set[str] = field(default_factory=set)  # the names that failed in an earlier play
     unsaved_secrets: Unsaved = field(default_factory=dict)
     failure_note: str = ""  # a possible cause, for a run that ends with errors
+    groups: Names = field(default_factory=dict)  # of the Ansible inventory
+
+
+def apply_limit(bundle: Bundle, options: Options, environment: Environment) -> Environment:
+    """Returns the environment with the launcher's --limit, within Ansible's own. Raises DeployError."""
+    if options.limit is None:
+        return environment
+    machines = match_machines(bundle.contract, environment.inventory)
+    own = {name: [machines[key] for key in keys if key in machines] for name, keys in options.limit_names.items()}
+    ansible = {**environment.groups, **{name: [name] for name in sorted(environment.inventory)}}
+    selected = select_machines(options.limit, ansible, own)
+    return replace(environment, limit=selected if environment.limit is None else selected & environment.limit)
 
 
 class Deployment(Facts):
