@@ -142,6 +142,7 @@ public static class RuleCatalog
         new MetadataLimit(),
         new MetricsNeedConsulDns(),
         new MinQuorumCount(),
+        new MisspelledDirective(),
         new NewerConsulVersion(),
         new NginxRefusesDirective(),
         new NoServers(),

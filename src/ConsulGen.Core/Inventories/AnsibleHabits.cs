@@ -62,7 +62,7 @@ public static partial class AnsibleHabits
             Rule,
             value.Span,
             "This looks like a Jinja template, but ConsulGen copies it as it is.",
-            "Use a placeholder: `${name}` for `inventory_hostname`, `${address}` for the host's address, or "
+            "Use a placeholder: `${node_name}` for `inventory_hostname`, `${address}` for the host's address, or "
                 + "`${vars.NAME}` for a variable."
         );
 

@@ -129,4 +129,21 @@ public sealed class AnsibleHabitTests
 
         Assert.Equal("10.0.1.1", Assert.Single(inventory.Topology!.Agents).Address);
     }
+
+    [Theory]
+    [InlineData("acl: { tokens: { master: { secret: a } } }", "`initial_management`?")]
+    [InlineData("consul: { service_manager: supervisor }\nsupervisor: { stopsignal: QUIT }", "Remove `stopsignal`")]
+    public void an_old_habit_gets_a_hint(string yaml, string help) =>
+        Assert.Contains(SecuredCluster.Compile(yaml).Findings, f => f.Help!.Contains(help, StringComparison.Ordinal));
+
+    [Fact]
+    public void no_host_has_the_qualified_name_of_another()
+    {
+        const string Yaml = """
+            datacenters:
+              dc1: { servers: { hosts: { s: { address: 10.0.0.1 } } } }
+              dc2: { servers: { hosts: { s: { address: 10.0.0.2 }, s.dc1: { address: 10.0.0.3 } } } }
+            """;
+        Assert.Contains(Inputs.Findings(Yaml), f => f is { Rule: "duplicate-node-name", Span.Text: "s.dc1" });
+    }
 }

@@ -37,6 +37,8 @@ public static class KeySynonyms
         ("gossip", "encryption encrypt_key gossip_key gossip_encryption"),
         ("tls", "ssl certificates certs"),
         ("acl", "acls tokens"),
+        ("initial_management", "master"),
+        ("agent_recovery", "agent_master"),
         ("backup", "backups snapshot snapshots"),
         ("firewall", "iptables nftables ufw firewalld"),
         ("dns_forward", "dns resolver dnsmasq unbound resolved"),

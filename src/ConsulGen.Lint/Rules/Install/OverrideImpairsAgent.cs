@@ -21,8 +21,22 @@ internal sealed class OverrideImpairsAgent : LintRule
     {
         foreach (var agent in topology.DistinctConfigs.Where(a => a.Install.Systemd))
             CheckUnit(agent, report);
+        foreach (var agent in topology.DistinctConfigs)
+            CheckStopSignal(agent, report);
         foreach (var defined in topology.Definitions)
             CheckProxy(defined, report);
+    }
+
+    private static void CheckStopSignal(Agent agent, Report report)
+    {
+        var signal = agent.Supervisor.Find("stopsignal") ?? agent.Systemd.Map("Service").Find("KillSignal");
+        var name = (signal?.Value as ScalarValue)?.Text.ToUpperInvariant();
+        if (name is "QUIT" or "SIGQUIT" or "KILL" or "SIGKILL")
+            report(
+                agent.SpanOf(signal!.Value),
+                $"The signal {name} ends Consul without a shutdown, so the other agents see it as failed.",
+                $"Remove `{signal.Key}`. The default is TERM."
+            );
     }
 
     private static void CheckUnit(Agent agent, Report report)

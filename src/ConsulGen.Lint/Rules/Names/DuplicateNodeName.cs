@@ -7,6 +7,8 @@ internal sealed class DuplicateNodeName() : LintRule(isConfigurable: false)
 {
     public override void Check(Topology topology, Report report)
     {
+        if (topology.Datacenters.Length > 1)
+            CheckQualifiedNames(topology, report);
         foreach (var datacenter in topology.Datacenters)
         {
             if (AreUnique(datacenter))
@@ -38,6 +40,20 @@ internal sealed class DuplicateNodeName() : LintRule(isConfigurable: false)
                     Duplicate(agent.NodeName, span, nodes[agent.NodeName], datacenter, report);
             }
         }
+    }
+
+    /// <summary>Exports and Ansible know a host as NAME.DATACENTER if another datacenter has its name too.</summary>
+    private static void CheckQualifiedNames(Topology topology, Report report)
+    {
+        var byName = topology.DeployedHosts.ToLookup(host => host.Name, StringComparer.OrdinalIgnoreCase);
+        foreach (var host in byName.Where(namesakes => namesakes.Count() > 1).SelectMany(namesakes => namesakes))
+            foreach (var other in byName[$"{host.Name}.{host.Datacenter}"])
+                report(
+                    other.Span,
+                    $"Several datacenters have a host {host.Name}, so exports and Ansible already use the name "
+                        + $"{other.Name} for the one in {host.Datacenter}.",
+                    "Rename one of them."
+                );
     }
 
     /// <summary>A fast check for the usual case, without sorting.</summary>
