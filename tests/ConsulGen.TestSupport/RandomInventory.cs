@@ -137,7 +137,7 @@ internal sealed partial class RandomInventory(int seed, int most = 3)
             return Pick(words)?.DeepClone();
         if (schema["default"] is { } given && _random.Next(2) == 0)
             return given.DeepClone();
-        var types = schema["type"] switch
+        var types = (schema["x-type"] ?? schema["type"]) switch
         {
             JsonArray several => several.Select(t => t!.GetValue<string>()).ToArray(),
             JsonValue one => [one.GetValue<string>()],
@@ -179,7 +179,8 @@ internal sealed partial class RandomInventory(int seed, int most = 3)
     private JsonObject Object(JsonObject schema, int depth)
     {
         var made = new JsonObject();
-        foreach (var key in (schema["required"] as JsonArray ?? []).Select(k => k!.GetValue<string>()))
+        var required = schema["required"] ?? schema["x-required"];
+        foreach (var key in (required as JsonArray ?? []).Select(k => k!.GetValue<string>()))
             // Some keys are in the schema as a pattern.
             made[key] = schema["properties"]?[key] is JsonObject known ? Of(known, depth + 1) : Word("");
         if (depth > 5)

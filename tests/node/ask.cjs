@@ -1,4 +1,4 @@
-// usage: node ask.cjs MODULES < { complete: [{text, line, character}], validate: [text], strict: schema, workflow: text }; it answers in the same form.
+// usage: node ask.cjs MODULES < { complete: [{text, line, character}], validate: [text], examples: [text], strict: schema, workflow: text }; it answers in the same form.
 'use strict';
 
 const { readFileSync } = require('node:fs');
@@ -29,10 +29,15 @@ async function main() {
   for (const text of asked.validate) validate.push((await service.doValidation(document(text), false)).map((problem) => problem.message));
 
   const Ajv = from('ajv').default;
-  const strict = new Ajv({ strict: true, allowUnionTypes: true, allowMatchingProperties: true }).compile(JSON.parse(asked.strict));
+  const strict = new Ajv({ logger: false }).compile(JSON.parse(asked.strict));
+  const rejected = [];
+  for (const text of asked.examples) {
+    rejected.push(...(await service.doValidation(document(text), false)));
+    if (!strict(from('yaml').parse(text))) rejected.push(...strict.errors);
+  }
   const lint = await from('actionlint').createLinter();
   const taken = [strict({ consulgen: 1, datacenters: {} }), strict({ consulgen: 2 })];
-  console.log(JSON.stringify({ complete, validate, strict: taken, workflow: lint(asked.workflow, 'ci.yml') }));
+  console.log(JSON.stringify({ complete, validate, rejected, strict: taken, workflow: lint(asked.workflow, 'ci.yml') }));
 }
 
 main().catch((problem) => {

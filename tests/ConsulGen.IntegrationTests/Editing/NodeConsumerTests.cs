@@ -10,8 +10,13 @@ public sealed partial class NodeConsumerTests
     public void editor_tools_accept_the_schema_and_the_workflow()
     {
         var schema = Tool.Run("schema", "--strict");
+        var examples = Directory
+            .GetFiles(Repository.PathOf("inventories"), "*.yml", SearchOption.AllDirectories)
+            .Select(File.ReadAllText)
+            .Append("datacenters: { dc1: { clients: { hosts: { web17: null, web18: { zone: b } } } } }");
         var asked = new JsonObject
         {
+            ["examples"] = new JsonArray([.. examples]),
             ["schema"] = InventorySchema.FileText,
             ["strict"] = schema.Out,
             ["workflow"] = Workflow().Match(DocPage.Text("docs/ci.md")).Groups[1].Value,
@@ -45,6 +50,7 @@ public sealed partial class NodeConsumerTests
             ["Expected a duration with its unit, such as \"10s\" (ns, us, ms, s, m, h).", "Expected true or false."],
             answer["validate"]![0]!.AsArray().Select(m => (string?)m).Order(StringComparer.Ordinal)
         );
+        Assert.Equal("[]", answer["rejected"]!.ToJsonString());
         Assert.Equal("[true,false]", answer["strict"]!.ToJsonString());
         Assert.Equal("[]", answer["workflow"]!.ToJsonString());
     }

@@ -81,12 +81,14 @@ internal static partial class InventoryReference
         var description = schema.GetProperty("description").GetString() ?? "";
         text.Line($"### {name}").Line().Line(description.Replace(". ", ".\n", StringComparison.Ordinal)).Line();
         text.Line("| key | value | |").Line("| --- | --- | --- |");
-        var required = schema.TryGetProperty("required", out var list)
-            ? list.EnumerateArray().Select(r => r.GetString() ?? "").ToHashSet()
-            : [];
-        Keys(text, "", schema, required, definitions);
+        Keys(text, "", schema, ListRequired(schema), definitions);
         text.Line();
     }
+
+    private static HashSet<string> ListRequired(JsonElement schema) =>
+        schema.TryGetProperty("required", out var list) || schema.TryGetProperty("x-required", out list)
+            ? [.. list.EnumerateArray().Select(key => key.GetString() ?? "")]
+            : [];
 
     private static void Keys(
         StringBuilder text,
@@ -106,10 +108,7 @@ internal static partial class InventoryReference
             text.Line($"| `{path}` | {Kind(value)} | {Cell(about)} |");
             if (Inner(key.Value) is not { } inner)
                 continue;
-            var needed = inner.Schema.TryGetProperty("required", out var list)
-                ? list.EnumerateArray().Select(r => r.GetString() ?? "").ToHashSet()
-                : [];
-            Keys(text, path + inner.Between, inner.Schema, needed, definitions);
+            Keys(text, path + inner.Between, inner.Schema, ListRequired(inner.Schema), definitions);
         }
     }
 

@@ -53,7 +53,9 @@ public sealed class InventorySchema
     {
         switch (keyword)
         {
-            case "type":
+            // Editors see one file, which can inherit a key, or remove one with null. So only the merged inventory
+            // must meet x-required, and the x-type that follows a type.
+            case "type" or "x-type":
                 schema.Type = ReadType(value);
                 break;
             case "enum":
@@ -69,7 +71,7 @@ public sealed class InventorySchema
             case "maximum":
                 schema.Maximum = value.GetDecimal();
                 break;
-            case "required":
+            case "required" or "x-required":
                 foreach (var name in value.EnumerateArray())
                     schema.RequiredProperties.Add(name.GetString() ?? "");
                 break;
