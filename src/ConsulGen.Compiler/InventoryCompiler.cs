@@ -144,7 +144,7 @@ public static class InventoryCompiler
     )
     {
         topology = CustomFiles.RenderAll(topology, files, findings);
-        topology = topology.With(TemplateSet.Read(inventory.Templates, files, findings));
+        topology = TemplateRendering.AddTo(topology, TemplateSet.Read(inventory.Templates, files, findings));
         return AclDefinitionReader.AddTo(topology, inventory.AclObjects, files, findings);
     }
 

@@ -85,7 +85,9 @@ public static class BundleBuilder
 
         List<HostFile> Render(Agent one, Func<object, bool> includes) =>
             [
-                .. EmitterCatalog.Agents.Where(e => includes(e)).SelectMany(e => e.Emit(one, topology.Templates)),
+                .. EmitterCatalog
+                    .Agents.Where(e => includes(e))
+                    .SelectMany(e => e.Emit(one, topology.TemplatesFor(one))),
                 .. emitters.Where(e => includes(e)).SelectMany(e => e.Emit(one, topology)),
             ];
     }
@@ -98,7 +100,8 @@ public static class BundleBuilder
     )
     {
         ImmutableArray<LoadBalancer> balancers = [.. topology.Managed.MachineOf(balancer).LoadBalancers];
-        var files = EmitterCatalog.LoadBalancers.SelectMany(e => e.Emit(balancers, topology.Templates)).ToList();
+        var templates = topology.TemplatesFor(balancers[0]);
+        var files = EmitterCatalog.LoadBalancers.SelectMany(e => e.Emit(balancers, templates)).ToList();
         foreach (var one in balancers.Remove(balancer).Prepend(balancer))
             files.AddRange(emitters.SelectMany(emitter => emitter.Emit(one, topology)));
         return [.. files.DistinctBy(file => file.Path, StringComparer.OrdinalIgnoreCase)];

@@ -18,8 +18,8 @@ public static class HostServiceFiles
     /// service manager.
     /// </summary>
     public static bool HaveSameUnit(Agent old, Topology before, Agent next, Topology after) =>
-        AreEqual(Units.Emit(old, before.Templates), Units.Emit(next, after.Templates))
-        && AreEqual(Programs.Emit(old, before.Templates), Programs.Emit(next, after.Templates));
+        AreEqual(Units.Emit(old, before.TemplatesFor(old)), Units.Emit(next, after.TemplatesFor(next)))
+        && AreEqual(Programs.Emit(old, before.TemplatesFor(old)), Programs.Emit(next, after.TemplatesFor(next)));
 
     /// <summary>The lines of the agent's systemd unit. Some follow from keys that Consul reloads.</summary>
     public static ListValue ListDirectives(Agent agent, Topology topology)
@@ -27,7 +27,7 @@ public static class HostServiceFiles
         return (topology.Templates == TemplateSet.BuiltIn ? topology.Alike.Share(agent, Read) : Read(agent)).Lines;
 
         Directives Read(Agent one) =>
-            new(ListValue.From(Units.Emit(one, topology.Templates).SelectMany(unit => unit.Directives!.Split('\n'))));
+            new(ListValue.From(Units.Emit(one, topology.TemplatesFor(one)).SelectMany(u => u.Directives!.Split('\n'))));
     }
 
     /// <summary>
@@ -40,11 +40,11 @@ public static class HostServiceFiles
         Topology after
     )
     {
-        if (!AreEqual(Backups.Emit(old, before.Templates), Backups.Emit(next, after.Templates)))
+        if (!AreEqual(Backups.Emit(old, before.TemplatesFor(old)), Backups.Emit(next, after.TemplatesFor(next))))
             yield return ("backup", Describe(old.Backup), Describe(next.Backup));
         if (DescribeCommand(old) != DescribeCommand(next))
             yield return ("backup.after", DescribeCommand(old), DescribeCommand(next));
-        if (!AreEqual(Names.Emit(old, before.Templates), Names.Emit(next, after.Templates)))
+        if (!AreEqual(Names.Emit(old, before.TemplatesFor(old)), Names.Emit(next, after.TemplatesFor(next))))
             yield return ("dns_forward", old.DnsForward?.Text, next.DnsForward?.Text);
     }
 

@@ -8,6 +8,15 @@ namespace ConsulGen.Core.Bundles;
 /// <summary>Renders templates with the models of the emitters.</summary>
 public static class TemplateRendering
 {
+    /// <summary>Adds the inventory's templates to the topology, with the variables of each host.</summary>
+    public static Topology AddTo(Topology topology, TemplateSet templates)
+    {
+        if (templates == TemplateSet.BuiltIn)
+            return topology;
+        var hosts = MapValue.Derived(topology.Hosts.Select(host => (host.BundlePath, (Value)ListVariables(host))));
+        return topology.With(templates.WithHosts(hosts));
+    }
+
     /// <summary>Renders all files with the inventory's templates, so that a build can't fail later.</summary>
     /// <param name="topology">Must have no errors.</param>
     /// <returns>Whether it found a problem.</returns>
@@ -28,4 +37,18 @@ public static class TemplateRendering
     /// <param name="model">One of <see cref="TemplateModels"/>, or a <see cref="MapValue"/>.</param>
     internal static string Render(this TemplateSet templates, string name, Func<string, string> escape, object model) =>
         templates.Render(name, escape, model, TemplateModels.Default);
+
+    /// <summary>The templates for a host's files.</summary>
+    internal static TemplateSet TemplatesFor(this Topology topology, Host host) =>
+        topology.Templates == TemplateSet.BuiltIn ? topology.Templates : topology.Templates.ForHost(host.BundlePath);
+
+    private static MapValue ListVariables(Host host) =>
+        MapValue.Derived(
+            ("address", host.Address),
+            ("datacenter", host.Datacenter),
+            ("node_name", host.Pool?.NodeName ?? host.Name),
+            ("role", host.Role.Name),
+            ("vars", host.Vars()),
+            ("zone", host.Sources.Zone ?? new ScalarValue(ScalarKind.Null, "null"))
+        );
 }

@@ -1,5 +1,6 @@
 using ConsulGen.Core.Bundles;
 using ConsulGen.Core.Formats;
+using ConsulGen.Core.Inventories;
 using ConsulGen.Core.Text;
 using ConsulGen.Core.Topologies;
 
@@ -45,20 +46,29 @@ internal static class TopologyDifference
         // Any template can be the reason why a host's files differ.
         ImmutableArray<KeyChange> AddTemplates(ImmutableArray<KeyChange> keys, Host? before, Host? after)
         {
-            if (templates.Count == 0 || before is null || after is not { IsManaged: true })
+            if (!withFiles || before is null || after is not { IsManaged: true })
                 return keys;
-            if (HostEffects.CompareFiles(before, old, after, next) is null)
+            var causes = templates.Count > 0 ? templates : CompareVariables(before, after);
+            if (causes.Count == 0 || HostEffects.CompareFiles(before, old, after, next) is null)
                 return keys;
-            return [.. keys.UnionBy(templates, key => key.Path).OrderBy(key => key.Path, StringComparer.Ordinal)];
+            return [.. keys.UnionBy(causes, key => key.Path).OrderBy(key => key.Path, StringComparer.Ordinal)];
+        }
+
+        List<KeyChange> CompareVariables(Host before, Host after)
+        {
+            if (next.Templates == TemplateSet.BuiltIn)
+                return [];
+            var earlier = old.Templates.ListMentionedVariables(before.BundlePath);
+            return CompareTemplateInputs(earlier, next.Templates.ListMentionedVariables(after.BundlePath));
         }
     }
 
     /// <summary>The team's own templates that are new, changed or removed, with their hashes.</summary>
     public static List<KeyChange> CompareTemplates(Topology old, Topology next) =>
-        [
-            .. Compare(old.Templates.Hashes(""), next.Templates.Hashes(""))
-                .Select(key => key with { Path = "templates." + key.Path, Class = ChangeClass.NoEffect }),
-        ];
+        CompareTemplateInputs(old.Templates.Hashes(""), next.Templates.Hashes(""));
+
+    private static List<KeyChange> CompareTemplateInputs(MapValue old, MapValue next) =>
+        [.. Compare(old, next).Select(k => k with { Path = "templates." + k.Path, Class = ChangeClass.NoEffect })];
 
     private static ImmutableArray<KeyChange> With(IEnumerable<KeyChange> keys, KeyChange? firewall) =>
         firewall is null ? [.. keys] : [.. keys.Append(firewall).OrderBy(k => k.Path, StringComparer.Ordinal)];

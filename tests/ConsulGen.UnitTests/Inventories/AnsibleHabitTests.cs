@@ -146,4 +146,23 @@ public sealed class AnsibleHabitTests
             """;
         Assert.Contains(Inputs.Findings(Yaml), f => f is { Rule: "duplicate-node-name", Span.Text: "s.dc1" });
     }
+
+    [Theory]
+    [InlineData("consul.service")]
+    [InlineData("backup.service")]
+    [InlineData("nftables.nft")]
+    [InlineData("nginx.conf")]
+    public void an_own_template_sees_the_hosts_variables_and_the_plan_their_change(string name)
+    {
+        var old = SecuredCluster
+            .Compile($"vars: {{ team: shop }}\ntemplates: {{ {name}: {name}.liquid }}")
+            .Edit(file => Replace(file, "our line", "{{ vars.team }} at {{ address }}"));
+        var next = old.Edit(file => Replace(file, "shop", "bank"));
+
+        Assert.Contains(Inputs.Built(old).Files, f => f.Text.Contains("shop at 10.0.0.1", StringComparison.Ordinal));
+        Assert.Equal(Verdict.NotChecked, Planner.CreatePlan(old, next)!.Verdict);
+
+        static SourceText Replace(SourceText file, string text, string other) =>
+            file.WithText(file.Text.Replace(text, other, StringComparison.Ordinal));
+    }
 }

@@ -30,7 +30,8 @@ public sealed record AppFile(App App, HostFile File, string Action)
             {
                 var file = (MapValue)value;
                 var path = $"{app.DirectoryOn(agent)}/{name}";
-                var text = topology.Templates.Render(file.Text("template")!, Escapes.ForPath(path), variables);
+                var templates = topology.TemplatesFor(agent);
+                var text = templates.Render(file.Text("template")!, Escapes.ForPath(path), variables);
                 var placed =
                     ExtraUnit.ForApp(app, agent) is { } unit ? new HostFile(path, text, "0600") { ExtraUnit = unit }
                     : text.Contains(App.TokenMark, StringComparison.Ordinal)

@@ -44,7 +44,7 @@ internal sealed class FirewallEmitter : IHostEmitter, ICachedEmitter
             yield return Render($"{unit.UnitDir}/{unit.Unit}.service.d/consulgen-firewall.conf", "firewall-check.conf");
 
         HostFile Render(string path, string name) =>
-            new(path, topology.Templates.Render(name, Systemd.Argument, model));
+            new(path, topology.TemplatesFor(hosts[0]).Render(name, Systemd.Argument, model));
     }
 
     /// <summary>The name of the host's rules in its firewall, and their file.</summary>
@@ -95,14 +95,15 @@ internal sealed class FirewallRules(Topology topology)
             openPorts = openPorts.Concat(hosts.SelectMany(_connections.OpenPortsBeside));
         var list = new OpenPortList([.. openPorts]);
         var peers = Network.Aggregate(hosts.SelectMany(PeersOf)).ToList();
-        return peers.Count > 0 || topology.Templates.IsReplaced(template)
+        var templates = topology.TemplatesFor(hosts[0]);
+        return peers.Count > 0 || templates.IsReplaced(template)
             ? RenderFor(unit.Hosts)
             : _texts
                 .GetOrAdd((tool, unit.Name, list), _ => RenderFor(HostsMark))
                 .Replace(HostsMark, unit.Hosts, StringComparison.Ordinal);
 
         string RenderFor(string names) =>
-            topology.Templates.Render(template, escape, new FirewallModel(names, unit.Name, list.Ports, peers));
+            templates.Render(template, escape, new FirewallModel(names, unit.Name, list.Ports, peers));
     }
 
     /// <summary>

@@ -20,8 +20,9 @@ internal sealed class KeepalivedEmitter : IHostEmitter
     {
         if (host is not LoadBalancer { Vip: { Text: var vip } } balancer)
             return [];
-        var path = topology.Managed.MachineOf(balancer).LoadBalancers.First().ScriptDir + "/consul-vip";
-        var templates = topology.Templates;
+        var first = topology.Managed.MachineOf(balancer).LoadBalancers.First();
+        var path = first.ScriptDir + "/consul-vip";
+        var templates = topology.TemplatesFor(first);
         var model = CreateModel(balancer, topology, path);
         var script = new VipScriptModel(path, host.Address, VipPassword.FileOf(topology) ?? "", Address.IsIPv4(vip));
         return

@@ -48,18 +48,21 @@ internal sealed partial class Template(string text, IFluidTemplate template)
     /// <param name="variables">A <see cref="MapValue"/>, or a model.</param>
     /// <param name="limits">Null for a built-in template.</param>
     /// <param name="models">Describes the properties of models. Null if there are none.</param>
+    /// <param name="defaults">More variables, for the names that the others don't have.</param>
     public (string Text, List<TemplateProblem> Problems) Render(
         object variables,
         Func<string, string> escape,
         TemplateLimits? limits,
-        JsonSerializerContext? models = null
+        JsonSerializerContext? models = null,
+        MapValue? defaults = null
     )
     {
         var root = new TemplateMapping(variables, models, "");
+        var more = new TemplateMapping(defaults ?? MapValue.Empty, models, "");
         var context = new RenderContext(Options, escape);
         context.Undefined = (name, _) =>
         {
-            context.Missing.Add((name, root.Keys));
+            context.Missing.Add((name, root.Keys.Union(more.Keys)));
             return NilValue.Instance;
         };
         if (limits is not null)
@@ -68,7 +71,7 @@ internal sealed partial class Template(string text, IFluidTemplate template)
             context.MaxOutputSize = limits.Characters;
             context.MaxCollectionSize = Limits.Hosts;
         }
-        foreach (var (name, value) in root.Entries)
+        foreach (var (name, value) in more.Entries.Concat(root.Entries))
             context.SetValue(name, value);
 
         var rendered = "";

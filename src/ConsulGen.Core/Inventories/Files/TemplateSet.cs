@@ -34,6 +34,12 @@ public sealed class TemplateSet
 
     public static TemplateSet BuiltIn { get; } = new([]);
 
+    /// <summary>What the team's templates see beside their models. Empty except after <see cref="ForHost"/>.</summary>
+    private MapValue Variables { get; init; } = MapValue.Empty;
+
+    /// <summary>The variables of each host, by its path in the bundle.</summary>
+    private MapValue Hosts { get; init; } = MapValue.Empty;
+
     /// <summary>The names of the built-in templates, in ordinal order.</summary>
     public static IEnumerable<string> Names => Resources.List(ResourcePrefix);
 
@@ -74,7 +80,24 @@ public sealed class TemplateSet
 
     /// <summary>A copy that reports problems instead of throwing. Only one thread may use it.</summary>
     internal TemplateSet ReportingTo(FindingBag findings) =>
-        new(_replacements.ToDictionary(r => r.Key, r => new Replacement(r.Value.Source, r.Value.Template)), findings);
+        new(_replacements.ToDictionary(r => r.Key, r => new Replacement(r.Value.Source, r.Value.Template)), findings)
+        {
+            Hosts = Hosts,
+        };
+
+    internal TemplateSet WithHosts(MapValue hosts) => new(_replacements) { Hosts = hosts };
+
+    /// <summary>The templates for the files of the host that has this path in the bundle.</summary>
+    internal TemplateSet ForHost(string path) => new(_replacements, _findings) { Variables = Hosts.Map(path) };
+
+    /// <summary>A host's variables whose names occur in one of the team's templates.</summary>
+    /// <param name="path">The host's path in the bundle.</param>
+    public MapValue ListMentionedVariables(string path) =>
+        MapValue.Sorted(
+            from variable in Hosts.Map(path).Entries
+            where _replacements.Values.Any(own => own.Source.Text.Contains(variable.Key, StringComparison.Ordinal))
+            select variable
+        );
 
     /// <summary>A hash of each replaced template whose name starts with one of the prefixes.</summary>
     public MapValue Hashes(params string[] prefixes) =>
@@ -120,7 +143,7 @@ public sealed class TemplateSet
         // The limit falls with each file, so that 10,000 hosts don't take 10,000 times as long.
         var steps = Math.Max(MinSteps, TemplateLimits.TotalSteps / (_findings is null ? 1 : ++replacement.Uses));
         var limits = new TemplateLimits(steps, MaxCharacters);
-        var (text, problems) = replacement.Template.Render(model, escape, limits, models);
+        var (text, problems) = replacement.Template.Render(model, escape, limits, models, Variables);
         if (problems.Count == 0)
             return text.Length == 0 || text.EndsWith('\n') ? text : text + "\n";
         if (_findings is null)
