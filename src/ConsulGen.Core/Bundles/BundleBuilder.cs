@@ -36,7 +36,10 @@ public static class BundleBuilder
 
     /// <summary>The files in a host's directory of the bundle. A host with <c>managed: false</c> has none.</summary>
     /// <param name="withHashes">Whether <c>install.conf</c> has the hashes that <c>install.sh</c> requires.</param>
-    public static List<BundleFile> FilesOf(Host host, Topology topology, bool withHashes = true)
+    public static List<BundleFile> FilesOf(Host host, Topology topology, bool withHashes = true) =>
+        RenderDirectory(host, topology, withHashes).ConvertAll(file => FileHeader.AddTo(file, topology));
+
+    private static List<BundleFile> RenderDirectory(Host host, Topology topology, bool withHashes)
     {
         if (!host.IsManaged)
             return [];
@@ -113,7 +116,7 @@ public static class BundleBuilder
 
     private static List<BundleFile> ListFilesWithoutHost(Topology topology, InventorySource? source, bool vendor)
     {
-        var files = ClusterFiles(topology).ToList();
+        var files = ClusterFiles(topology).Select(file => FileHeader.AddTo(file, topology)).ToList();
         files.AddRange(topology.Pools.SelectMany(pool => FilesOf(pool, topology)));
         if (vendor)
             files.AddRange(EmitterCatalog.Vendored.SelectMany(emitter => emitter.Emit(topology)));

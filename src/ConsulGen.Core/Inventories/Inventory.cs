@@ -23,6 +23,9 @@ public sealed record Inventory(string Name)
     /// <summary>How a command names the inventory in its own directory: the file's name, or a dot.</summary>
     public string Path { get; init; } = "inventory.yml";
 
+    /// <summary>The lines of <c>header</c>, without comment signs. Empty without one.</summary>
+    public string Header { get; init; } = "";
+
     /// <summary>Whether the cluster ran before ConsulGen.</summary>
     public bool IsImported { get; init; }
 

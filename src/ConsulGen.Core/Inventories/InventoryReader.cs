@@ -40,6 +40,7 @@ public sealed class InventoryReader
         var inventory = new Inventory(ReadName(root, defaultName))
         {
             HasName = root["name"] is YamlScalar { IsNull: false },
+            Header = ReadHeader(root),
             IsImported = IsImported(root),
             Identity = InventoryIdentity.Read(root),
             Deploy = DeploySettings.Read(_values.Map(root, "deploy", "inventory", ValueRules.Plain), _findings),
@@ -60,6 +61,11 @@ public sealed class InventoryReader
         _traits.ReportUnused();
         return inventory;
     }
+
+    private string ReadHeader(YamlMapping root) =>
+        root["header"] is YamlScalar { IsNull: false } header
+            ? ((ScalarValue)_values.Read(header, "inventory", ValueRules.Lines)).Text.TrimEnd()
+            : "";
 
     /// <summary><c>prometheus: true</c> is short for <c>scrape_agents: true</c>.</summary>
     private MapValue? ReadPrometheus(YamlMapping root) =>

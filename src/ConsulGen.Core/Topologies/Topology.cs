@@ -135,6 +135,9 @@ public sealed class Topology
     /// <inheritdoc cref="Inventory.Path"/>
     public string InventoryPath { get; init; } = "inventory.yml";
 
+    /// <summary>The lines of <c>header</c>, without comment signs. Empty without one.</summary>
+    public string Header { get; init; } = "";
+
     /// <summary>The settings of <c>prometheus</c>, or null without Prometheus.</summary>
     public Monitoring? Monitoring { get; init; }
 
@@ -263,6 +266,7 @@ public sealed class Topology
             IsImported = IsImported,
             Identity = Identity,
             InventoryPath = InventoryPath,
+            Header = Header,
             ConfigEntries = ConfigEntries,
             KvPairs = KvPairs,
             PreparedQueries = PreparedQueries,

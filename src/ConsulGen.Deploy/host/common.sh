@@ -34,6 +34,7 @@ changed=() removed=()
 changed_directories=() # those that exist, and get another owner or mode
 problems=()               # differences that aren't files
 drift=()                  # differences that no change of the bundle explains
+declare -A new_headers=() # changed files in which only the header differs
 declare -A stale_units=() # extra units that must start or restart
 required_action=none      # for the running service: none, reload or restart
 empty_data=()             # files below data_dir that a power cut has left empty

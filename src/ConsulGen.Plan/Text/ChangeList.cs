@@ -46,9 +46,21 @@ internal sealed class ChangeList(TopologyChange change, ValueText text)
     {
         var list = new ChangeList(change, text);
         if (selected is null)
-            return [.. list.ForHosts(change.Hosts), .. list.ForServices(), .. list.ForObjects(objects)];
+            return
+            [
+                .. list.ForHosts(change.Hosts),
+                .. list.ForServices(),
+                .. list.ForObjects(objects),
+                .. list.ForHeader(),
+            ];
         var hosts = change.Hosts.Where(h => selected.Contains($"{h.Host.Datacenter}/{h.Host.Name}"));
         return [.. list.ForHosts(hosts), .. list.ForObjects(objects).Where(c => c.Kind != DifferenceKind.Removed)];
+    }
+
+    private IEnumerable<Change> ForHeader()
+    {
+        if (change.Old.Hosts.Any() && change.Old.Header != change.New.Header)
+            yield return new Change(DifferenceKind.Changed, "header", ["header"], "header of the files", "no restart");
     }
 
     private IEnumerable<Change> ForHosts(IEnumerable<HostChange> changes) =>

@@ -58,6 +58,26 @@ public sealed class InstallReportTests : IDisposable
         Assert.Equal("theirs", _host.Read(Trusted));
     }
 
+    [ConsumerTheory("bash")]
+    [InlineData("nftables")]
+    [InlineData("firewalld")]
+    [InlineData("ufw")]
+    public void a_new_header_changes_files_without_their_effects(string firewall)
+    {
+        var inventory = $"{ImageHost.Inventory}\nfirewall: {firewall}";
+        _host.Build(inventory);
+        Succeed("apply");
+        inventory += "\nheader: \"Ours\\n\\nAsk us.\"";
+
+        _host.Build(inventory);
+        var report = Succeed("check");
+        Assert.Contains("change /etc/consul.d/consul.hcl", report);
+        Assert.DoesNotContain("firewall rules", report);
+
+        _host.Build(inventory.Replace("  data_dir:", "  ports: { serf_lan: 9301 }\n  data_dir:"));
+        Assert.Contains("firewall rules", Succeed("check"));
+    }
+
     /// <summary>Consul would merge the package's file with ours.</summary>
     [ConsumerFact("bash")]
     public void an_old_configuration_file_comes_back_only_when_the_agent_is_removed()

@@ -165,4 +165,22 @@ public sealed class AnsibleHabitTests
         static SourceText Replace(SourceText file, string text, string other) =>
             file.WithText(file.Text.Replace(text, other, StringComparison.Ordinal));
     }
+
+    [Fact]
+    public void a_header_adds_comments_and_changes_nothing_else()
+    {
+        string[] edits = ["clients: { groups: { auto: { pool: {} } } }", "servers: { firewall: firewalld }"];
+        var plain = Inputs.Built(SecuredCluster.Compile(edits));
+        var bundle = Inputs.Built(SecuredCluster.Compile([.. edits, "header: \"Ours -->\\nOurs\""]));
+
+        Assert.Matches(@"\A# Ours -->\n# Ours\n# Gen", bundle.Text("hosts/dc1/web1/rootfs/etc/consul.d/consul.hcl"));
+        Assert.Matches(@"\A<!-- Ours - -> -->\n", bundle.Text("README.md"));
+        Assert.All(bundle.Files, file =>
+        {
+            Assert.Equal(plain.Text(file.Path), Regex.Replace(file.Text, "(?m)^(#|<!--) Ours.*\n", ""));
+            Assert.DoesNotMatch(@"Ours.*\n(#!|<\?xml|#cloud-config)", file.Text);
+            var hasNone = Regex.IsMatch(file.Path, @"\.json$|^cluster/|cloud-init|^install\.sh|^\.git");
+            Assert.True(hasNone || file.Text.Contains("Ours", StringComparison.Ordinal), file.Path);
+        });
+    }
 }

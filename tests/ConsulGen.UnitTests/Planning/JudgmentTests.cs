@@ -29,6 +29,7 @@ public sealed class JudgmentTests
     [InlineData("nginx: { proxy_connect_timeout: 3s }")]
     [InlineData("prometheus: { jobs: { web: { tag: metrics } } }")]
     [InlineData("prometheus: { global: { external_labels: { env: prod } } }")]
+    [InlineData("header: Ours")]
     [InlineData("kv: { app/color: blue }")]
     public void an_everyday_change_is_safe(string edit)
     {

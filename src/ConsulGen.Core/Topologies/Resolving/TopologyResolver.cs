@@ -123,6 +123,7 @@ public sealed class TopologyResolver
             Secrets = _inventory.Secrets,
             Monitoring = MonitoringReader.AddDefaultToken(monitoring, finished.OfType<Agent>()),
             InventoryPath = _inventory.Path,
+            Header = _inventory.Header,
             AcceptedRisks = _inventory.Risks,
             Deploy = _inventory.Deploy,
             IsImported = _inventory.IsImported,
