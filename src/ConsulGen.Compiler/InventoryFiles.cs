@@ -15,6 +15,9 @@ public sealed record InventoryFiles(IReadOnlyList<SourceText> Sources, string De
     /// <summary>The directories <c>group_vars</c> and <c>host_vars</c> in its directory, without a text.</summary>
     public IReadOnlyList<SourceText> AnsibleDirectories { get; init; } = [];
 
+    /// <summary>The name of the directory that contains the inventory. Null if it isn't on a disk.</summary>
+    public string? ParentName { get; init; }
+
     /// <summary>An inventory of one file, whose name without the extension is the default name.</summary>
     public static InventoryFiles FromText(string path, string yaml) =>
         new([new SourceText(path, yaml)], Path.GetFileNameWithoutExtension(path));
@@ -24,10 +27,11 @@ public sealed record InventoryFiles(IReadOnlyList<SourceText> Sources, string De
     {
         get
         {
-            if (Sources.Count != 1)
-                return ".";
             var path = Sources[0].Path;
-            if (Path.GetFileNameWithoutExtension(path) == DefaultName)
+            var isFile = Sources.Count == 1 && Path.GetFileNameWithoutExtension(path) == DefaultName;
+            if (ParentName == Inventory.UsualDirectory)
+                return $"{ParentName}/{(isFile ? Path.GetFileName(path) : DefaultName)}";
+            if (isFile)
                 return Path.GetFileName(path);
             var isStandardInput = !Path.HasExtension(path);
             return isStandardInput ? "inventory.yml" : ".";

@@ -17,5 +17,10 @@ internal static class ExampleBundles
     /// <param name="path">Begins with the name of a bundle, such as <c>mesh/hosts</c>.</param>
     public static string PathOf(string path = "") => Path.Join(Root.Value, path);
 
-    private static Compilation Compile(string name) => Inputs.CompileFile(Repository.PathOf($"inventories/{name}.yml"));
+    private static Compilation Compile(string name)
+    {
+        var yaml = File.ReadAllText(Repository.PathOf($"inventories/{name}.yml"));
+        var input = InventoryFiles.FromText($"{name}.yml", yaml) with { ParentName = "inventories" };
+        return InventoryCompiler.Compile(input);
+    }
 }

@@ -30,7 +30,10 @@ internal static class InventoryInput
         if (Directory.Exists(path))
             return FromDirectory(path, context);
         var name = Path.GetFileNameWithoutExtension(path);
-        return new InventoryFiles([ReadFile(path, MaxBytes)], name, Reader(DirectoryOf(path)));
+        return new InventoryFiles([ReadFile(path, MaxBytes)], name, Reader(DirectoryOf(path)))
+        {
+            ParentName = FindParentName(path),
+        };
     }
 
     public static string DirectoryOf(string file) => Path.GetDirectoryName(file) is { Length: > 0 } name ? name : ".";
@@ -55,6 +58,8 @@ internal static class InventoryInput
                 .Order(StringComparer.Ordinal)
                 .Select(path => new SourceText(path.Replace('\\', '/'), "")),
         ];
+
+    private static string? FindParentName(string path) => new DirectoryInfo(path).Parent?.Name;
 
     private static InventoryFiles FromDirectory(string path, CliContext context)
     {
@@ -92,6 +97,7 @@ internal static class InventoryInput
         var name = Path.GetFileName(Path.TrimEndingDirectorySeparator(Path.GetFullPath(path)));
         return new InventoryFiles(sources, name, Reader(path))
         {
+            ParentName = FindParentName(path),
             JsonFiles = JsonFilesAmong(visible),
             AnsibleDirectories = AnsibleDirectoriesAmong(Directory.GetDirectories(path)),
         };

@@ -7,6 +7,9 @@ namespace ConsulGen.Core.Inventories;
 /// <summary>The content of an inventory, with expanded host ranges, before inheritance.</summary>
 public sealed record Inventory(string Name)
 {
+    /// <summary>Where a repository keeps its inventories, beside <c>output</c> and <c>secrets</c>.</summary>
+    public const string UsualDirectory = "inventories";
+
     /// <summary>The keys of <c>acl</c> that define objects. Levels don't inherit them.</summary>
     public static readonly ImmutableArray<string> AclObjectKeys =
     [
@@ -20,7 +23,10 @@ public sealed record Inventory(string Name)
     /// <summary>Whether it sets <c>name</c>. False if the inventory is named after its file.</summary>
     public bool HasName { get; init; }
 
-    /// <summary>How a command names the inventory in its own directory: the file's name, or a dot.</summary>
+    /// <summary>
+    /// How a command names the inventory: from the parent of <see cref="UsualDirectory"/>, or else from its own
+    /// directory. It doesn't depend on where the build runs.
+    /// </summary>
     public string Path { get; init; } = "inventory.yml";
 
     /// <summary>The lines of <c>header</c>, without comment signs. Empty without one.</summary>

@@ -33,9 +33,9 @@ public sealed class ReplacedTemplateTests : IDisposable
     {
         var names = Tool.Run("template").Lines;
         foreach (var name in names)
-            _scratch.Write(name + ".liquid", Tool.Run("template", name).Out);
+            _scratch.Write($"inventories/{name}.liquid", Tool.Run("template", name).Out);
         var inventory = _scratch.Write(
-            example + ".yml",
+            $"inventories/{example}.yml",
             File.ReadAllText(Repository.PathOf($"inventories/{example}.yml"))
                 + $"\ntemplates: {{ {string.Join(", ", names.Select(name => $"{name}: {name}.liquid"))} }}\n"
         );

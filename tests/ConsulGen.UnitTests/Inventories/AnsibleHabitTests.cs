@@ -183,4 +183,19 @@ public sealed class AnsibleHabitTests
             Assert.True(hasNone || file.Text.Contains("Ours", StringComparison.Ordinal), file.Path);
         });
     }
+
+    [Theory]
+    [InlineData("inventories/prod.yml", "inventories/prod.yml", "inventories/keys")]
+    [InlineData("inventories/prod/main.yml", "inventories/prod", "inventories/prod/keys")]
+    [InlineData("prod.yml", "prod.yml", "keys")]
+    public void the_readmes_commands_run_at_the_top_of_the_repository(string file, string inventory, string secrets)
+    {
+        using var directory = new ScratchDirectory();
+        directory.Write(file, "gossip: true\ndeploy: { vendor: true, secrets: keys }" + Servers);
+        Assert.Equal(0, Tool.Run("build", directory[inventory], "-o", directory["output"]).ExitCode);
+
+        var readme = File.ReadAllText(directory["output/prod/README.md"]);
+        Assert.Contains($"consulgen apply {inventory}\n", readme, StringComparison.Ordinal);
+        Assert.Contains($"consulgen_secrets={secrets} ", readme, StringComparison.Ordinal);
+    }
 }

@@ -78,7 +78,21 @@ internal sealed class ReadmeModel(Topology topology)
     public bool HasSecrets => !_secrets.IsEmpty;
 
     /// <summary>The directory of secrets.</summary>
-    public string Secrets => topology.Deploy.Secrets?.Text ?? $"secrets/{Name}";
+    public string Secrets
+    {
+        get
+        {
+            if (topology.Deploy.Secrets?.Text is not { } path)
+                return $"secrets/{Name}";
+            if (!IsBelowInventories || path.StartsWith('/') || path.StartsWith('~'))
+                return path;
+            var isFile = Path.GetExtension(Inventory) is ".yml" or ".yaml";
+            return PortablePath.Normalize(isFile ? $"{Inventory}/../{path}" : $"{Inventory}/{path}");
+        }
+    }
+
+    /// <summary>Whether the commands run in the parent of <c>inventories</c>.</summary>
+    public bool IsBelowInventories => Inventory.Contains('/', StringComparison.Ordinal);
 
     public bool IsDeployable => topology.IsDeployable;
 
