@@ -36,7 +36,10 @@ public static class BundleBuilder
 
     /// <summary>The files in a host's directory of the bundle. A host with <c>managed: false</c> has none.</summary>
     /// <param name="withHashes">Whether <c>install.conf</c> has the hashes that <c>install.sh</c> requires.</param>
-    public static List<BundleFile> FilesOf(Host host, Topology topology, bool withHashes = true)
+    public static List<BundleFile> FilesOf(Host host, Topology topology, bool withHashes = true) =>
+        RenderDirectory(host, topology, withHashes).ConvertAll(file => FileHeader.AddTo(file, topology));
+
+    private static List<BundleFile> RenderDirectory(Host host, Topology topology, bool withHashes)
     {
         if (!host.IsManaged)
             return [];
@@ -85,7 +88,9 @@ public static class BundleBuilder
 
         List<HostFile> Render(Agent one, Func<object, bool> includes) =>
             [
-                .. EmitterCatalog.Agents.Where(e => includes(e)).SelectMany(e => e.Emit(one, topology.Templates)),
+                .. EmitterCatalog
+                    .Agents.Where(e => includes(e))
+                    .SelectMany(e => e.Emit(one, topology.TemplatesFor(one))),
                 .. emitters.Where(e => includes(e)).SelectMany(e => e.Emit(one, topology)),
             ];
     }
@@ -98,7 +103,8 @@ public static class BundleBuilder
     )
     {
         ImmutableArray<LoadBalancer> balancers = [.. topology.Managed.MachineOf(balancer).LoadBalancers];
-        var files = EmitterCatalog.LoadBalancers.SelectMany(e => e.Emit(balancers, topology.Templates)).ToList();
+        var templates = topology.TemplatesFor(balancers[0]);
+        var files = EmitterCatalog.LoadBalancers.SelectMany(e => e.Emit(balancers, templates)).ToList();
         foreach (var one in balancers.Remove(balancer).Prepend(balancer))
             files.AddRange(emitters.SelectMany(emitter => emitter.Emit(one, topology)));
         return [.. files.DistinctBy(file => file.Path, StringComparer.OrdinalIgnoreCase)];
@@ -110,7 +116,7 @@ public static class BundleBuilder
 
     private static List<BundleFile> ListFilesWithoutHost(Topology topology, InventorySource? source, bool vendor)
     {
-        var files = ClusterFiles(topology).ToList();
+        var files = ClusterFiles(topology).Select(file => FileHeader.AddTo(file, topology)).ToList();
         files.AddRange(topology.Pools.SelectMany(pool => FilesOf(pool, topology)));
         if (vendor)
             files.AddRange(EmitterCatalog.Vendored.SelectMany(emitter => emitter.Emit(topology)));

@@ -34,7 +34,9 @@ internal sealed class UncheckedChanges(Compilation? old, Compilation next, Topol
             .. ForPublicNetworks(),
             .. ForOtherTemplates(),
             .. ForObjects(objects),
+            .. ForPrometheus(),
             .. ForDeployment(),
+            .. ForCustomRules(),
             .. ForFindings(),
         ];
     }
@@ -171,6 +173,27 @@ internal sealed class UncheckedChanges(Compilation? old, Compilation next, Topol
             new([.. new EntryFields(entry).Items("sources").Where(s => s.Has("permissions")).Select(s => s.Map)]);
     }
 
+    /// <summary>The changed keys that Prometheus gets as they are.</summary>
+    private IEnumerable<UncheckedChange> ForPrometheus()
+    {
+        const string Reason = "It can make Prometheus drop samples, or scrape other targets.";
+        if (change.New.Monitoring is not { } monitoring)
+            return [];
+        var earlier = change.Old.Monitoring ?? new Monitoring();
+        var oldJobs = earlier.Jobs.ToLookup(job => job.Name, job => job.Settings);
+        var ofJobs = monitoring.Jobs.SelectMany(job =>
+            Compare("jobs", $"jobs.{job.Name}", oldJobs[job.Name].FirstOrDefault(MapValue.Empty), job.Settings)
+        );
+        return Compare("global", "global", earlier.Global, monitoring.Global).Concat(ofJobs);
+
+        IEnumerable<UncheckedChange> Compare(string row, string path, MapValue before, MapValue after) =>
+            from key in before.Entries.Concat(after.Entries).Select(entry => entry.Key).Distinct()
+            where !ValueComparison.AreEqual(before[key], after[key])
+            where !KeyCoverage.IsJudged($"prometheus.{row}.{key}", after[key])
+            let span = after.Find(key)?.KeySpan ?? SourceSpan.None
+            select new UncheckedChange(text.Format($"prometheus.{path}.{key}"), Reason, span);
+    }
+
     /// <summary>The keys that decide which cluster a deployment changes, and with which secrets.</summary>
     private IEnumerable<UncheckedChange> ForDeployment()
     {
@@ -195,6 +218,26 @@ internal sealed class UncheckedChanges(Compilation? old, Compilation next, Topol
             ("id", topology.Identity.Id),
             ("imported_from", string.Join(' ', topology.Identity.ImportedFrom)),
         ];
+
+    /// <summary>A change could otherwise pass by weakening the rule that it breaks.</summary>
+    private IEnumerable<UncheckedChange> ForCustomRules()
+    {
+        const string Reason = "The rule may no longer report what it did before.";
+        string[] keys = ["assert", "for", "when"];
+        // Rules are for the review, and do nothing to the cluster.
+        if (old is null || old.IsDeployedSource)
+            yield break;
+        foreach (var before in old.LintSettings.CustomRules)
+        {
+            if (next.LintSettings.Rules.GetValueOrDefault(before.Name) is not CustomRule after)
+                yield return new UncheckedChange($"the removed rule {before.Name}", Reason, SourceSpan.None);
+            else if (
+                next.LintSettings.SeverityOf(after) < old.LintSettings.SeverityOf(before)
+                || keys.Any(key => before.Definition.Text(key) != after.Definition.Text(key))
+            )
+                yield return new UncheckedChange($"the changed rule {before.Name}", Reason, after.Span);
+        }
+    }
 
     /// <summary>The words of a newer Consul, and the findings that this change brings but the team ignores.</summary>
     private IEnumerable<UncheckedChange> ForFindings()

@@ -115,4 +115,87 @@ public sealed class AnsibleHabitTests
         directory.Write("prod/group_vars/all.yml", "agent: { log_level: TRACE }");
         Assert.Contains("doesn't read `group_vars`", Tool.Run("lint", directory["prod"]).Out, StringComparison.Ordinal);
     }
+
+    [Fact]
+    public void an_export_can_exclude_a_host_and_have_the_old_name_of_ansible_host()
+    {
+        const string Export = """
+            { "_meta": { "hostvars": { "web1.example.org": { "ansible_ssh_host": "10.0.1.1" } } },
+              "web": { "hosts": ["web1.example.org", "bastion"] } }
+            """;
+        const string Yaml = "datacenters: { a: { servers: { hosts_from: { file: a.json, group: 'web:!bastion' } } } }";
+        var file = new SourceText("a.json", Export);
+        var inventory = Inputs.CompileFiles([new("a.yml", Yaml)], "a", read: (_, _) => new(file));
+
+        Assert.Equal("10.0.1.1", Assert.Single(inventory.Topology!.Agents).Address);
+    }
+
+    [Theory]
+    [InlineData("acl: { tokens: { master: { secret: a } } }", "`initial_management`?")]
+    [InlineData("consul: { service_manager: supervisor }\nsupervisor: { stopsignal: QUIT }", "Remove `stopsignal`")]
+    public void an_old_habit_gets_a_hint(string yaml, string help) =>
+        Assert.Contains(SecuredCluster.Compile(yaml).Findings, f => f.Help!.Contains(help, StringComparison.Ordinal));
+
+    [Fact]
+    public void no_host_has_the_qualified_name_of_another()
+    {
+        const string Yaml = """
+            datacenters:
+              dc1: { servers: { hosts: { s: { address: 10.0.0.1 } } } }
+              dc2: { servers: { hosts: { s: { address: 10.0.0.2 }, s.dc1: { address: 10.0.0.3 } } } }
+            """;
+        Assert.Contains(Inputs.Findings(Yaml), f => f is { Rule: "duplicate-node-name", Span.Text: "s.dc1" });
+    }
+
+    [Theory]
+    [InlineData("consul.service")]
+    [InlineData("backup.service")]
+    [InlineData("nftables.nft")]
+    [InlineData("nginx.conf")]
+    public void an_own_template_sees_the_hosts_variables_and_the_plan_their_change(string name)
+    {
+        var old = SecuredCluster
+            .Compile($"vars: {{ team: shop }}\ntemplates: {{ {name}: {name}.liquid }}")
+            .Edit(file => Replace(file, "our line", "{{ vars.team }} at {{ address }}"));
+        var next = old.Edit(file => Replace(file, "shop", "bank"));
+
+        Assert.Contains(Inputs.Built(old).Files, f => f.Text.Contains("shop at 10.0.0.1", StringComparison.Ordinal));
+        Assert.Equal(Verdict.NotChecked, Planner.CreatePlan(old, next)!.Verdict);
+
+        static SourceText Replace(SourceText file, string text, string other) =>
+            file.WithText(file.Text.Replace(text, other, StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public void a_header_adds_comments_and_changes_nothing_else()
+    {
+        string[] edits = ["clients: { groups: { auto: { pool: {} } } }", "servers: { firewall: firewalld }"];
+        var plain = Inputs.Built(SecuredCluster.Compile(edits));
+        var bundle = Inputs.Built(SecuredCluster.Compile([.. edits, "header: \"Ours -->\\nOurs\""]));
+
+        Assert.Matches(@"\A# Ours -->\n# Ours\n# Gen", bundle.Text("hosts/dc1/web1/rootfs/etc/consul.d/consul.hcl"));
+        Assert.Matches(@"\A<!-- Ours - -> -->\n", bundle.Text("README.md"));
+        Assert.All(bundle.Files, file =>
+        {
+            Assert.Equal(plain.Text(file.Path), Regex.Replace(file.Text, "(?m)^(#|<!--) Ours.*\n", ""));
+            Assert.DoesNotMatch(@"Ours.*\n(#!|<\?xml|#cloud-config)", file.Text);
+            var hasNone = Regex.IsMatch(file.Path, @"\.json$|^cluster/|cloud-init|^install\.sh|^\.git");
+            Assert.True(hasNone || file.Text.Contains("Ours", StringComparison.Ordinal), file.Path);
+        });
+    }
+
+    [Theory]
+    [InlineData("inventories/prod.yml", "inventories/prod.yml", "inventories/keys")]
+    [InlineData("inventories/prod/main.yml", "inventories/prod", "inventories/prod/keys")]
+    [InlineData("prod.yml", "prod.yml", "keys")]
+    public void the_readmes_commands_run_at_the_top_of_the_repository(string file, string inventory, string secrets)
+    {
+        using var directory = new ScratchDirectory();
+        directory.Write(file, "gossip: true\ndeploy: { vendor: true, secrets: keys }" + Servers);
+        Assert.Equal(0, Tool.Run("build", directory[inventory], "-o", directory["output"]).ExitCode);
+
+        var readme = File.ReadAllText(directory["output/prod/README.md"]);
+        Assert.Contains($"consulgen apply {inventory}\n", readme, StringComparison.Ordinal);
+        Assert.Contains($"consulgen_secrets={secrets} ", readme, StringComparison.Ordinal);
+    }
 }
