@@ -20,6 +20,9 @@ public sealed record CustomFile(string Name, string Path, SourceSpan Span)
     /// <summary>Four octal digits.</summary>
     public string Mode { get; init; } = "0644";
 
+    /// <summary>Whether other users can't read it. Its text may be a secret then, so plans don't show it.</summary>
+    public bool IsPrivate => Mode.LastOrDefault() < '4';
+
     public string Owner { get; init; } = "root";
 
     public string Group { get; init; } = "root";

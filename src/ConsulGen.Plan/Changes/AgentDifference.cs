@@ -3,6 +3,7 @@ using ConsulGen.Core.Bundles;
 using ConsulGen.Core.Consul;
 using ConsulGen.Core.Formats;
 using ConsulGen.Core.Inventories;
+using ConsulGen.Core.Text;
 using ConsulGen.Core.Topologies;
 
 namespace ConsulGen.Plan;
@@ -304,9 +305,10 @@ internal sealed class AgentDifference(Topology oldTopology, Topology newTopology
                     var access = file is { Mode: "0644", Owner: "root", Group: "root" }
                         ? ""
                         : $"{file.Mode} {file.Owner}:{file.Group}";
+                    var text = file.IsPrivate ? $"checksum {new Content(custom.Text).Hash[..16]} " : custom.Text;
                     return (
                         file.Path,
-                        (Value)new ScalarValue(ScalarKind.String, custom.Text + access) { Origin = file.Source.Origin }
+                        (Value)new ScalarValue(ScalarKind.String, text + access) { Origin = file.Source.Origin }
                     );
                 })
         );

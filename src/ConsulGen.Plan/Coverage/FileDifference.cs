@@ -9,6 +9,7 @@ internal static class FileDifference
 {
     private const int MaxLines = 40;
     private const int MaxLineLength = 200;
+    private const int MaxComparisons = 1_000_000;
 
     /// <summary>
     /// For each changed file, a line <c>@ HOST:PATH</c>, and then lines that start with <c>-</c> or <c>+</c>.
@@ -45,13 +46,9 @@ internal static class FileDifference
             return [];
         return BundleBuilder
             .PlacedFiles(host, topology)
-            .Where(file => !MayBeSecret(file, host))
+            .Where(file => !host.CustomFiles.Any(own => own.IsPrivate && own.Path == file.Path))
             .ToDictionary(file => file.Path, file => file.Content.Text.Split('\n').Where(line => line != "").ToArray());
     }
-
-    /// <summary>Whether it is a team's own file that other users can't read.</summary>
-    private static bool MayBeSecret(HostFile file, Host host) =>
-        file.Mode[^1] < '4' && host.CustomFiles.Any(own => own.Path == file.Path);
 
     private static List<string> Compare(string[] old, string[] next)
     {
@@ -59,12 +56,45 @@ internal static class FileDifference
         var end = old.Skip(start).Reverse().Zip(next.Skip(start).Reverse()).TakeWhile(p => p.First == p.Second).Count();
         var before = old[start..^end];
         var after = next[start..^end];
-        var removed = before.ExceptBy(after.Select(WithoutAlignment), WithoutAlignment).ToArray();
-        var added = after.ExceptBy(before.Select(WithoutAlignment), WithoutAlignment).ToArray();
-        var oldOrder = before.Except(removed).Select(WithoutAlignment);
-        var newOrder = after.Except(added).Select(WithoutAlignment);
-        var hasMovedLines = !oldOrder.SequenceEqual(newOrder) || (removed.Length == 0 && added.Length == 0);
-        return hasMovedLines ? Mark(before, after) : Mark(removed, added);
+        if ((long)before.Length * after.Length > MaxComparisons)
+            return Mark(before, after);
+
+        string[] left = [.. before.Select(WithoutAlignment)];
+        string[] right = [.. after.Select(WithoutAlignment)];
+        var common = CountCommonLines(left, right);
+        var lines = new List<string>();
+        var i = 0;
+        var j = 0;
+        while (i < left.Length && j < right.Length)
+        {
+            if (left[i] == right[j])
+            {
+                i++;
+                j++;
+            }
+            else if (common[i + 1][j] >= common[i][j + 1])
+                lines.Add($"- {before[i++]}".TrimEnd());
+            else
+                lines.Add($"+ {after[j++]}".TrimEnd());
+        }
+
+        lines.AddRange(Mark(before[i..], after[j..]));
+        var differsOnlyInSpaces = lines.Count == 0;
+        return differsOnlyInSpaces ? Mark(before, after) : lines;
+    }
+
+    /// <summary>For each pair of positions: the length of the longest common subsequence from there on.</summary>
+    private static int[][] CountCommonLines(string[] left, string[] right)
+    {
+        int[][] count = [.. Enumerable.Range(0, left.Length + 1).Select(_ => new int[right.Length + 1])];
+        for (var i = left.Length - 1; i >= 0; i--)
+            for (var j = right.Length - 1; j >= 0; j--)
+            {
+                var withoutThisPair = Math.Max(count[i + 1][j], count[i][j + 1]);
+                count[i][j] = left[i] == right[j] ? count[i + 1][j + 1] + 1 : withoutThisPair;
+            }
+
+        return count;
     }
 
     /// <summary>A longer key moves the equals signs of its neighbors in HCL.</summary>

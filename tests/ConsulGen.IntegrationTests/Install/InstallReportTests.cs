@@ -74,7 +74,8 @@ public sealed class InstallReportTests : IDisposable
         Assert.Contains("change /etc/consul.d/consul.hcl", report);
         Assert.DoesNotContain("firewall rules", report);
 
-        _host.Build(inventory.Replace("  data_dir:", "  ports: { serf_lan: 9301 }\n  data_dir:"));
+        const string Port = "  ports: { serf_lan: 9301 }\n";
+        _host.Build(inventory.Replace("  data_dir:", Port + "  data_dir:", StringComparison.Ordinal));
         Assert.Contains("firewall rules", Succeed("check"));
     }
 

@@ -173,6 +173,15 @@ public sealed class JudgmentTests
     }
 
     [Fact]
+    public void changed_lines_show_a_moved_line_beside_an_edited_one()
+    {
+        var old = SecuredCluster.Compile("""files: { x: { dest: /etc/x, text: "a\nb\ndeny\nold" } }""");
+        var next = SecuredCluster.Compile("""files: { x: { dest: /etc/x, text: "deny\na\nb\nnew" } }""");
+        var text = Print(Planner.CreatePlan(old, next)!);
+        Assert.Contains("/etc/x\n  + deny\n  - deny\n  - old\n  + new\n", text, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void changed_lines_leave_out_a_private_file()
     {
         var text = Print(Plan("files: { x: { dest: /etc/x, mode: '0600', text: sesame } }"));
