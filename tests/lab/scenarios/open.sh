@@ -13,6 +13,7 @@ title 'files that Consul validates, but does not load'
 cp "$INVENTORY" "$HOME/good.yml"
 check='check { name = "script", args = ["true"], interval = "1s" }'
 edit "s|^gossip:|files: { script: { dest: /etc/consul.d/script.hcl, text: '$check' } }\n&|"
+echo 'lint: { ignore: { custom-file-configures-agent: it must reach the agent } }' >>"$INVENTORY"
 fails 'Scripts are disabled' deploy
 says 'server1: consul did not reload' 'the old files are back'
 never_says 'web2: .*reload'
