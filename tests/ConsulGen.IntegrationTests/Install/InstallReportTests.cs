@@ -70,13 +70,13 @@ public sealed class InstallReportTests : IDisposable
         inventory += "\nheader: \"Ours\\n\\nAsk us.\"";
 
         _host.Build(inventory);
-        var report = Succeed("check");
+        var report = Check("change", "firewall");
         Assert.Contains("change /etc/consul.d/consul.hcl", report);
         Assert.DoesNotContain("firewall rules", report);
 
         const string Port = "  ports: { serf_lan: 9301 }\n";
         _host.Build(inventory.Replace("  data_dir:", Port + "  data_dir:", StringComparison.Ordinal));
-        Assert.Contains("firewall rules", Succeed("check"));
+        Assert.Contains("firewall rules", Check("firewall"));
     }
 
     /// <summary>Consul would merge the package's file with ours.</summary>

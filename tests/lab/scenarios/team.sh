@@ -94,3 +94,13 @@ succeeds launch apply --yes --locked --prune web1 </dev/null
 says 'app1: ' 'web3: '
 (cd bundles/prod && LEFT_ALONE='server2 server3' check_promise)
 [[ ! $(git status --porcelain bundles secrets) ]]
+
+title 'a header restarts nothing, and --limit takes the names of the inventory'
+before=$(processes server1 web2 web3)
+commit_edit '$a\header: Ask the platform team'
+succeeds launch apply --yes --locked --limit 'servers,dc1/web2' </dev/null
+never_says reloaded restarted
+on server1 'grep -q "Ask the platform team" /etc/consul.d/consul.hcl'
+on web2 'grep -q "Ask the platform team" /etc/consul.d/consul.hcl'
+on web3 '! grep -q "Ask the platform team" /etc/consul.d/consul.hcl'
+[[ $(processes server1 web2 web3) == "$before" ]]
