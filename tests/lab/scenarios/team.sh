@@ -99,7 +99,7 @@ title 'a header restarts nothing, and --limit takes the names of the inventory'
 before=$(processes server1 web2 web3)
 commit_edit '$a\header: Ask the platform team'
 succeeds launch apply --yes --locked --limit 'servers,dc1/web2' </dev/null
-never_says reloaded restarted
+never_says 'reloaded|restarted'
 on server1 'grep -q "Ask the platform team" /etc/consul.d/consul.hcl'
 on web2 'grep -q "Ask the platform team" /etc/consul.d/consul.hcl'
 on web3 '! grep -q "Ask the platform team" /etc/consul.d/consul.hcl'
