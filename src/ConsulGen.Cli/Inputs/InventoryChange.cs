@@ -86,6 +86,6 @@ internal sealed record InventoryChange(string InventoryPath, Compilation? Old, C
 
     private static bool IsSameCluster(Topology one, Topology other) =>
         one.Name == other.Name
-        || (one.Identity.Id is not null && one.Identity.Id == other.Identity.Id)
+        || (one.Identity.Id.Length > 0 && one.Identity.Id == other.Identity.Id)
         || InventoryOverlap.Find(one, other).Any(pair => pair.Other.IsServer);
 }
