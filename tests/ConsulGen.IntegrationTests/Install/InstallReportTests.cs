@@ -74,8 +74,8 @@ public sealed class InstallReportTests : IDisposable
         Assert.Contains("change /etc/consul.d/consul.hcl", report);
         Assert.DoesNotContain("firewall rules", report);
 
-        const string Port = "  ports: { serf_lan: 9301 }\n";
-        _host.Build(inventory.Replace("  data_dir:", Port + "  data_dir:", StringComparison.Ordinal));
+        const string Client = "dc1: { clients: { hosts: { c1: { address: 10.0.7.7 } } },";
+        _host.Build(inventory.Replace("dc1: {", Client, StringComparison.Ordinal));
         Assert.Contains("firewall rules", Check("firewall"));
     }
 
