@@ -205,6 +205,7 @@ public static class RuleCatalog
         new SingleServer(),
         new StreamingDisabled(),
         new SystemTrustStore(),
+        new SystemdRequired(),
         new TenancyNotManaged(),
         new TlsMaterialMissing(),
         new TlsSettingMisplaced(),

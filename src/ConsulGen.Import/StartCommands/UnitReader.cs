@@ -16,8 +16,10 @@ internal static partial class UnitReader
 
     /// <summary>What ConsulGen's units and programs set, unless the inventory keeps an old value.</summary>
     private const string OwnDirectives =
-        "ExecReload KillMode KillSignal LimitNOFILE Restart RestartSec TimeoutStopSec Type";
-    private const string OwnOptions = "autorestart autostart exitcodes killasgroup redirect_stderr startsecs "
+        "ExecReload ExecStartPost KillMode KillSignal LimitNOFILE Restart RestartSec SyslogIdentifier TimeoutStartSec "
+        + "TimeoutStopSec Type";
+    private const string OwnOptions =
+        "autorestart autostart exitcodes killasgroup redirect_stderr startretries startsecs "
         + "stdout_logfile stdout_logfile_backups stdout_logfile_maxbytes stopasgroup stopsignal stopwaitsecs";
 
     /// <summary>How an agent starts and stops. The playbook relies on these, so no old value is kept.</summary>
@@ -63,6 +65,7 @@ internal static partial class UnitReader
         ("RestartSec", "5s"),
         ("TimeoutStopSec", ServiceTimes.Stop + "s"),
         ("redirect_stderr", "true"),
+        ("startretries", ServiceTimes.StartRetries),
         ("startsecs", ServiceTimes.Start),
         ("stdout_logfile_backups", "5"),
         ("stdout_logfile_maxbytes", "10MB"),

@@ -1,11 +1,12 @@
 using ConsulGen.Core.Formats;
 using ConsulGen.Core.Inventories;
+using ConsulGen.Core.Text;
 using ConsulGen.Core.Topologies;
 
 namespace ConsulGen.Core.Bundles;
 
 /// <summary>Writes the units that keep a starting server from skipping entries. See <see cref="RaftReplay"/>.</summary>
-internal sealed class BindAddressEmitter : IAgentEmitter
+internal sealed partial class BindAddressEmitter : IAgentEmitter
 {
     public IEnumerable<HostFile> Emit(Agent agent, TemplateSet templates)
     {
@@ -26,6 +27,37 @@ internal sealed class BindAddressEmitter : IAgentEmitter
 
         HostFile Render(string path, string template) => new(path, templates.Render(template, Systemd.Argument, model));
     }
+
+    /// <summary>
+    /// Starts the agent through <c>env</c>, whoever wrote the unit's <c>ExecStart</c>. With <c>Environment</c>, the
+    /// unit's other commands would talk to the socket too, and an <c>EnvironmentFile</c> could replace the value.
+    /// </summary>
+    public static string PassSocketToAgent(string unit, Agent agent)
+    {
+        var socket = new BindAddressModel(agent).Name;
+        var variable = Systemd.Argument($"CONSUL_HTTP_ADDR=unix:///run/{socket}.sock");
+        var hasIdentifier = unit.Contains("\nSyslogIdentifier=", StringComparison.Ordinal);
+        return StartCommand().Replace(unit, Wrap);
+
+        string Wrap(Match command)
+        {
+            var text = new StringBuilder();
+            // The journal would name the agent "env".
+            if (!hasIdentifier)
+                text.Line("SyslogIdentifier=consul");
+            text.Line($"# The variable works around a bug of Consul, which {socket}.socket describes.");
+            var prefix = string.Concat(command.Groups["prefix"].Captures);
+            var program = command.Groups["program"].Value.Replace("$", "$$", StringComparison.Ordinal);
+            return $"{text}ExecStart={prefix}/usr/bin/env {variable} {program}";
+        }
+    }
+
+    /// <summary>Up to the arguments. After the prefix <c>@</c>, the second word only names the process.</summary>
+    [GeneratedRegex(
+        """^ExecStart *= *(?:(?<prefix>[-:+!])|(?<renamed>@))*(?<program>"[^"\n]*"|[^\s\\]+)(?(renamed) +\S+)""",
+        RegexOptions.Multiline
+    )]
+    private static partial Regex StartCommand();
 }
 
 internal sealed class BindAddressModel(Agent agent)

@@ -18,6 +18,7 @@ internal sealed class SupervisorEmitter : IAgentEmitter
             install.ConfigDir,
             install.User,
             ServiceTimes.Start,
+            ServiceTimes.StartRetries,
             ServiceTimes.Stop
         );
         var program = templates.Render("supervisor.conf", Supervisor.Value, model);
@@ -33,5 +34,6 @@ internal sealed record SupervisorModel(
     string ConfigDir,
     string User,
     string StartSeconds,
+    string StartRetries,
     string StopSeconds
 );

@@ -16,8 +16,11 @@ internal sealed class SystemdEmitter : IAgentEmitter, ICachedEmitter
         if (!agent.Install.Systemd)
             return [];
         var unit = templates.Render("consul.service", Systemd.Argument, new SystemdModel(agent));
+        unit = Systemd.Override(unit, ApiWait.AddToOverrides(agent));
+        if (RaftReplay.IsProtected(agent))
+            unit = BindAddressEmitter.PassSocketToAgent(unit, agent);
         var path = $"{agent.Install.UnitDir}/{agent.Install.Unit}.service";
-        return [HostFile.CreateUnit(path, Systemd.Override(unit, agent.Systemd))];
+        return [HostFile.CreateUnit(path, unit)];
     }
 }
 
@@ -48,6 +51,9 @@ internal sealed class SystemdModel(Agent agent)
     public string ConfigDir => agent.Install.ConfigDir;
 
     public string ConfigFile => AgentConfigFile.PathOf(agent);
+
+    /// <inheritdoc cref="Bundles.ApiWait.CreateCommand"/>
+    public string? ApiWait => Bundles.ApiWait.CreateCommand(agent);
 
     public string StopSeconds { get; } = ServiceTimes.Stop;
 

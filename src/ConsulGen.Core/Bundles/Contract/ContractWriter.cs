@@ -39,6 +39,7 @@ internal static class ContractWriter
                 )
             ),
             ("ui", JsonLines.Format(WebUi.ListUrls(topology).Select(url => (JsonNode)url))),
+            ("prometheus_discovery", PrometheusEmitter.UsesDiscovery(topology) ? "true" : "false"),
             ("pools", JsonLines.Format(topology.Pools.Select(pool => DescribePool(pool, topology)))),
             ("hosts", JsonLines.Format(PrimaryDatacenter.First(topology).SelectMany(DescribeHosts)))
         );

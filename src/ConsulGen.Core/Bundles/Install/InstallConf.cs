@@ -36,7 +36,7 @@ internal static class InstallConf
         Set(text, "cert", api?.Client?.Certificate);
         Set(text, "key", api?.Client?.Key);
         // The API starts last.
-        Set(text, "listens", api is { Socket: null } ? api.Address.Split(':')[^1] : $"{agent.Ports.SerfLan.Number}");
+        Set(text, "listens", api?.Port ?? $"{agent.Ports.SerfLan.Number}");
         Set(text, "restart_hash", withHashes ? RestartHash.Compute(agent, topology) : null);
         var unit = files.Find(f => f.UnitHash is not null);
         Set(text, "unit_file", unit?.Path);

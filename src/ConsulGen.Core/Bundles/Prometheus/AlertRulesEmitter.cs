@@ -33,6 +33,13 @@ internal sealed class AlertRulesEmitter : ITopologyEmitter
             );
     }
 
+    /// <summary>The bundle's alerts. It ignores problems of a team's template, which the build reports.</summary>
+    public static List<Alert> ListAlerts(Topology topology)
+    {
+        var templates = topology.Templates.ReportingTo(new FindingBag());
+        return ReadAlerts(templates.Render(Template, Escapes.Yaml, new AlertsModel(topology)), templates);
+    }
+
     private static List<Alert> ReadAlerts(string rules, TemplateSet templates)
     {
         var findings = new FindingBag();

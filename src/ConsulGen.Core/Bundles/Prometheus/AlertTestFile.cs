@@ -42,7 +42,7 @@ internal static class AlertTestFile
                 [.. datacenter, .. node]
             ),
             "ConsulMeshRootExpires" => new(
-                [(Series("consul_mesh_active_root_ca_expiry", Server), "3600x60")],
+                [(Series("consul_mesh_active_root_ca_expiry", Server), "3600x60"), leader.LeaderSeries(dc, "n1")],
                 datacenter
             ),
             "ConsulPeeringDown" => new(
@@ -55,10 +55,17 @@ internal static class AlertTestFile
             ),
             "ConsulBackupLate" => new(model.Backups.Select(LastBackup), datacenter),
             "ConsulSlowLeaderContact" => new(
-                [(Series("consul_raft_leader_lastContact", Quantile), "400x60")],
+                [(Series("consul_raft_leader_lastContact", Quantile), "400x60"), leader.LeaderSeries(dc, "n1")],
                 datacenter
             ),
-            "ConsulSlowCommit" => new([(Series("consul_raft_commitTime", Quantile), "200x60")], datacenter),
+            "ConsulSlowCommit" => new(
+                [
+                    (Series("consul_raft_commitTime", Quantile), EachMinute(_ => "350 NaN NaN NaN")),
+                    (Series("consul_raft_commitTime_sum"), EachMinute(commits => $"{350 * commits}x3")),
+                    (Series("consul_raft_commitTime_count"), EachMinute(commits => $"{commits}x3")),
+                ],
+                datacenter
+            ),
             _ => throw new InvalidOperationException($"add series that raise the alert {alert}"),
         };
 
@@ -71,7 +78,7 @@ internal static class AlertTestFile
             $"up{{datacenter=\"{dc}\", instance=\"{name}:8500\", {AlertsModel.Job}, node=\"{name}\"{Server}}}";
 
         AlertCause OnLeader(string metric) =>
-            new([(Series(metric), "0x60"), leader.LeaderSeries(dc, "n1")], datacenter);
+            new([(Series(metric, Server), "0x60"), leader.LeaderSeries(dc, "n1")], datacenter);
 
         (string, string) LastBackup(BackupAgeModel backup) =>
             (
@@ -79,6 +86,10 @@ internal static class AlertTestFile
                 backup.Datacenter == dc ? $"-{backup.MaxSeconds}x60" : "0+15x60"
             );
     }
+
+    /// <param name="samples">Returns the four samples of a minute, from its number.</param>
+    private static string EachMinute(Func<int, string> samples) =>
+        string.Join(' ', Enumerable.Range(1, 11).Select(samples));
 
     private static MapValue Test(Alert alert, AlertCause cause)
     {

@@ -44,6 +44,11 @@ public sealed class PrometheusEmitter : ITopologyEmitter
         );
     }
 
+    /// <summary>Whether a job finds its targets in Consul's catalog.</summary>
+    public static bool UsesDiscovery(Topology topology) =>
+        topology.Monitoring is { } monitoring
+        && (!monitoring.Jobs.IsEmpty || (monitoring.ScrapeAgents && topology.Pools.Any()));
+
     /// <summary>The paths of the certificates, keys and tokens that Prometheus reads, on its own machine.</summary>
     public static IEnumerable<string> ListCredentialFiles(Topology topology)
     {

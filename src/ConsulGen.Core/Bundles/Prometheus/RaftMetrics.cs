@@ -66,9 +66,9 @@ internal sealed class LeaderMetric
         get
         {
             var parts = new List<string>(2);
-            // A new leader changes the gauge of two servers.
+            // Counts how often a leader became a follower. In VictoriaMetrics, changes() also counts each new series.
             if (_hasGauge)
-                parts.Add($"sum by (datacenter) (changes({Gauge}{{{AlertsModel.Job}}}[15m])) > 4");
+                parts.Add($"sum by (datacenter) (resets({Gauge}{{{AlertsModel.Job}, role=\"server\"}}[15m])) > 2");
             if (_needsCounter)
                 parts.Add($"count by (datacenter) (increase({Counter}{{{AlertsModel.Job}}}[15m]) > 0) > 2");
             return parts.Count == 0 ? null : string.Join(" or ", parts);
@@ -92,7 +92,7 @@ internal sealed class LeaderMetric
             : [.. Enumerable.Range(1, 3).Select(i => ($"{Counter}{{{Labels(datacenter, $"n{i}")}}}", "0+12x60"))];
 
     private static string Labels(string datacenter, string node) =>
-        $"datacenter=\"{datacenter}\", {AlertsModel.Job}, node=\"{node}\"";
+        $"datacenter=\"{datacenter}\", {AlertsModel.Job}, node=\"{node}\", role=\"server\"";
 
     private static bool HasLeaderGauge(Agent server) =>
         server.Install.IsPinned && server.Version.Has(Feature.LeaderGauge);

@@ -172,6 +172,8 @@ internal sealed class ReadmeModel(Topology topology)
 
     public bool HasPrometheus => topology.Monitoring is not null;
 
+    public bool PrometheusUsesDiscovery => PrometheusEmitter.UsesDiscovery(topology);
+
     /// <summary>Prometheus's secret files. If separate clusters name the same CA file, it gets all their CAs.</summary>
     public IEnumerable<SecretFile> PrometheusFiles =>
         from cluster in _secrets.Clusters

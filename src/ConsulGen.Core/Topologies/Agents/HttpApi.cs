@@ -68,6 +68,9 @@ public sealed record HttpApi
     public string? Socket =>
         Address.StartsWith(SocketScheme, StringComparison.Ordinal) ? Address[SocketScheme.Length..] : null;
 
+    /// <summary>The port of <see cref="Address"/>. Null if the API has a Unix socket.</summary>
+    internal string? Port => Socket is null ? Address.Split(':')[^1] : null;
+
     private static HttpApi? Plain(Agent agent) =>
         agent.Ports.Http.IsOpen && At(agent, "http") is var (address, guessed)
             ? new HttpApi { Address = address, IsGuessed = guessed }

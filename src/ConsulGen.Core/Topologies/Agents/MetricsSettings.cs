@@ -46,12 +46,13 @@ public readonly struct MetricsSettings(Agent agent)
     public Value? Filter => _telemetry["prefix_filter"] ?? _telemetry["filter_default"];
 
     /// <summary>Applies the longest matching prefix, or <c>filter_default</c> if none matches.</summary>
+    /// <remarks>A prefix with both signs is blocked (UpdateFilterAndLabels of go-metrics).</remarks>
     public bool Allows(string metric)
     {
         var rules = _telemetry["prefix_filter"].ListItems<ScalarValue>().Select(i => i.Text);
         var rule = rules
             .Where(r => r.Length > 1 && r[0] is '+' or '-' && metric.StartsWith(r[1..], StringComparison.Ordinal))
-            .MaxBy(r => r.Length);
+            .MaxBy(r => (r.Length, r[0] == '-'));
         return rule is null ? _telemetry.Flag("filter_default") != false : rule[0] == '+';
     }
 }

@@ -8,6 +8,9 @@ public static class ServiceTimes
     /// <summary>An agent that has run this long counts as started.</summary>
     public const string Start = "10";
 
+    /// <summary>How often supervisor repeats a failed start. It has no value for "always".</summary>
+    public const string StartRetries = "1000000";
+
     /// <summary>The seconds to wait for a stop. A graceful leave can take 15 s, plus its drain time.</summary>
     public const string Stop = "30";
 }

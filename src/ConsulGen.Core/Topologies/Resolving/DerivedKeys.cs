@@ -52,7 +52,8 @@ internal sealed class DerivedKeys(
     );
 
     /// <summary>The agent's settings merged into the derived ones.</summary>
-    public MapValue AddDerivedKeys(MapValue declared, Member member, MapValue? ports)
+    /// <param name="hasResolver">Whether the host's resolver forwards queries to the agent.</param>
+    public MapValue AddDerivedKeys(MapValue declared, Member member, MapValue? ports, bool hasResolver)
     {
         var local = _byDatacenter.TryGetValue(member.Datacenter, out var known) ? known : [];
         // In ordinal order, like the map's keys.
@@ -76,6 +77,8 @@ internal sealed class DerivedKeys(
             Add("connect", connect);
         Add("data_dir", DataDir);
         Add("datacenter", Name(member.Datacenter));
+        if (hasResolver)
+            Add("dns_config", WholeAnswers);
         if (member.NodeId is not null)
             Add("node_id", member.NodeId);
         Add("node_name", member.Pool?.NodeName ?? member.Name);
@@ -107,6 +110,11 @@ internal sealed class DerivedKeys(
     private static readonly ScalarValue DataDir = ScalarValue.From("/opt/consul");
     private static readonly ScalarValue Server = ScalarValue.From(true);
     private static readonly ScalarValue Client = ScalarValue.From(false);
+
+    /// <summary>
+    /// Consul cuts a long answer over UDP, and by default doesn't say so. With this, resolvers ask again over TCP.
+    /// </summary>
+    private static readonly MapValue WholeAnswers = MapValue.Derived(("enable_truncate", true));
 
     private ScalarValue Name(string datacenter) => _names.GetOrAdd(datacenter, ScalarValue.From);
 

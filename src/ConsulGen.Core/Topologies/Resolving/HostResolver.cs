@@ -282,7 +282,8 @@ internal sealed class HostResolver
         // Moved ports replace the declared ones, which would otherwise override them.
         var expanded = ports is null ? draft.Expanded : draft.Expanded.Without("ports");
         var sources = draft.Sources;
-        var config = Merge.Prune(derived.AddDerivedKeys(expanded, member, ports));
+        var resolver = draft.Level is { IsManaged: true, DnsForward: { Kind: not ScalarKind.Null } set } ? set : null;
+        var config = Merge.Prune(derived.AddDerivedKeys(expanded, member, ports, hasResolver: resolver is not null));
         var agent = new Agent(member.Name, member.Datacenter, draft.Address, draft.Host.Span)
         {
             AddressSpan = draft.Host.Address?.Span ?? draft.Host.Span,
@@ -299,9 +300,7 @@ internal sealed class HostResolver
             Firewall = Firewall(draft),
             // The function would keep the placeholders of each host in memory.
             Vars = draft.Level.Vars.IsEmpty ? () => MapValue.Empty : draft.Placeholders.Vars,
-            DnsForward = draft.Level is { IsManaged: true, DnsForward: { Kind: not ScalarKind.Null } resolver }
-                ? resolver
-                : null,
+            DnsForward = resolver,
             CustomFiles = CustomFiles(draft),
             Backup = draft.Level.IsManaged ? _hostTasks.Backup(draft.Level.Backup, draft.Placeholders) : null,
             Ports = member.Ports,

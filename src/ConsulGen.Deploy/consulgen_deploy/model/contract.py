@@ -147,6 +147,7 @@ class Contract:
         # The values of `autopilot` that each datacenter sets, as text.
         self.autopilot: dict[str, dict[str, str]] = data["autopilot"]
         self.ui_urls: list[str] = data.get("ui", [])  # one for each datacenter that has the web UI
+        self.has_prometheus_discovery: bool = data.get("prometheus_discovery", False)  # It finds targets in Consul.
         self.clusters = [Cluster(**cluster) for cluster in data["clusters"]]
         self.pools = [Pool(**pool) for pool in data["pools"]]
         # It has all servers of the inventory, which then has only one datacenter.

@@ -1,3 +1,4 @@
+using ConsulGen.Core.Bundles;
 using ConsulGen.Core.Consul;
 using ConsulGen.Core.Text;
 using ConsulGen.Core.Topologies;
@@ -6,15 +7,6 @@ namespace ConsulGen.Lint;
 
 internal sealed class AlertWithoutMetric : LintRule
 {
-    /// <summary>Metrics of the alert rules, with their names in <c>telemetry.prefix_filter</c>.</summary>
-    private static readonly ImmutableArray<string> Metrics =
-    [
-        "consul.autopilot.healthy",
-        "consul.autopilot.failure_tolerance",
-        "consul.raft.commitTime",
-        "consul.raft.leader.lastContact",
-    ];
-
     public override void Check(Topology topology, Report report)
     {
         if (topology.Monitoring is not { Alerts: true } monitoring)
@@ -58,23 +50,41 @@ internal sealed class AlertWithoutMetric : LintRule
                         + $"{Feature.RaftMetricsMissing.Until} has the metrics again. If you don't need these alerts, "
                         + $"add `alert-without-metric: \"your reason\"` to `lint.ignore`."
                 );
-            var metrics = server.Metrics;
-            if (metrics.OtherPrefix is { } prefix)
+            if (server.Metrics.OtherPrefix is { } prefix)
                 report(
                     server.SpanOf(prefix),
                     $"Alerts don't work, because they need metrics that begin with `consul`, but `metrics_prefix` is "
                         + $"`{prefix.Text.Truncate()}`.",
                     "Remove `metrics_prefix`."
                 );
-            else if (MetricsOf(server).FirstOrDefault(m => !metrics.Allows(m)) is { } metric)
-                report(
-                    server.SpanOf(metrics.Filter),
-                    $"Some alerts never fire, because `telemetry` filters out `{metric}`.",
-                    $"Add `+{metric}` to `telemetry.prefix_filter`."
-                );
+        }
+
+        CheckFilters(topology, report);
+    }
+
+    private static void CheckFilters(Topology topology, Report report)
+    {
+        var filtered = topology
+            .DistinctAgents.Where(agent => agent.Metrics is { Filter: not null, OtherPrefix: null })
+            .ToList();
+        if (filtered.Count == 0)
+            return;
+        var required = AlertMetric.List(topology);
+        foreach (var agents in filtered.GroupBy(agent => agent.SpanOf(agent.Metrics.Filter)))
+        {
+            var missing = required.FindAll(metric => agents.Any(agent => FiltersOut(agent, metric)));
+            if (missing.Count == 0)
+                continue;
+            var alerts = string.Join(", ", missing.Select(metric => metric.Alert).Distinct());
+            var rules = string.Join(", ", missing.Select(metric => "+" + metric.Name).Distinct());
+            report(
+                agents.Key,
+                $"`telemetry` filters out metrics, so these alerts stay silent or fire falsely: {alerts}.",
+                $"Add `{rules}` to `telemetry.prefix_filter`, in place of any `-` rule with the same name."
+            );
         }
     }
 
-    private static IEnumerable<string> MetricsOf(Agent server) =>
-        server.Version.Has(Feature.LeaderGauge) ? Metrics.Append("consul.server.isLeader") : Metrics;
+    private static bool FiltersOut(Agent agent, AlertMetric metric) =>
+        (agent.IsServer || metric.IsReadFromClients) && !agent.Metrics.Allows(metric.Name);
 }

@@ -73,7 +73,7 @@ internal sealed class DashboardEmitter : ITopologyEmitter
             ("gridPos", place),
             ("fieldConfig", Object(("defaults", defaults), ("overrides", List()))),
             ("options", panel.IsNumber ? NumberOptions(panel) : LineOptions()),
-            ("targets", List(panel.Queries.Select(Target)))
+            ("targets", List(panel.Queries.Select((query, index) => Target(query, index, panel.IsNumber))))
         );
     }
 
@@ -91,11 +91,13 @@ internal sealed class DashboardEmitter : ITopologyEmitter
             ("tooltip", Object(("mode", "multi"), ("sort", "desc")))
         );
 
-    private static MapValue Target(Query query, int index) =>
+    /// <param name="isInstant">Otherwise, a number would show the last value of a series that has ended.</param>
+    private static MapValue Target(Query query, int index, bool isInstant) =>
         Object(
             ("refId", $"{(char)('A' + index)}"),
             ("datasource", Prometheus()),
             ("expr", query.Expression),
+            ("instant", isInstant),
             ("legendFormat", query.Legend)
         );
 

@@ -63,7 +63,7 @@ internal sealed class Panels(Topology topology)
         );
     }
 
-    private static IEnumerable<Panel> Raft()
+    private IEnumerable<Panel> Raft()
     {
         yield return Line(
             "Writes",
@@ -74,21 +74,22 @@ internal sealed class Panels(Topology topology)
         yield return Line(
             "Commit time",
             "ms",
-            "99th percentile of the time to commit a write. If it rises, check the disks.",
-            Highest("consul_raft_commitTime")
+            "The average time to commit a write. If it rises, check the disks.",
+            $"{Rate("consul_raft_commitTime_sum", "datacenter")} / {Rate("consul_raft_commitTime_count", "datacenter")}"
         );
         yield return Line(
             "Contact with the leader",
             "ms",
             "99th percentile of the time since the leader contacted its followers. Above 200 ms, check load and "
                 + "network; elections start at 1 s.",
-            Highest("consul_raft_leader_lastContact")
+            $"max by (datacenter) (consul_raft_leader_lastContact{{{Agents}, quantile=\"0.99\"}} "
+                + $"and on (datacenter, node) {_leader})"
         );
         yield return Line(
             "Elections",
             "short",
             "Elections that servers started. If no server restarted, check load and network.",
-            $"sum by (datacenter) (increase(consul_raft_state_candidate{{{Agents}}}{Interval}))"
+            $"sum by (datacenter) ({Increase("consul_raft_state_candidate")})"
         );
     }
 
@@ -97,14 +98,14 @@ internal sealed class Panels(Topology topology)
         yield return Line(
             "Failed members",
             "short",
-            "Failures that agents detect. Every agent counts the same failed member.",
-            $"sum by (datacenter) (increase(consul_serf_member_failed{{{Agents}}}{Interval}))"
+            "Members that have just failed.",
+            $"max by (datacenter) ({Increase("consul_serf_member_failed")})"
         );
         yield return Line(
             "Flapping members",
             "short",
             "Members that fail and soon recover. Check for overloaded hosts and packet loss.",
-            $"sum by (datacenter) (increase(consul_serf_member_flap{{{Agents}}}{Interval}))"
+            $"max by (datacenter) ({Increase("consul_serf_member_flap")})"
         );
         yield return Line(
             "Suspected members",
@@ -232,10 +233,27 @@ internal sealed class Panels(Topology topology)
     private static Panel Line(string title, string unit, string description, string expression) =>
         new(title, unit, description, new Query(expression, "{{datacenter}}"));
 
-    private static string Rate(string counter, string labels) =>
-        $"sum by ({labels}) (rate({counter}{{{Agents}}}{Interval}))";
+    /// <summary>
+    /// Most of Consul's counters appear with their first event, and expire after <c>prometheus_retention_time</c>.
+    /// Prometheus sees no increase in that, so a new series counts with its whole value.
+    /// </summary>
+    private static string Increase(string counter)
+    {
+        var series = $"{counter}{{{Agents}}}";
+        return $"(max_over_time({series}{Interval}) unless {series} offset $__rate_interval) "
+            + $"or increase({series}{Interval})";
+    }
 
-    private static string Highest(string summary) => $"max by (datacenter) ({summary}{{{Agents}, quantile=\"0.99\"}})";
+    /// <summary>
+    /// Events per second, with new series as in <see cref="Increase"/>. A series that was only not scraped isn't new,
+    /// because its whole value can be the count of months.
+    /// </summary>
+    private static string Rate(string counter, string labels)
+    {
+        var series = $"{counter}{{{Agents}}}";
+        var isNew = $"unless {series} offset 1m and on (instance) up{{{Agents}}} offset 1m == 1";
+        return $"sum by ({labels}) (({series} {isNew}) / 60 or rate({series}{Interval}))";
+    }
 
     /// <summary>Up to 1.18, the metric's name repeats its first word. Each server counts everything.</summary>
     private static string UsageQuery(string things) =>
