@@ -69,7 +69,7 @@ class Apps(Case):
         with mock.patch.object(Watcher, "confirm", return_value=None) as confirm:
             for limit, count in (({"web1"}, 1), ({"web2"}, 0)):
                 self.story.deploy(commits.RESTART, limit=limit, apps=kinds, asks=True)
-                handovers = confirm.call_args[0][0]["handovers"]
+                handovers = confirm.call_args[0][0]["interruptions"]
                 self.assertEqual(
                     [text.partition(":")[0] for text in handovers], ["web1 leads Base at db/main/"] * count
                 )

@@ -346,9 +346,17 @@ class LostPrimary(Federation):
         self.story.lose_primary(DC1, "disk_lost")
         outcomes = self.story.deploy(commits.PROMOTED, **self.PROMOTE)
         self.succeeds(outcomes)
-        self.assertRegex(outcomes.text, r"These tokens stay valid.* needs: [\da-f-]+ \(dc1.server4.agent\)\.")
+        later = self.story.deploy(commits.PROMOTED)
+        self.succeeds(later, "except for what is pending")
+        for run in (outcomes, later, self.story.deploy(commits.PROMOTED, command="status")):
+            self.assertRegex(run.text, r'Pending: These ACL objects stay valid.* token [\da-f-]+ "dc1.server4.agent')
         self.assertTrue(self.has_token("dc2", "dc1.server4"))
         self.assertFalse(self.story.find_machine("far1").admits(self.story.find_machine("server4").address))
+        store = self.story.world.datacenters["dc2"].log.store
+        for identity in self.story.world.listed_objects:
+            store.tokens.pop(identity, None)
+            store.objects.pop(f"policy/{identity}", None)
+        self.assertNotIn("stay valid", self.story.deploy(commits.PROMOTED).text)
 
     def test_a_promotion_deletes_an_entry_whose_deletion_the_secondary_has_missed(self) -> None:
         self.succeeds(self.story.deploy(OTHER_ENTRIES, prune_all=True))

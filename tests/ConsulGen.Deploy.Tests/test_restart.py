@@ -81,6 +81,29 @@ class Restarts(Case):
         with restart_with(29, passes=False):
             self.fails(self.story.restart(slow, limit={name}), f"{name} fails the health check")
 
+    def test_the_next_host_waits_until_a_registered_service_is_back_on_any_host(self) -> None:
+        def list_services(name: str) -> dict[str, Any]:
+            return self.story.find_machine(name).units["consul"].agent.data.external_services
+
+        for name in ("web1", "web2"):
+            list_services(name)["shop"] = {"Service": "shop"}
+        self.story.wait(2)
+        with mock.patch("consulgen_deploy.commands.restart.drain", lambda *_: list_services("web1").clear()):
+            for _ in range(2):  # A second run must not take the loss for normal.
+                outcomes = self.story.restart(limit={"web1", "web2"})
+                self.fails(outcomes, "shop has 1 of 2 healthy instances")
+                self.assertEqual(list_steps(outcomes), ["Restart web1"])
+        list_services("server1")["shop"] = {"Service": "shop"}
+        self.succeeds(self.story.restart(limit={"web1", "web2"}), "2 hosts restarted")
+
+    def test_a_preview_counts_the_sessions_that_will_end(self) -> None:
+        lock = {"Key": "job", "Value": "", "Flags": 0, "CreateIndex": 1, "ModifyIndex": 1, "Session": "of-web1"}
+        self.story.world.datacenters["dc1"].log.store.kv["job"] = lock
+        warning = "The restart of web1 ends 1 session."
+        self.assertIn(warning, self.story.restart(is_check=True).text)
+        self.assertIn(warning, self.story.deploy(commits.RESTART, is_check=True).text)
+        self.assertNotIn("session", self.story.restart(is_check=True, limit={"web2"}).text)
+
     def test_a_host_with_a_read_only_disk_reboots_first(self) -> None:
         for name in ("server2", "web2"):
             machine = self.story.fail("read_only", name)
@@ -129,7 +152,7 @@ class Restarts(Case):
         self.fails(self.story.restart(reboot=True, after="undrain"), "web1 didn't come back")
         self.fails(self.story.restart(reboot=True, after="undrain"), "web1 hasn't come back", "Nothing was changed")
         self.story.wait(1000)
-        self.fails(self.story.deploy(command="status"), "web1 may still be in maintenance")
+        self.fails(self.story.deploy(command="status"), "web1 may still be in maintenance", "the same command again")
         self.succeeds(self.story.deploy(), "Pending: web1 may still be in maintenance")
         outcomes = self.story.restart(reboot=True, after="undrain")
         self.assertEqual(list_steps(outcomes), ["Reboot web1", "Reboot web2"])

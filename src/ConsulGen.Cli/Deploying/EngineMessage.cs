@@ -62,8 +62,8 @@ internal sealed class EngineMessage
     /// <summary>Of a preview: what its steps do, or may do, to things that ConsulGen doesn't manage.</summary>
     public List<Loss> Losses { get; set; } = [];
 
-    /// <summary>Of a preview: a sentence for each leader of an application whose agent restarts.</summary>
-    public List<string> Handovers { get; set; } = [];
+    /// <summary>Of a preview: what restarts do to sessions, and to the leaders of applications.</summary>
+    public List<string> Interruptions { get; set; } = [];
 
     /// <summary>Of a preview: the datacenters whose running agents are deployed for the first time.</summary>
     public List<string> Takeovers { get; set; } = [];

@@ -67,6 +67,7 @@ DEPLOY = Workflow(
         replicas.survey_replicas,  # Compare the servers' own data.
         compare.compare_hosts,  # Compare each host with the bundle.
         promotion.inspect_promotion,
+        promotion.report_unrecorded_objects,
         secondaries.inspect_federation,  # Ask the datacenters about each other.
         refusals.refuse,  # Stop if the change isn't safe, or isn't confirmed.
     ],
@@ -119,6 +120,7 @@ RESTORE = Workflow(
         survey.survey_datacenters,
         compare.compare_hosts,
         promotion.inspect_promotion,
+        promotion.report_unrecorded_objects,
         secondaries.inspect_federation,
         refusals.refuse,
     ],
@@ -142,7 +144,7 @@ RECOVER = Workflow(inspect=[LOCK_REACHABLE, recover.find_survivors], change=[rec
 
 RECOVER_POOL = Workflow(inspect=[LOCK_REACHABLE, pool_recover.find_survivor], change=[pool_recover.decide])
 
-STATUS = Workflow(inspect=[LOCK_REACHABLE, status.show_status], change=[])
+STATUS = Workflow(inspect=[LOCK_REACHABLE, status.show_status, promotion.report_unrecorded_objects], change=[])
 
 HISTORY = Workflow(inspect=[LOCK_REACHABLE, history.show_history], change=[])
 

@@ -121,8 +121,8 @@ class Story:
             self.unshared |= self._list_hosts_and_objects() - before
         elif self.unshared and self._is_state_shared():
             self.unshared.clear()
-        for listed in re.findall(r"These tokens stay valid.*", outcomes.text):
-            self.world.listed_tokens.update(re.findall(r"(\S+) \(", listed))
+        for listed in re.findall(r"These ACL objects stay valid.*", outcomes.text):
+            self.world.listed_objects.update(re.findall(r"(?:token|policy) (\S+)", listed))
         self.log.append(outcomes.text)
         self._note_abandoned(installed, rebooting, outcomes)
         if options.is_check or options.command not in ("deploy", "restore"):

@@ -157,6 +157,12 @@ def is_managed(world: World, key: str, item: object) -> bool:
     return not isinstance(item, Foreign) and key not in world.unrecorded
 
 
+def is_exempt(world: World, key: str, policy: object) -> bool:
+    """A policy without a record may stay only if a run has said so."""
+    is_listed = key in world.unrecorded and key.removeprefix("policy/") in world.listed_objects
+    return isinstance(policy, Foreign) or is_listed
+
+
 def compare_acl(
     world: World, bundle: Bundle, cluster: Cluster, secrets: Secrets, store: Store, omitted: Set[str]
 ) -> Iterator[str]:
@@ -170,7 +176,7 @@ def compare_acl(
         token["SecretID"]: token["Description"] for token in store.tokens.values() if not isinstance(token, Foreign)
     }
     allowed |= {secret for secret, name in found.items() if name.partition(".")[0] in omitted}
-    unrecorded = [token for key, token in store.tokens.items() if key in world.unrecorded & world.listed_tokens]
+    unrecorded = [token for key, token in store.tokens.items() if key in world.unrecorded & world.listed_objects]
     allowed |= {token["SecretID"] for token in unrecorded if not token["Description"].startswith("management")}
     if not wanted <= set(found):
         yield "tokens are missing"
@@ -180,7 +186,7 @@ def compare_acl(
     keys = [
         key
         for key in keys
-        if is_managed(world, key, store.objects[key]) or store.objects[key]["Name"] in acl["policies"]
+        if not is_exempt(world, key, store.objects[key]) or store.objects[key]["Name"] in acl["policies"]
     ]
     if {store.objects[key]["Name"] for key in keys} != set(acl["policies"]):
         yield "the cluster has other policies"

@@ -79,6 +79,22 @@ public sealed class LiveDeployTests(ITestOutputHelper log)
     [ConsulSince("1.21.4")]
     public void runit_has_the_same_gates(string version) => Run("runit", version);
 
+    [LabTheory("runsvdir", "supervisord", "unbound", "dnsmasq", "dig", "jq")]
+    [ConsulSince("1.7.3")]
+    [Trait("Category", "Deployment")]
+    public void each_service_manager_and_resolver_keeps_its_promises(string version) =>
+        Run("service-managers", version, inventoryName: "service-managers");
+
+    [LabTheory("prometheus", "prometheus-node-exporter", "victoria-metrics", "vmalert", "dig", "jq", "openssl")]
+    [ConsulSince("1.21.4")]
+    public void each_alert_fires_for_its_fault_and_only_then(string version) =>
+        Run("alerts", version, inventoryName: "alerts");
+
+    [LabTheory("jq")]
+    [ConsulSince("1.21.4", "evidence")]
+    [ConsulSince("1.21.4", "moved")]
+    public void a_gate_waits_for_evidence(string version, string scenario) => Run(scenario, version);
+
     [LabTheory("ufw")]
     [ConsulSince("1.7.3")]
     public void ufw_follows_the_members(string version) => Run("ufw", version);

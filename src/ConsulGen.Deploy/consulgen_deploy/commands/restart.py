@@ -34,6 +34,7 @@ from ..phases.installing import check_host, describe_log, run_without_files
 from ..phases.maintenance import drain, end_maintenance, start_maintenance
 from ..phases.replicas import repair_replicas
 from ..phases.servers import find_rank
+from ..phases.sessions import describe_ending_sessions
 from ..phases.snapshots import decide_snapshot
 from ..phases.step import Phase, Step, list_titles
 from ..phases.stopping import prepare_stop, shorten_replay
@@ -143,15 +144,25 @@ def refuse(deployment: Deployment) -> None:
     for cluster in deployment.clusters:
         ask_federation(deployment, cluster)
     problems += [text for name in deployment.datacenters for text in find_unsafe_election(deployment, name)]
-    for hosts in list_groups(deployment) if OUTAGE not in deployment.options.accept else []:
-        problems += [
-            f"{name_hosts(servers)} share a machine, so {name} would lose its quorum "
-            f"during the reboot. To go on anyway, add {deployment.options.spell_accept(OUTAGE)}."
-            for name, servers in group_servers(deployment, hosts).items()
-            if len(servers) > 1 and has_outage(deployment, servers)
-        ]
+    problems += find_shared_machines(deployment)
     if problems:
         raise DeployError(*problems)
+
+
+def find_shared_machines(deployment: Deployment) -> Iterator[str]:
+    """Yields a refusal for each machine whose reboot would cost a quorum.
+
+    Only a datacenter of two servers may accept that, because it has an outage with any restart.
+    """
+    for hosts in list_groups(deployment):
+        for name, servers in group_servers(deployment, hosts).items():
+            if len(servers) == 1 or not has_outage(deployment, servers):
+                continue
+            text = f"{name_hosts(servers)} share a machine, so {name} would lose its quorum during the reboot."
+            if len(list_voting_servers(deployment, name)) > 2:
+                yield f"{text} Leave the machine out with --limit, and reboot it yourself when an outage is acceptable."
+            elif OUTAGE not in deployment.options.accept:
+                yield f"{text} To go on anyway, add {deployment.options.spell_accept(OUTAGE)}."
 
 
 def find_down_servers(deployment: Deployment, datacenter: str, interrupted: list[Host]) -> Iterator[str]:
@@ -232,6 +243,7 @@ def confirm(deployment: Deployment, phases: list[Phase]) -> bool:
     titles = list_titles(deployment, phases)
     text = "\n".join(f"  {number}. {title}" for number, title in enumerate(titles, start=1))
     text += "".join(f"\n{line}" for line in describe_handovers(deployment, deployment.hosts))
+    text += "".join(f"\n{line}" for line in describe_ending_sessions(deployment, deployment.hosts))
     deployment.result.pending += describe_pools(deployment)
     return not titles or ask_operator(deployment, {"text": f"Order\n{text}", "is_check": deployment.options.is_check})
 
@@ -288,7 +300,7 @@ def record_progress(deployment: Deployment, hosts: list[Host], is_done: bool = F
     now = int(deployment.clock.read_unix_time())
     for host in hosts:
         boot_id = read_boot_id(deployment, host) if boots else ""
-        restart = Restart(now, identify_job(deployment), deployment.options.reboot, boot_id, is_done)
+        restart = Restart(now, identify_job(deployment), boot_id, is_done)
         deployment.state[host.datacenter].restarts[identify(host)] = restart
     deployment.save_state()
 
@@ -312,7 +324,7 @@ def await_quorum(deployment: Deployment, hosts: list[Host]) -> None:
         if host.key in deployment.relays:
             deployment.apis[host.datacenter].avoid(deployment.relays[host.key])
     for servers in group_servers(deployment, hosts).values():
-        if len(servers) == 1 or not has_outage(deployment, servers):  # Refuse has required a confirmation.
+        if len(servers) == 1 or not has_outage(deployment, servers):  # See find_shared_machines.
             prepare_stop(deployment, servers)
 
 

@@ -70,6 +70,9 @@ def read_peers(api: Api) -> list[Peer]:
 
 
 def is_peer(server: Host | HostRecord, peer: Peer) -> bool:
+    """Whether the peer is this server. Its node ID stays the same if somebody moves it to another address."""
+    if isinstance(server, HostRecord) and server.node_id == peer.id:
+        return True
     if server.raft:
         return peer.address == server.raft
     return server.is_server and peer.node.lower() == server.node.lower()

@@ -75,10 +75,17 @@ class Attempt:
     healthy: list[str]  # what was healthy before: see health.list_healthy
     is_rolled_back: bool = False
     checks_index: int = 0  # the Raft index at which the catalog got the last of its health checks
+    # Before a restart, about the services that applications have registered:
+    instances: dict[str, int] = field(default_factory=dict)  # how many of each were healthy in the datacenter
+    check_seconds: int = 0  # after which each of their checks has run
+
+    @property
+    def healthy_services(self) -> set[str]:
+        return {item.removeprefix("service:") for item in self.healthy if item.startswith("service:")}
 
     def select_healthy(self, services: Iterable[str]) -> set[str]:
         """Returns the services that were healthy before the change."""
-        return {name for name in services if f"service:{name}" in self.healthy}
+        return self.healthy_services.intersection(services)
 
 
 @dataclass
@@ -102,7 +109,6 @@ class Restart:
 
     time: int  # Unix time
     job: str  # a fingerprint of the options. Only the same job resumes.
-    reboots: bool
     boot_id: str  # from just before the reboot. Empty until then.
     is_done: bool
 
@@ -155,6 +161,8 @@ class DatacenterState:
     unfinished: str = ""  # recover or restore, while a deployment must not take its place
     primary: str = ""  # the datacenter that it was seen to copy, in lower case, until a promotion has finished
     old_primary_servers: list[str] = field(default_factory=list)  # the addresses of those that would lead beside it
+    # Of a promoted primary: the description of each ACL object whose record was lost, by "KIND ID".
+    unrecorded: dict[str, str] = field(default_factory=dict)
     # Of a primary: the secondaries that would copy its empty or older data, until a run has saved their snapshots.
     unsaved_secondaries: list[str] = field(default_factory=list)
     origin: str = ""  # the ID of the datacenter's data: see consul/origin.py

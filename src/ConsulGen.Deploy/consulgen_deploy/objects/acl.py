@@ -77,15 +77,16 @@ class AclObjects(ObjectKind):
             if not find_id(stored).startswith(BUILT_IN) and find_id(stored) != own
         }
 
-    def list_unrecorded_tokens(self, scope: Scope) -> list[str]:
-        """Returns "ACCESSOR (NAME)" for each global token with ConsulGen's label that no run would ever delete."""
-        known = {item.accessor for item in self.read(scope)}
-        found = []
+    def list_unrecorded(self, scope: Scope) -> dict[str, str]:
+        """Returns the global objects with ConsulGen's label that no run would ever delete, as `read_descriptions`."""
+        items = self.read(scope)
+        known = {item.accessor for item in items} | {item.identity for item in items}
+        found = {}
         for prune_name, kind, stored in self._list_global_objects(scope, scope.api):
             name = remove_mark(scope, stored.get("Description"))
             has_mark = stored.get("Description") == add_mark(scope, name) and name not in (MANAGEMENT, ANONYMOUS_NAME)
-            if kind == "token" and has_mark and not prune_name and find_id(stored) not in known:
-                found.append(f"{find_id(stored)} ({name})")
+            if has_mark and not prune_name and find_id(stored) not in known:
+                found[f"{kind} {find_id(stored)}"] = stored["Description"]
         return found
 
     def replicate_again(self, scope: Scope, names: set[str]) -> None:
@@ -113,15 +114,9 @@ class AclObjects(ObjectKind):
             for key in (*state.former_objects, *state.objects)
             for record in state.list_object_records(key)
         }
-        lists = api.require(
-            call("GET", "acl/tokens", fields=TOKEN_FIELDS),
-            call("GET", "acl/roles"),
-            call("GET", "acl/policies", fields=POLICY_FIELDS),
-        )
-        pairs = [(kind, one) for kind, listed in zip(KINDS, lists) for one in listed or [] if not one.get("Local")]
         if f"token:{ANONYMOUS_NAME}" in scope.state.objects:
             names[ANONYMOUS_ID] = f"token:{ANONYMOUS_NAME}"
-        return [(names.get(find_id(one), ""), kind, one) for kind, one in pairs]
+        return [(names.get(find_id(one), ""), kind, one) for kind, one in read_global_objects(api)]
 
     def before_changes(self, scope: Scope) -> None:
         """Notes which host owns each object. The removal of the host then confirms that of the object."""
@@ -133,6 +128,21 @@ class AclObjects(ObjectKind):
             scope.state.owners[f"policy:{name}"] = wanted["policies"][name].get("owner", owner)
         if ANONYMOUS_NAME in wanted:
             scope.state.owners[f"token:{ANONYMOUS_NAME}"] = ""
+
+
+def read_global_objects(api: Api) -> list[tuple[str, Json]]:
+    """Returns each policy, role and global token, with its kind. Raises ApiError."""
+    lists = api.require(
+        call("GET", "acl/tokens", fields=TOKEN_FIELDS),
+        call("GET", "acl/roles"),
+        call("GET", "acl/policies", fields=POLICY_FIELDS),
+    )
+    return [(kind, one) for kind, listed in zip(KINDS, lists) for one in listed or [] if not one.get("Local")]
+
+
+def read_descriptions(api: Api) -> dict[str, str]:
+    """Returns the description of each global object, by "KIND ID". Raises ApiError."""
+    return {f"{kind} {find_id(one)}": one.get("Description") or "" for kind, one in read_global_objects(api)}
 
 
 def manages_acls(scope: Scope) -> bool:

@@ -8,6 +8,7 @@ from ..model.contract import Host
 from ..model.errors import DeployError, count
 from ..model.options import DATA_LOST
 from ..phases.apps import describe_handovers
+from ..phases.sessions import describe_ending_sessions
 from ..phases.step import Phase, list_titles
 from ..phases.survey import survey_datacenter
 from ..policy.approvals import is_takeover, list_deployed_sources, list_sources_by_datacenter
@@ -107,7 +108,10 @@ def create_preview(deployment: Deployment, phases: list[Phase]) -> dict[str, Any
         "adopt": list_adoptions(deployment),
         "overwrites": len({one.prune_name for one in deployment.list_changes() if one.is_foreign and one.lost_value}),
         "losses": [loss._asdict() for loss in list_all_losses(deployment)],
-        "handovers": list(describe_handovers(deployment, restarting)),
+        "interruptions": [
+            *describe_handovers(deployment, restarting),
+            *describe_ending_sessions(deployment, restarting),
+        ],
         "takeovers": [name for name in deployment.datacenters if is_takeover(deployment, name)],
         "new_datacenters": [name for name in deployment.datacenters if is_new_datacenter(deployment, name)],
         **describe_for_planner(deployment),
@@ -175,5 +179,7 @@ def report_differences(deployment: Deployment, preview: dict[str, Any]) -> None:
         deployment.show("\n  ".join([difference["text"], *difference["details"]]))
     for loss in preview["losses"]:
         deployment.show(loss["text"])
+    for text in preview["interruptions"]:
+        deployment.show(text)
     for number, title in enumerate(preview["steps"], start=1):
         deployment.show(f"Step {number}: {title}")

@@ -3,6 +3,8 @@
 from __future__ import annotations
 
 import contextlib
+import math
+import re
 from typing import Any
 
 from ..consul.api import Json, call
@@ -16,22 +18,27 @@ from ..model.contract import Host, name_hosts
 from ..model.errors import ApiError, DeployError, Problem, ProblemKind, TimedOut, Unreachable
 from ..model.options import FAILING_CHECKS, OUTAGE, UNKNOWN_HEALTH
 from ..model.state import Attempt
-from ..policy.host_actions import list_changed_checks
+from ..policy.host_actions import find_action, list_changed_checks
 from ..run.deployment import Deployment
 from .installing import run_without_files
 
 Check = dict[str, Any]  # of /v1/health/node
 
-CHECK_FIELDS = ("CheckID", "Name", "Status", "ServiceName", "Output", "Type", "CreateIndex")
+CHECK_FIELDS = ("CheckID", "Name", "Status", "ServiceName", "Output", "Type", "Interval", "CreateIndex", "ModifyIndex")
 MAINTENANCE_CHECK = "_node_maintenance"  # It is critical, and says nothing about health.
 AGENT_CHECKS = (MAINTENANCE_CHECK, "serfHealth")  # No agent runs these.
 GOSSIP_SECONDS = 10  # After this time, a join has reached all members.
+CHECK_TIMEOUT_SECONDS = 10  # Consul's default
+UNIT_SECONDS = {"h": 3600, "m": 60, "s": 1, "ms": 0.001}
 
 
 def note_health(deployment: Deployment, datacenter: str, hosts: list[Host]) -> dict[Host, Attempt]:
     """Returns what works before a change. A check that already fails must not block the change that may repair it."""
     requests = [call("GET", "health/node/{}", host.node, fields=CHECK_FIELDS) for host in hosts]
+    restarting = [host for host in hosts if may_lose_registrations(deployment, host)]
+    requests += [call("GET", "catalog/node/{}", host.node) for host in restarting]
     bodies = deployment.retry(f"{datacenter} to answer", lambda: deployment.apis[datacenter].read(*requests))
+    nodes = dict(zip(restarting, bodies[len(hosts) :]))
     status = deployment.statuses[datacenter]
     attempts = {}
     for host, checks in zip(hosts, bodies):
@@ -39,15 +46,65 @@ def note_health(deployment: Deployment, datacenter: str, hosts: list[Host]) -> d
         is_member, record = is_alive(status.members, host.node), deployment.state.find_record(host)
         if is_member and record:  # The catalog can lack a service that works, as after a restore.
             services |= set(list_changed_checks(deployment, host)) & set(record.checks)
-        attempts[host] = Attempt(is_member, list_healthy(checks or [], services))
+        registered = select_undeclared(deployment, host, list_services(nodes.get(host) or {}))
+        attempts[host] = Attempt(is_member, list_healthy(checks or [], services | registered))
+        working = attempts[host].select_healthy(registered)
+        attempts[host].check_seconds = count_check_seconds(
+            [one for one in checks or [] if one["ServiceName"] in working]
+        )
         attempts[host].checks_index = max((check["CreateIndex"] for check in checks or []), default=0)
     return attempts
 
 
+def may_lose_registrations(deployment: Deployment, host: Host) -> bool:
+    """Whether the agent restarts, and the catalog shows what runs there. After a restore, it is out of date."""
+    record = deployment.state.find_record(host)
+    if deployment.options.command == "restore" or (record and record.must_restart):
+        return False
+    is_member = is_alive(deployment.statuses[host.datacenter].members, host.node)
+    return is_member and find_action(deployment, host) is Action.RESTART
+
+
+def list_services(node: Json) -> set[str]:
+    """Returns the names of the services in an answer of /v1/catalog/node."""
+    return {service["Service"] for service in (node.get("Services") or {}).values()}
+
+
+def select_undeclared(deployment: Deployment, host: Host, services: set[str]) -> set[str]:
+    """Returns the services that applications have registered: neither the host's old nor its new files have them."""
+    record = deployment.state.find_record(host)
+    earlier = deployment.state.find_attempt(host)
+    declared = {"", "consul", *host.services, *(record.services if record else ())}
+    if earlier and not earlier.is_rolled_back:  # The files of that unfinished change can have added services.
+        declared |= services - earlier.healthy_services
+    return {name for name in services - declared if name.removesuffix("-sidecar-proxy") not in declared}
+
+
+def count_check_seconds(checks: list[Check]) -> int:
+    """Returns the time after which an agent has run each of these checks. Old versions don't list the interval."""
+    longest = 0
+    for check in checks:
+        if check["Type"] not in ("ttl", "alias"):
+            parts = re.findall(r"([\d.]+)(ms|[hms])", check.get("Interval") or "")
+            interval = sum(float(number) * UNIT_SECONDS[unit] for number, unit in parts)
+            longest = max(longest, math.ceil(interval) + CHECK_TIMEOUT_SECONDS)
+    return longest
+
+
+def has_new_result(check: Check, attempt: Attempt) -> bool:
+    """Whether the catalog's entry is from after the change, and isn't just the check's initial `status`."""
+    if check["CreateIndex"] <= attempt.checks_index:
+        return False
+    if check["Status"] == "critical" or check["Type"] == "ttl":
+        return True
+    has_run = bool(check["Output"]) or (check.get("ModifyIndex") or 0) > check["CreateIndex"]
+    return has_run and check["Status"] == "passing"  # A warning can be the first of several failures.
+
+
 def await_other_instances(deployment: Deployment, datacenter: str, agents: list[Host]) -> None:
     """Returns once no service would lose its last healthy instance, unless it has no others. Raises DeployError."""
-    healthy = {item for attempt in note_health(deployment, datacenter, agents).values() for item in attempt.healthy}
-    names = sorted({item.removeprefix("service:") for item in healthy if item.startswith("service:")} - {"", "consul"})
+    attempts = note_health(deployment, datacenter, agents).values()
+    names = sorted({name for attempt in attempts for name in attempt.healthy_services} - {"", "consul"})
     nodes = {host.node.lower() for host in agents}
     others = [host for host in deployment.contract.all_hosts if host.datacenter == datacenter and host not in agents]
 
@@ -183,8 +240,8 @@ class HealthGate:
         if gated and FAILING_CHECKS not in self._deployment.options.accept:
             return Problem("; ".join(describe_check(host, check) for check in gated), ProblemKind.FAILING_CHECK)
         # The catalog keeps the last status of a check until it has run again, at a random moment of its interval.
-        has_new_entries = bool(attempt and all(check["CreateIndex"] > attempt.checks_index for check in checks))
-        seconds = self._count_seconds_to_run(host, has_new_entries)
+        has_new_results = bool(attempt and all(has_new_result(check, attempt) for check in checks))
+        seconds = self._count_seconds_to_run(host, has_new_results)
         if self._deployment.clock.seconds() - self._start < seconds and not self._has_reported_results(host, checks):
             return Problem(f"{host.name} hasn't run its health checks since the change")
         if seconds and not host.is_server and (obstacle := self._ping_servers(host)):
@@ -243,17 +300,18 @@ class HealthGate:
         )
         return Problem(text, ProblemKind.UNKNOWN_HEALTH)
 
-    def _count_seconds_to_run(self, host: Host, has_new_entries: bool = False) -> int:
+    def _count_seconds_to_run(self, host: Host, has_new_results: bool = False) -> int:
         """Returns how long the host needs until each gated check has run.
 
-        has_new_entries: the agent has left the catalog and come back, so it has nothing from before the change.
+        has_new_results: the agent has left the catalog and come back, and each check has run since.
         """
         attempt = self._deployment.state.find_attempt(host)
         if attempt is None or FAILING_CHECKS in self._deployment.options.accept:
             return 0
-        is_stale = self._reports[host].action is Action.RESTART and not has_new_entries
+        is_stale = self._reports[host].action is Action.RESTART and not has_new_results
         names = list(host.checks) if is_stale else list_changed_checks(self._deployment, host)
-        return max((host.checks[name]["seconds"] for name in attempt.select_healthy(names)), default=0)
+        seconds = max((host.checks[name]["seconds"] for name in attempt.select_healthy(names)), default=0)
+        return max(seconds, attempt.check_seconds) if is_stale else seconds
 
     def _find_tls_obstacle(self, host: Host, members: Members) -> Problem | None:
         """Opens a new TLS connection with the host's certificate, and returns the problem if that fails.
@@ -298,7 +356,7 @@ def find_catalog_obstacles(host: Host, members: Members, node: dict[str, Any]) -
     registered_id = (node.get("Node") or {}).get("ID")
     if member and member.node_id and registered_id and registered_id != member.node_id:
         return [f"{host.name} has a different node ID in the catalog"]
-    registered = {service["Service"] for service in (node.get("Services") or {}).values()}
+    registered = list_services(node)
     return [f"{host.name} hasn't registered {name} in the catalog" for name in host.services if name not in registered]
 
 

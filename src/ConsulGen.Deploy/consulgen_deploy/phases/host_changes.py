@@ -26,6 +26,7 @@ from ..policy.trust import find_issuer, list_trusted
 from ..run.deployment import Deployment
 from .health import HealthGate, await_other_instances, list_tested_checks, note_health
 from .installing import check_host, describe_log, run_on_host
+from .instances import await_instances, count_instances
 from .quorum import await_quorum_without
 
 ROLLBACK_GATE_SECONDS = 20
@@ -86,6 +87,7 @@ def await_gates(deployment: Deployment, reports: dict[Host, Report]) -> dict[Hos
     failures: dict[Host, Problem] = {}
     for datacenter, own in group_by_datacenter(reports).items():
         failures.update(HealthGate(deployment, datacenter, {host: reports[host] for host in own}).find_failures())
+        failures.update(await_instances(deployment, datacenter, [host for host in own if host not in failures]))
     return {**failures, **await_proxies(deployment, [host for host in reports if host not in failures])}
 
 
@@ -138,11 +140,15 @@ def record_attempts(deployment: Deployment, datacenter: str, hosts: list[Host]) 
     A retry must pass the gate of the first attempt. Otherwise it would take what that has broken as normal.
     """
     attempts = deployment.state[datacenter].attempts
-    for host, attempt in note_health(deployment, datacenter, hosts).items():
+    new_attempts = note_health(deployment, datacenter, hosts)
+    count_instances(deployment, datacenter, new_attempts)
+    for host, attempt in new_attempts.items():
         earlier = attempts.get(identify(host))
         if earlier:
             attempt.was_member |= earlier.was_member
             attempt.healthy = sorted({*attempt.healthy, *earlier.healthy})
+            attempt.instances.update(earlier.instances)
+            attempt.check_seconds = max(attempt.check_seconds, earlier.check_seconds)
         attempts[identify(host)] = attempt
 
 

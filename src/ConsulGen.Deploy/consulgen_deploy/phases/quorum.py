@@ -37,8 +37,8 @@ class ReplicationCheck:
         self.voters = [peer for peer in read_peers(self._api) if peer.is_voter]
         self.in_sync = [peer for peer in self.voters if peer.has_replicated(index)]
 
-    def list_others(self, *servers: Host | HostRecord) -> list[Peer]:
-        return [peer for peer in self.in_sync if not any(is_peer(server, peer) for server in servers)]
+    def list_others(self, server: HostRecord) -> list[Peer]:
+        return [peer for peer in self.in_sync if not is_peer(server, peer)]
 
 
 def await_quorum_without(deployment: Deployment, *servers: Host, seconds: float = 0) -> None:
@@ -46,11 +46,13 @@ def await_quorum_without(deployment: Deployment, *servers: Host, seconds: float 
     datacenter, names = servers[0].datacenter, name_hosts(servers)
     check = ReplicationCheck(deployment, datacenter)
     expected = list_expected_voters(deployment, datacenter)
+    # A server can vote under another address than the inventory has.
+    node_ids = {deployment.inspections[host.key].node_id for host in servers if host.key in deployment.inspections}
 
     def find_obstacles() -> list[str]:
         check.update()
-        others = len(check.list_others(*servers))
-        own = [peer for peer in check.voters if any(is_peer(server, peer) for server in servers)]
+        own = [peer for peer in check.voters if peer.id in node_ids or any(is_peer(one, peer) for one in servers)]
+        others = len([peer for peer in check.in_sync if peer not in own])
         if not own or (not any(peer.is_healthy for peer in own) and others >= compute_quorum(len(check.voters))):
             return []  # The write didn't need them.
         unexpected = [peer.node for peer in check.voters if not any(is_peer(other, peer) for other in expected)]

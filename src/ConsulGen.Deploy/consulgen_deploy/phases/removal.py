@@ -67,20 +67,20 @@ def remove_hosts(deployment: Deployment, records: list[HostRecord]) -> None:
 
 
 def strip_reused(deployment: Deployment, record: HostRecord) -> HostRecord:
-    """Returns the record without the name and Raft address that a running agent of the bundle has, as after a move that
-    was reverted.
+    """Returns the record without the name, ID and Raft address that a running agent of the bundle has, as after a move
+    that was reverted.
     """
     status = deployment.statuses.get(record.datacenter)
     member = status.members.get(record.node.lower()) if status else None
     if member is None:
         return record
     if any((host.datacenter, host.node) == (record.datacenter, record.node) for host in deployment.contract.external):
-        return replace(record, node="", raft="")
+        return replace(record, node="", node_id="", raft="")
     for host in (host for host in deployment.hosts if (host.datacenter, host.node) == (record.datacenter, member.name)):
         report = deployment.reports[host.key]
         is_running = host.key in deployment.progress.applied or (report.is_installed and report.running_version)
         if is_running and (member.address != record.address or host.address == record.address):
-            return replace(record, node="", raft="" if record.raft == host.raft else record.raft)
+            return replace(record, node="", node_id="", raft="" if record.raft == host.raft else record.raft)
     return record
 
 

@@ -117,6 +117,8 @@ def upload_snapshot(deployment: Deployment, datacenter: str, api: Api, path: str
     deployment.retry("the snapshot to be restored", lambda: api.require(call("PUT", "snapshot", upload=path)))
     deployment.show_consul_change(datacenter, f"restored {name}")
     deployment.result.pending += list_steps_after(deployment, datacenter, deployment.progress.restored_apps)
+    if deployment.contract.has_prometheus_discovery:
+        deployment.result.pending.append("Restart Prometheus or vmagent. Its targets can stay wrong for minutes.")
     deployment.result.pending.append(
         "Restart other programs that watch Consul or hold its locks, such as consul-template and Envoy. They can keep "
         "old values for minutes."

@@ -31,6 +31,7 @@ class Progress:
     temporary_settings: dict[str, Json] = field(default_factory=dict)  # that the servers of a datacenter get for now
     # By datacenter: the services whose new checks have passed on a healthy host.
     proven_checks: dict[str, set[str]] = field(default_factory=dict)
+    instances: dict[str, dict[str, list[str]]] = field(default_factory=dict)  # by datacenter: see phases/instances.py
     reports: list[tuple[Host, Report]] = field(default_factory=list)  # of each change
     unverified: list[tuple[str, str]] = field(default_factory=list)  # a host's name, and what a gate couldn't see
     removed: list[HostRecord] = field(default_factory=list)

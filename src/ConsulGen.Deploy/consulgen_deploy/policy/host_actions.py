@@ -275,19 +275,9 @@ def list_interrupted(facts: Facts) -> list[Host]:
 
 
 def describe_interrupted(facts: Facts) -> list[str]:
+    """Returns a sentence for each such host. It has no command, because only that run knew its limit and its hooks."""
     return [
-        f"{host.name} may still be in maintenance mode. To finish its restart, run: {spell_restart(facts, host)}"
+        f"{host.name} may still be in maintenance mode, because its restart was interrupted. Run the same command "
+        "again, with the same options."
         for host in list_interrupted(facts)
     ]
-
-
-def spell_restart(facts: Facts, host: Host) -> str:
-    """Returns the command that goes on with the host's restart. Only the run that has failed knows all its options."""
-    options = facts.options
-    arguments = ["--reboot"] if facts.state[host.datacenter].restarts[identify(host)].reboots else []
-    if options.command == "restart":
-        limit = ",".join(dict.fromkeys(facts.machine_names[one.key] for one in facts.scope)) if facts.is_limited else ""
-        values = {"--datacenter": ",".join(sorted(options.datacenter)), "--limit": limit, "--if": options.only_if}
-        values.update({"--handover": options.handover, "--before": options.before, "--after": options.after})
-        arguments += [word for name, value in values.items() if value for word in (name, value)]
-    return options.spell_command("restart", *arguments)

@@ -44,6 +44,32 @@ def list_old_servers_with_data(facts: Facts, datacenter: str) -> list[HostRecord
     return [record for record in records if facts.inspections[record.id].has_data]
 
 
+def list_moved_servers(facts: Facts, datacenter: str) -> list[tuple[HostRecord, Host]]:
+    """Returns each old server whose data a server of the bundle has at another address, with that server."""
+    records = {record.node_id: record for record in facts.old_hosts if record.node_id}
+    moved = []
+    for host in facts.list_reachable_servers(datacenter):
+        inspection = facts.inspections[host.key]
+        record = records.get(inspection.node_id)
+        if record and inspection.has_data and record.datacenter == datacenter and record.address != host.address:
+            moved.append((record, host))
+    return moved
+
+
+def describe_move(facts: Facts, datacenter: str, moved: list[tuple[HostRecord, Host]]) -> str:
+    """Returns the manual steps. Servers that gossip again find each other by their node IDs (tried with 1.22.7)."""
+    hosts = [host for _, host in moved]
+    addresses = ", ".join(f"{record.address} with {host.address}" for record, host in moved)
+    prune = facts.options.spell("prune", [record.name for record, _ in moved])
+    return (
+        f"{datacenter} has no leader, because {name_hosts(hosts)} moved to another address. The data is intact. Take "
+        "these steps:\n"
+        f"  1. In Consul's configuration and the firewall rules on each server, replace {addresses}.\n"
+        "  2. Load the rules, restart Consul on each server, and wait until they have a leader.\n"
+        f"  3. Deploy again with {prune}. That rebuilds the moved servers one at a time, and keeps the quorum."
+    )
+
+
 def starts_empty(facts: Facts, datacenter: str) -> bool:
     """Whether the datacenter never had a leader, or the operator accepts that all of its data is gone."""
     servers = facts.contract.servers_in(datacenter)
@@ -57,6 +83,8 @@ def starts_empty(facts: Facts, datacenter: str) -> bool:
         if has_data(facts, host) and not is_unused:
             return False
     if list_old_servers_with_data(facts, datacenter):
+        return False
+    if list_moved_servers(facts, datacenter) and not facts.is_restoring(datacenter):
         return False
     has_lost_data = list_lost(facts, datacenter) or any(record.node_id for record in old_servers)
     return not has_lost_data or facts.accepts_loss(datacenter)
@@ -120,7 +148,11 @@ def find_refusals(facts: Facts, datacenter: str) -> Iterator[str]:
     intact = [host for host in servers if host.votes and has_data(facts, host)]
     others = [*facts.contract.unmanaged_servers_in(datacenter), *list_old_servers_with_data(facts, datacenter)]
     lost = list_lost(facts, datacenter)
-    if expected and len(intact) + len(others) < compute_quorum(len(expected)):
+    moved = list_moved_servers(facts, datacenter)
+    lacks_quorum = expected and len(intact) + len(others) < compute_quorum(len(expected))
+    if moved and (lacks_quorum or not intact):
+        yield describe_move(facts, datacenter, moved)
+    elif lacks_quorum:
         yield describe_lost_quorum(facts, datacenter, lost, len(intact) + len(others), len(expected))
     elif not intact and not facts.contract.unmanaged_servers_in(datacenter):
         yield (

@@ -1,0 +1,76 @@
+"""The gate for services that applications register: after a restart, each has as many healthy instances as before.
+
+Such an instance can be missing altogether, so no critical check shows the loss. It may come back on any host, as the
+job of a scheduler does.
+"""
+
+from __future__ import annotations
+
+import contextlib
+
+from ..consul.api import Api, call
+from ..model.contract import Host
+from ..model.errors import Problem, ProblemKind, TimedOut, count
+from ..model.options import FAILING_CHECKS
+from ..model.state import Attempt
+from ..run.deployment import Deployment
+from .health import list_critical, may_lose_registrations, select_undeclared
+
+
+def read_instances(api: Api, services: list[str]) -> dict[str, list[str]]:
+    """Returns the node of each healthy instance in lower case, by service. Raises ApiError.
+
+    A node's maintenance doesn't count, because `restart` ends it only after the gates.
+    """
+    bodies = api.read(*(call("GET", "health/service/{}", name, fields=("Node", "Checks")) for name in services))
+    return {
+        name: [instance["Node"]["Node"].lower() for instance in body or [] if not list_critical(instance["Checks"])]
+        for name, body in zip(services, bodies)
+    }
+
+
+def count_instances(deployment: Deployment, datacenter: str, attempts: dict[Host, Attempt]) -> None:
+    """Adds to each attempt how many instances its services had before the first of their hosts restarted."""
+    known = deployment.progress.instances.setdefault(datacenter, {})
+    services = {
+        host: select_undeclared(deployment, host, attempt.healthy_services)
+        for host, attempt in attempts.items()
+        if may_lose_registrations(deployment, host)
+    }
+    new = sorted({name for names in services.values() for name in names} - known.keys())
+    if new:
+        api = deployment.apis[datacenter]
+        known.update(deployment.retry(f"{datacenter} to answer", lambda: read_instances(api, new)))
+    removed = {record.node.lower() for record in deployment.progress.removed if record.datacenter == datacenter}
+    for host, names in services.items():
+        attempts[host].instances = {name: sum(node not in removed for node in known[name]) for name in sorted(names)}
+
+
+def await_instances(deployment: Deployment, datacenter: str, hosts: list[Host]) -> dict[Host, Problem]:
+    """Waits until the counted instances are back. Returns what each host's services lack after the timeout."""
+    attempts = {host: deployment.state.find_attempt(host) for host in hosts}
+    expected = {host: attempt.instances for host, attempt in attempts.items() if attempt and attempt.instances}
+    if not expected or FAILING_CHECKS in deployment.options.accept:
+        return {}
+    services = sorted({name for numbers in expected.values() for name in numbers})
+    obstacles = {host: f"Can't count the instances of the services of {host.name}" for host in expected}
+
+    def find_obstacles() -> list[str]:
+        found = read_instances(deployment.apis[datacenter], services)
+        obstacles.clear()
+        for host, numbers in expected.items():
+            missing = [
+                f"{name} has {len(found[name])} of {count(number, 'healthy instance')}"
+                for name, number in numbers.items()
+                if len(found[name]) < number
+            ]
+            if missing:
+                obstacles[host] = f"Since the restart of {host.name}, {', and '.join(missing)}"
+        return list(obstacles.values())
+
+    with contextlib.suppress(TimedOut):
+        deployment.wait_until("the services to have all of their instances", find_obstacles)
+    return {
+        host: Problem(f"{text}. Timed out after {deployment.options.timeout} s.", ProblemKind.FAILING_CHECK, host.key)
+        for host, text in obstacles.items()
+    }
