@@ -37,14 +37,34 @@ runs:
         [[ -e $GITHUB_ACTION_PATH/packaging/released ]] || CONSULGEN_FROM_SOURCE=true
         echo "from-source=$CONSULGEN_FROM_SOURCE" >>"$GITHUB_OUTPUT"
         echo "CONSULGEN_FROM_SOURCE=$CONSULGEN_FROM_SOURCE" >>"$GITHUB_ENV"
+        echo "key=consulgen-$("$GITHUB_ACTION_PATH/packaging/ci/hash-sources")" >>"$GITHUB_OUTPUT"
+        # Outside of the checkout, where a pull request could commit a program.
+        echo "CONSULGEN_CACHE=$RUNNER_TEMP/consulgen-cache" >>"$GITHUB_ENV"
         echo "$GITHUB_ACTION_PATH/packaging/ci" >>"$GITHUB_PATH"
     - uses: actions/setup-dotnet@v4
       if: ${{ steps.consulgen.outputs.from-source == 'true' }}
       with:
         global-json-file: ${{ github.action_path }}/global.json
+    - name: Restore the built program
+      id: cache
+      if: ${{ steps.consulgen.outputs.from-source == 'true' }}
+      uses: actions/cache/restore@v4
+      with:
+        path: ${{ runner.temp }}/consulgen-cache
+        key: ${{ steps.consulgen.outputs.key }}
     - name: Install ConsulGen
       shell: bash
       run: consulgen --version
+    # With these events, GitHub keeps the cache of a pull request away from the main branch. Others, such as
+    # pull_request_target, would save into the cache of the main branch.
+    - name: Save the built program
+      if: >-
+        ${{ steps.consulgen.outputs.from-source == 'true' && steps.cache.outputs.cache-hit != 'true' &&
+        (github.event_name == 'push' || github.event_name == 'pull_request') }}
+      uses: actions/cache/save@v4
+      with:
+        path: ${{ runner.temp }}/consulgen-cache
+        key: ${{ steps.consulgen.outputs.key }}
     - name: Check the inventories
       shell: bash
       env:

@@ -14,10 +14,26 @@ consulgen:
   rules:
     - if: $CI_PIPELINE_SOURCE == "merge_request_event"
     - if: $CI_COMMIT_BRANCH == $CI_DEFAULT_BRANCH
+  # Merge requests and the default branch have separate caches. GitLab enforces that if the branch is protected.
+  cache:
+    key: consulgen-$CI_PIPELINE_SOURCE-$CI_COMMIT_REF_PROTECTED
+    paths: [.consulgen-cache]
+    unprotect: false
+    when: always
   before_script:
     - type curl git jq >/dev/null 2>&1 || { apt-get update -qq && apt-get install -qq -y ca-certificates curl git jq; }
     - git clone --quiet --depth 1 --branch "$CONSULGEN_REVISION" "$CONSULGEN_SOURCE" /tmp/consulgen
     - export PATH="$PATH:/tmp/consulgen/packaging/ci"
+    - |
+      # GitLab caches only files in the checkout, where a merge request could commit a program.
+      committed=$(git ls-files -- .consulgen-cache)
+      if [ -n "$committed" ]; then
+        echo 'Remove .consulgen-cache from Git. This job would run the program in it.' >&2
+        exit 1
+      fi
+      export CONSULGEN_CACHE="$PWD/.consulgen-cache"
+      # Programs of other sources would make the cache grow with each update.
+      [ -d "$CONSULGEN_CACHE/source-$(hash-sources)" ] || rm -rf -- "$CONSULGEN_CACHE"
     - consulgen --version
   script:
     - |

@@ -9,6 +9,7 @@ from __future__ import annotations
 import json
 import os
 import re
+import runpy
 import unittest
 from pathlib import Path
 from typing import Any
@@ -24,6 +25,7 @@ from consulgen_deploy.model.secrets import Secrets, decrypt_with_command
 from consulgen_deploy.policy.approvals import compute_approval
 
 CASES = Path(os.environ["ENGINE_FIXTURES"], "plan")
+ORDER = runpy.run_path(str(Path(__file__).parents[1] / "lab/order.py"))  # The lab reads the same output.
 # The risks whose cause the engine can see in the running cluster.
 VISIBLE_RISKS = {"version-downgraded", "upgrade-skips-versions", "acl-enforced", "all-servers-replaced"}
 # The cases that don't agree, with the start of their disagreement. The test fails if one of them starts to agree.
@@ -125,9 +127,7 @@ class Case:
         return host not in proxies[1:]
 
     def compare_steps(self, output: str) -> str:
-        done = re.findall(
-            r"^([\w.-]+): (?:\d+ files changed, \S+ )?(started|restarted|reloaded|removed$)", output, re.M
-        )
+        done = ORDER["list_events"](output)
         for stage in self.plan["stages"]:
             verbs = VERBS.get(stage["action"], [])
             events = [(key, verb) for key in stage["hosts"] for verb in verbs]

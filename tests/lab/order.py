@@ -23,8 +23,24 @@ def list_options(plan):
     return shlex.split(plan["command"])[3:]  # after `consulgen apply INVENTORY`
 
 
+def expand(name):
+    """Returns the names of a range such as web[01:20]."""
+    match = re.fullmatch(r"(.*)\[(\d+):(\d+)\](.*)", name)
+    if not match:
+        return [name]
+    prefix, first, last, suffix = match.groups()
+    return [f"{prefix}{number:0{len(first)}}{suffix}" for number in range(int(first), int(last) + 1)]
+
+
+def list_events(output):
+    """Returns each host with what happened to it. Hosts with the same result share a line."""
+    line = r"^ *(\S+(?:, \S+)*): (?:\d+ files? changed, \S+ )?(started|restarted|reloaded|removed$)"
+    found = re.findall(line, output, re.M)
+    return [(host, verb) for names, verb in found for name in names.split(", ") for host in expand(name)]
+
+
 def compare(plan, output):
-    done = re.findall(r"^ +([\w.-]+): (?:\d+ files? changed, \S+ )?(started|restarted|reloaded|removed$)", output, re.M)
+    done = list_events(output)
     print("deployment:", ", ".join(" ".join(event) for event in done))
     for stage in plan["stages"]:
         planned = [(host.split("/")[1], verb) for host in stage["hosts"] for verb in VERBS.get(stage["action"], [])]

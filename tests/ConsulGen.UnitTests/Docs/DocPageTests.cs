@@ -23,9 +23,13 @@ public sealed partial class DocPageTests
                     scratch.Write(name, text);
                 return kind == "console" ? $"```console\n{Run(text, scratch.Path)}```" : block.Value;
             });
-        var owner = OwnerSetting().Match(DocPage.Text("Directory.Build.props")).Groups[1].Value.ToLowerInvariant();
-        Golden.CheckFile(Repository.PathOf(page), Owner().Replace(shown, owner));
+        Golden.CheckFile(Repository.PathOf(page), shown);
     }
+
+    /// <summary>Nothing is published, so any account in such an address would be a stranger's.</summary>
+    [Fact]
+    public void no_page_fetches_consulgen_from_an_account() =>
+        Assert.All(DocPage.All, page => Assert.DoesNotMatch(Owner(), DocPage.Text(page)));
 
     [Theory]
     [MemberData(nameof(Pages))]
@@ -87,6 +91,18 @@ public sealed partial class DocPageTests
             Block().Matches(page).Single(block => block.Groups["kind"].Value == "mermaid").Value;
     }
 
+    [Fact]
+    public void the_readme_shows_the_start_of_a_comment()
+    {
+        using var scratch = new ScratchDirectory();
+        var inventory = Block().Match(DocPage.Text("README.md")).Groups["text"].Value;
+        var old = scratch.Write("old/staging.yml", inventory);
+        var next = scratch.Write("staging.yml", inventory + "agent: { log_level: debug }\n");
+        var comment = Tool.Run("plan", old, next, "--format", "markdown").Out;
+        var lines = comment.Split("\n\n**Apply**")[0].Split('\n');
+        DocPage.CheckPart("README.md", "comment", string.Concat(lines.Select(line => $"> {line}".TrimEnd() + "\n")));
+    }
+
     /// <summary>The recording is from the lab. <c>LauncherTests</c> checks the output of <c>apply</c>.</summary>
     [Fact]
     public void the_readme_shows_what_audit_prints() =>
@@ -103,7 +119,7 @@ public sealed partial class DocPageTests
         using var scratch = new ScratchDirectory();
         var commands = Block()
             .Matches(DocPage.Text("README.md"))
-            .Last(b => b.Groups["kind"].Value == "sh")
+            .First(b => b.Groups["kind"].Value == "sh")
             .Groups["text"]
             .Value.TrimEnd()
             .Split('\n');
@@ -131,13 +147,6 @@ public sealed partial class DocPageTests
                 var ran = CurrentDirectory.Run(directory, words[1..]);
                 text.Append(ran.Out).Append(ran.Error);
             }
-            else if (words is ["find", var start, "-type", "f", "|", "sort"])
-            {
-                var files = Directory
-                    .GetFiles(Path.Join(directory, start), "*", SearchOption.AllDirectories)
-                    .Select(file => Path.GetRelativePath(directory, file).Replace('\\', '/') + "\n");
-                text.AppendJoin("", files.Order(StringComparer.Ordinal));
-            }
             else
             {
                 Assert.Equal("cat", words[0]);
@@ -154,9 +163,6 @@ public sealed partial class DocPageTests
         RegexOptions.Multiline | RegexOptions.Singleline
     )]
     private static partial Regex Block();
-
-    [GeneratedRegex("<RepositoryOwner>(.+)<")]
-    private static partial Regex OwnerSetting();
 
     [GeneratedRegex(@"(?<=github\.com/|ghcr\.io/|uses: |--repo )[\w-]+(?=/consulgen)|[\w-]+(?=\.github\.io/consulgen)")]
     private static partial Regex Owner();

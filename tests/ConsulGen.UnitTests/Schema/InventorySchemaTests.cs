@@ -21,12 +21,39 @@ public class InventorySchemaTests
     public void the_program_has_the_published_file() =>
         Assert.Equal(File.ReadAllText(FilePath), InventorySchema.FileText);
 
+    /// <summary>NJsonSchema's own reader is the reference for ours, which native binaries need.</summary>
     [Fact]
-    public void every_keyword_is_enforced_by_the_library()
+    public async Task each_part_rejects_what_the_published_schema_rejects()
     {
-        var read = new HashSet<JsonSchema>(ReferenceEqualityComparer.Instance);
-        ReadAll(new InventorySchema().Root, read);
-        Assert.InRange(read.Count, 200, 2000);
+        string[] values = ["null", "true", "-70000", "1.5", "70000", "\"\"", "\"a b\"", "[]", "[[]]", "{\"?\": []}"];
+        var published = await JsonSchema.FromJsonAsync(File.ReadAllText(FilePath));
+        var compared = new HashSet<JsonSchema>(ReferenceEqualityComparer.Instance);
+
+        Compare(published, new InventorySchema().Root, "");
+
+        void Compare(JsonSchema? reference, JsonSchema? own, string path)
+        {
+            if (reference?.ActualSchema is not { } expected || !compared.Add(expected))
+                return;
+            var actual = Assert.IsAssignableFrom<JsonSchema>(own).ActualSchema;
+            foreach (var value in values)
+            {
+                var kinds = expected.Validate(value).Select(error => error.Kind);
+                var missed = kinds.Except(actual.Validate(value).Select(error => error.Kind));
+                Assert.True(!missed.Any(), $"{path} accepts {value}, despite {string.Join(", ", missed)}");
+            }
+
+            foreach (var (name, property) in expected.Properties)
+                Compare(property, actual.Properties[name], $"{path}.{name}");
+            foreach (var (pattern, property) in expected.PatternProperties)
+            {
+                var word = InventorySchema.WordOf(pattern);
+                Compare(property, word is null ? actual.PatternProperties[pattern] : actual.Properties[word], pattern);
+            }
+
+            Compare(expected.AdditionalPropertiesSchema, actual.AdditionalPropertiesSchema, $"{path}.*");
+            Compare(expected.Item, actual.Item, $"{path}[]");
+        }
     }
 
     [Fact]
@@ -75,16 +102,6 @@ public class InventorySchemaTests
             .Select(r => r.Key)
             .Where(path => AgentKeys.Instance.Find(path) is null);
         Assert.Empty(unknown);
-    }
-
-    private static void ReadAll(JsonSchema? schema, HashSet<JsonSchema> read)
-    {
-        if (schema?.ActualSchema is not { } actual || !read.Add(actual))
-            return;
-        foreach (var inner in actual.Properties.Values.Concat(actual.PatternProperties.Values))
-            ReadAll(inner, read);
-        ReadAll(actual.AdditionalPropertiesSchema, read);
-        ReadAll(actual.Item, read);
     }
 
     private static void Walk(JsonElement element, string path, List<string> missing)

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import threading
 from collections.abc import Mapping
 from dataclasses import replace
 
@@ -10,7 +11,9 @@ from ..hosts.installer import Action, InstallOptions, KeyringAction, Report
 from ..model.clock import format_utc_now
 from ..model.contract import Host, group_by_datacenter
 from ..model.errors import ApiError, DeployError, Problem, ProblemKind, Unreachable
+from ..model.log import LOG
 from ..model.options import FAILING_CHECKS, UNKNOWN_HEALTH
+from ..model.ranges import join_ranges
 from ..model.state import Attempt, HostRecord, abbreviate_source, identify
 from ..objects.acl import derive_accessor
 from ..policy.host_actions import (
@@ -171,10 +174,17 @@ def apply_files(
     deployment: Deployment, options: dict[Host, InstallOptions]
 ) -> tuple[dict[Host, Report], list[Problem]]:
     """Returns the reports of the hosts on which install.sh has succeeded, and an error for each of the others."""
+    done: list[Host] = []
+    display = threading.Lock()
 
     def apply(host: Host) -> Report:
         arguments = ["apply", "--keep-rollback", *options[host].to_arguments()]
-        return run_on_host(deployment, host, arguments, options[host].with_initial_token)
+        report = run_on_host(deployment, host, arguments, options[host].with_initial_token)
+        if len(options) > 1:
+            with display:
+                done.append(host)
+                deployment.environment.operator.show_wait(f"{len(done)} of {len(options)} hosts done")
+        return report
 
     reports, errors = {}, []
     for host, outcome in deployment.for_each(list(options), apply).items():
@@ -197,17 +207,23 @@ def apply_files(
                 if not options[host].with_initial_token:
                     record.initial_token = ""
             record_open_tasks(deployment, host, outcome)
-            show_change(deployment, host, outcome)
+    show_changes(deployment, reports)
     return reports, errors
 
 
-def show_change(deployment: Deployment, host: Host, report: Report) -> None:
-    deployment.progress.reports.append((host, report))
-    if report.action is Action.NONE:
-        return
-    deployment.progress.changed.add(host.key)
-    before = f" (before: {'; '.join(report.problems)})" if report.problems else ""
-    deployment.show(f"{host.name}: {report.summary}{before}")
+def show_changes(deployment: Deployment, reports: dict[Host, Report]) -> None:
+    """Shows one line for all hosts with the same result. The log gets one for each host."""
+    names: dict[str, list[str]] = {}
+    for host, report in reports.items():
+        deployment.progress.reports.append((host, report))
+        if report.action is Action.NONE:
+            continue
+        deployment.progress.changed.add(host.key)
+        result = report.summary + (f" (before: {'; '.join(report.problems)})" if report.problems else "")
+        LOG.info("%s: %s", host.name, result)
+        names.setdefault(result, []).append(host.name)
+    for result, alike in names.items():
+        deployment.show(f"{join_ranges(alike)}: {result}")
 
 
 def record_open_tasks(deployment: Deployment, host: Host, report: Report) -> None:

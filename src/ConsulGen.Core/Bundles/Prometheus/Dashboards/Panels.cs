@@ -98,7 +98,7 @@ internal sealed class Panels(Topology topology)
         yield return Line(
             "Failed members",
             "short",
-            "Members that have just failed.",
+            "Members that the servers have just seen fail.",
             $"max by (datacenter) ({Increase("consul_serf_member_failed")})"
         );
         yield return Line(
@@ -235,11 +235,12 @@ internal sealed class Panels(Topology topology)
 
     /// <summary>
     /// Most of Consul's counters appear with their first event, and expire after <c>prometheus_retention_time</c>.
-    /// Prometheus sees no increase in that, so a new series counts with its whole value.
+    /// Prometheus sees no increase in that, so a new series counts with its whole value. Only servers count, because a
+    /// client that is cut off sees all others fail.
     /// </summary>
     private static string Increase(string counter)
     {
-        var series = $"{counter}{{{Agents}}}";
+        var series = $"{counter}{{{Agents}, role=\"server\", network!=\"wan\"}}";
         return $"(max_over_time({series}{Interval}) unless {series} offset $__rate_interval) "
             + $"or increase({series}{Interval})";
     }
