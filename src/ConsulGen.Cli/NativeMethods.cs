@@ -65,21 +65,31 @@ internal static class NativeMethods
     }
 
     /// <summary>Writes a file or directory to the disk. .NET can't open a directory.</summary>
-    public static bool TrySync(string path, bool wholeFileSystem) =>
-        TryOnLinux(() =>
-        {
-            const int ReadOnly = 0; // O_RDONLY
-            using var handle = new SafeFileHandle(Open(Terminated(path), ReadOnly), ownsHandle: true);
-            if (handle.IsInvalid)
-                return -1;
-            if (wholeFileSystem)
-                return SyncFileSystem(handle);
-            return SyncFile(handle);
-        });
+    /// <exception cref="IOException">The disk has failed, or is full.</exception>
+    public static bool TrySync(string path, bool wholeFileSystem) => TryOnLinux(() => Sync(path, wholeFileSystem));
 
     /// <param name="signal">SIGHUP or SIGTERM, whose numbers are the same on all systems.</param>
     public static void SendSignal(int process, PosixSignal signal) =>
         _ = Kill(process, signal == PosixSignal.SIGHUP ? 1 : 15);
+
+    private static int Sync(string path, bool wholeFileSystem)
+    {
+        const int ReadOnly = 0; // O_RDONLY
+        // EACCES for a parent directory that the user may not list, EINVAL, ENOSYS and EOPNOTSUPP
+        int[] unsupported = [13, 22, 38, 95];
+        var result = Open(Terminated(path), ReadOnly);
+        var error = Marshal.GetLastPInvokeError();
+        if (result >= 0)
+        {
+            using var handle = new SafeFileHandle(result, ownsHandle: true);
+            result = wholeFileSystem ? SyncFileSystem(handle) : SyncFile(handle);
+            error = Marshal.GetLastPInvokeError();
+        }
+
+        if (result != 0 && !unsupported.Contains(error))
+            throw new IOException($"Can't write {path} to the disk: {Marshal.GetPInvokeErrorMessage(error)}");
+        return result;
+    }
 
     private static bool TryOnLinux(Func<int> call)
     {
@@ -98,13 +108,13 @@ internal static class NativeMethods
     [DllImport("libc", EntryPoint = "flock")]
     private static extern int Lock(SafeFileHandle file, int operation);
 
-    [DllImport("libc", EntryPoint = "open")]
+    [DllImport("libc", EntryPoint = "open", SetLastError = true)]
     private static extern int Open(byte[] path, int flags);
 
-    [DllImport("libc", EntryPoint = "fsync")]
+    [DllImport("libc", EntryPoint = "fsync", SetLastError = true)]
     private static extern int SyncFile(SafeFileHandle file);
 
-    [DllImport("libc", EntryPoint = "syncfs")]
+    [DllImport("libc", EntryPoint = "syncfs", SetLastError = true)]
     private static extern int SyncFileSystem(SafeFileHandle file);
 
     [DllImport("libc", EntryPoint = "kill")]

@@ -33,8 +33,6 @@ internal sealed class ExportOptions : CommandOptions
 
 internal static class ExportCommand
 {
-    private const string ManagementToken = "/" + SecretFiles.ManagementToken;
-
     public static int Run(ExportOptions options, CliContext context)
     {
         if (options.Output is "" || options.Secrets is "" || options.VaultPasswordFile is "")
@@ -49,6 +47,9 @@ internal static class ExportCommand
 
         var export = new HostExport(topology);
         var hosts = SelectHosts(topology, options);
+        // Each export takes the management token from all servers. Their lists of files change with it.
+        if (!options.NewCluster)
+            hosts = [.. hosts.UnionBy(topology.DeployedHosts.Where(HasManagementToken), host => host.BundlePath)];
         var request = new SecretsRequest(options.Inventory)
         {
             RenewBefore = TimeSpan.Zero,
@@ -80,15 +81,27 @@ internal static class ExportCommand
             var store = secrets.Clusters.Find(c => c.Required == cluster)?.Store;
             return export.ListFiles(
                 host,
-                reference => store!.GetChecked(reference),
+                reference => FindSecret(store!, reference),
                 store?.Index?.Id,
                 options.NewCluster
             );
         }
 
-        bool Stays(string path) =>
-            others.Contains(path.Split('/')[0])
-            && (options.NewCluster || !path.EndsWith(ManagementToken, StringComparison.Ordinal));
+        bool Stays(string path) => others.Contains(path.Split('/')[0]);
+
+        bool HasManagementToken(Host host) =>
+            host is Agent { IsServer: true }
+            && File.Exists(Path.Join(options.Output, export.DirectoryOf(host), SecretFiles.ManagementToken));
+    }
+
+    private static ExportedSecret FindSecret(SecretStore store, string reference)
+    {
+        var entry = store.Entries.GetValueOrDefault(reference) ?? throw store.Damaged(reference, "is missing");
+        return new ExportedSecret(reference, entry.Sha256, entry.Lineage, () => store.GetChecked(reference))
+        {
+            NotBefore = entry.NotBefore,
+            Expires = entry.Expires,
+        };
     }
 
     /// <exception cref="InputException">A name is unknown, or its host has no directory in the bundle.</exception>

@@ -66,6 +66,7 @@ internal sealed class ClusterUpdate(SecretsRun run, ClusterSecrets required, Sec
             ForEachCertificate(certificate => certificates.Update(certificate, ca));
         if (_missing.Count > 0)
             throw new SecretsException(DescribeMissing());
+        InheritLineages();
         DeleteUnneeded();
         store.CheckPrevious();
         if (run.Problems.Count == 0)
@@ -155,6 +156,17 @@ internal sealed class ClusterUpdate(SecretsRun run, ClusterSecrets required, Sec
         {
             store.DropPrevious(reference);
             Report("dropped", "previous value", NameOf(reference));
+        }
+    }
+
+    /// <summary>A secret that is taken over from a directory with an index keeps its age.</summary>
+    private void InheritLineages()
+    {
+        foreach (var (reference, offered) in source?.Entries ?? [])
+        {
+            var isNew = store.Index?.Secrets.ContainsKey(reference) is not true;
+            if (isNew && store.Entries.TryGetValue(reference, out var entry))
+                store.Entries[reference] = entry.Succeed(offered);
         }
     }
 

@@ -42,7 +42,7 @@ internal sealed class IndexMerge(SecretStore store, SecretIndex ours, SecretInde
         {
             // Both branches have renewed the certificate. The CA issues it once more.
             store.Files.Delete(reference);
-            _merged[reference] = our;
+            _merged[reference] = our.Succeed(their);
         }
         else if (Choose(reference, our, their) is { } chosen)
         {
@@ -73,9 +73,9 @@ internal sealed class IndexMerge(SecretStore store, SecretIndex ours, SecretInde
             return our;
         if (!store.Holds(our.Locate(reference)))
             return their;
-        if (our.Previous == their.Hash)
+        if (our.IsNewerThan(their))
             return our;
-        return their.Previous == our.Hash ? their : null;
+        return their.IsNewerThan(our) ? their : null;
     }
 
     private string DescribeChoice(string command)

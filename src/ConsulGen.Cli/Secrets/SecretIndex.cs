@@ -62,7 +62,9 @@ internal sealed record SecretIndex(string Cluster, Guid Id, IDictionary<string, 
 
     private static bool IsValid(string reference, IndexEntry? entry) =>
         entry is { Hash: not null }
+        && entry.Hash.Length >= IndexEntry.FingerprintLength
         && entry.Hash.All(char.IsAsciiHexDigit)
+        && entry.Lineage.All(one => one.Length == IndexEntry.FingerprintLength && one.All(char.IsAsciiHexDigit))
         && (entry.Previous is null) == (entry.PreviousFile is null)
         && !reference.Any(char.IsControl)
         && entry.ListValues(reference).All(value => IsInside(value.File) && IsOwnFile(value));
@@ -79,6 +81,9 @@ internal sealed record SecretIndex(string Cluster, Guid Id, IDictionary<string, 
 /// <param name="Created">When the directory got this value, in UTC.</param>
 internal sealed record IndexEntry(DateTime Created)
 {
+    /// <summary>A value's fingerprint is the start of its <see cref="Hash"/>, with this many digits.</summary>
+    public const int FingerprintLength = 16;
+
     /// <summary>The table that has the value. Null if the reference names the file.</summary>
     public string? File { get; init; }
 
@@ -91,6 +96,9 @@ internal sealed record IndexEntry(DateTime Created)
     public DateTime? NotBefore { get; init; }
 
     public DateTime? Expires { get; init; }
+
+    /// <summary>The fingerprints of all earlier values, oldest first, with spaces. Null for the first value.</summary>
+    public string? Replaces { get; init; }
 
     /// <summary>The hash of the value before a rotation, until that value is dropped.</summary>
     public string? Previous { get; init; }
@@ -118,6 +126,26 @@ internal sealed record IndexEntry(DateTime Created)
 
     [JsonIgnore]
     public string Hash => Sha256 ?? Salted!;
+
+    /// <summary>
+    /// The fingerprints of the earlier values and of this one. A deployment replaces only a value that is among them.
+    /// </summary>
+    [JsonIgnore]
+    public string[] Lineage => [.. Replaces?.Split(' ') ?? [], Hash[..FingerprintLength]];
+
+    /// <summary>Returns this entry as the successor of another one, which can have the same value.</summary>
+    public IndexEntry Succeed(IndexEntry? earlier)
+    {
+        if (earlier is null)
+            return this;
+        var inherited = earlier.Hash == Hash ? earlier.Lineage[..^1] : earlier.Lineage;
+        string[] replaced = [.. inherited, .. Lineage[..^1].Except(inherited)];
+        return this with { Replaces = replaced.Length == 0 ? null : string.Join(' ', replaced) };
+    }
+
+    /// <summary>Whether this value has replaced the other one, maybe through several rotations.</summary>
+    public bool IsNewerThan(IndexEntry other) =>
+        Lineage.Length > other.Lineage.Length && Lineage.Contains(other.Lineage[^1]);
 
     public StoredValue Locate(string reference) => new(reference, File ?? SecretReference.GroupOf(reference), Hash);
 

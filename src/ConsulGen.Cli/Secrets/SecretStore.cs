@@ -171,7 +171,7 @@ internal sealed class SecretStore
             Expires = dates?.Expires,
             Previous = entry?.Previous,
             PreviousFile = entry?.PreviousFile,
-        };
+        }.Succeed(entry);
     }
 
     public void Remove(string reference)

@@ -114,7 +114,7 @@ write_files() { # After a power cut, each file is the old one or the new one.
 }
 
 write_record() { # [NAME=VALUE...]
-    local name path node_id
+    local name path node_id public=()
     read_text "$root$data_dir/node-id" node_id
     if [[ ! $binary_checksum && ! $root && ${conf[install]-} != external && $binary -ef $binary-$version ]]; then
         binary_checksum=$(checksum_of "$binary")
@@ -136,11 +136,14 @@ write_record() { # [NAME=VALUE...]
                 parent) echo "parent=$path" ;;
                 file | secret_file | generated) echo "file=${effects[$path]} $path" ;;
             esac
+            if [[ ${kinds[$path]} == file ]]; then public+=("${sources[$path]}"); fi
         done
+        if [[ ${public[*]} ]]; then sha256sum -- "${public[@]}" | sed 's/ .*//; s/^/checksum=/'; fi
+        if [[ ${packed[lineage]-} ]]; then echo "lineage=${packed[lineage]//$'\n'/$'\n'lineage=}"; fi
     } >"$work_dir/record"
     sync_paths "$work_dir/record"
     mv "$work_dir/record" "$record"
-    if [[ $old_record != "$record" ]]; then rm -f "${old_record%state}"{state,firewall,backup,rollback}; fi
+    if [[ $old_record != "$record" ]]; then rm -f "${old_record%state}"{state,firewall,backup,rollback,failed}; fi
 }
 
 must_stop() { is_moving || [[ ${option[keyring]} == reset ]]; }
@@ -176,6 +179,11 @@ changes_only_configuration() { # of Consul
     done
 }
 
+fail_change() { # MESSAGE
+    note_failed_export "$1"
+    fail "$1"
+}
+
 start_extra_units() { # ACTION
     local name
     if [[ ${stale_units[$service.service]-} ]]; then enable_service; fi
@@ -183,7 +191,7 @@ start_extra_units() { # ACTION
     if [[ $1 != reload ]] || ! changes_only_configuration; then reload_systemd; fi
     while read -r name _; do
         if [[ $name && ${stale_units[$name]-} ]]; then
-            start_extra_unit "$name" || fail "$(describe_unit_failure "$name")"
+            start_extra_unit "$name" || fail_change "$(describe_unit_failure "$name")"
         fi
     done <<<"${conf[extra_unit]-}"
     configure_selinux apply
@@ -213,14 +221,17 @@ apply_changes() { # ACTION PENDING-ACTION. If it fails, finish rolls back.
         commit_upgrade
         if ! reload_or_restart "${1/#start/restart}" >"$work_dir/cause"; then
             read_text "$work_dir/cause" cause
-            fail "$service did not $1: ${cause:-$(describe_log "$(control log $((SECONDS - started + 1)))")}"
+            fail_change "$service did not $1: ${cause:-$(describe_log "$(control log $((SECONDS - started + 1)))")}"
         fi
         sync_agent_data "$data_dir"
+    fi
+    if [[ $has_turn ]]; then
+        await_recovery "$host_dir/install.conf" || fail_change "$service has restarted, but $obstacle"
     fi
     if [[ $2 ]]; then notes+=("pending=$process $2"); fi
     if [[ $upgraded_from && ${option[keep-rollback]-} ]]; then notes+=("upgraded_from=$upgraded_from"); fi
     write_record "${notes[@]}"
-    rm -f "$state_dir/$unit.rollback"
+    rm -f "$state_dir/$unit".{rollback,failed}
     if [[ ${option[keep-rollback]-} && -e $undo ]]; then mv "$undo" "$state_dir/$unit.rollback"; fi
     rm -f "$undo"
     sync_paths "$state_dir" /etc/systemd/system/*.wants # and the links that enable units
@@ -268,7 +279,7 @@ remove_host() {
     fi
     if [[ ${installed[backup_metric]-} ]]; then rm -f "$root${installed[backup_metric]}"; fi
     move_data_aside
-    rm -rf "${old_record%state}"{state,firewall,backup,rollback}
+    rm -rf "${old_record%state}"{state,firewall,backup,rollback,failed}
     others=("$state_dir"/*.state)
     if [[ ! ${others[*]} && ! ${conf[is_reused]-} ]]; then clean_machine; fi
     sync_paths "$state_dir" "$old_data_dir" /etc/systemd/system/*.wants

@@ -1,5 +1,7 @@
 # --- Globals, messages and data ---
 
+readonly RESTART_PENDING=4 # the exit code
+
 # The command line. An option without a value is 1.
 declare -A option=()
 subcommand='' host_dir='' root=''
@@ -7,13 +9,14 @@ subcommand='' host_dir='' root=''
 # Files with lines of the form NAME=VALUE.
 declare -A conf=()      # install.conf: what the host must be
 declare -A installed=() # the record: what the last run installed
-declare -A packed=()    # secrets.conf: the host and cluster whose secrets are in host_dir
+declare -A packed=()    # secrets.conf: the host and cluster whose secrets are in host_dir, and their age
 node=install.sh role='' unit='' binary='' version='' config_dir='' data_dir='' # from install.conf
 
 # Our own files, below root. See lock_state.
 readonly STATE_DIR=/var/lib/consulgen
 state_dir='' work_dir='' record='' old_record='' undo=''
-write_error='' # why nothing can be written there
+write_error=''    # why nothing can be written there
+has_saved_undo='' # undo is from this run, and not from one that was killed
 
 # What runs Consul or the proxy, after this run and before it.
 service_manager='' service='' old_service_manager='' old_service='' old_data_dir=''

@@ -13,10 +13,12 @@ compare_host() {
     compare_units
     compare_proxies
     configure_selinux check
-    if [[ ${installed[node]-} && ! ${installed[cluster_id]-} && ${packed[cluster_id]-} ]]; then
+    if [[ ${installed[node]-} && ${packed[cluster_id]-} && ${installed[cluster_id]-} != "${packed[cluster_id]}" ]]; then
         add_problem "the cluster's ID isn't recorded"
     elif [[ ! ${installed[node]-} && ! ${changed[*]} ]]; then
         add_problem "the files aren't recorded"
+    elif [[ ${conf[is_export]-} && ! ${changed[*]} && ${installed[lineage]-} != "${packed[lineage]-}" ]]; then
+        add_problem "the age of the secrets isn't recorded"
     fi
 }
 
@@ -193,7 +195,8 @@ compare_keyring() {
     elif [[ $subcommand == check ]]; then
         add_problem 'the keyring lacks the gossip key'
     else
-        fail "the keyring lacks the gossip key. Run 'consulgen apply' first, or pass --keyring reset."
+        fail "the keyring lacks the gossip key. This export may be old: fetch the latest secrets, and export again.
+If the key is new, run 'consulgen apply' first. Only if this agent was away during a rotation, add --keyring reset."
     fi
 }
 
@@ -208,13 +211,36 @@ compare_saved_tokens() {
     done
 }
 
+# Prints a diff from standard input. Of a line that only the host has, it shows no more than is known to be harmless.
+hide_foreign_values() {
+    local line setting='^-[[:space:]]*"?[A-Za-z_]{1,40}"? *[=:] *'
+    local keys='[a-z_]*(addr|address|port|_dir|_file|_policy)|datacenter|node_name|log_level|interval|timeout'
+    local harmless="^-[[:space:]]*\"?($keys)\"? *[=:] *\"?[[:alnum:]./:_-]*\"?,?\$"
+    local structure="^-[][:space:]{},[]*\$|^-[[:space:]]*[a-z_]+ [{]\$|$setting(true|false|[[{]),?\$"
+    IFS= read -r line && echo "$line" # the name of the old file
+    while IFS= read -r line; do
+        if [[ $line != -* || $line =~ $harmless || $line =~ $structure ]]; then
+            printf '%s\n' "$line"
+        elif [[ $line =~ ($setting)[^=] ]]; then
+            printf '%s\n' "${BASH_REMATCH[1]}(hidden)"
+        else
+            echo '-(hidden)'
+        fi
+    done
+}
+
 show_difference() { # PATH: never the content of secrets, or of files that we didn't write
+    local text
     [[ ${kinds[$1]} == file ]] || return 0
     if [[ -e $root$1 && ${installed[file]-}$'\n' != *" $1"$'\n'* ]]; then
         report diff "$1 replaces a file that ConsulGen didn't write" "  It replaces a file that ConsulGen didn't write."
-    else
-        report_each diff "$(hide_secrets "$(diff -uN --label "$1" --label "$1" "$root$1" "${sources[$1]}")")"
+        return
     fi
+    text=$(diff -uN --label "$1" --label "$1" "$root$1" "${sources[$1]}") || true
+    if [[ -f $root$1 && ${installed[checksum]-} != *"$(checksum_of "$root$1")"* ]]; then
+        text=$(hide_foreign_values <<<"$text")
+    fi
+    report_each diff "$(hide_secrets "$text")"
 }
 
 report_differences() { # [would]

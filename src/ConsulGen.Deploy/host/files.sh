@@ -23,7 +23,7 @@ list_files() {
     for kind in file secret_file; do
         while read -r mode owner group effect path; do
             [[ $path ]] || continue
-            if [[ $kind == file || -f $host_dir/rootfs$path ]]; then
+            if [[ $kind == file ]] || has_input "rootfs$path"; then
                 add_path "$kind" "$host_dir/rootfs$path" "$mode" "$owner" "$group" "$effect" "$path"
             else
                 kinds[$path]=foreign # another program keeps it
@@ -47,10 +47,11 @@ read_secrets() {
     done <<<"${conf[secret_file]-}"
     while read -r name path; do
         [[ $name ]] || continue
+        value=''
         if [[ $path ]]; then
-            read_text "$host_dir/rootfs$path" value
+            if has_input "rootfs$path"; then read_text "$host_dir/rootfs$path" value; fi
             if [[ ! $value ]]; then read_text "$root$path" value; fi
-        else
+        elif has_input "secrets/$name"; then
             read_text "$host_dir/secrets/$name" value
         fi
         value=${value%$'\n'}
@@ -64,14 +65,16 @@ read_secrets() {
 list_secrets() {
     local parts i token path=$config_dir/initial-management.json
     read_secrets
-    if [[ -f $host_dir/secrets.json ]]; then # a template in which @NAME@ stands for the value of a secret
+    if has_input secrets.json; then # a template in which @NAME@ stands for the value of a secret
         mapfile -d @ -t parts <"$host_dir/secrets.json"
         for ((i = 1; i < ${#parts[@]}; i += 2)); do parts[i]=${secrets[${parts[i]}]}; done
         printf %s "${parts[@]}" >"$work_dir/secrets.json"
         add_path generated "$work_dir/secrets.json" 640 root "${conf[group]}" reload "$config_dir/secrets.json"
+    elif [[ ${conf[secret]-} ]]; then
+        fail "$host_dir lacks secrets.json. Nothing was changed."
     fi
     # The first leader creates the management token from this file. The next run removes it, which has no effect.
-    if [[ ${conf[initial_token_key]-} && -f $host_dir/management.token ]]; then
+    if [[ ${conf[initial_token_key]-} ]] && has_input management.token; then
         read -r token <"$host_dir/management.token" || true
         secrets[management.token]=$token
         printf '{"acl": {"tokens": {"%s": "%s"}}}\n' "${conf[initial_token_key]}" "$token" >"$work_dir/initial.json"
@@ -79,7 +82,7 @@ list_secrets() {
         if [[ ! -e $root$path ]]; then require restart; fi
     fi
     # Settings for a part of one run, such as the promotion of a datacenter. Consul reads this file last.
-    if [[ -f $host_dir/temporary.json ]]; then
+    if has_input temporary.json; then
         add_path generated "$host_dir/temporary.json" 640 root "${conf[group]}" restart "$config_dir/zz-temporary.json"
     fi
 }

@@ -5,6 +5,7 @@ run_check() { run_apply preview; }
 run_apply() { # [preview]
     local is_preview=${1-} action='' pending='' is_different broken='' foreign=() path
     find_current_state
+    refuse_harmful_export
     if [[ ! $is_preview ]]; then create_user; fi
     compare_host
     compare_agent_data
@@ -22,7 +23,7 @@ run_apply() { # [preview]
     if [[ ${option[no-start]-} && $process ]]; then
         if must_stop; then fail "$service must stop for this. Leave out --no-start."; fi
         pending=$action action=''
-    elif [[ $action == restart && $role == server && ! ${option[restart]-} ]]; then
+    elif [[ $action == restart && $role == server && ! ${option[restart]-} ]] && ! takes_turns; then
         # A server keeps its old files until it may restart: it could crash meanwhile, and nobody would bring them back.
         is_preview=preview pending=restart action=''
     fi
@@ -33,8 +34,18 @@ run_apply() { # [preview]
         validate_ca
         validate_configuration
     fi
+    if [[ $is_different && $subcommand == apply ]]; then refuse_failed_export; fi
+    if [[ $action == restart ]] && takes_turns; then
+        if take_turn; then
+            verify_export # A tool can have replaced the files meanwhile.
+        else
+            warn "$(describe_obstacle)"
+            is_preview=preview pending=restart action=''
+        fi
+    fi
     report_differences "$is_preview"
     if [[ $is_different && ! $is_preview ]]; then apply_changes "$action" "$pending"; fi
+    if [[ $has_turn ]]; then end_turn; fi
     if [[ ${conf[pool]-} && ! $is_preview ]]; then enable_extra_units; fi
     report_backup "$is_preview"
     if [[ $subcommand == check ]]; then
@@ -52,6 +63,7 @@ run_apply() { # [preview]
         report_summary 'nothing to do'
     fi
     if [[ $subcommand == check && $is_different$broken ]]; then exit 3; fi
+    if [[ $pending == restart ]]; then exit $RESTART_PENDING; fi
 }
 
 report_actions() { # ACTION PENDING-ACTION ['would be ']
@@ -162,7 +174,7 @@ require_agent_token() { # An agent without a valid token stays alive, but the ca
     local token answer
     token=$(find_agent_token)
     [[ $token ]] || return 0
-    if answer=$(CONSUL_HTTP_TOKEN=$token ask_agent 20 acl token read -self); then return; fi
+    if answer=$(read_own_token "$token"); then return; fi
     if [[ $answer == *'ACL support disabled'* ]]; then
         return
     elif [[ $answer == *'response code: 403'* ]]; then
@@ -202,8 +214,9 @@ read_record() {
 To reuse the machine, first run \`consulgen destroy\` with the inventory of ${installed[cluster]}."
         fi
         installed=() # Another cluster has the machine now.
-    elif [[ $id && ${packed[cluster_id]-$id} != "$id" ]]; then
-        fail "these secrets belong to another cluster than this host. Nothing was changed."
+    elif [[ $id && ${packed[cluster_id]-$id} != "$id" && ${packed[former_cluster_ids]-} != *"$id"* ]]; then
+        fail "these secrets belong to another cluster than this host. Nothing was changed.
+If they replace a lost secrets directory, add --force."
     fi
 }
 
@@ -303,7 +316,8 @@ finish() { # STATUS
     trap - EXIT
     trap '' HUP INT TERM PIPE
     print_errors
-    if [[ -e $undo && $subcommand == apply ]] && (roll_back); then warn 'the old files are back'; fi
+    if [[ -e $undo && $has_saved_undo ]] && (roll_back); then warn 'the old files are back'; fi
+    if [[ $has_turn ]]; then end_turn_after_rollback; fi
     if [[ $1 != 0 && $subcommand == apply && $unfinished ]]; then warn "$(describe_upgrade "$unfinished")"; fi
     print_errors
     exec 2>&3
@@ -321,7 +335,7 @@ parse_arguments() {
     subcommand=${1-}
     case $subcommand in
         check) allowed+=' restart repair keyring admit diff' ;;
-        apply) allowed+=' restart repair keyring admit no-start backup keep-rollback' ;;
+        apply) allowed+=' restart restart-when-safe repair keyring admit no-start backup keep-rollback' ;;
         firewall) allowed+=' admit' ;;
         remove) allowed+=' dry-run' ;;
         rollback | admit | fence | reset | stop | start | drain | undrain | restart | halt | reboot | ping | log) ;;
@@ -347,6 +361,7 @@ parse_arguments() {
             host_dir=$1
         fi
     done
+    [[ ! ${option[restart]-} || ! ${option[restart-when-safe]-} ]] || fail 'use --restart or --restart-when-safe' 2
     [[ ${option[repair]-reload} == @(reload|restart) ]] || fail '--repair needs reload or restart' 2
     [[ ${option[keyring]-keep} == @(keep|reset|switch) ]] || fail '--keyring needs keep, reset or switch' 2
     if [[ ($subcommand == admit || ${option[admit]+given}) && ${option[admit]-} != +([0-9a-fA-F:.,/]) ]]; then
@@ -357,6 +372,22 @@ parse_arguments() {
         root=$(cd "${option[root]}" && pwd -P)
         root=${root%/}
     fi
+}
+
+undo_killed_run() {
+    local process=''
+    local -A installed=()
+    if ! may_undo_killed_run; then
+        rm -f "$undo"
+        return
+    fi
+    read_settings "$record" installed
+    if takes_turns && [[ $has_service_manager && ${installed[node]-} ]]; then find_process; fi
+    if [[ $process ]]; then # A rollback restarts the agent too.
+        take_turn || fail "the last run was interrupted, and $(describe_obstacle)" $RESTART_PENDING
+    fi
+    roll_back || true
+    if [[ $has_turn ]]; then end_turn_after_rollback; fi
 }
 
 main() {
@@ -375,6 +406,7 @@ main() {
     [[ -r $host_dir/install.conf ]] || fail "$host_dir has no install.conf; name the directory of a host" 2
     read_settings "$host_dir/install.conf" conf
     read_settings "$host_dir/secrets.conf" packed
+    [[ ${conf[unit]+given} ]] || fail "$host_dir/install.conf is incomplete. $COPY_AGAIN"
     node=${conf[node]} role=${conf[role]} unit=${conf[unit]} service_manager=${conf[service_manager]} service=$unit
     binary=${conf[binary]-} version=${conf[version]-} config_dir=${conf[config_dir]-} data_dir=${conf[data_dir]-}
     if [[ $role == load_balancer ]]; then service=$service_manager; fi
@@ -385,11 +417,18 @@ main() {
             fail "$host_dir lacks the hashes that decide on a restart. Install the output of: consulgen export" 2
     fi
 
+    if [[ ${conf[is_export]-} && $subcommand == @(check|apply|firewall) ]]; then
+        read_settings "$host_dir/export.conf" exported
+        verify_export
+    elif takes_turns; then
+        fail '--restart-when-safe needs the output of: consulgen export' 2
+    fi
+
     find_service_manager
     check_requirements
     lock_state
     if [[ -e $undo && ! $write_error && $subcommand != check && ! ${option[dry-run]-} ]]; then
-        if may_undo_killed_run; then roll_back || true; else rm -f "$undo"; fi
+        undo_killed_run
     fi
     read_record
     check_address

@@ -76,6 +76,7 @@ save_undo() { # an archive of the old files, with a list of what else a rollback
     } >"$root$list"
     tar -C "$root/" --format=posix --no-recursion --hard-dereference -cf "$work_dir/undo" "${old[@]}"
     sync_paths "$work_dir/undo"
+    has_saved_undo=1
     mv "$work_dir/undo" "$undo"
     sync_paths "$state_dir"
 }

@@ -28,8 +28,8 @@ public sealed partial class InstallConfTests
             .Select(File.ReadAllText);
         var settings = built.Concat(examples).SelectMany(Parse).ToList();
 
-        // Only the engine writes is_reused. For each other key, one of these hosts must be an example.
-        AssertSame(Keys.Keys, [.. settings.Select(values => values.Key), "is_reused"]);
+        // Only the engine writes is_reused, and only export is_export. Each other key needs an example here.
+        AssertSame(Keys.Keys, [.. settings.Select(values => values.Key), "is_reused", "is_export"]);
         Assert.Empty(settings.Where(values => values.Count() > 1 && !Keys[values.Key].Repeats).Select(v => v.Key));
         Assert.Empty(
             from values in settings

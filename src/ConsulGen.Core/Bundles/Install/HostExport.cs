@@ -1,10 +1,11 @@
+using ConsulGen.Core.Text;
 using ConsulGen.Core.Topologies;
 
 namespace ConsulGen.Core.Bundles;
 
 /// <summary>
 /// What <c>install.sh</c> needs on a host: the host's files of the bundle, and its own secrets. The engine's
-/// <c>pack_host</c> sends the same files.
+/// <c>pack_host</c> sends the same files, except for <c>export.conf</c>, which <c>host/export.sh</c> describes.
 /// </summary>
 public sealed class HostExport(Topology topology)
 {
@@ -18,33 +19,98 @@ public sealed class HostExport(Topology topology)
         _namesakes[host.Name].Skip(1).Any() ? $"{host.Name}.{host.Datacenter}" : host.Name;
 
     /// <summary>The files of a host with <see cref="Host.IsDeployed"/>, below <see cref="DirectoryOf"/>.</summary>
-    /// <param name="getSecret">Returns the value of a reference in the secrets of the host's cluster.</param>
+    /// <param name="findSecret">Finds a reference in the secrets of the host's cluster.</param>
     /// <param name="clusterId">The ID of those secrets. Null if the cluster has none.</param>
     /// <param name="isNewCluster">Whether servers get the management token, which their first leader creates.</param>
     public IEnumerable<BundleFile> ListFiles(
         Host host,
-        Func<string, string> getSecret,
+        Func<string, ExportedSecret> findSecret,
         Guid? clusterId,
         bool isNewCluster
     )
     {
-        var directory = DirectoryOf(host);
-        foreach (var file in BundleBuilder.FilesOf(host, topology))
-            yield return file with
-            {
-                Path = directory + file.Path[host.BundlePath.Length..],
-            };
-        yield return InstallEmitter.File with
-        {
-            Path = $"{directory}/install.sh",
-        };
-        foreach (var copy in topology.RequiredSecrets.For(host).DistinctBy(InstallConf.PathOf))
-            yield return new($"{directory}/{InstallConf.PathOf(copy)}", getSecret(copy.Reference) + "\n");
-
-        var origin = $"host={topology.Name}/{host.Datacenter}/{host.Name}\n";
-        yield return new($"{directory}/secrets.conf", clusterId is null ? origin : $"{origin}cluster_id={clusterId}\n");
+        var secrets = topology
+            .RequiredSecrets.For(host)
+            .DistinctBy(InstallConf.PathOf)
+            .ToDictionary(InstallConf.PathOf, copy => findSecret(copy.Reference));
+        List<BundleFile> files = [.. ListPublicFiles(host), DescribeSecrets(host, clusterId, secrets.Values)];
         var takesToken = isNewCluster && host is Agent agent && InstallConf.TakesManagementToken(agent, topology);
         if (takesToken && topology.RequiredSecrets.ClusterOf(host).ManagementToken is { } token)
-            yield return new($"{directory}/management.token", (token.Literal ?? getSecret(token.Reference!)) + "\n");
+            secrets[SecretFiles.ManagementToken] = token.Literal is { } literal
+                ? new ExportedSecret(SecretFiles.ManagementToken, Sha256: null, Lineage: [], () => literal)
+                : findSecret(token.Reference!);
+
+        files.Add(DescribeExport(host, files, secrets));
+        files.AddRange(secrets.Select(secret => new BundleFile(secret.Key, secret.Value.Read() + "\n")));
+        var directory = DirectoryOf(host);
+        return files.Select(file => file with { Path = $"{directory}/{file.Path}" });
     }
+
+    private IEnumerable<BundleFile> ListPublicFiles(Host host)
+    {
+        foreach (var file in BundleBuilder.FilesOf(host, topology))
+        {
+            var path = file.Path[(host.BundlePath.Length + 1)..];
+            // With this line, install.sh also notices a copy that lacks export.conf.
+            yield return path == "install.conf" ? new(path, "is_export=yes\n" + file.Text) : file with { Path = path };
+        }
+
+        yield return InstallEmitter.File;
+    }
+
+    private BundleFile DescribeSecrets(Host host, Guid? clusterId, IEnumerable<ExportedSecret> secrets)
+    {
+        var text = new StringBuilder();
+        text.Line($"host={topology.Name}/{host.Datacenter}/{host.Name}");
+        if (clusterId is not null)
+            text.Line($"cluster_id={clusterId}");
+        foreach (var secret in secrets.DistinctBy(secret => secret.Reference))
+            text.Line($"lineage={string.Join(',', secret.Lineage)} {secret.Reference}");
+        return new("secrets.conf", new Content(text));
+    }
+
+    private BundleFile DescribeExport(Host host, List<BundleFile> files, Dictionary<string, ExportedSecret> secrets)
+    {
+        var text = new StringBuilder();
+        foreach (var file in files)
+            text.Line($"file={file.Content.Hash} {file.Path}");
+        foreach (var (path, secret) in secrets)
+        {
+            text.Line($"secret={secret.Sha256 ?? "unknown"} {path}");
+            if (secret is { NotBefore: { } start, Expires: { } end })
+                text.Line(FormattableString.Invariant($"valid={start:s}Z {end:s}Z {secret.Reference}"));
+        }
+
+        if (host is Agent agent)
+            AppendRestartSettings(text, agent);
+        text.Line("is_complete=yes");
+        return new("export.conf", new Content(text));
+    }
+
+    private void AppendRestartSettings(StringBuilder text, Agent agent)
+    {
+        var datacenter = topology.Datacenters.First(one => one.Name == agent.Datacenter);
+        var checkSeconds = CheckGate.FromAgent(agent).Select(gate => gate.Seconds).DefaultIfEmpty().Max();
+        text.Line($"node_name={agent.NodeName}");
+        text.Line($"lock={AclPolicies.RestartLockOf(agent)}");
+        text.Line($"voters={Voters.QuorumOf(datacenter).Voters}");
+        if (Voters.AlwaysVotes(agent))
+            text.Line("votes=yes");
+        text.Line($"check_seconds={checkSeconds}");
+        foreach (var name in agent.Services.Select(service => service.Name).Distinct())
+            text.Line($"service={name}");
+    }
+}
+
+/// <summary>A secret for an export. Everything but <paramref name="Read"/> comes from the public index.</summary>
+/// <param name="Sha256">Of the value without a line feed at its end. Null if someone could guess the value.</param>
+/// <param name="Lineage">The fingerprints of the values that it has replaced, and then its own.</param>
+/// <param name="Read">Returns the value, which it may have to decrypt.</param>
+public sealed record ExportedSecret(string Reference, string? Sha256, IReadOnlyList<string> Lineage, Func<string> Read)
+{
+    /// <summary>When a certificate becomes valid, in UTC. Null for other secrets.</summary>
+    public DateTime? NotBefore { get; init; }
+
+    /// <summary>When a certificate expires, in UTC. Null for other secrets.</summary>
+    public DateTime? Expires { get; init; }
 }

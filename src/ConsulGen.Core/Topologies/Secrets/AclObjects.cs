@@ -149,6 +149,8 @@ public sealed record AclObjects(string Primary, ImmutableArray<AclPolicy> Polici
             // An agent registers the services of machines without an agent over its API, with its own token.
             if (needed.Name == "agent" && external.Count > 0)
                 allowed = allowed.Union(external[agent.BundlePath].Select(s => Add(AclPolicies.ForService(s))));
+            if (needed.Name == "agent" && agent.IsDeployed && topology.Deploy.HasExternalHosts)
+                allowed = allowed.Add(Add(AclPolicies.ForRestart(agent)));
             var hasIdentity = domain.HasNodeIdentities && agent.Pool is null;
             if (needed.WritesNode && !hasIdentity)
                 allowed = allowed.Add(Add(AclPolicies.ForNode(agent)));
@@ -237,6 +239,19 @@ internal static class AclPolicies
 
     public static AclPolicy ForService(string service) =>
         new("service-" + NameFrom(service), "Register a service", Rule("service", service, "write"));
+
+    /// <summary>The key that an agent holds during <c>install.sh apply --restart-when-safe</c>.</summary>
+    public static string RestartLockOf(Agent agent) => $"consulgen/restart/{agent.Role.Name}s";
+
+    /// <remarks>The nodes show the servers' versions, and the other instances of a service.</remarks>
+    public static AclPolicy ForRestart(Agent agent) =>
+        new(
+            $"restart-{agent.Role.Name}s",
+            $"Restart one {agent.Role.Name} at a time",
+            Rule("key", RestartLockOf(agent), "write")
+                + Rule("node_prefix", "", "read")
+                + (agent.IsServer ? "operator = \"read\"\n" : "")
+        );
 
     public static AclPolicy ForDns() => new(Dns, "Answer DNS queries", ReadNodesAndServices);
 

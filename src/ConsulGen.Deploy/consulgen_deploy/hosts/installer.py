@@ -16,6 +16,7 @@ from .machines import Machine
 # It belongs to the engine, which can be outside of the bundle.
 INSTALL_SCRIPT = Path(__file__).parents[3] / "install.sh"
 DIFFERS = 3  # the exit code of `install.sh check`
+RESTART_PENDING = 4  # the exit code of `install.sh apply`
 CANT_WRITE = 5  # the exit code for a disk that is read-only or full, or hangs
 
 
@@ -180,7 +181,7 @@ def run_installer(machine: Machine, name: str, arguments: list[str], files: dict
     report = Report(result.output)
     if report.lacks and arguments[0] != "check":
         raise DeployError(f"{name} lacks {' '.join(report.lacks)}")
-    if result.exit_code in (0, DIFFERS) and report.summary:
+    if result.exit_code in (0, DIFFERS, RESTART_PENDING) and report.summary:
         return report
     cause = result.error.strip() or f"install.sh failed with exit code {result.exit_code}."
     error = CantWrite if result.exit_code == CANT_WRITE else DeployError
