@@ -53,6 +53,19 @@ jobs:
               tests/lab/lab.sh tests/lab/scenarios/prod.yml "$PWD/tests/lab/scenarios/$scenario.sh"
           done
 
+  coverage:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 120
+    permissions: { contents: read }
+    steps:
+      - uses: actions/checkout@v4
+        with: { persist-credentials: false }
+      - uses: actions/setup-dotnet@v4
+        with: { global-json-file: global.json }
+      # Coverlet must find the sources, whose paths a build in CI replaces.
+      - run: CI=false dotnet build -p:RestoreLockedMode=true
+      - run: .ci/check coverage
+
   nuget-audit:
     runs-on: ubuntu-24.04
     timeout-minutes: 15

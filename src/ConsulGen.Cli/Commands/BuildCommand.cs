@@ -2,6 +2,7 @@ using CommandLine;
 using ConsulGen.Core.Bundles;
 using ConsulGen.Core.Formats;
 using ConsulGen.Core.Text;
+using static ConsulGen.Cli.WorkspaceOptions;
 
 namespace ConsulGen.Cli.Commands;
 
@@ -18,8 +19,8 @@ internal sealed class BuildOptions : CommonOptions
     )]
     public IEnumerable<string> Inventories { get; set; } = [];
 
-    [Option('o', "output", Default = "output", MetaValue = "DIR", HelpText = "Write the bundle to DIR/NAME.")]
-    public string Output { get; set; } = "output";
+    [Option('o', "output", Default = DefaultOutput, MetaValue = "DIR", HelpText = "Write the bundle to DIR/NAME.")]
+    public string Output { get; set; } = DefaultOutput;
 
     [Option("check", HelpText = "Write nothing. Exit with 1 if the bundle or committed secrets are out of date.")]
     public bool Check { get; set; }
@@ -88,19 +89,29 @@ internal static class BuildCommand
 
         var request = new SecretsRequest(path) { Check = true, Bundles = options.Output };
         using var secrets = new SecretsRun(request, compilation.Topology!, context);
-        if (secrets.IsCommitted())
-            secrets.Try(secrets.CheckAgainstInventory);
+        var checkingSecrets = Task.Run(() =>
+        {
+            if (secrets.IsCommitted())
+                secrets.Try(secrets.CheckAgainstInventory);
+        });
+        var changes = writer.Compare(bundle);
+        checkingSecrets.GetAwaiter().GetResult();
         if (secrets.Problems.Count == 0)
-            return Check(path, writer, bundle, options, context);
+            return Check(path, changes, bundle, options, context);
         foreach (var problem in SecretsReport.DescribeProblems(secrets))
             context.Out.WriteLine(problem);
         context.Note($"{secrets.DirectoryPath} is out of date. Run: {secrets.PrepareCommand}");
         return ExitCode.GateFails;
     }
 
-    private static int Check(string path, BundleWriter writer, Bundle bundle, BuildOptions options, CliContext context)
+    private static int Check(
+        string path,
+        BundleChanges changes,
+        Bundle bundle,
+        BuildOptions options,
+        CliContext context
+    )
     {
-        var changes = writer.Compare(bundle);
         foreach (var change in changes.Changes)
             context.Out.WriteLine($"{Word(change.Kind),-8} {Target(options, bundle)}/{change.Path}");
         if (changes.IsUpToDate)
@@ -110,7 +121,7 @@ internal static class BuildCommand
         }
 
         List<string> command = ["consulgen", "build", path];
-        if (options.Output != "output")
+        if (options.Output != DefaultOutput)
             command.AddRange("-o", options.Output);
         var advice = "Run";
         if (changes.ListForeignFiles().Count > 0)

@@ -57,10 +57,12 @@ internal static class ExportCommand
             VaultPasswordFile = options.VaultPasswordFile,
         };
         using var secrets = new SecretsRun(request, topology, context);
+        var directory = new ExportDirectory(options.Output, topology.Name);
         var files = new List<BundleFile>();
-        secrets.Try(secrets.Check);
+        secrets.Try(secrets.CheckPublicFiles);
         if (secrets.Problems.Count == 0)
-            secrets.Try(() => files.AddRange(hosts.SelectMany(ListFiles)));
+            foreach (var cluster in hosts.GroupBy(topology.RequiredSecrets.ClusterOf))
+                secrets.Try(() => AddFiles(cluster.Key, [.. cluster]));
         if (secrets.Problems.Count > 0)
             throw DescribeProblems(secrets);
 
@@ -68,23 +70,23 @@ internal static class ExportCommand
             .DeployedHosts.Select(export.DirectoryOf)
             .Except(hosts.Select(export.DirectoryOf))
             .ToHashSet();
-        var (written, deleted) = new ExportDirectory(options.Output, topology.Name).Write(files, Stays);
+        var (written, deleted) = directory.Write(files, Stays);
         context.Note(
             $"{options.Output}: {Quantity.Format(hosts.Count, "host")}, {Quantity.Format(written, "file")} written, "
                 + $"{deleted} deleted. To install a host, copy its directory there, and run its install.sh as root."
         );
         return ExitCode.Ok;
 
-        IEnumerable<BundleFile> ListFiles(Host host)
+        void AddFiles(ClusterSecrets cluster, List<Host> own)
         {
-            var cluster = topology.RequiredSecrets.ClusterOf(host);
             var store = secrets.Clusters.Find(c => c.Required == cluster)?.Store;
-            return export.ListFiles(
-                host,
-                reference => FindSecret(store!, reference),
-                store?.Index?.Id,
-                options.NewCluster
+            var id = store?.Index?.Id;
+            var exported = new ExportedHost[own.Count];
+            ParallelWork.For(own.Count, i =>
+                exported[i] = export.ListFiles(own[i], name => FindSecret(store!, name), id, options.NewCluster)
             );
+            files.AddRange(exported.SelectMany(host => host.PublicFiles));
+            files.AddRange(ReadSecrets(exported, store, directory));
         }
 
         bool Stays(string path) => others.Contains(path.Split('/')[0]);
@@ -94,10 +96,33 @@ internal static class ExportCommand
             && File.Exists(Path.Join(options.Output, export.DirectoryOf(host), SecretFiles.ManagementToken));
     }
 
+    /// <summary>
+    /// Returns the files with the values. Decrypting takes most of an export's time, so a secret whose encrypted file
+    /// hasn't changed comes from the earlier export, if that has the value of the index.
+    /// </summary>
+    private static List<BundleFile> ReadSecrets(ExportedHost[] hosts, SecretStore? store, ExportDirectory earlier)
+    {
+        var files = new List<BundleFile>();
+        var missing = new Dictionary<string, string>();
+        foreach (var (path, secret) in hosts.SelectMany(host => host.Secrets))
+        {
+            if (secret.Literal is { } literal)
+                files.Add(new BundleFile(path, literal + "\n"));
+            else if (store!.IsUnchanged(secret.Reference) && earlier.FindSecret(path, secret.Sha256) is { } content)
+                files.Add(new BundleFile(path, content));
+            else
+                missing[path] = secret.Reference;
+        }
+
+        store?.DecryptAhead(missing.Values);
+        files.AddRange(missing.Select(secret => new BundleFile(secret.Key, store!.GetChecked(secret.Value) + "\n")));
+        return files;
+    }
+
     private static ExportedSecret FindSecret(SecretStore store, string reference)
     {
         var entry = store.Entries.GetValueOrDefault(reference) ?? throw store.Damaged(reference, "is missing");
-        return new ExportedSecret(reference, entry.Sha256, entry.Lineage, () => store.GetChecked(reference))
+        return new ExportedSecret(reference, entry.Sha256, entry.Lineage)
         {
             NotBefore = entry.NotBefore,
             Expires = entry.Expires,

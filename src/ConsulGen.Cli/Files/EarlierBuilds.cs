@@ -4,7 +4,7 @@ using ConsulGen.Core.Bundles;
 namespace ConsulGen.Cli;
 
 /// <summary>Finds the paths that earlier builds wrote into a bundle's directory, also on another branch.</summary>
-internal static partial class EarlierBuilds
+internal static class EarlierBuilds
 {
     /// <summary>Git's names for the other side of an operation that has stopped at a conflict.</summary>
     private static readonly string[] OtherSides = ["MERGE_HEAD", "REBASE_HEAD", "CHERRY_PICK_HEAD", "REVERT_HEAD^"];
@@ -19,7 +19,7 @@ internal static partial class EarlierBuilds
         var text = File.ReadAllText(path);
         if (Manifest.Parse(text) is { } manifest)
             return manifest.Paths;
-        return ListPaths(KeepSide(text, '<')).Concat(ListPaths(KeepSide(text, '=')));
+        return ListPaths(ConflictMarkers.ReadOurs(text)).Concat(ListPaths(ConflictMarkers.ReadTheirs(text)));
     }
 
     /// <summary>Returns the paths in the manifests of the two commits that Git is merging, if it is.</summary>
@@ -43,23 +43,4 @@ internal static partial class EarlierBuilds
     }
 
     private static IReadOnlyList<string> ListPaths(string json) => Manifest.Parse(json)?.Paths ?? [];
-
-    /// <summary>Resolves each conflict with the lines that follow the marker made of this character.</summary>
-    private static string KeepSide(string text, char marker)
-    {
-        var kept = new StringBuilder();
-        var isKept = true;
-        foreach (var line in text.Split('\n'))
-        {
-            if (ConflictMarker().IsMatch(line))
-                isKept = line[0] == marker || line[0] == '>';
-            else if (isKept)
-                kept.Append(line);
-        }
-
-        return kept.ToString();
-    }
-
-    [GeneratedRegex("^[<|=>]{7}")]
-    private static partial Regex ConflictMarker();
 }

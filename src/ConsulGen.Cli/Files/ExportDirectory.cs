@@ -1,3 +1,5 @@
+using System.Buffers;
+using System.Security.Cryptography;
 using ConsulGen.Core.Bundles;
 using ConsulGen.Core.Text;
 
@@ -30,7 +32,7 @@ internal sealed class ExportDirectory(string directory, string cluster)
             using var locked = new SecretsDirectory(directory, isEncrypted: false) { FlushesFiles = false };
             var earlier = ReadManifest();
             var stale = earlier.Keys.Where(path => !wanted.ContainsKey(path) && !stays(path)).ToList();
-            var found = wanted.Keys.Concat(stale).ToDictionary(path => path, ReadHash);
+            var found = ReadHashes([.. wanted.Keys, .. stale], wanted);
             CheckOwnership(found, earlier);
 
             var changed = wanted.Values.Where(file => found[file.Path] != file.Content.Hash).ToList();
@@ -38,10 +40,10 @@ internal sealed class ExportDirectory(string directory, string cluster)
             var hashes = earlier.Where(file => !found.ContainsKey(file.Key)).ToDictionary();
             foreach (var file in wanted.Values)
                 hashes[file.Path] = file.Content.Hash;
-            var manifest = new Manifest([.. hashes.Keys.Order(StringComparer.Ordinal)], hashes).Write().Text;
+            var manifest = new Manifest([.. hashes.Keys.Order(StringComparer.Ordinal)], hashes).Write();
             locked.Commit([
-                .. changed.Select(file => (file.Path, (string?)file.Text)),
-                .. deleted.Select(path => (path, (string?)null)),
+                .. changed.Select(file => (file.Path, (Content?)file.Content)),
+                .. deleted.Select(path => (path, (Content?)null)),
                 (_manifest, manifest),
             ]);
             foreach (var script in wanted.Values.Where(file => file.Executable))
@@ -53,6 +55,16 @@ internal sealed class ExportDirectory(string directory, string cluster)
         {
             throw new DeployException($"{e.Message} Nothing was written.");
         }
+    }
+
+    /// <summary>Returns a secret's file from an earlier export. Null unless its value has this hash.</summary>
+    public Content? FindSecret(string path, string? sha256)
+    {
+        if (DiskEntry.Read(PathOf(path)) is not { Kind: EntryKind.File, Length: > 0 })
+            return null;
+        var bytes = File.ReadAllBytes(PathOf(path));
+        var hasValue = bytes.AsSpan().EndsWith("\n"u8) && Content.HashOf(bytes.AsSpan(..^1)) == sha256;
+        return hasValue ? new Content(bytes) : null;
     }
 
     /// <summary>Sets the mode, and refuses a directory of others, whose files that would also affect.</summary>
@@ -79,20 +91,40 @@ internal sealed class ExportDirectory(string directory, string cluster)
             ?? throw new DeployException($"{path} is damaged. Delete {directory}, and export again.");
     }
 
-    /// <summary>Returns the SHA-256 of a file on disk.</summary>
-    /// <returns>Null if there is no such file. Empty if something else is in its way, such as a link.</returns>
-    private string? ReadHash(string path)
+    /// <summary>Returns the SHA-256 of each file on disk, by its path.</summary>
+    /// <returns>Null for a missing file. Empty if something else is in its way, such as a link.</returns>
+    private Dictionary<string, string?> ReadHashes(List<string> paths, Dictionary<string, BundleFile> wanted)
     {
-        var parents = RelativePath.ListParents(path).Select(parent => DiskEntry.Read(PathOf(parent)).Kind);
-        if (parents.Any(kind => kind is EntryKind.Link or EntryKind.File))
-            return "";
-        return DiskEntry.Read(PathOf(path)) switch
+        var obstacles = paths
+            .SelectMany(RelativePath.ListParents)
+            .Distinct()
+            .Where(parent => DiskEntry.Read(PathOf(parent)).Kind is EntryKind.Link or EntryKind.File)
+            .ToHashSet();
+        var hashes = new string?[paths.Count];
+        ParallelWork.For(paths.Count, i =>
         {
-            { Kind: EntryKind.None } => null,
-            { Kind: EntryKind.File, Length: 0 } => Content.HashOf([]), // It can be a pipe, where reading would wait.
-            { Kind: EntryKind.File } => Content.HashOf(File.ReadAllBytes(PathOf(path))),
-            _ => "",
-        };
+            var isBlocked = obstacles.Overlaps(RelativePath.ListParents(paths[i]));
+            hashes[i] = isBlocked ? "" : ReadHash(paths[i], wanted.GetValueOrDefault(paths[i])?.Content);
+        });
+        return paths.Zip(hashes).ToDictionary();
+    }
+
+    /// <param name="expected">Comparing is faster than hashing, and all hosts have the same large script.</param>
+    private string? ReadHash(string path, Content? expected)
+    {
+        var entry = DiskEntry.Read(PathOf(path));
+        if (entry.Kind != EntryKind.File)
+            return entry.Kind == EntryKind.None ? null : "";
+        // It can be a pipe, where reading would wait.
+        if (entry.Length == 0)
+            return Content.HashOf([]);
+        using var file = File.OpenRead(PathOf(path));
+        if (entry.Length != expected?.Bytes.Length)
+            return Convert.ToHexStringLower(SHA256.HashData(file));
+        using var buffer = MemoryPool<byte>.Shared.Rent(expected.Bytes.Length);
+        var bytes = buffer.Memory.Span[..expected.Bytes.Length];
+        file.ReadExactly(bytes);
+        return bytes.SequenceEqual(expected.Bytes) ? expected.Hash : Content.HashOf(bytes);
     }
 
     private void CheckOwnership(Dictionary<string, string?> found, Dictionary<string, string> earlier)

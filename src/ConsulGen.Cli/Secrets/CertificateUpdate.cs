@@ -114,14 +114,17 @@ internal sealed class CertificateUpdate(ClusterUpdate update)
         _store.Entries.GetValueOrDefault(required.Path) is { Verified: { } verified }
         && verified == HashInputs(required, caFingerprint);
 
-    /// <summary>Whether it was verified, its files are intact, and neither it nor its CA expires soon.</summary>
-    private bool IsVerified(RequiredCertificate required, CertificateAuthority ca) =>
+    /// <summary>Whether the index says that it is valid, and that neither it nor its CA expires soon.</summary>
+    public bool HasValidDates(RequiredCertificate required, CertificateAuthority ca) =>
         _store.Entries.TryGetValue(required.Path, out var entry)
-        && WasVerified(required, ca.Fingerprint)
         && entry.NotBefore <= _now
         && entry.Expires > _soon
         && ca.DatesOfAll.NotBefore <= _now
-        && ca.DatesOfAll.Expires > _soon
+        && ca.DatesOfAll.Expires > _soon;
+
+    private bool IsVerified(RequiredCertificate required, CertificateAuthority ca) =>
+        WasVerified(required, ca.Fingerprint)
+        && HasValidDates(required, ca)
         && _store.IsIntact(required.Path)
         && _store.IsIntact(required.KeyPath);
 

@@ -78,16 +78,17 @@ internal sealed class ClusterUpdate(SecretsRun run, ClusterSecrets required, Sec
     {
         CheckIndex();
         CheckFiles(store.ListSecretValues());
-        if (!required.NeedsCa)
-            return;
-        var ca = new CertificateAuthority(ReadPublic(Ca), store);
-        CheckExpiry(Ca, ca.Dates.Expires);
-        // Without the CA's key, nothing creates certificates for unmanaged hosts.
-        ForEachCertificate(certificate =>
-        {
-            if (certificate.Agent is not { IsManaged: false } || store.Entries.ContainsKey(certificate.Path))
-                CheckCertificate(certificate, ca);
-        });
+        CheckCertificates(trustsIndex: false);
+    }
+
+    /// <summary>
+    /// Checks the index, and that the certificates fit their hosts and are valid now. It decrypts nothing, so the
+    /// caller must check each value that it uses.
+    /// </summary>
+    public void CheckPublicFiles()
+    {
+        CheckIndex();
+        CheckCertificates(trustsIndex: true);
     }
 
     /// <summary>
@@ -257,6 +258,26 @@ internal sealed class ClusterUpdate(SecretsRun run, ClusterSecrets required, Sec
             run.Progress.Count();
             run.Try(() => action(certificate));
         }
+    }
+
+    /// <param name="trustsIndex">Whether to skip a certificate that an earlier run has verified.</param>
+    private void CheckCertificates(bool trustsIndex)
+    {
+        if (!required.NeedsCa)
+            return;
+        var ca = new CertificateAuthority(ReadPublic(Ca), store);
+        CheckExpiry(Ca, ca.Dates.Expires);
+        var update = new CertificateUpdate(this);
+        List<string> issuers = trustsIndex ? [.. CertificateAuthority.ListFingerprints(ca.Files)] : [];
+        ForEachCertificate(certificate =>
+        {
+            // Without the CA's key, nothing creates certificates for unmanaged hosts.
+            if (certificate.Agent is { IsManaged: false } && !store.Entries.ContainsKey(certificate.Path))
+                return;
+            var wasVerified = issuers.Exists(issuer => update.WasVerified(certificate, issuer));
+            if (!wasVerified || !update.HasValidDates(certificate, ca))
+                CheckCertificate(certificate, ca);
+        });
     }
 
     private void CheckCertificate(RequiredCertificate certificate, CertificateAuthority ca)

@@ -1,4 +1,5 @@
 using System.Security.Cryptography;
+using ConsulGen.Core.Text;
 
 namespace ConsulGen.Cli;
 
@@ -77,6 +78,24 @@ internal sealed partial class SecretFileCache(string directory, AnsibleVault? va
         var text = IsEncrypted(file) ? AnsibleVault.Decrypt(vault, ReadRaw(file)!, Describe(file)) : ReadRaw(file);
         _texts[file] = text?.TrimEnd('\n');
         return _texts[file];
+    }
+
+    /// <summary>Does the work of <see cref="ReadText"/> for many files at once.</summary>
+    /// <exception cref="SecretsException">A file can't be decrypted.</exception>
+    public void DecryptAhead(IEnumerable<string> files)
+    {
+        var encrypted = files.Except(_texts.Keys).Where(file => IsEncrypted(file) && !HasConflict(file)).ToList();
+        if (encrypted.Count == 0)
+            return;
+        // The first file may ask for the password, and shows whether it is right.
+        ReadText(encrypted[0]);
+        var others = encrypted[1..];
+        var texts = new string[others.Count];
+        ParallelWork.For(others.Count, portion: 1, action: i =>
+            texts[i] = AnsibleVault.Decrypt(vault, _raw[others[i]]!, Describe(others[i]))
+        );
+        foreach (var (file, text) in others.Zip(texts))
+            _texts[file] = text.TrimEnd('\n');
     }
 
     /// <summary>Empty if the file is missing.</summary>

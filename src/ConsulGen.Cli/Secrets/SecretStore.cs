@@ -113,6 +113,10 @@ internal sealed class SecretStore
     public string GetChecked(string reference) =>
         Get(reference) is { } value && Matches(reference, value) ? value : throw Damaged(reference);
 
+    /// <summary>Decrypts the files of these secrets on all processors, for the calls of <see cref="Get"/>.</summary>
+    public void DecryptAhead(IEnumerable<string> references) =>
+        Files.DecryptAhead(references.Select(FindFile).OfType<string>());
+
     /// <returns>The value before a rotation. Null if there is none.</returns>
     public string? GetPrevious(string reference) =>
         Entries.GetValueOrDefault(reference)?.PreviousFile is { } file ? Read(reference, file) : null;

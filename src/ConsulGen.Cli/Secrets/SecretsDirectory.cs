@@ -1,4 +1,5 @@
 using ConsulGen.Core.Formats;
+using ConsulGen.Core.Text;
 using ConsulGen.Core.Topologies;
 
 namespace ConsulGen.Cli;
@@ -72,18 +73,17 @@ internal sealed class SecretsDirectory : IDisposable
         return false;
     }
 
-    /// <param name="files">Relative paths with their text. Null deletes a file.</param>
-    public void Commit(IReadOnlyCollection<(string Path, string? Text)> files)
+    /// <param name="files">Relative paths with their content. Null deletes a file.</param>
+    public void Commit(IReadOnlyList<(string Path, Content? Content)> files)
     {
         if (files.Count == 0)
             return;
         RefuseLinkedParents(files.Select(file => file.Path));
         try
         {
-            Stage(Deletions, string.Join('\n', files.Where(f => f.Text is null).Select(f => f.Path)));
-            foreach (var (path, text) in files)
-                if (text is not null)
-                    Stage(path, text);
+            Stage(Deletions, new Content(string.Join('\n', files.Where(f => f.Content is null).Select(f => f.Path))));
+            var written = files.Where(file => file.Content is not null).ToList();
+            ParallelWork.ForEach(written, file => Stage(file.Path, file.Content!));
             Sync(Directory.GetFileSystemEntries(PathOf(Staged), "*", SearchOption.AllDirectories), PathOf(Staged));
             Directory.Move(PathOf(Staged), PathOf(Committed));
             Sync([_path], Path.GetDirectoryName(_path)!);
@@ -110,13 +110,13 @@ internal sealed class SecretsDirectory : IDisposable
         }
     }
 
-    private void Stage(string path, string text)
+    private void Stage(string path, Content content)
     {
         RelativePath.Check(path);
         var target = PathOf($"{Staged}/{path}");
         CreateDirectory(Path.GetDirectoryName(target)!);
         using var file = new FileStream(target, NewFile());
-        file.Write(Encoding.UTF8.GetBytes(text));
+        file.Write(content.Bytes);
         file.Flush(flushToDisk: FlushesFiles && !OperatingSystem.IsLinux());
     }
 
@@ -141,11 +141,11 @@ internal sealed class SecretsDirectory : IDisposable
             .Select(file => Path.GetRelativePath(committed, file).Replace('\\', '/'))
             .ToList();
         RefuseLinkedParents([.. deleted, .. written, .. written.Select(path => $"{Committed}/{path}")]);
-        foreach (var path in written)
+        ParallelWork.ForEach(written, path =>
         {
             CreateDirectory(Path.GetDirectoryName(PathOf(path))!);
             File.Move(Path.Join(committed, path), PathOf(path), overwrite: true);
-        }
+        });
 
         foreach (var path in deleted)
         {
@@ -153,7 +153,8 @@ internal sealed class SecretsDirectory : IDisposable
             File.Delete(PathOf(path));
         }
 
-        Sync(Directory.GetDirectories(_path, "*", SearchOption.AllDirectories), _path);
+        if (FlushesFiles)
+            Sync(Directory.GetDirectories(_path, "*", SearchOption.AllDirectories), _path);
         Directory.Delete(committed, recursive: true);
     }
 

@@ -106,6 +106,15 @@ internal sealed class SecretsRun(SecretsRequest request, Topology topology, CliC
             Try(cluster.Check);
     }
 
+    /// <inheritdoc cref="ClusterUpdate.CheckPublicFiles"/>
+    public void CheckPublicFiles()
+    {
+        Vault = FindVault();
+        Open();
+        foreach (var cluster in Clusters)
+            Try(cluster.CheckPublicFiles);
+    }
+
     /// <summary>
     /// Whether Git tracks an index in the directory, and that is in the inventory's repository. A stranger's pull
     /// request can set the path.
@@ -213,7 +222,7 @@ internal sealed class SecretsRun(SecretsRequest request, Topology topology, CliC
         }
 
         Progress.Begin("Writing the secrets");
-        _locked.Commit(Files);
+        _locked.Commit(Files.ConvertAll(file => (file.Path, file.Text is null ? null : new Content(file.Text))));
         WarnAboutGit();
     }
 

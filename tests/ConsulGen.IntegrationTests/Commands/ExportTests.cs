@@ -137,6 +137,28 @@ public sealed class ExportTests : IDisposable
         Assert.Equal(exitCode, result.ExitCode);
     }
 
+    [Fact]
+    public void an_export_needs_only_the_secrets_that_it_writes()
+    {
+        string[] vault = ["--vault-password-file", _directory.Write("password", "harmless")];
+        CreateSecrets(vault);
+        Assert.Equal(0, Export(vault).ExitCode);
+        var first = File.ReadAllText(_directory["export/.manifest-prod.json"]);
+        Assert.Contains("0 files written", Export(vault).Error, StringComparison.Ordinal);
+
+        // A lost key comes back, and a changed one isn't taken for the secret.
+        var key = Directory.GetFiles(_directory["export/web1"], "*-key.pem", SearchOption.AllDirectories).Single();
+        File.WriteAllText(key, "edited\n");
+        Assert.Contains("someone has edited: web1/", Export(vault).Error, StringComparison.Ordinal);
+        File.Delete(key);
+        Assert.Contains("1 file written", Export(vault).Error, StringComparison.Ordinal);
+        Assert.Equal(first, File.ReadAllText(_directory["export/.manifest-prod.json"]));
+
+        File.Copy(_directory["secrets/gossip.key"], _directory["secrets/hosts/dc1/web2-key.pem"], overwrite: true);
+        Assert.Equal(0, Export(["web1", .. vault]).ExitCode);
+        Assert.Contains("web2-key.pem is damaged", Export(vault).Error, StringComparison.Ordinal);
+    }
+
     private ProgramResult Export(params string[] arguments) =>
         Tool.Run([
             "export",
@@ -148,10 +170,11 @@ public sealed class ExportTests : IDisposable
             _directory["secrets"],
         ]);
 
-    private void CreateSecrets() =>
+    private void CreateSecrets(params string[] more) =>
         Assert.Equal(
             0,
-            Tool.Run("secrets", _directory["prod.yml"], "-o", _directory["secrets"], "--new-cluster").ExitCode
+            Tool.Run(["secrets", _directory["prod.yml"], "-o", _directory["secrets"], "--new-cluster", .. more])
+                .ExitCode
         );
 
     private string Show(string name)

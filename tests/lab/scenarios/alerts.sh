@@ -83,7 +83,7 @@ take_backups() { for host in "${servers[@]}" other1; do on "$host" 'systemctl st
 
 rotate_mesh_root() { # LIFETIME KEY-BITS. A leader reports the expiry when it is elected, and then once an hour.
     api web1 connect/ca/configuration -X PUT -d "{\"Provider\": \"consul\", \"Config\": {\"RootCertTTL\": \"$1\",
-        \"IntermediateCertTTL\": \"240h\", \"LeafCertTTL\": \"72h\", \"PrivateKeyType\": \"ec\", \"PrivateKeyBits\": $2}}"
+        \"IntermediateCertTTL\": \"240h\", \"PrivateKeyType\": \"ec\", \"PrivateKeyBits\": $2}}"
     elect_another_leader
 }
 
@@ -133,16 +133,19 @@ for panel in 'DNS queries' Writes 'RPC requests'; do shows "$panel" '> 0'; done
 title 'the followers are slow, and writes are rare'
 mapfile -t followers < <(list_followers)
 for host in "${followers[@]}"; do
-    on "$host" 'cat >/root/stutter && systemd-run --quiet --unit stutter python3 /root/stutter $(pgrep -x consul)' <<'END'
+    on "$host" 'cat >/root/stutter' <<'END'
 import os, signal, sys, time
 while True:  # The clock keeps both followers in step.
     time.sleep(1 - time.time() % 1)
     os.kill(int(sys.argv[1]), signal.SIGSTOP)
-    time.sleep(0.75)
+    time.sleep(0.9)
     os.kill(int(sys.argv[1]), signal.SIGCONT)
 END
+    on "$host" 'systemd-run --quiet --unit stutter python3 /root/stutter "$(pgrep -x consul)"'
 done
-while sleep 13.3; do write_key slow || true; done &
+while python3 -c 'import time; time.sleep(13 - time.time() % 1)'; do # just when the followers stop
+    curl -so /dev/null -X PUT 10.0.1.1:8500/v1/kv/slow
+done &
 writer=$!
 # Autopilot rightly calls such followers unhealthy, but not all the time.
 api web1 operator/autopilot/configuration | jq '.LastContactThreshold = "3s"' >"$HOME/autopilot"

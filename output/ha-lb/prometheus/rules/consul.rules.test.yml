@@ -61,11 +61,11 @@ tests:
   - name: "ConsulLeaderFlaps"
     interval: "15s"
     input_series:
-      - series: "consul_raft_leader_lastContact_count{datacenter=\"dc1\", job=\"consul\", node=\"n1\"}"
+      - series: "consul_raft_leader_lastContact_count{datacenter=\"dc1\", job=\"consul\", node=\"n1\", role=\"server\"}"
         values: "0+12x60"
-      - series: "consul_raft_leader_lastContact_count{datacenter=\"dc1\", job=\"consul\", node=\"n2\"}"
+      - series: "consul_raft_leader_lastContact_count{datacenter=\"dc1\", job=\"consul\", node=\"n2\", role=\"server\"}"
         values: "0+12x60"
-      - series: "consul_raft_leader_lastContact_count{datacenter=\"dc1\", job=\"consul\", node=\"n3\"}"
+      - series: "consul_raft_leader_lastContact_count{datacenter=\"dc1\", job=\"consul\", node=\"n3\", role=\"server\"}"
         values: "0+12x60"
     alert_rule_test:
       - eval_time: "10m"
@@ -81,9 +81,9 @@ tests:
   - name: "ConsulUnhealthy"
     interval: "15s"
     input_series:
-      - series: "consul_autopilot_healthy{datacenter=\"dc1\", job=\"consul\", node=\"n1\"}"
+      - series: "consul_autopilot_healthy{datacenter=\"dc1\", job=\"consul\", node=\"n1\", role=\"server\"}"
         values: "0x60"
-      - series: "consul_raft_leader_lastContact_count{datacenter=\"dc1\", job=\"consul\", node=\"n1\"}"
+      - series: "consul_raft_leader_lastContact_count{datacenter=\"dc1\", job=\"consul\", node=\"n1\", role=\"server\"}"
         values: "0+12x60"
     alert_rule_test:
       - eval_time: "10m"
@@ -99,9 +99,9 @@ tests:
   - name: "ConsulNoFailureTolerance"
     interval: "15s"
     input_series:
-      - series: "consul_autopilot_failure_tolerance{datacenter=\"dc1\", job=\"consul\", node=\"n1\"}"
+      - series: "consul_autopilot_failure_tolerance{datacenter=\"dc1\", job=\"consul\", node=\"n1\", role=\"server\"}"
         values: "0x60"
-      - series: "consul_raft_leader_lastContact_count{datacenter=\"dc1\", job=\"consul\", node=\"n1\"}"
+      - series: "consul_raft_leader_lastContact_count{datacenter=\"dc1\", job=\"consul\", node=\"n1\", role=\"server\"}"
         values: "0+12x60"
     alert_rule_test:
       - eval_time: "10m"
@@ -119,6 +119,8 @@ tests:
     input_series:
       - series: "consul_raft_leader_lastContact{datacenter=\"dc1\", job=\"consul\", node=\"n1\", quantile=\"0.99\"}"
         values: "400x60"
+      - series: "consul_raft_leader_lastContact_count{datacenter=\"dc1\", job=\"consul\", node=\"n1\", role=\"server\"}"
+        values: "0+12x60"
     alert_rule_test:
       - eval_time: "10m"
         alertname: "ConsulSlowLeaderContact"
@@ -134,7 +136,11 @@ tests:
     interval: "15s"
     input_series:
       - series: "consul_raft_commitTime{datacenter=\"dc1\", job=\"consul\", node=\"n1\", quantile=\"0.99\"}"
-        values: "200x60"
+        values: "350 NaN NaN NaN 350 NaN NaN NaN 350 NaN NaN NaN 350 NaN NaN NaN 350 NaN NaN NaN 350 NaN NaN NaN 350 NaN NaN NaN 350 NaN NaN NaN 350 NaN NaN NaN 350 NaN NaN NaN 350 NaN NaN NaN"
+      - series: "consul_raft_commitTime_sum{datacenter=\"dc1\", job=\"consul\", node=\"n1\"}"
+        values: "350x3 700x3 1050x3 1400x3 1750x3 2100x3 2450x3 2800x3 3150x3 3500x3 3850x3"
+      - series: "consul_raft_commitTime_count{datacenter=\"dc1\", job=\"consul\", node=\"n1\"}"
+        values: "1x3 2x3 3x3 4x3 5x3 6x3 7x3 8x3 9x3 10x3 11x3"
     alert_rule_test:
       - eval_time: "10m"
         alertname: "ConsulSlowCommit"
@@ -144,5 +150,5 @@ tests:
               severity: "warning"
             exp_annotations:
               summary: "Writes in dc1 are slow"
-              description: "The 99th percentile is above 100 ms. Check the disks of the servers first."
+              description: "On average, a commit takes more than 100 ms. Check the disks of the servers first."
               runbook_url: "prometheus/rules/README.md#consulslowcommit"

@@ -58,7 +58,7 @@ groups:
           description: "Repair or replace the failed server before you restart another one."
           runbook_url: "prometheus/rules/README.md#consulnofailuretolerance"
       - alert: "ConsulSlowLeaderContact"
-        expr: "max by (datacenter) (consul_raft_leader_lastContact{job=\"consul\", quantile=\"0.99\"}) > 200"
+        expr: "max by (datacenter) (consul_raft_leader_lastContact{job=\"consul\", quantile=\"0.99\"} and on (datacenter, node) (increase(consul_raft_leader_lastContact_count{job=\"consul\"}[60s]) > 0)) > 200"
         for: "5m"
         labels:
           severity: "warning"
@@ -67,11 +67,11 @@ groups:
           description: "The 99th percentile is above 200 ms. At 1 s, the followers elect a new leader. Check the load, disks and network of the servers."
           runbook_url: "prometheus/rules/README.md#consulslowleadercontact"
       - alert: "ConsulSlowCommit"
-        expr: "max by (datacenter) (consul_raft_commitTime{job=\"consul\", quantile=\"0.99\"}) > 100"
+        expr: "sum by (datacenter) (rate(consul_raft_commitTime_sum{job=\"consul\"}[5m])) / sum by (datacenter) (rate(consul_raft_commitTime_count{job=\"consul\"}[5m])) > 100"
         for: "5m"
         labels:
           severity: "warning"
         annotations:
           summary: "Writes in {{ $labels.datacenter }} are slow"
-          description: "The 99th percentile is above 100 ms. Check the disks of the servers first."
+          description: "On average, a commit takes more than 100 ms. Check the disks of the servers first."
           runbook_url: "prometheus/rules/README.md#consulslowcommit"

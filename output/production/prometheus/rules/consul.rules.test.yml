@@ -61,7 +61,7 @@ tests:
   - name: "ConsulLeaderFlaps"
     interval: "15s"
     input_series:
-      - series: "consul_server_isLeader{datacenter=\"dc1\", job=\"consul\", node=\"n1\"}"
+      - series: "consul_server_isLeader{datacenter=\"dc1\", job=\"consul\", node=\"n1\", role=\"server\"}"
         values: "1x4 0x4 1x4 0x4 1x4 0x4 1x40"
     alert_rule_test:
       - eval_time: "10m"
@@ -77,9 +77,9 @@ tests:
   - name: "ConsulUnhealthy"
     interval: "15s"
     input_series:
-      - series: "consul_autopilot_healthy{datacenter=\"dc1\", job=\"consul\", node=\"n1\"}"
+      - series: "consul_autopilot_healthy{datacenter=\"dc1\", job=\"consul\", node=\"n1\", role=\"server\"}"
         values: "0x60"
-      - series: "consul_server_isLeader{datacenter=\"dc1\", job=\"consul\", node=\"n1\"}"
+      - series: "consul_server_isLeader{datacenter=\"dc1\", job=\"consul\", node=\"n1\", role=\"server\"}"
         values: "1x60"
     alert_rule_test:
       - eval_time: "10m"
@@ -95,9 +95,9 @@ tests:
   - name: "ConsulNoFailureTolerance"
     interval: "15s"
     input_series:
-      - series: "consul_autopilot_failure_tolerance{datacenter=\"dc1\", job=\"consul\", node=\"n1\"}"
+      - series: "consul_autopilot_failure_tolerance{datacenter=\"dc1\", job=\"consul\", node=\"n1\", role=\"server\"}"
         values: "0x60"
-      - series: "consul_server_isLeader{datacenter=\"dc1\", job=\"consul\", node=\"n1\"}"
+      - series: "consul_server_isLeader{datacenter=\"dc1\", job=\"consul\", node=\"n1\", role=\"server\"}"
         values: "1x60"
     alert_rule_test:
       - eval_time: "10m"
@@ -134,6 +134,8 @@ tests:
     input_series:
       - series: "consul_mesh_active_root_ca_expiry{datacenter=\"dc1\", job=\"consul\", node=\"n1\", role=\"server\"}"
         values: "3600x60"
+      - series: "consul_server_isLeader{datacenter=\"dc1\", job=\"consul\", node=\"n1\", role=\"server\"}"
+        values: "1x60"
     alert_rule_test:
       - eval_time: "10m"
         alertname: "ConsulMeshRootExpires"
@@ -150,6 +152,8 @@ tests:
     input_series:
       - series: "consul_raft_leader_lastContact{datacenter=\"dc1\", job=\"consul\", node=\"n1\", quantile=\"0.99\"}"
         values: "400x60"
+      - series: "consul_server_isLeader{datacenter=\"dc1\", job=\"consul\", node=\"n1\", role=\"server\"}"
+        values: "1x60"
     alert_rule_test:
       - eval_time: "10m"
         alertname: "ConsulSlowLeaderContact"
@@ -165,7 +169,11 @@ tests:
     interval: "15s"
     input_series:
       - series: "consul_raft_commitTime{datacenter=\"dc1\", job=\"consul\", node=\"n1\", quantile=\"0.99\"}"
-        values: "200x60"
+        values: "350 NaN NaN NaN 350 NaN NaN NaN 350 NaN NaN NaN 350 NaN NaN NaN 350 NaN NaN NaN 350 NaN NaN NaN 350 NaN NaN NaN 350 NaN NaN NaN 350 NaN NaN NaN 350 NaN NaN NaN 350 NaN NaN NaN"
+      - series: "consul_raft_commitTime_sum{datacenter=\"dc1\", job=\"consul\", node=\"n1\"}"
+        values: "350x3 700x3 1050x3 1400x3 1750x3 2100x3 2450x3 2800x3 3150x3 3500x3 3850x3"
+      - series: "consul_raft_commitTime_count{datacenter=\"dc1\", job=\"consul\", node=\"n1\"}"
+        values: "1x3 2x3 3x3 4x3 5x3 6x3 7x3 8x3 9x3 10x3 11x3"
     alert_rule_test:
       - eval_time: "10m"
         alertname: "ConsulSlowCommit"
@@ -175,5 +183,5 @@ tests:
               severity: "warning"
             exp_annotations:
               summary: "Writes in dc1 are slow"
-              description: "The 99th percentile is above 100 ms. Check the disks of the servers first."
+              description: "On average, a commit takes more than 100 ms. Check the disks of the servers first."
               runbook_url: "prometheus/rules/README.md#consulslowcommit"

@@ -31,7 +31,7 @@ groups:
           description: "Writes and consistent reads fail. Check that a majority of the servers runs, and that they can reach each other."
           runbook_url: "prometheus/rules/README.md#consulnoleader"
       - alert: "ConsulLeaderFlaps"
-        expr: "sum by (datacenter) (changes(consul_server_isLeader{job=\"consul\"}[15m])) > 4"
+        expr: "sum by (datacenter) (resets(consul_server_isLeader{job=\"consul\", role=\"server\"}[15m])) > 2"
         for: "1m"
         labels:
           severity: "warning"
@@ -67,7 +67,7 @@ groups:
           description: "Renew it with `consulgen secrets`, deploy it, and reload the agent. Other agents reject an expired certificate. Consul updates this metric once an hour."
           runbook_url: "prometheus/rules/README.md#consulcertificateexpires"
       - alert: "ConsulMeshRootExpires"
-        expr: "min by (datacenter) (last_over_time(consul_mesh_active_root_ca_expiry{job=\"consul\", role=\"server\"}[2h]) != 0) < 2592000"
+        expr: "min by (datacenter) (last_over_time(consul_mesh_active_root_ca_expiry{job=\"consul\", role=\"server\"}[2h]) != 0 and on (datacenter, node) (consul_server_isLeader{job=\"consul\"} == 1)) < 2592000"
         for: "5m"
         labels:
           severity: "warning"
@@ -76,7 +76,7 @@ groups:
           description: "Rotate it with `consul connect ca set-config`. Proxies trust the old root for twice `leaf_cert_ttl`."
           runbook_url: "prometheus/rules/README.md#consulmeshrootexpires"
       - alert: "ConsulSlowLeaderContact"
-        expr: "max by (datacenter) (consul_raft_leader_lastContact{job=\"consul\", quantile=\"0.99\"}) > 200"
+        expr: "max by (datacenter) (consul_raft_leader_lastContact{job=\"consul\", quantile=\"0.99\"} and on (datacenter, node) (consul_server_isLeader{job=\"consul\"} == 1)) > 200"
         for: "5m"
         labels:
           severity: "warning"
@@ -85,11 +85,11 @@ groups:
           description: "The 99th percentile is above 200 ms. At 1 s, the followers elect a new leader. Check the load, disks and network of the servers."
           runbook_url: "prometheus/rules/README.md#consulslowleadercontact"
       - alert: "ConsulSlowCommit"
-        expr: "max by (datacenter) (consul_raft_commitTime{job=\"consul\", quantile=\"0.99\"}) > 100"
+        expr: "sum by (datacenter) (rate(consul_raft_commitTime_sum{job=\"consul\"}[5m])) / sum by (datacenter) (rate(consul_raft_commitTime_count{job=\"consul\"}[5m])) > 100"
         for: "5m"
         labels:
           severity: "warning"
         annotations:
           summary: "Writes in {{ $labels.datacenter }} are slow"
-          description: "The 99th percentile is above 100 ms. Check the disks of the servers first."
+          description: "On average, a commit takes more than 100 ms. Check the disks of the servers first."
           runbook_url: "prometheus/rules/README.md#consulslowcommit"

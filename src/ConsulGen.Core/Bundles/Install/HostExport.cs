@@ -22,7 +22,7 @@ public sealed class HostExport(Topology topology)
     /// <param name="findSecret">Finds a reference in the secrets of the host's cluster.</param>
     /// <param name="clusterId">The ID of those secrets. Null if the cluster has none.</param>
     /// <param name="isNewCluster">Whether servers get the management token, which their first leader creates.</param>
-    public IEnumerable<BundleFile> ListFiles(
+    public ExportedHost ListFiles(
         Host host,
         Func<string, ExportedSecret> findSecret,
         Guid? clusterId,
@@ -37,13 +37,15 @@ public sealed class HostExport(Topology topology)
         var takesToken = isNewCluster && host is Agent agent && InstallConf.TakesManagementToken(agent, topology);
         if (takesToken && topology.RequiredSecrets.ClusterOf(host).ManagementToken is { } token)
             secrets[SecretFiles.ManagementToken] = token.Literal is { } literal
-                ? new ExportedSecret(SecretFiles.ManagementToken, Sha256: null, Lineage: [], () => literal)
+                ? new ExportedSecret(SecretFiles.ManagementToken, Sha256: null, Lineage: []) { Literal = literal }
                 : findSecret(token.Reference!);
 
         files.Add(DescribeExport(host, files, secrets));
-        files.AddRange(secrets.Select(secret => new BundleFile(secret.Key, secret.Value.Read() + "\n")));
         var directory = DirectoryOf(host);
-        return files.Select(file => file with { Path = $"{directory}/{file.Path}" });
+        return new ExportedHost(
+            files.ConvertAll(file => file with { Path = $"{directory}/{file.Path}" }),
+            secrets.ToDictionary(secret => $"{directory}/{secret.Key}", secret => secret.Value)
+        );
     }
 
     private IEnumerable<BundleFile> ListPublicFiles(Host host)
@@ -102,12 +104,18 @@ public sealed class HostExport(Topology topology)
     }
 }
 
-/// <summary>A secret for an export. Everything but <paramref name="Read"/> comes from the public index.</summary>
+/// <summary>The directory of one host in an export.</summary>
+/// <param name="Secrets">By the path of the file that gets the value and a line feed.</param>
+public sealed record ExportedHost(List<BundleFile> PublicFiles, Dictionary<string, ExportedSecret> Secrets);
+
+/// <summary>A secret for an export, as the public index describes it.</summary>
 /// <param name="Sha256">Of the value without a line feed at its end. Null if someone could guess the value.</param>
 /// <param name="Lineage">The fingerprints of the values that it has replaced, and then its own.</param>
-/// <param name="Read">Returns the value, which it may have to decrypt.</param>
-public sealed record ExportedSecret(string Reference, string? Sha256, IReadOnlyList<string> Lineage, Func<string> Read)
+public sealed record ExportedSecret(string Reference, string? Sha256, IReadOnlyList<string> Lineage)
 {
+    /// <summary>The value, if the inventory has it in plain text. Null if it is in the secrets directory.</summary>
+    public string? Literal { get; init; }
+
     /// <summary>When a certificate becomes valid, in UTC. Null for other secrets.</summary>
     public DateTime? NotBefore { get; init; }
 

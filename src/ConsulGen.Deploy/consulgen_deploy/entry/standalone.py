@@ -13,10 +13,10 @@ from ..model.bundle import Bundle
 from ..model.clock import Clock
 from ..model.errors import DeployError, Unreachable
 from ..model.options import parse_flag, parse_options
-from ..model.secrets import decrypt_with_command
 from ..run.deployment import Environment
 from ..run.operator import Launcher, Operator
 from .engine import run_command
+from .vault_command import VaultCommand
 
 
 class NoMachines:
@@ -40,7 +40,7 @@ def main(default_bundle: Path, arguments: list[str], usage: str) -> int | str:
         operator = Launcher(options.launcher) if options.launcher else Operator(print)
     except (DeployError, OSError, TypeError, ValueError) as error:
         return f"run.py: {error}"
-    decrypt = operator.decrypt if isinstance(operator, Launcher) else decrypt_with_command
+    decrypt = operator.decrypt if isinstance(operator, Launcher) else VaultCommand().decrypt
     environment = Environment(
         NoMachines(), operator, Clock(), decrypt, set(), unsaved_secrets=operator.read_unsaved_secrets()
     )

@@ -22,7 +22,7 @@ internal static class ConflictMarkers
         var section = Merged;
         foreach (var line in text.Split('\n'))
         {
-            var firstWord = line.Split(' ', 2)[0];
+            var firstWord = line.TrimEnd('\r').Split(' ', 2)[0];
             if (firstWord is Ours or Base or Theirs or Merged)
                 section = firstWord;
             else if (section == Merged || section == side)
