@@ -49,8 +49,9 @@ class HarmedPools(Case):
             self.story.launch("workers", number=0)
             self.assert_is_noticed("workers")
 
-    def test_machines_with_older_secrets(self) -> None:
+    def test_machines_with_an_older_token(self) -> None:
         for kind in KINDS:
             self.begin(kind)
-            self.succeeds(self.story.apply(rotates=True))
+            for _ in range(4):  # The first three stages rotate the gossip key, which running machines get too.
+                self.succeeds(self.story.apply(rotates=True))
             self.assert_is_noticed("workers")

@@ -143,8 +143,9 @@ while True:  # The clock keeps both followers in step.
 END
     on "$host" 'systemd-run --quiet --unit stutter python3 /root/stutter "$(pgrep -x consul)"'
 done
-while python3 -c 'import time; time.sleep(13 - time.time() % 1)'; do # just when the followers stop
-    curl -so /dev/null -X PUT 10.0.1.1:8500/v1/kv/slow
+current=$(leader web1)
+while python3 -c 'import time; time.sleep(13.1 - time.time() % 1)'; do # just after the followers stop
+    curl -so /dev/null -X PUT "$current:8500/v1/kv/slow"
 done &
 writer=$!
 # Autopilot rightly calls such followers unhealthy, but not all the time.
