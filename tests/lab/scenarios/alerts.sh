@@ -122,7 +122,7 @@ shows Clients '== 0'
 WITHIN=30 eventually are_firing ConsulAgentDown
 plug web1
 on web1 'consul join 10.0.0.1' >"$output"
-shows 'Flapping members' '== 1'
+shows 'Flapping members' '> 0' # It also tells the others that their peers have failed.
 
 title 'single requests'
 on server1 'dig +short -p 8600 @127.0.0.1 consul.service.consul' >"$output"
