@@ -88,11 +88,10 @@ rotate_mesh_root() { # LIFETIME KEY-BITS. A leader reports the expiry when it is
 }
 
 renew_certificate() { # DAYS, of web1
-    local path
+    local path secrets=$HOME/secrets/dc1
     path=$(sed -n 's/^rpc_cert=//p' hosts/dc1/web1/install.conf)
-    show_secret dc1/ca.pem >"$HOME/ca.pem"
-    show_secret dc1/ca-key.pem >"$HOME/ca-key.pem"
-    on web1 "cat $path" | openssl x509 -CA "$HOME/ca.pem" -CAkey "$HOME/ca-key.pem" -days "$1" -out "$HOME/web1.pem"
+    openssl req -new -key "$secrets/hosts/dc1/web1-key.pem" -subj /CN=client.dc1.consul -days "$1" \
+        -CA "$secrets/ca.pem" -CAkey "$secrets/ca-key.pem" -out "$HOME/web1.pem"
     on web1 "cat >$path && systemctl restart consul" <"$HOME/web1.pem"
 }
 
@@ -169,10 +168,13 @@ take_backups
 expect
 
 title 'a follower gets no writes, and the peer is cut off'
+current=$(leader web1)
 follower=$(list_followers | tail -n 1)
 drop_packets "$follower" 'tcp dport 8300'
 drop_packets other1 'tcp sport 8503'
-expect ConsulNoFailureTolerance ConsulPeeringDown ConsulUnhealthy
+# Autopilot keeps its last verdict of a server that it can't ask, until that server lacks 250 writes.
+curl -sS -X PUT "$current:8500/v1/kv/many/[1-300]" >"$output"
+expect ConsulNoFailureTolerance ConsulPeeringDown ConsulSlowLeaderContact ConsulUnhealthy
 shows Healthy '== 0'
 shows 'Failure tolerance' '== 0'
 for host in "$follower" other1; do on "$host" 'nft delete table ip cut'; done
