@@ -172,7 +172,7 @@ current=$(leader web1)
 follower=$(list_followers | tail -n 1)
 drop_packets "$follower" 'tcp dport 8300'
 drop_packets other1 'tcp sport 8503'
-# Autopilot keeps its last verdict of a server that it can't ask, until that server lacks 250 writes.
+expect ConsulPeeringDown ConsulSlowLeaderContact # See findings/nomad-autopilot-trusts-unreachable-server.sh.
 curl -sS -X PUT "$current:8500/v1/kv/many/[1-300]" >"$output"
 expect ConsulNoFailureTolerance ConsulPeeringDown ConsulSlowLeaderContact ConsulUnhealthy
 shows Healthy '== 0'
