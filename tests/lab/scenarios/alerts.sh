@@ -79,12 +79,15 @@ drop_packets() { # HOST MATCH
     on "$1" nft -f - <<<"table ip cut { chain in { type filter hook input priority 0; $2 drop; }; }"
 }
 
-take_backups() { for host in "${servers[@]}" other1; do on "$host" 'systemctl start consul-backup'; done; }
+take_backups() {
+    for host in "${servers[@]}" other1; do eventually on "$host" 'systemctl start consul-backup'; done
+}
 
-rotate_mesh_root() { # LIFETIME KEY-BITS. A leader reports the expiry when it is elected, and then once an hour.
-    api web1 connect/ca/configuration -X PUT -d "{\"Provider\": \"consul\", \"Config\": {\"RootCertTTL\": \"$1\",
+# In dc2, because a new root in dc1 can break the peering. A leader reports the expiry at its election, and then hourly.
+rotate_mesh_root() { # LIFETIME KEY-BITS
+    api other1 connect/ca/configuration -X PUT -d "{\"Provider\": \"consul\", \"Config\": {\"RootCertTTL\": \"$1\",
         \"IntermediateCertTTL\": \"240h\", \"PrivateKeyType\": \"ec\", \"PrivateKeyBits\": $2}}"
-    elect_another_leader
+    on other1 'systemctl restart consul'
 }
 
 renew_certificate() { # DAYS, of web1
@@ -158,11 +161,13 @@ for host in "${followers[@]}"; do on "$host" 'systemctl stop stutter && pkill -C
 
 title 'certificates and backups get old. One election is no flapping, and the former leader no longer counts as slow'
 rotate_mesh_root 480h 384
+elect_another_leader
 shows Elections '> 0'
 renew_certificate 3
 on other1 'sed -i "/^consul_backup_last_success/s/[0-9]*$/$(date -d "4 hours ago" +%s)/" /var/lib/prometheus/*/*.prom'
 expect ConsulBackupLate ConsulCertificateExpires ConsulMeshRootExpires
 rotate_mesh_root 87600h 256
+elect_another_leader
 renew_certificate 300
 take_backups
 expect
