@@ -182,7 +182,7 @@ class Promises(Case):
         self.story.fail("stopped", "server3")
         self.fails(self.story.deploy(generation=2, fault_at_step=(3, "off", "web1")))
         self.story.heal()
-        self.succeeds(self.story.deploy(generation=1))
+        self.succeeds(self.story.deploy(generation=1, accept={"older-secrets"}))
 
     def test_a_run_for_changed_hosts_closes_firewalls_that_admit_a_removed_host(self) -> None:
         self.succeeds(self.story.deploy(commits.ONE_MORE_CLIENT))

@@ -151,7 +151,10 @@ class EachKind(Case):
     def test_a_deletion_by_hand(self, example: Example) -> None:
         self.deploy("a")
         example.delete()
-        self.succeeds(self.deploy("a"), "a", f"created {example.kind}")
+        grants_access = example.kind in ("token", "role", "policy", "auth-method")
+        if grants_access:
+            self.fails(self.deploy("a"), None, "was deleted outside ConsulGen", "consulgen_adopt=")
+        self.succeeds(self.deploy("a", adopt_all=grants_access), "a", f"created {example.kind}")
         example.delete()
         self.succeeds(self.deploy(None, prune_all=True), None)
 
@@ -238,7 +241,7 @@ class Rights(Case):
         files["cluster/dc1/acl.json"]["roles"] = {role.name: {"description": "a", "policies": [policy.name]}}
         self.deploy(files)
         policy.delete()
-        self.succeeds(self.deploy(files), "a", "created policy", "updated role")
+        self.succeeds(self.deploy(files, adopt=policy.prune_names), "a", "created policy", "updated role")
         self.assertEqual([link["Name"] for link in role.find()["Policies"]], [policy.name])
 
     def test_the_binding_rules_of_others_stay(self) -> None:

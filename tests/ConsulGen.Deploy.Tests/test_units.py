@@ -205,7 +205,7 @@ class LargeState(unittest.TestCase):
             record = HostRecord("dc1", name, f"client {name} {address}", "client", name, address, machine=name)
             record.hash, record.agent_token = fingerprint(number), acl.derive_accessor(name)
             state["dc1"].hosts[record.id] = record
-            state["dc1"].secrets[f"hosts/dc1/{name}.pem"] = SecretHistory([fingerprint(name)])
+            state["dc1"].secrets[f"hosts/dc1/{name}.pem"] = SecretHistory([fingerprint(name)], fingerprint(name))
         story = Story(FIXTURES)
         story.deploy(new_cluster=True)
         environment = mock.Mock(

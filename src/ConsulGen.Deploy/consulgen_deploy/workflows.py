@@ -96,7 +96,7 @@ DEPLOY = Workflow(
         clients.decide,  # Reload agents, and change clients and load balancers, in batches.
         objects.decide_after_clients,  # Register external services.
         removal.decide,  # Remove old clients, load balancers and datacenters.
-        as_phase(records.settle_secrets),  # From here on, the old secrets count as replaced.
+        as_phase(records.settle_secrets),  # From here on, no host needs the old secrets.
         prune.decide,  # Delete old entries, keys, tokens, policies and gossip keys.
         records.decide_origin,  # Mark the data as this cluster's, for its backups.
         restore.decide_end,  # The restored data has the inventory's objects now.

@@ -24,8 +24,19 @@ has_turn=''
 healthy_before='' # the services that passed their checks before the restart, one in each line
 passing_since=''
 
+find_turn_token() { # The installed token can be revoked, or be older than its policy for restarts.
+    local reference path
+    while read -r reference path; do
+        if [[ $reference == "${conf[agent_token]-none}" ]]; then
+            echo "$(<"$host_dir/$path")"
+            return 0
+        fi
+    done <<<"${conf[source]-}"
+    find_agent_token
+}
+
 ask_cluster() { # ARGUMENT... of the command consul
-    if reply=$(CONSUL_HTTP_TOKEN=$(find_agent_token) ask_agent 15 "$@"); then return 0; fi
+    if reply=$(CONSUL_HTTP_TOKEN=$(find_turn_token) ask_agent 15 "$@"); then return 0; fi
     obstacle="'consul $1 $2' fails: ${reply:-no answer}"
     if [[ $reply == *'response code: 403'* ]]; then
         obstacle+=". With 'deploy.hosts: external', 'consulgen apply' gives the agent the policy restart-${role}s"

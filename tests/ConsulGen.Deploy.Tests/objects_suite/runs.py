@@ -41,6 +41,7 @@ class MemoryBundle(Bundle):
         self._contents = {
             path: (one if isinstance(one, str) else json.dumps(one)).encode() for path, one in files.items()
         }
+        self.version = "0.0.0"
         self._hashes = dict.fromkeys(files, "")
         self._shared_paths = list(files)
         self._directories, self._acls = {}, {}

@@ -31,6 +31,18 @@ ROTATIONS = (
     (("--drop-previous", "tokens.json"), ("--drop-previous", "management.token"), ("--drop-previous", "gossip.key")),
     (("--rotate", "management.token"), ("--drop-previous", "management.token")),
 )
+# The copies that the second operator has changed without fetching first. Each has its parent generation, and the
+# options that lead to it. With none, the copy has lacked web1 and web3, and has invented their secrets.
+FORKS = {
+    5: (0, ()),
+    6: (0, (("--rotate", "gossip.key"), ("--rotate", "dc1.web2.agent"), ("--drop-previous", "dc1.web2.agent"))),
+    7: (3, (("--rotate", "tokens.json"), ("--drop-previous", "tokens.json"), ("--rotate", "hosts/dc1/web1-key.pem"))),
+}
+
+
+def list_ancestors(generation: int) -> list[int]:
+    """The generations that this one was made from, and itself."""
+    return [*range(FORKS[generation][0] + 1), generation] if generation in FORKS else list(range(generation + 1))
 
 
 @dataclass(frozen=True)
@@ -231,6 +243,15 @@ def list_commands(directory: Path) -> list[list[str]]:
     for generation, rotations in enumerate(ROTATIONS, start=1):
         commands.append(["cp", f"{directory}/secrets{generation - 1}", f"{directory}/secrets{generation}"])
         commands += [[*secrets, f"{directory}/secrets{generation}", *options] for options in rotations]
+    for name in ("web1", "web3"):
+        del everything["datacenters"]["dc1"]["clients"]["hosts"][name]
+    (directory / "fewer.yml").write_text(json.dumps(everything))
+    for generation, (parent, rotations) in FORKS.items():
+        copy = f"{directory}/secrets{generation}"
+        commands.append(["cp", f"{directory}/secrets{parent}", copy])
+        commands += [[*secrets, copy, *options] for options in rotations]
+        if not rotations:
+            commands += [["secrets", f"{directory}/fewer.yml", "--quiet", "-o", copy], [*secrets, copy]]
     return commands + pool_commits.list_commands(directory)
 
 

@@ -18,15 +18,17 @@ from consulgen_deploy.model.bundle import Bundle
 from consulgen_deploy.model.options import Options
 from consulgen_deploy.policy.approvals import compute_approval
 
-from . import promises, writer
-from .commits import ALL_VARIANTS, BASE, FEDERATED, PROMOTED, ROTATIONS, SWITCHED, VARIANTS, Variant
+from . import promises, secrets, writer
+from .commits import ALL_VARIANTS, BASE, FEDERATED, FORKS, PROMOTED, ROTATIONS, SWITCHED, VARIANTS, Variant
 from .installer import SimulatedMachine
 from .model import IS_BLOCKED, Agent, BrokenPromise, Store
 from .replication import HAND_MADE
 from .world import Outcomes, World, load_bundle
 
 TIMEOUT = 45  # seconds. It is longer than the slowest check.
-SECRET_VALUES = (0, 1, 2, 2, 3)  # by generation. Dropping the previous values changes none.
+# With these, the operator agrees that the run replaces secrets that the directory never had.
+REPLACES_SECRETS = {"older-secrets", "unknown-secrets", "state-lost"}
+ADVISED_OPTION = r"-e consulgen_(prune|accept|adopt|adopt_all|new_cluster)=(\S*[^\s.])"
 DISK_FAULTS = ("unmounted", "disk_lost", "read_only", "hung")
 HOST_FAULTS = ("off", "unreachable", "slow", "blocks_raft", "stopped", "start_fails", *DISK_FAULTS)
 
@@ -58,7 +60,6 @@ class Story:
         self.world = World(seed)
         self.deployments = 0
         self.log: list[str] = []
-        self.settled_generation = 0  # of the last run that succeeded without a limit
         self.snapshot: Store | None = None
         self.sources: set[str] = set()  # of all inventories that a run has tried
         self.before_restart: list[Agent] = []  # the processes from before the first try of a restart
@@ -93,14 +94,16 @@ class Story:
         write_at_step: the same for the second writer.
         """
         self.deployments += 1
-        bundle, steps, failed = self.load(variant), [], set()
+        bundle, steps = self.load(variant), []
 
         def before_step(title: str) -> None:
             steps.append(title)
             if fault_at_step and len(steps) == fault_at_step[0]:
-                failed.add(self.fail(*fault_at_step[1:]))
+                intact = secrets.list_uses(self.world)
+                self.world.hit_machines.update(filter(None, [self.fail(*fault_at_step[1:])]))
+                uses.difference_update(intact - secrets.list_uses(self.world))
             if write_at_step and len(steps) == write_at_step[0]:
-                failed.add(self.write_by_hand(*write_at_step[1:]))
+                self.world.hit_objects.update(filter(None, [self.write_by_hand(*write_at_step[1:])]))
 
         def during_question() -> None:
             if colleague:
@@ -115,6 +118,8 @@ class Story:
         installed = {machine for machine in self.world.machines.values() if machine.units}
         rebooting = {machine for machine in installed if machine.boots_at is not None}
         working = self.world.list_working_agents(reach_leader=True)
+        has_record = any(machine.state for machine in self.world.machines.values())
+        uses = secrets.list_uses(self.world) if has_record and options.accept.isdisjoint(REPLACES_SECRETS) else set()
         before = self._list_hosts_and_objects()
         outcomes = self.world.run(bundle, options, limit, killed_after, during_question=during_question)
         if options.datacenter == {"dc1"}:
@@ -127,16 +132,15 @@ class Story:
         self._note_abandoned(installed, rebooting, outcomes)
         if options.is_check or options.command not in ("deploy", "restore"):
             return outcomes
-        if failed:  # The fault can have come after the last check.
-            self.settled_generation = generation if outcomes.is_green and limit is None else self.settled_generation
-            return outcomes
+        known = secrets.list_known_values(self.directory, generation)
+        secrets.check_losses(uses - secrets.list_uses(self.world), bundle, known)
         if options.command == "deploy" and not colleague:
             promises.check_preview(outcomes.announced, steps)
             if not outcomes.is_green and "old-machines-fail" not in options.accept:
                 promises.check_untouched_agents(self.world, bundle, working)
         if outcomes.is_green:
             left_out = re.search(r"This run skipped (.*?)\.", outcomes.text)
-            self._check_success(bundle, options, generation, limit, set(left_out[1].split(", ")) if left_out else set())
+            self._check_success(bundle, options, limit, set(left_out[1].split(", ")) if left_out else set())
         return outcomes
 
     def _list_hosts_and_objects(self) -> set[str]:
@@ -193,24 +197,16 @@ class Story:
             for machine, lock in locks.items():
                 machine.lock = lock
 
-    def _check_success(
-        self, bundle: Bundle, options: Options, generation: int, limit: set[str] | None, omitted: set[str]
-    ) -> None:
+    def _check_success(self, bundle: Bundle, options: Options, limit: set[str] | None, omitted: set[str]) -> None:
         if omitted & options.datacenter or (omitted and not options.datacenter):
             raise BrokenPromise(f"the run has left out {omitted}")
-        ignored = set()
+        ignored = set(self.world.hit_machines)
         if options.changed:  # The run says that it hasn't looked for faults on clients.
             clients = [host for host in bundle.contract.hosts.values() if not host.is_server]
-            ignored = self.failed & set(map(self.world.machine_of, clients))
+            ignored |= self.failed & set(map(self.world.machine_of, clients))
         differences = list(promises.list_differences(self.world, bundle, options.secrets, limit, ignored, omitted))
         if differences:
             raise BrokenPromise(f"the run was green, but {'; '.join(differences)}")
-        is_older = SECRET_VALUES[generation] < SECRET_VALUES[self.settled_generation]
-        has_hosts = limit is None or any(host.name in limit for host in bundle.contract.hosts.values())
-        if is_older and has_hosts and "older-secrets" not in options.accept:
-            raise BrokenPromise("older secrets came back without confirmation")
-        if limit is None and not omitted:
-            self.settled_generation = generation
 
     def _leaves_cluster_behind(self, bundle: Bundle) -> bool:
         """No server of the bundle knows the running cluster. An operator who confirms a new one then gets two."""
@@ -361,8 +357,8 @@ class Story:
         if leader and leader.data.log:
             leader.data.log.store.objects[f"policy/{name}"] = {"ID": name, "Name": name, "Description": "", "Hash": ""}
 
-    def write_by_hand(self, action: str, choice: int) -> None:
-        writer.write(self.world.datacenters["dc1"], action, choice)
+    def write_by_hand(self, action: str, choice: int) -> str:
+        return writer.write(self.world.datacenters["dc1"], action, choice)
 
     def delete_kv(self) -> None:
         log = self.world.datacenters["dc1"].log
@@ -393,8 +389,8 @@ class Story:
                 if "move their `data_dir` away" in outcomes.text:
                     for name in re.findall(r"^  (\w+) +has started without", outcomes.text, re.MULTILINE):
                         self.fail("unmounted", name)
-            for name, value in re.findall(r"-e consulgen_(prune|accept|adopt|new_cluster)=(\S*[^\s.])", outcomes.text):
-                if name == "new_cluster":
+            for name, value in re.findall(ADVISED_OPTION, outcomes.text):
+                if name in ("new_cluster", "adopt_all"):
                     options[name] = True
                 elif value != "NAME":
                     options[name] |= set(value.split(","))
@@ -422,11 +418,33 @@ def abandon(machine: SimulatedMachine, unit: str) -> None:
     machine.state, machine.lock = {}, {}
 
 
+@dataclass
+class SecondOperator:
+    """Somebody with an own copy of the secrets, who doesn't always fetch the first operator's before a deployment."""
+
+    generator: random.Random
+    generation: int = 0
+
+    def invent_deployment(self, variant: Variant, latest: int) -> Iterator[Event]:
+        generator = self.generator
+        if generator.random() < 0.6:
+            return
+        forks = [fork for fork, (parent, _) in FORKS.items() if parent == self.generation]
+        if generator.random() < 0.25:
+            self.generation = latest
+        elif forks and generator.random() < 0.3:
+            self.generation = generator.choice(forks)
+        arguments = {"variant": variant, "generation": self.generation, "prune_all": True, "adopt_all": True}
+        if generator.random() < 0.2:
+            arguments.update(killed_after=generator.randrange(200))
+        yield Event("deploy", arguments)
+
+
 def invent_events(generator: random.Random) -> Iterator[Event]:
     position = generator.randrange(len(VARIANTS))
     while VARIANTS[position].is_bad:
         position -= 1
-    generation = 0
+    generation, second = 0, SecondOperator(generator)
     yield Event("deploy", {"variant": VARIANTS[position], "new_cluster": True})
     for _ in range(generator.randint(3, 12)):
         names = [name.partition("@")[0] for name in (*VARIANTS[position].servers * 2, *VARIANTS[position].clients)]
@@ -464,6 +482,7 @@ def invent_events(generator: random.Random) -> Iterator[Event]:
             other = generator.choice([one for one in VARIANTS[max(0, position - 2) : position + 3] if not one.is_bad])
             arguments.update(colleague=Colleague(other, generator.choice(["waits", "takes", "races"])))
         yield Event("deploy", arguments)
+        yield from second.invent_deployment(VARIANTS[position], generation)
     yield Event("find_way_out", {"variant": next(v for v in [*VARIANTS[position::-1], BASE] if not v.is_bad)})
 
 
@@ -523,6 +542,7 @@ def invent_disaster(generator: random.Random, variant: Variant, generation: int)
 def invent_federation_events(generator: random.Random) -> Iterator[Event]:
     """Three datacenters, with faults in each and between them."""
     variant, generation = generator.choice(FEDERATED), 0
+    second = SecondOperator(generator)
     yield Event("deploy", {"variant": variant, "new_cluster": True})
     for _ in range(generator.randint(3, 8)):
         servers = {"dc1": list(variant.servers), "dc2": ["far1", "far3", "far4"], "dc3": ["third1"]}
@@ -554,6 +574,7 @@ def invent_federation_events(generator: random.Random) -> Iterator[Event]:
         if generator.random() < 0.5:
             arguments.update(datacenter=generator.choice([set(servers) - {damaged}, {generator.choice(list(servers))}]))
         yield Event("deploy", arguments)
+        yield from second.invent_deployment(variant, generation)
     yield Event("find_way_out", {"variant": variant})
     if generator.random() < 0.6:
         yield from invent_loss_of_primary(generator, variant)

@@ -7,6 +7,7 @@ import re
 from collections.abc import Iterator, Set
 from dataclasses import replace
 
+from consulgen_deploy.consul.raft import find_ip
 from consulgen_deploy.hosts.installer import pack_host
 from consulgen_deploy.model.bundle import Bundle
 from consulgen_deploy.model.contract import Cluster, Host
@@ -25,7 +26,7 @@ def check_untouched_agents(world: World, bundle: Bundle, working_before: list[Ag
     wanted = {(host.key, host.identity) for host in bundle.contract.all_hosts}
     working = world.list_working_agents()
     restarted = {agent.host.key for agent in working if agent.machine in world.restarted}
-    for agent in working_before:
+    for agent in (agent for agent in working_before if agent.machine not in world.hit_machines):
         datacenter = world.datacenter_of(agent.host)
         is_untouched = agent.machine not in world.changed and (agent.host.key, agent.host.identity) in wanted
         # A partition can have moved the leader to where the agent can't follow.
@@ -72,9 +73,7 @@ def list_differences(
                 yield from (f"{host.name} {text}" for text in texts)
         if limit is None and cluster.primary_datacenter not in omitted:
             names = [name for name in cluster.datacenters if name not in omitted]
-            yield from compare_cluster(
-                world, bundle, replace(cluster, datacenters=names), secrets, not ignored, omitted
-            )
+            yield from compare_cluster(world, bundle, replace(cluster, datacenters=names), secrets, ignored, omitted)
     wanted = {(host.key, host.identity) for host in contract.all_hosts}
     for machine in world.machines.values():
         for unit in machine.units.values():
@@ -121,29 +120,33 @@ def compare_host(world: World, bundle: Bundle, host: Host, secrets: Secrets, is_
 
 
 def compare_cluster(
-    world: World, bundle: Bundle, cluster: Cluster, secrets: Secrets, checks_voters: bool, omitted: Set[str]
+    world: World, bundle: Bundle, cluster: Cluster, secrets: Secrets, ignored: set[SimulatedMachine], omitted: Set[str]
 ) -> Iterator[str]:
     for name in cluster.datacenters:
         datacenter = world.datacenters[name]
         leader = datacenter.find_leader()
-        if leader and checks_voters:
+        if leader:
             voters = {address for address, peer in leader.data.peers.items() if peer.is_voter}
-            if voters != {host.raft for host in bundle.contract.servers_in(name) if host.votes}:
+            wrong = voters ^ {host.raft for host in bundle.contract.servers_in(name) if host.votes}
+            if set(map(find_ip, wrong)) - {machine.address for machine in ignored}:
                 yield f"{name} has the voters {sorted(voters)}"
         entries = read_entries(bundle, cluster.primary_datacenter if name in cluster.secondaries else name)
         stored = datacenter.log.store.entries if datacenter.log else {}
         stored = {key: entry for key, entry in stored.items() if key in entries or is_managed(world, key, entry)}
-        if datacenter.log is None or stored != entries:
+        differing = {f"entry:{key}" for key in {*stored, *entries} if stored.get(key) != entries.get(key)}
+        if datacenter.log is None or differing - world.hit_objects:
             yield f"{name} has other entries"
             continue
         store = datacenter.log.store
         if not world.kept_objects <= set(store.objects):
             yield f"{name} lacks objects that all secondaries had"
         for key, value in bundle.read_json(f"cluster/{name}/kv.json").get("managed", {}).items():
-            if base64.b64decode(store.kv.get(key, {}).get("Value", "")).decode() != value:
+            found = base64.b64decode(store.kv.get(key, {}).get("Value", "")).decode()
+            if found != value and f"key:{key}" not in world.hit_objects:
                 yield f"{name} has another value for {key}"
         services = {query["Name"]: query["Service"] for query in store.queries.values()}
         queries = bundle.read_json(f"cluster/{name}/queries.json").values()
+        queries = [query for query in queries if f"query:{query['Name']}" not in world.hit_objects]
         if any(services.get(query["Name"]) != query["Service"] for query in queries):
             yield f"{name} has other prepared queries"
         yield from (f"{name}: {text}" for text in compare_acl(world, bundle, cluster, secrets, store, omitted))
@@ -182,5 +185,6 @@ def compare_acl(
         for key in keys
         if is_managed(world, key, store.objects[key]) or store.objects[key]["Name"] in acl["policies"]
     ]
-    if {store.objects[key]["Name"] for key in keys} != set(acl["policies"]):
+    differing = {store.objects[key]["Name"] for key in keys} ^ set(acl["policies"])
+    if {f"policy:{name}" for name in differing} - world.hit_objects:
         yield "the cluster has other policies"

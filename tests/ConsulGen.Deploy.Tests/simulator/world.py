@@ -91,6 +91,9 @@ class World(Clock):
         self.restarted: set[Machine] = set()  # by `install.sh restart`, in this run
         self.relays: set[Machine] = set()  # on which the last run has started one
         self.round_trips: collections.Counter[str] = collections.Counter()  # of the last run: see Machine._connect
+        # What a fault or the second writer has hit during the last run, maybe after that run's last look at it.
+        self.hit_machines: set[Machine] = set()
+        self.hit_objects: set[str] = set()  # their prune names
         self.may_install_blocked = True
         self.may_lose_objects = False  # The operator has confirmed that secondaries copy an empty or older primary.
         self.may_stop_in_dns = False  # The operator has accepted a restart without maintenance.
@@ -194,8 +197,8 @@ class World(Clock):
         self.command = options.command
         self.confirmed = {*options.adopt, *options.prune, *options.accept, "adopt-all" if options.adopt_all else ""}
         self.may_stop_in_dns = "no-maintenance" in options.accept
-        self.restarted = set()
-        self.changed, self.relays, self.round_trips = set(), set(), collections.Counter()
+        self.restarted, self.hit_machines, self.hit_objects = set(), set(), set()
+        self.changed, self.relays, self.round_trips = (set(), set(), collections.Counter())
         earlier_runs = {machine.lock.get("run") for machine in self.machines.values()}
         self._commands_left = killed_after
         outcomes = Outcomes()

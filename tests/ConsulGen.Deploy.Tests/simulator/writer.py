@@ -33,11 +33,14 @@ def list_foreign(store: Store) -> Iterator[Foreign]:
     return (item for table in tables for item in table.values() if isinstance(item, Foreign))
 
 
-def write(datacenter: Datacenter, action: str, choice: int) -> None:
-    """Each value is unique. "replace" deletes the object first, so that it gets another identity."""
+def write(datacenter: Datacenter, action: str, choice: int) -> str:
+    """Returns the prune name of the object that it has changed, if any.
+
+    Each value is unique. "replace" deletes the object first, so that it gets another identity.
+    """
     leader = datacenter.find_leader()
     if leader is None or leader.data.log is None:
-        return
+        return ""
     store, index, world = leader.data.log.store, datacenter.write(), datacenter.world
     prune_name, text = random.Random(choice).choice(NAMES), f"by-hand-{choice}"
     kind, _, name = prune_name.partition(":")
@@ -46,13 +49,13 @@ def write(datacenter: Datacenter, action: str, choice: int) -> None:
         for original in ours[choice % max(1, len(ours)) :][:1]:
             accessor = world.create_id()
             store.tokens[accessor] = Foreign(store.tokens[original], AccessorID=accessor, SecretID=world.create_id())
-        return
+        return ""
     table = {"key": store.kv, "entry": store.entries, "query": store.queries, "policy": store.objects}[kind]
     keys = [key for key, item in table.items() if name in (key, item.get("Name") if kind != "entry" else "")]
     if action != "change" and keys:
         del table[keys.pop()]
     if action == "delete":
-        return
+        return prune_name
     key = keys[0] if keys else {"query": world.create_id(), "policy": f"policy/{world.create_id()}"}.get(kind, name)
     old = (store.entry_indexes if kind == "entry" else table)[key] if keys else {}
     indexes = {"CreateIndex": old.get("CreateIndex", index), "ModifyIndex": index}
@@ -67,6 +70,7 @@ def write(datacenter: Datacenter, action: str, choice: int) -> None:
         item = Foreign(indexes, ID=key.partition("/")[2], Name=name, Description=text, Rules="")
         item["Hash"] = hash_policy(item)
     table[key], item.name = item, prune_name
+    return prune_name
 
 
 def check_losses(world: World, before: list[Foreign], store: Store) -> None:

@@ -55,6 +55,8 @@ public sealed class ExportTests : IDisposable
         Assert.Equal(0, Export("web1").ExitCode);
         Assert.DoesNotContain(Show("management.token"), ReadAll("export"), StringComparison.Ordinal);
         Assert.True(File.Exists(_directory["export/s1/install.conf"]));
+        var list = File.ReadAllText(_directory["export/s1/export.conf"]);
+        Assert.DoesNotContain("management.token", list, StringComparison.Ordinal);
     }
 
     [Fact]

@@ -137,7 +137,7 @@ public abstract partial class SecretsFixture : IDisposable
     [GeneratedRegex(@"\w{8}(-[0-9a-f]{4}){3}-\w{12}|(?<![\w+/\n])[A-Za-z0-9+/]{43}=|(?<=KEY-----\n)\S{64}")]
     protected static partial Regex SecretValue();
 
-    private sealed class Clock(DateTimeOffset now) : TimeProvider
+    private protected sealed class Clock(DateTimeOffset now) : TimeProvider
     {
         public override DateTimeOffset GetUtcNow() => now;
     }

@@ -75,6 +75,10 @@ public sealed class LiveDeployTests(ITestOutputHelper log)
     [ConsulSince("1.7.3")]
     public void expired_certificates_are_replaced(string version) => Run("expired", version);
 
+    [LabTheory("puppet", "dig")]
+    [ConsulSince("1.21.4")]
+    public void hosts_that_pull_take_turns(string version) => Run("puppet", version, inventoryName: "puppet");
+
     [LabTheory("runsvdir")]
     [ConsulSince("1.21.4")]
     public void runit_has_the_same_gates(string version) => Run("runit", version);

@@ -243,6 +243,28 @@ public sealed class InstallScriptTests : IDisposable
     }
 
     [ConsumerFact("bash")]
+    public void check_hides_the_values_that_somebody_has_put_into_a_file()
+    {
+        const string Edits = """
+            acl { tokens { default = "hunter2" } }
+            encrypt = "hunter2"
+            log_level = "trace"
+            log_level = "info" # hunter2
+            -- hunter2
+            hunter2==
+
+            """;
+        _host.Install();
+        _host.Write(Config, _host.Read(Config) + Edits);
+        File.SetLastWriteTimeUtc(_host.Root + Config, DateTime.UnixEpoch);
+
+        var ran = _host.Call("check", "--diff");
+
+        Assert.Contains("-encrypt = (hidden)\n-log_level = \"trace\"\n", ran.Out, StringComparison.Ordinal);
+        Assert.DoesNotContain("hunter2", ran.Out + ran.Error, StringComparison.Ordinal);
+    }
+
+    [ConsumerFact("bash")]
     public void a_removed_host_keeps_only_foreign_files_and_data_without_secrets()
     {
         Assert.Equal(0, _host.Install().ExitCode);

@@ -31,8 +31,8 @@ api server1 "acl/policy/$(id_of policy billing)" -X DELETE >/dev/null
 api server1 "acl/policy/$(id_of policy find)" -X PUT >/dev/null \
     -d '{"Name": "find", "Description": " (consulgen prod)"}'
 [[ ! $has_jwt ]] || api server2 acl/auth-method/sso -X DELETE >/dev/null
-fails '--adopt policy:find' deploy
-succeeds deploy --adopt policy:find
+fails '--adopt policy:billing,policy:find' deploy
+succeeds deploy --adopt policy:billing,policy:find,auth-method:sso
 says 'created policy billing' 'updated policy find' 'updated role operators' 'updated token dc2.server2.app-billing'
 
 title 'a foreign role has our name'

@@ -46,6 +46,11 @@ answer() { # TEXT COMMAND...: runs the command on a terminal, and types the text
     SHELL=$BASH script --quiet --return --command "$(printf '%q ' "${@:2}")" /dev/null <<<"$1"
 }
 
+print_block() { # LANGUAGE NUMBER, from 1, of the page $guide
+    awk -v start="^\`\`\`$1" -v wanted="$2" \
+        '/^```$/ { is_in = 0 } is_in; $0 ~ start { is_in = ++n == wanted }' "${guide:?}"
+}
+
 rotate() { consulgen secrets "$INVENTORY" -o "$HOME/secrets" --quiet "$@" >/dev/null; }
 
 show_secret() { consulgen secrets "$INVENTORY" -o "$HOME/secrets" --quiet --show "$1"; }

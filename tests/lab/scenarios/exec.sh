@@ -104,7 +104,7 @@ edit 's/^agent: .*/agent: { disable_update_check: true, ports: { http: -1, https
 prepare
 cd
 git init --quiet && git add "$INVENTORY" && git -c user.name=lab -c user.email=lab@example.org commit --quiet -m HTTPS
-succeeds launch apply --yes
+succeeds launch apply --yes --adopt token:dc1.client1.agent
 succeeds session --token management -- sh -c 'consul snapshot save tls.snap && consul snapshot restore tls.snap'
 succeeds launch status --history
 cat "$output"

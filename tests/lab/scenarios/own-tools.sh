@@ -6,10 +6,6 @@ guide=${BASH_SOURCE[0]%/*}/../../../docs/own-tools.md
 hosts=(server1 server2 server3 web1 web2)
 output=$HOME/printed # The guide has its bundle in ~/output.
 
-print_block() { # LANGUAGE NUMBER, from 1
-    awk -v start="^\`\`\`$1" -v wanted="$2" '/^```$/ { is_in = 0 } is_in; $0 ~ start { is_in = ++n == wanted }' "$guide"
-}
-
 follow_guide() { succeeds bash -e -c "$(print_block sh 1; print_block sh "$1")"; } # NUMBER of a block
 
 count_keys() {
@@ -48,6 +44,7 @@ title 'ping fails without the token of the agent'
 accessor=$(api web1 acl/tokens | grep -oP '"AccessorID":"\K[^"]+(?=[^{]*dc1\.web1\.agent)')
 api server1 "acl/token/$accessor" -X DELETE
 fails "rejects the agent's token" on web1 consulgen/install.sh ping
+succeeds consulgen apply prod.yml --yes --adopt token:dc1.web1.agent
 
 title 'a service with its token'
 before=$(processes "${hosts[@]}")
@@ -125,7 +122,7 @@ has_voters 3
 title 'a switch to SSH and back keeps the record'
 rm bin/ansible-*
 edit 's/hosts: external/hosts: ssh/'
-succeeds consulgen apply prod.yml --yes
+succeeds consulgen apply prod.yml --yes --prune policy:restart-servers,policy:restart-clients
 edit 's/hosts: ssh/hosts: external/' '/web1:/s/web1: .*/web3: { address: 10.0.1.3 }/'
 on web1 consulgen/install.sh remove
 fails 'The host dc1/web1 is left over' consulgen apply prod.yml --yes

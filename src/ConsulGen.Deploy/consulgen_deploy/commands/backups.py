@@ -18,6 +18,7 @@ from ..phases.host_changes import require_all
 from ..phases.snapshots import COPIES, provide_on_server
 from ..policy.host_actions import list_management_tokens
 from ..policy.observations import Snapshot
+from ..policy.secrets import is_other_cluster
 from ..run.deployment import Deployment
 
 CONTENTS = {"node": "catalog/nodes", "service": "catalog/services", "key": "kv/?keys", "token": "acl/tokens"}
@@ -158,7 +159,7 @@ def describe_mismatch(deployment: Deployment, datacenter: str, origin: Origin | 
         return "doesn't say which cluster it is from"
     if (origin.cluster, origin.datacenter) != (deployment.contract.name, datacenter):
         return f"is from {origin.datacenter} of {origin.cluster}, not from {datacenter} of {deployment.contract.name}"
-    if origin.cluster_id not in ("", deployment.secrets_of(datacenter).cluster_id):
+    if is_other_cluster(deployment, datacenter, origin.cluster_id):
         return f"is from another cluster with the name {origin.cluster}, which has other secrets"
     pool = deployment.contract.server_pool
     versions = [pool.version] if pool else [host.version for host in deployment.contract.all_servers_in(datacenter)]

@@ -17,7 +17,7 @@ from ..hosts.relay_client import Relay
 from ..model.errors import DeployError, list_names
 from ..objects.acl import MANAGEMENT
 from ..phases.federation import connect_to_leader, list_working_servers
-from ..phases.survey import ask_agents
+from ..phases.survey import TOKEN_STATUSES, ask_agents
 from ..policy.host_actions import list_agents
 from ..policy.observations import TokenStatus
 from ..run.deployment import Deployment
@@ -44,8 +44,7 @@ def run_session(deployment: Deployment) -> None:
         directory = Path(stack.enter_context(tempfile.TemporaryDirectory(prefix="consulgen-")))  # with mode 700
         token = provide_token(deployment, datacenter, stack)
         variables = {**CLEARED, "CONSUL_HTTP_ADDR": deployment.options.api, "CONSUL_HTTP_TOKEN": token}
-        has_no_acls = any(agent.token is TokenStatus.ACLS_OFF for agent in list_agents(deployment, datacenter))
-        if has_no_acls or not (token or deployment.login_of(datacenter).is_given):
+        if has_no_acls(deployment, datacenter):
             deployment.show(f"{datacenter} has no ACLs, so the command has all rights, and can also write and delete.")
         if isinstance(transport, Relay):
             stack.enter_context(keep_tunnel(deployment, datacenter, transport, directory / "api"))
@@ -56,6 +55,14 @@ def run_session(deployment: Deployment) -> None:
             (directory / "ca.pem").write_text(deployment.secrets_of(datacenter).get("ca.pem"), "utf-8")
             variables["CONSUL_CACERT"] = str(directory / "ca.pem")
         deployment.environment.operator.run_session(variables)
+
+
+def has_no_acls(deployment: Deployment, datacenter: str) -> bool:
+    """Whether Consul says that ACLs are off. The survey asks that only with a token."""
+    if deployment.login_of(datacenter).token:
+        return any(agent.token is TokenStatus.ACLS_OFF for agent in list_agents(deployment, datacenter))
+    [response] = deployment.apis[datacenter].send(call("GET", "acl/token/self"))
+    return TOKEN_STATUSES.get(response.status) is TokenStatus.ACLS_OFF
 
 
 def provide_token(deployment: Deployment, datacenter: str, stack: contextlib.ExitStack) -> str:
@@ -71,7 +78,7 @@ def provide_token(deployment: Deployment, datacenter: str, stack: contextlib.Exi
         raise DeployError(f"--token needs the name of a token: {list_names([MANAGEMENT, *tokens])}.")
     if name or not login.token:
         return login.token
-    if any(agent.token is TokenStatus.ACLS_OFF for agent in list_agents(deployment, datacenter)):
+    if has_no_acls(deployment, datacenter):
         return ""
     try:
         return create_read_token(deployment, datacenter, stack)

@@ -40,7 +40,9 @@ from ..policy.federation import describe_federation, describe_returned_datacente
 from ..policy.host_actions import compute_hash, describe_interrupted
 from ..policy.leaderless import has_lost_all_data, list_expired_servers, spell_restore
 from ..policy.observations import AgentStatus
+from ..policy.ownership import advise_rotations
 from ..policy.refusals import describe_unfinished
+from ..policy.secrets import find_outdated_secrets
 from ..policy.voters import describe_full_disks, describe_missing_voters, find_free_bytes, list_voting_servers
 from ..run.deployment import Deployment
 from .backups import list_backups
@@ -66,6 +68,8 @@ def show_status(deployment: Deployment) -> None:
     for name, datacenter in result.data["datacenters"].items():
         rows = format_datacenter(datacenter)
         result.lines += [name, *(f"  {label:<15} {text}" for label, text in rows)]
+    for name in filter(deployment.is_first_of_cluster, deployment.datacenters):
+        result.errors += map(Problem, find_outdated_secrets(deployment, name))
     expiry = result.data["next_expiry"]
     if expiry:
         result.lines.append(f"{'next expiry':<17} {expiry['time'][:10]} ({expiry['secret']})")
@@ -260,6 +264,12 @@ def report_tokens(deployment: Deployment, datacenter: str) -> None:
     An agent without its token stays alive, and the catalog keeps its last good checks. Raises DeployError.
     """
     changes = records.compare(create_scope(deployment, datacenter), AclObjects())
+    revoked = [change for change in changes if change.is_revoked]
+    if revoked:
+        adoption = deployment.options.spell_command("apply", "--adopt", ",".join(one.prune_name for one in revoked))
+        lines = [*(f"{change}." for change in revoked[:5]), *advise_rotations(deployment, revoked)]
+        deployment.result.add_error("\n".join([*lines, f"If the deletion was a mistake, run: {adoption}"]))
+    changes = [change for change in changes if not change.is_revoked]
     texts = [str(one) for one in changes if not one.is_removal and (one.is_changed or not one.is_foreign)]
     if texts:
         deployment.result.add_error(

@@ -14,6 +14,7 @@ from ..consul.api import Request, Response
 from ..hosts import relay
 from ..model.errors import DeployError, describe_os_error
 
+EXPIRED = 10  # X509_V_ERR_CERT_HAS_EXPIRED of OpenSSL
 CLIENT_HELP = "If it requires a client certificate, set CONSUL_CLIENT_CERT and CONSUL_CLIENT_KEY."
 
 
@@ -51,8 +52,8 @@ class DirectTransport:
     It follows no redirect, and uses no proxy.
     """
 
-    def __init__(self, url: str, ca: str, datacenter: str, allows_http: bool = False) -> None:
-        """`ca` is the cluster's CA in PEM format.
+    def __init__(self, url: str, ca: str, datacenter: str, allows_http: bool = False, renewal: str = "") -> None:
+        """`ca` is the cluster's CA in PEM format, and `renewal` the advice for an expired certificate.
 
         The agent at the URL forwards requests to `datacenter`, unless that is its own.
         """
@@ -60,8 +61,9 @@ class DirectTransport:
         self.served_certificate = ""  # of the last connection, in PEM format. Empty without TLS.
         self._url = urlsplit(url)
         self._datacenter = datacenter
+        self._renewal = renewal
         self._tls = create_tls_context(ca) if self._url.scheme == "https" else None
-        self._trusted = "the cluster's CA" if ca else "CONSUL_CACERT, or else the system's CAs"
+        self._trusted = "the CA in your copy of the secrets" if ca else "CONSUL_CACERT, or else the system's CAs"
         if not self._tls and self._url.scheme != "unix" and not (allows_http or is_loopback(self._url.hostname or "")):
             raise DeployError(f"{url} would send tokens without encryption. Use https:// in `deploy.api`.")
         user, _, password = os.environ.get("CONSUL_HTTP_AUTH", "").partition(":")
@@ -76,6 +78,8 @@ class DirectTransport:
                 responses.append(Response(*relay.send(connection, vars(self._forward(request)), self._headers)))
                 self._check_proxy(responses[-1])
         except ssl.SSLCertVerificationError as error:
+            if error.verify_code == EXPIRED and self._renewal:
+                raise DeployError(f"The certificate of {self.name} has expired. {self._renewal}") from None
             raise DeployError(
                 f"{self.name} has no valid certificate: {error.verify_message.rstrip('.')}. It must be signed by "
                 f"{self._trusted}, and be valid for the URL's host name or for CONSUL_TLS_SERVER_NAME."

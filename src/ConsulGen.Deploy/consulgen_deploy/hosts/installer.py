@@ -132,8 +132,13 @@ class Report:
         self.problems = self.drift = ["it was lost, and starts without its old data"]
 
 
-def pack_host(bundle: Bundle, host: Host, secrets: Secrets, with_initial_token: bool) -> dict[str, bytes]:
-    """Returns the files that install.sh needs for a host, with its secrets."""
+def pack_host(
+    bundle: Bundle, host: Host, secrets: Secrets, with_initial_token: bool, former_ids: Iterable[str] = ()
+) -> dict[str, bytes]:
+    """Returns the files that install.sh needs for a host, with its secrets.
+
+    former_ids: of the lost secrets directories that this one replaces.
+    """
     settings = bundle.settings_of(host)
     files = {"install.sh": INSTALL_SCRIPT.read_bytes(), **bundle.read_host_files(host)}
     for target, reference in settings.sources.items():
@@ -144,7 +149,10 @@ def pack_host(bundle: Bundle, host: Host, secrets: Secrets, with_initial_token: 
     origin = {"host": f"{bundle.contract.name}/{host.key}"}
     if secrets.cluster_id:
         origin["cluster_id"] = secrets.cluster_id
+        origin["former_cluster_ids"] = ",".join(sorted(former_ids))
     files["secrets.conf"] = format_settings(origin)
+    for reference in dict.fromkeys(settings.sources.values()):
+        files["secrets.conf"] += f"lineage={','.join(secrets.find_lineage(reference))} {reference}\n".encode()
     return files
 
 

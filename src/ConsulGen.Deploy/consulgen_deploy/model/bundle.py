@@ -87,7 +87,9 @@ class Bundle:
         """
         self.root = root
         try:
-            self._hashes: dict[str, str] = dict(json.loads((root / "manifest.json").read_bytes())["sha256"])
+            manifest = json.loads((root / "manifest.json").read_bytes())
+            self._hashes: dict[str, str] = dict(manifest["sha256"])
+            self.version: str = manifest["consulgen"]  # of the ConsulGen that has built it
         except (OSError, ValueError, KeyError, TypeError):
             raise DeployError(f"{root}/manifest.json is missing or damaged. Run `consulgen build --force`.") from None
         self._host_paths: dict[str, list[str]] = {}

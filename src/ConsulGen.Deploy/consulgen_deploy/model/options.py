@@ -12,6 +12,7 @@ from .errors import DeployError
 
 # Risks that only an option accepts, for one run. `risks` in the inventory never does.
 OLDER_SECRETS = "older-secrets"
+UNKNOWN_SECRETS = "unknown-secrets"
 NO_SNAPSHOT = "no-snapshot"
 DATA_LOST = "data-lost"
 NEWER_DATA_LOST = "newer-data-lost"
@@ -115,6 +116,11 @@ class Options:
         """Returns a command of consulgen for the same inventory, for a shell."""
         output = "" if command == "export" else self.output_arguments  # There, -o names the export.
         return " ".join(filter(None, ["consulgen", command, self.inventory_arguments, output, shlex.join(arguments)]))
+
+    def spell_rotation(self, name: str) -> str:
+        """Returns the command that rotates this secret, for a shell."""
+        words = ["-o" if word == "--secrets" else word for word in shlex.split(self.inventory_arguments)]
+        return shlex.join(["consulgen", "secrets", *words, "--rotate", name])
 
     def spell_accept(self, risk: str) -> str:
         return self.spell("accept", [risk])

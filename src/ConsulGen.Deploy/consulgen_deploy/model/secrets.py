@@ -5,7 +5,6 @@ from __future__ import annotations
 import base64
 import datetime
 import hashlib
-import hmac
 import json
 import re
 import subprocess
@@ -18,6 +17,7 @@ from .contract import Cluster, SecretLocation
 from .errors import DeployError
 
 VAULT_HEADER = b"$ANSIBLE_VAULT"
+FINGERPRINT_LENGTH = 16  # as in SecretIndex.cs
 
 # Returns the clear content of a file that Ansible Vault has encrypted. Raises DeployError.
 Decrypt = Callable[[Path, bytes], bytes]
@@ -131,11 +131,17 @@ class Secrets:
     def list_fingerprints(self) -> dict[str, str]:
         """Returns 16 hex digits for each value, by reference. They come from the index, so nothing is decrypted."""
         if not self._fingerprints:
-            self._fingerprints = {reference: self._fingerprint(self._find_hash(reference)) for reference in self._index}
+            self._fingerprints = {name: self._find_hash(name)[:FINGERPRINT_LENGTH] for name in self._index}
         return self._fingerprints
 
-    def list_retired_fingerprints(self) -> list[str]:
-        return [self._fingerprint(hashlib.sha256(token.encode()).hexdigest()) for token in self.list_retired_tokens()]
+    def find_lineage(self, reference: str) -> list[str]:
+        """Returns the fingerprints of the values that the secret's value has replaced, and then its own."""
+        return [*self._index[reference].get("replaces", "").split(), self.list_fingerprints()[reference]]
+
+    def list_lineages(self) -> dict[str, list[str]]:
+        """Returns them by reference, without the secrets that only a step of a rotation adds or removes."""
+        names = (name for name in self._index if name != "next-ca-key.pem" and not name.startswith("retired.json#"))
+        return {name: self.find_lineage(name) for name in names}
 
     def compute_version(self, references: list[str]) -> str:
         """Returns the version of these secrets, as in the document that `consulgen secrets --show` prints for
@@ -143,9 +149,6 @@ class Secrets:
         """
         hashes = "\n".join(self._find_hash(reference) for reference in references)
         return hashlib.sha256(hashes.encode()).hexdigest()[:12]
-
-    def _fingerprint(self, value_hash: str) -> str:
-        return hmac.digest(self.cluster_id.encode(), value_hash.encode(), "sha256").hex()[:16]
 
     def _find_hash(self, reference: str) -> str:
         """Returns the secret's hash from the index. Empty if that lacks the reference."""

@@ -22,6 +22,7 @@ from .errors import DeployError
 # A copy of the state: "serial", "run" and "data" for each datacenter.
 Parts = dict[str, dict[str, Any]]
 
+FORMAT = 1  # Increase it when a field of the state is added, is removed, or gets another meaning.
 MIXED_FILES = "mixed"  # in place of the hash of a host that has files of two bundles
 
 
@@ -83,17 +84,19 @@ class Attempt:
 
 @dataclass
 class SecretHistory:
-    """The values that one secret had."""
+    """The newest value of one secret that a run has started to deploy."""
 
-    fingerprints: list[str]  # oldest first
-    settled: int = 0  # the index of the value that all hosts had last. Those before it were replaced.
+    lineage: list[str]  # see Secrets.find_lineage
+    settled: str  # the fingerprint of the value that all hosts had last. Empty if a run has removed the secret.
 
-    def was_replaced(self, fingerprint: str) -> bool:
-        return fingerprint in self.fingerprints[: self.settled]
+    def is_known_to(self, lineage: list[str]) -> bool:
+        """Whether a directory with this lineage has the value, or has replaced it. A rotation can repeat a value."""
+        newest = self.lineage[-1]
+        return newest == lineage[-1] or (newest in lineage and lineage != self.lineage[: len(lineage)])
 
     def is_settled(self, fingerprint: str) -> bool:
         """Whether all hosts have this value, or have no value at all."""
-        return self.settled == len(self.fingerprints) or self.fingerprints[self.settled] == fingerprint
+        return self.settled in ("", fingerprint)
 
 
 @dataclass(frozen=True)
@@ -134,16 +137,19 @@ class ObjectRecord(NamedTuple):
 
 @dataclass
 class DatacenterState:
+    format: int = FORMAT
+    written_by: str = ""  # the version of ConsulGen
     serial: int = 0
     run: str = ""  # the ID of the run that has written this serial number
     # deploy/source.json of the last complete deployment, and then of the newer ones that hosts have got.
     sources: list[str] = field(default_factory=list)
     first_snapshot: str = ""  # "PATH on HOST", from before a change of the servers that hasn't succeeded yet
     cluster_id: str = ""  # of the secrets directory
+    former_cluster_ids: list[str] = field(default_factory=list)  # of lost directories. Hosts and backups can have them.
     inventory_id: str = ""  # `id` of the inventory
     hosts: dict[str, HostRecord] = field(default_factory=dict)  # by ID
     attempts: dict[str, Attempt] = field(default_factory=dict)  # by the ID of the host
-    secrets: dict[str, SecretHistory] = field(default_factory=dict)  # of a primary datacenter, by reference
+    secrets: dict[str, SecretHistory] = field(default_factory=dict)  # by reference: see record_secrets
     owners: dict[str, str] = field(default_factory=dict)  # the key of the host that owns an object, by KIND:NAME
     objects: dict[str, ObjectRecord] = field(default_factory=dict)  # the managed ones, by Item.key
     intents: dict[str, ObjectRecord] = field(default_factory=dict)  # of the writes that may or may not have happened
@@ -173,12 +179,18 @@ class DatacenterState:
     def decode(cls, part: dict[str, Any]) -> DatacenterState | None:
         """Reads a part of a copy.
 
-        Returns None if the part is damaged. Raises DeployError if it is intact, but has unknown fields.
+        Returns None if the part is damaged. Raises DeployError if it is intact, but has another format.
         """
         try:
             data = json.loads(zlib.decompress(base64.b64decode(part["data"])))
         except (ValueError, zlib.error):
             return None
+        other_format = DeployError(
+            f"ConsulGen {data.get('written_by') or 'of an unknown version'} has deployed this cluster, and this "
+            "version can't read its deployment state. Use that version to build and deploy the bundle."
+        )
+        if data.get("format") != FORMAT:
+            raise other_format
         try:
             state = cls(**data)
             state.hosts = {name: HostRecord(**item) for name, item in data["hosts"].items()}
@@ -192,10 +204,7 @@ class DatacenterState:
             state.restarts = {name: Restart(**item) for name, item in data["restarts"].items()}
             state.history = [RunRecord(**item) for item in data["history"]]
         except (KeyError, TypeError):
-            raise DeployError(
-                "Another version of ConsulGen has deployed this cluster. Use that version to build and deploy the "
-                "bundle."
-            ) from None
+            raise other_format from None
         return state
 
     def list_object_records(self, key: str) -> list[ObjectRecord]:
@@ -218,6 +227,12 @@ class DatacenterState:
         if record and record.identity:
             self.former_objects.setdefault(key, []).append(record)
         self.intents.pop(key, None)
+
+    def forget_data(self) -> None:
+        """Notes that the datacenter starts empty, so nobody has deleted the objects that it lacks."""
+        self.origin = ""
+        for key in list(self.objects):
+            self.retire_object(key)
 
     def release_object(self, key: str) -> None:
         """Leaves an object to others, so that no restore takes it back."""

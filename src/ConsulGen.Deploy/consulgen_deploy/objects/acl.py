@@ -186,6 +186,7 @@ def describe_object(
     def unmark(one: Json) -> Json:
         return {**one, "Description": remove_mark(scope, one.get("Description"))}
 
+    item.grants_access = item.kind == "token" or not item.is_derived  # Any token can have leaked.
     path = f"{endpoint}/{find_id(current)}" if current else endpoint
     if current:
         item.live, item.revision = list_fields(unmark(current)), current["ModifyIndex"]

@@ -50,6 +50,7 @@ class Item:
     source: str = ""  # the fingerprint of its body, if Consul doesn't return that as it was written
     is_partial: bool = False  # Consul shows only a part of it, so equal values prove nothing.
     is_derived: bool = False  # ConsulGen needs it for its own agents, and repairs it without a question.
+    grants_access: bool = False  # Whoever deletes it may want to lock someone out, so it doesn't come back unasked.
 
     live: Json | None = None  # None if Consul lacks it
     identity: str = ""  # changes if somebody deletes the object and creates another one. Empty if Consul has none.
@@ -103,12 +104,19 @@ class Change:
         return self.verb in (Verb.DELETE, Verb.EXPIRE)
 
     @property
+    def is_revoked(self) -> bool:
+        """Whether it brings back access that somebody else has taken away."""
+        return self.verb is Verb.CREATE and self.is_foreign
+
+    @property
     def accessor(self) -> str:
         """The accessor ID of the token that it deletes. Empty for other changes."""
         return self.item.accessor if self.is_removal else ""
 
     def __str__(self) -> str:
         subject = f"The {self.kind} {self.name or 'without a name'}"
+        if self.is_revoked:
+            return f"{subject} is missing, and was deleted outside ConsulGen. If you adopt it, it grants access again"
         if self.is_foreign:
             state = "was changed outside ConsulGen" if self.is_changed else "exists already"
             return f"{subject} {state}. If you adopt it, it {'is overwritten' if self.request else 'stays as it is'}"

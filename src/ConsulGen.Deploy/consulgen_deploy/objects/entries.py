@@ -36,6 +36,16 @@ REPLICATED_KINDS = (
     "terminating-gateway",
 )
 TENANCY_PARAMETERS = {"namespace": "ns", "partition": "partition"}
+GRANTING_KINDS = (
+    "api-gateway",
+    "exported-services",
+    "http-route",
+    "ingress-gateway",
+    "jwt-provider",
+    "service-intentions",
+    "tcp-route",
+    "terminating-gateway",
+)
 
 
 class ConfigEntries(ObjectKind):
@@ -69,6 +79,7 @@ class ConfigEntries(ObjectKind):
                 item.revision = body["ModifyIndex"]
             if entry:
                 item.wanted, item.source = list_fields(entry), fingerprint(entry)
+                item.grants_access = entry["Kind"] in GRANTING_KINDS
                 item.write = call("PUT", "config?cas={}", str(item.revision), body=entry)
             else:
                 item.remove = call_entry("DELETE", item, cas=item.revision)

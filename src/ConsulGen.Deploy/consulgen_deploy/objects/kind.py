@@ -38,6 +38,7 @@ class Scope:
     is_limited: bool
     has_token: bool  # All servers that answer accept the management token.
     is_restoring: Callable[[str], bool]  # Whether the run replaces the data of a datacenter.
+    has_lost_data: bool  # The operator has confirmed that the datacenter is empty, or has older data.
     released: Set[str]  # the names of the option release
     notes: list[str]  # for the end of the run
     api: Api

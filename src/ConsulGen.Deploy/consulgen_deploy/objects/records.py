@@ -25,7 +25,7 @@ def compare(scope: Scope, kind: ObjectKind, just_written: Set[str] = frozenset()
     for item in kind.read(scope):
         if not item.missing_right:
             settle_intent(scope.state, kind, item, item.key in just_written)
-            changes.append(decide_removal(scope, item) if item.wanted is None else decide_write(scope.state, item))
+            changes.append(decide_removal(scope, item) if item.wanted is None else decide_write(scope, item))
         elif item.wanted is None and item.prune_name in scope.released and scope.manages(item):
             changes.append(Change(Verb.RELEASE, item, None))
         elif item.wanted is not None or scope.manages(item):
@@ -70,11 +70,20 @@ def is_as_recorded(state: DatacenterState, item: Item) -> bool:
     return item.live is not None and record is not None and is_unchanged(record, item, fingerprint_fields(item.live))
 
 
-def decide_write(state: DatacenterState, item: Item) -> Change | None:
+def decide_creation(scope: Scope, item: Item) -> Change:
+    record = scope.state.objects.get(item.key)
+    # A record without a value is from a promotion or a restore, so Consul may never have had the object.
+    was_there = bool(record and record.stored) and item.key not in scope.state.intents and not scope.has_lost_data
+    is_changed = record is not None and not item.problems
+    return Change(Verb.CREATE, item, item.write, is_foreign=was_there and item.grants_access, is_changed=is_changed)
+
+
+def decide_write(scope: Scope, item: Item) -> Change | None:
     """Returns the change for an object that the bundle has. None if it needs none."""
     assert item.wanted is not None
     if item.live is None:
-        return Change(Verb.CREATE, item, item.write, is_changed=item.key in state.objects and not item.problems)
+        return decide_creation(scope, item)
+    state = scope.state
     record, stored = find_record(state, item), fingerprint_fields(item.live)
     is_equal = item.live == item.wanted or stored == fingerprint_fields(item.wanted)
     is_ours = record is not None and is_unchanged(record, item, stored)

@@ -13,9 +13,11 @@ from ..hosts.relay_client import Inspection, Relay, WrongMachine
 from ..model.contract import Host, name_hosts
 from ..model.errors import ApiError, CantWrite, DeployError, Problem, ProblemKind, Unreachable, list_names
 from ..model.state import HostRecord
+from ..policy.external import advise_renewal
 from ..policy.identity import require_own_state
 from ..policy.leaderless import describe_stuck_leader
 from ..policy.leftovers import find_old_hosts, list_machine_names
+from ..policy.secrets import describe_other_cluster, is_other_cluster
 from ..run.deployment import Deployment
 from ..run.stores import DiskStore
 from .contacts import ignore_lost_servers, list_contacts
@@ -48,6 +50,7 @@ def lock_servers(deployment: Deployment, requires_servers: bool) -> None:
     for datacenter in deployment.datacenters:
         connect_datacenter(deployment, datacenter)
     read_kept_state(deployment, keepers, requires_servers)
+    require_own_secrets(deployment, contacts)
     for datacenter in deployment.datacenters:
         ignore_lost_servers(deployment, datacenter)
         if requires_servers:
@@ -112,11 +115,16 @@ def lock(deployment: Deployment, host: Host) -> None:
             f"{host.name} belongs to the cluster {inspection.cluster}, not to {deployment.contract.name}. To reuse the "
             f"machine, first run `consulgen destroy` with the inventory of {inspection.cluster}."
         )
-    cluster_id = deployment.secrets_of(host.datacenter).cluster_id
-    if cluster_id and inspection.cluster_id not in ("", cluster_id):
-        text = f"These secrets belong to another cluster than {host.name}. Use its secrets directory."
-        raise DeployError(Problem(text, ProblemKind.WRONG_SECRETS))
     deployment.inspections[host.key] = inspection
+
+
+def require_own_secrets(deployment: Deployment, agents: list[Host]) -> None:
+    """Raises DeployError if an agent has the secrets of another cluster. Call it before the run sends any token."""
+    for host in agents:
+        inspection = deployment.inspections.get(host.key)
+        has_secrets = deployment.secrets_of(host.datacenter).cluster_id
+        if inspection and has_secrets and is_other_cluster(deployment, host.datacenter, inspection.cluster_id):
+            raise DeployError(Problem(describe_other_cluster(host.name), ProblemKind.WRONG_SECRETS))
 
 
 def omit_unreachable(deployment: Deployment) -> None:
@@ -185,7 +193,7 @@ def connect_datacenter(deployment: Deployment, datacenter: str) -> None:
     elif deployment.options.api and not relays:
         secrets, options = deployment.secrets_of(datacenter), deployment.options
         ca = secrets.get("ca.pem") if secrets.has("ca.pem") else ""
-        transports = [DirectTransport(options.api, ca, datacenter, options.allow_http)]
+        transports = [DirectTransport(options.api, ca, datacenter, options.allow_http, advise_renewal(deployment))]
     elif relays and deployment.has_only_clients(datacenter):  # Their tokens can't write keys.
         count = len(list_contacts(deployment, datacenter))
         deployment.stores[datacenter] = DiskStore(deployment.environment.machines, relays, count)

@@ -12,12 +12,15 @@ from ..model.state import HostRecord
 from ..policy.facts import Facts
 from ..policy.host_actions import create_install_options, list_admitted
 from ..policy.leftovers import list_machine_names
+from ..policy.secrets import list_cluster_ids
 from ..run.deployment import Deployment
 
 
 def run_on_host(deployment: Deployment, host: Host, arguments: list[str], with_initial_token: bool = False) -> Report:
     """Runs install.sh with the host's files and secrets. Raises DeployError."""
-    files = pack_host(deployment.bundle, host, deployment.secrets_of(host.datacenter), with_initial_token)
+    secrets = deployment.secrets_of(host.datacenter)
+    former_ids = list_cluster_ids(deployment, host.datacenter) - {secrets.cluster_id}
+    files = pack_host(deployment.bundle, host, secrets, with_initial_token, former_ids)
     settings = deployment.progress.temporary_settings.get(host.datacenter)
     if settings and host.is_server:
         files["temporary.json"] = json.dumps(settings, indent=2).encode()

@@ -120,9 +120,7 @@ def start_agents(deployment: Deployment, hosts: list[Host], is_new: bool) -> Non
         options[host] = create_options(deployment, host, may_restart, with_token)
     if is_new:
         state = deployment.state[hosts[0].datacenter]
-        state.origin = ""
-        for key in list(state.objects):
-            state.retire_object(key)
+        state.forget_data()
         state.gossip_key = fingerprint_key(deployment, hosts[0].datacenter)
         for record in state.hosts.values():
             record.node_id = ""

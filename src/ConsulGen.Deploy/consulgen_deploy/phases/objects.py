@@ -14,6 +14,7 @@ from ..objects.kind import ObjectKind, Scope, Stage
 from ..objects.table import OBJECT_KINDS
 from ..policy.facts import Facts
 from ..policy.host_actions import accepts_token, stays_up
+from ..policy.leaderless import has_lost_all_data
 from ..policy.leftovers import may_delete_any, select_changes
 from ..policy.ownership import describe_conflicts
 from ..run.deployment import Deployment
@@ -92,6 +93,7 @@ def create_scope(deployment: Deployment, datacenter: str) -> Scope:
         is_limited=deployment.is_limited,
         has_token=accepts_token(deployment, datacenter),
         is_restoring=deployment.is_restoring,
+        has_lost_data=has_lost_data(deployment, datacenter),
         released=deployment.options.release,
         notes=deployment.result.notes,
         api=deployment.apis[datacenter],
@@ -101,6 +103,10 @@ def create_scope(deployment: Deployment, datacenter: str) -> Scope:
         wait_until=deployment.wait_until,
         clock=deployment.clock,
     )
+
+
+def has_lost_data(facts: Facts, datacenter: str) -> bool:
+    return facts.is_restoring(datacenter) or (facts.accepts_loss(datacenter) and has_lost_all_data(facts, datacenter))
 
 
 def changes_servers(facts: Facts) -> bool:

@@ -16,6 +16,7 @@ from ..policy.host_actions import list_addresses, list_admitted
 from ..policy.leaderless import has_lost_all_data
 from ..policy.leftovers import list_leftovers
 from ..policy.pools import fingerprint_key
+from ..policy.secrets import list_cluster_ids
 from ..run.deployment import Deployment
 from .host_changes import record_source, record_success
 from .objects import create_scope
@@ -30,25 +31,18 @@ def decide_origin(deployment: Deployment) -> Iterator[Step]:
 
 
 def settle_secrets(deployment: Deployment) -> None:
-    """Records that the old secrets count as replaced.
-
-    All reachable hosts have their secrets. Until now, going back to the old ones needed no confirmation.
-    """
+    """Records that all reachable hosts have their secrets, and that the others are removed."""
     for cluster in deployment.clusters:
         current = deployment.secrets_of(cluster.primary_datacenter).list_fingerprints()
         histories = deployment.state[cluster.primary_datacenter].secrets
-        positions = {
-            name: history.fingerprints.index(current[name]) if name in current else len(history.fingerprints)
-            for name, history in histories.items()
-        }
-        changed = {name for name, position in positions.items() if position != histories[name].settled}
+        changed = {name for name, history in histories.items() if history.settled != current.get(name, "")}
         if changed and (deployment.is_limited or deployment.omitted):
             others = [host for host in deployment.contract.hosts.values() if host.key not in deployment.reports]
             changed &= list_references(deployment, deployment.hosts) - list_references(deployment, others)
-        if any(record.machine for record in deployment.old_hosts):
+        if deployment.running_old_hosts or any(record.machine for record in deployment.old_hosts):
             changed &= set(current)  # A host that is left over still has its secrets.
         for name in changed - deployment.awaited_secrets.keys():
-            histories[name].settled = positions[name]
+            histories[name].settled = current.get(name, "")
     deployment.save_state()
 
 
@@ -111,10 +105,10 @@ def record_intent(deployment: Deployment) -> None:
     for datacenter in deployment.datacenters:
         if not deployment.state[datacenter].sources or is_unused(deployment, datacenter) or datacenter in takeovers:
             deployment.state[datacenter].sources = [deployment.bundle.read_source()]
-        deployment.state[datacenter].cluster_id = deployment.secrets_of(datacenter).cluster_id
+        record_cluster_id(deployment, datacenter)
         deployment.state[datacenter].inventory_id = deployment.contract.id
         if datacenter in deployment.statuses and has_lost_all_data(deployment, datacenter):
-            deployment.state[datacenter].origin = ""
+            deployment.state[datacenter].forget_data()
         record_peers(deployment, datacenter)
         record_gossip_key(deployment, datacenter)
         deployment.state[datacenter].primary = find_copied_datacenter(deployment, datacenter)
@@ -123,8 +117,8 @@ def record_intent(deployment: Deployment) -> None:
     for datacenter in deployment.apis:
         for kind in OBJECT_KINDS:
             kind.before_changes(create_scope(deployment, datacenter))
-    for cluster in deployment.clusters:
-        record_secrets(deployment, cluster.primary_datacenter)
+    for datacenter in deployment.datacenters:
+        record_secrets(deployment, datacenter)
     deployment.save_state(repairs_copies=True)
 
 
@@ -154,16 +148,24 @@ def record_gossip_key(deployment: Deployment, datacenter: str) -> None:
         state.gossip_key = state.gossip_key or fingerprint_key(deployment, datacenter)
 
 
-def record_secrets(deployment: Deployment, primary: str) -> None:
-    histories, secrets = deployment.state[primary].secrets, deployment.secrets_of(primary)
-    management = (deployment.contract.cluster_of(primary).management_token or {}).get("secret")
-    for reference, fingerprint in secrets.list_fingerprints().items():
-        history = histories.setdefault(reference, SecretHistory([]))
-        # An old commit can have a management token that was dropped before any run had it.
-        older = secrets.list_retired_fingerprints() if reference == management else []
-        if fingerprint not in history.fingerprints:
-            history.fingerprints += [one for one in older if one not in (*history.fingerprints, fingerprint)]
-            history.fingerprints.append(fingerprint)
+def record_cluster_id(deployment: Deployment, datacenter: str) -> None:
+    state, cluster_id = deployment.state[datacenter], deployment.secrets_of(datacenter).cluster_id
+    state.former_cluster_ids = sorted(list_cluster_ids(deployment, datacenter) - {cluster_id})
+    state.cluster_id = cluster_id
+
+
+def record_secrets(deployment: Deployment, datacenter: str) -> None:
+    """Records the values that the run is about to deploy, so that no older directory replaces them.
+
+    The primary datacenter has the record. The others have one only after a run that has left the primary out.
+    """
+    histories, primary = deployment.state[datacenter].secrets, deployment.contract.primary_of(datacenter)
+    if datacenter != primary and primary in deployment.datacenters:
+        histories.clear()
+        return
+    for reference, lineage in deployment.secrets_of(datacenter).list_lineages().items():
+        settled = histories[reference].settled if reference in histories else ""
+        histories[reference] = SecretHistory(lineage, settled or lineage[-1])
 
 
 def list_present_hosts(deployment: Deployment) -> list[Host]:

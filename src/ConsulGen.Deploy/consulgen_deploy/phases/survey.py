@@ -291,8 +291,11 @@ def merge_kv_state(deployment: Deployment, cluster: Cluster, store: KvStore, is_
         if not any(deployment.state[name].serial for name in cluster.datacenters):
             deployment.lost_states.add(cluster.primary_datacenter)
     elif head and not is_copy(head):  # Runs without SSH have written it since. A forged one doesn't count.
-        with contextlib.suppress(DeployError):
-            deployment.state.merge(store.load(head), other_clusters)
+        try:
+            parts = store.load(head)
+        except DeployError:
+            return
+        deployment.state.merge(parts, other_clusters)
 
 
 def identify_cluster(deployment: Deployment, datacenter: str) -> None:

@@ -78,6 +78,16 @@ def describe_exports(facts: Facts, has_old_gossip_key: bool) -> Iterator[str]:
         )
 
 
+def advise_renewal(facts: Facts) -> str:
+    """Returns how to replace the expired certificates of external hosts. Empty if ConsulGen doesn't issue any."""
+    if not facts.contract.is_external or not any(facts.secrets_of(name).has("ca.pem") for name in facts.datacenters):
+        return ""
+    return (
+        f"To renew the certificates, run `{facts.options.spell_command('prepare')}` and "
+        f"`{facts.options.spell_command('export', '-o', 'export')}`. Then install the files with `install.sh apply`."
+    )
+
+
 def describe_missing_agents(facts: Facts, datacenter: str, members: Members) -> Iterator[str]:
     agents = [host for host in facts.contract.external if host.datacenter == datacenter and host.is_agent]
     problems = [text for host in agents if not host.optional and (text := describe_membership(host, members))]

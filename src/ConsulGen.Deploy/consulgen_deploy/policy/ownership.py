@@ -79,6 +79,15 @@ def describe_locks(facts: Facts, changes: list[Change]) -> Iterator[str]:
         )
 
 
+def advise_rotations(facts: Facts, changes: list[Change]) -> list[str]:
+    """Returns a line for each of the first tokens that somebody has deleted."""
+    return [
+        f"If the token {change.name} has leaked, give it a new secret: {facts.options.spell_rotation(change.name)}"
+        for change in changes
+        if change.is_revoked and change.kind == "token"
+    ][:5]
+
+
 def describe_unconfirmed(facts: Facts, datacenter: str, changes: list[Change]) -> Iterator[str]:
     """Yields a refusal for each adoption and loss that nobody has confirmed. After a restore, the inventory wins."""
     if facts.is_restoring(datacenter):
@@ -90,7 +99,8 @@ def describe_unconfirmed(facts: Facts, datacenter: str, changes: list[Change]) -
         foreign.sort(key=lambda change: change.request is not None)  # A terminal shows the end of a long list.
         lines = [line for change in foreign for line in (f"{change}.", *(f"  {text}" for text in change.details))]
         option = options.spell("adopt", names) if len(names) <= 20 else options.spell("adopt_all")
-        yield "\n".join([*([] if options.is_check else lines), f"To let ConsulGen manage these objects, add {option}"])
+        advice = [*advise_rotations(facts, foreign), f"To let ConsulGen manage these objects, add {option}"]
+        yield "\n".join(advice if options.is_check else lines + advice)
     for loss in list_losses(facts, changes):
         if loss.risk not in options.accept and loss not in facts.confirmed.losses:
             yield f"{loss.text}. To go on anyway, add {options.spell_accept(loss.risk)}."

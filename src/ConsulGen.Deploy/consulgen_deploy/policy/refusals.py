@@ -13,7 +13,6 @@ from ..model.options import (
     DATA_LOST,
     FAILING_CHECKS,
     OLD_MACHINES,
-    OLDER_SECRETS,
     PRIMARY_CHANGED,
     STATE_LOST,
     UNKNOWN_HEALTH,
@@ -31,7 +30,8 @@ from .observations import TokenStatus
 from .ownership import describe_unconfirmed
 from .pool_refusals import find_missing_pool_confirmation, find_pool_refusals, list_machines_of_removed_pools
 from .promotion import find_promotion_refusals
-from .trust import find_lost_trust
+from .secrets import FETCH_SECRETS, describe_other_cluster, find_outdated_secrets, is_other_cluster
+from .trust import find_lost_trust, find_skipped_ca_step
 
 COPIES_LOSE = "Its copies of the managed global objects get the values of the inventory."
 # The key in Host.security and of `consulgen transition`, the name of the risk, and a title.
@@ -59,6 +59,7 @@ def find_refusals(facts: Facts) -> Iterator[str | Problem]:
         yield from find_foreign_agent(facts, host, facts.reports[host.key])
     for cluster in facts.contract.clusters:
         yield from find_lost_trust(facts, cluster)
+        yield from find_skipped_ca_step(facts, cluster)
     yield from find_unknown_names(facts)
 
 
@@ -149,9 +150,8 @@ def find_foreign_agent(facts: Facts, host: Host, report: Report) -> Iterator[str
 def find_wrong_secrets(facts: Facts, datacenter: str) -> Iterator[str | Problem]:
     cluster, secrets = facts.contract.cluster_of(datacenter), facts.secrets_of(datacenter)
     state = facts.state[datacenter]
-    if secrets.cluster_id and state.cluster_id not in ("", secrets.cluster_id):
-        text = f"These secrets belong to another cluster than the running {datacenter}. Use its secrets directory."
-        yield Problem(text, ProblemKind.WRONG_SECRETS)
+    if secrets.cluster_id and is_other_cluster(facts, datacenter, state.cluster_id):
+        yield Problem(describe_other_cluster(f"the running {datacenter}"), ProblemKind.WRONG_SECRETS)
         return
     if not facts.is_first_of_cluster(datacenter):
         return
@@ -160,14 +160,9 @@ def find_wrong_secrets(facts: Facts, datacenter: str) -> Iterator[str | Problem]
             f"{datacenter} had a deployment state, but no copy is left. Without it, old hosts and replaced secrets go "
             f"unnoticed. To rebuild it from the hosts, add {facts.options.spell_accept(STATE_LOST)}."
         )
-    current = secrets.list_fingerprints()
-    histories = facts.state[cluster.primary_datacenter].secrets
-    replaced = [name for name, history in histories.items() if history.was_replaced(current.get(name, ""))]
-    if replaced and OLDER_SECRETS not in facts.options.accept:
-        yield (
-            f"{datacenter} has newer secrets than this directory: {list_names(replaced)}. Deploy your latest commit. "
-            f"To go back to the older secrets, add {facts.options.spell_accept(OLDER_SECRETS)}."
-        )
+    outdated = list(find_outdated_secrets(facts, datacenter))
+    if outdated:
+        yield from outdated
         return
     with_leader = [agent for agent in list_agents(facts, datacenter) if agent.leader]
     if cluster.is_guest:
@@ -189,7 +184,10 @@ def find_wrong_secrets(facts: Facts, datacenter: str) -> Iterator[str | Problem]
 
 
 def describe_rejected_token(facts: Facts, datacenter: str) -> str:
-    text = f"{datacenter} rejects the management token. Import its token with `consulgen secrets --from`."
+    text = (
+        f"{datacenter} rejects the management token. {FETCH_SECRETS} If ConsulGen has never deployed it, import its "
+        "token with `consulgen secrets --from`."
+    )
     if not facts.contract.is_external:
         return text
     export = facts.options.spell_command("export", "-o", "export", "--new-cluster")

@@ -3,7 +3,7 @@
 from collections.abc import Iterator
 
 from ..model.contract import Cluster, Host, name_hosts
-from ..model.options import OLD_MACHINES
+from ..model.options import HOSTS_HAVE_SECRETS, OLD_MACHINES
 from ..model.secrets import Certificate, parse_certificates
 from .facts import Facts
 
@@ -48,5 +48,21 @@ def find_lost_trust(facts: Facts, cluster: Cluster) -> Iterator[str]:
         yield (
             f"{name_hosts(cut_off)} missed a step of the new CA, so TLS between them and the selected hosts would "
             "fail. Go back to the secrets of that step, and deploy them to all hosts. If those hosts may fail, add "
+            f"{facts.options.spell_accept(OLD_MACHINES)}."
+        )
+
+
+def find_skipped_ca_step(facts: Facts, cluster: Cluster) -> Iterator[str]:
+    """Yields a refusal if the CA takes another step, although external hosts may lack the one before."""
+    history = facts.state[cluster.primary_datacenter].secrets.get("ca.pem")
+    hosts = facts.awaited_secrets.get("ca.pem")
+    if not history or not hosts or OLD_MACHINES in facts.options.accept:
+        return
+    lineage = facts.secrets_of(cluster.primary_datacenter).find_lineage("ca.pem")
+    if history.settled in lineage[:-2] and lineage != history.lineage:
+        yield (
+            f"{name_hosts(hosts)} may have missed a step of the new CA, so TLS could fail while they get this one. Go "
+            "back to the secrets of that step, install them on all hosts, and deploy them with "
+            f"{facts.options.spell_accept(HOSTS_HAVE_SECRETS)}. If all hosts have that step already, add "
             f"{facts.options.spell_accept(OLD_MACHINES)}."
         )

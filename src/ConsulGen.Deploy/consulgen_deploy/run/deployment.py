@@ -158,6 +158,7 @@ class Deployment(Facts):
         for name in changed:
             self.state[name].serial += 1
             self.state[name].run = self.lock.run_id
+            self.state[name].written_by = self.bundle.version
         for name in names:
             if name in changed or name not in self._parts:
                 self._parts[name] = self.state[name].encode()

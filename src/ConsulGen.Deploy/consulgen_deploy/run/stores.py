@@ -13,7 +13,7 @@ from ..hosts.machines import Machines
 from ..hosts.relay import parse_parts
 from ..hosts.relay_client import Lock, Locked, LockLost, Relay
 from ..model.errors import DeployError, Unreachable
-from ..model.options import STATE_LOST, UNSIGNED_STATE, Options
+from ..model.options import STATE_LOST, UNKNOWN_SECRETS, UNSIGNED_STATE, Options
 from ..model.state import Parts
 
 CHUNK_LENGTH = 400_000  # Consul's limit for a value is 512 KiB.
@@ -115,7 +115,11 @@ class KvStore:
         signature = str(head["signature"]).encode()
         is_ours = hmac.compare_digest(sign(self._signing_key, text).encode(), signature)
         is_unsigned = sign("", text).encode() == signature
-        if is_ours or (is_unsigned and (self.accepts_unsigned or UNSIGNED_STATE in self._options.accept)):
+        if is_unsigned:
+            is_accepted = self.accepts_unsigned or UNSIGNED_STATE in self._options.accept
+        else:  # The key was lost with the other secrets.
+            is_accepted = UNKNOWN_SECRETS in self._options.accept
+        if is_ours or is_accepted:
             self._parts = parse_parts(text)
             return self._parts
         if STATE_LOST in self._options.accept:
@@ -128,7 +132,8 @@ class KvStore:
             )
         raise DeployError(
             f"The deployment state in the KV store below {self._prefix}/ wasn't written by ConsulGen with these "
-            f"secrets. To rebuild it from the hosts, add {self._options.spell_accept(STATE_LOST)}."
+            f"secrets. If they replace a lost secrets directory, add {self._options.spell_accept(UNKNOWN_SECRETS)}. "
+            f"To rebuild it from the hosts, add {self._options.spell_accept(STATE_LOST)}."
         )
 
     def save(self, parts: Parts) -> None:

@@ -1,0 +1,116 @@
+using System.Runtime.Versioning;
+using ConsulGen.Tests.Commands;
+
+namespace ConsulGen.Tests.Install;
+
+/// <summary>What <c>install.sh</c> refuses of an export. The lab's <c>puppet.sh</c> has running agents.</summary>
+[SupportedOSPlatform("linux")]
+public sealed class InstallExportTests : SecretsFixture
+{
+    private const string Inventory = "agent: { data_dir: /opt/consul }\n" + Secured;
+
+    public InstallExportTests()
+    {
+        Now = DateTimeOffset.UtcNow;
+        Directory.CreateDirectory(Scratch["image"]);
+        Succeed(Inventory, "--new-cluster");
+        Export("first");
+    }
+
+    [ConsumerFact("bash")]
+    public void an_incomplete_copy_is_refused()
+    {
+        foreach (var name in new[] { "secrets.json", "secrets.conf", "export.conf", "secrets/gossip_key" })
+        {
+            var path = Scratch[$"first/server1/{name}"];
+            var text = File.ReadAllText(path);
+            File.WriteAllText(path, text[..(text.Length / 2)]);
+            AssertRefused("first", name);
+            File.Delete(path);
+            AssertRefused("first", name);
+            File.WriteAllText(path, text);
+        }
+    }
+
+    [ConsumerFact("bash")]
+    public void a_file_of_an_earlier_export_is_ignored()
+    {
+        Scratch.Write("first/server1/management.token", Uuid);
+
+        Assert.Equal(0, Install("first").ExitCode);
+        Assert.False(File.Exists(Scratch["image/etc/consul.d/initial-management.json"]));
+    }
+
+    [ConsumerFact("bash")]
+    public void secrets_that_others_can_read_are_refused()
+    {
+        Run.Program("chmod", ["-R", "a+rX", Scratch.Path]);
+        AssertRefused("first", "other users can read");
+
+        Run.Program("chmod", ["700", Scratch["first/server1"]]);
+        Assert.Equal(0, Install("first").ExitCode);
+    }
+
+    [ConsumerFact("bash")]
+    public void a_host_skips_rotations_but_never_goes_back()
+    {
+        Assert.Equal(0, Install("first").ExitCode);
+        for (var i = 0; i < 2; i++)
+        {
+            Succeed(Inventory, "--rotate", "dc1.server1.agent");
+            Succeed(Inventory, "--drop-previous", "dc1.server1.agent");
+        }
+
+        // A directory that is taken over keeps the age of its secrets.
+        Directory.Move(Keys, Scratch["moved"]);
+        Succeed(Inventory, "--from", Scratch["moved"]);
+        Export("second");
+
+        Assert.Equal(0, Install("second").ExitCode);
+        AssertRefused("first", "older or unrelated values of tokens.json#dc1.server1.agent.");
+        Assert.Equal(0, Install("first", "--force").ExitCode);
+    }
+
+    [ConsumerFact("bash")]
+    public void a_server_is_not_downgraded()
+    {
+        Scratch.Write(InventoryFile, Edit(Inventory, "1.21.4", "1.21.5"));
+        Export("second");
+        Assert.Equal(0, Install("second").ExitCode);
+        Scratch.Write("image/opt/consul/raft/raft.db", "");
+
+        AssertRefused("first", "from Consul 1.21.5 to 1.21.4");
+    }
+
+    [ConsumerTheory("bash")]
+    [InlineData(3, "isn't valid before")]
+    [InlineData(-400 * 24, "expired on")]
+    public void a_certificate_from_a_wrong_clock_is_refused(int hours, string error)
+    {
+        Directory.Delete(Keys, recursive: true);
+        Now = Now.AddHours(hours);
+        Succeed(Inventory, "--new-cluster");
+        Export("second");
+
+        AssertRefused("second", error);
+    }
+
+    private void Export(string name)
+    {
+        var context = new CliContext(TextReader.Null, TextWriter.Null, TextWriter.Null) { Clock = new Clock(Now) };
+        string[] arguments = ["export", Scratch[InventoryFile], "server1", "-o", Scratch[name], "--secrets", Keys];
+        Assert.Equal(0, CommandRunner.Run(arguments, context));
+    }
+
+    private ProgramResult Install(string name, params string[] options) =>
+        Run.Program("bash", [Scratch[$"{name}/server1/install.sh"], "apply", "--root", Scratch["image"], .. options]);
+
+    private void AssertRefused(string name, string error)
+    {
+        var before = Files(Scratch["image"]);
+        var ran = Install(name);
+        Says(error, ran.Error);
+        Assert.Equal(1, ran.ExitCode);
+        Assert.Equal(before, Files(Scratch["image"]));
+    }
+}
