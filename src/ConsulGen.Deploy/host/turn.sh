@@ -21,7 +21,7 @@ readonly SYNC_SECONDS=5       # for an agent to update the catalog
 obstacle='' reply=''         # why the agent has to wait, and the output of the last ask_cluster
 lock_index='' lock_holder='' # ModifyIndex and value, at the last read
 has_turn=''
-healthy_before='' # the services that passed their checks before the restart, one in each line
+healthy_before='' # what passed its checks before the restart, one in each line: "the node", and its services
 passing_since=''
 
 find_turn_token() { # The installed token can be revoked, or be older than its policy for restarts.
@@ -206,6 +206,7 @@ can_spare_agent() {
     local name
     read_critical_checks && read_own_services || return 1
     healthy_before=''
+    if is_passing "${exported[node_name]}" ''; then healthy_before=$'the node\n'; fi
     while IFS= read -r name; do
         if [[ $name && $name != consul ]] && is_passing "${exported[node_name]}" "$name"; then
             can_spare_instance "$name" || return 1

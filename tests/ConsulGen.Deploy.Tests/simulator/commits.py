@@ -41,8 +41,11 @@ FORKS = {
 
 
 def list_ancestors(generation: int) -> list[int]:
-    """The generations that this one was made from, and itself."""
-    return [*range(FORKS[generation][0] + 1), generation] if generation in FORKS else list(range(generation + 1))
+    """The generations whose values this one has, or once had."""
+    if generation not in FORKS:
+        return list(range(generation + 1))
+    parent, rotations = FORKS[generation]
+    return [*list_ancestors(parent), generation] if rotations else [generation]
 
 
 @dataclass(frozen=True)

@@ -27,11 +27,10 @@ class Use(NamedTuple):
 def list_known_values(directory: Path, generation: int) -> set[str]:
     values = set()
     for ancestor in list_ancestors(generation):
-        for path in (directory / f"secrets{ancestor}").rglob("*.*"):
-            if path.suffix != ".json":
-                values.add(path.read_text().strip())
-            elif path.name != "index.json":
-                values.update(json.loads(path.read_text()).values())
+        root = directory / f"secrets{ancestor}"
+        for reference, entry in json.loads((root / "index.json").read_text())["secrets"].items():
+            text = (root / entry.get("file", reference)).read_text()
+            values.add(json.loads(text)[reference.partition("#")[2]] if "file" in entry else text.strip())
     return values
 
 

@@ -16,6 +16,14 @@ public sealed class SecretsTests : SecretsFixture
     public static TheoryData<string> Examples => [.. Repository.Inventories];
 
     [Fact]
+    public void a_sync_ignores_only_that_it_is_unsupported()
+    {
+        Assert.False(NativeMethods.TrySync("/dev/null", wholeFileSystem: false));
+        if (OperatingSystem.IsLinux())
+            Assert.Throws<IOException>(() => NativeMethods.TrySync(Scratch["missing"], wholeFileSystem: false));
+    }
+
+    [Fact]
     public void a_new_cluster_gets_everything_once()
     {
         var first = Succeed(Secured, "--new-cluster");

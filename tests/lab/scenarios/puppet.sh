@@ -66,7 +66,7 @@ holds() { [[ $(api server1 "kv/consulgen/restart/$2?raw") == "$1" ]]; } # HOST L
 
 prepare
 cd "$HOME"
-for host in "${hosts[@]}"; do print_block puppet 1 | on "$host" 'cat >site.pp'; done
+for host in "${hosts[@]}"; do print_block puppet 1 | on "$host" 'mkdir -p /var/lib/puppet && cat >site.pp'; done
 
 title 'the first start'
 publish --new-cluster

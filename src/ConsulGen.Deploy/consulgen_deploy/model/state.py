@@ -137,10 +137,10 @@ class ObjectRecord(NamedTuple):
 
 @dataclass
 class DatacenterState:
-    format: int = FORMAT
-    written_by: str = ""  # the version of ConsulGen
     serial: int = 0
     run: str = ""  # the ID of the run that has written this serial number
+    format: int = FORMAT
+    written_by: str = ""  # the version of ConsulGen
     # deploy/source.json of the last complete deployment, and then of the newer ones that hosts have got.
     sources: list[str] = field(default_factory=list)
     first_snapshot: str = ""  # "PATH on HOST", from before a change of the servers that hasn't succeeded yet
