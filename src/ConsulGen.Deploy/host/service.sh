@@ -113,9 +113,9 @@ is_listening() {
 ask_agent() { # SECONDS ARGUMENT... of the command consul. It has no token, unless the caller sets one.
     local ca=CONSUL_CACERT
     [[ ${installed[api]-} && -x $binary ]] || return 1
-    if [[ -d ${installed[ca]} ]]; then ca=CONSUL_CAPATH; fi
-    env CONSUL_HTTP_ADDR="${installed[api]}" "$ca=${installed[ca]}" CONSUL_CLIENT_CERT="${installed[cert]}" \
-        CONSUL_CLIENT_KEY="${installed[key]}" timeout "$1" "$binary" "${@:2}" 2>&1
+    if [[ -d ${installed[ca]-} ]]; then ca=CONSUL_CAPATH; fi
+    env CONSUL_HTTP_ADDR="${installed[api]}" "$ca=${installed[ca]-}" CONSUL_CLIENT_CERT="${installed[cert]-}" \
+        CONSUL_CLIENT_KEY="${installed[key]-}" timeout "$1" "$binary" "${@:2}" 2>&1
 }
 
 # Through its API, Consul answers when it has loaded the files. With ACLs, no token on this host may ask for that.
