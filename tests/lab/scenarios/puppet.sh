@@ -27,6 +27,10 @@ pull() { # HOST...: prints "HOST exits with" 0 for no change, 2 for a change, an
     cat "${@/#/pull-}" | tee -a all-pulls >"$output"
 }
 
+install_directly() { # HOST: as a cron job would, which is faster than Puppet
+    on "$1" "tar -C ${install%/*} -xf /srv/consulgen/$1.tgz && $install apply --restart-when-safe"
+}
+
 counts() { [[ $(grep -cF -- "$2" "$output") == "$1" ]]; } # NUMBER TEXT
 
 require_restart() { edit "s/reconnect_timeout: [0-9]*h/reconnect_timeout: $1h/"; } # HOURS
@@ -114,12 +118,14 @@ for host in server2 web2; do
     on $host 'install -D /dev/stdin /run/systemd/system/consul.service.d/slow.conf' \
         <<<$'[Service]\nExecStartPre=/bin/sleep 60'
 done
-pull server2 web2 &
-slow=$!
-eventually holds server2 servers
-eventually holds web2 clients
-pull server1 server3 web1
-wait $slow
+pids=()
+for host in server2 web2 server1 server3 web1; do
+    install_directly $host &>pull-$host &
+    pids+=($!)
+    if [[ $host == server2 ]]; then eventually holds server2 servers; fi
+    if [[ $host == web2 ]]; then eventually holds web2 clients; fi
+done
+wait "${pids[@]}"
 cat "${hosts[@]/#/pull-}" >"$output"
 counts 5 'consul restarted'
 for host in server2 web2; do on $host 'rm /run/systemd/system/consul.service.d/slow.conf'; done
@@ -141,19 +147,17 @@ cp good.yml "$INVENTORY"
 require_restart 74
 edit 's|}/", interval|}:81/", status: passing, interval|'
 publish
-pull web1
-says 'web fails its health checks' 'the old files are back'
+fails 'web fails its health checks' install_directly web1
+says 'the old files are back'
 cp good.yml "$INVENTORY"
 had_no_outage
 
 title 'a rotation'
-publish
 on web1 'mkdir old && tar -C old -xf /srv/consulgen/web1.tgz'
 rotate --rotate gossip.key
 rotate --rotate tokens.json
 publish
-pull web1
-says "Consul rejects this export's token dc1.web1.agent"
+fails "Consul rejects this export's token dc1.web1.agent" install_directly web1
 update_cluster
 pull "${hosts[@]}"
 counts 5 'exits with 2'
