@@ -215,7 +215,7 @@ class Deployments(Case):
                 state = DatacenterState.decode(machine.state["dc1"])
                 vars(state)["newer_field"] = True
                 machine.state = {"dc1": state.encode()}
-        self.fails(self.story.deploy(accept={"state-lost"}), "Another version", "Nothing was changed")
+        self.fails(self.story.deploy(accept={"state-lost"}), "Use that version", "Nothing was changed")
 
     def test_a_limited_run_says_what_it_could_not_check(self) -> None:
         self.assertNotIn("ACL objects", self.story.deploy(limit={"web1"}).text)
