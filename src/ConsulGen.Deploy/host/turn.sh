@@ -21,11 +21,22 @@ readonly SYNC_SECONDS=5       # for an agent to update the catalog
 obstacle='' reply=''         # why the agent has to wait, and the output of the last ask_cluster
 lock_index='' lock_holder='' # ModifyIndex and value, at the last read
 has_turn=''
-healthy_before='' # the services that passed their checks before the restart, one in each line
+healthy_before='' # what passed its checks before the restart, one in each line: "the node", and its services
 passing_since=''
 
+find_turn_token() { # The installed token can be revoked, or be older than its policy for restarts.
+    local reference path
+    while read -r reference path; do
+        if [[ $reference == "${conf[agent_token]-none}" ]]; then
+            echo "$(<"$host_dir/$path")"
+            return 0
+        fi
+    done <<<"${conf[source]-}"
+    find_agent_token
+}
+
 ask_cluster() { # ARGUMENT... of the command consul
-    if reply=$(CONSUL_HTTP_TOKEN=$(find_agent_token) ask_agent 15 "$@"); then return 0; fi
+    if reply=$(CONSUL_HTTP_TOKEN=$(find_turn_token) ask_agent 15 "$@"); then return 0; fi
     obstacle="'consul $1 $2' fails: ${reply:-no answer}"
     if [[ $reply == *'response code: 403'* ]]; then
         obstacle+=". With 'deploy.hosts: external', 'consulgen apply' gives the agent the policy restart-${role}s"
@@ -195,6 +206,7 @@ can_spare_agent() {
     local name
     read_critical_checks && read_own_services || return 1
     healthy_before=''
+    if is_passing "${exported[node_name]}" ''; then healthy_before=$'the node\n'; fi
     while IFS= read -r name; do
         if [[ $name && $name != consul ]] && is_passing "${exported[node_name]}" "$name"; then
             can_spare_instance "$name" || return 1
