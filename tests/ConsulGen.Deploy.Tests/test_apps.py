@@ -74,6 +74,11 @@ class Apps(Case):
                     [text.partition(":")[0] for text in handovers], ["web1 leads Base at db/main/"] * count
                 )
 
+    def test_the_host_that_leads_an_application_restarts_last(self) -> None:
+        self.write_keys({"db/main/leader": "1"})
+        kinds = [replace(DATABASE, instances=[{"datacenter": "dc1", "prefix": "db/main/", "hosts": ["web1", "web2"]}])]
+        self.succeeds(self.story.restart(apps=kinds, is_check=True), "5. Restart web2\n  6. Restart web1")
+
     def test_a_deployment_keeps_the_last_healthy_instance(self) -> None:
         agents = self.story.world.datacenters["dc1"].agents
         next(agent for agent in agents if agent.name == "web2").data.maintenance = "by hand"

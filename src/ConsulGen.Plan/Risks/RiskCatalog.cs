@@ -13,6 +13,7 @@ public static class RiskCatalog
         new AllServersReplaced(),
         new AnonymousRightsRemoved(),
         new AppInterrupted(),
+        new AppStateMoved(),
         new AutoEncryptRemoved(),
         new AutopilotSetOnLiveDatacenter(),
         new BehaviorChanged(),

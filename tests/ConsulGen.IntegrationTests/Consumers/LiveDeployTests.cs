@@ -130,6 +130,10 @@ public sealed class LiveDeployTests(ITestOutputHelper log)
     public void apps_work_with_their_presets(string version, string scenario) =>
         Run(scenario, version, inventoryName: "apps");
 
+    [LabTheory("patroni", "psql")]
+    [ConsulSince("1.21.4")]
+    public void patroni_loses_no_committed_row(string version) => Run("patroni", version, inventoryName: "patroni");
+
     [LabTheory("node", "npm", "traefik")]
     [ConsulSince("1.21.4")]
     public void the_mesh_gets_its_configuration_and_carries_requests(string version) =>

@@ -65,45 +65,56 @@ during 'the old token is deleted' eval 'deploy && sleep 45'
 get app1:8008/primary >/dev/null
 
 title "the guide's commands drain each program before a reboot"
-for host in server1 app1 app2; do
-    while power_off "$host"; do boot "$host"; done & # the firmware
-done
+boot_after_shutdown server1 app1 app2
 while sleep 2; do for host in app1 app2; do unseal $host 2>/dev/null || :; done; done & # Vault's operator
-reboot_with() { # APPLICATION HOST
-    local commands guide=${BASH_SOURCE[0]%/*}/../../../docs/restart.md
-    mapfile -t commands < <(grep "^| $1 | \`" "$guide" | grep -oP "\| \`\K[^\`]+")
-    succeeds launch restart --reboot --yes --limit "$2" --after "${commands[1]}" --handover "${commands[0]}"
-}
 
-resolves() { [[ $(on server1 "dig +short +time=1 +tries=1 -p 8600 @127.0.0.1 $1.service.consul") == 10.* ]]; } # NAME
-
-hand_over() { # APPLICATION HOST NAME: DNS has the name again long before the host is back
+restart_while() { # CLIENT APPLICATION HOSTS [OPTION...]: the client works again long before a host is back
     kill "${askers[@]}"
     rm "$LAB"/run/*.answers
-    ask "$3" resolves "$3"
+    ask "$1" "$1"
     askers=($!)
-    eventually test -s "$LAB/run/$3.answers"
-    during "a reboot with the leader of $1" reboot_with "$1" "$2" | tee "$HOME/gap"
-    says "$2 leads $1"
+    eventually test -s "$LAB/run/$1.answers"
+    during "a restart of $2" succeeds restart_with "${@:2}" | tee "$HOME/gap"
     awk '{ exit $(NF - 1) >= 15 }' "$HOME/gap"
 }
 
-hand_over Patroni app1 primary.main
-get app2:8008/primary >/dev/null
-get app1:8008/replica >/dev/null
-[[ $(sql app2 'select max(n) from writes') == 2 ]]
+look_up() { on server1 "dig +short +time=1 +tries=1 -p 8600 @127.0.0.1 $1.service.consul" | grep -m 1 '^10\.'; } # NAME
 
-eventually eval 'get app1:8200/v1/sys/health || get app2:8200/v1/sys/health'
-if get app1:8200/v1/sys/health &>/dev/null; then active=app1 standby=app2; else active=app2 standby=app1; fi
-hand_over Vault "$active" active.vault
-get "$standby:8200/v1/sys/health" -o /dev/null
-get "$active:8200/v1/sys/health?standbyok=true" -o /dev/null
+find_primary() { look_up primary.main; }
 
-succeeds run_job
-eventually is_routed
-reboot_with 'Nomad client' server1
+restart_while find_primary Patroni app1,app2 --reboot
+says 'app1 leads Patroni'
+is_replicated
+for host in app2 app1; do on $host systemctl disable --quiet --now patroni; done
+
+ask_vault() { get -H "X-Vault-Token: $(<"$HOME/root.token")" "$(look_up active.vault):8200/v1/$1" "${@:2}"; } # PATH
+
+write_secret() {
+    local name
+    name=$(date +%s%N)
+    ask_vault "cubbyhole/$name" -d '{"a": "b"}' && echo "$name" >>"$HOME/written"
+}
+
+restart_while write_secret Vault app1,app2 --reboot
+says 'leads Vault'
+sort "$HOME/written" >"$HOME/expected"
+ask_vault 'cubbyhole?list=true' | grep -oE '[0-9]{19}' | sort >"$HOME/stored"
+[[ ! $(comm -23 "$HOME/expected" "$HOME/stored") ]]
+for host in app1 app2; do get "$host:8200/v1/sys/health?standbyok=true" -o /dev/null; done
+
+title 'a job moves between two Nomad clients'
+apps='nomad-client: { user: nomad }, nomad-server: null, vault: null, patroni: null'
+edit "/^        app2:/a\\        worker1: { address: 10.0.2.1, apps: { $apps } }"
+prepare
+install_programs worker1 10.0.2.1 nomad
+succeeds apply
+start_app worker1 nomad-client
+eventually on worker1 'nomad node status -self -short | grep ready'
+INSTANCES=2 succeeds run_job
+restart_while is_routed 'Nomad client' server1,worker1
+succeeds restart_with 'Nomad client' server1 --reboot
 get app1:4646/v1/nodes | python3 -c 'import json, sys
-[node] = json.load(sys.stdin)
-assert (node["SchedulingEligibility"], node["LastDrain"]["Status"]) == ("eligible", "complete"), node'
+states = [(node["SchedulingEligibility"], node["LastDrain"]["Status"]) for node in json.load(sys.stdin)]
+assert states == [("eligible", "complete")] * 2, states'
 eventually is_routed
 title 'done'

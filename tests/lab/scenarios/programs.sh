@@ -1,6 +1,8 @@
 # shellcheck shell=bash
 # Configures the programs of apps.yml, with nothing about Consul but the bundle's files. The PATH must have them.
 
+guide=${BASH_SOURCE[0]%/*}/../../../docs/restart.md
+
 install_programs() { # HOST ADDRESS PROGRAM...
     local program
     for program in "${@:3}"; do
@@ -40,6 +42,8 @@ listener "tcp" {
   tls_disable = true
 }
 END
+    sed -n '/^#!.bin.sh/,/^fi/{s|/var/run/postgresql|/srv/patroni|;p}' "$guide" |
+        on "$1" 'install -m 755 /dev/stdin /usr/local/bin/patroni-hooks'
     on "$1" 'install -d -o postgres /srv/patroni /etc/patroni.d'
     on "$1" 'ln -s /etc/consul-apps/patroni/consul.yml /etc/patroni.d'
     on "$1" 'cat >/etc/patroni.d/patroni.yml' <<END
@@ -77,6 +81,20 @@ start_app() { # HOST APP: as a unit with the app's name
     on "$1" "systemctl enable --quiet $2 && systemctl restart $2"
 }
 
+restart_with() { # APPLICATION HOSTS [OPTION...]: with the commands of the guide
+    local commands
+    mapfile -t commands < <(grep "^| $1 | \`" "$guide" | grep -oP "\| \`\K[^\`]+")
+    launch restart --yes --limit "$2" --handover "${commands[0]}" \
+        --after "export VAULT_ADDR=http://127.0.0.1:8200; ${commands[1]}" "${@:3}"
+}
+
+boot_after_shutdown() { # HOST...: as the firmware does in a reboot
+    local host
+    for host; do
+        while power_off "$host"; do boot "$host"; done &
+    done
+}
+
 get() { curl -fsS -m 5 "$@"; }
 
 is_registered() { api app1 "health/service/$1?passing" | grep -q '"Service"'; }
@@ -91,10 +109,12 @@ initialize_vault() { # HOST
 
 sql() { env -C / psql -h "$1" -U postgres -qAtc "$2"; }
 
-run_job() {
-    nomad job run -address http://10.0.1.1:4646 -detach - <<'END'
+run_job() { # with INSTANCES allocations, by default one
+    nomad job run -address http://10.0.1.1:4646 -detach -var "count=${INSTANCES:-1}" - <<'END'
+variable "count" {}
 job "web" {
   group "web" {
+    count = var.count
     network {
       port "http" {}
     }

@@ -29,6 +29,11 @@ public sealed class AppPreset
         Policy = ParseTemplate(data, "policy");
         Acl = ParseTemplate(data, "acl");
         StatePrefix = ParseTemplate(State, "prefix");
+        Owned =
+        [
+            .. from item in data["owns"].ListItems<MapValue>()
+            select new OwnedState(ParseTemplate(item, "name")!, item.Text("loss")!, item.Text("move")!),
+        ];
     }
 
     /// <summary>Those that <c>apps</c> can name.</summary>
@@ -47,6 +52,9 @@ public sealed class AppPreset
 
     /// <summary>The agent settings that it needs, by path. Each has a <c>value</c> and an <c>otherwise</c>.</summary>
     public MapValue Needs => _data.Map("needs");
+
+    /// <summary>The keys and services that belong to the program, and whose names depend on its options.</summary>
+    public ImmutableArray<OwnedState> Owned { get; }
 
     /// <summary>What it keeps in Consul, and how to restore that safely. Empty if it keeps nothing there.</summary>
     internal MapValue State => _data.Map("state");

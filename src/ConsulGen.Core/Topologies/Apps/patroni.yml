@@ -13,15 +13,20 @@ needs:
 files:
   # Patroni would lose a token from the environment at its next reload.
   consul.yml: { template: patroni.yml, action: reload }
+  # A reload gives Patroni only a new `token` and `register_service`. This file has the other settings.
+  connection.txt: { template: patroni-connection.txt, action: restart }
 policy: |
   # Without it, Patroni can't store its state, and no member becomes the primary.
   key_prefix "{{ namespace }}/{{ scope }}/" { policy = "write" }
   # Without it, Patroni gets no session, and no member becomes the primary.
   session "{{ node_name }}" { policy = "write" }
-  {% if register_service != false and register_service != "false" %}
   # Without it, the database works, but is missing in the catalog and in DNS. Patroni logs no error.
+  # With `register_service: false`, Patroni needs it to remove the service that it has registered before.
   service "{{ scope | downcase | replace: '_', '-' | replace: '.', '-' }}" { policy = "write" }
-  {% endif %}
+owns:
+  - name: "the keys below {{ namespace }}/{{ scope }}/"
+    loss: Its token loses the old keys, so all members become read-only.
+    move: Stop Patroni on the replicas, and then on the primary. Deploy, and start the primary first.
 state:
   title: Patroni
   prefix: "{{ namespace }}/{{ scope }}/"

@@ -22,6 +22,13 @@ policy: |
   {% endif %}
   # Without it, Vault works, but is missing in the catalog and in DNS.
   service "{{ service }}" { policy = "write" }
+owns:
+  - name: '{% if storage == "consul" %}the keys below {{ path }}{% else %}its Raft storage{% endif %}'
+    loss: Its secrets stay in the old place, so Vault can no longer read them.
+    move: Stop Vault on all hosts, and copy its data with `vault operator migrate`. Deploy, and start Vault.
+  - name: "the service {{ service }}"
+    loss: Its token can't update or remove the old service, so DNS keeps the last active node under that name.
+    move: Stop Vault, which removes its service. Deploy, and start Vault. To go host by host, use `--limit`.
 state:
   title: Vault
   prefix: '{% if storage == "consul" %}{{ path }}{% endif %}'

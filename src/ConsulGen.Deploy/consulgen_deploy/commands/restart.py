@@ -18,7 +18,7 @@ from ..model.errors import DeployError, TimedOut, count, list_names
 from ..model.options import NO_MAINTENANCE, OUTAGE
 from ..model.state import Restart, identify
 from ..output.preview import ask_operator
-from ..phases.apps import describe_handovers
+from ..phases.apps import describe_handovers, find_leaders
 from ..phases.clients import create_batches
 from ..phases.compare import report_unreachable
 from ..phases.federation import ask_federation
@@ -202,6 +202,7 @@ def list_groups(deployment: Deployment) -> list[list[Host]]:
         servers = [host for host in deployment.hosts if host.is_server and host.datacenter == datacenter]
         batches += [[host] for host in sorted(servers, key=lambda host: find_rank(deployment, host, []))]
     batches += create_batches(deployment, [host for host in deployment.hosts if not host.is_server])
+    batches = put_app_leaders_last(deployment, batches)
     first = {*list_interrupted(deployment), *(host for host in deployment.hosts if host.key in deployment.bad_disks)}
     batches.sort(key=first.isdisjoint)
     if not deployment.options.reboot:
@@ -211,6 +212,15 @@ def list_groups(deployment: Deployment) -> list[list[Host]]:
         machines.setdefault(host.machine, []).append(host)
     groups = [[mate for host in batch for mate in machines.pop(host.machine, [])] for batch in batches]
     return [group for group in groups if group]
+
+
+def put_app_leaders_last(deployment: Deployment, batches: list[list[Host]]) -> list[list[Host]]:
+    """Moves the hosts that lead an application to the end, so that it fails over only once. Raises TimedOut."""
+    leaders = deployment.retry("the locks of applications", lambda: dict(find_leaders(deployment, deployment.hosts)))
+    machines = {host.machine for host in leaders}
+    early = [[host for host in batch if host.machine not in machines] for batch in batches]
+    late = [[host for host in batch if host.machine in machines] for batch in batches]
+    return [batch for batch in early + late if batch]
 
 
 def group_servers(facts: Facts, hosts: list[Host]) -> dict[str, list[Host]]:

@@ -129,17 +129,23 @@ def spell_step(deployment: Deployment, datacenter: str, app: App, step: str) -> 
 
 def describe_handovers(deployment: Deployment, hosts: list[Host]) -> Iterator[str]:
     """Yields a sentence for each of the inventory's applications whose leader is on one of these hosts."""
+    for host, app in find_leaders(deployment, hosts):
+        yield f"{host.name} leads {app}: {describe_gap(deployment.options, app)}."
+
+
+def find_leaders(deployment: Deployment, hosts: list[Host]) -> Iterator[tuple[Host, App]]:
+    """Yields those of the hosts that hold the lock of one of the inventory's applications. Raises ApiError."""
     for datacenter in deployment.statuses:
         apps = [app for app in list_declared(deployment.options.apps, datacenter) if app.kind.lock]
-        names = {host.node: host.name for host in hosts if host.datacenter == datacenter}
-        if not apps or not names:
+        by_node = {host.node: host for host in hosts if host.datacenter == datacenter}
+        if not apps or not by_node:
             continue
         api = deployment.apis[datacenter]
         [sessions] = api.read(call("GET", "session/list"))
         nodes = {session["ID"]: session["Node"] for session in sessions or []}
         for app in apps:
-            for node in names.keys() & read_holders(api, app.prefix + app.kind.lock, nodes):
-                yield f"{names[node]} leads {app}: {describe_gap(deployment.options, app)}."
+            for node in by_node.keys() & read_holders(api, app.prefix + app.kind.lock, nodes):
+                yield by_node[node], app
 
 
 def describe_gap(options: Options, app: App) -> str:
