@@ -158,17 +158,6 @@ public static class DefinitionKeys
             : null;
     }
 
-    /// <summary>Where a program on the host reaches the service's sidecar (agent/xds/listeners.go).</summary>
-    public static string FindSidecarAddress(MapValue service)
-    {
-        var sidecar = service.Map("connect").Map("sidecar_service");
-        var address =
-            Scalar(sidecar.Map("proxy").Map("config"), "bind_address")
-            ?? Scalar(sidecar, "address")
-            ?? Scalar(service, "address");
-        return address?.Text is null or "0.0.0.0" or "::" ? "127.0.0.1" : address.Text;
-    }
-
     /// <summary>Whether the service's proxy, or the service as a proxy, gets all traffic of its host.</summary>
     public static bool IsTransparentProxy(MapValue service) =>
         (service.At("proxy", "mode") ?? service.At("connect", "sidecar_service", "proxy", "mode"))

@@ -101,13 +101,17 @@ public sealed class AlikeAgents
             Services = ImmutableArray.CreateRange(agent.Services, WithoutOwnValues),
         };
 
-    private static Service WithoutOwnValues(Service service) =>
-        service with
+    private static Service WithoutOwnValues(Service service)
+    {
+        var common = service.Definition.Without("address", "meta", "tags");
+        // A gateway can listen on the ports of its tagged addresses, which its firewall must know.
+        if (!DefinitionKeys.IsGateway(common))
+            common = common.Without("tagged_addresses");
+        return service with
         {
-            Definition = service
-                .Definition.Without("address", "meta", "tagged_addresses", "tags")
-                .Select(e => e.Key is "check" or "checks" ? WithoutTargets(e.Value) : e.Value),
+            Definition = common.Select(e => e.Key is "check" or "checks" ? WithoutTargets(e.Value) : e.Value),
         };
+    }
 
     private static Value WithoutTargets(Value checks) =>
         checks switch

@@ -130,7 +130,7 @@ write_record() { # [NAME=VALUE...]
         if [[ $node_id =~ ^[0-9a-fA-F-]{36} ]]; then echo "node_id=${BASH_REMATCH[0]}"; fi
         if [[ $binary && ! $root ]]; then echo "binary_stamp=$(stamp_of "$binary")"; fi
         if [[ ${installed[had_data]-} ]] || has_raft_data "$data_dir"; then echo had_data=yes; fi
-        grep -e ^extra_unit= -e ^backup_metric= "$host_dir/install.conf" || true
+        grep -e ^extra_unit= -e ^proxy= -e ^backup_metric= "$host_dir/install.conf" || true
         for path in "${paths[@]}"; do
             case ${kinds[$path]} in
                 parent) echo "parent=$path" ;;
@@ -182,7 +182,7 @@ start_extra_units() { # ACTION
     # On a host with many units, this takes longer than the reload of Consul.
     if [[ $1 != reload ]] || ! changes_only_configuration; then reload_systemd; fi
     while read -r name _; do
-        if [[ $name && ${stale_units[$name]-} ]]; then
+        if [[ $name && ${stale_units[$name]-} ]] && ! is_proxy "$name"; then
             start_extra_unit "$name" || fail "$(describe_unit_failure "$name")"
         fi
     done <<<"${conf[extra_unit]-}"
@@ -217,6 +217,7 @@ apply_changes() { # ACTION PENDING-ACTION. If it fails, finish rolls back.
         fi
         sync_agent_data "$data_dir"
     fi
+    if [[ $has_service_manager && ! ${option[no-start]-} ]]; then start_proxies; fi
     if [[ $2 ]]; then notes+=("pending=$process $2"); fi
     if [[ $upgraded_from && ${option[keep-rollback]-} ]]; then notes+=("upgraded_from=$upgraded_from"); fi
     write_record "${notes[@]}"

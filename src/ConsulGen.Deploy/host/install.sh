@@ -16,6 +16,7 @@
 #   restart      Restart the agent with the files that it has. A client doesn't leave the cluster.
 #   halt         Stop the agent in the same way, until the next boot. reboot also reboots the machine.
 #   ping         Ask the agent whether it reaches the servers, and they accept its token. If not, exit with 3.
+#   proxies      Ask each Envoy whether it has its listeners, and reaches the agent. If not, exit with 3.
 #   log          Show the most important error that the service has logged in the last five minutes.
 #
 # Options of check and apply:
@@ -50,6 +51,7 @@ source "${BASH_SOURCE[0]%/*}/disk.sh"
 source "${BASH_SOURCE[0]%/*}/requirements.sh"
 source "${BASH_SOURCE[0]%/*}/service.sh"
 source "${BASH_SOURCE[0]%/*}/units.sh"
+source "${BASH_SOURCE[0]%/*}/proxies.sh"
 source "${BASH_SOURCE[0]%/*}/files.sh"
 source "${BASH_SOURCE[0]%/*}/takeover.sh"
 source "${BASH_SOURCE[0]%/*}/compare.sh"

@@ -72,6 +72,7 @@ run_rollback() {
     fi
     mv "$state_dir/$unit.rollback" "$undo"
     roll_back || exit 1
+    reopen_listeners
     report rolled_back yes
     report_summary 'rolled back'
 }
@@ -325,6 +326,7 @@ parse_arguments() {
         firewall) allowed+=' admit' ;;
         remove) allowed+=' dry-run' ;;
         rollback | admit | fence | reset | stop | start | drain | undrain | restart | halt | reboot | ping | log) ;;
+        proxies) ;;
         *) fail 'name a subcommand, such as check or apply; see --help' 2 ;;
     esac
     while shift && (($#)); do
@@ -388,7 +390,7 @@ main() {
     find_service_manager
     check_requirements
     lock_state
-    if [[ -e $undo && ! $write_error && $subcommand != check && ! ${option[dry-run]-} ]]; then
+    if [[ -e $undo && ! $write_error && $subcommand != @(check|proxies) && ! ${option[dry-run]-} ]]; then
         if may_undo_killed_run; then roll_back || true; else rm -f "$undo"; fi
     fi
     read_record

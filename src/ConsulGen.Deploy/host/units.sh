@@ -105,29 +105,6 @@ compare_units() {
     fi
 }
 
-unit_listens() { # NAME PORT
-    local pid
-    for pid in $(ss -Hltnp "sport = :$2" | grep -oE 'pid=[0-9]+'); do
-        if grep -qsF "/$1" "/proc/${pid#pid=}/cgroup"; then return 0; fi
-    done
-    return 1
-}
-
-compare_proxies() { # Envoy opens its port only when the agent has sent its configuration.
-    local name port log
-    [[ $has_service_manager ]] || return 0
-    while read -r name port; do
-        [[ $name && ${installed[extra_unit]-} == *"$name "* ]] || continue
-        if ! unit_listens "$name" "$port"; then
-            log=$(journalctl -n 1 -o cat --no-pager "_SYSTEMD_UNIT=$name")
-            report silent_proxy "$name doesn't listen on port $port${log:+. Its log ends with: ${log##*$'\n'}}"
-            if [[ ! ${stale_units[$name]-} ]]; then add_drift "$name doesn't listen on port $port"; fi
-            stale_units[$name]=1
-        fi
-        if [[ ${stale_units[$name]-} ]]; then report restarts_proxy "$name"; fi
-    done <<<"${conf[proxy]-}"
-}
-
 has_backup() {
     local files=("${conf[backup_dir]}/${conf[datacenter]}"-*Z-"$node"{,.????????}.snap)
     [[ ${files[*]} ]]

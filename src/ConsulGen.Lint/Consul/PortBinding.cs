@@ -1,5 +1,4 @@
 using ConsulGen.Core.Consul;
-using ConsulGen.Core.Formats;
 using ConsulGen.Core.Text;
 using ConsulGen.Core.Topologies;
 
@@ -32,10 +31,39 @@ internal sealed record PortBinding(Host Host, string Name, int Port, ImmutableAr
             if (!binds.IsEmpty)
                 yield return new PortBinding(agent, name.Name, port, binds, span.Exists ? span : agent.Span);
         }
+    }
 
-        foreach (var (name, port, bind) in ProxyPorts.List(agent))
-            if (int.TryParse(port.Text, NumberStyles.None, CultureInfo.InvariantCulture, out var number))
-                yield return new PortBinding(agent, name, number, [bind], port.Span.Exists ? port.Span : agent.Span);
+    /// <summary>The ports of the host's sidecars and gateways. Those that Consul chooses are free anyway.</summary>
+    public static IEnumerable<PortBinding> FindForProxies(Host host, ServiceMesh mesh)
+    {
+        if (host is not Agent agent)
+            yield break;
+        foreach (var proxy in mesh.ProxiesOf(agent))
+        {
+            // A transparent proxy with an address of its own has its own network, with its own loopback.
+            var hasOwnNetwork = proxy.PublicListeners.Any(listener => !Address.IsAny(listener.Bind));
+            // Other rules report two upstreams, or two listeners of an entry, with the same port.
+            foreach (var (purpose, bind, port, span) in proxy.Listeners.DistinctBy(l => (l.Purpose, l.Bind, l.Port)))
+                if (purpose != ListenerPurpose.Outbound || !hasOwnNetwork)
+                    yield return new PortBinding(agent, Describe(proxy, purpose), port, [bind], span.SpanOr(agent));
+        }
+
+        foreach (var app in agent.Apps.Where(app => app.Preset == AppPreset.Envoy))
+            if (app.Settings.PositiveNumber("admin_port") is { } port)
+                yield return new PortBinding(agent, $"the admin port of {app.Name}", port, ["127.0.0.1"], agent.Span);
+    }
+
+    private static string Describe(MeshProxy proxy, ListenerPurpose purpose)
+    {
+        var name = proxy.IsNested ? $"the sidecar of \"{proxy.ServiceId}\"" : $"\"{proxy.ServiceId}\"";
+        return purpose switch
+        {
+            ListenerPurpose.Upstream => $"an upstream of {name}",
+            ListenerPurpose.Outbound => $"the transparent mode of {name}",
+            ListenerPurpose.ExposedPath => $"an exposed path of {name}",
+            ListenerPurpose.Metrics => $"the metrics of {name}",
+            _ => proxy.HasPortsInEntry ? $"a listener of the gateway {proxy.ServiceId}" : name,
+        };
     }
 
     private static IEnumerable<PortBinding> Find(LoadBalancer balancer) =>
@@ -66,82 +94,4 @@ internal sealed record PortBinding(Host Host, string Name, int Port, ImmutableAr
 
     private IEnumerable<string> Addresses =>
         Binds.Select(bind => Address.IsAny(bind) ? GeneralIssues : Address.Canonical(bind));
-}
-
-/// <summary>
-/// The ports that an agent's sidecars and gateways open: their own port, those of exposed paths and metrics, and one
-/// for each upstream (agent/xds/listeners.go). Ports that Consul chooses are free, so they aren't included.
-/// </summary>
-internal static class ProxyPorts
-{
-    public static IEnumerable<(string Name, ScalarValue Port, string Bind)> List(Agent agent)
-    {
-        foreach (var service in agent.Services)
-        {
-            if (!DefinitionKeys.HasProxy(service.Definition))
-                continue;
-            var definition = service.Definition;
-            var id = service.Id;
-            if (definition.Map("connect")["sidecar_service"] is MapValue sidecar)
-                foreach (
-                    var port in List(
-                        sidecar,
-                        $"the sidecar of \"{id}\"",
-                        Bind(sidecar) ?? definition.Text("address") ?? "0.0.0.0"
-                    )
-                )
-                    yield return port;
-            if (definition.Text("kind") is { Length: > 0 } kind)
-                foreach (
-                    var port in List(
-                        definition,
-                        $"\"{id}\"",
-                        Bind(definition) ?? (kind == "connect-proxy" ? "0.0.0.0" : agent.Address)
-                    )
-                )
-                    yield return port;
-        }
-    }
-
-    private static IEnumerable<(string Name, ScalarValue Port, string Bind)> List(
-        MapValue proxy,
-        string name,
-        string bind
-    )
-    {
-        var opened = new HashSet<string>();
-        var settings = proxy.Map("proxy");
-        if ((Number(settings.At("config", "bind_port")) ?? Number(proxy["port"])) is { } own)
-            yield return (name, own, bind);
-        foreach (var path in new EntryFields(settings.Map("expose")).Items("paths"))
-            if (Number(path["listener_port"]) is { } port && opened.Add(port.Text))
-                yield return ($"an exposed path of {name}", port, bind);
-        foreach (var key in ProxyConfigKeys.MetricsListeners)
-            if (settings.At("config", key) is ScalarValue metrics && metrics.Text.Split(':') is [var host, var number])
-                yield return (
-                    $"the metrics of {name}",
-                    new ScalarValue(ScalarKind.Integer, number) { Origin = metrics.Origin },
-                    host
-                );
-        if (settings["mode"] is ScalarValue { Text: "transparent" } mode && bind == "0.0.0.0")
-            yield return (
-                $"the transparent mode of {name}",
-                Number(settings.At("transparent_proxy", "outbound_listener_port"))
-                    ?? new ScalarValue(ScalarKind.Integer, "15001") { Origin = mode.Origin },
-                "127.0.0.1"
-            );
-        opened.Clear();
-        if (proxy.Map("proxy")["upstreams"] is not ListValue upstreams)
-            yield break;
-        // Another rule reports two upstreams with the same port.
-        foreach (var upstream in upstreams.Items.OfType<MapValue>())
-            if (Number(upstream["local_bind_port"]) is { } port && opened.Add(port.Text))
-                yield return ($"an upstream of {name}", port, upstream.Text("local_bind_address") ?? "127.0.0.1");
-    }
-
-    private static string? Bind(MapValue proxy) =>
-        proxy.Map("proxy").Map("config").Text("bind_address") ?? proxy.Text("address");
-
-    private static ScalarValue? Number(Value? value) =>
-        value is ScalarValue { Kind: ScalarKind.Integer, HasPlaceholders: false, Text: not "0" } number ? number : null;
 }

@@ -154,9 +154,13 @@ internal sealed class AgentDifference(Topology oldTopology, Topology newTopology
             MapValue.Derived(agent.Apps.Select(app => (app.Name, DescribeApp(app))));
 
         static Value DescribeApp(App app) =>
-            app.Preset == AppPreset.Envoy
-                ? ScalarValue.From($"a unit with admin port {app.Settings.Number("admin_port")}")
-                : app.Settings.Without("policies", "roles");
+            app.Preset == AppPreset.Envoy ? DescribeUnit(app) : app.Settings.Without("policies", "roles");
+
+        static ScalarValue DescribeUnit(App envoy) =>
+            ScalarValue.From(
+                $"a unit with admin port {envoy.Settings.Number("admin_port")}"
+                    + (envoy.Settings.Flag("binds_low_ports") is true ? " and ports below 1024" : "")
+            );
     }
 
     private void CollectServices(Agent old, Agent next, List<(string, Value?, Value?)> pairs)

@@ -38,6 +38,7 @@ internal sealed class Schedule(TopologyChange change, ClusterObjects objects)
             else
                 Add(StageAction.Bootstrap, datacenter.AddedServers);
             AddIf(writesAcl && !hasAclApi && datacenter == kept[0], StageAction.WriteAcl);
+            ChangeInBatches([.. ListAgents(datacenter, primaryGateways: true)]);
         }
 
         // The servers of a promoted datacenter must forget the token that has closed its ACL bootstrap.
@@ -50,11 +51,7 @@ internal sealed class Schedule(TopologyChange change, ClusterObjects objects)
 
         AddIf(objects.Writes(ClusterObjects.Entry), StageAction.WriteEntries);
         AddIf(objects.Writes(ClusterObjects.Key) || objects.Writes(ClusterObjects.Query), StageAction.WriteKeys);
-        // A reload can't cost the quorum, so servers reload together with the clients.
-        var agents = kept.SelectMany(d => d.Agents.Where(a => a.New?.Datacenter == d.Name)).ToList();
-        foreach (var (update, action) in InPlace)
-            Add(action, agents.Where(a => a.Update == update && !IsFirewallOnly(a.Keys)));
-        ChangeClients(agents.Where(a => !a.Agent.IsServer));
+        ChangeInBatches([.. kept.SelectMany(d => ListAgents(d, primaryGateways: false))]);
         foreach (var (update, action) in InPlace)
             AddBalancers(action, update);
         AddBalancers(StageAction.Restart, HostUpdate.Restart);
@@ -79,6 +76,20 @@ internal sealed class Schedule(TopologyChange change, ClusterObjects objects)
                 )
             );
         return [.. _stages];
+    }
+
+    private static IEnumerable<AgentChange> ListAgents(DatacenterChange datacenter, bool primaryGateways) =>
+        from agent in datacenter.Agents
+        where agent.New?.Datacenter == datacenter.Name
+        where MeshGateways.IsPrimaryGateway(agent.Agent, datacenter.New!) == primaryGateways
+        select agent;
+
+    /// <summary>A reload can't cost the quorum, so servers reload together with the clients.</summary>
+    private void ChangeInBatches(List<AgentChange> agents)
+    {
+        foreach (var (update, action) in InPlace)
+            Add(action, agents.Where(a => a.Update == update && !IsFirewallOnly(a.Keys)));
+        ChangeClients(agents.Where(a => !a.Agent.IsServer));
     }
 
     private bool OpensFirewalls() =>

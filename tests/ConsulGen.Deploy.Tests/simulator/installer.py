@@ -48,6 +48,8 @@ class SimulatedMachine(Machine):
             lines = ["summary done"]
         elif arguments[0] == "ping":
             lines = [f"reaches_servers {self._ping(unit)}", "summary asked"]
+        elif arguments[0] == "proxies":  # The model has no Envoy.
+            lines = ["summary asked"]
         elif arguments[0] == "log":
             is_too_old = unit and self.refuses_to_rejoin(unit.installed)
             lines = ["installed yes", f"summary {'refusing to rejoin cluster' if is_too_old else 'an error'}"]

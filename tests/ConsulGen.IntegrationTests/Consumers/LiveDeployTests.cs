@@ -135,9 +135,10 @@ public sealed class LiveDeployTests(ITestOutputHelper log)
     public void patroni_loses_no_committed_row(string version) => Run("patroni", version, inventoryName: "patroni");
 
     [LabTheory("node", "npm", "traefik")]
-    [ConsulSince("1.21.4")]
-    public void the_mesh_gets_its_configuration_and_carries_requests(string version) =>
-        log.WriteLine(Lab.RunScenario("mesh", version, name: "mesh", environment: ("XDS_CLIENT", InstallXdsClient())));
+    [ConsulSince("1.21.4", "mesh")]
+    [ConsulSince("1.21.4", "proxies")]
+    public void the_mesh_works_or_the_run_fails(string version, string name) =>
+        log.WriteLine(Lab.RunScenario(name, version, name: name, environment: ("XDS_CLIENT", InstallXdsClient())));
 
     [LabTheory("dig", "script")]
     [ConsulSince("1.7.3")]

@@ -4,16 +4,8 @@
 . "${BASH_SOURCE[0]%/*}/common.sh"
 # shellcheck source=programs.sh
 . "${BASH_SOURCE[0]%/*}/programs.sh"
-
-install_envoy() { # HOST VERSION
-    on "$1" 'install -m 755 /dev/stdin /usr/local/bin/envoy' <<END
-#!/bin/sh
-[ "\$1" != --version ] || exec echo 'envoy  version: 0000/$2/Clean/RELEASE/BoringSSL'
-ENVOY_VERSION=$2 exec /opt/envoy/node /opt/envoy/envoy.js "\$@"
-END
-}
-
-proxy_of() { on "$1" "systemctl show -p MainPID --value consul-envoy-$2"; } # HOST SERVICE
+# shellcheck source=mesh-common.sh
+. "${BASH_SOURCE[0]%/*}/mesh-common.sh"
 
 read_log() { on "$1" "journalctl -o cat _PID=$(proxy_of "$@")"; } # HOST SERVICE
 
@@ -23,11 +15,7 @@ db_allows() { [[ $(read_log db1 db | grep public_listener | tail -n 1) == *"allo
 
 title 'Envoy is missing or too old'
 prepare
-envoy=1.$(grep -oP '^envoy=\K\d+' hosts/dc1/web1/install.conf).1 # the oldest that this Consul supports
-for host in server1 web1 db1; do
-    on $host 'mkdir /opt/envoy && cd /opt/envoy && tar -x' < <(tar -C "$XDS_CLIENT" -c .)
-    on $host "ln -s $(realpath "$(command -v node)") /opt/envoy/node"
-done
+copy_stand_in server1 web1 db1
 on server1 'systemctl stop services' # The lab's stand-in has the gateway's port.
 install_envoy server1 "$envoy"
 install_envoy web1 1.29.0

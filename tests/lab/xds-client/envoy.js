@@ -1,9 +1,12 @@
 // Stands in for Envoy in the lab. It connects to the agent with the address and token of its bootstrap, speaks delta
-// xDS, prints what it receives, and opens the ports of its listeners. It forwards no connection.
+// xDS, prints what it receives, and opens the ports of its listeners. It forwards no connection. It rejects a port
+// or a file that it can't open, and its admin port answers as in ConsulGen.Deploy.Tests/envoy-answers.txt.
 //
 //   node envoy.js --compile             translates Envoy's protocol files, once
 //   node envoy.js --config-path FILE    as `consul connect envoy` starts it
 const fs = require("fs");
+const http = require("http");
+const { once } = require("events");
 const net = require("net");
 const path = require("path");
 const grpc = require("@grpc/grpc-js");
@@ -28,6 +31,7 @@ function compile() {
         "config/endpoint/v3/endpoint",
         "config/listener/v3/listener",
         "extensions/filters/network/rbac/v3/rbac",
+        "extensions/transport_sockets/tls/v3/tls",
     ];
     root.loadSync(files.map((name) => `envoy/${name}.proto`), { keepCase: true });
     fs.writeFileSync(COMPILED, JSON.stringify(root.toJSON()));
@@ -37,13 +41,28 @@ class Proxy {
     constructor(bootstrap) {
         this.bootstrap = bootstrap;
         this.protocol = protobuf.Root.fromJSON(JSON.parse(fs.readFileSync(COMPILED)));
-        this.openPorts = new Set();
-        this.listen(bootstrap.admin.address.socket_address);
+        this.listeners = new Map();
+        this.listenerErrors = [];
+        this.rejected = { [CLUSTERS]: 0, [LISTENERS]: 0 };
+        this.updates = Promise.resolve();
+        const { address, port_value } = bootstrap.admin.address.socket_address;
+        http.createServer((request, response) => this.answer(request, response)).listen(port_value, address);
     }
 
-    listen({ address, port_value: port }) {
-        if (!this.openPorts.has(port)) net.createServer((socket) => socket.destroy()).listen(port, address);
-        this.openPorts.add(port);
+    answer(request, response) {
+        const describe = ([name, server]) => `${name}::${server.address().address}:${server.address().port}`;
+        const pages = {
+            "/ready": ["LIVE"],
+            "/listeners": [...this.listeners].map(describe),
+            "/config_dump": [JSON.stringify({ configs: this.listenerErrors }, null, 1)],
+            "/stats": [
+                `cluster_manager.cds.update_rejected: ${this.rejected[CLUSTERS]}`,
+                `control_plane.connected_state: ${Number(this.isConnected)}`,
+                `listener_manager.lds.update_rejected: ${this.rejected[LISTENERS]}`,
+            ],
+        };
+        for (const line of pages[request.url.split("?")[0]] ?? []) response.write(`${line}\n`);
+        response.end();
     }
 
     connect() {
@@ -63,9 +82,11 @@ class Proxy {
             metadata,
         );
         this.hasAskedForListeners = false;
-        this.stream.on("data", (message) => this.receive(message));
+        this.isConnected = true;
+        this.stream.on("data", (message) => (this.updates = this.updates.then(() => this.receive(message))));
         this.stream.on("error", (error) => console.log(`error ${error.details}`));
         this.stream.on("status", () => {
+            this.isConnected = false;
             client.close();
             setTimeout(() => this.connect(), 2000);
         });
@@ -75,17 +96,43 @@ class Proxy {
         this.stream.write({ node, type_url: CLUSTERS });
     }
 
-    receive({ type_url, nonce, resources }) {
+    async receive({ type_url, nonce, resources, removed_resources }) {
         const items = resources.map((item) => this.decode(item.resource));
-        this.stream.write({ type_url, response_nonce: nonce });
+        const answer = { type_url, response_nonce: nonce };
+        try {
+            if (type_url === CLUSTERS) items.forEach((item) => this.readKeys(item));
+            if (type_url === LISTENERS) await this.updateListeners(items, removed_resources);
+        } catch ({ message }) {
+            console.log(`update rejected: ${message}`);
+            this.rejected[type_url]++;
+            answer.error_detail = { code: grpc.status.INTERNAL, message };
+        }
+        this.stream.write(answer);
         if (type_url === ENDPOINTS) items.forEach((item) => this.showEndpoints(item));
-        if (type_url === LISTENERS) items.forEach((item) => this.openListener(item));
         if (type_url !== CLUSTERS) return;
         for (const cluster of items) console.log(`cluster ${cluster.name.split(".")[0]}`);
         const names = items.filter((cluster) => cluster.type === "EDS").map((cluster) => cluster.name);
         if (names.length > 0) this.stream.write({ type_url: ENDPOINTS, resource_names_subscribe: names });
         if (!this.hasAskedForListeners) this.stream.write({ type_url: LISTENERS });
         this.hasAskedForListeners = true;
+    }
+
+    async updateListeners(listeners, removedNames) {
+        for (const name of removedNames) {
+            this.listeners.get(name)?.close();
+            this.listeners.delete(name);
+        }
+        const outcomes = await Promise.allSettled(listeners.map((listener) => this.openListener(listener)));
+        const failure = outcomes.find((outcome) => outcome.status === "rejected");
+        if (!failure) return;
+        this.listenerErrors.push({ error_state: { details: failure.reason.message } });
+        throw failure.reason;
+    }
+
+    readKeys({ transport_socket }) {
+        if (!transport_socket) return;
+        for (const { private_key } of this.decode(transport_socket.typed_config).common_tls_context.tls_certificates)
+            if (private_key.filename) fs.readFileSync(private_key.filename);
     }
 
     decode({ type_url, value }) {
@@ -100,12 +147,15 @@ class Proxy {
         }
     }
 
-    openListener({ name, address, filter_chains }) {
+    async openListener({ name, address, filter_chains }) {
         const filters = filter_chains.flatMap((chain) => chain.filters).filter((one) => one.name.endsWith(".rbac"));
         const rules = JSON.stringify(filters.map((filter) => this.decode(filter.typed_config)));
         const callers = rules.match(/(?<=svc\/)[\w-]+/g) ?? [];
         console.log(`listener ${name.split(":")[0]} ${address.socket_address.port_value} allows [${callers}]`);
-        this.listen(address.socket_address);
+        if (this.listeners.has(name)) return;
+        const server = net.createServer((socket) => socket.destroy());
+        await once(server.listen(address.socket_address.port_value, address.socket_address.address), "listening");
+        this.listeners.set(name, server);
     }
 }
 

@@ -144,10 +144,10 @@ internal static class ContractWriter
     {
         var batches = RestartBatches.Assign(datacenter);
         foreach (var host in datacenter.Hosts.Where(h => h.Pool is null))
-            yield return Describe(host, host is Agent && batches.TryGetValue(host.Name, out var batch) ? batch : null);
+            yield return Describe(host, datacenter, batches);
     }
 
-    private static JsonObject Describe(Host host, int? batch)
+    private static JsonObject Describe(Host host, Datacenter datacenter, Dictionary<string, int> batches)
     {
         var agent = host as Agent;
         var identity = HostIdentity.FromHost(host);
@@ -167,7 +167,8 @@ internal static class ContractWriter
             ("managed", host.IsManaged ? null : false),
             ("optional", host.IsOptional ? true : null),
             ("listed", isListed ? null : false),
-            ("batch", batch),
+            ("batch", agent is not null && batches.TryGetValue(host.Name, out var batch) ? batch : null),
+            ("primary_gateway", agent is not null && MeshGateways.IsPrimaryGateway(agent, datacenter) ? true : null),
             ("wan_address", server?.WanAddress),
             ("raft", identity.RaftAddress),
             ("votes", server is null || Voters.AlwaysVotes(server) ? null : false),

@@ -27,5 +27,5 @@ internal sealed class EnvoyModel(Agent agent, App app)
 
     public int AdminPort => app.Settings.Number("admin_port") ?? 0;
 
-    public bool IsGateway => app.Settings.Flag("is_gateway") is true;
+    public bool BindsLowPorts => app.Settings.Flag("binds_low_ports") is true;
 }

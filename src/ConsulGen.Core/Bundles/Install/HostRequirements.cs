@@ -16,8 +16,6 @@ internal static class HostRequirements
         yield return ("os_family", host.OsFamily ?? (hasLayout ? "debian" : null));
         foreach (var program in ListPrograms(host, files))
             yield return ("program", program);
-        foreach (var app in agent?.Apps.Where(app => app.Preset == AppPreset.Envoy) ?? [])
-            yield return ("proxy", $"{ExtraUnit.ForApp(app, agent!)!.Name} {app.Settings.Number("port")}");
         if (RunsEnvoy(agent) && EnvoyVersions.For(agent!.Version) is { } envoy)
             yield return ("envoy", $"{envoy.Oldest} {envoy.Newest}");
         if (host is not LoadBalancer balancer)

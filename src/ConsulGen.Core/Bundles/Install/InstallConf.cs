@@ -57,6 +57,8 @@ internal static class InstallConf
         AppendFiles(text, agent, files);
         foreach (var (app, file, action) in AppFile.ListFor(agent, topology))
             Set(text, "app_file", $"{app.Name} {action} {file.Path}");
+        foreach (var app in agent.Apps.Where(app => app.Preset == AppPreset.Envoy))
+            Set(text, "proxy", DescribeProxy(app, agent, topology));
 
         var secrets = hidden.Names.ConvertAll(name => agent.Secrets[name]);
         // The files that the agent reads and the bundle doesn't have.
@@ -85,6 +87,13 @@ internal static class InstallConf
 
     /// <summary>Where <c>install.sh</c> finds a secret, below the host's directory.</summary>
     public static string PathOf(SecretCopy copy) => copy.Path is null ? $"secrets/{copy.Name}" : $"rootfs{copy.Path}";
+
+    private static string DescribeProxy(App app, Agent agent, Topology topology)
+    {
+        var envoy = new EnvoyModel(agent, app);
+        var ports = string.Join(',', ServiceMesh.ForTopology(topology).ListRequiredPorts(agent, envoy.ProxyId));
+        return $"{ExtraUnit.ForApp(app, agent)!.Name} {envoy.AdminPort} [{ports}] {envoy.ProxyId}";
+    }
 
     private static void SetTokens(StringBuilder text, Agent agent, Topology topology)
     {

@@ -1,6 +1,5 @@
 using System.Collections.Concurrent;
 using ConsulGen.Core.Consul;
-using ConsulGen.Core.Formats;
 using ConsulGen.Core.Inventories;
 
 namespace ConsulGen.Core.Topologies;
@@ -103,7 +102,7 @@ public sealed class Connections
     {
         var openings = host switch
         {
-            Agent agent => ListOpenPorts(agent),
+            Agent agent => ListOpenPorts(agent).Concat(ListProxyPorts(agent)),
             LoadBalancer balancer => ListOpenPorts(balancer),
             _ => [],
         };
@@ -167,18 +166,6 @@ public sealed class Connections
             callers.AddRange(Allowed(agent, name.Name));
             yield return new OpenPort(name.Name, port, port, name.Udp, [.. callers]);
         }
-
-        foreach (var (first, last, isGateway) in ProxiesOf(agent))
-            yield return new OpenPort(
-                OpenPort.Proxies,
-                first,
-                last,
-                false,
-                // Callers outside the mesh use a gateway, and so do other datacenters without an upstream here.
-                isGateway && !Allowed(agent, OpenPort.Proxies).Any()
-                    ? ImmutableArray.Create(Callers.Anyone)
-                    : [side.Agents, side.Callers, .. Allowed(agent, OpenPort.Proxies)]
-            );
     }
 
     private IEnumerable<OpenPort> ListOpenPorts(LoadBalancer balancer)
@@ -214,18 +201,11 @@ public sealed class Connections
     /// The public ports of sidecars and gateways. If Consul chooses a sidecar's port, the whole range
     /// (agent/config/default.go).
     /// </summary>
-    private static IEnumerable<(int First, int Last, bool IsGateway)> ProxiesOf(Agent agent)
+    private IEnumerable<OpenPort> ListProxyPorts(Agent agent)
     {
-        var known = new HashSet<int>();
-        foreach (var service in agent.Services)
-        {
-            var definition = service.Definition;
-            if (!DefinitionKeys.HasProxy(definition))
-                continue;
-            var proxy = definition.At("connect", "sidecar_service") as MapValue ?? definition;
-            if (proxy.PositiveNumber("port") is { } port && !PortRange.IsChosenByConsul(definition) && known.Add(port))
-                yield return (port, port, DefinitionKeys.IsGateway(definition));
-        }
+        foreach (var proxy in ServiceMesh.ForTopology(_topology).ProxiesOf(agent))
+            foreach (var port in proxy.PublicListeners.Select(listener => listener.Port).Distinct())
+                yield return new OpenPort(OpenPort.Proxies, port, port, false, ListCallers(agent, proxy));
 
         if (
             PortRange.Sidecars.CountFor(agent) == 0
@@ -233,8 +213,20 @@ public sealed class Connections
         )
             yield break;
         var (first, last) = PortRange.Sidecars.Find(agent);
-        yield return (first, last, false);
+        yield return new OpenPort(OpenPort.Proxies, first, last, false, ListSidecarCallers(agent));
     }
+
+    private ImmutableArray<Callers> ListCallers(Agent agent, MeshProxy proxy)
+    {
+        // Callers outside the inventory use gateways too.
+        if (proxy.IsGateway && !Allowed(agent, OpenPort.Proxies).Any())
+            return [Callers.Anyone];
+        var callers = ListSidecarCallers(agent);
+        return proxy.IsMeshGateway ? callers.Add(_sides[agent.Datacenter].GatewayCallers) : callers;
+    }
+
+    private ImmutableArray<Callers> ListSidecarCallers(Agent agent) =>
+        [_sides[agent.Datacenter].Agents, _sides[agent.Datacenter].Callers, .. Allowed(agent, OpenPort.Proxies)];
 
     /// <summary>The groups of callers that a datacenter has.</summary>
     private sealed class Side(Topology topology, Datacenter datacenter, ImmutableArray<Datacenter> pool)
@@ -244,11 +236,16 @@ public sealed class Connections
                 "callers_" + datacenter.Name,
                 "callers in other datacenters",
                 topology,
-                MeshServices
-                    .Find(topology, datacenter.Name)
-                    .Calls.Select(c => c.Agent)
-                    .Where(a => a.Datacenter != datacenter.Name)
-                    .Distinct()
+                ServiceMesh.ForTopology(topology).ListCallers(datacenter.Name)
+            )
+        );
+
+        private readonly Lazy<Callers> _gatewayCallers = new(() =>
+            Callers.FromAgents(
+                "gateway_callers_" + datacenter.Name,
+                "callers of mesh gateways",
+                topology,
+                ServiceMesh.ForTopology(topology).ListGatewayCallers(datacenter.Name)
             )
         );
 
@@ -274,10 +271,13 @@ public sealed class Connections
             );
 
         /// <summary>
-        /// Hosts in other datacenters whose services have an upstream here. Without gateways, they call its proxy
-        /// directly.
+        /// Hosts in other datacenters whose proxies call services here. Without gateways, they connect to the
+        /// sidecars directly.
         /// </summary>
         public Callers Callers => _callers.Value;
+
+        /// <summary>The other hosts elsewhere that connect to mesh gateways here.</summary>
+        public Callers GatewayCallers => _gatewayCallers.Value;
 
         /// <summary>The servers with their WAN addresses.</summary>
         public Callers WanServers { get; } =

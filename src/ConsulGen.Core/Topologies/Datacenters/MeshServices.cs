@@ -141,6 +141,12 @@ public static class MeshGateways
     public static bool LeadsToServers(Service service) =>
         service.Definition.Text("kind") == "mesh-gateway" && service.Definition.Map("meta").Text(FederationKey) == "1";
 
+    /// <summary>Whether secondary datacenters reach the primary one through a gateway on this client.</summary>
+    public static bool IsPrimaryGateway(Agent agent, Datacenter datacenter) =>
+        !agent.IsServer
+        && agent.Services.Any(LeadsToServers)
+        && datacenter.Servers.Any(server => server.Acl.IsInPrimary && server.Mesh.FederatesThroughGateways);
+
     /// <summary>The addresses and ports at which other datacenters reach such gateways of a host.</summary>
     public static IEnumerable<string> FindWanAddresses(IEnumerable<Service> services, string host, string? wanHost)
     {

@@ -5,31 +5,32 @@ using ConsulGen.Core.Text;
 namespace ConsulGen.Core.Topologies;
 
 /// <summary>
-/// What <c>envoy: true</c> adds to an agent. Each sidecar gets a fixed port and health checks. Each sidecar and gateway
-/// becomes an <see cref="App"/>, and so gets a token.
+/// What <c>envoy: true</c> adds to an agent. Each sidecar gets a fixed port. Each sidecar and gateway gets health
+/// checks, and becomes an <see cref="App"/>, and so gets a token.
 /// </summary>
 internal sealed class EnvoyProxies
 {
     private const int FirstAdminPort = 19000;
     private const int AdminPorts = 1000;
+    private const int FirstUnprivilegedPort = 1024;
 
     private readonly Agent _agent;
+    private readonly MeshEntries _entries;
     private readonly HashSet<int> _takenPorts;
+    private readonly List<App> _apps = [];
 
-    private EnvoyProxies(Agent agent, IEnumerable<MapValue> services)
+    private EnvoyProxies(Agent agent, IEnumerable<MapValue> services, MeshEntries entries)
     {
         _agent = agent;
-        var ports =
-            from service in services
-            from port in DefinitionKeys
-                .UpstreamsOf(service)
-                .Select(upstream => upstream.Number("local_bind_port"))
-                .Concat([service.Number("port"), FindSidecar(service)?.Number("port")])
-            select port ?? 0;
-        _takenPorts = [.. ports];
+        _entries = entries;
+        _takenPorts =
+        [
+            .. services.Select(service => service.Number("port") ?? 0),
+            .. ServiceMesh.ListProxies(agent, entries).SelectMany(proxy => proxy.Listeners, (_, one) => one.Port),
+        ];
     }
 
-    public static Agent AddTo(Agent agent, FindingBag findings)
+    public static Agent AddTo(Agent agent, MeshEntries entries, FindingBag findings)
     {
         if (agent is not { IsManaged: true, HasEnvoy: true })
             return agent;
@@ -48,9 +49,9 @@ internal sealed class EnvoyProxies
             return agent;
         }
 
-        var proxies = new EnvoyProxies(agent, services);
-        agent = agent.WithDefinitions(proxies.CompleteSidecar);
-        var apps = AgentDefinitions.FromAgent(agent).Services.Where(HasOwnProxy).Select(proxies.CreateApp).ToList();
+        var proxies = new EnvoyProxies(agent, services, entries);
+        agent = agent.WithDefinitions(proxies.AssignSidecarPort).WithDefinitions(proxies.AddAppAndChecks);
+        var apps = proxies._apps;
         foreach (var namesake in agent.Apps.Where(app => apps.Exists(proxy => proxy.Name == app.Name)))
             findings.Add("invalid-name", namesake.Span, $"`envoy` needs the name {namesake.Name}.", "Rename this app.");
         var all = agent.Apps.UnionBy(apps, app => app.Name).OrderBy(app => app.Name, StringComparer.Ordinal);
@@ -65,7 +66,7 @@ internal sealed class EnvoyProxies
     /// <summary>
     /// Consul's automatic ports follow the order of the files, and move at a reload. A hash of the ID doesn't.
     /// </summary>
-    private MapValue CompleteSidecar(MapValue service)
+    private MapValue AssignSidecarPort(MapValue service)
     {
         if (!HasOwnProxy(service) || FindSidecar(service) is not { } sidecar || sidecar["socket_path"] is not null)
             return service;
@@ -73,51 +74,68 @@ internal sealed class EnvoyProxies
         var hash = Convert.ToInt32(new Content(id).Hash[..4], 16);
         var port = sidecar.PositiveNumber("port")
             ?? TakePort(PortRange.Sidecars.Find(_agent).First, PortRange.Sidecars.CountFor(_agent), hash);
-        if (port == 0)
-            return service;
-        if (sidecar.Number("port") != port)
-            sidecar = Set(sidecar, "port", ScalarValue.From(port));
-        if (AgentDefinitions.ChecksOf(sidecar).IsEmpty)
-            sidecar = Set(sidecar, "checks", CreateChecks(service, id, port));
-        return Set(service, "connect", Set(service.Map("connect"), "sidecar_service", sidecar));
-
-        static MapValue Set(MapValue map, string key, Value value) =>
-            MapValue.Sorted([.. map.Without(key).Entries, new(key, value.Span, value)], map.Origin);
+        return port == 0 || sidecar.Number("port") == port
+            ? service
+            : SetForProxy(service, "port", ScalarValue.From(port));
     }
+
+    private MapValue AddAppAndChecks(MapValue service)
+    {
+        if (!HasOwnProxy(service))
+            return service;
+        var proxy = new MeshProxy(_agent, service, _entries);
+        var definition = FindSidecar(service) ?? service;
+        var port = Math.Clamp(definition.Number("port") ?? 0, 0, ushort.MaxValue);
+        var adminPort = TakePort(FirstAdminPort, AdminPorts, port);
+        _apps.Add(CreateApp(service, proxy, adminPort));
+        // One wrong listener in an entry must not take all instances out of DNS, with their other listeners.
+        var endpoint = proxy.HasPortsInEntry
+            ? Address.WithPort("127.0.0.1", adminPort)
+            : proxy.PublicListeners.FirstOrDefault()?.LocalEndpoint;
+        return endpoint is null || !AgentDefinitions.ChecksOf(definition).IsEmpty
+            ? service
+            : SetForProxy(service, "checks", CreateChecks(proxy, endpoint));
+    }
+
+    /// <summary>Sets a key of the service's sidecar, or of the service if it is the proxy itself.</summary>
+    private static MapValue SetForProxy(MapValue service, string key, Value value) =>
+        FindSidecar(service) is { } sidecar
+            ? Set(service, "connect", Set(service.Map("connect"), "sidecar_service", Set(sidecar, key, value)))
+            : Set(service, key, value);
+
+    private static MapValue Set(MapValue map, string key, Value value) =>
+        MapValue.Sorted([.. map.Without(key).Entries, new(key, value.Span, value)], map.Origin);
 
     /// <summary>
     /// Consul's default checks (agent/sidecar_service.go), but the first starts as passing. Otherwise, each change of
-    /// proxy-defaults or service-defaults would take all sidecars out of the mesh for up to 10 seconds.
+    /// proxy-defaults or service-defaults would take all proxies out of the mesh for up to 10 seconds.
     /// </summary>
-    private static ListValue CreateChecks(MapValue service, string id, int port) =>
-        new([
-            MapValue.Derived(
-                ("name", "Connect Sidecar Listening"),
-                ("tcp", Address.WithPort(DefinitionKeys.FindSidecarAddress(service), port)),
-                ("interval", "10s"),
-                ("status", "passing")
-            ),
-            MapValue.Derived(("name", "Connect Sidecar Aliasing " + id), ("alias_service", id)),
-        ]);
-
-    private App CreateApp(MapValue service)
+    private static ListValue CreateChecks(MeshProxy proxy, string endpoint)
     {
-        var id = DefinitionKeys.IdOf(service)!.Text;
-        var name = service.Text("name") ?? id;
-        var suffix = service.Map("connect")["sidecar_service"] is null ? "" : "-sidecar-proxy";
-        var port = (suffix.Length > 0 ? FindSidecar(service) : service)?.Number("port") ?? 0;
-        var adminPort = TakePort(FirstAdminPort, AdminPorts, Math.Clamp(port, 0, ushort.MaxValue));
-        // These gateways open the ports of their configuration entry, and none without one.
-        var listens = port > 0 && service.Text("kind") is not ("api-gateway" or "ingress-gateway");
-        var settings = MapValue.Derived(
-            ("proxy_id", id + suffix),
-            ("proxy_name", FindSidecar(service)?.Text("name") ?? name + suffix),
-            ("service", DefinitionKeys.SidecarOf(service)?.Service ?? name),
-            ("is_gateway", DefinitionKeys.IsGateway(service)),
-            ("admin_port", adminPort),
-            ("port", listens ? port : adminPort)
+        var listening = MapValue.Derived(
+            ("name", proxy.IsGateway ? "Gateway Listening" : "Connect Sidecar Listening"),
+            ("tcp", endpoint),
+            ("interval", "10s"),
+            ("status", "passing")
         );
-        var appName = "envoy-" + AclPolicies.NameFrom(id);
+        var id = proxy.ServiceId;
+        var alias = MapValue.Derived(("name", "Connect Sidecar Aliasing " + id), ("alias_service", id));
+        return new(proxy.IsNested ? [listening, alias] : [listening]);
+    }
+
+    private App CreateApp(MapValue service, MeshProxy proxy, int adminPort)
+    {
+        var name = (service.Text("name") ?? proxy.ServiceId) + (proxy.IsNested ? "-sidecar-proxy" : "");
+        // A gateway can get a new port from an entry that the inventory doesn't have.
+        var bindsLowPorts = proxy.IsGateway || proxy.Listeners.Any(listener => listener.Port < FirstUnprivilegedPort);
+        var settings = MapValue.Derived(
+            ("proxy_id", proxy.Id),
+            ("proxy_name", FindSidecar(service)?.Text("name") ?? name),
+            ("service", proxy.ServiceName),
+            ("binds_low_ports", bindsLowPorts),
+            ("admin_port", adminPort)
+        );
+        var appName = "envoy-" + AclPolicies.NameFrom(proxy.ServiceId);
         return new App(appName, _agent.Settings["envoy"]!.Span, AppPreset.Envoy, settings);
     }
 

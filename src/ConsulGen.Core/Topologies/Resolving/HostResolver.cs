@@ -270,7 +270,7 @@ internal sealed class HostResolver
             : 0;
 
     /// <param name="derived">An instance for this thread.</param>
-    public Agent Finish(Draft draft, DerivedKeys derived)
+    public Agent Finish(Draft draft, DerivedKeys derived, MeshEntries entries)
     {
         if (draft.Member is not { } member || draft.Install is not { } install)
             throw new InvalidOperationException("a load balancer has no agent");
@@ -316,7 +316,7 @@ internal sealed class HostResolver
                 install.Supervisor ? draft.Level.SupervisorSettings : draft.Level.SystemdSettings
             ),
         };
-        agent = _tokens.AddTo(EnvoyProxies.AddTo(agent, Findings), draft.Security, draft.Expanded);
+        agent = _tokens.AddTo(EnvoyProxies.AddTo(agent, entries, Findings), draft.Security, draft.Expanded);
         return agent with
         {
             Secrets = _secrets.Read(agent.Config, agent.Services, draft.Placeholders),

@@ -73,9 +73,17 @@ public sealed class TopologyResolver
                 monitoring
             ))
             .ToArray();
+        var reported = new ClusterApiResolver(resolvers[0].HostReferences, _findings);
+        var entries = reported.Entries(_inventory);
+        var meshEntries = _inventory.Datacenters.ToDictionary(
+            d => d.Name,
+            d => new MeshEntries(entries, d.Name, _inventory.Federation.AreSeparate)
+        );
         var finished = new Agent?[hosts.Length];
         RunOnTwoThreads(hosts.Length, (half, i) =>
-            finished[i] = drafts[i].Member is null ? null : resolvers[half].Finish(drafts[i], derived[half])
+            finished[i] = drafts[i].Member is null
+                ? null
+                : resolvers[half].Finish(drafts[i], derived[half], meshEntries[drafts[i].Datacenter.Name])
         );
 
         var paths = new PathChecks(_findings);
@@ -88,7 +96,6 @@ public sealed class TopologyResolver
             .ToDictionary(g => g.Key, g => g.ToImmutableArray());
         CheckSecretNames(agents.Values.SelectMany(a => a));
         var loadBalancers = drafts.Where(d => d.Host.Role == Role.LoadBalancer).ToList();
-        var reported = new ClusterApiResolver(resolvers[0].HostReferences, _findings);
         ImmutableArray<Datacenter> datacenters =
         [
             .. _inventory.Datacenters.Select(d =>
@@ -128,7 +135,7 @@ public sealed class TopologyResolver
             Deploy = _inventory.Deploy,
             IsImported = _inventory.IsImported,
             Identity = _inventory.Identity,
-            ConfigEntries = reported.Entries(_inventory),
+            ConfigEntries = entries,
             KvPairs = [.. _inventory.Datacenters.SelectMany(d => reported.Keys(d, files))],
             PreparedQueries = [.. _inventory.Datacenters.SelectMany(reported.Queries)],
         };

@@ -1,4 +1,4 @@
-"""The command `status`. It asks only the servers, changes nothing, and works without a leader."""
+"""The command `status`. It asks only the servers and the proxies, changes nothing, and works without a leader."""
 
 from __future__ import annotations
 
@@ -32,6 +32,7 @@ from ..objects.peerings import Peerings
 from ..phases.contacts import list_contacts
 from ..phases.federation import survey_federation
 from ..phases.objects import create_scope
+from ..phases.proxies import report_proxies
 from ..phases.replicas import CATCH_UP_SECONDS, compare_servers
 from ..phases.survey import ask_agents, read_kv_state
 from ..policy.differences import describe_gaps
@@ -61,6 +62,7 @@ def show_status(deployment: Deployment) -> None:
     result = deployment.result
     result.data = {"datacenters": {name: describe_datacenter(deployment, name) for name in deployment.datacenters}}
     report_federation(deployment)
+    report_proxies(deployment)
     result.errors += map(Problem, describe_interrupted(deployment))
     result.data.update(next_expiry=describe_expiry(deployment), ui=deployment.contract.ui_urls, not_checked=UNSEEN)
     for name, datacenter in result.data["datacenters"].items():

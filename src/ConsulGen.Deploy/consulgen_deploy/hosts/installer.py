@@ -12,6 +12,7 @@ from ..model.errors import CantWrite, DeployError
 from ..model.secrets import Secrets
 from ..model.state import HostRecord
 from .machines import Machine
+from .proxy_status import parse_proxies
 
 # It belongs to the engine, which can be outside of the bundle.
 INSTALL_SCRIPT = Path(__file__).parents[3] / "install.sh"
@@ -111,7 +112,7 @@ class Report:
         self.changes_only_firewall = "only" in values.get("firewall", [])
         self.has_stale_firewall = "stale_firewall" in values  # It has loaded other rules than its files have.
         self.restarts_proxy = "restarts_proxy" in values  # an Envoy that is installed
-        self.silent_proxies = values.get("silent_proxy", [])  # a sentence for each Envoy that doesn't listen
+        self.proxies = parse_proxies(values)  # before any change
         # The answers of other subcommands:
         self.is_rolled_back = "rolled_back" in values
         self.reaches_servers = Answer(get("reaches_servers") or "unknown")

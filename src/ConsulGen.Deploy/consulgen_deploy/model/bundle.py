@@ -39,7 +39,7 @@ class HostSettings:
     backup_max_age: int  # in seconds
     firewall: str  # its tool
     apps: list[str]  # their names
-    has_proxies: bool  # units that run Envoy
+    proxies: list[str]  # the IDs of the services for which a unit runs Envoy
     sources: dict[str, str]  # the reference of each secret, by its path in the archive for install.sh
 
     @classmethod
@@ -74,7 +74,7 @@ class HostSettings:
             backup_max_age=int(get("backup_max_age") or 0),
             firewall=get("firewall"),
             apps=sorted({name for name, _ in get_pairs("app_file")}),
-            has_proxies=bool(get("proxy")),
+            proxies=[line.split(" ", 3)[3] for line in lists.get("proxy", [])],
             sources={target: reference for reference, target in get_pairs("source")},
         )
 

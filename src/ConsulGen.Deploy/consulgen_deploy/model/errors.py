@@ -17,6 +17,7 @@ class ProblemKind(str, enum.Enum):
     WRONG_SECRETS = "wrong-secrets"  # The cluster has other secrets than the directory.
     FAILING_CHECK = "failing-check"  # It passed before the change.
     UNKNOWN_HEALTH = "unknown-health"  # Nothing shows whether a changed host works.
+    REJECTED_UPDATE = "rejected-update"  # of a proxy. Waiting doesn't help.
 
 
 @dataclass(frozen=True)

@@ -149,6 +149,9 @@ def list_all_differences(facts: Facts) -> list[Difference]:
     wrong_fences = set(list_hosts_with_wrong_fences(facts))
     for host in facts.hosts:
         texts = [f"{host.name}: {text}" for text in facts.reports[host.key].unrepairable]
+        if facts.reports[host.key].action is Action.NONE:
+            faults = (proxy.describe_fault() for proxy in facts.reports[host.key].proxies.values())
+            texts += [f"{host.name}: {fault}" for fault in faults if fault]
         if is_unproven(facts, host):
             texts.append(f"{host.name} hasn't passed its health checks since its last change")
         if host in wrong_fences:

@@ -23,12 +23,16 @@ from .removal import decide_removal
 from .step import Step
 
 
+def decide_primary_gateways(deployment: Deployment) -> Iterator[Step]:
+    return decide_batches(deployment, [host for host in deployment.hosts if host.primary_gateway])
+
+
 def decide(deployment: Deployment) -> Iterator[Step]:
-    hosts = [
-        host
-        for host in deployment.hosts
-        if needs_change(deployment, host) and not is_changed_elsewhere(deployment, host)
-    ]
+    return decide_batches(deployment, [host for host in deployment.hosts if not host.primary_gateway])
+
+
+def decide_batches(deployment: Deployment, hosts: list[Host]) -> Iterator[Step]:
+    hosts = [host for host in hosts if needs_change(deployment, host) and not is_changed_elsewhere(deployment, host)]
     for datacenter in deployment.datacenters:
         yield from decide_repairs(
             deployment, [host for host in hosts if host.datacenter == datacenter and not host.is_server]

@@ -39,6 +39,7 @@ def skip_unchanged_hosts(deployment: Deployment) -> None:
     Servers stay in the run, because it has contacted them anyway.
     """
     old_nodes = {(record.datacenter, record.node) for record in deployment.old_hosts if record.is_agent}
+    changes_objects = bool(deployment.list_changes())
 
     def may_skip(host: Host) -> bool:
         if (host.datacenter, host.node) in old_nodes:
@@ -47,6 +48,8 @@ def skip_unchanged_hosts(deployment: Deployment) -> None:
         if host.key in deployment.relays or record is None or deployment.state.find_attempt(host):
             return False
         if record.admits_others or record.has_open_tasks:
+            return False
+        if changes_objects and deployment.settings_of(host).proxies:  # They can reject a configuration entry.
             return False
         return record.hash == compute_hash(deployment, host) and record.fenced == list_fenced(deployment, host)
 

@@ -25,7 +25,8 @@ from ..policy.host_actions import (
 from ..policy.trust import find_issuer, list_trusted
 from ..run.deployment import Deployment
 from .health import HealthGate, await_other_instances, list_tested_checks, note_health
-from .installing import check_host, describe_log, run_on_host
+from .installing import describe_log, run_on_host
+from .proxies import await_proxies
 from .quorum import await_quorum_without
 
 ROLLBACK_GATE_SECONDS = 20
@@ -104,6 +105,8 @@ def handle_failure(deployment: Deployment, host: Host, failure: Problem) -> str:
     if failure.kind in GATE_RISKS:
         option = deployment.options.spell_accept(GATE_RISKS[failure.kind])
         return f"{roll_back(deployment, host)} Fix the cause. To deploy it anyway, add {option}."
+    if failure.kind is ProblemKind.REJECTED_UPDATE:
+        return f"{roll_back(deployment, host)} Consul keeps new configuration entries. Fix the cause, and deploy again."
     log = describe_log(deployment, host)  # A rollback would add the lines of the old files.
     return f"{log} {roll_back(deployment, host)} Fix the cause, and deploy again.{describe_snapshot(deployment, host)}"
 
@@ -117,19 +120,6 @@ def record_source(deployment: Deployment, datacenter: str) -> None:
     in_use = {record.source for record in state.hosts.values()}
     newer = [source for source in state.sources[1:] if abbreviate_source(source) in in_use]
     state.sources = list(dict.fromkeys([*state.sources[:1], *newer, deployment.bundle.read_source()]))
-
-
-def await_proxies(deployment: Deployment, hosts: list[Host]) -> dict[Host, Problem]:
-    """Waits until the hosts' proxies listen.
-
-    Envoy opens its port once it has its configuration. Returns why each host has failed after the timeout.
-    """
-
-    def ask(host: Host) -> str:
-        report = check_host(deployment, host, deployment.old_hosts)
-        return "; ".join(f"{host.name}: {text}" for text in report.silent_proxies)
-
-    return deployment.poll_hosts([host for host in hosts if deployment.settings_of(host).has_proxies], ask)
 
 
 def record_attempts(deployment: Deployment, datacenter: str, hosts: list[Host]) -> None:

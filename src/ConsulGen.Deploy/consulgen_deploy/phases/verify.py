@@ -13,8 +13,9 @@ from ..policy.federation import describe_federation
 from ..policy.host_actions import list_token_obstacles
 from ..run.deployment import Deployment
 from .federation import replicate_again, survey_federation
-from .host_changes import await_proxies, record_open_tasks
+from .host_changes import record_open_tasks
 from .installing import check_host
+from .proxies import verify_proxies
 from .quorum import ReplicationCheck
 from .step import Step
 from .survey import ask_agents, ask_datacenter, survey_with_token
@@ -28,6 +29,7 @@ def decide(deployment: Deployment) -> Iterator[Step]:
             yield Step(partial(verify_federation, deployment, cluster))
     for datacenter in deployment.apis:
         yield Step(partial(verify_datacenter, deployment, datacenter))
+    yield Step(partial(verify_proxies, deployment))
     yield Step(partial(verify_hosts, deployment))
 
 
@@ -92,10 +94,6 @@ def verify_federation(deployment: Deployment, cluster: Cluster) -> None:
 def verify_hosts(deployment: Deployment) -> None:
     touched = deployment.progress.changed | deployment.progress.applied
     changed = [host for host in deployment.hosts if host.key in touched]
-    # The servers of a new datacenter have passed no health gate.
-    failures = await_proxies(deployment, [host for host in changed if host.is_server])
-    if failures:
-        raise DeployError(*failures.values())
     reports = {host: deployment.reports[host.key] for host in deployment.hosts}
     outcomes = deployment.for_each(changed, lambda host: check_host(deployment, host, deployment.old_hosts))
     for host, outcome in outcomes.items():

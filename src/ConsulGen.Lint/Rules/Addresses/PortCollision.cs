@@ -9,11 +9,12 @@ internal sealed class PortCollision : LintRule
 {
     public override void Check(Topology topology, Report report)
     {
+        var mesh = ServiceMesh.ForTopology(topology);
         // Most machines have one agent with different ports.
         var suspects = topology
             .Hosts.Where(h =>
                 h.Address.Length > 0
-                && (h is not Agent { Ports.AreDistinct: true } agent || ProxyPorts.List(agent).Any())
+                && (h is not Agent { Ports.AreDistinct: true } agent || mesh.ProxiesOf(agent).Any())
             )
             .Select(topology.MachineOf)
             .Where(m => m.Hosts.Length == 1)
@@ -24,7 +25,8 @@ internal sealed class PortCollision : LintRule
                 .Hosts.OrderBy(h => h.Span, SourceOrder.Instance)
                 .ThenBy(h => h.Name, NaturalOrder.Instance)
                 .ToList();
-            CheckMachine([.. hosts.SelectMany(PortBinding.Find)], report);
+            var claims = hosts.SelectMany(h => PortBinding.Find(h).Concat(PortBinding.FindForProxies(h, mesh)));
+            CheckMachine([.. claims], report);
             CheckSidecars(
                 hosts.OfType<Agent>().Where(a => a.Services.Any(s => PortRange.IsChosenByConsul(s.Definition))),
                 report
@@ -35,57 +37,23 @@ internal sealed class PortCollision : LintRule
             if (!client.IsServer)
                 CheckUnopened(client, report);
         foreach (var agent in topology.DistinctAgents)
-            CheckServices(agent, report);
-        CheckGateways(topology, report);
+            CheckServices(agent, mesh, report);
     }
 
-    /// <summary>Envoy opens the listeners of a gateway's entry, and not the port of the gateway's service.</summary>
-    private static void CheckGateways(Topology topology, Report report)
-    {
-        foreach (var entry in topology.AllConfigEntries.Where(e => e.Kind is "ingress-gateway" or "api-gateway"))
-            foreach (var agent in topology.DistinctAgents)
-                if (agent.Services.Any(s => s.Name == entry.Name && ListensEverywhere(s.Definition)))
-                    foreach (var listener in new EntryFields(entry.Body).Items("listeners"))
-                        if (listener["port"] is ScalarValue port && FindUser(agent, port.Text) is { } user)
-                            report(
-                                agent.SpanOf(port),
-                                $"Port {port.Text} is used twice on the same host, by a listener of the gateway "
-                                    + $"{entry.Name} and by {user}. Only one of them can start.",
-                                "Change one of the two ports."
-                            );
-
-        static bool ListensEverywhere(MapValue service) =>
-            DefinitionKeys.IsGateway(service)
-            && service["address"] is null
-            && service.Map("proxy").Map("config").Flag("envoy_gateway_no_default_bind") is not true;
-
-        static string? FindUser(Agent agent, string port)
-        {
-            if (agent.Services.FirstOrDefault(s => IsAt(s.Definition, port)) is { } service)
-                return $"the service {service.Id}";
-            if (PortName.All.Any(p => agent.Ports[p.Name].ToString() == port))
-                return "the agent";
-            return null;
-        }
-    }
-
-    private static bool IsAt(MapValue service, string port) =>
-        service.Text("kind") is null
-        && service["address"] is null
-        && service["port"] is ScalarValue own
-        && own.Text == port;
+    private static bool IsAt(MapValue service, int port) =>
+        service.Text("kind") is null && service["address"] is null && service.Number("port") == port;
 
     /// <summary>A proxy can't use the port of a service, unless the service is on another machine.</summary>
-    private static void CheckServices(Agent agent, Report report)
+    private static void CheckServices(Agent agent, ServiceMesh mesh, Report report)
     {
-        foreach (var (name, port, bind) in ProxyPorts.List(agent))
+        foreach (var (_, name, port, binds, span) in PortBinding.FindForProxies(agent, mesh))
             if (
-                bind is "0.0.0.0" or "127.0.0.1"
-                && agent.Services.FirstOrDefault(s => IsAt(s.Definition, port.Text)) is { } service
+                binds.Any(bind => Address.IsAny(bind) || bind == "127.0.0.1")
+                && agent.Services.FirstOrDefault(s => IsAt(s.Definition, port)) is { } service
             )
                 report(
-                    agent.SpanOf(port),
-                    $"Port {port.Text} is used twice on the same host, by {name} and by the service {service.Id}. Only "
+                    span,
+                    $"Port {port} is used twice on the same host, by {name} and by the service {service.Id}. Only "
                         + $"one of them can start.",
                     "Change one of the two ports."
                 );
@@ -203,7 +171,9 @@ internal sealed class PortCollision : LintRule
             $"Port {later.Port} is used twice on the same host, by {Describe(later)} and by "
                 + $"{Describe(earlier)}{(earlier.Span == earlier.Host.Span ? "" : Where(earlier, later.Span))}. Only "
                 + $"one of them can start.",
-            "Change one of the two ports."
+            later.Span == earlier.Span
+                ? "Both get the port from this setting. Give each of them a port of its own instead."
+                : "Change one of the two ports."
         );
     }
 

@@ -1,0 +1,200 @@
+# --- The units that run Envoy ---
+# install.conf has a line `proxy=UNIT ADMIN_PORT [PORT,...] ID` for each. Envoy's /ready says LIVE even if it has
+# rejected its listeners, so this asks for them and for its counters.
+
+readonly DRAIN_REASON='consulgen restarts the proxy'
+readonly DRAIN_SECONDS=2 PROXY_START_SECONDS=20 PROXY_UPDATE_SECONDS=5
+
+# What inspect_proxy has found last. state is down, unknown, disconnected or connected. missing has the ports without a
+# listener. lds and cds count the rejected updates of listeners and clusters.
+declare -A envoy=()
+
+read_http_body() { # from a response on standard input. False unless that is complete, and has the status 200.
+    local line chunk is_chunked=''
+    read -r line && [[ $line == 'HTTP/1.1 200 '* ]] || return 1
+    until [[ $line == $'\r' ]]; do
+        read -r line || return 1
+        if [[ ${line,,} == 'transfer-encoding: chunked'* ]]; then is_chunked=1; fi
+    done
+    if [[ ! $is_chunked ]]; then
+        cat
+        return
+    fi
+    while read -r line && [[ $line =~ ^[0-9a-fA-F]{1,7} ]]; do
+        if [[ ${BASH_REMATCH[0]} == 0 ]]; then return 0; fi
+        read -rN $((16#${BASH_REMATCH[0]})) chunk && read -r _ || return 1
+        printf %s "$chunk"
+    done
+    return 1
+}
+
+ask_envoy() { # ADMIN-PORT PATH. Envoy refuses HTTP/1.0, and a host needs no curl.
+    local request="GET $2 HTTP/1.1"$'\r\nHost: localhost\r\nConnection: close\r\n\r\n'
+    # shellcheck disable=SC2016 # The other shell expands it.
+    local exchange='exec 4<>"/dev/tcp/127.0.0.1/$0" && printf %s "$1" >&4 && exec cat <&4'
+    read_http_body < <(exec timeout 5 bash -c "$exchange" "$1" "$request" 2>/dev/null 3>&- 9>&-)
+}
+
+unit_listens() { # NAME PORT
+    local pid
+    for pid in $(ss -Hltnp "sport = :$2" | grep -oE 'pid=[0-9]+'); do
+        if grep -qsF "/$1" "/proc/${pid#pid=}/cgroup"; then return 0; fi
+    done
+    return 1
+}
+
+inspect_proxy() { # UNIT ADMIN-PORT PORTS: sets envoy
+    local stats listeners name port missing=()
+    envoy=([state]=down [missing]='' [lds]=0 [cds]=0)
+    unit_listens "$1" "$2" || return 0
+    envoy[state]=unknown
+    stats=$(ask_envoy "$2" '/stats?filter=ds.update_(rejected|success)|connected_state') || return 0
+    for name in lds cds; do
+        [[ $stats =~ _manager\.$name\.update_rejected:\ ([0-9]+) ]] || return 0
+        envoy[$name]=${BASH_REMATCH[1]}
+    done
+    listeners=$(ask_envoy "$2" /listeners) || return 0 # a line NAME::ADDRESS:PORT for each
+    [[ ! $listeners || $listeners == *::* ]] || return 0
+    case $stats in
+        *'control_plane.connected_state: 1'*) envoy[state]=connected ;;
+        *'control_plane.connected_state: 0'*) envoy[state]=disconnected ;;
+        *) return 0 ;;
+    esac
+    for port in ${3//[^0-9]/ }; do
+        if [[ $listeners$'\n' != *":$port"$'\n'* ]]; then missing+=("$port"); fi
+    done
+    envoy[missing]=${missing[*]}
+}
+
+proxy_works() { [[ ${envoy[state]} == connected && ! ${envoy[missing]} ]]; }
+
+await_proxy() { # SECONDS UNIT ADMIN-PORT PORTS: until it works and is ready, or the time is over. Sets envoy.
+    local deadline=$((SECONDS + $1))
+    while inspect_proxy "${@:2}" && ((SECONDS < deadline)); do
+        if proxy_works && [[ $(ask_envoy "$3" /ready) == LIVE ]]; then return; fi
+        sleep 0.5
+    done
+}
+
+find_listener_error() { # ADMIN-PORT: why Envoy has last rejected a listener. The text can outlast its cause.
+    local mask=name,error_state.details,error_state.last_update_attempt
+    ask_envoy "$1" "/config_dump?resource=dynamic_listeners&mask=$mask" |
+        sed -n 's/^ *"details": "\(.*\)",\?$/\1/p' | tail -n 1
+}
+
+find_proxy_log_line() { # UNIT. Only the log says why Envoy has rejected a cluster.
+    local log
+    log=$(journalctl -n 200 -o cat --no-pager "_SYSTEMD_UNIT=$1")
+    if [[ ${envoy[lds]}${envoy[cds]} != 00 && $log == *rejected* ]]; then log=$(grep rejected <<<"$log"); fi
+    hide_secrets "${log##*$'\n'}"
+}
+
+report_proxy() { # UNIT ADMIN-PORT, after inspect_proxy. The engine's hosts/proxy_status.py reads it.
+    local invocation
+    invocation=$(systemctl show -p InvocationID -- "$1")
+    report proxy "$1 ${envoy[state]} $invocation ${envoy[lds]} ${envoy[cds]} ${envoy[missing]}"
+    if [[ ${envoy[lds]} != 0 ]]; then report proxy_error "$1 $(find_listener_error "$2")"; fi
+    if ! proxy_works || [[ ${envoy[lds]}${envoy[cds]} != 00 ]]; then
+        report proxy_log "$1 $(find_proxy_log_line "$1")"
+    fi
+}
+
+read_maintenance() { # ID: prints the check that the agent has saved, if the service is in maintenance
+    grep -rhsF "\"CheckID\":\"_service_maintenance:$1\"" "$data_dir/checks" || true
+}
+
+set_proxy_maintenance() { # ID OPTION... of `consul maint`. The agent already runs with the new files.
+    local -A installed=([api]=${conf[api]} [ca]=${conf[ca]-} [cert]=${conf[cert]-} [key]=${conf[key]-})
+    CONSUL_HTTP_TOKEN=$(find_agent_token) ask_agent 20 maint "-service=$1" "${@:2}"
+}
+
+is_proxy() { [[ $'\n'${conf[proxy]-} == *$'\n'"$1 "* ]]; } # UNIT
+
+# A new port is no drift, because Envoy gets it later in the run. But once Envoy has rejected a listener, only a restart
+# is sure to open it. A proxy with all of its listeners stays, whatever it rejects: it may not start again.
+compare_listeners() { # UNIT PORTS, after inspect_proxy
+    local name ports old_ports='' port
+    while read -r name _ ports _; do
+        if [[ $name == "$1" ]]; then old_ports=$ports; fi
+    done <<<"${installed[proxy]-}"
+    if [[ $2 != "$old_ports" ]]; then add_problem "the ports of $1 change to $2"; fi
+    for port in ${envoy[missing]}; do
+        if [[ ${old_ports//[^0-9]/ } == *" $port "* ]]; then
+            add_drift "$1 doesn't listen on port $port"
+            stale_units[$1]=1
+        elif [[ ${envoy[lds]} != 0 ]]; then
+            stale_units[$1]=1
+        fi
+    done
+}
+
+compare_proxies() {
+    local name admin ports id
+    [[ $has_service_manager ]] || return 0
+    while read -r name admin ports id; do
+        [[ $name && ${installed[extra_unit]-} == *"$name "* ]] || continue
+        inspect_proxy "$name" "$admin" "$ports"
+        report_proxy "$name" "$admin"
+        compare_listeners "$name" "$ports"
+        if [[ ${envoy[state]} == down && ! ${stale_units[$name]-} ]]; then
+            add_drift "$name doesn't listen on its admin port"
+            stale_units[$name]=1
+        fi
+        if [[ $(read_maintenance "$id") == *"$DRAIN_REASON"* ]]; then add_drift "$id is still in maintenance"; fi
+        if [[ ${stale_units[$name]-} ]]; then report restarts_proxy "$name"; fi
+    done <<<"${conf[proxy]-}"
+}
+
+restart_proxy() { # UNIT ADMIN-PORT PORTS ID: callers first move to other instances
+    local answer was_running=''
+    if unit_listens "$1" "$2"; then was_running=1; fi
+    if [[ $was_running ]]; then
+        answer=$(set_proxy_maintenance "$4" -enable -reason "$DRAIN_REASON") ||
+            report_each manual "Check the callers of $4, which restarted without maintenance mode: ${answer%%$'\n'*}"
+        sleep $DRAIN_SECONDS
+    fi
+    start_extra_unit "$1" || fail "$(describe_unit_failure "$1")"
+    if [[ $was_running ]]; then await_proxy $PROXY_START_SECONDS "$1" "$2" "$3"; fi
+}
+
+end_proxy_maintenance() { # ID. Consul keeps the reason of a maintenance that somebody else had started, so that stays.
+    local answer
+    [[ $(read_maintenance "$1") == *"$DRAIN_REASON"* ]] || return 0
+    answer=$(set_proxy_maintenance "$1" -disable) || fail "can't end the maintenance of $1: $answer"
+}
+
+start_proxies() { # after the agent has their new definitions, because a new unit may not allow the old ones
+    local name admin ports id
+    while read -r name admin ports id; do
+        [[ $name ]] || continue
+        if [[ ${stale_units[$name]-} ]]; then restart_proxy "$name" "$admin" "$ports" "$id"; fi
+        end_proxy_maintenance "$id"
+    done <<<"${conf[proxy]-}"
+}
+
+# After a rollback. Consul doesn't send a listener again that Envoy has closed during a rejected update.
+reopen_listeners() {
+    local name admin ports id
+    local -A conf=()
+    [[ $has_service_manager ]] || return 0
+    read_settings "$record" conf
+    while read -r name admin ports id; do
+        [[ $name ]] || continue
+        await_proxy $PROXY_UPDATE_SECONDS "$name" "$admin" "$ports"
+        if [[ ${envoy[missing]} ]]; then restart_proxy "$name" "$admin" "$ports" "$id"; fi
+        end_proxy_maintenance "$id"
+    done <<<"${conf[proxy]-}"
+}
+
+run_proxies() {
+    local name admin ports failing=()
+    report_each lacks "$(list_wrong_envoy)" "$node: lacks " # The proxies that still run wouldn't start again.
+    while read -r name admin ports _; do
+        [[ $name ]] || continue
+        inspect_proxy "$name" "$admin" "$ports"
+        report_proxy "$name" "$admin"
+        proxy_works || failing+=("$name is ${envoy[state]}${envoy[missing]:+, and lacks port ${envoy[missing]}}.")
+    done <<<"${conf[proxy]-}"
+    report_summary "${failing[*]:-each proxy has its listeners}"
+    if [[ ${failing[*]} ]]; then exit 3; fi
+}

@@ -1,0 +1,153 @@
+"""The gate for proxies. install.sh reads the recorded answers of a real Envoy, and the engine judges its report."""
+
+from __future__ import annotations
+
+import socketserver
+import subprocess
+import threading
+import unittest
+from contextlib import AbstractContextManager
+from dataclasses import replace
+from pathlib import Path
+from unittest import mock
+
+from simulator import commits
+from test_stories import Case
+
+import consulgen_deploy
+from consulgen_deploy.hosts.installer import Report
+from consulgen_deploy.hosts.proxy_status import ProxyState
+from consulgen_deploy.model.bundle import HostSettings
+from consulgen_deploy.model.contract import Host
+from consulgen_deploy.phases import proxies
+from consulgen_deploy.policy.facts import Facts
+
+HEALTHY = "healthy, on port 5433"
+MOVED = "moved to port 8088, which another program has"
+MOVED_BACK = "moved back"
+SECTIONS = Path(__file__).with_name("envoy-answers.txt").read_text().split("## ")[1:]
+ANSWERS = dict(section.split("\n", 1) for section in SECTIONS)
+OK, REFUSED = ANSWERS["The headers of /stats, with HTTP/1.1 and HTTP/1.0"].strip().split("\n\n")
+COMPARE = """
+set -euo pipefail
+source common.sh
+source proxies.sh
+unit_listens() { :; }
+systemctl() { echo InvocationID=1; }
+journalctl() { :; }
+has_service_manager=1 option[porcelain]=1 installed[extra_unit]='envoy dedicated'
+conf[proxy]="envoy $1 [$2] in" installed[proxy]="envoy $1 [$3] in"
+compare_proxies
+"""
+
+
+def compare(moment: str, ports: str = "5433", old_ports: str = "5433", head: str = OK, end: str = "0") -> Report:
+    """Runs install.sh's comparison against an admin port that answers as at this moment of the recording."""
+
+    class Admin(socketserver.StreamRequestHandler):
+        def handle(self) -> None:
+            request = self.rfile.readline().decode().removesuffix(" HTTP/1.1\r\n")
+            while self.rfile.readline().strip():
+                pass
+            body = ANSWERS[f"{moment}: {request}"]
+            lines = [*head.split("\n"), ""]
+            for chunk in (body[start : start + 26] for start in range(0, len(body), 26)):
+                lines += [f"{len(chunk):x}", chunk]
+            self.wfile.write("\r\n".join([*lines, end, "", ""]).encode())
+
+    with socketserver.TCPServer(("127.0.0.1", 0), Admin) as server:
+        threading.Thread(target=server.serve_forever, args=(0.01,), daemon=True).start()
+        command = ["bash", "-O", "extglob", "-c", COMPARE, "bash", str(server.server_address[1]), ports, old_ports]
+        output = subprocess.check_output(command, cwd=Path(consulgen_deploy.__file__).parents[1] / "host", text=True)
+        server.shutdown()
+    return Report(output)
+
+
+class RecordedAnswers(unittest.TestCase):
+    def test_a_healthy_proxy_has_no_fault(self) -> None:
+        proxy = compare(HEALTHY).proxies["envoy"]
+        self.assertEqual((proxy.describe_fault(), proxy.describe_rejection()), ("", ""))
+
+    def test_a_rejected_listener_comes_with_envoys_message(self) -> None:
+        rejection = compare(MOVED, "8088").proxies["envoy"].describe_rejection(compare(HEALTHY).proxies["envoy"])
+        self.assertIn("cannot bind '0.0.0.0:8088': Address already in use", rejection)
+
+    def test_a_port_that_stays_closed_after_a_revert_needs_a_restart(self) -> None:
+        for old_ports in ("5433", "8088"):
+            report = compare(MOVED_BACK, "5433", old_ports)
+            self.assertIn("doesn't listen on port 5433", report.proxies["envoy"].describe_fault())
+            self.assertTrue(report.restarts_proxy)
+
+    def test_a_missing_port_needs_a_restart_unless_it_is_new(self) -> None:
+        self.assertTrue(compare(HEALTHY, "433,5433", "433,5433").restarts_proxy)
+        self.assertFalse(compare(HEALTHY, "433,5433", "5433").restarts_proxy)
+
+    def test_a_rejection_alone_restarts_nothing(self) -> None:
+        self.assertFalse(compare(MOVED, "", "").restarts_proxy)
+
+    def test_an_answer_that_is_refused_or_cut_off_is_unknown(self) -> None:
+        for report in (compare(HEALTHY, head=REFUSED), compare(HEALTHY, end="")):
+            self.assertIs(report.proxies["envoy"].state, ProxyState.UNKNOWN)
+            self.assertFalse(report.restarts_proxy)
+
+
+class Gates(Case):
+    """web1 has a proxy. Its status is a state, an invocation, the counts of rejections, and the missing ports."""
+
+    def setUp(self) -> None:
+        super().setUp()
+
+        def settings_of(facts: Facts, host: Host) -> HostSettings:
+            return replace(facts.bundle.settings_of(host), proxies=["in"] if host.name == "web1" else [])
+
+        patch = mock.patch.object(Facts, "settings_of", settings_of)
+        patch.start()
+        self.addCleanup(patch.stop)
+
+    def before(self, status: str) -> AbstractContextManager[object]:
+        return self.reporting("check", f"proxy envoy {status}")
+
+    def after(self, status: str) -> AbstractContextManager[object]:
+        return self.reporting("proxies", f"proxy envoy {status}")
+
+    def test_no_command_succeeds_with_a_proxy_that_does_not_work(self) -> None:
+        faults = {
+            "connected a 0 0 5433": "doesn't listen on port 5433",
+            "disconnected a 0 0": "isn't connected",
+            "down a 0 0": "doesn't run",
+            "unknown a 0 0": "is unknown",
+        }
+        for status, text in faults.items():
+            with self.after(status):
+                self.fails(self.story.deploy(command="status"), text)
+                self.fails(self.story.deploy(timeout=20), text)
+        with self.reporting("proxies", "lacks Envoy 1.33"):
+            self.fails(self.story.restart(limit={"web1"}), "web1 lacks Envoy 1.33")
+
+    def test_only_an_unknown_answer_can_be_accepted(self) -> None:
+        with self.after("unknown a 0 0"):
+            self.succeeds(self.story.deploy(accept={"unknown-health"}), "is unknown")
+        with self.after("down a 0 0"):
+            self.fails(self.story.deploy(accept={"unknown-health"}), "doesn't run")
+
+    def test_only_a_rejection_during_the_run_fails_it(self) -> None:
+        with self.before("connected a 0 2"):
+            with self.after("connected a 0 2"):
+                self.succeeds(self.story.deploy(), "may still use older settings")
+            for status in ("connected a 0 3", "connected b 0 1"):
+                with self.after(status):
+                    self.fails(self.story.deploy(), "has rejected")
+
+    def test_a_lost_port_stops_the_rollout_but_one_that_waits_for_an_entry_fails_only_its_end(self) -> None:
+        with mock.patch.object(proxies, "has_pending_objects", return_value=True), self.after("connected a 0 0 80"):
+            with self.before("connected a 0 0"):
+                outcomes = self.story.deploy(commits.RESTART)
+            self.fails(outcomes, "port 80", "rolled back")
+            self.assertNotIn("> Restart web2", outcomes.text)
+            with self.before("connected a 0 0 80"):
+                self.fails(self.story.deploy(commits.RESTART), "port 80", "> Restart web2")
+
+    def test_a_broken_proxy_does_not_block_the_entry_that_repairs_it(self) -> None:
+        pending = mock.patch.object(proxies, "has_pending_objects", return_value=True)
+        with pending, self.before("down a 0 0"), self.after("down b 0 0"):
+            self.fails(self.story.deploy(commits.RESTART), "doesn't run", "> Restart web2")

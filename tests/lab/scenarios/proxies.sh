@@ -1,0 +1,63 @@
+# shellcheck shell=bash source=common.sh
+# With proxies.yml: no command succeeds while a proxy is down or lacks a listener, or if it rejects an update.
+. "${BASH_SOURCE[0]%/*}/common.sh"
+# shellcheck source=mesh-common.sh
+. "${BASH_SOURCE[0]%/*}/mesh-common.sh"
+
+reaches() { on "$1" "timeout 3 bash -c ': </dev/tcp/$2'" 2>/dev/null; } # HOST ADDRESS/PORT
+
+title 'first start'
+prepare
+copy_stand_in server1 db1 gw1
+for host in server1 db1 gw1; do install_envoy $host; done
+on gw1 systemctl disable --quiet --now services # The lab's web server has the gateway's port.
+for host in db1 gw1; do on $host systemd-run --quiet python3 -m http.server 8088; done
+succeeds apply
+succeeds launch status
+for gateway in 10.0.3.1/5433 10.0.0.1/5434; do
+    reaches db1 $gateway
+    if reaches bastion $gateway; then false; fi
+done
+
+title "an upstream moves to port 80, and the sidecar's callers move away while it restarts"
+edit 's/local_bind_port: 9191/local_bind_port: 80/'
+succeeds apply
+reaches db1 127.0.0.1/80
+on gw1 journalctl -o cat -u consul-envoy-in | grep '^endpoint db' | uniq | tail -n 3 | cut -d ' ' -f 4 >"$output"
+[[ $(xargs <"$output") == 'HEALTHY UNHEALTHY HEALTHY' ]]
+
+title 'it moves to a port that is taken'
+edit 's/local_bind_port: 80/local_bind_port: 8088/'
+fails 'address already in use' apply
+reaches db1 127.0.0.1/80
+edit 's/local_bind_port: 8088/local_bind_port: 80/'
+
+title 'so does a gateway'
+edit 's/port: 5433/port: 8088/'
+fails 'consul-envoy-in.service has rejected a listener' apply
+edit 's/ port: 8088/ port: 5433/'
+fails "consul-envoy-in.service doesn't listen on port 5433" launch status
+
+title "the revert opens the old port, and ends the maintenance of a killed run, but nobody else's"
+api db1 'agent/service/maintenance/db-sidecar-proxy?enable=true&reason=consulgen+restarts+the+proxy' -X PUT
+api gw1 'agent/service/maintenance/in?enable=true' -X PUT
+succeeds apply
+reaches db1 10.0.3.1/5433
+[[ $(api server1 health/state/critical | grep -oP '"CheckID":"\K[^"]+') == _service_maintenance:in ]]
+api gw1 'agent/service/maintenance/in?enable=false' -X PUT
+
+title "a gateway can't read its key"
+before=$(proxy_of gw1 out)
+on gw1 'touch /etc/cert && install -m 600 /dev/null /etc/key'
+edit 's|{ name: ext }|{ name: ext, sni: ext, ca_file: /etc/cert, cert_file: /etc/cert, key_file: /etc/key }|'
+fails "permission denied, open '/etc/key'" apply --changed
+[[ $(proxy_of gw1 out) == "$before" ]]
+on gw1 chmod 644 /etc/key
+
+title 'a reboot brings an Envoy that Consul refuses'
+(power_off gw1 && boot gw1) &
+fails gw1 launch restart --yes --reboot --limit gw1 --drain 0 --timeout 20 \
+    --before "sed -i s/$envoy/1.99.0/ /usr/local/bin/envoy"
+fails 'gw1 lacks Envoy' launch status
+says 'service:in on gw1' 'service:out on gw1'
+title 'done'
