@@ -25,7 +25,7 @@ public sealed class ServiceMeshTests
     [InlineData("kind: ingress-gateway, port: 90", Ingress + "db }] }] }", "81", "81")]
     [InlineData("kind: ingress-gateway", Ingress + "'*' }] }] }", "", "81")]
     [InlineData("kind: api-gateway", Api + " }] }", "81 82", "81 82 83")]
-    [InlineData("kind: api-gateway", Api + ", section_name: b }] }", "82", "81 82 83")]
+    [InlineData("kind: api-gateway", Api + ", SectionName: b }] }", "82", "81 82 83")]
     [InlineData(
         "kind: mesh-gateway, port: 90, tagged_addresses: { wan: { address: 10.8.0.1, port: 91 } }",
         "{ kind: proxy-defaults, name: global, config: { envoy_gateway_bind_tagged_addresses: true } }",

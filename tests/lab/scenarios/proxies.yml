@@ -15,7 +15,7 @@ config_entries:
     listeners: [{ name: used, port: 5434, protocol: tcp }, { name: unused, port: 5435, protocol: tcp }]
   - kind: tcp-route
     name: db
-    parents: [{ kind: api-gateway, name: api, section_name: used }]
+    parents: [{ kind: api-gateway, name: api, SectionName: used }]
     services: [{ name: db }]
 datacenters:
   dc1:
