@@ -3,7 +3,7 @@
 # rejected its listeners, so this asks for them and for its counters.
 
 readonly DRAIN_REASON='consulgen restarts the proxy'
-readonly DRAIN_SECONDS=2 PROXY_START_SECONDS=20 PROXY_UPDATE_SECONDS=5
+readonly DRAIN_SECONDS=2 PROXY_START_SECONDS=20 PROXY_UPDATE_SECONDS=3
 
 # What inspect_proxy has found last. state is down, unknown, disconnected or connected. missing has the ports without a
 # listener. lds and cds count the rejected updates of listeners and clusters.
@@ -44,7 +44,7 @@ unit_listens() { # NAME PORT
 }
 
 inspect_proxy() { # UNIT ADMIN-PORT PORTS: sets envoy
-    local stats listeners name port missing=()
+    local stats listeners name port closed=()
     envoy=([state]=down [missing]='' [lds]=0 [cds]=0)
     unit_listens "$1" "$2" || return 0
     envoy[state]=unknown
@@ -61,17 +61,17 @@ inspect_proxy() { # UNIT ADMIN-PORT PORTS: sets envoy
         *) return 0 ;;
     esac
     for port in ${3//[^0-9]/ }; do
-        if [[ $listeners$'\n' != *":$port"$'\n'* ]]; then missing+=("$port"); fi
+        if [[ $listeners$'\n' != *":$port"$'\n'* ]]; then closed+=("$port"); fi
     done
-    envoy[missing]=${missing[*]}
+    envoy[missing]=${closed[*]}
 }
 
 proxy_works() { [[ ${envoy[state]} == connected && ! ${envoy[missing]} ]]; }
 
-await_proxy() { # SECONDS UNIT ADMIN-PORT PORTS: until it works and is ready, or the time is over. Sets envoy.
-    local deadline=$((SECONDS + $1))
-    while inspect_proxy "${@:2}" && ((SECONDS < deadline)); do
-        if proxy_works && [[ $(ask_envoy "$3" /ready) == LIVE ]]; then return; fi
+await_proxy() { # UNIT ADMIN-PORT PORTS, after its start: until it is ready, or waiting doesn't help
+    local deadline=$((SECONDS + PROXY_START_SECONDS))
+    while inspect_proxy "$@" && ((SECONDS < deadline)) && [[ ${envoy[lds]} == 0 ]]; do
+        if proxy_works && [[ $(ask_envoy "$2" /ready) == LIVE ]]; then return; fi
         sleep 0.5
     done
 }
@@ -147,14 +147,14 @@ compare_proxies() {
 
 restart_proxy() { # UNIT ADMIN-PORT PORTS ID: callers first move to other instances
     local answer was_running=''
-    if unit_listens "$1" "$2"; then was_running=1; fi
-    if [[ $was_running ]]; then
+    if unit_listens "$1" "$2"; then
+        was_running=1
         answer=$(set_proxy_maintenance "$4" -enable -reason "$DRAIN_REASON") ||
             report_each manual "Check the callers of $4, which restarted without maintenance mode: ${answer%%$'\n'*}"
         sleep $DRAIN_SECONDS
     fi
     start_extra_unit "$1" || fail "$(describe_unit_failure "$1")"
-    if [[ $was_running ]]; then await_proxy $PROXY_START_SECONDS "$1" "$2" "$3"; fi
+    if [[ $was_running ]]; then await_proxy "$1" "$2" "$3"; fi
 }
 
 end_proxy_maintenance() { # ID. Consul keeps the reason of a maintenance that somebody else had started, so that stays.
@@ -176,19 +176,20 @@ start_proxies() { # after the agent has their new definitions, because a new uni
 reopen_listeners() {
     local name admin ports id
     local -A conf=()
-    [[ $has_service_manager ]] || return 0
     read_settings "$record" conf
+    [[ $has_service_manager && ${conf[proxy]-} ]] || return 0
+    sleep $PROXY_UPDATE_SECONDS
     while read -r name admin ports id; do
-        [[ $name ]] || continue
-        await_proxy $PROXY_UPDATE_SECONDS "$name" "$admin" "$ports"
+        inspect_proxy "$name" "$admin" "$ports"
         if [[ ${envoy[missing]} ]]; then restart_proxy "$name" "$admin" "$ports" "$id"; fi
         end_proxy_maintenance "$id"
     done <<<"${conf[proxy]-}"
 }
 
 run_proxies() {
-    local name admin ports failing=()
-    report_each lacks "$(list_wrong_envoy)" "$node: lacks " # The proxies that still run wouldn't start again.
+    local name admin ports wrong_envoy failing=()
+    wrong_envoy=$(list_wrong_envoy) # The proxies that still run wouldn't start again.
+    report_each lacks "$wrong_envoy" "$node: lacks "
     while read -r name admin ports _; do
         [[ $name ]] || continue
         inspect_proxy "$name" "$admin" "$ports"
@@ -196,5 +197,5 @@ run_proxies() {
         proxy_works || failing+=("$name is ${envoy[state]}${envoy[missing]:+, and lacks port ${envoy[missing]}}.")
     done <<<"${conf[proxy]-}"
     report_summary "${failing[*]:-each proxy has its listeners}"
-    if [[ ${failing[*]} ]]; then exit 3; fi
+    if [[ ${failing[*]}$wrong_envoy ]]; then exit 3; fi
 }

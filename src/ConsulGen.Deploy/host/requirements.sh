@@ -3,8 +3,8 @@
 list_missing_programs() {
     local program package uid
     local -A packages=([diff]=diffutils [find]=findutils [flock]=util-linux [grep]=grep [sed]=sed [tar]=tar)
-    for program in chmod chown cksum cp cut install ln mkdir mktemp mv od readlink realpath rm rmdir sha256sum sleep \
-        sort stat sync tail tee timeout tr uniq; do
+    for program in cat chmod chown cksum cp cut install ln mkdir mktemp mv od readlink realpath rm rmdir sha256sum \
+        sleep sort stat sync tail tee timeout tr uniq; do
         packages[$program]=coreutils
     done
     if [[ ! $root ]]; then

@@ -87,7 +87,7 @@ internal sealed class EnvoyProxies
         var definition = FindSidecar(service) ?? service;
         var port = Math.Clamp(definition.Number("port") ?? 0, 0, ushort.MaxValue);
         var adminPort = TakePort(FirstAdminPort, AdminPorts, port);
-        _apps.Add(CreateApp(service, proxy, adminPort));
+        _apps.Add(CreateApp(service, proxy, port, adminPort));
         // One wrong listener in an entry must not take all instances out of DNS, with their other listeners.
         var endpoint = proxy.HasPortsInEntry
             ? Address.WithPort("127.0.0.1", adminPort)
@@ -123,7 +123,7 @@ internal sealed class EnvoyProxies
         return new(proxy.IsNested ? [listening, alias] : [listening]);
     }
 
-    private App CreateApp(MapValue service, MeshProxy proxy, int adminPort)
+    private App CreateApp(MapValue service, MeshProxy proxy, int port, int adminPort)
     {
         var name = (service.Text("name") ?? proxy.ServiceId) + (proxy.IsNested ? "-sidecar-proxy" : "");
         // A gateway can get a new port from an entry that the inventory doesn't have.
@@ -133,7 +133,8 @@ internal sealed class EnvoyProxies
             ("proxy_name", FindSidecar(service)?.Text("name") ?? name),
             ("service", proxy.ServiceName),
             ("binds_low_ports", bindsLowPorts),
-            ("admin_port", adminPort)
+            ("admin_port", adminPort),
+            ("port", port > 0 ? port : adminPort)
         );
         var appName = "envoy-" + AclPolicies.NameFrom(proxy.ServiceId);
         return new App(appName, _agent.Settings["envoy"]!.Span, AppPreset.Envoy, settings);
