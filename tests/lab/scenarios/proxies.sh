@@ -32,7 +32,8 @@ fails 'address already in use' apply
 reaches db1 127.0.0.1/80
 edit 's/local_bind_port: 8088/local_bind_port: 80/'
 
-title 'so does a gateway'
+title 'so does a gateway, which somebody has put into maintenance'
+api gw1 'agent/service/maintenance/in?enable=true' -X PUT
 edit 's/port: 5433/port: 8088/'
 fails 'consul-envoy-in.service has rejected a listener' apply
 edit 's/ port: 8088/ port: 5433/'
@@ -40,7 +41,6 @@ fails "consul-envoy-in.service doesn't listen on port 5433" launch status
 
 title "the revert opens the old port, and ends the maintenance of a killed run, but nobody else's"
 api db1 'agent/service/maintenance/db-sidecar-proxy?enable=true&reason=consulgen+restarts+the+proxy' -X PUT
-api gw1 'agent/service/maintenance/in?enable=true' -X PUT
 succeeds apply
 reaches db1 10.0.3.1/5433
 [[ $(api server1 health/state/critical | grep -oP '"CheckID":"\K[^"]+') == _service_maintenance:in ]]
