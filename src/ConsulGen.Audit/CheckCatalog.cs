@@ -44,6 +44,8 @@ public static class CheckCatalog
         new DiskNearlyFull(),
         new OrphanedServices(),
         new FailedMembers(),
+        new UdpBlocked(),
+        new DnsWithoutToken(),
         new ExpiringNomadTokens(),
         new LoginTokensLeak(),
         new ManyManagementTokens(),

@@ -49,12 +49,7 @@ internal static class Assumptions
     }
 
     /// <summary>Gives every host a release, and reports where it comes from.</summary>
-    /// <param name="given">The release that the user has named, if any.</param>
-    public static ImmutableArray<ImportedHost> AddReleases(
-        ImmutableArray<ImportedHost> hosts,
-        FindingBag findings,
-        ConsulVersion? given = null
-    )
+    public static ImmutableArray<ImportedHost> AddReleases(ImmutableArray<ImportedHost> hosts, FindingBag findings)
     {
         if (hosts.All(HasRelease))
             return hosts;
@@ -66,7 +61,7 @@ internal static class Assumptions
             .Distinct()
             .Where(v => unknown.All(h => HasAllKeys(v, h)))
             .ToList();
-        var release = given ?? (known.Count > 0 ? known.Max() : NewestPossibleRelease(hosts));
+        var release = known.Count > 0 ? known.Max() : NewestPossibleRelease(hosts);
         findings.Add(
             known.Count > 0 ? ImportRules.Assumed : ImportRules.Todo,
             SourceSpan.None,

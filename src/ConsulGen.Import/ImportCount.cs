@@ -1,3 +1,4 @@
+using ConsulGen.Core.Consul;
 using ConsulGen.Core.Formats;
 using ConsulGen.Core.Text;
 
@@ -78,12 +79,15 @@ public sealed record ImportCount(int Settings, int Files, int ToCheck)
         foreach (var launch in launches)
         {
             var host = started[launch].FirstOrDefault();
-            foreach (var flag in Setting.FindAll(launch.Command.Lists).Concat(Setting.FindAll(launch.Command.Values)))
+            var command = launch.Command;
+            MapValue[] sources = [command.Lists, command.Values, .. command.Fragments.Select(f => f.Config)];
+            foreach (var flag in sources.SelectMany(Setting.FindAll))
             {
                 if (!flag.Key.Exists)
                     continue;
                 flags++;
-                if (host?.Agent.At(flag.Name.Split('.')) is null)
+                var others = AgentKeys.Instance.Find(flag.Name) is { } key ? KeySpellings.FindAlternatives(key) : [];
+                if (others.Select(k => k.Path).Append(flag.Name).All(path => host?.Agent.At(path.Split('.')) is null))
                     lost++;
             }
         }

@@ -1,3 +1,4 @@
+using ConsulGen.Core.Consul;
 using ConsulGen.Core.Formats;
 using ConsulGen.Core.Text;
 using ConsulGen.Core.Topologies;
@@ -56,6 +57,9 @@ public sealed class ImportResult
     /// <summary>The notes, one for each position.</summary>
     internal IReadOnlyList<Finding> Findings { get; private init; } = [];
 
+    /// <inheritdoc cref="HostReader.Unresolved"/>
+    internal IReadOnlyList<Finding> Unresolved { get; private init; } = [];
+
     public int Hosts => Agents.Length;
 
     /// <summary>Whether a file in any format has settings or a command of an agent.</summary>
@@ -65,7 +69,8 @@ public sealed class ImportResult
     /// Finds the agents in configuration files and units. What can't be read or converted becomes a note.
     /// </summary>
     /// <param name="files">In ordinal order of their paths.</param>
-    public static ImportResult FromFiles(IReadOnlyCollection<SourceText> files)
+    /// <param name="version">For agents whose files don't show one.</param>
+    public static ImportResult FromFiles(IReadOnlyCollection<SourceText> files, ConsulVersion? version = null)
     {
         var findings = new FindingBag();
         // Git on Windows adds carriage returns, which would end a continued line.
@@ -73,7 +78,8 @@ public sealed class ImportResult
         var (collected, others) = CollectedHost.Read(files, findings);
         var found = FoundFiles.Read(others, findings);
         var reader = new HostReader(findings);
-        var hosts = reader.Read([.. collected, .. AgentFinder.Find(found, findings)]);
+        var agents = collected.Concat(AgentFinder.Find(found, findings));
+        var hosts = reader.Read([.. agents.Select(agent => agent with { GivenVersion = version })]);
         if (hosts.Length > Limits.Hosts || hosts.Count(h => h.IsServer) > Limits.Servers)
         {
             Limits.Report(
@@ -106,6 +112,7 @@ public sealed class ImportResult
         return new ImportResult(files, known, root, notes, count)
         {
             Secrets = reader.Secrets.Texts,
+            Unresolved = reader.Unresolved.Findings,
             Values = reader.Secrets.Values,
             Sources = reader.Secrets.Sources,
             Findings = findings.Findings,

@@ -176,6 +176,8 @@ internal sealed class ApplyCommand(ApplyOptions options, Workspace workspace, Cl
         }
 
         _launcher.Change = string.Join("; ", (plan?.Changes ?? []).Concat(others).Select(Summarize));
+        foreach (var effect in preview.SideEffects)
+            context.Out.Write($"\nWarning: {SafeText.Sanitize(effect)}\n");
         foreach (var loss in preview.Losses)
             context.Out.Write($"\nWarning: {SafeText.Sanitize(loss.Text)}.\n");
         foreach (var handover in preview.Handovers)

@@ -11,6 +11,7 @@ namespace ConsulGen.Cli.Commands;
 internal sealed class ClusterImport(ImportOptions options, CliContext context)
 {
     private const int IdLength = 13;
+    private const string HasErrors = "The inventory has errors.";
 
     /// <summary>Of the inventory, and of the directory beside it for long rules and values.</summary>
     private readonly string? _name = Path.GetFileNameWithoutExtension(options.Output);
@@ -83,6 +84,48 @@ internal sealed class ClusterImport(ImportOptions options, CliContext context)
     /// <param name="directory">From <see cref="Collect"/>.</param>
     public int ImportFromHosts(ImportResult import, string directory)
     {
+        var reading = PrepareReading(import, directory, secrets: null);
+        var live = reading is null ? Fail(HasErrors) : ReadObjects(reading, import.Secrets);
+        var hosts = Path.GetFullPath(options.Hosts!);
+        var relative = Path.GetRelativePath(InventoryDirectory, hosts).Replace('\\', '/');
+        var root = ClusterInventory.AddDeploy(import.Root, ("ansible_inventory", ScalarValue.From(relative)));
+        root = ClusterInventory.AddIdentity(root, new(InventoryId.Choose(options.Output), []));
+        return Finish(ClusterInventory.Create(root, import.Comment, live), live);
+    }
+
+    /// <summary>Asks each running agent for its settings. It writes only below the directory.</summary>
+    /// <param name="directory">From <see cref="Collect"/>.</param>
+    public Dictionary<ImportedHost, Answer<JsonNode>> AskAgents(ImportResult import, string directory)
+    {
+        var hosts = import.Agents.Where(host => host.Found.IsRunning).ToList();
+        var answers = new Dictionary<ImportedHost, Answer<JsonNode>>();
+        var problem = HasErrors;
+        try
+        {
+            if (PrepareReading(import, directory, Path.Join(directory, "secrets")) is { } reading)
+            {
+                using var workspace = Workspace.Open(reading, context);
+                var paths = hosts.ConvertAll(host => $"@{host.Datacenter}/{host.Name}");
+                var launcher = new Launcher(workspace, reading, context)
+                {
+                    Read = read => answers = hosts.Zip(read(paths)).ToDictionary(),
+                };
+                problem = launcher.Run("read").Errors.FirstOrDefault()?.Text;
+            }
+        }
+        catch (DeployException e)
+        {
+            problem = e.Message;
+        }
+
+        return hosts.ToDictionary(host => host, host => answers.GetValueOrDefault(host, new(Problem: problem)));
+    }
+
+    /// <summary>Writes an inventory and secrets with which the engine can read the cluster.</summary>
+    /// <param name="secrets">Their directory. Null for the default.</param>
+    /// <returns>Null if that inventory has errors.</returns>
+    private ImportOptions.Reading? PrepareReading(ImportResult import, string directory, string? secrets)
+    {
         // Neither a to-do nor a mistake of the running cluster matters for reading it.
         var draft = Path.Join(directory, _name + ".yml");
         var hosts = Path.GetFullPath(options.Hosts!);
@@ -91,19 +134,16 @@ internal sealed class ClusterImport(ImportOptions options, CliContext context)
         File.WriteAllText(draft, YamlWriter.Write(root));
         var compilation = InventoryCompiler.Compile(InventoryInput.Read(draft, context));
         if (compilation.Topology is { } topology)
-            TakeOverSecrets(topology, Path.Join(directory, "hosts"));
-
-        var reading = new ImportOptions.Reading
+            TakeOverSecrets(topology, Path.Join(directory, "hosts"), secrets);
+        if (compilation.HasErrors)
+            return null;
+        return new ImportOptions.Reading
         {
             Inventory = draft,
             Output = Path.Join(directory, "output"),
+            Secrets = secrets,
             Rest = options.Rest,
         };
-        var live = compilation.HasErrors ? Fail("The inventory has errors.") : ReadObjects(reading, import.Secrets);
-        var relative = Path.GetRelativePath(InventoryDirectory, hosts).Replace('\\', '/');
-        root = ClusterInventory.AddDeploy(import.Root, ("ansible_inventory", ScalarValue.From(relative)));
-        root = ClusterInventory.AddIdentity(root, new(InventoryId.Choose(options.Output), []));
-        return Finish(ClusterInventory.Create(root, import.Comment, live), live);
     }
 
     private LiveObjects ReadObjects(ImportOptions.Reading reading, IEnumerable<string> secrets)
@@ -148,11 +188,12 @@ internal sealed class ClusterImport(ImportOptions options, CliContext context)
     private static LiveObjects Fail(string cause) =>
         new(_ => [], null) { Problems = { $"Can't read the cluster's objects. {cause}" } };
 
-    private void TakeOverSecrets(Topology topology, string collected)
+    private void TakeOverSecrets(Topology topology, string collected, string? output)
     {
         if (topology.RequiredSecrets.IsEmpty)
             return;
-        using var run = new SecretsRun(new SecretsRequest(options.Output!) { From = collected }, topology, context);
+        var request = new SecretsRequest(options.Output!) { From = collected, Output = output };
+        using var run = new SecretsRun(request, topology, context);
         run.Try(() => run.Update(isRepeatable: true));
         run.Try(run.Save);
         if (run.Problems.Count > 0)
@@ -160,7 +201,8 @@ internal sealed class ClusterImport(ImportOptions options, CliContext context)
                 "Can't take over the cluster's secrets. Nothing was written.",
                 string.Join('\n', run.Problems).Replace(collected, "the hosts", StringComparison.Ordinal)
             );
-        context.Note($"The cluster's secrets are in {run.DirectoryPath}. Back it up.");
+        if (output is null)
+            context.Note($"The cluster's secrets are in {run.DirectoryPath}. Back it up.");
     }
 
     /// <summary>An inventory can't name hidden files.</summary>

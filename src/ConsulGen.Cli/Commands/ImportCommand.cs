@@ -84,10 +84,11 @@ internal static class ImportCommand
             return ExitCode.Usage;
         }
 
+        var cluster = new ClusterImport(options, context);
         if (options.Verify && !options.Force && options.Output is { } edited && File.Exists(edited))
-            return Verify(import, input, InventoryCompiler.Compile(InventoryInput.Read(edited, context)), context);
+            return Verify(edited);
         var isComplete = input.Unread.Count == 0 && import.Notes.All(n => n.Finding.Severity != Severity.Error);
-        var isTakeover = collected is not null && !options.Verify;
+        var isTakeover = collected is not null;
         // Standard output stays the same for the same files.
         if (!isTakeover && options.Output is { } path)
             Write(options, InventoryId.AddTo(import.Inventory, InventoryId.Choose(path)), context);
@@ -101,15 +102,19 @@ internal static class ImportCommand
                 NoteSecretsStep(import, options, file, context);
         }
 
+        var code = isTakeover ? cluster.ImportFromHosts(import, collected!) : ExitCode.Ok;
         if (options.Verify)
-        {
-            var imported = InventoryFiles.FromText(options.Output ?? "imported.yml", import.Inventory);
-            var compilation = InventoryCompiler.Compile(imported with { DefaultName = "imported" });
-            return Verify(import, input, compilation, context);
-        }
-
-        var code = isTakeover ? new ClusterImport(options, context).ImportFromHosts(import, collected!) : ExitCode.Ok;
+            return Math.Max(code, Verify(options.Output));
         return isComplete ? code : ExitCode.GateFails;
+
+        int Verify(string? inventory)
+        {
+            var files = inventory is null
+                ? InventoryFiles.FromText("imported.yml", import.Inventory) with { DefaultName = "imported" }
+                : InventoryInput.Read(inventory, context);
+            var answers = collected is null ? [] : cluster.AskAgents(import, collected);
+            return Compare(import, input, InventoryCompiler.Compile(files), answers, context);
+        }
     }
 
     private static void NoteSecretsStep(ImportResult import, ImportOptions options, string file, CliContext context)
@@ -137,16 +142,25 @@ internal static class ImportCommand
             : $"{Quantity.Format(count.Settings, "setting")} in {Quantity.Format(count.Files, "file")}: "
                 + $"{count.Settings - count.ToCheck} imported, {count.ToCheck} to check.";
 
-    private static int Verify(ImportResult import, ImportInput input, Compilation compilation, CliContext context)
+    private static int Compare(
+        ImportResult import,
+        ImportInput input,
+        Compilation compilation,
+        Dictionary<ImportedHost, Answer<JsonNode>> answers,
+        CliContext context
+    )
     {
-        if (compilation.Topology is not { } topology)
+        var canBuild = compilation.Findings.All(f =>
+            f.Rule == TodoComments.Rule || compilation.LintSettings.Rules[f.Rule].IsConfigurable
+        );
+        if (compilation.Topology is not { } topology || !canBuild)
         {
             new TextFormat(color: false).Write([compilation], context.Out);
             return ExitCode.Usage;
         }
 
         var text = new ValueText(compilation);
-        var verification = ImportVerification.Run(import, topology);
+        var verification = ImportVerification.Run(import, topology, answers);
         var differences = verification.Differences;
         List<string> gaps = [.. input.Unread, .. verification.Gaps];
         var todos = compilation.Findings.Count(f => f.Rule == TodoComments.Rule);
@@ -156,6 +170,10 @@ internal static class ImportCommand
             context.Note("ConsulGen starts and stops agents in its own way:");
         foreach (var change in verification.Expected)
             context.Note("  " + SafeText.Sanitize(change));
+        if (!verification.Unasked.IsEmpty)
+            context.Note("These agents can't be asked. Their files, which are older than their start, count instead:");
+        foreach (var reason in verification.Unasked)
+            context.Note("  " + SafeText.Sanitize(reason));
         if (gaps.Count == 0 && !differences.Any())
             context.Note("The inventory has the same settings as the agents.");
         if (gaps.Count > 0)
@@ -165,10 +183,11 @@ internal static class ImportCommand
         foreach (var difference in differences)
         {
             var hosts = $"{HostNames.Short(difference.Hosts)} in {difference.Datacenter}";
+            var source = difference.IsRunning ? "running agent" : "files";
             context.Out.WriteLine(
                 text.Format(
                     difference.Key.Length > 0
-                        ? $"{hosts}: {difference.Key} is {Format(difference.Before, text)} in the files, but "
+                        ? $"{hosts}: {difference.Key} is {Format(difference.Before, text)} in the {source}, but "
                             + $"{Format(difference.After, text)} in the inventory"
                         : $"{hosts}: only {(difference.After is null ? "the files have" : "the inventory has")} this "
                             + $"{difference.After ?? difference.Before}"

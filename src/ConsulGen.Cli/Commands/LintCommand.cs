@@ -136,8 +136,8 @@ internal static class LintCommand
         var input = ImportInput.From([path]);
         if (input.Unread is [var reason, ..])
             throw new InputException(reason);
-        var import = ImportResult.FromFiles(input.Files);
-        var compilation = AgentLinter.Run(import, release, options.Profile)
+        var import = ImportResult.FromFiles(input.Files, release);
+        var compilation = AgentLinter.Run(import, options.Profile)
             ?? throw new InputException(
                 File.Exists(path)
                     ? $"{path} doesn't configure an agent by itself. Name its directory."
@@ -149,7 +149,7 @@ internal static class LintCommand
             context.Note($"{note.Position}This check can be incomplete. {note.Finding.Message}");
         foreach (var note in import.Notes.Where(n => n.Finding.Rule == ImportRules.SeveralAgents))
             context.Note($"{note.Position}{note.Finding.Message} {note.Finding.Help}");
-        if (release is null && import.Agents.Any(host => host.Consul["version"] is null))
+        if (import.Agents.Any(host => host.Consul["version"] is null))
             context.Note("The files don't show the release of Consul. To name yours, add --consul-version.");
         return compilation;
     }

@@ -65,6 +65,9 @@ internal sealed class EngineMessage
     /// <summary>Of a preview: a sentence for each leader of an application whose agent restarts.</summary>
     public List<string> Handovers { get; set; } = [];
 
+    /// <summary>Of a preview: a sentence for each side effect of a write to an object.</summary>
+    public List<string> SideEffects { get; set; } = [];
+
     /// <summary>Of a preview: the datacenters whose running agents are deployed for the first time.</summary>
     public List<string> Takeovers { get; set; } = [];
 

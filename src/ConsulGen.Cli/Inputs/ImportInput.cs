@@ -84,7 +84,11 @@ internal sealed class ImportInput
         }
 
         isCollected |= Array.Exists(entries, e => e.Name == CollectedHost.FactsFile);
-        var listed = entries.Where(e => isCollected || !e.Name.StartsWith('.'));
+        // Consul reads hidden files too.
+        var isConfigDirectory = Path.GetExtension(Path.GetFullPath(directory)) == ".d";
+        var listed = entries.Where(e =>
+            isCollected || !e.Name.StartsWith('.') || (isConfigDirectory && AgentCommand.IsConfigFile(e.Name))
+        );
         foreach (var entry in listed.OrderBy(e => e.Name, StringComparer.Ordinal))
         {
             var path = directory == "." ? entry.Name : $"{directory.TrimEnd('/')}/{entry.Name}";

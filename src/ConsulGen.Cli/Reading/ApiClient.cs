@@ -12,6 +12,10 @@ internal sealed class ApiClient : IDisposable
     /// <summary>Reading stops here. 20,000 tokens have 7 MB.</summary>
     private const int MaxMegabytes = 256;
 
+    /// <summary>At its limit, an agent closes each new connection. Newer versions first answer with 429.</summary>
+    private const string ConnectionLimit =
+        " Other programs at your address may be using all connections that `limits.http_max_conns_per_client` allows.";
+
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
     private static readonly JsonSerializerOptions Json = ObservedJson.CreateOptions(ResponseTypes.Default);
 
@@ -160,7 +164,8 @@ internal sealed class ApiClient : IDisposable
         var text = _settings.Redact(original).Trim().Split('\n')[0].TrimEnd('.');
         // A web server's error page says no more than its status.
         var reason = text == "" || text.StartsWith('<') ? "" : ": " + TruncatedText.Truncate(text, 160);
-        return new ApiException($"{_name} answers {path} with status {(int)code}{reason}.", code, original);
+        var cause = code == HttpStatusCode.TooManyRequests ? ConnectionLimit : "";
+        return new ApiException($"{_name} answers {path} with status {(int)code}{reason}.{cause}", code, original);
     }
 
     private bool IsTlsFailure(Exception error) =>
@@ -187,8 +192,9 @@ internal sealed class ApiClient : IDisposable
                 $"{_name} doesn't answer with HTTP.",
             HttpRequestException when IsTlsFailure(error) =>
                 $"The TLS connection to {_name} failed. The port may not use TLS, or may require a client certificate "
-                    + "(CONSUL_CLIENT_CERT and CONSUL_CLIENT_KEY).",
-            HttpRequestException => $"{_name} closed the connection without an answer to {path}.",
+                    + "(CONSUL_CLIENT_CERT and CONSUL_CLIENT_KEY)."
+                    + ConnectionLimit,
+            HttpRequestException => $"{_name} closed the connection without an answer to {path}.{ConnectionLimit}",
             IOException => $"The answer of {_name} to {path} is cut off.",
             _ => null,
         };

@@ -116,7 +116,7 @@ internal static class ClusterReader
         {
             var help =
                 e.Status == HttpStatusCode.Unauthorized ? " If a proxy requires a password, set CONSUL_HTTP_AUTH."
-                : e.IsTlsFailure ? ""
+                : e.IsTlsFailure || e.Status == HttpStatusCode.TooManyRequests ? ""
                 : " Set CONSUL_HTTP_ADDR to the HTTP API of a Consul agent.";
             throw new ApiException(e.Message + help);
         }

@@ -88,6 +88,7 @@ internal sealed class DatacenterReader(ClusterReader.Entry entry, string name)
             var unknown = nodes.Problem ?? members.Problem;
             var mismatches = Compare(() => _catalog.CompareMembers(nodes.Value!, listed, nearest!.Client!), unknown);
             var agentless = Compare(() => _catalog.ListAgentlessChecks(nodes.Value!, listed), unknown);
+            var atOrigin = Compare(() => FindMembersAtOrigin(listed), unknown);
             var stalled = FindStalledServers((await lists).Autopilot);
             var direct = asked.FindAll(a => a is { IsServer: true, Self: not null, Problem: null });
             var missing = await CompareServers(direct);
@@ -102,6 +103,7 @@ internal sealed class DatacenterReader(ClusterReader.Entry entry, string name)
                 Peerings = UnlessDisabled(await peerings),
                 Mismatches = await mismatches,
                 AgentlessChecks = await agentless,
+                MembersAtOrigin = await atOrigin,
                 StalledServers = await stalled,
             };
         }
@@ -229,6 +231,27 @@ internal sealed class DatacenterReader(ClusterReader.Entry entry, string name)
             servers.Where(s => s.SerfStatus == "alive" && s.LastIndex < index).Select(s => s.Name);
     }
 
+    /// <summary>
+    /// Only the answer to a UDP probe moves a coordinate. A member has none while it is new, or with
+    /// <c>disable_coordinates</c>. One that was alone until now reports its next one within 35 seconds.
+    /// </summary>
+    private async Task<IReadOnlyList<string>> FindMembersAtOrigin(IReadOnlyList<Member> members)
+    {
+        const int Rounds = 3;
+        var alive = members.Where(m => m.IsAlive).Select(m => m.Name).ToHashSet();
+        IReadOnlyList<string> suspects = alive.Count < 2 ? [] : [.. await Look()];
+        for (var round = 0; round < Rounds; round++)
+            suspects = await _secondLook.Confirm(suspects, Look);
+        return suspects;
+
+        async Task<IEnumerable<string>> Look()
+        {
+            var all = await _client.Get<IReadOnlyList<NodeCoordinate>>("coordinate/nodes" + _query);
+            var known = all.Where(c => alive.Contains(c.Node)).ToList();
+            return known.Count < 2 ? [] : known.Where(c => c.Coord.Vec.All(x => x == 0)).Select(c => c.Node);
+        }
+    }
+
     /// <summary>Runs a comparison with the catalog, unless its answers would be incomplete.</summary>
     private async Task<Answer<T>> Compare<T>(Func<Task<T>> compare, string? problem)
         where T : class
@@ -272,7 +295,12 @@ internal sealed class DatacenterReader(ClusterReader.Entry entry, string name)
         var byLogin = tokens.ToLookup(t => t.AuthMethod is { Length: > 0 });
         var lasting = byLogin[true].Where(t => t.ExpirationTime is null).CountBy(t => t.AuthMethod!).ToDictionary();
         var created = byLogin[false].Select(token => token with { Description = null });
-        return new TokenList([.. created], new SortedDictionary<string, int>(lasting, StringComparer.Ordinal));
+        var managed = byLogin[false].Where(t => $"{t.Description}".Contains("(consulgen ", StringComparison.Ordinal));
+        return new TokenList(
+            [.. created],
+            new SortedDictionary<string, int>(lasting, StringComparer.Ordinal),
+            managed.SelectMany(token => token.Policies ?? []).Any(policy => policy.Name == "dns")
+        );
     }
 
     /// <summary>The agent has no ACLs, but the servers behind it can have them. Null if they don't.</summary>

@@ -80,7 +80,10 @@ internal sealed class GrantReader(ApiClient client, string datacenter, string qu
                     ? PolicyGrants.FromIdentity(AclResource.Service, service)
                     : PolicyGrants.FromIdentity(AclResource.Node, identity.NodeName ?? "")
             );
-        // The policy for DNS only reads services, nodes and queries.
+        // The policy for DNS only reads services, nodes and queries. The identity of a service reads the first two.
+        var templates = all.SelectMany(a => a.TemplatedPolicies ?? []).Select(t => t.TemplateName).ToHashSet();
+        if (templates.Overlaps(["builtin/dns", "builtin/service"]) || all.Any(a => a.ServiceIdentities?.Count > 0))
+            grants.AddRange(Grants.ForEverything("identity", "read").Where(g => g.Kind is "node" or "service"));
         foreach (
             var template in all.SelectMany(a => a.TemplatedPolicies ?? []).Where(t => t.TemplateName != "builtin/dns")
         )

@@ -11,6 +11,10 @@ internal sealed record CaRoots(IReadOnlyList<CaRoot>? Roots = null);
 
 internal sealed record CaRoot(bool Active, string RootCert, IReadOnlyList<string>? IntermediateCerts = null);
 
+internal sealed record NodeCoordinate(string Node, Coordinate Coord);
+
+internal sealed record Coordinate(IReadOnlyList<double> Vec);
+
 internal sealed record HostInfo(DiskUsage Disk);
 
 internal sealed record AgentMetrics(IReadOnlyList<Gauge> Gauges);
@@ -73,6 +77,7 @@ internal sealed record AclLinks(
 [JsonSerializable(typeof(IReadOnlyList<AuthMethodInfo>))]
 [JsonSerializable(typeof(IReadOnlyList<ObservedRole>))]
 [JsonSerializable(typeof(AgentMetrics))]
+[JsonSerializable(typeof(IReadOnlyList<NodeCoordinate>))]
 [JsonSerializable(typeof(CaRoots))]
 [JsonSerializable(typeof(HostInfo))]
 [JsonSerializable(typeof(RaftConfiguration))]

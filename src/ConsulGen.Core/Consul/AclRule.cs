@@ -12,6 +12,9 @@ public sealed record AclRule(string Resource, string? Label, string Access, stri
 {
     private const string Prefix = "_prefix";
 
+    /// <summary>The rules in a namespace or partition, whose own access can be empty. Null for other rules.</summary>
+    public IReadOnlyList<AclRule>? Inner { get; init; }
+
     public bool IsPrefix => Resource.EndsWith(Prefix, StringComparison.Ordinal);
 
     /// <summary>The resource without <c>_prefix</c>.</summary>
@@ -23,6 +26,13 @@ public sealed record AclRule(string Resource, string? Label, string Access, stri
     /// <summary>Writes the rule as HCL, with a line feed at the end.</summary>
     public string ToHcl()
     {
+        if (Inner is not null)
+        {
+            var own = Access == "" ? "" : $"policy = \"{Access}\"\n";
+            var lines = (own + string.Concat(Inner.Select(rule => rule.ToHcl()))).Split('\n').SkipLast(1);
+            return $"{Subject} {{\n{string.Concat(lines.Select(line => $"  {line}\n"))}}}\n";
+        }
+
         if (Label is null)
             return $"{Resource} = \"{Access}\"\n";
         if (Intentions is null)
@@ -44,9 +54,12 @@ public sealed class AclRuleReader
     private readonly List<AclRule> _rules = [];
     private readonly FindingBag _findings;
     private readonly bool _isYaml;
+    private readonly string[] _scopes;
 
-    private AclRuleReader(FindingBag findings, bool isYaml)
+    /// <param name="scopes">The blocks of Consul Enterprise that can contain rules, the outermost first.</param>
+    private AclRuleReader(FindingBag findings, bool isYaml, params string[] scopes)
     {
+        _scopes = scopes;
         _findings = findings;
         _isYaml = isYaml;
     }
@@ -62,20 +75,24 @@ public sealed class AclRuleReader
         new AclRuleReader(findings, isYaml: true).Read(rules);
 
     /// <summary>Reads HCL or JSON.</summary>
-    public static ImmutableArray<AclRule> ReadFile(SourceText source, FindingBag findings)
+    /// <param name="isEnterprise">Whether rules can be in namespaces and partitions.</param>
+    public static ImmutableArray<AclRule> ReadFile(SourceText source, FindingBag findings, bool isEnterprise = false)
     {
         var syntax = new FindingBag();
         var rules = ConfigText.Read(source, syntax, reportsRepeats: true);
         foreach (var finding in syntax.Findings)
             findings.Add(Rule, finding.Span, finding.Message, finding.Help);
-        return new AclRuleReader(findings, isYaml: false).Read(rules ?? MapValue.Empty);
+        string[] scopes = isEnterprise ? ["partition", "namespace"] : [];
+        return new AclRuleReader(findings, isYaml: false, scopes).Read(rules ?? MapValue.Empty);
     }
 
     private ImmutableArray<AclRule> Read(MapValue rules)
     {
         foreach (var (resource, span, value) in rules.Entries)
         {
-            if (!Resources.Contains(resource))
+            if (FindScope(resource) >= 0)
+                ReadLabels(resource, value);
+            else if (!Resources.Contains(resource))
                 ReadUnknown(resource, span, value);
             else if (!Unlabeled.Contains(resource))
                 ReadLabels(resource, value);
@@ -85,6 +102,8 @@ public sealed class AclRuleReader
 
         return [.. _rules];
     }
+
+    private int FindScope(string resource) => Array.FindIndex(_scopes, s => resource == s || resource == s + "_prefix");
 
     /// <summary>Keeps well-formed rules, for an inventory whose Consul is newer than this list of resources.</summary>
     private void ReadUnknown(string resource, SourceSpan span, Value value)
@@ -127,6 +146,15 @@ public sealed class AclRuleReader
     {
         var (label, span, value) = entry;
         var body = value as MapValue ?? MapValue.Empty;
+        if (FindScope(resource) >= 0 && value is MapValue)
+        {
+            var reader = new AclRuleReader(_findings, _isYaml, _scopes[(FindScope(resource) + 1)..]);
+            var inner = reader.Read(body.Without("policy"));
+            var own = body["policy"] is { } level ? ReadAccess(level, resource) : null;
+            _rules.Add(new AclRule(resource, label, own ?? "", null, span) { Inner = inner });
+            return;
+        }
+
         string[] attributes = resource is "service" or "service_prefix" ? ["policy", "intentions"] : ["policy"];
         foreach (var other in body.Entries.Where(e => !attributes.Contains(e.Key)))
             _findings.Add(DescribeUnknown(other.Key, other.KeySpan, "attribute", attributes));

@@ -54,6 +54,10 @@ public static class Grants
             .Where(same => same.All(g => g.Access != "deny"))
             .SelectMany(same => same);
 
+    /// <summary>Whether a token can read some nodes and some services, as DNS lookups require.</summary>
+    public static bool AllowLookups(this IEnumerable<Grant> grants) =>
+        grants.Allowing().Select(grant => grant.Kind).ToHashSet().IsSupersetOf(["node", "service"]);
+
     /// <summary>The rule with which a token can create a management token, or null if it has none.</summary>
     public static Grant? FindAclWrite(this IEnumerable<Grant> grants) =>
         grants.Allowing().FirstOrDefault(grant => grant is { Kind: "acl", Access: "write" });

@@ -93,10 +93,16 @@ internal sealed class ValueReader(FindingBag findings)
         );
     }
 
-    private Value Read(YamlEntry entry, string level, ValueRules rules) =>
-        entry.Key.Adds && Read(entry.Value, level, rules) is ListValue list
+    private Value Read(YamlEntry entry, string level, ValueRules rules)
+    {
+        // A secret replaces a string. Metadata is a map, in which `secret` is a key like any other.
+        if (entry is { Key.Text: "meta" or "Meta" or "node_meta", Value: YamlMapping metadata })
+            return ReadMap(metadata, level, rules);
+        var value = Read(entry.Value, level, rules);
+        return entry.Key.Adds && value is ListValue list
             ? new ListValue(list.Items) { Origin = list.Origin, Adds = true }
-            : Read(entry.Value, level, rules);
+            : value;
+    }
 
     /// <summary>A null removes a key, and has no meaning in a list.</summary>
     private bool CheckNotNull(Value item)

@@ -42,6 +42,7 @@ from .phases import (
     secondaries,
     servers,
     survey,
+    takeover,
     verify,
 )
 from .phases.step import Phase, as_phase
@@ -66,6 +67,8 @@ DEPLOY = Workflow(
         survey.report_weak_servers,
         replicas.survey_replicas,  # Compare the servers' own data.
         compare.compare_hosts,  # Compare each host with the bundle.
+        takeover.inspect_agents,  # Ask the agents that ran before ConsulGen how they are protected,
+        takeover.inspect_tokens,  # and what their tokens may do.
         promotion.inspect_promotion,
         secondaries.inspect_federation,  # Ask the datacenters about each other.
         refusals.refuse,  # Stop if the change isn't safe, or isn't confirmed.

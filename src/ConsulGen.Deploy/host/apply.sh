@@ -28,25 +28,6 @@ list_new_parents() {
     done
 }
 
-create_directory() { # PATH
-    local mode uid gid above=$1 top='' as_owner=()
-    read -r mode uid gid <<<"${attributes[$1]}"
-    # Root follows no link that someone else could have put there: below such directories, act as the owner.
-    while above=${above%/*} && [[ $above && $EUID == 0 ]]; do
-        if [[ $(find -H "$root$above" -maxdepth 0 '(' ! -uid 0 -o -perm -2 ')' 2>/dev/null) ]]; then
-            top=$above as_owner=(setpriv --reuid "$uid" --regid "$gid" --clear-groups)
-        fi
-    done
-    if [[ $top && ${kinds[$1]} == parent ]]; then # The owner of what is below it creates it.
-        kinds[$1]=unrecorded
-        return
-    fi
-    (umask 022 && cd "$root$top/" && "${as_owner[@]}" install -d -m "$mode" ".${1#"$top"}") ||
-        fail "cannot create $1${top:+ as its owner. Create it yourself: other users can write to $top}"
-    if [[ $EUID == 0 && ! $top ]]; then chown "$uid:$gid" "$root$1"; fi
-    if [[ -g $root$1 && ! $top ]]; then chmod g-s "$root$1"; fi # It inherits that from its parent.
-}
-
 create_directories() {
     local path
     while IFS= read -r path; do # Parents come first.
@@ -204,7 +185,7 @@ apply_changes() { # ACTION PENDING-ACTION. If it fails, finish rolls back.
     local started=$SECONDS cause notes=()
     list_new_parents
     keep_old_binary
-    if [[ ! ${installed[node]-} ]]; then archive_old_files; fi
+    archive_old_files
     save_undo
     create_directories
     change_files

@@ -5,6 +5,7 @@ compare_host() {
     list_secrets
     fill_app_files
     list_binary
+    keep_binary_reachable
     compare_files
     if [[ $is_takeover ]]; then list_old_files; fi
     compare_service
@@ -48,7 +49,8 @@ compare_files() {
 }
 
 compare_directory() { # PATH ATTRIBUTES
-    [[ $2 != "${attributes[$1]}" && ! (-L $root$1 && $1 == "$data_dir") ]] || return 0
+    if [[ $2 == "${attributes[$1]}" ]] || ! directory_differs "$1"; then return 0; fi
+    if [[ -d $root$1 && ${kinds[$1]} == directory ]] && ! (enter_directory "$1"); then fail_for_directory "$1"; fi
     # A rollback runs as root, and must follow no link that the owner of a directory further up could put there.
     if [[ $2 && ! -L $root$1 && -O $root${1%/*}/.. ]]; then changed_directories+=("$1"); fi
     if [[ $is_takeover && $2 ]]; then

@@ -16,7 +16,7 @@ control() { # pid|stop|disable|reload|restart, or: log SECONDS
         commands:reload) find_process && kill -HUP "${process%:*}" ;;
         commands:restart) stop_with_command && run_service_command start ;;
         *:pid) systemctl show -p MainPID --value "$service" ;;
-        *:log) journalctl -u "$service" --since "-$2s" -o cat --no-pager ;;
+        *:log) read_unit_log "$2" ;;
         # A server exits with 1 when it is stopped. systemd would list it as failed even after its unit is gone.
         *:disable) systemctl disable --now "$service" && { systemctl reset-failed "$service" || true; } ;;
         *:restart) enable_service && restart_unit ;;
@@ -44,6 +44,31 @@ restart_unit() {
         if [[ $process == "$leaving" ]]; then kill -TERM "${leaving%:*}" || true; fi
     fi
     systemctl start "$service" # waits for the restart
+}
+
+read_unit_log() { # SECONDS
+    if [[ $(systemctl show -p StandardOutput --value "$service") != @(null|file*|append*|truncate*) ]]; then
+        journalctl -u "$service" --since "-$1s" -o cat --no-pager
+        return
+    fi
+    # The agent may use syslog. The lines of systemd itself would explain nothing.
+    journalctl -q "_SYSTEMD_UNIT=$service.service" --since "-$1s" -o cat --no-pager
+    if [[ ${conf[log_file]-} == /* ]]; then read_log_file "$1"; fi
+}
+
+read_log_file() { # SECONDS. Consul can add a time to the name of the file, and starts each entry with the local time.
+    local name=${conf[log_file]##*/} file newest='' since line is_recent=''
+    name=${name:-consul}
+    for file in "${conf[log_file]%/*}/${name%.*}"?(-+([0-9]))?(.+([^.])); do
+        if [[ -f $file && $file -nt $newest ]]; then newest=$file; fi
+    done
+    [[ $newest ]] || return 0
+    printf -v since '%(%s)T' -1
+    printf -v since '%(%FT%T)T' $((since - $1))
+    while IFS= read -r line; do
+        if [[ $line =~ [0-9-]{10}T[0-9:]{8} && ! ${BASH_REMATCH[0]} < $since ]]; then is_recent=1; fi
+        if [[ $is_recent ]]; then printf '%s\n' "$line"; fi
+    done < <(as_agent_user / tail -n 500 "$newest")
 }
 
 run_service_command() { # start|stop|pid|log. A host that leaves or gets another service manager has it in its record.

@@ -139,14 +139,26 @@ report_known_members() {
     for name in "${names[@]}"; do report knows "$name ${members[$name]}"; done
 }
 
-archive_old_files() { # at the first run: all that it replaces or removes, also without a running agent
-    local path old_files=() archive=$STATE_DIR/$unit.before.tar
-    for path in "${changed[@]}" "${removed[@]}"; do
-        if [[ -e $root$path && ${kinds[$path]-} != link ]]; then old_files+=(".$path"); fi
+# The first run saves all that it replaces or removes, also without a running agent. Later runs add the files that
+# become ours only then, such as certificates. So the archive has what an undo of the takeover needs.
+archive_old_files() {
+    local path old_files=() archive=$STATE_DIR/$unit.before.tar candidates=("${changed[@]}")
+    [[ ! ${installed[node]-} || -e $root$archive ]] || return 0
+    if [[ $is_takeover || ${installed[node]-} ]]; then candidates=("${paths[@]}"); fi
+    for path in "${candidates[@]}" "${removed[@]}"; do
+        [[ ${kinds[$path]-} != @(link|directory|parent) && ${installed[file]-}$'\n' != *" $path"$'\n'* ]] || continue
+        if [[ -e $root$path ]]; then old_files+=(".$path"); fi
     done
     [[ ${old_files[*]} ]] || return 0
-    tar -C "$root/" --format=posix --no-recursion -cf "$work_dir/before" "${changed_directories[@]/#/.}" \
-        "${old_files[@]}"
-    mv --backup=numbered "$work_dir/before" "$root$archive"
+    if [[ ${installed[node]-} ]]; then
+        cp "$root$archive" "$work_dir/before"
+        tar -C "$root/" --format=posix --no-recursion -rf "$work_dir/before" "${old_files[@]}"
+        sync_paths "$work_dir/before"
+        mv "$work_dir/before" "$root$archive"
+    else
+        tar -C "$root/" --format=posix --no-recursion -cf "$work_dir/before" "${changed_directories[@]/#/.}" \
+            "${old_files[@]}"
+        mv --backup=numbered "$work_dir/before" "$root$archive"
+    fi
     report old_files "$archive" "$node: its old files are in $root$archive"
 }

@@ -52,7 +52,7 @@ internal sealed class AgentFinder
                 agents.Add(Started(launch, ImportPath.FromPath(files[0].DirectoryPath), files));
         }
 
-        var left = InDirectories(_found.Configs.Where(f => !taken.Contains(f)), agents);
+        var left = InDirectories(SkipSubdirectories(taken), agents);
         agents.AddRange(Started(left, open));
         // A directory with several agents, or with the directories of other agents, isn't named after one of them.
         var shared = agents
@@ -67,6 +67,20 @@ internal sealed class AgentFinder
                 .Select(a => a.Name == a.Location.Name && shared.Contains(a.Location.Host) ? a with { Name = null } : a)
                 .Select(a => _found.Hosts.TryGetValue(a.Location.Host, out var host) ? a with { Host = host } : a),
         ];
+    }
+
+    /// <summary>The files that no command names, without those below a directory that a command names.</summary>
+    private List<ConfigFile> SkipSubdirectories(HashSet<ConfigFile> named)
+    {
+        var directories = named.Select(f => f.DirectoryPath).Where(d => d.EndsWith(".d", StringComparison.Ordinal));
+        var read = directories.ToHashSet(StringComparer.Ordinal);
+        var others = new List<ConfigFile>();
+        foreach (var file in _found.Configs.Where(f => !named.Contains(f)))
+            if (ImportPath.ListParents(file.DirectoryPath).Any(read.Contains))
+                _findings.Add(ImportRules.OtherFile, new(file.Source, 1, 1, 1), "Consul doesn't read subdirectories.");
+            else
+                others.Add(file);
+        return others;
     }
 
     private void ReportDev(Launch launch, ImmutableArray<ConfigFile> files) =>
@@ -117,7 +131,8 @@ internal sealed class AgentFinder
                 $"This agent also reads {string.Join(", ", missing)}, which import didn't find.",
                 "If the host has files there, import them too."
             );
-        return [.. found.Distinct()];
+        // Consul reads a file each time that it is named, so the last time decides.
+        return [.. Enumerable.Reverse(found).Distinct().Reverse()];
     }
 
     /// <param name="path">An imported file or directory.</param>

@@ -20,6 +20,9 @@ internal sealed class FoundFiles
     /// <summary>The files that readers got.</summary>
     private readonly List<SourceText> _read = [];
 
+    /// <summary>The files and directories that the commands name.</summary>
+    private HashSet<string>? _configPaths;
+
     public IReadOnlyList<ConfigFile> Configs => _configs;
 
     public IReadOnlyList<Launch> Launches => _launches;
@@ -48,7 +51,8 @@ internal sealed class FoundFiles
             .Where(f => f.Path.EndsWith(BundledHost.ConfPath, StringComparison.Ordinal))
             .Select(f => ImportPath.ParentOf(f.Path))
             .ToHashSet(StringComparer.Ordinal);
-        foreach (var file in OnHosts(files))
+        // The commands come first, because they say which configuration files Consul reads.
+        foreach (var file in OnHosts(files).OrderBy(f => AgentCommand.IsConfigFile(f.Path)))
         {
             if (!bundled.Contains(ImportPath.ParentOf(file.Path)))
                 found.Add(file);
@@ -124,10 +128,10 @@ internal sealed class FoundFiles
         var directory = ImportPath.ParentOf(source.Path);
         var name = source.Path[(source.Path.LastIndexOf('/') + 1)..];
         _read.Add(source);
-        switch (name[(name.LastIndexOf('.') + 1)..].ToLowerInvariant())
+        switch (name[(name.LastIndexOf('.') + 1)..])
         {
             case "hcl" or "json":
-                if (ConfigFile.Read(source, _findings) is { } config)
+                if (ConfigFile.Read(source, IsReadByAgent(source), _findings) is { } config)
                     _configs.Add(config);
                 break;
             case "service":
@@ -140,6 +144,15 @@ internal sealed class FoundFiles
                 _launches.AddRange(CommandLineReader.Read(source, _findings));
                 break;
         }
+    }
+
+    private bool IsReadByAgent(SourceText file)
+    {
+        _configPaths ??= [.. _launches.SelectMany(launch => launch.Command.Paths)];
+        var directory = ImportPath.ParentOf(file.Path);
+        var onHost = ImportPath.FromPath(directory).OnHost ?? directory;
+        return Path.GetFileName(directory) == "consul.d"
+            || _configPaths.Overlaps([onHost, $"{onHost}/{Path.GetFileName(file.Path)}"]);
     }
 
     /// <summary>Drop-ins apply in the order of their names. One in /etc hides others with the same name.</summary>

@@ -44,6 +44,9 @@ internal sealed class HostReader(FindingBag findings)
 
     public SecretReferences Secrets { get; } = new(findings);
 
+    /// <summary>The notes about values that a template or a shell should have filled in.</summary>
+    public FindingBag Unresolved { get; } = new();
+
     public ImmutableArray<ImportedHost> Read(ImmutableArray<FoundAgent> agents)
     {
         _hasSeveralAgents = agents.Length > 1;
@@ -53,11 +56,17 @@ internal sealed class HostReader(FindingBag findings)
         var hosts = new List<ImportedHost>();
         for (var i = 0; i < agents.Length; i++)
         {
-            var config = UnresolvedValues.Remove(Secrets.ReplaceIn(configs[i], ""), findings);
+            var config = Secrets.ReplaceIn(configs[i], "");
+            // A running agent has read each value as it is.
+            if (!agents[i].IsRunning)
+                config = UnresolvedValues.Remove(config, Unresolved);
+            if (agents[i].Host is null)
+                config = ServiceDefinitions.PinSidecarPorts(config);
             if (Read(agents[i], config, hosts) is { } host)
                 hosts.Add(host);
         }
 
+        findings.Add(Unresolved);
         ReportMissingServers(hosts);
         CollectedHost.CheckMembers(hosts, findings);
         var result = WithKnownNames([.. hosts]);
@@ -232,6 +241,8 @@ internal sealed class HostReader(FindingBag findings)
                         name
                     )
                 );
+        ReportRemainingSecrets(host, kept);
+        ReportMixedNames(host);
         // Units name the user.
         if (!host.IsWindows && agent.Launch?.Name is null && agent.Facts.IsEmpty)
             Assume(
@@ -246,6 +257,38 @@ internal sealed class HostReader(FindingBag findings)
                 $"{name} runs Windows. The inventory contains it with `managed: false`, so ConsulGen writes no files "
                     + "for it.",
                 null
+            );
+    }
+
+    /// <summary>A takeover archives only the files of the directory that the new unit reads.</summary>
+    private void ReportRemainingSecrets(ImportedHost host, string configDirectory)
+    {
+        foreach (var file in host.Found.Files)
+            if (
+                ImportPath.FromPath(file.DirectoryPath).OnHost is { } directory
+                && directory != configDirectory
+                && file.Config.Texts().Any(Secrets.Texts.Contains)
+            )
+                Assume(
+                    host.Name,
+                    $"After the takeover, {directory}/{Path.GetFileName(file.Path)} stays with its secrets on",
+                    "Delete it when you are sure that you won't undo the takeover."
+                );
+    }
+
+    private void ReportMixedNames(ImportedHost host)
+    {
+        var since = Feature.OldNamesTranslatedPerFile.Since.General;
+        var mixed = host.Found.Version is null ? OldNames.FindMixed(host.Found.Sources) : [];
+        foreach (var key in mixed.Where(key => key.Deprecated < since))
+            _hostNotes.Add(
+                (
+                    ImportRules.Todo,
+                    $"The inventory merges `{key.Path}` with newer keys of other files as Consul {since} and later do, "
+                        + "for",
+                    "If yours is older, set `consul.version`, and see the differences with --verify.",
+                    host.Name
+                )
             );
     }
 
@@ -270,7 +313,7 @@ internal sealed class HostReader(FindingBag findings)
             install.Add(("sandbox", ScalarValue.From(false)));
         if (!agent.Files.IsEmpty && agent.Files.All(f => f.Path.EndsWith(".json", StringComparison.OrdinalIgnoreCase)))
             install.Add(("config_format", ScalarValue.From("json")));
-        if ((agent.Host?.Version ?? ConsulVersion.Parse(agent.Facts.Text("version") ?? "")) is { } version)
+        if (agent.Version is { } version)
             install.Add(("version", ScalarValue.From(version.ToString())));
         var binary = agent.Facts.Text("binary") ?? agent.Launch?.Command.Binary ?? "";
         if (binary != "/usr/local/bin/consul" && NamePatterns.IsAbsolutePath(binary))

@@ -1,3 +1,4 @@
+using ConsulGen.Core.Consul;
 using ConsulGen.Core.Formats;
 using ConsulGen.Core.Text;
 
@@ -58,6 +59,12 @@ public sealed record FoundAgent(ImportPath Location, string? Name, ImmutableArra
     /// <summary>What <c>collect.yml</c> has found out about it and its machine. Empty for copied files.</summary>
     public MapValue Facts { get; init; } = MapValue.Empty;
 
+    /// <summary>The version that the user has named. It counts if the host doesn't show its own.</summary>
+    public ConsulVersion? GivenVersion { get; init; }
+
+    /// <summary>The version of Consul, which decides how the files are merged. Null if it is unknown.</summary>
+    public ConsulVersion? Version => Host?.Version ?? ConsulVersion.Parse(Facts.Text("version") ?? "") ?? GivenVersion;
+
     /// <summary>Whether <c>collect.yml</c> has found its process.</summary>
     public bool IsRunning => Facts["args"] is ListValue { Items.IsEmpty: false };
 
@@ -67,18 +74,33 @@ public sealed record FoundAgent(ImportPath Location, string? Name, ImmutableArra
         ?? Launch?.Source
         ?? throw new InvalidOperationException("The agent has no file and no command.");
 
-    /// <summary>Lists from flags come first, and other flags override the files (agent/config/builder.go).</summary>
-    public MapValue Config
+    /// <summary>Everything that configures the agent, in Consul's order (agent/config/builder.go).</summary>
+    public IReadOnlyList<MapValue> Sources
     {
         get
         {
-            var config = ConfigMerge.Merge([
+            var fragments = Launch?.Command.Fragments ?? [];
+            var flags = Launch?.Command.Values ?? MapValue.Empty;
+            if (Version is not null || Files.Concat(fragments).Any(f => f.Config["ui_config"] is not null))
+                flags = OldNames.RenameUiFlags(flags, Version ?? ConsulVersion.Newest);
+            return
+            [
                 FromFact("hostname", "node_name"),
                 Launch?.Command.Lists ?? MapValue.Empty,
                 .. Files.Select(f => f.Config),
                 Host?.Secrets ?? MapValue.Empty,
-                Launch?.Command.Values ?? MapValue.Empty,
-            ]);
+                flags,
+                .. fragments.Select(f => f.Config),
+            ];
+        }
+    }
+
+    /// <summary>One configuration that means the same to Consul as all <see cref="Sources"/> together.</summary>
+    public MapValue Config
+    {
+        get
+        {
+            var config = ConfigMerge.Merge(OldNames.Translate(Sources, Version));
             // Consul ignores `encrypt` once it has a keyring.
             if (config.Text("encrypt") != Facts.Text("gossip_key"))
                 config = Merge.Maps(config, FromFact("gossip_key", "encrypt"));

@@ -24,6 +24,9 @@ internal static class UnresolvedValues
     /// <returns>Null if nothing is left.</returns>
     private static Value? Remove(Value value, ImmutableArray<string> path, FindingBag findings)
     {
+        // Consul itself replaces ${node} and the like in these.
+        if (path.LastOrDefault() == "claim_assertions")
+            return value;
         switch (value)
         {
             case ScalarValue { Text: var text }

@@ -89,7 +89,7 @@
       }
 
       read_process() { # PID
-          local args uid gid file main
+          local args uid gid file main age
           mapfile -d '' -t args <"/proc/$1/cmdline"
           binary=$(readlink "/proc/$1/exe") binary=${binary% (deleted)}
           [[ ${args[1]} == agent && "${binary##*/} ${args[0]##*/}" == *consul* ]] || return
@@ -116,6 +116,10 @@
           # Any user can start a program with this name, so root doesn't run it.
           emit_agent setpriv --reuid "$uid" --regid "$gid" --clear-groups /proc/self/fd/3 3<"/proc/$1/exe" || return
           emit args "${args[@]}"
+          # A directory changes when a file is deleted. The start of a process is in ticks of 10 ms since the boot.
+          age=$(($(cut -d. -f1 /proc/uptime) - $(sed 's/.*) //' "/proc/$1/stat" | cut -d' ' -f20) / 100))
+          emit edited "$(find -L /nonexistent "${config_files[@]}" "${config_files[@]%/*}" -maxdepth 0 \
+              -newermt "@$(($(date +%s) - age + 2))" -print -quit)"
           emit user "$(getent passwd "$uid" | cut -d: -f1)"
           emit group "$(getent group "$gid" | cut -d: -f1)"
       }

@@ -6,12 +6,12 @@ using ConsulGen.Core.Topologies;
 namespace ConsulGen.Import;
 
 /// <summary>
-/// Converts values to the keys and types that Consul's decoder produces. Keys can have any case (mapstructure), and a
-/// block can replace a list with one block and the other way round (agent/config/config.go, lib/decode). It also
-/// accepts the API's keys, such as <c>EnableTagOverride</c>, because these files are often next to the others. Unknown
-/// keys are reported.
+/// Converts one file to the keys and types that Consul's decoder produces (agent/config/config.go, lib/decode). It
+/// reports each form that Consul refuses, and repairs those whose meaning is clear.
 /// </summary>
-internal sealed class ConfigDecoder(FindingBag findings)
+/// <param name="isJson">In HCL, a block is also a list with one block.</param>
+/// <param name="version">Null to report only what all versions refuse.</param>
+internal sealed class ConfigDecoder(FindingBag findings, bool isJson = false, ConsulVersion? version = null)
 {
     /// <param name="prefix">The prefix of the map's keys in Consul's table.</param>
     public MapValue Decode(MapValue map, string prefix)
@@ -19,108 +19,142 @@ internal sealed class ConfigDecoder(FindingBag findings)
         var entries = new Dictionary<string, Entry>(StringComparer.Ordinal);
         foreach (var entry in map.Entries)
         {
-            if (entry.Value is ScalarValue { Kind: ScalarKind.Null })
-                continue;
             if (KeyOf(prefix, entry.Key) is { } key)
-                entries[key.Name] = new Entry(key.Name, entry.KeySpan, Decode(entry.Value, key));
-            else if (
-                prefix == "check."
-                && entry is { Key: "script", Value: ScalarValue script }
-                && !map.Entries.Any(e => e.Key == "args")
-            )
+            {
+                CheckName(entry, key, isRepeated: entries.ContainsKey(key.Name));
+                if (Decode(entry.Value, key, key.Type) is { } value)
+                    entries[key.Name] = new Entry(key.Name, entry.KeySpan, value);
+            }
+            else if (prefix == "check." && entry is { Key: "script", Value: ScalarValue script } && map["args"] is null)
+            {
                 // Consul before 1.1 ran scripts this way.
+                Refuse(entry.KeySpan, "Checks have no key `script`.", ReplacedKeys.ReplacementFor("check.script"));
                 entries["args"] = new Entry("args", entry.KeySpan, ListValue.From(["/bin/sh", "-c", script.Text]));
+            }
             else
+            {
                 Report(prefix, entry);
+            }
         }
 
         return MapValue.Sorted(entries.Values, map.Origin);
     }
 
-    /// <summary>The key for a name or its alias, or null if Consul doesn't have the key.</summary>
+    /// <summary>The key for a name, its alias or its name in the API. Null if Consul doesn't have the key.</summary>
     public static AgentKey? KeyOf(string prefix, string name) =>
-        AgentKeys.Instance.Find(prefix, name)
+        AgentKeys.Instance.GetChildren(prefix).FirstOrDefault(k => k.Name == name)
         ?? AgentKeys.Instance.ResolveAlias(prefix, name)
         ?? AgentKeys.Instance.GetChildren(prefix).FirstOrDefault(k => EntryKeys.IsSpelling(name, k.Name));
 
-    private Value Decode(Value value, AgentKey key)
+    private void CheckName(Entry entry, AgentKey key, bool isRepeated)
     {
-        var isList = key.Type.StartsWith("list<", StringComparison.Ordinal);
-        if (isList && value is not ListValue)
-            value = new ListValue([value]) { Origin = value.Origin };
-        else if (!isList && key.Type != "any" && value is ListValue { Items: [var only] })
-            value = only;
-        if (AgentKeys.PrefixOf(key) is not { } prefix || AgentKeys.Instance.GetChildren(prefix).IsEmpty)
-            return Typed(value, key);
-        return value switch
-        {
-            MapValue entries when key.Type == "map<string,object>" => entries.Select(e =>
-                Unwrapped(e.Value) is MapValue inner ? Decode(inner, prefix) : e.Value
-            ),
-            MapValue map => Decode(map, prefix),
-            ListValue list when !isList => MergeBlocks(list, key, prefix),
-            ListValue list => list.With([.. list.Items.Select(i => i is MapValue inner ? Decode(inner, prefix) : i)]),
-            _ => value,
-        };
+        if (!key.Aliases.Append(key.Name).Contains(entry.Key, StringComparer.OrdinalIgnoreCase))
+            Refuse(entry.KeySpan, $"Consul's files have no key `{entry.Key}`.", $"Write `{key.Name}`.");
+        else if (isRepeated)
+            Refuse(entry.KeySpan, $"This block has `{key.Name}` in two spellings.", "Remove one of them.");
+        else if (version is { } release && !key.IsIntroducedAtOrBefore(release.ClampedToNewest) && IsEmpty(entry.Value))
+            Refuse(entry.KeySpan, $"Consul {release} has no key `{key.Name}`.", "Remove it.");
+
+        // The rules of lint never see these.
+        static bool IsEmpty(Value value) => value is ScalarValue { Kind: ScalarKind.Null } or ListValue { Items: [] };
     }
 
-    /// <summary>
-    /// Merges repeated blocks, such as <c>ports { … }</c>. Consul refuses them, but their meaning is clear.
-    /// </summary>
-    private Value MergeBlocks(ListValue blocks, AgentKey key, string prefix)
+    /// <param name="type">Of the key, or of its items.</param>
+    /// <returns>Null if the value is the same as a missing key.</returns>
+    private Value? Decode(Value value, AgentKey key, string type)
     {
-        if (!blocks.Items.All(i => i is MapValue))
-            return blocks;
-        findings.Add(
-            ConfigText.FormRule,
-            blocks.Span,
-            $"The file has {blocks.Items.Length} blocks `{key.Name}`, but Consul accepts only one.",
-            "Merge them."
-        );
-        return blocks.Items.Aggregate(MapValue.Empty, (joined, block) =>
-            Merge.Maps(joined, Decode((MapValue)block, prefix))
-        );
-    }
-
-    private static Value Unwrapped(Value value) => value is ListValue { Items: [MapValue only] } ? only : value;
-
-    /// <summary>
-    /// Converts quoted numbers and booleans, and numbers for strings. Consul refuses most of these, but their meaning
-    /// is clear.
-    /// </summary>
-    private Value Typed(Value value, AgentKey key)
-    {
-        if (value is ListValue list && key.Type == "list<string>")
-            return list.With([.. list.Items.Select(i => i is ScalarValue item ? AsText(item) : i)]);
-        if (value is not ScalarValue scalar)
+        if (value is ScalarValue { Kind: ScalarKind.Null })
+            return null;
+        if (type == "any")
             return value;
-        var typed = (key.Type, scalar.Kind) switch
+        if (type.StartsWith("list<", StringComparison.Ordinal))
+            return DecodeList(value, key, type["list<".Length..^1]);
+        if (value is ListValue list)
+            return DecodeItemOf(list, key, type);
+        var isMap = type.StartsWith("map<", StringComparison.Ordinal);
+        var isBlock = isMap || type.Split('<')[0] is "object" or "service" or "check";
+        if (value is ScalarValue scalar && !isBlock)
+            return DecodeScalar(scalar, key, type);
+        if (value is not MapValue map || !isBlock)
         {
-            ("string" or "duration", not ScalarKind.String) => AsText(scalar),
-            ("int" or "uint" or "bool", ScalarKind.String) => ExpandedTypes.ConvertScalar(scalar, key.Type) ?? scalar,
-            // Consul drops the fraction.
-            ("int" or "uint", ScalarKind.Float)
-                when double.TryParse(scalar.Text, CultureInfo.InvariantCulture, out var number)
-                    && Math.Abs(number) < long.MaxValue => Whole((long)number, scalar),
-            _ => scalar,
-        };
-        if (!ReferenceEquals(typed, scalar))
-            findings.Add(
-                ConfigText.FormRule,
-                scalar.Span,
-                $"`{key.Name}` has the wrong type: Consul expects {key.Type}.",
-                null
-            );
-        return typed;
+            RefuseType(value, key, isBlock ? "a block" : type);
+            return value;
+        }
+
+        if (isMap)
+            return map.Select(e => Decode(e.Value, key, type["map<string,".Length..^1]) ?? EmptyText(e.Value));
+        return AgentKeys.Instance.In(key).IsEmpty ? map : Decode(map, AgentKeys.PrefixOf(key)!);
     }
 
-    private static ScalarValue Whole(long number, ScalarValue written) =>
-        new(ScalarKind.Integer, number.ToString(CultureInfo.InvariantCulture)) { Origin = written.Origin };
+    private ListValue DecodeList(Value value, AgentKey key, string itemType)
+    {
+        if (value is ScalarValue || (value is MapValue && isJson))
+            RefuseType(value, key, "a list");
+        var items = value is ListValue list ? list.Items : [value];
+        return new ListValue([.. items.Select(i => Decode(i, key, itemType) ?? EmptyText(i))])
+        {
+            Origin = value.Origin,
+        };
+    }
 
-    private static ScalarValue AsText(ScalarValue scalar) =>
-        scalar.Kind == ScalarKind.String
-            ? scalar
-            : new ScalarValue(ScalarKind.String, scalar.Text) { Origin = scalar.Origin };
+    /// <summary>Decodes a list, or a repeated block, in place of one value.</summary>
+    private Value? DecodeItemOf(ListValue list, AgentKey key, string type)
+    {
+        var takesAnyItem = version?.Has(Feature.ListOfOneIsItsItem);
+        if (list.Items.IsEmpty)
+        {
+            if (takesAnyItem is true)
+                RefuseType(list, key, "no list");
+            return null;
+        }
+
+        if (!list.Items.All(i => i is MapValue))
+        {
+            if (takesAnyItem is false || list.Items is not [ScalarValue])
+                RefuseType(list, key, "no list");
+            return list.Items.Length == 1 ? Decode(list.Items[0], key, type) : list;
+        }
+
+        if (list.Items.Length > 1)
+            Refuse(
+                list.Span,
+                $"The file has {list.Items.Length} blocks `{key.Name}`, but Consul accepts only one.",
+                "Merge them."
+            );
+        return list.Items.Select(block => (MapValue)Decode(block, key, type)!).Aggregate(Merge.Maps);
+    }
+
+    private ScalarValue DecodeScalar(ScalarValue scalar, AgentKey key, string type)
+    {
+        switch (type, scalar.Kind)
+        {
+            case ("string" or "duration", ScalarKind.String):
+            case ("bool", ScalarKind.Boolean):
+            case ("int" or "uint" or "float", ScalarKind.Integer):
+            case ("float", ScalarKind.Float):
+                return scalar;
+            // Consul drops the fraction.
+            case ("int" or "uint", ScalarKind.Float)
+                when double.TryParse(scalar.Text, CultureInfo.InvariantCulture, out var number)
+                    && Math.Abs(number) < long.MaxValue:
+                var whole = ((long)number).ToString(CultureInfo.InvariantCulture);
+                return new ScalarValue(ScalarKind.Integer, whole) { Origin = scalar.Origin };
+        }
+
+        RefuseType(scalar, key, type);
+        return type is "string" or "duration"
+            ? new ScalarValue(ScalarKind.String, scalar.Text) { Origin = scalar.Origin }
+            : ExpandedTypes.ConvertScalar(scalar, type) ?? scalar;
+    }
+
+    /// <summary>What a null in a list or map becomes.</summary>
+    private static ScalarValue EmptyText(Value written) => new(ScalarKind.String, "") { Origin = written.Origin };
+
+    private void RefuseType(Value value, AgentKey key, string expected) =>
+        Refuse(value.Span, $"`{key.Name}` has the wrong type: Consul expects {expected}.", null);
+
+    private void Refuse(SourceSpan span, string message, string? help) =>
+        findings.Add(ConfigText.FormRule, span, message, help);
 
     private void Report(string prefix, Entry entry)
     {

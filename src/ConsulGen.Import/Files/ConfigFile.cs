@@ -54,6 +54,9 @@ public sealed record ConfigFile(SourceText Source, MapValue Config)
     /// <summary>All that the file sets, also what Consul doesn't know.</summary>
     public ImmutableArray<Setting> Settings { get; init; } = [];
 
+    /// <summary>Whether it is a service in the form that the API takes, and that no agent can read.</summary>
+    public bool IsForApi { get; private init; }
+
     public string Path => Source.Path;
 
     /// <summary>The directory that contains the file. Empty for the current directory.</summary>
@@ -68,12 +71,13 @@ public sealed record ConfigFile(SourceText Source, MapValue Config)
     public bool IsComplete => Config.Entries.Count(e => MainFileKeys.Contains(e.Key)) > 1;
 
     /// <summary>Parses an HCL or JSON file. Null if the file isn't for Consul agents, which is reported.</summary>
-    public static ConfigFile? Read(SourceText source, FindingBag findings)
+    /// <param name="isInConfigDirectory">Whether an agent reads it, whatever its name is.</param>
+    public static ConfigFile? Read(SourceText source, bool isInConfigDirectory, FindingBag findings)
     {
         if (source.Text.AsSpan().TrimStart().StartsWith("["))
             return Other("contains a list, such as peers.json, and not an agent's configuration");
         var unread = new FindingBag();
-        if (ConfigText.Read(source, unread) is not { } raw)
+        if (Parse(source, unread) is not { } raw)
         {
             if (!LooksLikeConfig(source))
                 return Other("isn't valid HCL or JSON, and doesn't look like an agent's configuration");
@@ -84,22 +88,24 @@ public sealed record ConfigFile(SourceText Source, MapValue Config)
         findings.Add(unread);
         if (raw.IsEmpty)
             return Other("is empty");
+        if (isInConfigDirectory && raw.Entries.All(e => ConfigDecoder.KeyOf("", e.Key) is not null))
+            return Decode(source, raw, findings);
         if (IsOfAnotherProgram(raw, source.Path))
             return Other("configures another program, not Consul");
 
-        var decoder = new ConfigDecoder(findings);
         if (IsConfig(raw))
             return Decode(source, raw, findings);
         if (IsService(raw))
             return new ConfigFile(
                 source,
                 MapValue.Sorted(
-                    [new Entry("services", raw.Span, new ListValue([decoder.Decode(raw, "service.")]))],
+                    [new Entry("services", raw.Span, new ListValue([DecodeForApi(raw, findings)]))],
                     raw.Origin
                 )
             )
             {
                 Settings = [.. Setting.FindAll(raw)],
+                IsForApi = true,
             };
         if (raw.Entries.Any(e => e.Key is "Kind" or "kind") && raw.Entries.Any(e => e.Key is "Name" or "name"))
             return NotImported("a configuration entry", "Add it to `config_entries`.");
@@ -127,8 +133,9 @@ public sealed record ConfigFile(SourceText Source, MapValue Config)
     }
 
     /// <summary>Reads a file that an agent is known to read. Null if its syntax is wrong, which is reported.</summary>
-    public static ConfigFile? ReadKnown(SourceText source, FindingBag findings) =>
-        ConfigText.Read(source, findings) is { } raw ? Decode(source, raw, findings) : null;
+    /// <param name="version">Null to report only what all versions refuse.</param>
+    public static ConfigFile? ReadKnown(SourceText source, FindingBag findings, ConsulVersion? version = null) =>
+        Parse(source, findings) is { } raw ? Decode(source, raw, findings, version) : null;
 
     /// <summary>Whether it configures Nomad, Vault or consul-template, outside a directory of Consul.</summary>
     public static bool BelongsToAnotherProgram(SourceText source) =>
@@ -136,8 +143,25 @@ public sealed record ConfigFile(SourceText Source, MapValue Config)
         && ConfigText.Read(source, new FindingBag()) is { } raw
         && IsOfAnotherProgram(raw, source.Path);
 
-    private static ConfigFile Decode(SourceText source, MapValue raw, FindingBag findings) =>
-        new(source, new ConfigDecoder(findings).Decode(raw, "")) { Settings = [.. Setting.FindAll(raw)] };
+    /// <summary>Consul skips an empty file in any format.</summary>
+    private static MapValue? Parse(SourceText source, FindingBag findings) =>
+        source.Text.Length == 0 ? MapValue.Empty : ConfigText.Read(source, findings);
+
+    private static ConfigFile Decode(SourceText file, MapValue raw, FindingBag findings, ConsulVersion? version = null)
+    {
+        var decoder = new ConfigDecoder(findings, file.Path.EndsWith(".json", StringComparison.Ordinal), version);
+        return new(file, decoder.Decode(raw, "")) { Settings = [.. Setting.FindAll(raw)] };
+    }
+
+    /// <summary>The API accepts spellings that files can't have.</summary>
+    private static MapValue DecodeForApi(MapValue raw, FindingBag findings)
+    {
+        var all = new FindingBag();
+        var service = new ConfigDecoder(all).Decode(raw, "service.");
+        foreach (var finding in all.Findings.Where(f => f.Rule != ConfigText.FormRule))
+            findings.Add(finding);
+        return service;
+    }
 
     private static bool LooksLikeConfig(SourceText source) =>
         source.Path.Contains("consul.d/", StringComparison.Ordinal)
@@ -174,6 +198,7 @@ public sealed record ConfigFile(SourceText Source, MapValue Config)
                 || directories is [.., "etc", "nomad"]
             )
             && !raw.Entries.Any(e => MainFileKeys.Contains(e.Key) && !Common.Contains(e.Key))
+            && !raw.Entries.Any(e => DefinitionKeys.Contains(e.Key))
         );
 
     /// <summary>

@@ -25,6 +25,7 @@ public static partial class AgentFileFindings
         ["invalid-gossip-key"] = "Set `encrypt` on all agents to one key from `consul keygen`.",
         ["join-other-datacenter"] = JoinServers,
         ["key-not-for-role"] = MoveToRole,
+        ["no-join-address"] = JoinServers,
         ["no-servers"] = JoinServers,
         ["path-collision"] = "Give each agent its own address, or its own paths.",
         ["retry-join-unreachable"] = JoinServers,

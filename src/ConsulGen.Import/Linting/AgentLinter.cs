@@ -44,38 +44,61 @@ public sealed class AgentLinter
     private AgentLinter(ImportResult import) => _import = import;
 
     /// <summary>Runs the lint rules on imported agents. Findings have the positions in the agents' files.</summary>
-    /// <param name="release">For agents whose files don't show one. Null for the newest that has their keys.</param>
     /// <returns>Null if the files have neither an agent nor a syntax error.</returns>
-    public static Compilation? Run(ImportResult import, ConsulVersion? release, Profile profile)
+    public static Compilation? Run(ImportResult import, Profile profile)
     {
         var findings = new FindingBag();
-        var skippedFiles = new FindingBag();
-        foreach (var file in FindSkippedFiles(import))
-            ConfigFile.ReadKnown(file, skippedFiles);
-        var all = import.Findings.Concat(skippedFiles.Findings).ToList();
+        var all = import.Findings.Concat(ReadStrictly(import)).DistinctBy(f => (f.Span, f.Message)).ToList();
         foreach (var found in all)
             if (found.Rule is ConfigText.SyntaxRule or ConfigText.FormRule)
                 findings.Add(ConfigText.SyntaxRule, found.Span, found.Message, found.Help);
             else if (found.Rule is ImportRules.UnknownKey or Limits.Rule)
                 findings.Add(found.Rule, found.Span, found.Message, found.Help);
+        foreach (var found in import.Unresolved.Where(f => f.Rule == ImportRules.Todo))
+            findings.Add(ConfigText.SyntaxRule, found.Span, found.Message, "Render the template, and lint the result.");
         if (import.Hosts == 0 && findings.Findings.Count == 0)
             return null;
 
         // What a file with a syntax error sets is unknown, so nothing can be said about the agents that may read it.
         var broken = all.Where(f => f.Rule == ConfigText.SyntaxRule).Select(f => f.Span.Path).Distinct().ToList();
         var readable = import.Agents.RemoveAll(host => broken.Exists(path => MayRead(host.Found, path)));
-        var hosts = Assumptions.AddReleases(readable, new FindingBag(), release);
+        var hosts = Assumptions.AddReleases(readable, new FindingBag());
+        StartConditions.Check(hosts, import, findings);
         var skipped = OfInventories;
         // A file with a syntax error can hide a server.
         if (!ShowsAllServers(hosts) || broken.Count > 0)
             skipped = skipped.Union(OfClusters).Union(OfAddresses);
         if (!hosts.All(h => Address.IsIP(h.Address)))
             skipped = skipped.Union(OfAddresses);
-        if (release is null && import.Agents.Any(h => h.Consul["version"] is null))
+        if (import.Agents.Any(h => h.Consul["version"] is null))
             skipped = skipped.Union(["known-bad-release", "unmaintained-release"]);
         var root = hosts.IsEmpty ? null : new AgentLinter(import).CreateInventory(hosts);
         var compilation = InventoryCompiler.CompileAgentFiles(root, import.Files, findings, skipped, profile);
-        return compilation with { Findings = AgentFileFindings.Adapt(compilation.Findings, hosts) };
+        // A rule that finds the same mistake after the merge has the better advice.
+        var explained = compilation
+            .Findings.Where(f => f is { Severity: Severity.Error, Rule: not ConfigText.SyntaxRule })
+            .Select(f => f.Span)
+            .ToHashSet();
+        var reported = compilation.Findings.RemoveAll(f =>
+            f is { Rule: ConfigText.SyntaxRule, Help: null } && explained.Contains(f.Span)
+        );
+        return compilation with { Findings = AgentFileFindings.Adapt(reported, hosts) };
+    }
+
+    /// <summary>Reads each file as its agent's version does, also one that doesn't look like an agent's.</summary>
+    private static IReadOnlyList<Finding> ReadStrictly(ImportResult import)
+    {
+        var findings = new FindingBag();
+        var files =
+            from agent in import.Agents.Select(host => host.Found)
+            from file in agent.Files.Concat(agent.Launch?.Command.Fragments ?? [])
+            where !file.IsForApi || agent.Files.Any(f => !f.IsForApi && f.DirectoryPath == file.DirectoryPath)
+            select (file.Source, agent.Version);
+        foreach (var (source, version) in files.Distinct())
+            ConfigFile.ReadKnown(source, findings, version ?? ConsulVersion.Newest);
+        foreach (var file in FindSkippedFiles(import))
+            ConfigFile.ReadKnown(file, findings);
+        return findings.Findings;
     }
 
     /// <summary>Tells whether a file is beside the agent's files, or elsewhere on its machine.</summary>

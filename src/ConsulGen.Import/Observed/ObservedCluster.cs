@@ -56,6 +56,9 @@ public sealed record ObservedDatacenter(string Name)
     /// <summary>The followers that autopilot calls healthy, but that didn't reach an index of the leader.</summary>
     public required Answer<IReadOnlyList<string>> StalledServers { get; init; }
 
+    /// <summary>The live members whose network coordinate stays at zero. Null in an older saved file.</summary>
+    public Answer<IReadOnlyList<string>>? MembersAtOrigin { get; init; }
+
     /// <summary>The ACL tokens. In a secondary datacenter, only its local tokens.</summary>
     public required Answer<TokenList> Tokens { get; init; }
 
@@ -91,6 +94,7 @@ public sealed record ObservedDatacenter(string Name)
             AgentlessChecks = new(Problem: problem),
             Mismatches = new(Problem: problem),
             StalledServers = new(Problem: problem),
+            MembersAtOrigin = new(Problem: problem),
             Tokens = new(Problem: problem),
             PrivilegedTokens = new(Problem: problem),
             AuthMethods = new(Problem: problem),
@@ -173,7 +177,9 @@ public sealed record Certificate(string Subject, bool IsCa, DateTimeOffset NotBe
 /// <summary>The tokens of a datacenter. Tokens from logins are only counted.</summary>
 /// <param name="Created">The tokens that no login created.</param>
 /// <param name="LoginsWithoutExpiry">The number of tokens that never expire, by the name of their auth method.</param>
+/// <param name="HasManagedDnsToken">Whether ConsulGen has given agents a token for DNS.</param>
 public sealed record TokenList(
     IReadOnlyList<ObservedToken> Created,
-    IReadOnlyDictionary<string, int> LoginsWithoutExpiry
+    IReadOnlyDictionary<string, int> LoginsWithoutExpiry,
+    bool HasManagedDnsToken = false
 );

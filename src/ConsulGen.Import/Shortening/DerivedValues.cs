@@ -46,7 +46,9 @@ internal static class DerivedValues
     private static MapValue Rest(ImportedHost host, Agent derived, bool isFederated)
     {
         var entries = ImmutableArray.CreateBuilder<Entry>();
-        foreach (var entry in host.Agent.Entries)
+        // Somebody has chosen each value of a bundle.
+        var own = host.Found.Host is null ? DefaultValues.Remove(derived with { Config = host.Agent }) : host.Agent;
+        foreach (var entry in own.Entries)
             if (
                 !Keys.Contains(entry.Key)
                 || Merged.Contains(entry.Key)

@@ -14,10 +14,15 @@ public sealed record AgentCommand(string Binary, MapValue Lists, MapValue Values
     /// <summary>Longer than any real command.</summary>
     private const int MaxWords = 10_000;
 
+    private static readonly string[] FlagsWithoutKey = ["config-dir", "config-file", "config-format", "dev", "hcl"];
+
     /// <summary>
     /// Whether the command has <c>-dev</c>. With <c>-dev</c>, an agent is a server that keeps its data in memory.
     /// </summary>
     public bool IsDev { get; init; }
+
+    /// <summary>The values of <c>-hcl</c>. They override files and flags, wherever they stand.</summary>
+    public ImmutableArray<ConfigFile> Fragments { get; private init; } = [];
 
     /// <summary>Whether it names files, or has a variable that could name them.</summary>
     public bool MayReadFiles { get; private init; }
@@ -29,8 +34,10 @@ public sealed record AgentCommand(string Binary, MapValue Lists, MapValue Values
 
     /// <summary>Whether it contains the agent's role or addresses.</summary>
     public bool IsComplete =>
-        Values.Entries.Length > 0
-        && (Values["server"] ?? Values["data_dir"] ?? Values["bind_addr"] ?? Values["node_name"]) is not null;
+        Fragments
+            .Select(fragment => fragment.Config)
+            .Append(Values)
+            .Any(map => (map["server"] ?? map["data_dir"] ?? map["bind_addr"] ?? map["node_name"]) is not null);
 
     /// <summary>Finds a command that starts an agent, also within a shell command. Null if there is none.</summary>
     public static AgentCommand? Find(ImmutableArray<string> words, SourceSpan span, FindingBag findings)
@@ -102,8 +109,7 @@ public sealed record AgentCommand(string Binary, MapValue Lists, MapValue Values
         var lists = new List<MapValue>();
         var values = new List<MapValue>();
         var paths = ImmutableArray.CreateBuilder<string>();
-        // Flags are text, so the key determines the type.
-        var decoder = new ConfigDecoder(new FindingBag());
+        var fragments = new List<ConfigFile?>();
         var isDev = false;
         for (var i = 0; i < words.Length; i++)
         {
@@ -119,20 +125,20 @@ public sealed record AgentCommand(string Binary, MapValue Lists, MapValue Values
                 ? (flag, text)
                 : (words[i].TrimStart('-'), null);
             var key = AgentFlags.KeyOf(name);
+            if (!AgentFlags.Exists(name) && !FlagsWithoutKey.Contains(name))
+                findings.Add(ConfigText.FormRule, span, $"Consul has no flag -{name.Split()[0].Truncate()}.");
             var takesNext = value is null && key?.Type != "bool" && name != "dev" && i + 1 < words.Length;
             if (takesNext && (key is not null || !words[i + 1].StartsWith('-')))
                 value = words[++i];
             if (name is "config-dir" or "config-file")
                 paths.Add(WithoutDoubleSlashes(value ?? "").TrimEnd('/'));
             // It is HCL even if the command is in a JSON file.
-            else if (name == "hcl" && ConfigText.Read(new($"{span.Path} -hcl", value ?? ""), findings) is { } fragment)
-                values.Add(new ConfigDecoder(findings).Decode(fragment, ""));
+            else if (name == "hcl")
+                fragments.Add(ConfigFile.ReadKnown(new($"{span.Path} -hcl", value ?? ""), findings));
             else if (key is not null)
-                (key.Type == "list<string>" ? lists : values).Add(decoder.Decode(At(key, value ?? "true", span), ""));
+                (key.Type == "list<string>" ? lists : values).Add(At(key, value ?? "true", span));
             else if (name == "dev")
                 isDev = true;
-            else if (name != "config-format")
-                ReportArgument("-" + name, span, findings);
         }
 
         // What it adds before all files (agent/config/default.go, DevSource), as far as a cluster needs it.
@@ -145,6 +151,7 @@ public sealed record AgentCommand(string Binary, MapValue Lists, MapValue Values
         return new AgentCommand(binary, ConfigMerge.Merge(lists), ConfigMerge.Merge(values), paths.ToImmutable())
         {
             IsDev = isDev,
+            Fragments = [.. fragments.OfType<ConfigFile>()],
             HasFormat = words.Any(w => w.TrimStart('-').StartsWith("config-format", StringComparison.Ordinal)),
             MayReadFiles = paths.Count > 0 || words.Any(w => w.StartsWith('$')),
         };
@@ -153,24 +160,28 @@ public sealed record AgentCommand(string Binary, MapValue Lists, MapValue Values
     /// <summary>An inventory rejects such paths.</summary>
     public static string WithoutDoubleSlashes(string path) => path.Replace("//", "/", StringComparison.Ordinal);
 
-    /// <summary>Names only the flag or variable, because the rest of the argument can be a secret.</summary>
+    /// <summary>Names only a variable, because the rest of the argument can be a secret.</summary>
     private static void ReportArgument(string argument, SourceSpan span, FindingBag findings) =>
         findings.Add(
-            argument.StartsWith('-') ? ImportRules.NotCarriedOver : ImportRules.Todo,
+            ImportRules.Todo,
             span,
-            argument switch
-            {
-                "" => "The command has an argument that belongs to no flag.",
-                _ when argument.StartsWith('-') => $"Import can't convert the flag {argument.Split()[0].Truncate()}.",
-                _ => $"The command contains {TemplateText.Describe(argument)}, whose value isn't in these files.",
-            },
+            argument == ""
+                ? "The command has an argument that belongs to no flag."
+                : $"The command contains {TemplateText.Describe(argument)}, whose value isn't in these files.",
             "Add its settings to the inventory."
         );
 
-    /// <summary>Creates nested maps for the key's path, with the value as text.</summary>
+    /// <summary>Creates nested maps for the key's path, with a flag's text in the key's type.</summary>
     private static MapValue At(AgentKey key, string text, SourceSpan span)
     {
         var origin = new Origin(span, "");
+        // The words of Go's strconv.ParseBool.
+        if (key.Type == "bool" && text is "1" or "t" or "T" or "TRUE" or "True")
+            text = "true";
+        if (key.Type == "bool" && text is "0" or "f" or "F" or "FALSE" or "False")
+            text = "false";
+        if (key.Type == "map<string,string>" && !text.Contains(':', StringComparison.Ordinal))
+            text += ":";
         Value value = new ScalarValue(ScalarKind.String, text) { Origin = origin };
         if (key.Type == "map<string,string>" && text.Split(':', 2) is [var name, var content])
             value = MapValue.Sorted(
@@ -179,7 +190,7 @@ public sealed record AgentCommand(string Binary, MapValue Lists, MapValue Values
             );
         foreach (var part in key.Path.Split('.').Reverse())
             value = MapValue.Sorted([new Entry(part, span, value)], origin);
-        return (MapValue)value;
+        return new ConfigDecoder(new FindingBag()).Decode((MapValue)value, "");
     }
 }
 

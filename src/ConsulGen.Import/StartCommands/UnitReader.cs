@@ -24,6 +24,7 @@ internal static partial class UnitReader
     private static readonly ImmutableHashSet<string> Replaced =
     [
         .. "ExecReload GuessMainPID KillMode KillSignal NotifyAccess PIDFile RemainAfterExit Type".Split(' '),
+        "PermissionsStartOnly",
         .. "autostart numprocs process_name stopsignal".Split(' '),
     ];
 
@@ -105,6 +106,9 @@ internal static partial class UnitReader
         lines.RemoveAll(l =>
             l.Setting is ("Environment", var set) && ShellWords.Split(set).All(w => used.Contains(w.Split('=')[0]))
         );
+        // The new unit has a RuntimeDirectory for the PID file.
+        var runtime = ImportPath.ParentOf(command.Values.Text("pid_file") ?? "");
+        lines.RemoveAll(l => l.Setting is ("ExecStartPre", var before) && OnlyPrepares(before, [runtime]));
         var user = Last("User");
         var group = Last("Group");
         lines.RemoveAll(l => l.Setting?.Key is "ExecStart" or "Group" or "User");
@@ -130,6 +134,17 @@ internal static partial class UnitReader
         };
 
         string? Last(string key) => lines.FindLast(l => l.Setting?.Key == key)?.Setting?.Value;
+    }
+
+    /// <summary>Whether a command only creates these directories below /run, or sets their owner or mode.</summary>
+    public static bool OnlyPrepares(string command, IEnumerable<string> directories)
+    {
+        var words = command.TrimStart('-', '+', '!').Split(' ');
+        var runtime = directories.Select(StandardDirectories.Current).Where(d => ImportPath.ParentOf(d) == "/run");
+        var paths = words.Skip(1).Where(word => word.Contains('/', StringComparison.Ordinal)).ToList();
+        return Path.GetFileName(words[0]) is "chmod" or "chown" or "install" or "mkdir"
+            && paths.Count > 0
+            && paths.TrueForAll(path => runtime.Contains(StandardDirectories.Current(path).TrimEnd('/')));
     }
 
     /// <summary>The directives of a unit's <c>[Service]</c> section as they are, each with its position.</summary>

@@ -7,22 +7,21 @@ using ConsulGen.Core.Topologies;
 namespace ConsulGen.Import;
 
 /// <summary>
-/// Compares what each imported agent runs with today with the files that a build writes for it. Both are read by
-/// <see cref="EffectiveConfig"/>, so that a mistake of the import shows up as a difference.
+/// Compares what each imported agent runs with today with the files that a build writes for it. Old and new files go
+/// through the same reader, so only the answer of a running agent can show a mistake of that reader.
 /// </summary>
 public sealed class ImportVerification
 {
     private readonly List<(string Host, string Reason)> _gaps = [];
     private readonly List<(string Host, string Change)> _expected = [];
-    private readonly List<(string Datacenter, string Host, string Key, Value? Before, Value? After)> _found = [];
+    private readonly List<(string Host, string Reason)> _unasked = [];
+    private readonly List<ImportDifference> _found = [];
 
-    private readonly IReadOnlyCollection<SourceText> _imported;
     private readonly IReadOnlySet<string> _secrets;
     private readonly ILookup<(string Datacenter, string Name), string> _addresses;
 
     private ImportVerification(ImportResult import, Topology topology)
     {
-        _imported = import.Files;
         _secrets = import.Secrets;
         _addresses = topology.Agents.ToLookup(a => (a.Datacenter, a.Name), a => a.Address);
     }
@@ -38,8 +37,16 @@ public sealed class ImportVerification
     /// <summary>How every takeover changes units. Each starts with the names of hosts.</summary>
     public ImmutableArray<string> Expected { get; private init; } = [];
 
+    /// <summary>Why agents didn't answer, whose files haven't changed since they started.</summary>
+    public ImmutableArray<string> Unasked { get; private init; } = [];
+
     /// <summary>Compares each imported agent's original settings with those that the topology would give it.</summary>
-    public static ImportVerification Run(ImportResult import, Topology topology)
+    /// <param name="answers">Of the running agents to <c>/v1/agent/self</c>. Empty for copied files.</param>
+    public static ImportVerification Run(
+        ImportResult import,
+        Topology topology,
+        IReadOnlyDictionary<ImportedHost, Answer<JsonNode>> answers
+    )
     {
         var verification = new ImportVerification(import, topology);
         var old = import.Agents.ToDictionary(h => (h.Datacenter, h.Name));
@@ -61,6 +68,8 @@ public sealed class ImportVerification
             }
 
             verification.Compare(host, agent, files);
+            if (answers.TryGetValue(host, out var answer))
+                verification.CompareRunning(host, agent, answer);
         }
 
         foreach (var agent in agents.Values)
@@ -70,12 +79,13 @@ public sealed class ImportVerification
                 verification.Add(agent, "", null, ScalarValue.From(agent.Role.Name));
         foreach (var host in old.Values)
             verification._found.Add(
-                (host.Datacenter, host.Name, "", ScalarValue.From(host.IsServer ? "server" : "client"), null)
+                new(host.Datacenter, [host.Name], "", ScalarValue.From(host.IsServer ? "server" : "client"), null)
             );
         return new ImportVerification(import, topology)
         {
             Differences = verification.Grouped(),
             Gaps = [.. verification.DescribeGaps(import)],
+            Unasked = [.. Describe(verification._unasked)],
             Expected = [.. Describe(verification._expected)],
         };
     }
@@ -92,19 +102,40 @@ public sealed class ImportVerification
         // Deleting a to-do doesn't make its file readable.
         var files = import
             .Notes.Where(n => n.Finding.Span.Exists)
-            .Where(n => n.Finding is { Rule: ImportRules.Todo or ImportRules.DevAgent } or { Severity: Severity.Error })
+            .Where(n =>
+                n.Finding.Rule is ImportRules.Todo or ImportRules.DevAgent or ImportRules.UnknownKey
+                || n.Finding.Severity == Severity.Error
+            )
             .SelectMany(n => n.OtherFiles.Prepend(n.Finding.Span.Path));
         foreach (var file in files.Distinct())
             yield return $"{file}: Import skipped or guessed some settings. Compare them by hand.";
     }
 
     private void Add(Agent agent, string key, Value? before, Value? after) =>
-        _found.Add((agent.Datacenter, agent.Name, key, Masked(before, key), after));
+        _found.Add(new(agent.Datacenter, [agent.Name], key, Masked(before, key), after));
+
+    private void CompareRunning(ImportedHost host, Agent agent, Answer<JsonNode> answer)
+    {
+        if (answer.Value is null || RunningAgent.Compare(answer.Value, agent) is not { } differences)
+        {
+            var problem = answer.Problem ?? "Its answer has an unknown form.";
+            if (host.Found.Facts.Text("edited") is { } path)
+                _gaps.Add((agent.Name, $"{path} has changed since the agent started, which can't be asked. {problem}"));
+            else
+                _unasked.Add((agent.Name, problem));
+            return;
+        }
+
+        var inFiles = _found.Where(d => d.Datacenter == agent.Datacenter && d.Hosts[0] == agent.Name).ToList();
+        foreach (var difference in differences.ExceptBy(inFiles.Select(d => d.Key), d => d.Key))
+            _found.Add(difference with { Before = Masked(difference.Before, difference.Key) });
+    }
 
     /// <summary>A difference is printed, and the old files contain secrets.</summary>
     private Value? Masked(Value? value, string key) =>
         value switch
         {
+            SecretValue => ScalarValue.From("(secret)"),
             MapValue map => map.Select(e => Masked(e.Value, e.Key) ?? e.Value),
             ListValue list => new ListValue([.. list.Items.Select(i => Masked(i, key) ?? i)]),
             ScalarValue scalar
@@ -120,31 +151,44 @@ public sealed class ImportVerification
 
     private void Compare(ImportedHost host, Agent agent, IReadOnlyList<BundleFile> files)
     {
-        var before = Old(host);
-        var after = New(agent, files);
-        Compare("agent.", "", WithAddresses(before.Config, agent), after.Config, agent);
-        foreach (
-            var id in before
-                .Services.Entries.Concat(after.Services.Entries)
-                .Select(e => e.Key)
-                .Distinct(StringComparer.Ordinal)
-        )
-            if (before.Services[id] is MapValue was && after.Services[id] is MapValue becomes)
-                Compare($"services.{id}.", "service.", was, becomes, agent);
-            else
-                Add(agent, "services." + id, before.Services[id], after.Services[id]);
+        var unit = files.FirstOrDefault(f =>
+            f.Path.EndsWith($"/{agent.Install.Unit}.service", StringComparison.Ordinal)
+            || f.Text.Contains("[program:", StringComparison.Ordinal)
+        );
+        var before = UnitDirectives.Read(CommandText.Extract(host.Found.Launch));
+        var after = UnitDirectives.Read(unit?.Text ?? "");
+        CompareConfigs(host.Found with { GivenVersion = agent.Version }, ReadBuilt(agent, files, after), agent);
         var facts = host.Found.Facts;
         if (host.Found.Launch?.Name is not null)
             CompareUnits(before, after, agent);
-        var user = before.Directives.GetValueOrDefault("User") ?? before.Directives.GetValueOrDefault("user", "root");
+        var user = before.GetValueOrDefault("User") ?? before.GetValueOrDefault("user", "root");
         if (host.Found.Launch?.Name is not null || host.Found.IsRunning)
             CompareText("consul.user", facts.Text("user") ?? user, agent.Install.User, agent);
-        var group = facts.Text("group") ?? before.Directives.GetValueOrDefault("Group");
+        var group = facts.Text("group") ?? before.GetValueOrDefault("Group");
         CompareText("consul.group", group, agent.Install.Group, agent);
-        CompareText("consul.binary", facts.Text("binary") ?? before.Binary, agent.Install.Binary, agent);
+        var binary = facts.Text("binary") ?? host.Found.Launch?.Command.Binary;
+        if (binary is not null && binary.StartsWith('/'))
+            CompareText("consul.binary", binary, agent.Install.Binary, agent);
         CompareText("consul.unit", facts.Text("unit") ?? host.Found.Launch?.Name, agent.Install.Unit, agent);
         CompareText("address", facts.Map("members").Text(agent.NodeName), agent.Address, agent);
         CompareText("consul.version", host.Consul.Text("version"), agent.Version.ToString(), agent);
+    }
+
+    private void CompareConfigs(FoundAgent old, FoundAgent built, Agent agent)
+    {
+        var before = ServiceDefinitions.PinSidecarPorts(WithAddresses(old.Config, agent));
+        var after = ServiceDefinitions.PinSidecarPorts(built.Config);
+        Compare("agent.", "", before.Without("services"), after.Without("services"), agent);
+        var oldServices = ServicesOf(before);
+        var newServices = ServicesOf(after);
+        foreach (var id in oldServices.Entries.Concat(newServices.Entries).Select(e => e.Key).Distinct())
+            if (oldServices[id] is MapValue was && newServices[id] is MapValue becomes)
+                Compare($"services.{id}.", "service.", was, becomes, agent);
+            else
+                Add(agent, "services." + id, oldServices[id], newServices[id]);
+
+        static MapValue ServicesOf(MapValue config) =>
+            config["services"] is ListValue list ? ServiceDefinitions.ById(list, new FindingBag()) : MapValue.Empty;
     }
 
     /// <param name="before">Null if it isn't known.</param>
@@ -155,44 +199,48 @@ public sealed class ImportVerification
     }
 
     /// <summary>Compares the unit's <c>[Service]</c>, or the options of the program.</summary>
-    private void CompareUnits(EffectiveConfig before, EffectiveConfig after, Agent agent)
+    private void CompareUnits(Dictionary<string, string> before, Dictionary<string, string> after, Agent agent)
     {
-        var (old, block) = before.Directives.ContainsKey("command")
+        var (old, block) = before.ContainsKey("command")
             ? ("supervisor", "supervisor.")
             : ("systemd", "systemd.Service.");
         CompareText("consul.service_manager", old, agent.Install.ServiceManager, agent);
         string[] others = ["ExecStart", "Environment", "Group", "User", "command", "user"];
-        var directives = before.Directives.Keys.Union(old == agent.Install.ServiceManager ? after.Directives.Keys : []);
+        var directives = before.Keys.Union(old == agent.Install.ServiceManager ? after.Keys : []);
+        var runtime = after.GetValueOrDefault("RuntimeDirectory", "").Split().Select(name => "/run/" + name).ToList();
         foreach (var key in directives.Except(others))
         {
-            var was = before.Directives.GetValueOrDefault(key);
-            var becomes = after.Directives.GetValueOrDefault(key);
+            var was = before.GetValueOrDefault(key);
+            var becomes = after.GetValueOrDefault(key);
             if (was == becomes || was + "s" == becomes)
                 continue;
             if ((was is "true" or "on" && becomes == "yes") || (was is "false" or "off" && becomes == "no"))
                 continue;
+            var isReplaced = was is null
+                ? key is "RuntimeDirectory" or "RuntimeDirectoryMode"
+                : becomes is null && was.Split('\n').All(command => UnitReader.OnlyPrepares(command, runtime));
             // Any argument of another program can be a password, and so can any variable.
             if (key.StartsWith("Exec", StringComparison.Ordinal) && was?.Split() is [var program, _, ..])
                 was = program + " ...";
             if (key == "environment" && was is not null)
                 was = "(hidden)";
-            if (UnitReader.IsSetByConsulGen(key, was is not null))
+            if (isReplaced || UnitReader.IsSetByConsulGen(key, was is not null))
                 _expected.Add((agent.Name, $"{key} {was ?? "(not set)"} -> {becomes ?? "(not set)"}"));
             else
                 Add(agent, block + key, ValueOf(was), ValueOf(becomes));
         }
 
-        var inCommand = before.StartLine.Split(' ', '$', '{', '}', '"', '\'');
+        var inCommand = before.GetValueOrDefault("ExecStart", "").Split(' ', '$', '{', '}', '"', '\'');
         CompareEnvironment(ReadEnvironment(before), inCommand, after, agent);
 
-        static ScalarValue? ValueOf(string? text) => text is null ? null : ScalarValue.From(text);
+        static ScalarValue? ValueOf(string? text) => text is null ? null : ScalarValue.From(text.Replace('\n', ' '));
     }
 
     /// <summary>Hides the values, because any variable can be a secret.</summary>
     private void CompareEnvironment(
         IEnumerable<string> assignments,
         IEnumerable<string> ignoredNames,
-        EffectiveConfig after,
+        Dictionary<string, string> after,
         Agent agent
     )
     {
@@ -208,29 +256,8 @@ public sealed class ImportVerification
         }
     }
 
-    private static ImmutableArray<string> ReadEnvironment(EffectiveConfig unit) =>
-        ShellWords.Split(unit.Directives.GetValueOrDefault("Environment", ""));
-
-    private EffectiveConfig Old(ImportedHost host)
-    {
-        var files = host.Found.Files.Select(f => f.Source);
-        if (host.Found.Host is not null)
-            files = files.Concat(_imported.Where(f => f.Path == host.Found.Location.Host + "/secrets.json"));
-        var args = CollectedHost.Texts(host.Found.Facts["args"]);
-        var fragments = args.Zip(args.Skip(1))
-            .Select(a => a.First is "-hcl" or "--hcl" ? a.Second : a.Second.Split("-hcl=", 2).ElementAtOrDefault(1));
-        files = files.Concat(fragments.OfType<string>().Select(text => new SourceText("-hcl", text)));
-        // Each host can have its own value for a variable.
-        var start = host.Found.Launch?.Source.Path ?? "";
-        var nearestFirst = _imported.OrderByDescending(f => f.Path.AsSpan().CommonPrefixLength(start));
-        var dropIns = (host.Found.Launch?.UnitFiles ?? []).Skip(1).Reverse();
-        return EffectiveConfig.Read(
-            files,
-            CommandText.Extract(host.Found.Launch),
-            dropIns.Concat(nearestFirst),
-            host.Found.IsRunning ? Shell.Line(args) : null
-        );
-    }
+    private static ImmutableArray<string> ReadEnvironment(Dictionary<string, string> unit) =>
+        ShellWords.Split(unit.GetValueOrDefault("Environment", "").Replace('\n', ' '));
 
     /// <summary>A build joins agents by address, and old files often by name.</summary>
     private MapValue WithAddresses(MapValue config, Agent agent) =>
@@ -246,17 +273,24 @@ public sealed class ImportVerification
                 : e.Value
         );
 
-    private static EffectiveConfig New(Agent agent, IReadOnlyList<BundleFile> files)
+    private static FoundAgent ReadBuilt(Agent agent, IReadOnlyList<BundleFile> files, Dictionary<string, string> unit)
     {
-        var configs = files.Where(f =>
-            f.Path.EndsWith("/secrets.json", StringComparison.Ordinal)
-            || ImportPath.ParentOf(f.Path).EndsWith("rootfs" + agent.Install.ConfigDir, StringComparison.Ordinal)
-        );
-        var command = files.FirstOrDefault(f =>
-            f.Path.EndsWith($"/{agent.Install.Unit}.service", StringComparison.Ordinal)
-            || f.Text.Contains("[program:", StringComparison.Ordinal)
-        );
-        return EffectiveConfig.Read(configs.Select(f => new SourceText(f.Path, f.Text)), command?.Text ?? "", []);
+        var ignored = new FindingBag();
+        var configs = files
+            .Where(f =>
+                f.Path.EndsWith("/secrets.json", StringComparison.Ordinal)
+                || ImportPath.ParentOf(f.Path).EndsWith("rootfs" + agent.Install.ConfigDir, StringComparison.Ordinal)
+            )
+            .Where(f => AgentCommand.IsConfigFile(f.Path))
+            .OrderBy(f => Path.GetFileName(f.Path), StringComparer.Ordinal)
+            .Select(f => ConfigFile.ReadKnown(new SourceText(f.Path, f.Text), ignored));
+        var line = unit.GetValueOrDefault("ExecStart") ?? unit.GetValueOrDefault("command", "");
+        var command = AgentCommand.Find(ShellWords.Split(line), agent.Span, ignored);
+        return new FoundAgent(default, agent.Name, [.. configs.OfType<ConfigFile>()])
+        {
+            Launch = command is null ? null : new Launch(agent.Span, null, command),
+            GivenVersion = agent.Version,
+        };
     }
 
     /// <param name="name">Before the keys, as an inventory has them.</param>
@@ -269,21 +303,12 @@ public sealed class ImportVerification
             var becomes = after[key];
             if (IsSame(path + key, was, becomes, agent))
                 continue;
-            if (Block(was) is { } a && Block(becomes) is { } b)
+            if (was is MapValue a && becomes is MapValue b)
                 Compare($"{name}{key}.", $"{path}{key}.", a, b, agent);
             else
                 Add(agent, name + key, was, becomes);
         }
     }
-
-    /// <summary>HCL has a block as a list of one, or of several that Consul should have joined.</summary>
-    private static MapValue? Block(Value? value) =>
-        value as MapValue
-        ?? (
-            value is ListValue { Items.IsEmpty: false } list && list.Items.All(i => i is MapValue)
-                ? list.Items.Cast<MapValue>().Aggregate(EffectiveConfig.Joined)
-                : null
-        );
 
     private static bool IsSame(string path, Value? before, Value? after, Agent agent)
     {
@@ -298,24 +323,14 @@ public sealed class ImportVerification
         if (before is MapValue { IsEmpty: false } old && after is MapValue next)
             return old.Entries.Length == next.Entries.Length
                 && old.Entries.All(e => next[e.Key] is { } other && IsSame($"{path}.{e.Key}", e.Value, other, agent));
-        if (before is ScalarValue && after is ListValue { Items: [var newItem] })
-            return IsSame(path, before, newItem, agent);
-        if (before is ListValue { Items: [var oldItem] } && after is ScalarValue)
-            return IsSame(path, oldItem, after, agent);
         return false;
     }
 
     private ImmutableArray<ImportDifference> Grouped() =>
         [
             .. _found
-                .GroupBy(f => (f.Datacenter, f.Key, Text(f.Before), Text(f.After)))
-                .Select(g => new ImportDifference(
-                    g.Key.Datacenter,
-                    [.. g.Select(f => f.Host).Order(NaturalOrder.Instance)],
-                    g.Key.Key,
-                    g.First().Before,
-                    g.First().After
-                ))
+                .GroupBy(f => (f.Datacenter, f.Key, f.IsRunning, Text(f.Before), Text(f.After)))
+                .Select(g => g.First() with { Hosts = [.. g.SelectMany(f => f.Hosts).Order(NaturalOrder.Instance)] })
                 .OrderBy(d => d.Datacenter, StringComparer.Ordinal)
                 .ThenBy(d => d.Hosts[0], NaturalOrder.Instance)
                 .ThenBy(d => d.Key, StringComparer.Ordinal),
@@ -330,10 +345,12 @@ public sealed class ImportVerification
 /// <param name="Key">Such as <c>agent.ports.http</c>. Empty for the host itself.</param>
 /// <param name="Before">The value in the files. Null if it isn't set.</param>
 /// <param name="After">The value in the inventory.</param>
+/// <param name="IsRunning">Whether <paramref name="Before"/> is the value of the running agent instead.</param>
 public sealed record ImportDifference(
     string Datacenter,
     ImmutableArray<string> Hosts,
     string Key,
     Value? Before,
-    Value? After
+    Value? After,
+    bool IsRunning = false
 );

@@ -163,7 +163,7 @@ internal sealed class ChangeList(TopologyChange change, ValueText text)
         : pair.New is null ? DifferenceKind.Removed
         : DifferenceKind.Changed
         let details = pair.New is null ? [] : MergeKeys(Compare("", pair.Old?.Body ?? MapValue.Empty, item.Body))
-        let effect = pair.New is null ? "deleted" : DescribeRights(pair.Old?.Rights, item.Rights)
+        let effect = pair.New is null ? "deleted" : DescribeRights(pair.Old?.Rights, item)
         group (item, details) by (kind, item.Type, effect, string.Concat(details)) into items
         let names = items.Select(i => text.Format(i.item.Name))
         select Create(items.Key.kind, items.Key.Type, names, text.Format(items.Key.effect)) with
@@ -175,13 +175,17 @@ internal sealed class ChangeList(TopologyChange change, ValueText text)
     private static Change Create(DifferenceKind kind, string type, IEnumerable<string> names, string effect) =>
         new(kind, type, [.. names], $"{type} {HostNames.Short(names, MaxVariants + 1)}", effect);
 
-    private static string DescribeRights(ImmutableArray<string>? old, ImmutableArray<string> rights) =>
-        old is not { } before
-            ? HostNames.Short(rights)
-            : JoinLists(
-                ("gains", HostNames.Short(rights.Except(before))),
-                ("loses", HostNames.Short(before.Except(rights)))
-            );
+    private string DescribeRights(ImmutableArray<string>? old, ClusterObject item)
+    {
+        if (old is not { } before)
+            return HostNames.Short(item.Rights);
+        // A deployment doesn't change a token that the cluster had before its takeover.
+        var mayBeImported = change.New.IsImported && item.Type == ClusterObjects.Token && item.Name != "anonymous";
+        return JoinLists(
+            (mayBeImported ? "needs" : "gains", HostNames.Short(item.Rights.Except(before))),
+            (mayBeImported ? "no longer needs" : "loses", HostNames.Short(before.Except(item.Rights)))
+        );
+    }
 
     private IEnumerable<(string, string)> Compare(string prefix, MapValue old, MapValue next) =>
         from key in old.Entries.Concat(next.Entries).Select(e => e.Key).Distinct()

@@ -172,6 +172,7 @@ internal static class ContractWriter
             ("raft", identity.RaftAddress),
             ("votes", server is null || Voters.AlwaysVotes(server) ? null : false),
             ("security", server is null ? null : DescribePhases(server)),
+            ("protections", agent is { IsManaged: true } ? string.Join(' ', Protections.List(agent)) : null),
             ("rejoin_seconds", server is null ? null : FindRejoinSeconds(server)),
             ("skips_entries", server is not null && RaftReplay.CanSkipEntries(server) ? true : null),
             ("checks", agent is null || !isListed ? null : DescribeChecks(agent)),

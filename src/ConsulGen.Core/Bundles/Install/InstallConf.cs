@@ -188,6 +188,7 @@ internal static class InstallConf
                 Set(Installation, "sha256", $"{checksum.Key} {checksum.Value}");
             Set(Installation, "config_dir", install.ConfigDir);
             Set(Installation, "data_dir", agent.DataDirectory?.TrimEnd('/'));
+            Set(Installation, "log_file", agent.Config.Text("log_file") is { Length: > 0 } log ? log : null);
             Set(Installation, "user", install.User);
             Set(Installation, "group", install.Group);
             Set(Encryption, "gossip_secret", (agent.Config["encrypt"] as SecretValue)?.Name);

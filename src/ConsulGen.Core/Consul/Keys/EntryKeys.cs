@@ -71,6 +71,21 @@ public sealed class EntryKeys
             ? scalar.Text
             : "";
 
+    /// <summary>
+    /// Renames keys such as <c>private_key</c>. <c>consul config write</c> accepts them, but the API knows only
+    /// <c>PrivateKey</c>.
+    /// </summary>
+    public MapValue SpellForApi(MapValue entry)
+    {
+        var keys = GetChildren(Text(entry, "kind") + ".").Where(key => char.IsUpper(key.Name[0])).ToList();
+        return MapValue.Sorted(entry.Entries.Select(Rename), entry.Origin);
+
+        Entry Rename(Entry field) =>
+            keys.Find(key => IsSpelling(key.Name, field.Key)) is { } key && entry[key.Name] is null
+                ? field with { Key = key.Name }
+                : field;
+    }
+
     private static EntryKeys Read()
     {
         using var stream = Resources.Open("config-entry-keys.json");

@@ -80,6 +80,7 @@ internal sealed partial class JsonParser(SourceText source, FindingBag findings)
             var items = ImmutableArray.CreateBuilder<Value>();
             while (reader.Read() && reader.TokenType != JsonTokenType.EndArray)
                 items.Add(ReadValue(ref reader));
+            CheckTrailingComma(ref reader);
             return new ListValue(items.DrainToImmutable()) { Origin = origin };
         }
 
@@ -112,7 +113,20 @@ internal sealed partial class JsonParser(SourceText source, FindingBag findings)
                 );
         }
 
+        CheckTrailingComma(ref reader);
         return map.Build(span);
+    }
+
+    /// <param name="reader">At a closing bracket or brace.</param>
+    private void CheckTrailingComma(ref Utf8JsonReader reader)
+    {
+        if (_bytes.AsSpan(0, (int)reader.TokenStartIndex).TrimEnd(" \t\r\n"u8).EndsWith(","u8))
+            findings.Add(
+                ConfigText.FormRule,
+                SpanOfToken(ref reader),
+                "Consul rejects a comma after the last item in JSON files.",
+                "Remove the comma before this bracket."
+            );
     }
 
     private SourceSpan SpanOfToken(ref Utf8JsonReader reader)

@@ -73,7 +73,7 @@ public sealed class MapValue : Value
         Sorted(ToEntries(entries), Origin.Derived);
 
     /// <summary>A map that has only one value, at a path of at least one key.</summary>
-    internal static MapValue Nest(ReadOnlySpan<string> path, Value value) =>
+    public static MapValue Nest(ReadOnlySpan<string> path, Value value) =>
         Derived((path[0], path.Length == 1 ? value : Nest(path[1..], value)));
 
     /// <summary>The entry with its position, or null if the key is missing.</summary>

@@ -51,9 +51,10 @@ public sealed partial class AclDefinitionReader
                 methods.Add(new(datacenter.Name, name, span, isPrimary ? body : body.Without("token_locality")));
         }
 
+        var isEnterprise = topology.Agents.Any(a => a.Version.IsEnterprise);
         return new AclDefinitions
         {
-            Policies = [.. Objects(acl, "policies").Select(ReadPolicy)],
+            Policies = [.. Objects(acl, "policies").Select(policy => ReadPolicy(policy, isEnterprise))],
             Roles = [.. Objects(acl, "roles")],
             ApiTokens = [.. Objects(acl, "api_tokens")],
             Anonymous = own["anonymous"] is MapValue anonymous ? new("anonymous", anonymous.Span, anonymous) : null,
@@ -66,19 +67,20 @@ public sealed partial class AclDefinitionReader
         where entry.Value is MapValue
         select new AclGrant(entry.Key, entry.KeySpan, (MapValue)entry.Value);
 
-    private AclPolicy ReadPolicy(AclGrant policy)
+    private AclPolicy ReadPolicy(AclGrant policy, bool isEnterprise)
     {
         var rules = AclRuleReader.ReadYaml(policy.Source.Without("description", "file"), _findings);
         if (
             policy.Source["file"] is ScalarValue file
             && _read.ReadContent(file, AclRuleReader.Rule, _findings) is { } hcl
         )
-            rules = rules.AddRange(AclRuleReader.ReadFile(hcl, _findings));
+            rules = rules.AddRange(AclRuleReader.ReadFile(hcl, _findings, isEnterprise));
+        rules = [.. rules.DistinctBy(rule => rule.ToHcl())];
         foreach (var repeated in rules.GroupBy(r => r.Subject).SelectMany(same => same.Skip(1)))
             _findings.Add(
                 AclRuleReader.Rule,
                 repeated.Span,
-                $"The policy has two rules for `{repeated.Subject.Truncate()}`.",
+                $"The policy has two different rules for `{repeated.Subject.Truncate()}`.",
                 "Remove one of them."
             );
         return new AclPolicy(policy.Name, policy.Description, string.Concat(rules.Select(r => r.ToHcl())))

@@ -43,7 +43,8 @@ public static class EffectiveDefault
                 );
     }
 
-    private static string? Find(AgentKey key, Agent agent)
+    /// <summary>The default of a key, as in YAML. Null if it has none, or if it isn't known.</summary>
+    public static string? Find(AgentKey key, Agent agent)
     {
         if (key.Default is null && FallbackKey(key) is { } decider)
         {

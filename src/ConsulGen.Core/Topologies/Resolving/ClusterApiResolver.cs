@@ -23,7 +23,7 @@ internal sealed class ClusterApiResolver(HostReferences others, FindingBag findi
 
     private IEnumerable<ConfigEntry> Entries(ImmutableArray<MapValue> written, Level level, string? datacenter) =>
         from entry in written
-        let body = Open(Merge.Prune(PlaceholdersOf(level).Expand(entry)))
+        let body = EntryKeys.Instance.SpellForApi(Open(Merge.Prune(PlaceholdersOf(level).Expand(entry))))
         where !body.IsEmpty
         select new ConfigEntry(EntryKeys.Text(body, "kind"), EntryKeys.Text(body, "name"), body, datacenter);
 

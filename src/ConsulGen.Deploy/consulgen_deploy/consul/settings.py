@@ -37,6 +37,34 @@ def describe_security(agent: Json) -> dict[str, int]:
     return {"gossip": gossip, "tls": tls, "acl": acl}
 
 
+def list_protections(agent: Json) -> set[str]:
+    """Returns the security settings that are on in a running agent, like Host.protections."""
+    config = flatten_config(agent)
+    has_acls = describe_security(agent)["acl"] > 0
+    has_key = agent["Stats"]["serf_lan"]["encrypted"] == "true"
+    sides = config.get("TLS", {})  # Before Consul 1.12, all sides share their settings.
+    https, grpc = sides.get("HTTPS", config), sides.get("GRPC", config)
+    has_tls = config.get("CAFile") or config.get("CertFile") or https.get("CertFile")
+    oldest = min(side.get("TLSMinVersion", "")[-1:] for side in (config, https, grpc))  # of tls12 or TLSv1_2
+    protections = {
+        "acl.enabled": has_acls,
+        "acl.default_policy": has_acls and config.get("ACLDefaultPolicy") == "deny",
+        "acl.down_policy": has_acls and config.get("ACLDownPolicy") != "allow",
+        "acl.enable_key_list_policy": has_acls and config.get("ACLEnableKeyListPolicy"),
+        "encrypt": has_key,
+        "encrypt_verify_incoming": has_key and config["EncryptVerifyIncoming"],
+        "encrypt_verify_outgoing": has_key and config["EncryptVerifyOutgoing"],
+        "verify_outgoing": config.get("VerifyOutgoing"),
+        "verify_server_hostname": config.get("VerifyServerHostname"),
+        "tls.internal_rpc.verify_incoming": "raft" in agent["Stats"] and describe_security(agent)["tls"] == 3,
+        "tls.https.verify_incoming": https.get("VerifyIncoming") or config.get("VerifyIncomingHTTPS"),
+        "tls.grpc.verify_incoming": sides and grpc.get("VerifyIncoming"),
+        "tls_min_version=1.2": has_tls and oldest in ("2", "3"),
+        "tls_min_version=1.3": has_tls and oldest == "3",
+    }
+    return {name for name, is_on in protections.items() if is_on}
+
+
 def list_tls_ports(agent: Json) -> dict[str, str]:
     """Returns the ADDRESS:PORT of each TLS port on a server's own machine, by "RPC", "HTTPS" or "gRPC".
 

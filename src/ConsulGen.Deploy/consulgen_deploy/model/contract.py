@@ -70,6 +70,7 @@ class Host(NamedHost):
     listed: bool = True  # false in segments and partitions, which a server's list of members leaves out
     batch: int = 0  # Clients of one batch and datacenter may restart at the same time.
     security: dict[str, int] = field(default_factory=dict)  # of a server: the phase of gossip, tls and acl, from 0
+    protections: str = ""  # the security settings that are on, with spaces between them: see Protections.cs
     rejoin_seconds: int = 0  # After a longer stop, a server refuses to start. 0 if its version has no such limit.
     skips_entries: bool = False  # A start of this server can skip entries of its Raft log: see RaftReplay.cs.
     services: list[str] = field(default_factory=list)

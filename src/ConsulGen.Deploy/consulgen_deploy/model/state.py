@@ -150,6 +150,8 @@ class DatacenterState:
     # Of the objects that are gone, and that a restore can bring back. A released object has an empty list.
     former_objects: dict[str, list[ObjectRecord]] = field(default_factory=dict)
     autopilot: dict[str, str] = field(default_factory=dict)  # the settings of the inventory that Consul has got
+    # What each imported token lacked at its takeover, or when the operator accepted that.
+    missing_rights: dict[str, list[str]] = field(default_factory=dict)
     pruned: list[str] = field(default_factory=list)  # names of what earlier runs have removed
     lost: dict[str, HostRecord] = field(default_factory=dict)  # servers whose data must never come back, by ID
     unfinished: str = ""  # recover or restore, while a deployment must not take its place

@@ -57,6 +57,7 @@ class Item:
     problems: tuple[str, ...] = ()  # why it needs a repair, although it has the right value
     missing_right: str = ""  # the ACL rule without which the token can't tell whether Consul has it
     is_locked: bool = False  # A session holds the key.
+    side_effect: str = ""  # of a write, as a warning for the preview
     advice: tuple[str, ...] = ()  # how to keep the value that somebody else has written
 
     remove: Request | None = None

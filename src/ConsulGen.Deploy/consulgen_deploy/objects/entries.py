@@ -67,6 +67,11 @@ class ConfigEntries(ObjectKind):
             if body:
                 item.live, item.identity = list_fields(body), str(body["CreateIndex"])
                 item.revision = body["ModifyIndex"]
+                if any(source.get("LegacyID") for source in body.get("Sources") or []):
+                    item.side_effect = (
+                        f"The intentions of {body['Name']} lose their IDs (`LegacyID`). After this change, "
+                        "`consul intention create` and other tools that use IDs fail for that service."
+                    )
             if entry:
                 item.wanted, item.source = list_fields(entry), fingerprint(entry)
                 item.write = call("PUT", "config?cas={}", str(item.revision), body=entry)

@@ -104,6 +104,7 @@ def create_preview(deployment: Deployment, phases: list[Phase]) -> dict[str, Any
         "hosts": [describe_host(deployment, host) for host in hosts],
         "differences": [asdict(difference) for difference in differences],
         "steps": list_titles(deployment, phases),
+        "side_effects": list_side_effects(deployment),
         "adopt": list_adoptions(deployment),
         "overwrites": len({one.prune_name for one in deployment.list_changes() if one.is_foreign and one.lost_value}),
         "losses": [loss._asdict() for loss in list_all_losses(deployment)],
@@ -112,6 +113,11 @@ def create_preview(deployment: Deployment, phases: list[Phase]) -> dict[str, Any
         "new_datacenters": [name for name in deployment.datacenters if is_new_datacenter(deployment, name)],
         **describe_for_planner(deployment),
     }
+
+
+def list_side_effects(facts: Facts) -> list[str]:
+    updated = [change.item for change in facts.list_changes() if change.request and not change.is_removal]
+    return [item.side_effect for item in updated if item.side_effect]
 
 
 def describe_host(facts: Facts, host: Host) -> dict[str, Any]:
@@ -173,6 +179,8 @@ def report_differences(deployment: Deployment, preview: dict[str, Any]) -> None:
         deployment.progress.changed.add(host["key"])
     for difference in preview["differences"]:
         deployment.show("\n  ".join([difference["text"], *difference["details"]]))
+    for effect in preview["side_effects"]:
+        deployment.show(effect)
     for loss in preview["losses"]:
         deployment.show(loss["text"])
     for number, title in enumerate(preview["steps"], start=1):

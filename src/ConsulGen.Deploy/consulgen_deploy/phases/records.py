@@ -115,6 +115,8 @@ def record_intent(deployment: Deployment) -> None:
         deployment.state[datacenter].inventory_id = deployment.contract.id
         if datacenter in deployment.statuses and has_lost_all_data(deployment, datacenter):
             deployment.state[datacenter].origin = ""
+        if datacenter in deployment.missing_rights:
+            deployment.state[datacenter].missing_rights = deployment.missing_rights[datacenter]
         record_peers(deployment, datacenter)
         record_gossip_key(deployment, datacenter)
         deployment.state[datacenter].primary = find_copied_datacenter(deployment, datacenter)

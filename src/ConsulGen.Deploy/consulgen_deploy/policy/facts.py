@@ -122,6 +122,8 @@ class Facts:
         self.federation: dict[str, FederationStatus] = {}  # only of clusters with several datacenters
         self.missing_data: dict[Host, list[str]] = {}  # what a server lacks that another one has
         self.reports: dict[str, Report] = {}  # of `install.sh check`
+        self.protections: dict[Host, set[str]] = {}  # of the running agents that have answered before a takeover
+        self.missing_rights: dict[str, dict[str, list[str]]] = {}  # of imported tokens, by datacenter and name
         self.old_hosts: list[HostRecord] = []  # that the bundle no longer has
         self.state = DeploymentState()
         self.lost_states: set[str] = set()  # primary datacenters that had a deployment state, and have none

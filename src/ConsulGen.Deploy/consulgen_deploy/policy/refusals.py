@@ -31,6 +31,7 @@ from .observations import TokenStatus
 from .ownership import describe_unconfirmed
 from .pool_refusals import find_missing_pool_confirmation, find_pool_refusals, list_machines_of_removed_pools
 from .promotion import find_promotion_refusals
+from .takeover import find_tokens_without_rights, list_lost_protections
 from .trust import find_lost_trust
 
 COPIES_LOSE = "Its copies of the managed global objects get the values of the inventory."
@@ -70,6 +71,7 @@ def find_missing_confirmations(facts: Facts) -> Iterator[str]:
         yield from leaderless.find_missing_confirmation(facts, datacenter)
         yield from leaderless.find_long_outage(facts, datacenter)
         yield from find_missing_pool_confirmation(facts, datacenter)
+        yield from find_tokens_without_rights(facts, datacenter)
     without_binary = [host for host in facts.hosts if facts.reports[host.key].needed_binary]
     if not facts.options.binaries and any(facts.settings_of(host).install == "local" for host in without_binary):
         yield f"The inventory has `consul.install: local`. Add {facts.options.spell('binaries', ['DIRECTORY'])}."
@@ -210,6 +212,7 @@ def find_risks(facts: Facts, datacenter: str) -> Iterator[str]:
 
 def list_risks(facts: Facts, datacenter: str) -> Iterator[tuple[str, list[Host], str]]:
     """Yields the name, the hosts and a text. One server that differs from the others only needs a repair."""
+    yield from list_lost_protections(facts, datacenter)
     servers = facts.contract.servers_in(datacenter)
     old_primary = federation.find_old_primary(facts, datacenter)
     if old_primary:

@@ -1,3 +1,4 @@
+using ConsulGen.Core.Consul;
 using ConsulGen.Core.Topologies;
 
 namespace ConsulGen.Lint;
@@ -5,9 +6,25 @@ namespace ConsulGen.Lint;
 /// <remarks>
 /// DNS uses acl.tokens.dns (since 1.17.0) or else the default token; github.com/hashicorp/consul issue 10723.
 /// </remarks>
-internal sealed class DnsTokenMissing : DatacenterRule
+internal sealed class DnsTokenMissing : LintRule
 {
-    protected override void Check(Datacenter datacenter, Report report)
+    public override void Check(Topology topology, Report report)
+    {
+        var definitions = topology.AclDefinitions;
+        if (definitions.Anonymous is { } anonymous)
+        {
+            var names = definitions.PoliciesOf(anonymous).Select(name => name.Text);
+            // A built-in policy can read everything, and that of another owner may.
+            var hasOthers = names.Except(definitions.Policies.Select(policy => policy.Name)).Any();
+            if (hasOthers || topology.RequiredSecrets.Acl.Any(acl => acl.AnonymousGrants.AllowLookups()))
+                return;
+        }
+
+        foreach (var datacenter in topology.Datacenters)
+            Check(datacenter, report);
+    }
+
+    private static void Check(Datacenter datacenter, Report report)
     {
         if (datacenter.Servers.FirstOrDefault(s => s.Acl.DeniesByDefault) is not { } server)
             return;

@@ -10,7 +10,7 @@ internal sealed class FileInSystemDirectory : LintRule
             foreach (var written in WritableDirectory.UsedBy(agent))
                 if (
                     StandardDirectories.OwnerOf(written.Path) == DirectoryOwner.Shared
-                    && !(written.File.Length > 0 && StandardDirectories.IsOpen(written.Path))
+                    && !StandardDirectories.IsOpen(written.Path)
                 )
                     report(
                         agent.SpanOf(written.Source),

@@ -1,11 +1,34 @@
+using ConsulGen.Core.Formats;
 using ConsulGen.Core.Topologies;
 
 namespace ConsulGen.Lint;
 
 internal sealed class IgnoredAgentKey : LintRule
 {
-    public override void Check(Topology topology, Report report) =>
+    /// <summary>Keys that have an effect only together with another one (logging/logger.go).</summary>
+    private static readonly (string Key, string Required)[] Dependent =
+    [
+        ("log_rotate_bytes", "log_file"),
+        ("log_rotate_duration", "log_file"),
+        ("log_rotate_max_files", "log_file"),
+        ("syslog_facility", "enable_syslog"),
+    ];
+
+    public override void Check(Topology topology, Report report)
+    {
         AgentKeyWalk.WalkDeclared(topology.Agents, visit => Check(visit, report));
+        foreach (var agent in topology.DistinctConfigs.Where(a => a.IsManaged))
+            foreach (var (key, required) in Dependent)
+                if (
+                    agent.Config.Find(key) is { } entry
+                    && agent.Config[required] is null or ScalarValue { Text: "" or "false" }
+                )
+                    report(
+                        entry.KeySpan.SpanOr(agent),
+                        $"`{key}` has no effect without `{required}`.",
+                        $"Set `{required}`, or remove `{key}`."
+                    );
+    }
 
     /// <returns>False to skip the keys below this one.</returns>
     private static bool Check(AgentKeyWalk.Visit visit, Report report)

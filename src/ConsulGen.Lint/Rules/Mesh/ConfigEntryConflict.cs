@@ -33,12 +33,14 @@ public sealed class ConfigEntryConflict : LintRule
                 datacenter.Agents[0],
                 "Consul rejects this entry",
                 isComplete: false,
-                // Entries in the files of servers may set protocols too.
-                hasAllProtocols: InventoryScope.ShowsAllObjects(topology)
-                    && datacenter.Servers.All(s => s.BootstrapEntries is null),
+                ShowsAllProtocols(topology, datacenter),
                 report
             );
     }
+
+    /// <summary>Whether only the inventory's own entries set protocols. Those in servers' files may too.</summary>
+    internal static bool ShowsAllProtocols(Topology topology, Datacenter datacenter) =>
+        InventoryScope.ShowsAllObjects(topology) && datacenter.Servers.All(s => s.BootstrapEntries is null);
 
     /// <summary>The entries that Consul rejects in a cluster that has exactly these.</summary>
     public static IEnumerable<ConfigEntry> FindRejected(IReadOnlyList<ConfigEntry> entries, Agent server)
@@ -149,7 +151,7 @@ public sealed class ConfigEntryConflict : LintRule
     private static bool IsInDiscoveryChain(EntryFields entry) =>
         entry.Kind is "service-router" or "service-splitter" or "service-resolver";
 
-    private static (string Problem, string Help)? FindProblem(EntryFields entry, EntrySet set, Agent agent)
+    internal static (string Problem, string Help)? FindProblem(EntryFields entry, EntrySet set, Agent agent)
     {
         switch (entry.Kind)
         {

@@ -31,6 +31,10 @@ internal static class DefaultsBody
             foreach (var address in destination.Scalars("addresses"))
                 if (address.Text.Contains('*', StringComparison.Ordinal))
                     reportProblem(address, "has a destination with a wildcard", "List each host name or IP address.");
+                else
+                    EntryBody.CheckHostName(address, reportProblem);
+            foreach (var address in destination.Scalars("addresses").GroupBy(a => a.Text).SelectMany(g => g.Skip(1)))
+                reportProblem(address, "has the same destination twice", "Remove one of them.");
             if (entry.Has("upstream_config"))
                 reportProblem(place, "has both `destination` and `upstream_config`", "Remove `upstream_config`.");
             if (destination["port"] is not ScalarValue { HasPlaceholders: true } && !IsPort(destination.Text("port")))
@@ -45,7 +49,9 @@ internal static class DefaultsBody
                 "Remove it. Settings for one upstream belong in `overrides`."
             );
         foreach (var upstream in upstreams.Items("overrides"))
-            if (!upstream.Has("name"))
+            if (upstream.Text("name") == "*")
+                reportProblem(upstream["name"], "has an upstream override for `*`", "Move it to `defaults`.");
+            else if (!upstream.Has("name"))
                 reportProblem(upstream.Map, "has an upstream override without a name", "Set `name` to the service.");
     }
 

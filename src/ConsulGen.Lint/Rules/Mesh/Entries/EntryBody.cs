@@ -1,5 +1,6 @@
 using ConsulGen.Core.Consul;
 using ConsulGen.Core.Formats;
+using ConsulGen.Core.Text;
 
 namespace ConsulGen.Lint;
 
@@ -25,10 +26,10 @@ internal static class EntryBody
                 new ResolverBody(version, reportProblem).Check(entry);
                 break;
             case "proxy-defaults":
-                new ProxyBody(reportProblem).Check(entry);
+                new ProxyBody(version, reportProblem).Check(entry);
                 break;
             case "service-defaults":
-                new ProxyBody(reportProblem).Check(entry);
+                new ProxyBody(version, reportProblem).Check(entry);
                 DefaultsBody.Check(entry, version, reportProblem);
                 break;
             case "service-intentions":
@@ -69,8 +70,16 @@ internal static class EntryBody
         {
             if (!service.Has("consumers"))
                 reportProblem(service.Map, "has a service without `consumers`", "Add `consumers: [{ peer: NAME }]`.");
-            foreach (var consumer in service.Items("consumers").Where(c => c.Text("peer") == "*"))
-                reportProblem(consumer["peer"], "exports a service to the peer `*`", "List each peer.");
+            if (!service.Has("name"))
+                reportProblem(service.Map, "has a service without a name", "Set `name`.");
+            foreach (var consumer in service.Items("consumers"))
+            {
+                foreach (var key in (ReadOnlySpan<string>)["peer", "partition"])
+                    if (consumer.Text(key) == "*")
+                        reportProblem(consumer[key], $"exports a service to the {key} `*`", $"List each {key}.");
+                if (consumer.Count("peer", "partition", "sameness_group") > 1)
+                    reportProblem(consumer.Map, "has a consumer with several targets", "Write one for each target.");
+            }
         }
     }
 
@@ -78,7 +87,9 @@ internal static class EntryBody
     private static void CheckCertificate(EntryFields entry, ReportProblem reportProblem)
     {
         foreach (var key in (ReadOnlySpan<string>)["certificate", "private_key"])
-            if (
+            if (entry[key] is null)
+                reportProblem(entry.Map, $"has no `{key}`", "Set it to the content of the PEM file.");
+            else if (
                 entry[key] is ScalarValue { HasPlaceholders: false } pem
                 && !pem.Text.Contains("-----BEGIN ", StringComparison.Ordinal)
             )
@@ -87,6 +98,31 @@ internal static class EntryBody
                     $"has a `{key}` that isn't in PEM format",
                     "Use the whole content of the PEM file, including its `-----BEGIN` line."
                 );
+    }
+
+    /// <summary>Checks numbers and durations.</summary>
+    public static void CheckNotNegative(EntryFields fields, ReportProblem reportProblem, params string[] keys)
+    {
+        foreach (var key in keys.Where(key => fields.Text(key).StartsWith('-')))
+            reportProblem(fields[key], $"has a negative `{key}`", "Use a positive value.");
+    }
+
+    /// <summary>Checks a key that has one of a few words, if it is set.</summary>
+    public static void CheckWord(EntryFields fields, string key, ImmutableArray<string> values, ReportProblem report)
+    {
+        if (fields.Text(key) is { Length: > 0 } word && !values.Contains(word))
+            report(
+                fields[key],
+                $"has the unknown value `{word.Truncate()}` in `{key}`",
+                "Use " + string.Join(" or ", values) + "."
+            );
+    }
+
+    /// <summary>Checks the labels of a host name. Consul accepts any characters in them.</summary>
+    public static void CheckHostName(ScalarValue name, ReportProblem reportProblem)
+    {
+        if (name.Text.TrimEnd('.').Split('.').Any(label => label.Length is 0 or > 63))
+            reportProblem(name, $"has the invalid host name `{name.Text.Truncate()}`", "Correct the name.");
     }
 
     public static bool IsValid(EntryFields entry, ConsulVersion version)

@@ -16,7 +16,11 @@ internal sealed partial class GatewayBody(ConsulVersion version, EntryBody.Repor
         foreach (var listener in entry.Items("listeners"))
         {
             TlsBody.Check(listener.In("tls"), reportProblem);
-            CheckSds(listener, hasSdsCluster);
+            var listenerHasCluster = CheckSds(listener, hasSdsCluster);
+            var sds = listener.In("tls").In("sds");
+            var inheritsCertificate = !sds.Has("cluster_name") && entry.In("tls").In("sds").Has("cert_resource");
+            if (listenerHasCluster && !sds.Has("cert_resource") && !inheritsCertificate)
+                reportProblem(listener.Map, "has a `cluster_name`, but no `cert_resource`", "Set `cert_resource`.");
             if (!ports.Add(listener.Text("port")))
                 reportProblem(
                     listener["port"] ?? listener.Map,
@@ -34,7 +38,10 @@ internal sealed partial class GatewayBody(ConsulVersion version, EntryBody.Repor
                 );
             CheckServices(listener, protocol);
             foreach (var service in listener.Items("services"))
+            {
+                CheckSds(service, listenerHasCluster);
                 CheckRequests(service, protocol, entry.In("tls").Has("enabled"));
+            }
         }
     }
 
@@ -97,6 +104,8 @@ internal sealed partial class GatewayBody(ConsulVersion version, EntryBody.Repor
                     $"has the host `{host.Text.Truncate()}`, but `*` must be the first label",
                     "Write a host such as `*.example.com`. Consul adds the listener's port itself."
                 );
+            else
+                EntryBody.CheckHostName(host, reportProblem);
         foreach (var key in (ReadOnlySpan<string>)["request_headers", "response_headers"])
             if (protocol == "tcp" && service.In(key).Count("add", "set", "remove") > 0)
                 reportProblem(service[key], $"has a tcp listener with `{key}`", "Remove it, or set `protocol: http`.");

@@ -19,13 +19,16 @@ internal sealed class IntentionsBody(ConsulVersion version, EntryBody.ReportProb
     {
         CheckWildcard(entry);
         var sources = entry.Items("sources").ToList();
-        // Since 1.16.0, an intention can have only a JWT requirement.
-        if (sources.Count == 0 && entry["sources"] is null or ListValue { Items.IsEmpty: true } && !entry.Has("jwt"))
+        if (sources.Count == 0 && entry["sources"] is null or ListValue { Items.IsEmpty: true })
             reportProblem(
                 entry["sources"],
                 "has no `sources`",
                 "Add the calling services, such as `sources: [{ name: web, action: allow }]`."
             );
+        var permissions = sources.SelectMany(source => source.Items("permissions"));
+        foreach (var provider in permissions.Prepend(entry).SelectMany(p => p.In("jwt").Items("providers")))
+            if (!provider.Has("name"))
+                reportProblem(provider.Map, "has a JWT provider without a name", "Set `name`.");
         var seen = new HashSet<string>();
         foreach (var source in sources)
         {
@@ -37,6 +40,8 @@ internal sealed class IntentionsBody(ConsulVersion version, EntryBody.ReportProb
                     $"lists the source `{source.Text("name").Truncate()}` twice",
                     "Remove one of them."
                 );
+            if (source.Text("peer").Contains('*', StringComparison.Ordinal))
+                reportProblem(source["peer"], "has a wildcard in `peer`", "Write a source for each peer.");
             CheckWildcard(source);
             CheckAction(entry, source);
         }

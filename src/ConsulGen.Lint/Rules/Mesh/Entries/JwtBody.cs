@@ -11,6 +11,7 @@ internal static class JwtBody
     public static void Check(EntryFields entry, EntryBody.ReportProblem reportProblem)
     {
         CheckKeys(entry, reportProblem);
+        CheckRemote(entry.In("json_web_key_set").In("remote"), reportProblem);
         foreach (var location in entry.Items("locations"))
         {
             var places = Locations.Where(p => location[p] is MapValue).ToList();
@@ -55,7 +56,7 @@ internal static class JwtBody
             reportProblem(keys["remote"], "has no `uri` in `json_web_key_set.remote`", "Set `uri`.");
         else if (isRemote && keys.In("remote")["uri"] is ScalarValue { HasPlaceholders: false } uri)
         {
-            if (!Uri.TryCreate(uri.Text, UriKind.Absolute, out _))
+            if (!uri.Text.Contains(':', StringComparison.Ordinal) && !uri.Text.StartsWith('/'))
                 reportProblem(uri, $"has the URI `{uri.Text.Truncate()}` without a scheme", "Begin it with https://.");
         }
         else if (isLocal && keys.In("local").Count("filename", "jwks") != 1)
@@ -73,5 +74,26 @@ internal static class JwtBody
             reportProblem(jwks, "has a `jwks` value that isn't in Base64", "Encode the value with `base64 -w0`.");
     }
 
-    private static bool IsBase64(string text) => Convert.TryFromBase64String(text, new byte[text.Length], out _);
+    private static void CheckRemote(EntryFields remote, EntryBody.ReportProblem reportProblem)
+    {
+        var backOff = remote.In("retry_policy").In("retry_policy_back_off");
+        if (GoDuration.Seconds(backOff.Text("max_interval")) < GoDuration.Seconds(backOff.Text("base_interval")))
+            reportProblem(backOff.Map, "has a `max_interval` below its `base_interval`", "Raise `max_interval`.");
+        var cluster = remote.In("jwks_cluster");
+        ImmutableArray<string> types = ["STRICT_DNS", "STATIC", "LOGICAL_DNS", "EDS", "ORIGINAL_DST"];
+        EntryBody.CheckWord(cluster, "discovery_type", types, reportProblem);
+        if (cluster["tls_certificates"] is not MapValue)
+            return;
+        var tls = cluster.In("tls_certificates");
+        string[] sources = ["filename", "environment_variable", "inline_string", "inline_bytes"];
+        if ((tls["trusted_ca"] is null) == (tls["ca_certificate_provider_instance"] is null))
+            reportProblem(tls.Map, "needs exactly one CA", "Set `trusted_ca` or `ca_certificate_provider_instance`.");
+        else if (tls["trusted_ca"] is { } ca && tls.In("trusted_ca").Count(sources) != 1)
+            reportProblem(ca, "needs exactly one source for its CA", $"Set one of {string.Join(", ", sources)}.");
+    }
+
+    /// <summary>Unlike Go, .NET skips spaces.</summary>
+    private static bool IsBase64(string text) =>
+        !text.Contains(' ', StringComparison.Ordinal)
+        && Convert.TryFromBase64String(text, new byte[text.Length], out _);
 }

@@ -1,12 +1,13 @@
 using ConsulGen.Core.Consul;
 using ConsulGen.Core.Formats;
-using ConsulGen.Core.Text;
 
 namespace ConsulGen.Lint;
 
 /// <summary>Proxy settings in proxy-defaults and service-defaults. Tested with 1.21.4 and 2.1.</summary>
-internal sealed class ProxyBody(EntryBody.ReportProblem reportProblem)
+internal sealed class ProxyBody(ConsulVersion version, EntryBody.ReportProblem reportProblem)
 {
+    private const int MaxSocketDirectory = 70;
+
     private static readonly ImmutableArray<(string Map, string Key, ImmutableArray<string> Values)> Words =
     [
         ("access_logs", "type", ["file", "stderr", "stdout"]),
@@ -18,10 +19,12 @@ internal sealed class ProxyBody(EntryBody.ReportProblem reportProblem)
     public void Check(EntryFields entry)
     {
         foreach (var (map, key, values) in Words)
-            CheckWord(map.Length == 0 ? entry : entry.In(map), key, values);
+            EntryBody.CheckWord(map.Length == 0 ? entry : entry.In(map), key, values, reportProblem);
         var upstreams = entry.In("upstream_config");
         foreach (var upstream in upstreams.Items("overrides").Append(upstreams.In("defaults")))
-            CheckWord(upstream, "balance_outbound_connections", ["exact_balance"]);
+            CheckUpstream(upstream);
+        if (entry.In("config").Text("envoy_hcp_metrics_bind_socket_dir").Length > MaxSocketDirectory)
+            reportProblem(entry["config"], "has a directory that is too long for a socket", "Use a shorter path.");
 
         var logs = entry.In("access_logs");
         if (logs.Has("path") && logs.Text("type") != "file")
@@ -47,29 +50,20 @@ internal sealed class ProxyBody(EntryBody.ReportProblem reportProblem)
                 "has a `json_format` for access logs that isn't valid JSON",
                 "Write a JSON object, such as `{\"status\": \"%RESPONSE_CODE%\"}`."
             );
-        foreach (var extension in entry.Items("envoy_extensions").Where(e => !e.Has("name")))
-            reportProblem(
-                extension.Map,
-                "has an Envoy extension without a name",
-                "Set its `name`, such as builtin/lua."
-            );
         foreach (var extension in entry.Items("envoy_extensions"))
-            if (extension.Text("name") is [_, ..] name && !name.StartsWith("builtin/", StringComparison.Ordinal))
-                reportProblem(
-                    extension["name"],
-                    $"has the unknown Envoy extension `{name.Truncate()}`",
-                    "Write the full name of a built-in extension, such as builtin/lua."
-                );
+            ExtensionBody.Check(extension, version, reportProblem);
     }
 
-    private void CheckWord(EntryFields fields, string key, ImmutableArray<string> values)
+    private void CheckUpstream(EntryFields upstream)
     {
-        if (fields.Text(key) is { Length: > 0 } word && !values.Contains(word))
-            reportProblem(
-                fields[key],
-                $"has the unknown value `{word.Truncate()}` in `{key}`",
-                "Use " + string.Join(" or ", values) + "."
-            );
+        EntryBody.CheckWord(upstream, "balance_outbound_connections", ["exact_balance"], reportProblem);
+        string[] limits = ["max_connections", "max_pending_requests", "max_concurrent_requests"];
+        EntryBody.CheckNotNegative(upstream.In("limits"), reportProblem, limits);
+        var check = upstream.In("passive_health_check");
+        EntryBody.CheckNotNegative(check, reportProblem, "interval", "base_ejection_time");
+        foreach (var key in (ReadOnlySpan<string>)["enforcing_consecutive_5xx", "max_ejection_percent"])
+            if (int.TryParse(check.Text(key), CultureInfo.InvariantCulture, out var percent) && percent > 100)
+                reportProblem(check[key], $"has a `{key}` above 100 percent", "Use a number from 0 to 100.");
     }
 
     private static bool IsJson(string text)

@@ -28,6 +28,7 @@ internal sealed class ResolverBody(ConsulVersion version, EntryBody.ReportProble
             );
         if (entry.Text("default_subset") is { Length: > 0 } usual)
             CheckSubset(entry, usual, entry["default_subset"]);
+        EntryBody.CheckNotNegative(entry, reportProblem, "connect_timeout", "request_timeout");
         CheckRedirect(entry);
         CheckFailover(entry);
         CheckBalancer(entry.In("load_balancer"));
@@ -62,6 +63,8 @@ internal sealed class ResolverBody(ConsulVersion version, EntryBody.ReportProble
         else if (policy.Count("field", "field_value") == 1)
             reportProblem(policy.Map, "has a hash policy with only one of `field` and `field_value`", "Set both.");
         var cookie = policy.In("cookie_config");
+        if (policy["cookie_config"] is MapValue && policy.Text("field") != "cookie")
+            reportProblem(cookie.Map, "has a `cookie_config` for another field", "Set `field: cookie`.");
         if (cookie.Has("session") && GoDuration.Seconds(cookie.Text("ttl")) > 0)
             reportProblem(cookie["ttl"], "has a session cookie with a `ttl`", "Remove `session` or `ttl`.");
     }
@@ -137,6 +140,10 @@ internal sealed class ResolverBody(ConsulVersion version, EntryBody.ReportProble
             var fields = new EntryFields(map);
             foreach (var target in fields.Items("targets"))
                 CheckPeer(target);
+            if (fields.Has("namespace") && version.Has(Feature.ResolverTenancyChecked) && !version.IsEnterprise)
+                reportProblem(map, "fails over to a namespace, which needs Consul Enterprise", "Remove `namespace`.");
+            foreach (var datacenter in fields.Scalars("datacenters").Where(name => name.Text == ""))
+                reportProblem(datacenter, "fails over to a datacenter without a name", "Remove this item.");
             if (fields.Count("service", "service_subset", "namespace", "datacenters", "targets", "SamenessGroup") == 0)
                 reportProblem(
                     map,

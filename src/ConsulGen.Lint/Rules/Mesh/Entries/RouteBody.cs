@@ -22,6 +22,16 @@ internal sealed class RouteBody(EntryBody.ReportProblem reportProblem)
                 "has a wildcard in `hostnames`",
                 "List the host names. Or remove `hostnames`, and set the wildcard as `hostname` of the listener."
             );
+        foreach (var host in entry.Scalars("hostnames"))
+            EntryBody.CheckHostName(host, reportProblem);
+        var parents = new HashSet<(string, string, string)>();
+        foreach (var parent in entry.Items("parents"))
+        {
+            EntryBody.CheckWord(parent, "kind", ["api-gateway"], reportProblem);
+            if (!parents.Add((parent.Text("namespace"), parent.Text("name"), parent.Text("section_name"))))
+                reportProblem(parent.Map, "has the same parent twice", "Remove one of them.");
+        }
+
         if (entry.Items("services").Skip(1).Any())
             reportProblem(entry["services"], "has several services", "Use a listener and a route for each service.");
         foreach (var match in entry.Items("rules").SelectMany(r => r.Items("matches")))
@@ -34,7 +44,7 @@ internal sealed class RouteBody(EntryBody.ReportProblem reportProblem)
                 );
             CheckKind(match.In("path"), "path", PathKinds);
             var path = match.In("path");
-            if (path.Text("match") != "regex" && path.Text("value") != "" && !path.Text("value").StartsWith('/'))
+            if (path.Text("match") != "regex" && path.Count("match", "value") > 0 && !path.Text("value").StartsWith('/'))
                 reportProblem(path["value"], "matches a path that doesn't begin with `/`", "Add the slash.");
             foreach (var (place, kinds) in References)
                 foreach (var item in match.Items(place))

@@ -42,6 +42,12 @@ internal static class TlsBody
                     $"has the unknown cipher suite `{suite.Text.Truncate()}`",
                     "Use a suite such as TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256."
                 );
+        var min = tls.Text("tls_min_version");
+        var max = tls.Text("tls_max_version");
+        if (max.StartsWith("TLSv", StringComparison.Ordinal) && string.CompareOrdinal(max, min) < 0)
+            reportProblem(tls["tls_max_version"], "has a maximum TLS version below its minimum", "Swap them.");
+        if (min == "TLSv1_3" && tls.Has("cipher_suites"))
+            reportProblem(tls["cipher_suites"], "has cipher suites, but TLS 1.3 has fixed ones", "Remove them.");
         foreach (var key in (ReadOnlySpan<string>)["tls_min_version", "tls_max_version"])
             if (
                 tls[key] is ScalarValue { HasPlaceholders: false, Text.Length: > 0 } version

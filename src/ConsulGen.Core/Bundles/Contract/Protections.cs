@@ -1,0 +1,38 @@
+using ConsulGen.Core.Topologies;
+
+namespace ConsulGen.Core.Bundles;
+
+/// <summary>
+/// The settings with which ACLs, TLS and gossip encryption protect an agent. Before a takeover, the engine compares
+/// them with those of the running agent: see <c>list_protections</c> in <c>consul/settings.py</c>.
+/// </summary>
+internal static class Protections
+{
+    public static IEnumerable<string> List(Agent agent)
+    {
+        var tls = agent.Tls;
+        var hasAcls = agent.Acl.IsOn;
+        var hasKey = agent.Gossip.HasKey;
+        List<(string Name, bool IsOn)> all =
+        [
+            ("acl.enabled", hasAcls),
+            ("acl.default_policy", agent.Acl.DeniesByDefault),
+            ("acl.down_policy", hasAcls && AclText("down_policy") != "allow"),
+            ("acl.enable_key_list_policy", hasAcls && AclText("enable_key_list_policy") == "true"),
+            ("encrypt", hasKey),
+            ("encrypt_verify_incoming", hasKey && agent.Gossip.VerifiesIncoming),
+            ("encrypt_verify_outgoing", hasKey && agent.Gossip.VerifiesOutgoing),
+            ("verify_outgoing", tls.VerifyOutgoing(TlsSettings.Rpc) is not null),
+            ("verify_server_hostname", tls.VerifyServerHostname is not null),
+        ];
+        foreach (var side in TlsSettings.Interfaces)
+            all.Add(($"tls.{side}.verify_incoming", tls.VerifyIncoming(side) is not null));
+        // The last digit of tls12 or TLSv1_2.
+        var oldest = TlsSettings.Interfaces.Min(s => $"{tls.Find(s, "tls_min_version")?.Value}".LastOrDefault('2'));
+        all.Add(("tls_min_version=1.2", !tls.IsEmpty && oldest >= '2'));
+        all.Add(("tls_min_version=1.3", oldest == '3'));
+        return all.Where(protection => protection.IsOn).Select(protection => protection.Name);
+
+        string? AclText(string key) => agent.Config.Map("acl").Text(key) ?? agent.Config.Text("acl_" + key);
+    }
+}

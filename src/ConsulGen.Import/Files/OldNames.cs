@@ -1,0 +1,86 @@
+using ConsulGen.Core.Consul;
+using ConsulGen.Core.Formats;
+
+namespace ConsulGen.Import;
+
+/// <summary>
+/// Translates old names of keys in each file, as agent/config/deprecated.go does, so that the later file wins under
+/// either name. A name that meets no other one means the same after the merge, so it stays.
+/// </summary>
+internal static class OldNames
+{
+    /// <summary>Consul translates the old names of these after the merge. Flags set them directly.</summary>
+    private static readonly string[] UiKeys = ["ui_config.content_path", "ui_config.dir", "ui_config.enabled"];
+
+    /// <summary>Of two old names in one file, the newer one wins, so it comes first.</summary>
+    private static readonly AgentKey[] Translated =
+    [
+        .. AgentKeys
+            .Instance.With("replacement")
+            .Where(key => key is { Removed: null, Type: "string" or "bool" or "duration" })
+            .Where(key => !UiKeys.Contains(key.Replacements[^1].Key))
+            .OrderByDescending(key => key.Since.General),
+    ];
+
+    /// <summary>The old keys of which another file has another name, or a setting that they imply.</summary>
+    public static IEnumerable<AgentKey> FindMixed(IReadOnlyList<MapValue> files) =>
+        from key in Translated
+        let withKey = files.Where(file => Has(file, key)).ToList()
+        where withKey.Exists(one => files.Any(other => other != one && ListRelated(key).Any(k => Has(other, k))))
+        select key;
+
+    /// <param name="version">Null for the newest.</param>
+    public static IEnumerable<MapValue> Translate(IReadOnlyList<MapValue> files, ConsulVersion? version)
+    {
+        var release = version ?? ConsulVersion.Newest;
+        if (!release.Has(Feature.OldNamesTranslatedPerFile))
+            return files;
+        var keys = FindMixed(files).Where(key => release >= key.Deprecated).ToList();
+        return files.Select(file => keys.Aggregate(file, Translate));
+    }
+
+    /// <summary>Gives the values of <c>-ui</c> and similar flags the names that they have in a version.</summary>
+    public static MapValue RenameUiFlags(MapValue flags, ConsulVersion version)
+    {
+        foreach (var newest in UiKeys)
+            foreach (var key in KeySpellings.Find(newest))
+                if (flags.At(key.Names.AsSpan()) is { } value && KeySpellings.For(newest, version) is { } name)
+                    flags = Merge.Maps(Remove(flags, key.Names.AsSpan()), Nest(name.Path, value));
+        return flags;
+    }
+
+    private static bool Has(MapValue file, AgentKey key) => file.At(key.Names.AsSpan()) is not null;
+
+    private static IEnumerable<AgentKey> ListRelated(AgentKey key) =>
+        KeySpellings
+            .FindAlternatives(key)
+            .Concat(key.Replacements[^1].Companions.SelectMany(companion => KeySpellings.Find(companion.Key)));
+
+    private static MapValue Translate(MapValue file, AgentKey key)
+    {
+        if (file.At(key.Names.AsSpan()) is not { } value)
+            return file;
+        if (key.Path == "tls_min_version")
+            value = value.ReplaceStrings(text => text.Replace("tls1", "TLSv1_", StringComparison.Ordinal));
+        var replacement = key.Replacements[^1];
+        file = Merge.Maps(Nest(replacement.Key, value), Remove(file, key.Names.AsSpan()));
+        foreach (var companion in replacement.Companions)
+        {
+            // What an old key turns on is on, whatever its file says. What it turns off is only a default.
+            var turnsOn = companion.Value == "true";
+            var implied = Nest(companion.Key, ScalarValue.From(turnsOn));
+            file = turnsOn ? Merge.Maps(file, implied) : Merge.Maps(implied, file);
+        }
+
+        return file;
+    }
+
+    private static MapValue Nest(string path, Value value) => MapValue.Nest(path.Split('.'), value);
+
+    private static MapValue Remove(MapValue map, ReadOnlySpan<string> path)
+    {
+        var name = path[0];
+        var rest = path.Length == 1 ? MapValue.Empty : Remove(map.Map(name), path[1..]);
+        return rest.IsEmpty ? map.Without(name) : map.Select(entry => entry.Key == name ? rest : entry.Value);
+    }
+}

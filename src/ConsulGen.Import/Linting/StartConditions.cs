@@ -1,0 +1,39 @@
+using ConsulGen.Core.Text;
+
+namespace ConsulGen.Import;
+
+/// <summary>Finds units that systemd doesn't start, because the host lacks a configuration file.</summary>
+internal static class StartConditions
+{
+    private static readonly string[] Directives =
+        ["AssertFileNotEmpty", "AssertPathExists", "ConditionFileNotEmpty", "ConditionPathExists"];
+
+    public static void Check(IEnumerable<ImportedHost> hosts, ImportResult import, FindingBag findings)
+    {
+        var files = import.Files.ToLookup(file => ImportPath.FromPath(file.Path));
+        // Other files can get another name on their way to the host.
+        foreach (var agent in hosts.Select(host => host.Found).Where(agent => agent.Location.OnHost is not null))
+            foreach (var line in ListConditions(agent.Launch?.UnitFiles ?? []))
+            {
+                var (directive, path) = line.Setting!.Value;
+                var mayBeEmpty = directive.EndsWith("Exists", StringComparison.Ordinal);
+                var isMet = files[agent.Location with { OnHost = path }].Any(f => mayBeEmpty || f.Text.Length > 0);
+                var isPlain = path.StartsWith("/etc/", StringComparison.Ordinal) && !path.Contains('%');
+                if (!isMet && isPlain && AgentCommand.IsConfigFile(path))
+                    findings.Add(
+                        "override-breaks-agent",
+                        line.Span,
+                        $"systemd doesn't start the agent, because {path.Truncate()} is missing or empty.",
+                        $"Name one of the agent's files in `{directive}`."
+                    );
+            }
+    }
+
+    /// <summary>An empty value resets the earlier ones.</summary>
+    private static IEnumerable<IniText.Line> ListConditions(IEnumerable<SourceText> unitFiles) =>
+        unitFiles
+            .SelectMany(file => IniText.Lines(file))
+            .Where(line => line.Section == "Unit" && Directives.Contains(line.Setting?.Key))
+            .Reverse()
+            .TakeWhile(line => line.Setting?.Value != "");
+}

@@ -1,0 +1,46 @@
+using ConsulGen.Core.Consul;
+using ConsulGen.Core.Formats;
+using ConsulGen.Core.Topologies;
+
+namespace ConsulGen.Import;
+
+/// <summary>Leaves out settings that are Consul's default in all known versions. Installers write dozens.</summary>
+internal static class DefaultValues
+{
+    private static readonly ImmutableHashSet<string> Kept =
+    [
+        .. DerivedValues.Keys,
+        // Their defaults depend on the version.
+        .. DefaultChanges.All.Select(change => change.Key),
+        "http_config.read_timeout",
+        "rpc.enable_streaming",
+        // Even empty, these turn on another setting.
+        "acl_datacenter",
+        "acl_replication_token",
+        // A reader should see an open cluster.
+        "acl.default_policy",
+        "acl_default_policy",
+    ];
+
+    /// <returns>The agent's configuration without its defaults.</returns>
+    public static MapValue Remove(Agent agent) => Remove(agent.Config, "", agent);
+
+    private static MapValue Remove(MapValue map, string prefix, Agent agent)
+    {
+        var entries = new List<Entry>();
+        foreach (var entry in map.Entries)
+        {
+            var path = prefix + entry.Key;
+            // The block `tls` would turn verification on. Local scripts must outlast a ban of remote ones.
+            var isKept =
+                Kept.Contains(path)
+                || entry.Key.StartsWith("verify_", StringComparison.Ordinal)
+                || (path == "enable_local_script_checks" && map.Flag(path) is true);
+            var value = entry.Value is MapValue block && !isKept ? Remove(block, path + ".", agent) : entry.Value;
+            if (isKept || !EffectiveDefault.IsDefault(path, value, agent))
+                entries.Add(entry with { Value = value });
+        }
+
+        return MapValue.Sorted(entries, map.Origin);
+    }
+}
