@@ -174,6 +174,11 @@ public sealed class LiveDeployTests(ITestOutputHelper log)
     public void a_running_cluster_is_taken_over_by_the_guide(string version, string layout) =>
         Run("take-over", version, $"VERSION={version} LAYOUT={layout}", inventoryName: "take-over");
 
+    [LabTheory]
+    [ConsulSince("1.21.4")]
+    public void the_hosts_of_other_installers_are_taken_over_and_given_back(string version) =>
+        Run("installers", version, $"VERSION={version}", inventoryName: "installers");
+
     /// <summary>It builds the root file systems in <c>LAB_ROOTS</c>, unless they are there.</summary>
     [LabTheory("mmdebstrap", "micromamba")]
     [ConsulSince("1.21.4")]

@@ -68,6 +68,7 @@ public sealed class AuditTests : IDisposable
     )]
     [InlineData("secondary-newer-than-primary", "1.Agents.0.Settings.Value.Version", "\"1.21.5\"", "\"1.22.0\"")]
     [InlineData("agent-settings-differ", "0.Agents.1.Settings.Value.Values.domain", "\"consul\"", "\"example.\"")]
+    [InlineData("udp-blocked", "0.MembersAtOrigin", """{"Value":[]}""", """{"Value":["c"]}""")]
     [InlineData("large-kv-store", "0.Agents.1.Gauges.Value.Keys", "100000", "100001")]
     [InlineData("login-tokens-leak", "0.Tokens.Value.LoginsWithoutExpiry.nomad", "100", "101")]
     [InlineData("node-id-conflict", "0.Nodes.Value.1.Id", "\"\"", "\"another\"")]

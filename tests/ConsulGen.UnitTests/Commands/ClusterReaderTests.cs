@@ -23,6 +23,16 @@ public sealed class ClusterReaderTests : IDisposable
         );
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void an_agent_without_free_connections_is_explained(bool answers)
+    {
+        using var consul = new RecordedConsul();
+        consul.Faults["agent/self"] = stream => answers ? StandInServer.Send(stream, 429, "") : Task.CompletedTask;
+        Assert.Contains("limits.http_max_conns_per_client", consul.Audit().Error, StringComparison.Ordinal);
+    }
+
     [Fact]
     public void more_nodes_and_tokens_need_no_more_requests()
     {

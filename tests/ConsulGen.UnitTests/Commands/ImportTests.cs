@@ -157,7 +157,8 @@ public class ImportTests
         var import = ImportResult.FromFiles(files);
         var compilation = Inputs.CompileFiles([new SourceText("new.yml", import.Inventory)], "new");
         Assert.NotNull(compilation.Topology);
-        Assert.Empty(ImportVerification.Run(import, compilation.Topology).Differences);
+        var answers = new Dictionary<ImportedHost, Answer<JsonNode>>();
+        Assert.Empty(ImportVerification.Run(import, compilation.Topology, answers).Differences);
     }
 
     /// <summary>Also on a terminal, which must not get control characters.</summary>

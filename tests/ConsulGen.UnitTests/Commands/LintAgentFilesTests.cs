@@ -41,6 +41,13 @@ public sealed class LintAgentFilesTests : IDisposable
     [InlineData("x.json", "{ \"service\": { \"name\": \"a\" \n\"port\": 1 } }", "2:1: error config-syntax")]
     [InlineData("x.hcl", "check { args = [\"$HOME\"\n", "2:1: error config-syntax")]
     [InlineData("x.hcl", "encrypt = \"AAAAAAAAAAAAAAAAAAAAAA==\"", "1:11: error gossip-key-differs")]
+    [InlineData("x.hcl", "retry_join = \"10.0.0.2\"", "1:14: error config-syntax")]
+    [InlineData("x.hcl", "retry_join = [\"{{ first }}\"]", "1:15: error config-syntax")]
+    [InlineData("x.hcl", "check { name = \"a\" script = \"true\" interval = \"1h\" }", "1:20: error config-syntax")]
+    [InlineData("x.json", "{ \"logLevel\": \"debug\" }", "1:3: error config-syntax")]
+    [InlineData("x.json", "{ \"log_level\": \"debug\", }", "1:25: error config-syntax")]
+    [InlineData("x.json", "{ \"Name\": \"web\", \"Port\": 80 }", "1:3: error unknown-agent-key")]
+    [InlineData("a.hcl", "server = \"overridden\"", "1:10: error config-syntax")]
     public void findings_are_at_their_own_lines(string file, string text, string finding)
     {
         _scratch.Write("hosts/s2/" + file, text);
@@ -148,6 +155,24 @@ public sealed class LintAgentFilesTests : IDisposable
         _scratch.Write("consul.d/consul.hcl", File.ReadAllText(_scratch["hosts/s1/consul.hcl"]));
         _scratch.Write("consul.d/worker.hcl", nomad);
         Assert.Contains("unknown-agent-key", Lint("consul.d").Out, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("ConditionFileNotEmpty=/etc/consul.d/consul.hcl", "", "override-breaks-agent")]
+    [InlineData("ConditionFileNotEmpty=/etc/consul.d/consul.hcl\nConditionFileNotEmpty=", "", null)]
+    [InlineData("ConditionFileNotEmpty=/etc/consul.d/a.hcl", "-rejoin=1 -node-meta spare", null)]
+    [InlineData("", "-log-rotate-bytes 1000", "ignored-agent-key")]
+    [InlineData("", "-verify-outgoing=false", "config-syntax")]
+    [InlineData("", "-data-dir /tmp", "data-in-temporary-directory")]
+    public void a_unit_must_fit_its_files(string condition, string flags, string? rule)
+    {
+        _scratch.Write("s/etc/consul.d/a.hcl", File.ReadAllText(_scratch["hosts/s1/consul.hcl"]));
+        var start = $"ExecStart=/usr/bin/consul agent -config-dir=/etc/consul.d {flags}";
+        _scratch.Write("s/etc/systemd/system/consul.service", $"[Unit]\n{condition}\n[Service]\nUser=consul\n{start}");
+
+        var rules = Regex.Matches(Lint("s").Out, @"(?m)^s/\S+ \w+ ([\w-]+):").Select(m => m.Groups[1].Value);
+
+        Assert.Equal(rule, rules.SingleOrDefault());
     }
 
     [Fact]

@@ -2,6 +2,19 @@ namespace ConsulGen.Tests.Formats;
 
 public class AclRuleReaderTests
 {
+    [Fact]
+    public void only_enterprise_has_rules_in_namespaces()
+    {
+        const string Text = "namespace_prefix \"\" {\n  node_prefix \"\" {\n    policy = \"read\"\n  }\n}\n";
+        var findings = new FindingBag();
+        var rules = AclRuleReader.ReadFile(new SourceText("a.hcl", Text), findings, isEnterprise: true);
+        Assert.Equal(Text, Assert.Single(rules).ToHcl());
+        Assert.Empty(findings.Findings);
+
+        AclRuleReader.ReadFile(new SourceText("a.hcl", Text), findings);
+        Assert.NotEmpty(findings.Findings);
+    }
+
     [Theory]
     [InlineData("service \"web\" { policy = \"write\" } # a comment")]
     [InlineData("\ufeffservice web {\r\n  policy = \"write\",\r\n}\r\n")]

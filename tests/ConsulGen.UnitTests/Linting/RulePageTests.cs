@@ -70,7 +70,7 @@ public sealed class RulePageTests
     }
 
     private static Compilation Lint(string hcl) =>
-        AgentLinter.Run(ImportResult.FromFiles([new SourceText("consul.d/a.hcl", hcl)]), null, Profile.Default)!;
+        AgentLinter.Run(ImportResult.FromFiles([new SourceText("consul.d/a.hcl", hcl)]), Profile.Default)!;
 
     [Fact]
     public void every_page_belongs_to_a_rule()
