@@ -50,9 +50,9 @@
           fi
       }
 
-      find_config_files() { # ARGUMENT...: sets config_files
+      find_config_files() { # ARGUMENT...: sets config_files and config_paths
           local word before='' path
-          config_files=()
+          config_files=() config_paths=()
           for word; do
               path=''
               [[ $before != ?(-)-config-@(dir|file) ]] || path=$word
@@ -60,6 +60,7 @@
               before=$word
               [[ $path ]] || continue
               path=$(cd "$directory" && realpath -ms -- "$path")
+              config_paths+=("$path")
               if [[ ! -d $path ]]; then
                   config_files+=("$path")
               elif [[ " $*" == *-config-format* ]]; then
@@ -118,7 +119,7 @@
           emit args "${args[@]}"
           # A directory changes when a file is deleted. The start of a process is in ticks of 10 ms since the boot.
           age=$(($(cut -d. -f1 /proc/uptime) - $(sed 's/.*) //' "/proc/$1/stat" | cut -d' ' -f20) / 100))
-          emit edited "$(find -L /nonexistent "${config_files[@]}" "${config_files[@]%/*}" -maxdepth 0 \
+          emit edited "$(find -L /nonexistent "${config_files[@]}" "${config_paths[@]}" -maxdepth 0 \
               -newermt "@$(($(date +%s) - age + 2))" -print -quit)"
           emit user "$(getent passwd "$uid" | cut -d: -f1)"
           emit group "$(getent group "$gid" | cut -d: -f1)"

@@ -64,6 +64,7 @@ public sealed class AgentLinter
         var readable = import.Agents.RemoveAll(host => broken.Exists(path => MayRead(host.Found, path)));
         var hosts = Assumptions.AddReleases(readable, new FindingBag());
         StartConditions.Check(hosts, import, findings);
+        CheckDataDirectories(hosts, import, findings);
         var skipped = OfInventories;
         // A file with a syntax error can hide a server.
         if (!ShowsAllServers(hosts) || broken.Count > 0)
@@ -83,6 +84,15 @@ public sealed class AgentLinter
             f is { Rule: ConfigText.SyntaxRule, Help: null } && explained.Contains(f.Span)
         );
         return compilation with { Findings = AgentFileFindings.Adapt(reported, hosts) };
+    }
+
+    /// <summary>Only an agent's whole command shows that no flag and no other file has the setting.</summary>
+    private static void CheckDataDirectories(IEnumerable<ImportedHost> hosts, ImportResult import, FindingBag findings)
+    {
+        if (import.Findings.Any(f => f is { Rule: ImportRules.Todo, Span.Exists: true }))
+            return;
+        foreach (var host in hosts.Where(h => h.Found.Launch?.Command.IsDev is false && h.Agent["data_dir"] is null))
+            findings.Add(ConfigText.SyntaxRule, host.Span, "The agent has no data directory.", "Set `data_dir`.");
     }
 
     /// <summary>Reads each file as its agent's version does, also one that doesn't look like an agent's.</summary>

@@ -25,6 +25,11 @@ internal static class DefaultValues
     /// <returns>The agent's configuration without its defaults.</returns>
     public static MapValue Remove(Agent agent) => Remove(agent.Config, "", agent);
 
+    /// <summary>Installers give clients the default ports of servers too.</summary>
+    public static bool IsDefault(string path, Value value, Agent agent) =>
+        EffectiveDefault.IsDefault(path, value, agent)
+        || (path is "ports.server" or "ports.serf_wan" && $"{value}" == AgentKeys.Instance.Find(path)!.Default);
+
     private static MapValue Remove(MapValue map, string prefix, Agent agent)
     {
         var entries = new List<Entry>();
@@ -37,7 +42,7 @@ internal static class DefaultValues
                 || entry.Key.StartsWith("verify_", StringComparison.Ordinal)
                 || (path == "enable_local_script_checks" && map.Flag(path) is true);
             var value = entry.Value is MapValue block && !isKept ? Remove(block, path + ".", agent) : entry.Value;
-            if (isKept || !EffectiveDefault.IsDefault(path, value, agent))
+            if (isKept || !IsDefault(path, value, agent))
                 entries.Add(entry with { Value = value });
         }
 

@@ -95,7 +95,8 @@ internal static class RunningAgent
             return Word(tls.VerifyServerHostname is not null || tls.Find(TlsSettings.Rpc, key.Name) is { IsOn: true });
         if (key.Name == "verify_incoming" && side is not null)
             return Word(tls.VerifyIncoming(side) is not null);
-        if (key.Names[0] == "ports")
+        // A client reports the ports of servers too, although it doesn't open them.
+        if (key.Names[0] == "ports" && key.Name is not ("server" or "serf_wan"))
             return Math.Max(agent.Ports[key.Name].Number, 0).ToString(CultureInfo.InvariantCulture);
         switch (key.Path)
         {
@@ -126,7 +127,7 @@ internal static class RunningAgent
         if (wanted.Contains("{{", StringComparison.Ordinal))
             return true;
         if (key.Names[0] == "ports" && running.StartsWith('-'))
-            running = "0";
+            return wanted == "0" || wanted.StartsWith('-');
         // Consul applies some defaults only later.
         if (running is "" or "0" or "0s" && Normalize(wanted) == Normalize(EffectiveDefault.Find(key, agent) ?? ""))
             return true;

@@ -454,6 +454,7 @@ public sealed class LiveAuditTests
             "connection-limit-low",
             "data-in-temporary-directory",
             "default-token-privileged",
+            "dns-without-token",
             "gossip-unencrypted",
             "leave-on-terminate-server",
             "many-management-tokens",

@@ -280,7 +280,7 @@ public sealed class InstallScriptTests : IDisposable
 
         var ran = _host.Install();
         Assert.Equal(1, ran.ExitCode);
-        Assert.Contains("cannot create /opt/consul/logs as its owner", ran.Error, StringComparison.Ordinal);
+        Assert.Contains("cannot change /opt/consul/logs safely", ran.Error, StringComparison.Ordinal);
         Assert.Equal("0\n", OwnerOf("/etc/systemd"));
 
         string OwnerOf(string path) => Run.Program("stat", ["-c", "%u", _host.Root + path]).Out;

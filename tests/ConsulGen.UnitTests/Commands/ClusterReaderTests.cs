@@ -34,6 +34,29 @@ public sealed class ClusterReaderTests : IDisposable
     }
 
     [Fact]
+    public void only_a_coordinate_that_stays_at_zero_shows_blocked_udp()
+    {
+        using var consul = new RecordedConsul();
+        foreach (var name in (string[])["blocked", "new", "without"])
+        {
+            var member = consul["agent/members"][0]!.DeepClone();
+            member["Name"] = name;
+            member["Tags"]!["role"] = "node";
+            consul["agent/members"].AsArray().Add(member);
+        }
+
+        var looks = 0;
+        consul.Faults["coordinate/nodes"] = stream =>
+            StandInServer.Send(
+                stream,
+                200,
+                $$$"""[{"Node":"blocked","Coord":{"Vec":[0,0]}}, {"Node":"new","Coord":{"Vec":[0,{{{looks++}}}]}}]"""
+            );
+
+        Assert.Matches("udp-blocked\n.*\n +members: blocked\n", consul.Audit().Out);
+    }
+
+    [Fact]
     public void more_nodes_and_tokens_need_no_more_requests()
     {
         using var consul = new RecordedConsul();
@@ -43,7 +66,8 @@ public sealed class ClusterReaderTests : IDisposable
         Multiply(consul["catalog/nodes"], "Node");
         Multiply(consul["agent/members"], "Name");
         Assert.StartsWith("dc1: 1 server and 500 clients", consul.Audit().Out, StringComparison.Ordinal);
-        Assert.Equal(2 * requests, consul.Server.Requests.Count);
+        // A single member has no coordinate to ask for.
+        Assert.Equal((2 * requests) + 1, consul.Server.Requests.Count);
 
         static void Multiply(JsonNode list, string name)
         {

@@ -162,7 +162,7 @@ public sealed class LintAgentFilesTests : IDisposable
     [InlineData("ConditionFileNotEmpty=/etc/consul.d/consul.hcl\nConditionFileNotEmpty=", "", null)]
     [InlineData("ConditionFileNotEmpty=/etc/consul.d/a.hcl", "-rejoin=1 -node-meta spare", null)]
     [InlineData("", "-log-rotate-bytes 1000", "ignored-agent-key")]
-    [InlineData("", "-verify-outgoing=false", "config-syntax")]
+    [InlineData("", "-enable-debug", "config-syntax")]
     [InlineData("", "-data-dir /tmp", "data-in-temporary-directory")]
     public void a_unit_must_fit_its_files(string condition, string flags, string? rule)
     {

@@ -73,7 +73,8 @@ public class ConfigTextTests
     [InlineData("{} {}", "1:4" + Unreadable)]
     [InlineData(
         "{\"a\": \"#\", # öne \"\n // two\n\"b\": /* 3\n */ [1,]}",
-        "1:12: error config-form: Consul rejects comments in JSON files."
+        "1:12: error config-form: Consul rejects comments in JSON files.",
+        "4:8: error config-form: Consul rejects a comma after the last item in JSON files."
     )]
     [InlineData(
         "{\"a\": 1, \"a\": 2}",

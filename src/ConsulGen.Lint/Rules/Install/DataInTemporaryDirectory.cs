@@ -20,8 +20,7 @@ internal sealed class DataInTemporaryDirectory : LintRule
         foreach (var server in topology.Agents.Where(a => a.IsServer))
             if (
                 server.Config["data_dir"] is ScalarValue { Kind: ScalarKind.String } path
-                && Directories.FirstOrDefault(f => path.Text.StartsWith(f + "/", StringComparison.Ordinal))
-                    is { } directory
+                && Directories.FirstOrDefault(f => StandardDirectories.IsBelow(path.Text, f)) is { } directory
             )
                 report(
                     server.SpanOf(path),

@@ -10,9 +10,10 @@ internal sealed class NoJoinAddress : DatacenterRule
         // Other rules report empty lists, pools, and clients without servers.
         if (agents.Length < 2 || datacenter.Servers.IsEmpty || agents.All(LanJoins.HasOnlyEmptyList))
             return;
-        if (agents.All(agent => agent is { IsManaged: true, Pool: null } && !LanJoins.HasJoinList(agent)))
+        var removed = agents.Select(agent => agent.DeclaredConfig["retry_join"]).FirstOrDefault(v => v is not null);
+        if (removed is not null && agents.All(a => a is { IsManaged: true, Pool: null } && !LanJoins.HasJoinList(a)))
             report(
-                agents[0].SpanOf(agents[0].DeclaredConfig["retry_join"]),
+                agents[0].SpanOf(removed),
                 $"No agent of {datacenter.Name} has an address to join. They form a cluster only with `consul join`.",
                 "Remove `retry_join`. ConsulGen then sets it to the addresses of the servers."
             );

@@ -87,7 +87,7 @@ public sealed class AgentFilesTests : IDisposable
         var verification = ImportVerification.Run(import, topology, answers);
         var alarms = verification.Differences.Select(d => $"{d.Key} {d.Before} -> {d.After}, running: {d.IsRunning}");
         AssertNone("--verify fails", alarms.Concat(verification.Unasked));
-        return "same";
+        return string.Join(", but ", errors.Select(f => f.Rule).Distinct().Prepend("same"));
     }
 
     private static void AssertNone(string title, IEnumerable<string> problems)
@@ -176,6 +176,7 @@ public sealed class AgentFilesTests : IDisposable
                 Flatten(item, $"{path}[{item![$"{item["ID"]}" == "" ? "Name" : "ID"]}]")
             ),
             _ when Regex.IsMatch(path, @"\.Output$|\]\.ID$|SidecarService\.Port$") => [],
+            _ when path.EndsWith("Domain", StringComparison.Ordinal) => [$"{path} = {node}".TrimEnd('.')],
             _ => [$"{path} = {node?.ToJsonString()}"],
         };
 }

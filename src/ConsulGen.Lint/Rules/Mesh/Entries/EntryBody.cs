@@ -1,3 +1,4 @@
+using System.Security.Cryptography;
 using ConsulGen.Core.Consul;
 using ConsulGen.Core.Formats;
 using ConsulGen.Core.Text;
@@ -89,10 +90,7 @@ internal static class EntryBody
         foreach (var key in (ReadOnlySpan<string>)["certificate", "private_key"])
             if (entry[key] is null)
                 reportProblem(entry.Map, $"has no `{key}`", "Set it to the content of the PEM file.");
-            else if (
-                entry[key] is ScalarValue { HasPlaceholders: false } pem
-                && !pem.Text.Contains("-----BEGIN ", StringComparison.Ordinal)
-            )
+            else if (entry[key] is ScalarValue { HasPlaceholders: false } pem && !PemEncoding.TryFind(pem.Text, out _))
                 reportProblem(
                     pem,
                     $"has a `{key}` that isn't in PEM format",

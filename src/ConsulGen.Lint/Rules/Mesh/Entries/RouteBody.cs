@@ -44,7 +44,8 @@ internal sealed class RouteBody(EntryBody.ReportProblem reportProblem)
                 );
             CheckKind(match.In("path"), "path", PathKinds);
             var path = match.In("path");
-            if (path.Text("match") != "regex" && path.Count("match", "value") > 0 && !path.Text("value").StartsWith('/'))
+            var isLiteral = path.Text("match") != "regex" && path.Count("match", "value") > 0;
+            if (isLiteral && !path.Text("value").StartsWith('/'))
                 reportProblem(path["value"], "matches a path that doesn't begin with `/`", "Add the slash.");
             foreach (var (place, kinds) in References)
                 foreach (var item in match.Items(place))
