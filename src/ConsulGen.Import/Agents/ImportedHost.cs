@@ -82,7 +82,7 @@ public sealed record FoundAgent(ImportPath Location, string? Name, ImmutableArra
             var fragments = Launch?.Command.Fragments ?? [];
             var flags = Launch?.Command.Values ?? MapValue.Empty;
             if (Version is not null || Files.Concat(fragments).Any(f => f.Config["ui_config"] is not null))
-                flags = OldNames.RenameUiFlags(flags, Version ?? ConsulVersion.Newest);
+                flags = OldNames.RenameUiKeys(flags, Version ?? ConsulVersion.Newest);
             return
             [
                 FromFact("hostname", "node_name"),

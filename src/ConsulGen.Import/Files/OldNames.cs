@@ -39,14 +39,15 @@ internal static class OldNames
         return files.Select(file => keys.Aggregate(file, Translate));
     }
 
-    /// <summary>Gives the values of <c>-ui</c> and similar flags the names that they have in a version.</summary>
-    public static MapValue RenameUiFlags(MapValue flags, ConsulVersion version)
+    /// <summary>Gives the settings of the web UI the names that they have in a version. The new name wins.</summary>
+    public static MapValue RenameUiKeys(MapValue config, ConsulVersion version)
     {
         foreach (var newest in UiKeys)
-            foreach (var key in KeySpellings.Find(newest))
-                if (flags.At(key.Names.AsSpan()) is { } value && KeySpellings.For(newest, version) is { } name)
-                    flags = Merge.Maps(Remove(flags, key.Names.AsSpan()), Nest(name.Path, value));
-        return flags;
+            if (KeySpellings.For(newest, version) is { } wanted)
+                foreach (var key in KeySpellings.Find(newest).Where(key => key != wanted))
+                    if (config.At(key.Names.AsSpan()) is { } value)
+                        config = Merge.Maps(Nest(wanted.Path, value), Remove(config, key.Names.AsSpan()));
+        return config;
     }
 
     private static bool Has(MapValue file, AgentKey key) => file.At(key.Names.AsSpan()) is not null;

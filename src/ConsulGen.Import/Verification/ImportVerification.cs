@@ -176,8 +176,8 @@ public sealed class ImportVerification
 
     private void CompareConfigs(FoundAgent old, FoundAgent built, Agent agent)
     {
-        var before = ServiceDefinitions.PinSidecarPorts(WithAddresses(old.Config, agent));
-        var after = ServiceDefinitions.PinSidecarPorts(built.Config);
+        var before = Normalize(WithAddresses(old.Config, agent));
+        var after = Normalize(built.Config);
         Compare("agent.", "", before.Without("services"), after.Without("services"), agent);
         var oldServices = ServicesOf(before);
         var newServices = ServicesOf(after);
@@ -186,6 +186,9 @@ public sealed class ImportVerification
                 Compare($"services.{id}.", "service.", was, becomes, agent);
             else
                 Add(agent, "services." + id, oldServices[id], newServices[id]);
+
+        MapValue Normalize(MapValue config) =>
+            ServiceDefinitions.PinSidecarPorts(OldNames.RenameUiKeys(config, agent.Version));
 
         static MapValue ServicesOf(MapValue config) =>
             config["services"] is ListValue list ? ServiceDefinitions.ById(list, new FindingBag()) : MapValue.Empty;

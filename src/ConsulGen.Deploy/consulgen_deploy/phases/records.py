@@ -100,6 +100,11 @@ def copy_state(deployment: Deployment) -> None:
         deployment.retry(f"{primary} to accept a write", partial(store.save_copy, parts))
 
 
+def record_missing_rights(deployment: Deployment, datacenter: str) -> None:
+    if datacenter in deployment.missing_rights:
+        deployment.state[datacenter].missing_rights = deployment.missing_rights[datacenter]
+
+
 def record_intent(deployment: Deployment) -> None:
     """Comes before the changes, so that a later run can remove what a killed one has installed."""
     takeovers = [name for name in deployment.datacenters if is_takeover(deployment, name)]
@@ -115,8 +120,7 @@ def record_intent(deployment: Deployment) -> None:
         deployment.state[datacenter].inventory_id = deployment.contract.id
         if datacenter in deployment.statuses and has_lost_all_data(deployment, datacenter):
             deployment.state[datacenter].origin = ""
-        if datacenter in deployment.missing_rights:
-            deployment.state[datacenter].missing_rights = deployment.missing_rights[datacenter]
+        record_missing_rights(deployment, datacenter)
         record_peers(deployment, datacenter)
         record_gossip_key(deployment, datacenter)
         deployment.state[datacenter].primary = find_copied_datacenter(deployment, datacenter)
