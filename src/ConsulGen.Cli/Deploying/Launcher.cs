@@ -219,8 +219,18 @@ internal sealed class Launcher(Workspace workspace, LauncherOptions options, Cli
     private List<Answer<JsonNode>> Get(EngineProcess engine, IReadOnlyList<string> paths)
     {
         engine.Send("paths", JsonText.List(paths));
-        var answer = Receive(engine) ?? throw engine.DescribeFailure();
-        return answer.Errors is [var error, ..] ? throw new DeployException(error.Text) : answer.Responses;
+        // If a host is slow, notices come before the answer.
+        while (Receive(engine) is { } message)
+        {
+            if (message.Errors is [var error, ..])
+                throw new DeployException(error.Text);
+            if (message.Event == "responses")
+                return message.Responses;
+            if (message.Event == "decrypt")
+                Decrypt(engine, message);
+        }
+
+        throw engine.DescribeFailure();
     }
 
     /// <summary>For the engine without Ansible.</summary>

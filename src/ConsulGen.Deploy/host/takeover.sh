@@ -149,7 +149,8 @@ archive_old_files() {
         [[ ${kinds[$path]-} != @(link|directory|parent) && ${installed[file]-}$'\n' != *" $path"$'\n'* ]] || continue
         if [[ -e $root$path ]]; then old_files+=(".$path"); fi
     done
-    [[ ${old_files[*]} ]] || return 0
+    # A takeover that replaces nothing leaves an empty archive, for those later files and for the undo.
+    [[ ${old_files[*]} || ($is_takeover && ! ${installed[node]-}) ]] || return 0
     if [[ ${installed[node]-} ]]; then
         cp "$root$archive" "$work_dir/before"
         tar -C "$root/" --format=posix --no-recursion -rf "$work_dir/before" "${old_files[@]}"
@@ -157,7 +158,7 @@ archive_old_files() {
         mv "$work_dir/before" "$root$archive"
     else
         tar -C "$root/" --format=posix --no-recursion -cf "$work_dir/before" "${changed_directories[@]/#/.}" \
-            "${old_files[@]}"
+            "${old_files[@]}" --files-from /dev/null
         mv --backup=numbered "$work_dir/before" "$root$archive"
     fi
     report old_files "$archive" "$node: its old files are in $root$archive"

@@ -83,8 +83,17 @@ internal sealed class ConfigDecoder(FindingBag findings, bool isJson = false, Co
 
         if (isMap)
             return map.Select(e => Decode(e.Value, key, type["map<string,".Length..^1]) ?? EmptyText(e.Value));
+        if (IsSplitByHcl(map))
+            Refuse(map.Span, $"In a .hcl file, this JSON means several blocks `{key.Name}`.", "Rename it to .json.");
         return AgentKeys.Instance.In(key).IsEmpty ? map : Decode(map, AgentKeys.PrefixOf(key)!);
     }
+
+    /// <summary>When HCL reads JSON, it repeats an object that has only objects, once for each of them.</summary>
+    private static bool IsSplitByHcl(MapValue map) =>
+        map is { Entries.Length: > 1, Span.Source: { } source }
+        && map.Entries.All(entry => entry.Value is MapValue)
+        && source.Path.EndsWith(".hcl", StringComparison.Ordinal)
+        && source.Text.AsSpan().TrimStart().StartsWith('{');
 
     private ListValue DecodeList(Value value, AgentKey key, string itemType)
     {

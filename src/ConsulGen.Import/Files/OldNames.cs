@@ -35,7 +35,12 @@ internal static class OldNames
         var release = version ?? ConsulVersion.Newest;
         if (!release.Has(Feature.OldNamesTranslatedPerFile))
             return files;
-        var keys = FindMixed(files).Where(key => release >= key.Deprecated).ToList();
+        // A secret gets its own file, so it also meets the settings that are beside it now.
+        var parted = Translated.Where(key =>
+            key.IsSecret && files.Any(file => Has(file, key) && ListImplied(key).Any(k => Has(file, k)))
+        );
+        var mixed = FindMixed(files).Concat(parted).SelectMany(key => ListImplied(key).Append(key));
+        var keys = Translated.Intersect(mixed).Where(key => release >= key.Deprecated).ToList();
         return files.Select(file => keys.Aggregate(file, Translate));
     }
 
@@ -53,9 +58,10 @@ internal static class OldNames
     private static bool Has(MapValue file, AgentKey key) => file.At(key.Names.AsSpan()) is not null;
 
     private static IEnumerable<AgentKey> ListRelated(AgentKey key) =>
-        KeySpellings
-            .FindAlternatives(key)
-            .Concat(key.Replacements[^1].Companions.SelectMany(companion => KeySpellings.Find(companion.Key)));
+        KeySpellings.FindAlternatives(key).Concat(ListImplied(key));
+
+    private static IEnumerable<AgentKey> ListImplied(AgentKey key) =>
+        key.Replacements[^1].Companions.SelectMany(companion => KeySpellings.Find(companion.Key));
 
     private static MapValue Translate(MapValue file, AgentKey key)
     {

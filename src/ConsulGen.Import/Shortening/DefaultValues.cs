@@ -33,6 +33,7 @@ internal static class DefaultValues
     private static MapValue Remove(MapValue map, string prefix, Agent agent)
     {
         var entries = new List<Entry>();
+        var hasOldReplicationToken = agent.Config["acl_replication_token"] is not null;
         foreach (var entry in map.Entries)
         {
             var path = prefix + entry.Key;
@@ -40,6 +41,7 @@ internal static class DefaultValues
             var isKept =
                 Kept.Contains(path)
                 || entry.Key.StartsWith("verify_", StringComparison.Ordinal)
+                || (path.EndsWith("_replication", StringComparison.Ordinal) && hasOldReplicationToken)
                 || (path == "enable_local_script_checks" && map.Flag(path) is true);
             var value = entry.Value is MapValue block && !isKept ? Remove(block, path + ".", agent) : entry.Value;
             if (isKept || !IsDefault(path, value, agent))

@@ -3,6 +3,7 @@ namespace ConsulGen.Tests.Commands;
 /// <summary>What several files and flags mean together. <c>AgentFilesTests</c> asks real agents for the same.</summary>
 public sealed class ImportMergeTests
 {
+    private const string Replicates = "acl_replication_token = \"planted\"";
     private const string Allow = "acl { enabled = true default_policy = \"allow\" }";
     private const string Sidecar = "port = 80 connect { sidecar_service {} } }";
 
@@ -10,6 +11,7 @@ public sealed class ImportMergeTests
     [InlineData("1.22.7", Allow, "acl_default_policy = \"deny\"", "", "acl.default_policy", "deny")]
     [InlineData("1.7.3", Allow, "acl_default_policy = \"deny\"", "", "acl.default_policy", "allow")]
     [InlineData("1.22.7", "acl_datacenter = \"dc1\"", "acl { enabled = false }", "", "acl_datacenter", null)]
+    [InlineData("1.22.7", Replicates, "enable_acl_replication = false", "", "acl.enable_token_replication", "false")]
     [InlineData("1.22.7", "ui_config { enabled = false }", "", "-ui", "ui_config.enabled", "true")]
     [InlineData("1.22.7", "", "", "-hcl 'log_level=\"trace\"' -log-level debug", "log_level", "trace")]
     [InlineData("1.22.7", "locality { zone = \"a\" }", "locality { region = \"b\" }", "", "locality.zone", null)]
@@ -25,6 +27,13 @@ public sealed class ImportMergeTests
     [Fact]
     public void a_merge_that_depends_on_the_unknown_version_is_a_todo() =>
         Assert.Matches("todo .*`acl_default_policy`", Import("", Allow, "acl_default_policy = \"deny\"").Inventory);
+
+    [Fact]
+    public void json_in_an_hcl_file_can_repeat_a_block()
+    {
+        var import = Import("1.22.7", """{ "tls": { "grpc": {}, "https": {} } }""", "");
+        Assert.Contains(import.Notes, n => n.Finding.Message.Contains("blocks `tls`", StringComparison.Ordinal));
+    }
 
     [Fact]
     public void sidecars_keep_their_ports()

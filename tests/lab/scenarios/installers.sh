@@ -130,7 +130,7 @@ eventually consulgen apply prod.yml --check </dev/null
 
 title 'undo'
 for host in web2 web1 server1; do
-    on "$host" "$(sed -n '/^## Undo/,/^```$/p' "$guide" | sed '1,/^```sh/d; $d')" &>"$output"
+    succeeds on "$host" "$(sed -n '/^## Undo/,/^```$/p' "$guide" | sed '1,/^```sh/d; $d')"
     list_files "$host" | diff "$HOME/$host.files" -
 done
 eventually is_complete

@@ -14,6 +14,8 @@ internal sealed class SettingOutOfRange : AgentKeyRule
 
     public override void Check(Agent agent, in AgentKeyWalk.Visit visit, Report report)
     {
+        if (visit is { Path: "dns_config.service_ttl", Entry.Value: MapValue times })
+            CheckTimes(agent, times, report);
         if (visit.Entry.Value is not ScalarValue value || Problem(agent, visit.Path, value) is not { } expected)
             return;
         report(
@@ -24,6 +26,18 @@ internal sealed class SettingOutOfRange : AgentKeyRule
                 ? $"Set it to {expected}."
                 : $"Set it to {expected}, or remove the key to use the default."
         );
+    }
+
+    /// <summary>Consul's table has them as texts, so the check of types accepts any.</summary>
+    private static void CheckTimes(Agent agent, MapValue times, Report report)
+    {
+        foreach (var entry in times.Entries)
+            if (entry.Value is ScalarValue { HasPlaceholders: false } time && GoDuration.Seconds(time.Text) is null)
+                report(
+                    agent.SpanOf(time),
+                    $"The `service_ttl` of `{entry.Key.Truncate()}` isn't a duration. Consul refuses to start.",
+                    "Add a number with a unit, such as 10s."
+                );
     }
 
     /// <summary>The supported range, or null if the value is in it or is not a number.</summary>

@@ -119,8 +119,15 @@ public sealed class AgentFilesTests : IDisposable
         }
     }
 
-    /// <summary>Starts an agent, asks it, and kills it. It refuses all that <c>consul validate</c> does.</summary>
+    /// <summary>Consul 1.7.3 can crash in a race while it starts with ACLs. It then gets another try.</summary>
     private async Task<(JsonNode? Self, List<string> Settings, string Log)> Start(string version, string[] flags)
+    {
+        var result = await TryStart(version, flags);
+        return result.Log.Contains("monitorACLMode", StringComparison.Ordinal) ? await Start(version, flags) : result;
+    }
+
+    /// <summary>Starts an agent, asks it, and kills it. It refuses all that <c>consul validate</c> does.</summary>
+    private async Task<(JsonNode? Self, List<string> Settings, string Log)> TryStart(string version, string[] flags)
     {
         using var agent = Run.Start(ConsulBinaries.Path(version), ["agent", .. flags], environment: [("GOGC", "off")]);
         var log = Task.WhenAll(agent.StandardError.ReadToEndAsync(), agent.StandardOutput.ReadToEndAsync());
@@ -165,7 +172,7 @@ public sealed class AgentFilesTests : IDisposable
     }
 
     /// <summary>
-    /// A line for each value, without the output of checks. The order of definitions doesn't count, and a service
+    /// A line for each value, without the results of checks. The order of definitions doesn't count, and a service
     /// without an ID has its name as ID. The registered services show the ports of sidecars.
     /// </summary>
     private static IEnumerable<string> Flatten(JsonNode? node, string path) =>
@@ -175,7 +182,7 @@ public sealed class AgentFilesTests : IDisposable
             JsonArray list when path is ".Services" or ".Checks" => list.SelectMany(item =>
                 Flatten(item, $"{path}[{item![$"{item["ID"]}" == "" ? "Name" : "ID"]}]")
             ),
-            _ when Regex.IsMatch(path, @"\.Output$|\]\.ID$|SidecarService\.Port$") => [],
+            _ when Regex.IsMatch(path, @"\.Output$|proxy:\d\.Status$|\]\.ID$|SidecarService\.Port$") => [],
             _ when path.EndsWith("Domain", StringComparison.Ordinal) => [$"{path} = {node}".TrimEnd('.')],
             _ => [$"{path} = {node?.ToJsonString()}"],
         };
