@@ -153,7 +153,7 @@ restart_proxy() { # UNIT ADMIN-PORT PORTS ID: callers first move to other instan
             report_each manual "Check the callers of $4, which restarted without maintenance mode: ${answer%%$'\n'*}"
         sleep $DRAIN_SECONDS
     fi
-    start_extra_unit "$1" || fail "$(describe_unit_failure "$1")"
+    start_extra_unit "$1" || fail_change "$(describe_unit_failure "$1")"
     if [[ $was_running ]]; then await_proxy "$1" "$2" "$3"; fi
 }
 
