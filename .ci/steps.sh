@@ -50,12 +50,21 @@ record_tests() { # TRX_FILE
         skipped && sub(/.*<Message>/, "") { sub(/<\/Message>.*/, ""); print; skipped = 0 }' "$1" >>"$scratch/skips"
 }
 
-# Counts each step and each test. Fails if one of them failed.
+record_unexpected_skips() {
+    local reason
+    grep -v '^#' .ci/expected-skips >"$scratch/expected"
+    while IFS= read -r reason; do
+        record failed 1 "an unexpected skip: $reason"
+    done < <(sort -u "$scratch/skips" | grep -vEf "$scratch/expected")
+}
+
+# Counts each step and each test. Fails if one of them failed, or was skipped unexpectedly.
 summarize() { # TRX_FILE...
     local file
     for file; do
         [[ ! -f $file ]] || record_tests "$file"
     done
+    record_unexpected_skips
     printf '==== ended at %s s. Skipped, by reason:\n' "$SECONDS"
     sort "$scratch/skips" | uniq -c | sort -rn
     # Some CI systems show only the end of the output, so the failed tests are named again.

@@ -41,6 +41,20 @@ jobs:
       - name: Build and try the packages
         if: inputs.packages
         run: sudo env "PATH=$PATH" packaging/check artifacts/native/publish/ConsulGen.Cli/release_linux-x64/consulgen
+      - name: Install what only the labs need
+        if: inputs.labs
+        run: |
+          sudo apt-get install -y --no-install-recommends faketime libnss3-tools mmdebstrap patroni postgresql \
+            python3-consul2 qemu-user
+          micromamba create -y -p "$RUNNER_TEMP/apps" -c conda-forge nomad=1.11.3 vault=2.0.1 traefik=3
+          sudo ln -s "$RUNNER_TEMP"/apps/bin/{nomad,vault,traefik} /usr/local/bin
+      - name: Run the tests that name their versions of Consul
+        if: inputs.labs
+        run: |
+          .ci/download-consul "$RUNNER_TEMP/named" 1.1.0 1.6.5 1.7.3 1.8.4 1.10.11 1.12.9 1.18.2 1.21.4 2.1.0
+          sudo env "PATH=$PATH" "CONSUL_BIN_DIR=$RUNNER_TEMP/named" .ci/labs LateNetworkTests SystemdMachineTests \
+            a_failed_upgrade only_the_known_panic what_the_agent_really_runs_with consul_reads_special_characters \
+            no_explanation_is_unused consul_finds_the_installed_configuration an_upgrade_ a_pool_of_servers
       - name: Run all lab scenarios and live tests
         if: inputs.labs
         run: sudo env "PATH=$PATH" "CONSUL_BIN_DIR=$RUNNER_TEMP/consul" .ci/labs

@@ -8,12 +8,7 @@ namespace ConsulGen.Tests.Support;
 /// </summary>
 internal static class Fuzz
 {
-    public const string SkipReason = "takes long: set CONSULGEN_FUZZ=100, as CI does";
-
     public static int Count { get; } = Number("CONSULGEN_FUZZ", 100);
-
-    /// <summary>Whether the long tests run too, which they do if <c>CONSULGEN_FUZZ</c> is set, as in CI.</summary>
-    public static bool IsLong { get; } = Number("CONSULGEN_FUZZ", 0) > 0;
 
     public static int First { get; } = Number("CONSULGEN_SEED", 1);
 

@@ -12,7 +12,7 @@ internal static class Programs
     /// <exception cref="InvalidOperationException">The running test doesn't declare the program.</exception>
     public static string Path(string program) =>
         (DeclaredProgramsAttribute.Allows(program) ? Find(program) : null)
-        ?? throw new InvalidOperationException($"Name {program} in the test's attribute, such as [ConsumerFact].");
+        ?? throw new InvalidOperationException($"Name {program} in the test's attribute, such as [ConditionalFact].");
 
     /// <summary>The reason to skip a test. Null if all programs are installed.</summary>
     public static string? Missing(IEnumerable<string> programs) =>

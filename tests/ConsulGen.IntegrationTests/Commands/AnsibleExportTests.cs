@@ -3,7 +3,7 @@ namespace ConsulGen.Tests.Commands;
 /// <summary><c>hosts_from</c> reads what the real <c>ansible-inventory</c> writes.</summary>
 public sealed class AnsibleExportTests
 {
-    [ConsumerFact("ansible-inventory")]
+    [ConditionalFact("ansible-inventory")]
     public void the_example_builds_from_a_new_export()
     {
         using var scratch = new ScratchDirectory();
@@ -27,7 +27,7 @@ public sealed class AnsibleExportTests
         Assert.Equal(0, Tool.Run("build", scratch["production.yml"], "-o", scratch["output"], "--check").ExitCode);
     }
 
-    [ConsumerFact("ansible-inventory")]
+    [ConditionalFact("ansible-inventory")]
     public void prepare_shows_ansibles_warnings_and_ignores_the_current_directory()
     {
         using var scratch = new ScratchDirectory();

@@ -42,7 +42,7 @@ public sealed class AnsibleVersionTests : IDisposable
 
     public void Dispose() => _scratch.Dispose();
 
-    [ConsumerFact(Playbook)]
+    [ConditionalFact(Playbook)]
     public void hosts_do_not_get_the_connection_that_ansible_writes_into_the_task()
     {
         BeforeEachAction("self._task.connection = 'ansible.builtin.local'");
@@ -50,14 +50,14 @@ public sealed class AnsibleVersionTests : IDisposable
         Assert.Contains("192.0.2.1", SshCalls);
     }
 
-    [ConsumerFact(Playbook)]
+    [ConditionalFact(Playbook)]
     public void a_local_connection_that_nobody_chose_is_refused()
     {
         BeforeEachAction("self._task._parent._play.connection = 'ansible.builtin.local'");
         Assert.Contains(Refusal, Launch("status", "prod.yml").Error);
     }
 
-    [ConsumerTheory(Playbook)]
+    [ConditionalTheory(Playbook)]
     [InlineData("--connection=local")]
     [InlineData("--extra-vars=ansible_connection=ansible.builtin.local")]
     public void the_user_can_choose_a_local_connection(string option)
@@ -69,7 +69,7 @@ public sealed class AnsibleVersionTests : IDisposable
         Assert.True(File.Exists(_scratch["ran-here"]), ran.Error);
     }
 
-    [ConsumerTheory(Playbook, RecentPlaybook)]
+    [ConditionalTheory(Playbook, RecentPlaybook)]
     [InlineData(Playbook)]
     [InlineData(RecentPlaybook)]
     public void omitted_variables_are_ignored(string program)
@@ -90,7 +90,7 @@ public sealed class AnsibleVersionTests : IDisposable
         Assert.DoesNotMatch("IdentityFile|__omit", SshCalls);
     }
 
-    [ConsumerFact("ansible-inventory", "ansible-vault")]
+    [ConditionalFact("ansible-inventory", "ansible-vault")]
     public void the_export_does_not_depend_on_what_ansible_displays()
     {
         _scratch.Write("ansible.cfg", "[defaults]\nvault_password_file = password\nverbosity = 3\n");
@@ -114,7 +114,7 @@ public sealed class AnsibleVersionTests : IDisposable
         Assert.Equal("""{"s1":{"ansible_host":"192.0.2.1","zone":"eu-west-1a"}}""", variables.ToJsonString());
     }
 
-    [ConsumerFact(Playbook)]
+    [ConditionalFact(Playbook)]
     public void a_rejected_key_suggests_ssh_add_and_does_not_blame_a_tested_ansible()
     {
         PretendVersion($"{AnsibleVersion.NewestTested}.9");
@@ -123,7 +123,7 @@ public sealed class AnsibleVersionTests : IDisposable
         Assert.DoesNotContain("pipx", error);
     }
 
-    [ConsumerFact(Playbook, "ansible-inventory")]
+    [ConditionalFact(Playbook, "ansible-inventory")]
     public void each_kind_of_failure_names_a_newer_ansible_once()
     {
         var next = $"2.{AnsibleVersion.NewestTested.Minor + 1}";

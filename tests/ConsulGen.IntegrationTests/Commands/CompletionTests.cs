@@ -17,7 +17,7 @@ public sealed class CompletionTests : IDisposable
 
     public void Dispose() => _scratch.Dispose();
 
-    [ConsumerTheory("bash")]
+    [ConditionalTheory("bash")]
     [InlineData("co", "completion")]
     [InlineData("--v", "--version")]
     [InlineData("help|tra", "transition")]
@@ -49,7 +49,7 @@ public sealed class CompletionTests : IDisposable
         Assert.Equal(expected.Order(StringComparer.Ordinal), Lines(ran.Out));
     }
 
-    [ConsumerTheory("fish")]
+    [ConditionalTheory("fish")]
     [InlineData("consulgen co", "completion")]
     [InlineData("consulgen lint --format g", "github", "gitlab")]
     [InlineData("consulgen lint --format=g", "--format=github", "--format=gitlab")]
@@ -66,7 +66,7 @@ public sealed class CompletionTests : IDisposable
     }
 
     /// <summary>Functions that print their arguments stand for those of zsh, which need a terminal.</summary>
-    [ConsumerTheory("zsh")]
+    [ConditionalTheory("zsh")]
     [InlineData("build -o x", "files -/")]
     [InlineData("lint --format=s", "text json sarif")]
     [InlineData("bu", " build:")]
@@ -80,7 +80,7 @@ public sealed class CompletionTests : IDisposable
         Assert.Contains(expected, ran.Out, StringComparison.Ordinal);
     }
 
-    [ConsumerFact("zsh")]
+    [ConditionalFact("zsh")]
     public void zsh_loads_the_completion_from_fpath_and_with_source()
     {
         var script = Script("zsh");
@@ -101,23 +101,23 @@ public sealed class CompletionTests : IDisposable
         }
     }
 
-    [ConsumerFact("bash")]
+    [ConditionalFact("bash")]
     public void bash_parses() => Parses("bash");
 
-    [ConsumerFact("zsh")]
+    [ConditionalFact("zsh")]
     public void zsh_parses() => Parses("zsh");
 
-    [ConsumerFact("fish")]
+    [ConditionalFact("fish")]
     public void fish_parses() => Parses("fish");
 
-    [ConsumerFact("shellcheck")]
+    [ConditionalFact("shellcheck")]
     public void the_bash_completion_passes_shellcheck()
     {
         var ran = Run.Program("shellcheck", ["-s", "bash", Script("bash")]);
         Assert.Equal((0, ""), (ran.ExitCode, ran.Out));
     }
 
-    [ConsumerFact("groff")]
+    [ConditionalFact("groff")]
     public void groff_formats_the_page_without_a_warning()
     {
         var ran = Run.Program("groff", ["-man", "-Tutf8", "-P-cbou", "-ww", Page()]);
@@ -125,7 +125,7 @@ public sealed class CompletionTests : IDisposable
         Assert.Contains("EXIT STATUS", ran.Out, StringComparison.Ordinal);
     }
 
-    [ConsumerFact("mandoc")]
+    [ConditionalFact("mandoc")]
     public void mandoc_misses_only_the_date()
     {
         var warnings = Lines(Run.Program("mandoc", ["-T", "lint", "-W", "warning", Page()]).Out);

@@ -43,7 +43,7 @@ public sealed class LauncherTests : IDisposable
 
     public void Dispose() => _scratch.Dispose();
 
-    [ConsumerFact("python3")]
+    [ConditionalFact("python3")]
     public void a_first_start_saves_its_files_and_a_second_run_changes_none()
     {
         var first = Start();
@@ -52,7 +52,7 @@ public sealed class LauncherTests : IDisposable
         Assert.EndsWith("prod is up to date.\n", Succeeds(Apply("--yes", "--locked", "--prune", "")).Error);
     }
 
-    [ConsumerFact("python3", "script")]
+    [ConditionalFact("python3", "script")]
     public void the_readme_shows_what_a_first_start_prints_on_a_terminal()
     {
         const string OnTerminal = """echo y | NO_COLOR=1 SHELL=/bin/sh script -qec "$*" /dev/null""";
@@ -66,7 +66,7 @@ public sealed class LauncherTests : IDisposable
         DocPage.CheckExcerpt("README.md", "consulgen apply inventory.yml", lines);
     }
 
-    [ConsumerTheory("python3")]
+    [ConditionalTheory("python3")]
     [InlineData("--check", 1, "Out of date: output/prod, secrets/prod.")]
     [InlineData("--diff", 2, "confirmation. To apply these changes, add --yes --new-cluster")]
     [InlineData("--yes", 1, "consulgen secrets prod.yml --new-cluster")]
@@ -81,7 +81,7 @@ public sealed class LauncherTests : IDisposable
         Assert.Empty(Directory.GetDirectories(_scratch["tmp"], "consulgen-*"));
     }
 
-    [ConsumerFact("python3")]
+    [ConditionalFact("python3")]
     public void new_secrets_reach_no_disk_before_the_confirmation()
     {
         Apply("--check");
@@ -89,7 +89,7 @@ public sealed class LauncherTests : IDisposable
         Assert.DoesNotMatch(@"\.key|\.pem|\.token|tokens\.json", Read("temporary-files"));
     }
 
-    [ConsumerFact("python3")]
+    [ConditionalFact("python3")]
     public void no_command_deploys_a_blocked_change_until_its_risk_is_accepted()
     {
         _scratch.Write("prod.yml", Vendored);
@@ -107,7 +107,7 @@ public sealed class LauncherTests : IDisposable
         Assert.Equal("s1 s2 s3 web1 web2", ListHostsWith("corp"));
     }
 
-    [ConsumerFact("python3")]
+    [ConditionalFact("python3")]
     public void only_apply_calls_a_change_safe_because_a_restore_also_loses_data()
     {
         Start();
@@ -119,7 +119,7 @@ public sealed class LauncherTests : IDisposable
         Assert.DoesNotContain("Safe.", restore);
     }
 
-    [ConsumerFact("python3")]
+    [ConditionalFact("python3")]
     public void the_playbook_needs_the_approval_that_plan_prints_for_exactly_this_change()
     {
         _scratch.Write("prod.yml", Vendored);
@@ -139,7 +139,7 @@ public sealed class LauncherTests : IDisposable
         Assert.Equal("s1 s2 s3 web1 web2", ListHostsWith("WARN"));
     }
 
-    [ConsumerFact("python3")]
+    [ConditionalFact("python3")]
     public void a_cluster_whose_first_start_missed_a_client_knows_its_inventory()
     {
         Apply("--check");
@@ -151,7 +151,7 @@ public sealed class LauncherTests : IDisposable
         Fails(Apply("--yes"), "error dns-domain-changed");
     }
 
-    [ConsumerFact("python3")]
+    [ConditionalFact("python3")]
     public void a_cluster_without_a_record_of_its_inventory_changes_only_if_you_accept_that()
     {
         Start();
@@ -163,7 +163,7 @@ public sealed class LauncherTests : IDisposable
         Succeeds(Apply("--yes", "--accept=state-lost", "--accept", "unknown-inventory"));
     }
 
-    [ConsumerFact("python3")]
+    [ConditionalFact("python3")]
     public void a_limited_run_keeps_the_records_of_a_separate_cluster()
     {
         _scratch.Write("prod.yml", "federation: none\n" + Inventory + SecondDatacenter);
@@ -176,7 +176,7 @@ public sealed class LauncherTests : IDisposable
         Fails(Apply("--yes"), "--prune far1");
     }
 
-    [ConsumerFact("python3")]
+    [ConditionalFact("python3")]
     public void the_last_line_is_true_with_options_for_ansible()
     {
         Start();
@@ -192,7 +192,7 @@ public sealed class LauncherTests : IDisposable
         Assert.Equal("web1", ListHostsWith("WARN"));
     }
 
-    [ConsumerFact("python3")]
+    [ConditionalFact("python3")]
     public void a_planned_change_hides_no_drift()
     {
         Start();
@@ -202,7 +202,7 @@ public sealed class LauncherTests : IDisposable
         Fails(Apply("--check"), "repair (start): consul is stopped", "s3 has the status failed");
     }
 
-    [ConsumerFact("python3")]
+    [ConditionalFact("python3")]
     public void a_token_stays_while_an_unreachable_host_may_use_it()
     {
         Start();
@@ -214,7 +214,7 @@ public sealed class LauncherTests : IDisposable
         Assert.DoesNotContain("deleted token", ran.Error);
     }
 
-    [ConsumerTheory("python3")]
+    [ConditionalTheory("python3")]
     [InlineData("wan", "agent:\n  primary_datacenter: dc1")]
     [InlineData("peering", "agent:")]
     public void each_datacenter_is_planned_from_the_inventory_that_it_runs(string federation, string agent)
@@ -235,7 +235,7 @@ public sealed class LauncherTests : IDisposable
         Assert.Equal("far1 s4 s5 s6 web1 web2", string.Join(' ', ListHostsWith("WARN").Split(' ').Order()));
     }
 
-    [ConsumerFact("python3")]
+    [ConditionalFact("python3")]
     public void a_datacenter_that_was_added_alone_is_unknown_to_the_inventory_of_the_others()
     {
         Edit("log_level", "primary_datacenter: dc1\n  log_level");
@@ -247,7 +247,7 @@ public sealed class LauncherTests : IDisposable
         Succeeds(Apply("--yes"));
     }
 
-    [ConsumerFact("python3")]
+    [ConditionalFact("python3")]
     public void many_objects_of_a_type_share_a_line_without_diff()
     {
         Start();
@@ -262,7 +262,7 @@ public sealed class LauncherTests : IDisposable
         Assert.Matches(@"~ missing key app/key\[1:8\] +8 in all", Apply("--check").Out);
     }
 
-    [ConsumerFact("python3")]
+    [ConditionalFact("python3")]
     public void each_role_of_each_datacenter_has_a_canary()
     {
         _scratch.Write("prod.yml", Inventory + SecondDatacenter);
@@ -274,7 +274,7 @@ public sealed class LauncherTests : IDisposable
         Assert.Equal(["s1", "web1", "s2, s3, web2", "far1"], batches);
     }
 
-    [ConsumerFact("python3")]
+    [ConditionalFact("python3")]
     public void status_says_unknown_if_it_reaches_no_server()
     {
         Start();
@@ -284,7 +284,7 @@ public sealed class LauncherTests : IDisposable
         Assert.DoesNotMatch("recover|no leader|Nothing was deployed|has a backup", ran.Out + ran.Error);
     }
 
-    [ConsumerFact("python3")]
+    [ConditionalFact("python3")]
     public void each_unconfirmed_removal_is_refused_before_the_first_change()
     {
         _scratch.Write("prod.yml", Inventory + "config_entries: [{ kind: service-defaults, name: web }]\n");
@@ -301,7 +301,7 @@ public sealed class LauncherTests : IDisposable
         Assert.Equal("s1 s2 s3 web1", ListHostsWith("INFO"));
     }
 
-    [ConsumerFact("python3")]
+    [ConditionalFact("python3")]
     public void shows_the_warnings_that_the_deployed_inventory_lacks()
     {
         Start();
@@ -314,7 +314,7 @@ public sealed class LauncherTests : IDisposable
         Assert.DoesNotContain("warning", Succeeds(Apply("--yes")).Out);
     }
 
-    [ConsumerFact("python3")]
+    [ConditionalFact("python3")]
     public void says_that_an_upgrade_is_irreversible()
     {
         Edit("1.21.4", "1.20.2");
@@ -324,7 +324,7 @@ public sealed class LauncherTests : IDisposable
         Fails(Apply("--check"), "can't roll this back");
     }
 
-    [ConsumerFact("python3")]
+    [ConditionalFact("python3")]
     public void mentions_missing_secrets_only_if_the_engine_has_rejected_the_new_ones()
     {
         Start();
@@ -335,7 +335,7 @@ public sealed class LauncherTests : IDisposable
         Assert.DoesNotContain("restore its secrets", Apply("--yes", "--new-cluster").Error);
     }
 
-    [ConsumerTheory("python3")]
+    [ConditionalTheory("python3")]
     [InlineData("SIGINT")]
     [InlineData("SIGHUP")]
     public void a_signal_stops_the_run_after_the_current_step_and_leaves_nothing_behind(string signal)
@@ -347,7 +347,7 @@ public sealed class LauncherTests : IDisposable
         Succeeds(Apply("--yes"));
     }
 
-    [ConsumerFact("python3")]
+    [ConditionalFact("python3")]
     public void a_tilde_in_the_paths_of_deploy_is_the_home_directory()
     {
         _scratch.Write("home/hosts.ini", "");
@@ -358,7 +358,7 @@ public sealed class LauncherTests : IDisposable
         Assert.False(Path.Exists(_scratch["~"]));
     }
 
-    [ConsumerFact("python3", "git")]
+    [ConditionalFact("python3", "git")]
     public void the_history_has_the_commit_and_the_changed_keys_of_each_run()
     {
         const string Commit = "git init -q && git add -A && git -c user.name=a -c user.email=a@b commit -qm one";
@@ -376,7 +376,7 @@ public sealed class LauncherTests : IDisposable
         Assert.Contains("\"is_clean\": false", Succeeds(Run("status", "--history", "--format", "json")).Out);
     }
 
-    [ConsumerFact("python3")]
+    [ConditionalFact("python3")]
     public void servers_that_share_a_machine_count_together_for_a_reboot()
     {
         _scratch.Write(
@@ -431,7 +431,7 @@ public sealed class LauncherTests : IDisposable
         );
     }
 
-    [ConsumerFact("ansible-inventory", "ansible-vault")]
+    [ConditionalFact("ansible-inventory", "ansible-vault")]
     public void prepare_exports_only_what_the_inventory_uses_and_encrypts_with_the_password_of_ansible()
     {
         _scratch.Write("ansible.cfg", "[defaults]\nvault_password_file = password\n");

@@ -28,7 +28,7 @@ public sealed class LinkTests : IDisposable
 
     public void Dispose() => _scratch.Dispose();
 
-    [MachineTheory(Needs.Unix)]
+    [ConditionalTheory(Needs.Unix)]
     [InlineData("lint", "out.yml")]
     [InlineData("lint", "folder/x.yml")]
     [InlineData("lint", "folder")]
@@ -46,7 +46,7 @@ public sealed class LinkTests : IDisposable
         Assert.Equal(["x.yml"], Directory.GetFileSystemEntries(_scratch["outside"]).Select(Path.GetFileName));
     }
 
-    [MachineTheory(Needs.Unix)]
+    [ConditionalTheory(Needs.Unix)]
     [InlineData("in.yml")]
     [InlineData("real/up.yml")]
     [InlineData("../outside/x.yml")]
@@ -54,14 +54,14 @@ public sealed class LinkTests : IDisposable
     public void a_link_within_the_current_directory_is_followed(string path) =>
         Assert.Equal(0, CurrentDirectory.Run(_scratch["repository"], "lint", path).ExitCode);
 
-    [MachineFact(Needs.Unix)]
+    [ConditionalFact(Needs.Unix)]
     public void a_link_given_by_full_path_must_stay_in_its_own_directory()
     {
         Assert.Equal(2, Tool.Run("lint", _scratch["repository/out.yml"]).ExitCode);
         Assert.Equal(0, Tool.Run("lint", _scratch["repository/real/up.yml"]).ExitCode);
     }
 
-    [MachineFact(Needs.Unix)]
+    [ConditionalFact(Needs.Unix)]
     public void pipes_and_devices_do_not_block_a_command()
     {
         Assert.Equal(0, Run.Program("mkfifo", [_scratch["repository/pipe.yml"]]).ExitCode);

@@ -43,12 +43,12 @@ public class OfflineTests
         );
     }
 
-    [NamespaceTheory("bash")]
+    [ConditionalTheory(Needs.Namespaces, "bash")]
     [InlineData("build inventories/production.yml --check")]
     public void builds_the_committed_bundle_without_a_network(string command)
     {
         var line = $"cd '{Repository.Root}' && exec {Tool.Command} {command}";
-        var ran = NamespaceTheoryAttribute.Bash(
+        var ran = Namespaces.Bash(
             $"[[ ! -s /proc/self/net/route || $(wc -l </proc/self/net/route) == 1 ]] || exit 99; {line}"
         );
         Assert.True(ran.ExitCode == 0, ran.Out + ran.Error);

@@ -14,7 +14,7 @@ public sealed class PlanBaseTests : IDisposable
 
     public void Dispose() => _repository.Dispose();
 
-    [ConsumerFact("git")]
+    [ConditionalFact("git")]
     public void a_change_behind_a_link_is_seen()
     {
         _repository.Write("shared/security.yml", "tls: {}\n");
@@ -30,7 +30,7 @@ public sealed class PlanBaseTests : IDisposable
         Assert.Contains("error tls-changed", Plan(1, "prod/"), StringComparison.Ordinal);
     }
 
-    [ConsumerFact("git")]
+    [ConditionalFact("git")]
     public void templates_come_from_the_revision_too()
     {
         _repository.Write(
@@ -44,7 +44,7 @@ public sealed class PlanBaseTests : IDisposable
         Assert.Contains("files./etc/motd", Plan(3, "inventories/prod.yml"), StringComparison.Ordinal);
     }
 
-    [ConsumerFact("git")]
+    [ConditionalFact("git")]
     public void new_deleted_and_moved_inventories_are_reported()
     {
         _repository.Write("inventories/gone.yml", Hosts.Replace("10.0.", "10.1.", StringComparison.Ordinal));
@@ -68,7 +68,7 @@ public sealed class PlanBaseTests : IDisposable
         Assert.Contains("first.yml --new-cluster\n", first, StringComparison.Ordinal);
     }
 
-    [ConsumerFact("git")]
+    [ConditionalFact("git")]
     public void the_gate_fails_if_the_old_inventory_cannot_be_read()
     {
         _repository.Write("broken.yml", "datacenters: [\n");
@@ -94,7 +94,7 @@ public sealed class PlanBaseTests : IDisposable
         );
     }
 
-    [ConsumerFact("git")]
+    [ConditionalFact("git")]
     public void bases_and_hosts_come_from_the_revision_too()
     {
         const string servers = """{"s1": "10.0.0.1", "s2": "10.0.0.2", "s3": "10.0.0.3"}""";
@@ -117,7 +117,7 @@ public sealed class PlanBaseTests : IDisposable
         Assert.Contains("The commit has no such file", Plan(2, "envs/prod.yml"), StringComparison.Ordinal);
     }
 
-    [ConsumerFact("git")]
+    [ConditionalFact("git")]
     public void a_build_solves_the_conflicts_of_a_bundle()
     {
         Build("");
@@ -148,7 +148,7 @@ public sealed class PlanBaseTests : IDisposable
         }
     }
 
-    [ConsumerFact("git")]
+    [ConditionalFact("git")]
     public void a_renamed_file_is_the_same_cluster()
     {
         _repository.Write("prod.yml", Hosts);
@@ -164,7 +164,7 @@ public sealed class PlanBaseTests : IDisposable
         Assert.Contains("warning inventories-overlap", Plan(3, "*.yml"), StringComparison.Ordinal);
     }
 
-    [ConsumerFact("git")]
+    [ConditionalFact("git")]
     public void a_renamed_file_with_the_same_name_is_the_same_cluster_on_other_servers()
     {
         _repository.Write("prod.yml", "name: prod\n" + Hosts);
@@ -177,7 +177,7 @@ public sealed class PlanBaseTests : IDisposable
         Assert.DoesNotContain("starts a new cluster", plan, StringComparison.Ordinal);
     }
 
-    [ConsumerFact("git")]
+    [ConditionalFact("git")]
     public void a_name_of_both_a_tag_and_a_branch_is_refused()
     {
         CreateBranchBehindTrunk();
@@ -189,7 +189,7 @@ public sealed class PlanBaseTests : IDisposable
         Assert.Contains("log_level", Plan(3, "prod.yml", "refs/heads/trunk"), StringComparison.Ordinal);
     }
 
-    [ConsumerFact("git")]
+    [ConditionalFact("git")]
     public void a_branch_is_compared_at_the_merge_base_and_a_tag_exactly()
     {
         CreateBranchBehindTrunk();
@@ -201,7 +201,7 @@ public sealed class PlanBaseTests : IDisposable
         Assert.Contains("version-downgraded", Plan(1, "prod.yml", "upgraded"), StringComparison.Ordinal);
     }
 
-    [ConsumerTheory("git")]
+    [ConditionalTheory("git")]
     [InlineData("origin/trunk", "--single-branch")]
     [InlineData("origin/trunk", "--no-single-branch")]
     [InlineData("HEAD^", "--single-branch")]
@@ -215,7 +215,7 @@ public sealed class PlanBaseTests : IDisposable
         Assert.Contains("log_level", Plan(3, "clone/prod.yml", revision), StringComparison.Ordinal);
     }
 
-    [ConsumerTheory("git")]
+    [ConditionalTheory("git")]
     [InlineData("1:3", "1:5")]
     [InlineData("1:3", "1:1")]
     [InlineData("10.0.0.", "10.0.9.")]

@@ -69,7 +69,7 @@ public sealed class SecretsCertificateTests : SecretsFixture
         Says(message, Fail(Secured, "--new-cluster"));
     }
 
-    [ConsumerTheory("openssl")]
+    [ConditionalTheory("openssl")]
     [InlineData("nameConstraints=critical,permitted;DNS:example.org", "the name constraints of its CA")]
     [InlineData("nameConstraints=excluded;IP:10.0.1.0/255.255.255.0", "the name constraints of its CA")]
     [InlineData("extendedKeyUsage=serverAuth", "the extended key usage of its CA")]
@@ -83,7 +83,7 @@ public sealed class SecretsCertificateTests : SecretsFixture
         Says(reason, Fail(Secured, "--rotate", "ca", "--from", company));
     }
 
-    [ConsumerTheory("openssl")]
+    [ConditionalTheory("openssl")]
     [InlineData("basicConstraints=critical,CA:true,pathlen:0", "its chain is longer than a CA allows")]
     [InlineData("nameConstraints=critical,permitted;DNS:example.org", "the name constraints of its CA")]
     [InlineData("extendedKeyUsage=serverAuth", "the extended key usage of its CA")]
@@ -96,7 +96,7 @@ public sealed class SecretsCertificateTests : SecretsFixture
         Says(reason, Fail(Secured, "--new-cluster", "--from", company));
     }
 
-    [ConsumerFact("openssl")]
+    [ConditionalFact("openssl")]
     public void the_check_finds_a_host_that_the_ca_does_not_allow()
     {
         const string Networks = "permitted;IP:10.0.0.0/255.255.0.0,permitted;IP:127.0.0.1/255.0.0.0";

@@ -21,7 +21,7 @@ public sealed class SecretsMergeTests : SecretsFixture
 
     private string[] Vault => ["--vault-password-file", Scratch[_password]];
 
-    [ConsumerTheory("git")]
+    [ConditionalTheory("git")]
     [InlineData("a1 a2 w1", "a1 w1 w2", "a1 a2 w1 w2")]
     [InlineData("a1 w1 w2", "a1 w1 ops", "a1 w1 w2 ops")]
     [InlineData("w1", "a1 w1 ci", "w1 ci")]
@@ -42,7 +42,7 @@ public sealed class SecretsMergeTests : SecretsFixture
         Assert.DoesNotContain("previous", Read("index.json"), StringComparison.Ordinal);
     }
 
-    [ConsumerTheory("git")]
+    [ConditionalTheory("git")]
     [InlineData("merge", "merge")]
     [InlineData("rebase", "diff3")]
     public void prepare_repairs_the_index_of_neighbors(string command, string style)
@@ -62,7 +62,7 @@ public sealed class SecretsMergeTests : SecretsFixture
         Assert.DoesNotContain("w1", Read("index.json"), StringComparison.Ordinal);
     }
 
-    [ConsumerFact("git")]
+    [ConditionalFact("git")]
     public void taking_one_side_of_the_index_loses_no_token_of_the_other()
     {
         Branch("ours", "a1 w1 ci");
@@ -76,7 +76,7 @@ public sealed class SecretsMergeTests : SecretsFixture
         Assert.Equal(token, Show("ops"));
     }
 
-    [ConsumerFact("git")]
+    [ConditionalFact("git")]
     public void the_check_finds_a_new_token_whose_file_was_not_committed()
     {
         Succeed(Inventory("a1 w1 ci"), Vault);
@@ -86,7 +86,7 @@ public sealed class SecretsMergeTests : SecretsFixture
         Says(FileOf("tokens.json#ci") + " is missing", Fail(Inventory("a1 w1 ci"), "--check"));
     }
 
-    [ConsumerFact("git")]
+    [ConditionalFact("git")]
     public void an_old_index_deletes_no_newer_token()
     {
         Branch("ours", "a1 w1", "--rotate", "dc1.w1.agent");
@@ -95,7 +95,7 @@ public sealed class SecretsMergeTests : SecretsFixture
         Says("has a value of dc1.w1.agent that index.json doesn't list", Fail(Inventory("a1 w1"), Vault));
     }
 
-    [ConsumerFact("git")]
+    [ConditionalFact("git")]
     public void a_file_goes_with_its_last_token_and_a_removed_token_never_returns()
     {
         Commit("a1 w1 ci w2");
@@ -111,7 +111,7 @@ public sealed class SecretsMergeTests : SecretsFixture
         Assert.NotEqual(removed, Show("dc1.w1.agent"));
     }
 
-    [ConsumerFact("git")]
+    [ConditionalFact("git")]
     public void rotations_of_neighbors_both_stay()
     {
         Branch("ours", "a1 w1", "--rotate", "dc1.a1.agent");
@@ -128,7 +128,7 @@ public sealed class SecretsMergeTests : SecretsFixture
         Assert.Equal(theirs, Show("dc1.m1.agent", "gossip.key"));
     }
 
-    [ConsumerFact("git")]
+    [ConditionalFact("git")]
     public void certificates_that_both_branches_renew_are_issued_again()
     {
         Now = Now.AddDays(350);
@@ -142,7 +142,7 @@ public sealed class SecretsMergeTests : SecretsFixture
         Assert.Empty(Git("diff", "--name-only", "main", "--", "*-key.pem"));
     }
 
-    [ConsumerTheory("git", "bash")]
+    [ConditionalTheory("git", "bash")]
     [InlineData("a1 w1 w2", null, "hosts/dc1/w2-key.pem", "dc1.w2.agent")]
     [InlineData("a1 w1", "dc1.w1.agent", "dc1.w1.agent")]
     [InlineData("a1 w1", "gossip.key", "gossip.key")]
@@ -171,7 +171,7 @@ public sealed class SecretsMergeTests : SecretsFixture
         }
     }
 
-    [ConsumerFact("git")]
+    [ConditionalFact("git")]
     public void a_new_host_meets_each_step_of_a_ca_rotation()
     {
         Branch("theirs", "a1 w1 w2");
@@ -191,7 +191,7 @@ public sealed class SecretsMergeTests : SecretsFixture
         }
     }
 
-    [ConsumerFact("git", "bash", "ansible-vault")]
+    [ConditionalFact("git", "bash", "ansible-vault")]
     public void a_new_host_that_missed_a_rekey_fails_the_check_and_gets_a_recipe()
     {
         Branch("theirs", "a1 w1 w2");
@@ -213,7 +213,7 @@ public sealed class SecretsMergeTests : SecretsFixture
         Assert.Equal(host, Show("hosts/dc1/w2-key.pem", "dc1.w2.agent"));
     }
 
-    [ConsumerFact("git")]
+    [ConditionalFact("git")]
     public void a_checkout_with_crlf_is_up_to_date()
     {
         var certificate = Show("ca.pem");

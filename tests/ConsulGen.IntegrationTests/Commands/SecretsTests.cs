@@ -334,7 +334,7 @@ public sealed class SecretsTests : SecretsFixture
         Says("Another run of consulgen", second.Error);
     }
 
-    [MachineFact(Needs.Linux)]
+    [ConditionalFact(Needs.Linux)]
     public void its_lock_is_gone_afterwards_and_never_follows_a_link()
     {
         Succeed(Secured, "--new-cluster");
@@ -347,7 +347,7 @@ public sealed class SecretsTests : SecretsFixture
         Assert.Equal("mine", File.ReadAllText(Scratch["other"]));
     }
 
-    [MachineFact(Needs.Linux)]
+    [ConditionalFact(Needs.Linux)]
     public void no_secret_is_written_through_a_linked_directory()
     {
         Succeed(Secured, "--new-cluster");
@@ -440,7 +440,7 @@ public sealed class SecretsTests : SecretsFixture
             ];
     }
 
-    [ConsumerFact("git", "ansible-vault")]
+    [ConditionalFact("git", "ansible-vault")]
     public void the_directory_can_live_in_git()
     {
         Assert.Equal(0, Run.Program("git", ["init", "-q", Scratch.Path]).ExitCode);

@@ -15,7 +15,7 @@ public sealed class SecretsVaultTests : SecretsFixture
         (Variables["HOME"], Variables["ANSIBLE_CONFIG"]) = (Scratch.Path, Scratch.Path);
     }
 
-    [ConsumerTheory("ansible-vault")]
+    [ConditionalTheory("ansible-vault")]
     [InlineData("vault_password_file = password ; beside this file", "1.1;AES256")]
     [InlineData("vault_password_file: ~/script", "1.1;AES256")]
     [InlineData("vault_identity_list = prod@${HOME}/keyring-client.sh", "1.2;AES256;prod")]

@@ -12,14 +12,14 @@ public sealed class StreamTests : IDisposable
 
     public void Dispose() => _scratch.Dispose();
 
-    [MachineFact(Needs.Unix)]
+    [ConditionalFact(Needs.Unix)]
     public void closed_standard_input_counts_as_empty()
     {
         Assert.Equal((0, ""), Code(Shell("--version <&-")));
         Assert.Equal((2, "1 error\n"), Code(Shell("lint - <&-")));
     }
 
-    [MachineFact(Needs.Unix)]
+    [ConditionalFact(Needs.Unix)]
     public void output_that_cannot_be_written_is_an_error()
     {
         Assert.Equal(2, Shell("rules >&-").ExitCode);
@@ -27,7 +27,7 @@ public sealed class StreamTests : IDisposable
         Assert.Equal(2, Shell("lint nothing.yml 2>&-").ExitCode);
     }
 
-    [MachineFact(Needs.Unix)]
+    [ConditionalFact(Needs.Unix)]
     public void a_closed_pipe_prints_no_error()
     {
         // The output is larger than a pipe's buffer.
@@ -37,7 +37,7 @@ public sealed class StreamTests : IDisposable
     }
 
     /// <summary>The exit code of <c>consulgen plan | head</c> with <c>pipefail</c> depends only on the plan.</summary>
-    [LongFact]
+    [ConditionalFact(Needs.Time)]
     public void a_reader_that_ends_early_changes_no_exit_code()
     {
         var directory = DirectoryPath();
@@ -64,14 +64,14 @@ public sealed class StreamTests : IDisposable
         }
     }
 
-    [MachineFact(Needs.Unix)]
+    [ConditionalFact(Needs.Unix)]
     public void a_build_with_closed_streams_writes_the_same_files()
     {
         Assert.Equal(0, Shell("build x.yml -o all <&- >&- 2>&-").ExitCode);
         Assert.Equal(0, Shell("build x.yml -o all --check").ExitCode);
     }
 
-    [MachineFact(Needs.Unix)]
+    [ConditionalFact(Needs.Unix)]
     public void pipes_of_the_shell_are_read()
     {
         var line = $"exec {Tool.Command} lint <(sleep 0.2; cat x.yml)";
@@ -80,7 +80,7 @@ public sealed class StreamTests : IDisposable
         Assert.Equal((0, "OK: 3 hosts, no problems.\n"), Code(Shell("lint /dev/stdin < x.yml")));
     }
 
-    [ConsumerFact("script")]
+    [ConditionalFact("script")]
     public void a_terminal_gets_no_escape_without_color()
     {
         foreach (var (environment, isColoured) in new[] { ("TERM=xterm", true), ("TERM=xterm NO_COLOR=1", false) })

@@ -29,7 +29,7 @@ public sealed class TerminalOutputTests : IDisposable
 
     public void Dispose() => _scratch.Dispose();
 
-    [MachineFact(Needs.Unix)]
+    [ConditionalFact(Needs.Unix)]
     public void file_names_cannot_control_a_terminal_or_ci_runner()
     {
         foreach (var order in Orders)

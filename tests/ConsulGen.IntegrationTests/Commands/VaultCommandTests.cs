@@ -23,7 +23,7 @@ public sealed class VaultCommandTests
         grep -s three log
         """;
 
-    [ConsumerFact("python3", "ansible-vault")]
+    [ConditionalFact("python3", "ansible-vault")]
     public void one_process_decrypts_all_tables_of_tokens_and_logs_none()
     {
         using var scratch = new ScratchDirectory();

@@ -15,7 +15,7 @@ public class AlertReplayTests
                 .Select(f => Path.GetFileName(f)),
         ];
 
-    [ConsumerTheory("promtool")]
+    [ConditionalTheory("promtool")]
     [MemberData(nameof(Recordings))]
     public void recorded_failures_fire_the_right_alerts(string recording)
     {

@@ -10,7 +10,7 @@ public class BackupConsumerTests
 
     public static TheoryData<string> Servers => BundleHost.With(f => f.EndsWith("-backup", StringComparison.Ordinal));
 
-    [ConsumerTheory("shellcheck")]
+    [ConditionalTheory("shellcheck")]
     [MemberData(nameof(Servers))]
     public void scripts_pass_shellcheck(string key)
     {
@@ -45,7 +45,7 @@ public class BackupConsumerTests
         );
     }
 
-    [ConsumerFact("gzip")]
+    [ConditionalFact("gzip")]
     public void a_new_cluster_deletes_no_backup_of_an_earlier_one()
     {
         using var host = new Host(keep: 1);
@@ -173,7 +173,7 @@ public class BackupConsumerTests
         );
     }
 
-    [ConsulTheory("unshare", "ip")]
+    [ConditionalTheory(Needs.Consul, "unshare", "ip")]
     [MemberData(nameof(ConsulBinaries.Versions), MemberType = typeof(ConsulBinaries))]
     public void a_new_cluster_can_be_restored_from_a_backup(string version)
     {
@@ -189,7 +189,7 @@ public class BackupConsumerTests
         );
         var script = directory.Write("backup", bundle.Text("hosts/dc1/server1/rootfs" + Script));
 
-        var ran = NamespaceTheoryAttribute.Bash(
+        var ran = Namespaces.Bash(
             """
             set -e
             consul=$1 work=$2 backup=$3

@@ -27,7 +27,7 @@ public class ConfigEntryConsumerTests
 
     public static TheoryData<string> Versions => ConsulBinaries.Versions;
 
-    [ConsulTheory]
+    [ConditionalTheory(Needs.Consul)]
     [MemberData(nameof(Versions))]
     public void lint_agrees_with_consul_validate_about_entries(string version)
     {

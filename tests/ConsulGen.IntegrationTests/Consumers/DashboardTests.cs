@@ -5,7 +5,7 @@ public class DashboardTests
 {
     public static TheoryData<string> Bundles => [.. BundleHost.Bundles.Where(b => File.Exists(PathOf(b)))];
 
-    [ConsumerTheory("promtool")]
+    [ConditionalTheory("promtool")]
     [MemberData(nameof(Bundles))]
     public void prometheus_accepts_every_query(string bundle)
     {
@@ -34,7 +34,7 @@ public class DashboardTests
     }
 
     /// <summary>The exporter responds for a service that is down, so <c>up</c> is 1.</summary>
-    [ConsumerTheory("promtool")]
+    [ConditionalTheory("promtool")]
     [InlineData("host-services")]
     public void a_failed_probe_is_a_service_that_does_not_answer(string bundle)
     {
@@ -62,7 +62,7 @@ public class DashboardTests
         Assert.True(ran.ExitCode == 0, ran.Error + ran.Out);
     }
 
-    [NodeFact]
+    [ConditionalFact(Needs.Node)]
     public void grafana_knows_every_field()
     {
         var dashboards = BundleHost
@@ -120,7 +120,7 @@ public class DashboardTests
     {
         var ran = Run.Program(
             "node",
-            [Repository.PathOf("tests/node/dashboard.cjs"), NodeFactAttribute.Modules],
+            [Repository.PathOf("tests/node/dashboard.cjs"), TestRequirements.NodeModules],
             $"[{string.Join(',', dashboards)}]"
         );
         Assert.True(ran.ExitCode == 0, ran.Error);

@@ -21,7 +21,7 @@ public class EntryGraphConsumerTests
                 ),
         ];
 
-    [ConsulTheory]
+    [ConditionalTheory(Needs.Consul)]
     [MemberData(nameof(Versions))]
     public void lint_finds_entries_that_no_leader_can_write(string version)
     {

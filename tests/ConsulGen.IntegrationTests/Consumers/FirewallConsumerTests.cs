@@ -8,7 +8,7 @@ public class FirewallConsumerTests
     public static TheoryData<string> Hosts =>
         BundleHost.With(f => f.StartsWith(DirectoryPath, StringComparison.Ordinal));
 
-    [NamespaceTheory("nft")]
+    [ConditionalTheory(Needs.Namespaces, "nft")]
     [MemberData(nameof(Hosts))]
     public void nft_can_load_the_table_repeatedly(string key)
     {
@@ -20,14 +20,14 @@ public class FirewallConsumerTests
         );
 
         const string Twice = "set -e; \"$1\" -c -f \"$2\"; \"$1\" -f \"$2\"; \"$1\" -f \"$2\"; \"$1\" list tables";
-        var ran = NamespaceTheoryAttribute.Bash(Twice, Programs.Path("nft"), file);
+        var ran = Namespaces.Bash(Twice, Programs.Path("nft"), file);
 
         Assert.True(ran.ExitCode == 0, ran.Error);
         Assert.Equal("", ran.Error);
         Assert.Single(ran.Out.Split('\n', StringSplitOptions.RemoveEmptyEntries));
     }
 
-    [NamespaceTheory("nft", "python3")]
+    [ConditionalTheory(Needs.Namespaces, "nft", "python3")]
     [InlineData("firewalls/dc1/s1", "10.60.0.2", "8300/tcp 8301/tcp 8301/udp 8302/tcp 8302/udp 9000/tcp")]
     [InlineData("firewalls/dc1/s1", "10.60.1.8", "8300/tcp 8301/tcp 8301/udp 9000/tcp")]
     [InlineData("firewalls/dc1/s1", "10.60.1.9", "9000/tcp")]
@@ -53,7 +53,7 @@ public class FirewallConsumerTests
     }
 
     /// <summary>The host's own zone opens port 9000 for another program, and closes all others.</summary>
-    [NamespaceTheory("firewalld", "firewall-cmd", "dbus-daemon", "python3")]
+    [ConditionalTheory(Needs.Namespaces, "firewalld", "firewall-cmd", "dbus-daemon", "python3")]
     [InlineData("firewalls/dc1/red", "10.60.0.1", "8301/tcp 8301/udp 8600/tcp 8600/udp 9000/tcp")]
     [InlineData("firewalls/dc1/red", "10.60.9.9", "8500/tcp 8600/tcp 8600/udp 9000/tcp")]
     [InlineData("shared-address/dc1/lb1", "10.0.2.2", "112/vrrp 8500/tcp 8600/tcp 8600/udp 9000/tcp")]
@@ -86,7 +86,7 @@ public class FirewallConsumerTests
         );
 
     /// <summary>Runs the script twice, as after a change.</summary>
-    [NamespaceTheory("ufw", "iptables", "sysctl", "python3")]
+    [ConditionalTheory(Needs.Namespaces, "ufw", "iptables", "sysctl", "python3")]
     [InlineData("shared-address/dc1/lb2", "10.0.2.1", "112/vrrp 8500/tcp 8600/tcp 8600/udp 9000/tcp")]
     [InlineData("shared-address/dc1/lb2", "10.0.1.9", "8500/tcp 8600/tcp 8600/udp 9000/tcp")]
     [InlineData("firewall-networks/dc1/ufw", "192.0.2.5", "8500/tcp 8600/tcp 8600/udp 9000/tcp")]
@@ -133,7 +133,7 @@ public class FirewallConsumerTests
         );
 
         // Two connected machines. The protected one listens on all ports with both protocols.
-        var ran = NamespaceTheoryAttribute.Bash(
+        var ran = Namespaces.Bash(
             $$"""
             set -e
             ip link set lo up

@@ -13,7 +13,7 @@ public class HaproxyConsumerTests
             { "shared-address", "six1" },
         };
 
-    [ConsumerTheory("haproxy")]
+    [ConditionalTheory("haproxy")]
     [MemberData(nameof(LoadBalancers))]
     public void haproxy_accepts_the_configuration(string bundle, string host)
     {
@@ -30,7 +30,7 @@ public class HaproxyConsumerTests
         );
     }
 
-    [NamespaceTheory("haproxy", "python3", OfRoot = true)]
+    [ConditionalTheory(Needs.Root, "haproxy", "python3")]
     [InlineData("10.0.0.1")]
     public void requests_go_only_to_servers_with_a_leader(string healthy)
     {
@@ -81,7 +81,7 @@ public class HaproxyConsumerTests
     /// While other requests wait, a server that has just stopped has the fewest connections. haproxy closes one
     /// connection when it notices.
     /// </summary>
-    [NamespaceTheory("haproxy", "python3", "curl", "fuser", OfRoot = true)]
+    [ConditionalTheory(Needs.Root, "haproxy", "python3", "curl", "fuser")]
     [InlineData(30)]
     public void requests_do_not_wait_for_a_server_that_has_stopped(int waiting)
     {
@@ -124,7 +124,7 @@ public class HaproxyConsumerTests
         Assert.Matches("^[01] 0$", answers);
     }
 
-    [NamespaceTheory("haproxy", "python3", "dnsmasq", OfRoot = true)]
+    [ConditionalTheory(Needs.Root, "haproxy", "python3", "dnsmasq")]
     [InlineData("s1.corp.example")]
     public void servers_are_found_if_dns_answers_after_haproxy_has_started(string name)
     {

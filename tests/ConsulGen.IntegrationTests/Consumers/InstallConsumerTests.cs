@@ -13,11 +13,11 @@ public class InstallConsumerTests
             .Where(f => File.ReadLines(f).FirstOrDefault("") is ['#', '!', .., 's', 'h'])
             .DistinctBy(File.ReadAllText);
 
-    [ConsumerFact("bash")]
+    [ConditionalFact("bash")]
     public void bash_can_read_every_script() =>
         Assert.All(Scripts, script => Assert.Equal(new ProgramResult(0, "", ""), Run.Program("bash", ["-n", script])));
 
-    [ConsumerFact("shellcheck")]
+    [ConditionalFact("shellcheck")]
     public void scripts_pass_shellcheck()
     {
         var ran = Run.Program(Programs.Path("shellcheck"), ["--norc", .. Scripts]);
@@ -25,7 +25,7 @@ public class InstallConsumerTests
         Assert.Equal(new ProgramResult(0, "", ""), ran);
     }
 
-    [ConsumerTheory("bash")]
+    [ConditionalTheory("bash")]
     [SampleData(nameof(Hosts))]
     public void it_installs_every_file_at_its_place_and_then_has_nothing_to_do(string key)
     {

@@ -16,7 +16,7 @@ public class InstallTests
     /// If the first start fails, nothing stays behind, especially no firewall. Later, Consul continues with its old
     /// files.
     /// </summary>
-    [NamespaceTheory("unshare", "mount", "pivot_root", "openssl", "nft", SystemdMachine.Systemd, OfRoot = true)]
+    [ConditionalTheory(Needs.Systemd, "openssl", "nft")]
     [ConsulSince("1.7.3")]
     public void a_failure_brings_the_old_files_back(string version)
     {
@@ -105,7 +105,7 @@ public class InstallTests
                 """;
     }
 
-    [NamespaceTheory("unshare", "mount", "pivot_root", SystemdMachine.Systemd, OfRoot = true)]
+    [ConditionalTheory(Needs.Systemd)]
     [ConsulSince("1.7.3")]
     public void a_stopped_agent_stays_enabled_if_its_start_fails(string version)
     {
@@ -127,7 +127,7 @@ public class InstallTests
     }
 
     /// <summary>As the plan says, although the unit names the file.</summary>
-    [NamespaceTheory("unshare", "mount", "pivot_root", SystemdMachine.Systemd, OfRoot = true)]
+    [ConditionalTheory(Needs.Systemd)]
     [ConsulSince("1.7.3")]
     public void another_format_of_the_configuration_needs_only_a_reload(string version)
     {
@@ -147,7 +147,7 @@ public class InstallTests
         Assert.Equal("server1: 3 files changed, consul reloaded\nserver1: nothing to do\nactive\n", said);
     }
 
-    [NamespaceTheory("unshare", "mount", "pivot_root", SystemdMachine.Systemd, OfRoot = true)]
+    [ConditionalTheory(Needs.Systemd)]
     [ConsulSince("1.7.3")]
     public void refuses_files_of_another_machine(string version)
     {
@@ -180,7 +180,7 @@ public class InstallTests
     /// <summary>
     /// The new binary accepts the configuration, but does not run. Another minor version may have changed the data.
     /// </summary>
-    [NamespaceTheory("unshare", "mount", "pivot_root", SystemdMachine.Systemd, OfRoot = true)]
+    [ConditionalTheory(Needs.Systemd)]
     [ConsulRelease("1.21.4")]
     public void a_failed_upgrade_of_a_server_goes_back_only_within_a_minor_version(string version)
     {
@@ -231,7 +231,7 @@ public class InstallTests
     }
 
     /// <summary>SELinux is imitated: its programs only note what they were told.</summary>
-    [NamespaceTheory("unshare", "mount", "pivot_root", "nginx", SystemdMachine.Systemd, OfRoot = true)]
+    [ConditionalTheory(Needs.Systemd, "nginx")]
     [ConsulSince("1.7.3")]
     public void a_load_balancer_gets_what_nginx_and_selinux_require(string version)
     {
@@ -289,7 +289,7 @@ public class InstallTests
         );
     }
 
-    [NamespaceTheory("unshare", "mount", "pivot_root", "supervisord", SystemdMachine.Systemd, OfRoot = true)]
+    [ConditionalTheory(Needs.Systemd, "supervisord")]
     [ConsulSince("1.7.3")]
     public void works_with_supervisor(string version)
     {
@@ -338,7 +338,7 @@ public class InstallTests
     }
 
     /// <summary>The old package is gone, so only the operator can bring the server back.</summary>
-    [NamespaceTheory("unshare", "mount", "pivot_root", SystemdMachine.Systemd, OfRoot = true)]
+    [ConditionalTheory(Needs.Systemd)]
     [ConsulRelease("1.21.4")]
     public void a_failed_upgrade_of_a_package_names_the_version_to_install_again(string version)
     {
@@ -377,7 +377,7 @@ public class InstallTests
         );
     }
 
-    [NamespaceTheory("unshare", "mount", "pivot_root", "nft", "dnsmasq", SystemdMachine.Systemd, OfRoot = true)]
+    [ConditionalTheory(Needs.Systemd, "nft", "dnsmasq")]
     [ConsulSince("1.7.3")]
     public void a_rollback_restores_the_units_beside_consul(string version)
     {
@@ -438,7 +438,7 @@ public class InstallTests
         );
     }
 
-    [NamespaceTheory("unshare", "mount", "pivot_root", "setpriv", SystemdMachine.Systemd, OfRoot = true)]
+    [ConditionalTheory(Needs.Systemd, "setpriv")]
     [ConsulRelease("1.7.3")]
     public void only_the_known_panic_of_a_start_gets_a_second_try(string version)
     {
@@ -461,7 +461,7 @@ public class InstallTests
         Assert.Equal("other: stopped\nmonitorACLMode: runs", said.Trim());
     }
 
-    [NamespaceTheory("unshare", "mount", "pivot_root", "setpriv", SystemdMachine.Systemd, OfRoot = true)]
+    [ConditionalTheory(Needs.Systemd, "setpriv")]
     [ConsulRelease("1.21.4")]
     public void what_the_agent_really_runs_with_is_compared(string version)
     {
@@ -535,7 +535,7 @@ public class InstallTests
     }
 
     /// <summary>Hides one program at a time, before a first start and before a change.</summary>
-    [NamespaceTheory("unshare", "mount", "pivot_root", "nft", SystemdMachine.Systemd, OfRoot = true)]
+    [ConditionalTheory(Needs.Systemd, "nft")]
     [ConsulSince("1.7.3")]
     public void a_missing_program_is_named_before_any_change_or_makes_no_difference(string version)
     {

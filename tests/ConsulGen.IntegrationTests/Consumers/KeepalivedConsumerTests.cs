@@ -26,7 +26,7 @@ public class KeepalivedConsumerTests
 
         """;
 
-    [NamespaceTheory("nginx", Stream, "keepalived", OfRoot = true)]
+    [ConditionalTheory(Needs.Root, "nginx", Stream, "keepalived")]
     [InlineData("host-services/dc1/lb1", "host-services/dc1/lb2")]
     public void the_address_moves_when_the_first_load_balancer_fails(string first, string second)
     {
@@ -67,7 +67,7 @@ public class KeepalivedConsumerTests
     }
 
     /// <summary>nginx is silent while it tries one server after the other. That must not look healthy.</summary>
-    [NamespaceTheory("nginx", Stream, "keepalived", "openssl", "curl", "nft", OfRoot = true)]
+    [ConditionalTheory(Needs.Root, "nginx", Stream, "keepalived", "openssl", "curl", "nft")]
     [InlineData(5)]
     public void the_address_stays_away_from_a_load_balancer_that_reaches_no_server(int servers)
     {

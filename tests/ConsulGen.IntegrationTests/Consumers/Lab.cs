@@ -3,14 +3,6 @@ namespace ConsulGen.Tests.Consumers;
 /// <summary>Runs a scenario on real machines for an inventory: <c>tests/lab/lab.sh</c> explains its commands.</summary>
 internal static class Lab
 {
-    // Programs for a test's NamespaceTheory, which also needs OfRoot.
-    public const string Ssh = "/usr/sbin/sshd";
-    public const string Ansible = "ansible-playbook";
-    public const string Systemd = SystemdMachine.Systemd;
-
-    /// <summary>What every lab needs.</summary>
-    public static readonly string[] Programs = [Ssh, Ansible, Systemd, "sudo", "curl", "python3", "nginx", "nft", "ss"];
-
     private const string ReportFailure = """trap 'echo "line $LINENO failed: $BASH_COMMAND" >&2' ERR; """;
 
     private static readonly string Script = Repository.PathOf("tests/lab/lab.sh");

@@ -4,7 +4,7 @@ namespace ConsulGen.Tests.Consumers;
 [Collection(nameof(OneAtATime))]
 public class LateNetworkTests
 {
-    [NamespaceTheory("nsenter", "chroot", "mount", "curl", "ip")]
+    [ConditionalTheory(Needs.Namespaces, "nsenter", "chroot", "mount", "curl", "ip")]
     [ConsulRelease("1.6.5")]
     [ConsulRelease("1.8.4")]
     [ConsulRelease("1.10.11")]

@@ -14,7 +14,7 @@ public class LiveAlertTests
     /// <summary>Longer than the alerts' delay, and than Prometheus keeps the last values of a stopped server.</summary>
     private static readonly TimeSpan Long = TimeSpan.FromMinutes(7);
 
-    [NamespaceTheory("nsenter", "chroot", "mount", "curl", "prometheus", "timeout")]
+    [ConditionalTheory(Needs.Namespaces, "nsenter", "chroot", "mount", "curl", "prometheus", "timeout")]
     [ConsulSince("1.6.5")]
     public void a_lost_quorum_fires_an_alert_but_a_dead_leader_does_not(string version)
     {

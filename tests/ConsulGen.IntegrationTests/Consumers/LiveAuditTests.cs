@@ -20,7 +20,7 @@ public sealed class LiveAuditTests
 
     private static readonly ConsulVersion WithoutLegacyTokens = new(1, 11, 0);
 
-    [ConsulTheory]
+    [ConditionalTheory(Needs.Consul)]
     [ConsulSince(Oldest)]
     public void finds_what_is_wrong_with_a_neglected_server_and_changes_nothing(string version)
     {
@@ -76,7 +76,7 @@ public sealed class LiveAuditTests
         string LastIndex() => $"{agents.Call("s1", "agent/self")!["Stats"]!["raft"]!["last_log_index"]}";
     }
 
-    [ConsulTheory]
+    [ConditionalTheory(Needs.Consul)]
     [ConsulSince(Oldest)]
     public void no_check_passes_without_the_right_to_see_its_data(string version)
     {
@@ -136,7 +136,7 @@ public sealed class LiveAuditTests
     }
 
     /// <summary>The agent listens on all addresses, so it gets its own network, and answers on a Unix socket.</summary>
-    [NamespaceTheory]
+    [ConditionalTheory(Needs.Namespaces)]
     [ConsulSince(Oldest)]
     public void finds_an_agent_that_is_open_to_anyone(string version)
     {
@@ -158,7 +158,7 @@ public sealed class LiveAuditTests
         Assert.DoesNotContain("anonymous-token-writes", Names(report["passed"]));
     }
 
-    [ConsulTheory]
+    [ConditionalTheory(Needs.Consul)]
     [ConsulSince(Oldest)]
     public void follows_a_federation_with_tls_until_it_has_no_leader(string version)
     {
@@ -253,7 +253,7 @@ public sealed class LiveAuditTests
         }
     }
 
-    [ConsulTheory]
+    [ConditionalTheory(Needs.Consul)]
     [ConsulSince(Oldest)]
     public void finds_clones_and_agents_without_acls_and_trusts_no_list_from_them(string version)
     {
@@ -291,7 +291,7 @@ public sealed class LiveAuditTests
         );
     }
 
-    [ConsulTheory]
+    [ConditionalTheory(Needs.Consul)]
     [ConsulSince("1.21.0")]
     public void finds_a_dead_peering_whose_imports_look_healthy(string version)
     {
@@ -327,7 +327,7 @@ public sealed class LiveAuditTests
         );
     }
 
-    [ConsulTheory]
+    [ConditionalTheory(Needs.Consul)]
     [ConsulSince("1.21.0")]
     public void finds_a_raft_log_that_a_burst_of_writes_has_bloated(string version)
     {
@@ -346,7 +346,7 @@ public sealed class LiveAuditTests
         );
     }
 
-    [ConsulTheory]
+    [ConditionalTheory(Needs.Consul)]
     [ConsulSince("1.21.0")]
     public void finds_a_client_that_is_far_ahead_of_its_server(string version)
     {
@@ -366,7 +366,7 @@ public sealed class LiveAuditTests
         );
     }
 
-    [LabTheory]
+    [ConditionalTheory(Needs.Lab)]
     [ConsulSince(Oldest)]
     public void a_cluster_that_was_just_deployed_has_only_findings_about_its_version(string version) =>
         Lab.RunScenario("audit", version);

@@ -6,22 +6,22 @@ namespace ConsulGen.Tests.Consumers;
 [Collection(nameof(OneAtATime))]
 public sealed class LiveDeployTests(ITestOutputHelper log)
 {
-    [LabTheory]
+    [ConditionalTheory(Needs.Lab)]
     [ConsulSince("1.7.3")]
     [Trait("Category", "Deployment")]
     public void a_secured_cluster_starts_and_changes(string version) => Run("short", version);
 
-    [LabTheory]
+    [ConditionalTheory(Needs.Lab)]
     [ConsulSince("1.7.3")]
     [Trait("Category", "Deployment")]
     public void the_simulator_reports_what_install_sh_does(string version) => Run("model", version);
 
-    [LabTheory("script", "supervisord")]
+    [ConditionalTheory(Needs.Lab, "script", "supervisord")]
     [ConsulSince("1.7.3", "gate")]
     [ConsulSince("1.21.4", "outage")]
     public void no_run_takes_the_unknown_for_fine(string version, string scenario) => Run(scenario, version);
 
-    [LabTheory("script", "git")]
+    [ConditionalTheory(Needs.Lab, "script", "git")]
     [ConsulSince("1.7.3", "damaged")]
     [ConsulSince("1.7.3", "connections")]
     [ConsulSince("1.7.3", "drift")]
@@ -40,89 +40,98 @@ public sealed class LiveDeployTests(ITestOutputHelper log)
     [ConsulSince("1.21.4", "traps")]
     public void a_deployment_keeps_its_promise(string version, string scenario) => Run(scenario, version);
 
-    [LabTheory("script", "dig")]
+    [ConditionalTheory(Needs.Lab, "script", "dig")]
     [ConsulSince("1.7.3")]
     [Trait("Category", "Disaster")]
     public void a_cluster_is_recovered_and_restored(string version) => Run("recover", version);
 
-    [LabTheory("script", "dig")]
+    [ConditionalTheory(Needs.Lab, "script", "dig")]
     [ConsulSince("1.21.4", "recover-twice")]
     [ConsulSince("1.21.4", "restore")]
     [ConsulSince("1.21.4", "survivors")]
     public void other_disasters_end_well(string version, string scenario) => Run(scenario, version);
 
-    [LabTheory]
+    [ConditionalTheory(Needs.Lab)]
     [ConsulSince("1.7.3")]
     public void datacenters_are_cut_off_and_lost(string version) =>
         Run("datacenters", version, inventoryName: "datacenters");
 
-    [LabTheory("jq", "openssl")]
+    [ConditionalTheory(Needs.Lab, "jq", "openssl")]
     [ConsulSince("1.21.4", "primary-empty")]
     [ConsulSince("1.21.4", "primary-promotion")]
     public void a_lost_primary_is_replaced(string version, string scenario) =>
         Run(scenario, version, inventoryName: "primary");
 
-    [LabTheory("dig", "jq", "openssl", "prometheus")]
+    [ConditionalTheory(Needs.Lab, "dig", "jq", "openssl", "prometheus")]
     [ConsulSince("1.21.4")]
     public void peerings_are_established_and_repaired(string version) =>
         Run("peering", version, inventoryName: "peering");
 
-    [LabTheory("chromium", "node", "certutil")]
+    [ConditionalTheory(Needs.Lab, "chromium", "node", "certutil")]
     [ConsulSince("1.21.4")]
     public void the_web_ui_opens_after_a_login(string version) => Run("ui", version, inventoryName: "ui");
 
-    [LabTheory("faketime")]
+    [ConditionalTheory(Needs.Lab, "faketime")]
     [ConsulSince("1.7.3")]
     public void expired_certificates_are_replaced(string version) => Run("expired", version);
 
-    [LabTheory("puppet", "dig")]
+    [ConditionalTheory(Needs.Lab, "puppet", "dig")]
     [ConsulSince("1.21.4")]
     public void hosts_that_pull_take_turns(string version) => Run("puppet", version, inventoryName: "puppet");
 
-    [LabTheory("runsvdir")]
+    [ConditionalTheory(Needs.Lab, "runsvdir")]
     [ConsulSince("1.21.4")]
     public void runit_has_the_same_gates(string version) => Run("runit", version);
 
-    [LabTheory("runsvdir", "supervisord", "unbound", "dnsmasq", "dig", "jq")]
+    [ConditionalTheory(Needs.Lab, "runsvdir", "supervisord", "unbound", "dnsmasq", "dig", "jq")]
     [ConsulSince("1.7.3")]
     [Trait("Category", "Deployment")]
     public void each_service_manager_and_resolver_keeps_its_promises(string version) =>
         Run("service-managers", version, inventoryName: "service-managers");
 
-    [LabTheory("prometheus", "prometheus-node-exporter", "victoria-metrics", "vmalert", "dig", "jq", "openssl")]
+    [ConditionalTheory(
+        Needs.Lab,
+        "prometheus",
+        "prometheus-node-exporter",
+        "victoria-metrics",
+        "vmalert",
+        "dig",
+        "jq",
+        "openssl"
+    )]
     [ConsulSince("1.21.4")]
     public void each_alert_fires_for_its_fault_and_only_then(string version) =>
         Run("alerts", version, inventoryName: "alerts");
 
-    [LabTheory("jq")]
+    [ConditionalTheory(Needs.Lab, "jq")]
     [ConsulSince("1.21.4", "evidence")]
     [ConsulSince("1.21.4", "moved")]
     public void a_gate_waits_for_evidence(string version, string scenario) => Run(scenario, version);
 
-    [LabTheory("ufw")]
+    [ConditionalTheory(Needs.Lab, "ufw")]
     [ConsulSince("1.7.3")]
     public void ufw_follows_the_members(string version) => Run("ufw", version);
 
-    [LabTheory]
+    [ConditionalTheory(Needs.Lab)]
     [ConsulSince("1.7.3")]
     public void own_acl_objects_are_created_repaired_and_deleted(string version) =>
         Run("acl", version, inventoryName: "acl");
 
-    [LabTheory("script")]
+    [ConditionalTheory(Needs.Lab, "script")]
     [ConsulSince("1.21.4")]
     public void apply_status_and_destroy_handle_obstacles(string version) => Run("apply", version);
 
-    [LabTheory("script")]
+    [ConditionalTheory(Needs.Lab, "script")]
     [ConsulSince("1.21.4")]
     public void apply_manages_a_cluster_through_its_api(string version) => Run("api", version);
 
-    [LabTheory("git", "script")]
+    [ConditionalTheory(Needs.Lab, "git", "script")]
     [ConsulSince("1.7.3", "exec")]
     [ConsulSince("1.7.3", "restart")]
     public void a_cluster_is_asked_and_rebooted(string version, string scenario) =>
         Run(scenario, version, inventoryName: scenario);
 
-    [LabTheory("dig", "unbound")]
+    [ConditionalTheory(Needs.Lab, "dig", "unbound")]
     [ConsulSince("1.21.4", "pools", "pools")]
     [ConsulSince("1.21.4", "pools-mixed", "pools-mixed")]
     [ConsulSince("1.21.4", "pools-proxy", "pools-proxy")]
@@ -133,65 +142,65 @@ public sealed class LiveDeployTests(ITestOutputHelper log)
     public void machines_of_pools_come_and_go(string version, string scenario, string inventory) =>
         Run(scenario, version, inventoryName: inventory);
 
-    [LabTheory("unbound")]
+    [ConditionalTheory(Needs.Lab, "unbound")]
     [ConsulSince("2.0.0")]
     public void a_pool_of_servers_is_replaced_and_upgraded(string version) =>
         Run("pools-servers", "1.21.4", $"NEXT_VERSION={version}", inventoryName: "pools");
 
-    [LabTheory("git", "jq", "script")]
+    [ConditionalTheory(Needs.Lab, "git", "jq", "script")]
     [ConsulSince("1.21.4")]
     public void the_guide_for_environments_works(string version) =>
         Run("environments", version, inventoryName: "environments");
 
-    [LabTheory("nomad", "vault", "traefik", "patroni", "psql")]
+    [ConditionalTheory(Needs.Lab, "nomad", "vault", "traefik", "patroni", "psql")]
     [ConsulSince("1.21.4", "apps")]
     [ConsulSince("1.21.4", "rights")]
     [ConsulSince("1.21.4", "restore-apps")]
     public void apps_work_with_their_presets(string version, string scenario) =>
         Run(scenario, version, inventoryName: "apps");
 
-    [LabTheory("patroni", "psql")]
+    [ConditionalTheory(Needs.Lab, "patroni", "psql")]
     [ConsulSince("1.21.4")]
     public void patroni_loses_no_committed_row(string version) => Run("patroni", version, inventoryName: "patroni");
 
-    [LabTheory("node", "npm", "traefik")]
+    [ConditionalTheory(Needs.Lab, "node", "npm", "traefik")]
     [ConsulSince("1.21.4", "mesh")]
     [ConsulSince("1.21.4", "proxies")]
     public void the_mesh_works_or_the_run_fails(string version, string name) =>
         log.WriteLine(Lab.RunScenario(name, version, name: name, environment: ("XDS_CLIENT", InstallXdsClient())));
 
-    [LabTheory("dig", "script")]
+    [ConditionalTheory(Needs.Lab, "dig", "script")]
     [ConsulSince("1.7.3")]
     public void keys_and_queries_follow_the_inventory(string version) => Run("keys", version, inventoryName: "keys");
 
-    [LabTheory]
+    [ConditionalTheory(Needs.Lab)]
     [ConsulUpgrade]
     public void an_upgrade_loses_no_write(string old, string version) => Run("upgrade", old, $"NEXT={version}");
 
-    [LabTheory("mkfs.ext4", "fsfreeze", "/dev/loop-control")]
+    [ConditionalTheory(Needs.Lab, "mkfs.ext4", "fsfreeze", "/dev/loop-control")]
     [ConsulSince("1.21.4", "disks")]
     [ConsulSince("1.7.3", "power")]
     public void real_disks_lose_nothing_and_block_nothing(string version, string scenario) => Run(scenario, version);
 
-    [LabTheory("dig")]
+    [ConditionalTheory(Needs.Lab, "dig")]
     [ConsulLadder]
     public void the_ladder_of_upgrades_loses_nothing(string oldest) => Run("ladder", oldest, inventoryName: "replay");
 
-    [LabTheory]
+    [ConditionalTheory(Needs.Lab)]
     [ConsulSince("1.22.0")]
     public void a_restarted_server_keeps_its_entries(string version) => Run("replay", version, inventoryName: "replay");
 
-    [LabTheory("script", "openssl")]
+    [ConditionalTheory(Needs.Lab, "script", "openssl")]
     [ConsulSince("1.7.3")]
     public void a_cluster_made_by_hand_is_adopted_without_harm(string version) =>
         Run("adopt", version, inventoryName: "take-over");
 
-    [LabTheory("script", "openssl")]
+    [ConditionalTheory(Needs.Lab, "script", "openssl")]
     [ConsulSince("1.21.4")]
     public void two_datacenters_made_by_hand_are_adopted(string version) =>
         Run("adopt-datacenters", version, inventoryName: "adopt-datacenters");
 
-    [LabTheory("supervisord")]
+    [ConditionalTheory(Needs.Lab, "supervisord")]
     [ConsulSince("1.7.3", "supervisor")]
     [ConsulSince("1.21.4", "mixed")]
     [ConsulSince("1.21.4", "package")]
@@ -199,13 +208,13 @@ public sealed class LiveDeployTests(ITestOutputHelper log)
     public void a_running_cluster_is_taken_over_by_the_guide(string version, string layout) =>
         Run("take-over", version, $"VERSION={version} LAYOUT={layout}", inventoryName: "take-over");
 
-    [LabTheory]
+    [ConditionalTheory(Needs.Lab)]
     [ConsulSince("1.21.4")]
     public void the_hosts_of_other_installers_are_taken_over_and_given_back(string version) =>
         Run("installers", version, $"VERSION={version}", inventoryName: "installers");
 
     /// <summary>It builds the root file systems in <c>LAB_ROOTS</c>, unless they are there.</summary>
-    [LabTheory("mmdebstrap", "micromamba")]
+    [ConditionalTheory(Needs.Lab, "mmdebstrap", "micromamba")]
     [ConsulSince("1.21.4")]
     public void a_cluster_with_hosts_of_four_systems_works(string version)
     {
@@ -218,7 +227,7 @@ public sealed class LiveDeployTests(ITestOutputHelper log)
     }
 
     /// <summary>With the bundle's own Ansible inventory.</summary>
-    [LabTheory("supervisord")]
+    [ConditionalTheory(Needs.Lab, "supervisord")]
     [ConsulSince("1.1.0", "two-agents")]
     [ConsulSince("1.7.3", "one-host")]
     [ConsulSince("1.7.3", "supervisor")]

@@ -76,7 +76,7 @@ public sealed class LiveFailureTests(ITestOutputHelper log)
 
         """;
 
-    [LabTheory("haproxy", "keepalived", "unbound", "dig", "nft", "tc")]
+    [ConditionalTheory(Needs.Lab, "haproxy", "keepalived", "unbound", "dig", "nft", "tc")]
     [ConsulSince("1.7.3")]
     public void writes_pause_for_seconds_and_none_is_lost(string version) =>
         Check(
@@ -99,7 +99,7 @@ public sealed class LiveFailureTests(ITestOutputHelper log)
             """
         );
 
-    [LabTheory("haproxy", "keepalived", "unbound", "dig", "nft", "tc")]
+    [ConditionalTheory(Needs.Lab, "haproxy", "keepalived", "unbound", "dig", "nft", "tc")]
     [ConsulSince("1.7.3")]
     public void a_bad_network_loses_no_write(string version) =>
         Check(
@@ -126,7 +126,7 @@ public sealed class LiveFailureTests(ITestOutputHelper log)
             """
         );
 
-    [LabTheory("haproxy", "keepalived", "unbound", "dig", "nft", "tc")]
+    [ConditionalTheory(Needs.Lab, "haproxy", "keepalived", "unbound", "dig", "nft", "tc")]
     [ConsulSince("1.7.3")]
     public void the_next_deployment_finishes_one_that_was_killed(string version) =>
         Check(
@@ -153,7 +153,7 @@ public sealed class LiveFailureTests(ITestOutputHelper log)
             """
         );
 
-    [LabTheory("haproxy", "keepalived", "unbound", "dig", "nft", "tc")]
+    [ConditionalTheory(Needs.Lab, "haproxy", "keepalived", "unbound", "dig", "nft", "tc")]
     [ConsulSince("1.7.3")]
     public void a_deployment_can_be_repeated_after_a_host_was_unreachable(string version) =>
         Check(
@@ -175,7 +175,7 @@ public sealed class LiveFailureTests(ITestOutputHelper log)
             """
         );
 
-    [LabTheory("haproxy", "keepalived", "unbound", "dig", "nft", "tc")]
+    [ConditionalTheory(Needs.Lab, "haproxy", "keepalived", "unbound", "dig", "nft", "tc")]
     [ConsulSince("1.7.3")]
     public void certificates_are_renewed_while_clients_write(string version) =>
         Check(
@@ -198,7 +198,7 @@ public sealed class LiveFailureTests(ITestOutputHelper log)
                 .Replace("client_addr:", "addresses: { http: 0.0.0.0 }, client_addr:", StringComparison.Ordinal)
         );
 
-    [LabTheory("haproxy", "keepalived", "unbound", "dig", "firewall-cmd")]
+    [ConditionalTheory(Needs.Lab, "haproxy", "keepalived", "unbound", "dig", "firewall-cmd")]
     [ConsulSince("1.7.3")]
     public void firewalld_lets_agents_in_during_a_rolling_change(string version) =>
         Check(
@@ -215,7 +215,7 @@ public sealed class LiveFailureTests(ITestOutputHelper log)
             inventory: Inventory.Replace("nftables", "firewalld", StringComparison.Ordinal)
         );
 
-    [LabTheory("haproxy", "keepalived", "unbound", "dig", "nft", "/usr/bin/qemu-x86_64", Clock)]
+    [ConditionalTheory(Needs.Lab, "haproxy", "keepalived", "unbound", "dig", "nft", "/usr/bin/qemu-x86_64", Clock)]
     [ConsulSince("1.7.3")]
     public void a_clock_that_jumps_loses_no_write(string version) =>
         Check(
@@ -251,7 +251,7 @@ public sealed class LiveFailureTests(ITestOutputHelper log)
             """
         );
 
-    [LabTheory("haproxy", "keepalived", "unbound", "dig", "nft", "supervisord")]
+    [ConditionalTheory(Needs.Lab, "haproxy", "keepalived", "unbound", "dig", "nft", "supervisord")]
     [ConsulSince("1.7.3")]
     public void supervisor_keeps_servers_running(string version) =>
         Check(
@@ -266,7 +266,7 @@ public sealed class LiveFailureTests(ITestOutputHelper log)
             inventory: Inventory.Replace("VERSION", "VERSION, service_manager: supervisor", StringComparison.Ordinal)
         );
 
-    [LabTheory("haproxy", "keepalived", "unbound", "dig", "nft")]
+    [ConditionalTheory(Needs.Lab, "haproxy", "keepalived", "unbound", "dig", "nft")]
     [ConsulSince("1.7.3")]
     public void agents_get_certificates_although_a_server_fails(string version) =>
         Check(
@@ -288,7 +288,7 @@ public sealed class LiveFailureTests(ITestOutputHelper log)
             inventory: "name: failures\n" + Inventory.Replace("tls: {}\n", "", StringComparison.Ordinal)
         );
 
-    [LabTheory("haproxy", "keepalived", "unbound", "dig", "nft")]
+    [ConditionalTheory(Needs.Lab, "haproxy", "keepalived", "unbound", "dig", "nft")]
     [ConsulSince("1.15.0")]
     public void the_leader_transfers_its_leadership_before_it_restarts(string version) =>
         Check(
@@ -306,7 +306,7 @@ public sealed class LiveFailureTests(ITestOutputHelper log)
             """
         );
 
-    [LabTheory("haproxy", "keepalived", "unbound", "dig", "nft")]
+    [ConditionalTheory(Needs.Lab, "haproxy", "keepalived", "unbound", "dig", "nft")]
     [ConsulUpgrade]
     public void an_upgrade_stops_at_a_full_disk(string old, string version) =>
         Check(
@@ -326,7 +326,7 @@ public sealed class LiveFailureTests(ITestOutputHelper log)
         );
 
     /// <summary>The recovery page describes the restore.</summary>
-    [LabTheory("haproxy", "keepalived", "unbound", "dig", "nft", "tc")]
+    [ConditionalTheory(Needs.Lab, "haproxy", "keepalived", "unbound", "dig", "nft", "tc")]
     [ConsulSince("1.7.3")]
     public void full_and_lost_disks_lose_no_write(string version) =>
         Check(
@@ -380,7 +380,7 @@ public sealed class LiveFailureTests(ITestOutputHelper log)
             """
         );
 
-    [NamespaceTheory(Lab.Ssh, Lab.Ansible, Lab.Systemd, "haproxy", "curl", OfRoot = true)]
+    [ConditionalTheory(Needs.Lab, "haproxy")]
     [ConsulSince("1.10.11")]
     public void programs_that_wait_learn_of_failures(string version)
     {
@@ -435,7 +435,7 @@ public sealed class LiveFailureTests(ITestOutputHelper log)
     }
 
     /// <summary>nginx has no health checks. Only TCP keepalive tells it that a server is unreachable.</summary>
-    [NamespaceTheory(Lab.Ssh, Lab.Systemd, "nginx", "curl", OfRoot = true)]
+    [ConditionalTheory(Needs.Lab)]
     [ConsulSince("1.7.3")]
     public void nginx_ends_a_blocking_query_to_an_unreachable_server(string version)
     {

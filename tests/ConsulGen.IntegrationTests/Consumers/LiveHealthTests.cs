@@ -28,7 +28,7 @@ public sealed class LiveHealthTests
         ["no-server"] = new(a => a.Kill("s1"), "datacenter-unreachable", "leader|doesn't answer", Asked: "c1"),
     };
 
-    [ConsulTheory("python3", "prlimit")]
+    [ConditionalTheory(Needs.Consul, "python3", "prlimit")]
     [ConsulSince("1.7.0", "unknown-agent-token")]
     [ConsulSince("1.7.0", "no-agent-token")]
     [ConsulSince("1.7.0", "node-without-agent")]
@@ -61,7 +61,7 @@ public sealed class LiveHealthTests
         Assert.Matches(problem.Status ?? "healthy", status.Out + status.Error);
     }
 
-    [ConsulTheory]
+    [ConditionalTheory(Needs.Consul)]
     [ConsulSince("1.7.0")]
     public async Task services_and_agents_that_come_and_go_are_no_problem(string version)
     {

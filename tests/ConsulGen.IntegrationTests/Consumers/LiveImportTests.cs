@@ -7,7 +7,7 @@ namespace ConsulGen.Tests.Consumers;
 public sealed class LiveImportTests(ITestOutputHelper log)
 {
     /// <summary>Consul renames keys, adds defaults and sorts lists, and none of that may become a difference.</summary>
-    [ConsulTheory("python3")]
+    [ConditionalTheory(Needs.Consul, "python3")]
     [ConsulSince("1.7.3")]
     public void each_entry_and_policy_of_the_examples_and_cases_survives_the_round_trip(string version)
     {
@@ -43,7 +43,7 @@ public sealed class LiveImportTests(ITestOutputHelper log)
         Assert.InRange(Math.Min(rules.Count, count), 10, int.MaxValue);
     }
 
-    [ConsulTheory]
+    [ConditionalTheory(Needs.Consul)]
     [ConsulSince("1.7.3")]
     public void a_second_import_keeps_the_choice_of_keys(string version)
     {

@@ -4,7 +4,7 @@ namespace ConsulGen.Tests.Consumers;
 [Collection(nameof(OneAtATime))]
 public sealed class LiveMonitoringTests
 {
-    [NamespaceTheory(Lab.Ssh, Lab.Systemd, "prometheus", "nft", "curl", "python3", OfRoot = true)]
+    [ConditionalTheory(Needs.Lab, "prometheus")]
     [ConsulSince("1.7.3")]
     public void alerts_are_silent_and_their_commands_find_the_failed_server(string version)
     {
@@ -68,7 +68,7 @@ public sealed class LiveMonitoringTests
     }
 
     /// <summary>With the files and secrets that the bundle has for Prometheus.</summary>
-    [LabTheory("prometheus")]
+    [ConditionalTheory(Needs.Lab, "prometheus")]
     [ConsulSince("1.10.11")]
     public void prometheus_reaches_agents_after_tls_is_turned_on(string version)
     {

@@ -8,7 +8,7 @@ public sealed class LiveObjectTests
 {
     private const string Alone = "server = true\nbootstrap_expect = 1\n";
 
-    [ConsulTheory("python3")]
+    [ConditionalTheory(Needs.Consul, "python3")]
     [ConsulSince("1.7.0")]
     public void each_kind_passes_the_suite(string version)
     {
@@ -27,7 +27,7 @@ public sealed class LiveObjectTests
         Assert.True(ran.ExitCode == 0, ran.Error);
     }
 
-    [ConsulTheory("python3")]
+    [ConditionalTheory(Needs.Consul, "python3")]
     [ConsulSince("1.7.0")]
     public void a_state_belongs_to_one_inventory_and_one_cluster(string version)
     {
@@ -58,7 +58,7 @@ public sealed class LiveObjectTests
         Assert.Equal(404, staging.Send("s1", "GET", "/v1/kv/b/color", null, null).Status);
     }
 
-    [ConsulTheory("python3")]
+    [ConditionalTheory(Needs.Consul, "python3")]
     [ConsulSince("1.7.0")]
     public void what_a_narrow_token_may_not_read_is_unknown(string version)
     {
@@ -83,7 +83,7 @@ public sealed class LiveObjectTests
         Assert.Equal(before, File.ReadAllText(inventory));
     }
 
-    [ConsulTheory("python3")]
+    [ConditionalTheory(Needs.Consul, "python3")]
     [ConsulSince("1.10.0")]
     public void an_imported_entry_keeps_its_empty_block(string version)
     {

@@ -6,15 +6,15 @@ namespace ConsulGen.Tests.Consumers;
 [Collection(nameof(OneAtATime))]
 public sealed class LivePlanTests(ITestOutputHelper log)
 {
-    [LabTheory]
+    [ConditionalTheory(Needs.Lab)]
     [ConsulSince("1.7.3")]
     public void the_playbook_keeps_the_order_of_the_plan(string version) => Run("plan", version);
 
-    [LabTheory]
+    [ConditionalTheory(Needs.Lab)]
     [ConsulSince("1.7.3")]
     public void tls_and_acls_are_turned_on_in_phases_without_a_lost_write(string version) => Run("phases", version);
 
-    [LabTheory("openssl")]
+    [ConditionalTheory(Needs.Lab, "openssl")]
     [ConsulSince("1.7.3")]
     public void the_secrets_of_a_stolen_host_become_useless(string version) => Run("stolen", version);
 

@@ -10,7 +10,7 @@ public sealed class LiveReadmeTests
         (cd output/* && copy_programs)
         """;
 
-    [LabTheory("supervisord")]
+    [ConditionalTheory(Needs.Lab, "supervisord")]
     [ConsulSince("1.8.4", "ha-lb")]
     [ConsulSince("1.8.4", "multi-dc")]
     [ConsulSince("1.8.4", "one-host")]

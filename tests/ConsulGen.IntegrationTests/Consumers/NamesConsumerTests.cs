@@ -13,16 +13,16 @@ public class NamesConsumerTests
         exec unbound -d -c "$1.all"
         """;
 
-    [NamespaceTheory("dnsmasq", "python3")]
+    [ConditionalTheory(Needs.Namespaces, "dnsmasq", "python3")]
     [InlineData("s1/rootfs/etc/dnsmasq.d/consul.conf", "consul")]
     public void dnsmasq_asks_the_agent(string file, string domains) => Asks(Dnsmasq, file, domains);
 
-    [NamespaceTheory("unbound", "unbound-checkconf", "python3")]
+    [ConditionalTheory(Needs.Namespaces, "unbound", "unbound-checkconf", "python3")]
     [InlineData("c1/rootfs/etc/unbound/unbound.conf.d/consul.conf", "consul corp.example")]
     public void unbound_asks_the_agent(string file, string domains) => Asks(Unbound, file, domains);
 
     /// <summary>systemd-resolved already uses port 53 of 127.0.0.53.</summary>
-    [NamespaceTheory("dnsmasq", "python3")]
+    [ConditionalTheory(Needs.Namespaces, "dnsmasq", "python3")]
     [InlineData("s1/rootfs/etc/dnsmasq.d/consul.conf", "consul")]
     public void dnsmasq_starts_beside_systemd_resolved(string file, string domains) =>
         Asks(
@@ -44,7 +44,7 @@ public class NamesConsumerTests
         );
 
     /// <summary>By default, unbound doesn't ask again for more than 5 minutes.</summary>
-    [NamespaceTheory("unbound", "unbound-checkconf", "dig")]
+    [ConditionalTheory(Needs.Namespaces, "unbound", "unbound-checkconf", "dig")]
     [ConsulSince("1.10.11")]
     public void unbound_soon_asks_an_agent_that_was_off(string version)
     {
@@ -55,7 +55,7 @@ public class NamesConsumerTests
             bundle.Text("hosts/dc1/c1/rootfs/etc/unbound/unbound.conf.d/consul.conf")
         );
 
-        var ran = NamespaceTheoryAttribute.Bash(
+        var ran = Namespaces.Bash(
             "ip link set lo up; ("
                 + Unbound
                 + """
@@ -80,14 +80,14 @@ public class NamesConsumerTests
     }
 
     /// <summary>Follows <c>docs/services.md</c>. Docker's bridge appears after unbound has started.</summary>
-    [NamespaceTheory("unbound", "unbound-checkconf", "dig")]
+    [ConditionalTheory(Needs.Namespaces, "unbound", "unbound-checkconf", "dig")]
     [InlineData("127.0.0.1")]
     [InlineData("172.17.0.1")]
     public void unbound_answers_the_host_and_its_containers(string address)
     {
         using var directory = new ScratchDirectory();
 
-        var ran = NamespaceTheoryAttribute.Bash(
+        var ran = Namespaces.Bash(
             """
             ip link set lo up
             { echo server:; grep '^| unbound' "$2" | grep -o '`[^`]*`' | tr -d '`'; } >"$1"
@@ -115,7 +115,7 @@ public class NamesConsumerTests
         using var directory = new ScratchDirectory();
         var config = directory.Write("consul.conf", bundle.Files.Single(f => f.Path == "hosts/dc1/" + file).Text);
 
-        var ran = NamespaceTheoryAttribute.Bash(
+        var ran = Namespaces.Bash(
             "ip link set lo up; (" + resolver + ") >&2 & exec python3 \"$2\" $3",
             config,
             directory.Write("dns.py", Agent),

@@ -72,7 +72,7 @@ internal sealed class NamespaceMachines : IDisposable
     private readonly TimeSpan _limit;
 
     public NamespaceMachines()
-        : this(NamespaceTheoryAttribute.Shell, TimeSpan.FromSeconds(60)) { }
+        : this(Namespaces.Shell, TimeSpan.FromSeconds(60)) { }
 
     private NamespaceMachines(Func<string[], Process> shell, TimeSpan limit)
     {
@@ -83,7 +83,7 @@ internal sealed class NamespaceMachines : IDisposable
     }
 
     /// <summary>Machines with users and groups. Their commands can take longer.</summary>
-    public static NamespaceMachines OfRoot() => new(NamespaceTheoryAttribute.ShellOfRoot, TimeSpan.FromMinutes(6));
+    public static NamespaceMachines OfRoot() => new(Namespaces.ShellOfRoot, TimeSpan.FromMinutes(6));
 
     /// <summary>The root directory of a machine, or another directory next to it.</summary>
     public string this[string name] => _directory[name];

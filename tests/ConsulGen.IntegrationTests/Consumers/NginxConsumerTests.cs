@@ -8,7 +8,7 @@ public class NginxConsumerTests
 
     public static TheoryData<string> LoadBalancers => BundleHost.With(f => f == Listeners);
 
-    [NamespaceTheory("nginx", Module)]
+    [ConditionalTheory(Needs.Namespaces, "nginx", Module)]
     [MemberData(nameof(LoadBalancers))]
     public void nginx_loads_the_listeners_through_the_include_file(string key)
     {
@@ -16,7 +16,7 @@ public class NginxConsumerTests
         var config = Configured(directory, key, "error_log stderr;");
 
         // Needs its own namespace, because nginx binds to all addresses.
-        var ran = NamespaceTheoryAttribute.Bash(
+        var ran = Namespaces.Bash(
             """
             set -e
             ip link set lo up
@@ -36,7 +36,7 @@ public class NginxConsumerTests
         Assert.Contains($"# configuration file {directory.Path}{Listeners}:", ran.Out, StringComparison.Ordinal);
     }
 
-    [NamespaceTheory("nginx", Module, "python3")]
+    [ConditionalTheory(Needs.Namespaces, "nginx", Module, "python3")]
     [InlineData("ip addr add 172.16.0.5/32 dev lo")]
     [InlineData(
         "ip link add d0 type veth peer name d1; ip link set d0 up; ip link set d1 up; ip route add 172.16.0.5 dev d0; "
@@ -55,7 +55,7 @@ public class NginxConsumerTests
         );
 
         // A query counts as lost when nginx gives up, however long that takes.
-        var ran = NamespaceTheoryAttribute.Bash(
+        var ran = Namespaces.Bash(
             """
             set -e
             ip link set lo up

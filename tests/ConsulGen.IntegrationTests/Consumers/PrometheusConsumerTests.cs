@@ -78,7 +78,7 @@ public class PrometheusConsumerTests
         }
     }
 
-    [ConsumerTheory("promtool")]
+    [ConditionalTheory("promtool")]
     [MemberData(nameof(Bundles))]
     public void promtool_accepts_the_configuration(string bundle)
     {
@@ -90,7 +90,7 @@ public class PrometheusConsumerTests
         Assert.DoesNotContain("WARNING", ran.Error + ran.Out, StringComparison.OrdinalIgnoreCase);
     }
 
-    [ConsumerTheory("promtool")]
+    [ConditionalTheory("promtool")]
     [MemberData(nameof(Bundles))]
     public void promtool_accepts_the_rules_and_their_tests_pass(string bundle)
     {
@@ -127,7 +127,7 @@ public class PrometheusConsumerTests
     }
 
     /// <summary>Anyone who can register a service can set its meta.</summary>
-    [ConsumerTheory("promtool")]
+    [ConditionalTheory("promtool")]
     [MemberData(nameof(Jobs))]
     public void a_service_cannot_change_its_address_or_its_job(string bundle, string job)
     {

@@ -2,7 +2,7 @@ namespace ConsulGen.Tests.Consumers;
 
 public sealed partial class ScrapeConfigTests
 {
-    [ConsumerFact("promtool")]
+    [ConditionalFact("promtool")]
     public void promtool_accepts_a_teams_own_keys()
     {
         using var directory = new ScratchDirectory();

@@ -31,7 +31,7 @@ public sealed class SecretsConsumerTests : IDisposable
 
     public void Dispose() => _directory.Dispose();
 
-    [ConsumerFact("openssl")]
+    [ConditionalFact("openssl")]
     public void every_certificate_has_its_hosts_names_and_no_others()
     {
         Secrets("--new-cluster");
@@ -64,7 +64,7 @@ public sealed class SecretsConsumerTests : IDisposable
         });
     }
 
-    [ConsumerFact("openssl")]
+    [ConditionalFact("openssl")]
     public void prometheus_cannot_use_its_certificate_as_a_server()
     {
         _directory.Write(
@@ -84,7 +84,7 @@ public sealed class SecretsConsumerTests : IDisposable
     }
 
     /// <summary>With an RSA key and an intermediate certificate.</summary>
-    [ConsumerTheory("openssl")]
+    [ConditionalTheory("openssl")]
     [InlineData("rsa:2048")]
     [InlineData("ec")]
     public void a_companys_intermediate_ca_can_issue_them(string kind)
@@ -158,7 +158,7 @@ public sealed class SecretsConsumerTests : IDisposable
     }
 
     /// <summary>With a key type that ConsulGen doesn't create.</summary>
-    [ConsumerFact("openssl")]
+    [ConditionalFact("openssl")]
     public void certificates_of_openssl_can_stay()
     {
         Secrets("--new-cluster");
@@ -206,7 +206,7 @@ public sealed class SecretsConsumerTests : IDisposable
     }
 
     /// <summary>The same command completes the work of a killed run, and no file is half written.</summary>
-    [LongFact("openssl")]
+    [ConditionalFact(Needs.Time, "openssl")]
     public void the_next_run_finishes_what_a_killed_one_began()
     {
         var certificates = Inputs.Compile(Inventory).Topology!.RequiredSecrets.Clusters[0].Certificates;

@@ -5,7 +5,7 @@ public class SecurityBlocksConsumerTests
 {
     public static TheoryData<string> Versions => ConsulBinaries.Versions;
 
-    [ConsulTheory]
+    [ConditionalTheory(Needs.Consul)]
     [MemberData(nameof(Versions), DisableDiscoveryEnumeration = true)]
     public void agents_of_each_role_accept_their_keys(string version)
     {

@@ -7,7 +7,7 @@ public class SupervisorConsumerTests
 
     public static TheoryData<string> Hosts => BundleHost.With(IsProgram);
 
-    [ConsumerTheory(Python)]
+    [ConditionalTheory(Python)]
     [MemberData(nameof(Hosts))]
     public void supervisor_reads_the_program_as_meant(string key)
     {

@@ -21,7 +21,7 @@ public class SystemdConsumerTests
     public static TheoryData<string> Hosts => BundleHost.With(IsUnit);
 
     /// <summary>It reports most problems as warnings with exit code 0, so there must be no output.</summary>
-    [ConsumerTheory("systemd-analyze")]
+    [ConditionalTheory("systemd-analyze")]
     [MemberData(nameof(Hosts))]
     public void units_pass_systemd_analyze_verify(string key)
     {
@@ -53,7 +53,7 @@ public class SystemdConsumerTests
         Assert.Equal(0, ran.ExitCode);
     }
 
-    [ConsumerTheory("systemd-analyze")]
+    [ConditionalTheory("systemd-analyze")]
     [MemberData(nameof(Hosts))]
     public void systemd_finds_a_service_well_confined(string key)
     {
@@ -84,7 +84,7 @@ public class SystemdConsumerTests
     }
 
     /// <summary>systemd doesn't start a service if one of these is missing (226/NAMESPACE, 200/CHDIR).</summary>
-    [ConsumerTheory("bash")]
+    [ConditionalTheory("bash")]
     [SampleData(nameof(Hosts))]
     public void all_that_a_unit_needs_is_there_after_the_installation(string key)
     {

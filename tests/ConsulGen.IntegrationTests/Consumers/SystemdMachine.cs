@@ -6,8 +6,6 @@ namespace ConsulGen.Tests.Consumers;
 /// </summary>
 internal static class SystemdMachine
 {
-    public const string Systemd = "/usr/lib/systemd/systemd";
-
     public const string Address = "10.79.0.1";
 
     /// <summary>Runs a bash script on the machine.</summary>

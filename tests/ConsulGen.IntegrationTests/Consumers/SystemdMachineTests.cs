@@ -7,7 +7,7 @@ namespace ConsulGen.Tests.Consumers;
 public class SystemdMachineTests
 {
     /// <summary>Loses the data after the timer's unit has saved it, and restores it.</summary>
-    [NamespaceTheory("unshare", "mount", "pivot_root", "nft", SystemdMachine.Systemd, OfRoot = true)]
+    [ConditionalTheory(Needs.Systemd, "nft")]
     [ConsulRelease("1.8.4")]
     [ConsulRelease("1.10.11")]
     [ConsulRelease("1.18.2")]
@@ -53,7 +53,7 @@ public class SystemdMachineTests
     }
 
     /// <summary>nftables.service deletes all tables, even when it is only reloaded.</summary>
-    [NamespaceTheory("unshare", "mount", "pivot_root", "nft", SystemdMachine.Systemd, OfRoot = true)]
+    [ConditionalTheory(Needs.Systemd, "nft")]
     [ConsulRelease("1.10.11")]
     public void the_ports_are_never_open_because_the_firewall_was_not_loaded(string version)
     {
@@ -115,16 +115,7 @@ public class SystemdMachineTests
     /// The agent's recursor has a different address for all other names than the network's DNS server. A name that
     /// reaches the agent by mistake gets the wrong one half of the time.
     /// </summary>
-    [NamespaceTheory(
-        "unshare",
-        "pivot_root",
-        "dnsmasq",
-        "dig",
-        "resolvectl",
-        "dbus-daemon",
-        SystemdMachine.Systemd,
-        OfRoot = true
-    )]
+    [ConditionalTheory(Needs.Systemd, "dnsmasq", "dig", "resolvectl", "dbus-daemon")]
     [ConsulRelease("1.10.11")]
     public void systemd_resolved_asks_the_agent_only_for_names_of_consul(string version)
     {

@@ -32,7 +32,7 @@ public sealed class TokenRightsTests : IDisposable
         _directory.Dispose();
     }
 
-    [ConsumerTheory("dig")]
+    [ConditionalTheory("dig")]
     [ConsulSince("1.5.0")]
     public void every_token_does_its_job_and_nothing_else(string version)
     {

@@ -19,7 +19,7 @@ public sealed class MermaidTests
         "日本 😀",
     ];
 
-    [NodeFact]
+    [ConditionalFact(Needs.Node)]
     public void mermaid_finds_each_node_and_edge_of_the_examples()
     {
         var examples = Repository.Inventories.Select(name => Repository.PathOf($"inventories/{name}.yml"));
@@ -33,7 +33,7 @@ public sealed class MermaidTests
         Assert.Equal(diagrams.Select(d => d.AsSpan().Count("->")), charts.Select(chart => chart.Edges));
     }
 
-    [NodeFact]
+    [ConditionalFact(Needs.Node)]
     public void a_hostile_name_is_only_a_label()
     {
         var charts = Parse([.. HostileNames.Select(DrawWithName)]);
@@ -63,7 +63,7 @@ public sealed class MermaidTests
     {
         var ran = Run.Program(
             "node",
-            [Repository.PathOf("tests/node/mermaid.cjs"), NodeFactAttribute.Modules],
+            [Repository.PathOf("tests/node/mermaid.cjs"), TestRequirements.NodeModules],
             JsonSerializer.Serialize(diagrams)
         );
         Assert.True(ran.ExitCode == 0, ran.Error);

@@ -6,7 +6,7 @@ namespace ConsulGen.Tests.Editing;
 /// </summary>
 public sealed partial class NodeConsumerTests
 {
-    [NodeFact]
+    [ConditionalFact(Needs.Node)]
     public void editor_tools_accept_the_schema_and_the_workflow()
     {
         var schema = Tool.Run("schema", "--strict");
@@ -27,7 +27,7 @@ public sealed partial class NodeConsumerTests
         };
         var ran = Run.Program(
             "node",
-            [Repository.PathOf("tests/node/ask.cjs"), NodeFactAttribute.Modules],
+            [Repository.PathOf("tests/node/ask.cjs"), TestRequirements.NodeModules],
             asked.ToJsonString()
         );
         Assert.True(ran.ExitCode == 0, ran.Error);

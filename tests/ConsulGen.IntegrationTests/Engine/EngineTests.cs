@@ -20,7 +20,7 @@ public sealed class EngineTests(EngineFixture engine) : IClassFixture<EngineFixt
         }
     }
 
-    [ConsumerTheory("python3")]
+    [ConditionalTheory("python3")]
     [MemberData(nameof(PythonTests))]
     public void passes(string module, string test)
     {
@@ -32,14 +32,14 @@ public sealed class EngineTests(EngineFixture engine) : IClassFixture<EngineFixt
             Assert.Fail(error);
     }
 
-    [ConsumerFact("python3")]
-    public void keeps_its_promises_in_the_simulator() => Simulate(Fuzz.IsLong ? "300" : "20");
+    [ConditionalFact("python3")]
+    public void keeps_its_promises_in_the_simulator() => Simulate("300");
 
-    [ConsumerFact("python3")]
-    public void keeps_its_promises_with_pools() => Simulate(Fuzz.IsLong ? "300" : "20", "--pools");
+    [ConditionalFact("python3")]
+    public void keeps_its_promises_with_pools() => Simulate("300", "--pools");
 
-    [ConsumerFact("python3")]
-    public void keeps_its_promises_with_three_datacenters() => Simulate(Fuzz.IsLong ? "60" : "10", "--federation");
+    [ConditionalFact("python3")]
+    public void keeps_its_promises_with_three_datacenters() => Simulate("60", "--federation");
 
     /// <summary>Each as <c>Class.method</c>. Reads the source, because tests are also listed without Python.</summary>
     private static IEnumerable<string> ListTests(string module)

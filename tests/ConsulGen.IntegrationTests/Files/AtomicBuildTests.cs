@@ -10,7 +10,7 @@ public sealed class AtomicBuildTests : IDisposable
 
     public void Dispose() => _output.Dispose();
 
-    [LongFact]
+    [ConditionalFact(Needs.Time)]
     public void a_killed_build_leaves_no_old_file_beside_a_new_one()
     {
         var random = new Random(1);
@@ -82,7 +82,7 @@ public sealed class AtomicBuildTests : IDisposable
         Assert.Empty(Directory.EnumerateFileSystemEntries(_output.Path));
     }
 
-    [MachineFact(Needs.UnixUser)]
+    [ConditionalFact(Needs.UnixUser)]
     [UnsupportedOSPlatform("windows")]
     public void a_directory_that_nobody_may_write_to_is_refused_in_plain_words()
     {

@@ -28,7 +28,7 @@ public sealed class BundleWriterTests : IDisposable
         Assert.Equal("ä€𝄞\n"u8.ToArray(), File.ReadAllBytes(_output["a"]));
     }
 
-    [MachineFact(Needs.Linux)]
+    [ConditionalFact(Needs.Linux)]
     public void touches_nothing_when_nothing_differs()
     {
         _output.Build(_two);
@@ -71,7 +71,7 @@ public sealed class BundleWriterTests : IDisposable
         _output.AssertHolds(directory);
     }
 
-    [MachineFact(Needs.Unix)]
+    [ConditionalFact(Needs.Unix)]
     [UnsupportedOSPlatform("windows")]
     public void repairs_the_executable_bit()
     {
@@ -82,7 +82,7 @@ public sealed class BundleWriterTests : IDisposable
         _output.AssertHolds(_two);
     }
 
-    [MachineFact(Needs.Unix)]
+    [ConditionalFact(Needs.Unix)]
     [UnsupportedOSPlatform("windows")]
     public void accepts_the_modes_of_a_checkout_with_another_umask()
     {
@@ -91,7 +91,7 @@ public sealed class BundleWriterTests : IDisposable
         Assert.Equal("", _output.Check(_two));
     }
 
-    [MachineTheory(Needs.Unix)]
+    [ConditionalTheory(Needs.Unix)]
     [InlineData("000")]
     [InlineData("077")]
     public void gives_the_same_modes_under_every_umask(string umask)
@@ -103,7 +103,7 @@ public sealed class BundleWriterTests : IDisposable
         Assert.Equal("755", _output.Mode("hosts/h0"));
     }
 
-    [MachineFact(Needs.Unix)]
+    [ConditionalFact(Needs.Unix)]
     [UnsupportedOSPlatform("windows")]
     public void keeps_the_mode_of_a_directory()
     {

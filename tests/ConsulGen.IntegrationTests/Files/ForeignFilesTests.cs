@@ -175,7 +175,7 @@ public sealed class ForeignFilesTests : IDisposable
         _output.AssertBundleHolds(_first);
     }
 
-    [MachineFact(Needs.Linux)]
+    [ConditionalFact(Needs.Linux)]
     public void does_not_wait_for_a_pipe()
     {
         _output.Build(_first);

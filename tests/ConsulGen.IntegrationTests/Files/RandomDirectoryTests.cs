@@ -5,7 +5,7 @@ public sealed class RandomDirectoryTests
 {
     private static readonly string[] Paths = ["a", "b", "d", "d/a", "d/b", "d/e", "d/e/a", "d/e/b", "f/a", "f/g/a"];
 
-    [LongTheory]
+    [ConditionalTheory(Needs.Time)]
     [InlineData(1)]
     [InlineData(2)]
     [InlineData(3)]

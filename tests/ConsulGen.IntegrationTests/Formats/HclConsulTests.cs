@@ -9,7 +9,7 @@ public class HclConsulTests
 {
     public static TheoryData<string> Versions => ConsulBinaries.Versions;
 
-    [ConsulTheory]
+    [ConditionalTheory(Needs.Consul)]
     [MemberData(nameof(Versions))]
     public async Task means_the_same_as_json(string version)
     {

@@ -21,7 +21,7 @@ public class NginxDirectivesTests
         "ssl_stapling_verify",
     ];
 
-    [ConsumerFact("nginx", Module)]
+    [ConditionalFact("nginx", Module)]
     public void nginx_accepts_each_directive_in_its_listed_contexts()
     {
         using var directory = new ScratchDirectory();

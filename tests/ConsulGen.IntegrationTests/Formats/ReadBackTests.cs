@@ -6,7 +6,7 @@ namespace ConsulGen.Tests.Formats;
 /// <summary>Real programs read back exactly the text that our writers quoted.</summary>
 public sealed class ReadBackTests
 {
-    [ConsumerFact("nginx")]
+    [ConditionalFact("nginx")]
     public async Task nginx_reads_back_every_word()
     {
         using var directory = new ScratchDirectory();
@@ -49,7 +49,7 @@ public sealed class ReadBackTests
         }
     }
 
-    [ConsumerTheory("bash", "sh")]
+    [ConditionalTheory("bash", "sh")]
     [InlineData("bash")]
     [InlineData("sh")]
     public void shells_read_back_every_word(string shell)
@@ -66,7 +66,7 @@ public sealed class ReadBackTests
         Assert.Equal(words, ran.Out.Split('\0')[..^1]);
     }
 
-    [ConsumerFact("python3:supervisor.options")]
+    [ConditionalFact("python3:supervisor.options")]
     public void supervisor_reads_back_words_and_values()
     {
         using var directory = new ScratchDirectory();
@@ -102,7 +102,7 @@ public sealed class ReadBackTests
         Assert.Equal(values, read[1]);
     }
 
-    [ConsumerFact("python3:yaml")]
+    [ConditionalFact("python3:yaml")]
     public void python_reads_the_same_document_as_in_json()
     {
         using var directory = new ScratchDirectory();
@@ -135,7 +135,7 @@ public sealed class ReadBackTests
     }
 
     /// <summary>The files' readers get the same values as in the inventory.</summary>
-    [ConsumerFact("bash", "python3:yaml")]
+    [ConditionalFact("bash", "python3:yaml")]
     public void custom_files_keep_values_within_their_quotes()
     {
         using var directory = new ScratchDirectory();

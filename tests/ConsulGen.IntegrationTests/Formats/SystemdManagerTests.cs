@@ -6,7 +6,7 @@ namespace ConsulGen.Tests.Formats;
 [SupportedOSPlatform("linux")]
 public class SystemdManagerTests
 {
-    [ConsumerFact("systemd-analyze")]
+    [ConditionalFact("systemd-analyze")]
     public void systemd_accepts_a_unit_with_quotes_everywhere()
     {
         using var directory = new ScratchDirectory();
@@ -31,7 +31,7 @@ public class SystemdManagerTests
     }
 
     /// <summary>systemd prints each path that isn't absolute.</summary>
-    [ConsumerFact("systemd-analyze")]
+    [ConditionalFact("systemd-analyze")]
     public void reads_back_paths()
     {
         using var directory = new ScratchDirectory();
@@ -49,7 +49,7 @@ public class SystemdManagerTests
         );
     }
 
-    [ConsumerFact("systemd", "setpriv")]
+    [ConditionalFact("systemd", "setpriv")]
     public void reads_back_arguments_and_descriptions()
     {
         using var directory = new ScratchDirectory();

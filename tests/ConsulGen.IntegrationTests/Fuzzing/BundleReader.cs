@@ -49,7 +49,7 @@ internal static class BundleReader
             if (paths.Count == 0)
                 continue;
             read += paths.Count;
-            var ran = NamespaceTheoryAttribute.Bash(script, [.. paths]);
+            var ran = Namespaces.Bash(script, [.. paths]);
             if (ran.Error.Length > 0)
                 failed.Add(ran.Error);
             foreach (var refused in ran.Out.Split('\n', StringSplitOptions.RemoveEmptyEntries).GroupBy(SeedIn))

@@ -7,7 +7,7 @@ public sealed class MarkdownReaderTests
 {
     private const int Batch = 200;
 
-    [NodeFact]
+    [ConditionalFact(Needs.Node)]
     public void no_text_becomes_a_part_of_a_page()
     {
         var (failed, read) = (new List<string>(), 0);
@@ -44,7 +44,7 @@ public sealed class MarkdownReaderTests
     {
         var ran = Run.Program(
             "node",
-            [Repository.PathOf("tests/node/markdown.cjs"), NodeFactAttribute.Modules],
+            [Repository.PathOf("tests/node/markdown.cjs"), TestRequirements.NodeModules],
             JsonSerializer.Serialize(texts)
         );
         Assert.True(ran.ExitCode == 0, ran.Error);

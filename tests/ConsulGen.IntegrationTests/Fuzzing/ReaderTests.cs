@@ -7,7 +7,7 @@ public sealed class ReaderTests
 {
     private const string Module = "/usr/lib/nginx/modules/ngx_stream_module.so";
 
-    [NamespaceTheory("nginx", Module)]
+    [ConditionalTheory(Needs.Namespaces, "nginx", Module)]
     [InlineData("/etc/nginx/stream.d/consul.conf")]
     public void nginx_reads_special_characters_as_values(string file) =>
         BundleReader.Read(
@@ -27,7 +27,7 @@ public sealed class ReaderTests
             """
         );
 
-    [NamespaceTheory("haproxy")]
+    [ConditionalTheory(Needs.Namespaces, "haproxy")]
     [InlineData("/etc/haproxy/haproxy.cfg")]
     public void haproxy_reads_special_characters_as_values(string file) =>
         BundleReader.Read(
@@ -36,13 +36,13 @@ public sealed class ReaderTests
                 + ",\"; done"
         );
 
-    [NamespaceTheory("nft")]
+    [ConditionalTheory(Needs.Namespaces, "nft")]
     [InlineData(".nft")]
     public void nftables_reads_special_characters_as_values(string file) =>
         BundleReader.Read(file, "for file; do nft -c -f \"$file\" 2>&1 | sed \"s,^,$file: ,\"; done");
 
     /// <summary>systemd ignores invalid lines and prints a warning.</summary>
-    [NamespaceTheory("systemd-analyze")]
+    [ConditionalTheory(Needs.Namespaces, "systemd-analyze")]
     [InlineData("/etc/systemd/system/consul.service")]
     public void systemd_reads_special_characters_as_values(string file) =>
         BundleReader.Read(
@@ -57,7 +57,7 @@ public sealed class ReaderTests
             """
         );
 
-    [NamespaceTheory("python3:supervisor.options")]
+    [ConditionalTheory(Needs.Namespaces, "python3:supervisor.options")]
     [InlineData("/etc/supervisor/conf.d/consul.conf")]
     public void supervisor_reads_special_characters_as_values(string file) =>
         BundleReader.Read(
@@ -80,7 +80,7 @@ public sealed class ReaderTests
         );
 
     /// <summary>install.sh reads a setting from each line.</summary>
-    [NamespaceTheory("bash")]
+    [ConditionalTheory(Needs.Namespaces, "bash")]
     [InlineData("/install.conf")]
     public void grep_reads_special_characters_as_values(string file) =>
         BundleReader.Read(
@@ -92,7 +92,7 @@ public sealed class ReaderTests
             """
         );
 
-    [NamespaceTheory("bash")]
+    [ConditionalTheory(Needs.Namespaces, "bash")]
     [ConsulRelease("1.6.5")]
     [ConsulRelease("1.8.4")]
     [ConsulRelease("1.10.11")]

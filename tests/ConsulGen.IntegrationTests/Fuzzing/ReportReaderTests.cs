@@ -22,7 +22,7 @@ public sealed partial class ReportReaderTests
 
     public static TheoryData<string> Formats => [.. Counts.Keys];
 
-    [LongTheory]
+    [ConditionalTheory(Needs.Time)]
     [MemberData(nameof(Formats))]
     public void hostile_text_never_becomes_another_finding(string format) =>
         Fuzz.Check(

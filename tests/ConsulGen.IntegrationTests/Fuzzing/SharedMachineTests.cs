@@ -16,7 +16,7 @@ public sealed partial class SharedMachineTests
         "${node_name}",
     ];
 
-    [LongFact]
+    [ConditionalFact(Needs.Time)]
     public void hosts_on_one_machine_never_have_different_files_at_one_path()
     {
         var built = 0;

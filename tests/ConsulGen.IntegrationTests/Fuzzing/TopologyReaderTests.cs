@@ -6,7 +6,7 @@ namespace ConsulGen.Tests.Fuzzing;
 public sealed class TopologyReaderTests
 {
     /// <summary>Debian's promtool lacks Consul's discovery.</summary>
-    [NamespaceTheory("promtool")]
+    [ConditionalTheory(Needs.Namespaces, "promtool")]
     [InlineData("prometheus/prometheus.yml")]
     public void promtool_reads_special_characters_as_values(string file) =>
         BundleReader.Read(
@@ -24,7 +24,7 @@ public sealed class TopologyReaderTests
             """
         );
 
-    [NamespaceTheory("promtool")]
+    [ConditionalTheory(Needs.Namespaces, "promtool")]
     [InlineData(".rules.yml")]
     public void promtool_rules_check_reads_special_characters_as_values(string file) =>
         BundleReader.Read(
@@ -34,7 +34,7 @@ public sealed class TopologyReaderTests
             key: "prometheus"
         );
 
-    [NamespaceTheory("keepalived")]
+    [ConditionalTheory(Needs.Namespaces, "keepalived")]
     [InlineData("/etc/keepalived/keepalived.conf")]
     public void keepalived_reads_special_characters_as_values(string file) =>
         BundleReader.Read(
@@ -51,7 +51,7 @@ public sealed class TopologyReaderTests
         );
 
     /// <summary>Texts must not be treated as Jinja templates.</summary>
-    [NamespaceTheory("python3:ansible")]
+    [ConditionalTheory(Needs.Namespaces, "python3:ansible")]
     [InlineData("deploy/inventory.yml")]
     public void ansible_reads_special_characters_as_values(string file) =>
         BundleReader.Read(

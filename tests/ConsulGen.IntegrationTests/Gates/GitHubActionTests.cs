@@ -33,7 +33,7 @@ public sealed partial class GitHubActionTests
             mv "$comments.new" "$comments"; }
         """;
 
-    [ConsumerFact("git", "jq")]
+    [ConditionalFact("git", "jq")]
     public void a_pull_request_is_checked_and_gets_one_comment()
     {
         using var request = new PullRequest();
@@ -71,7 +71,7 @@ public sealed partial class GitHubActionTests
     }
 
     /// <summary>With and without comments.</summary>
-    [ConsumerFact("git", "jq")]
+    [ConditionalFact("git", "jq")]
     public void a_pull_request_may_add_servers_and_not_remove_them()
     {
         using var request = new PullRequest();
@@ -91,7 +91,7 @@ public sealed partial class GitHubActionTests
         }
     }
 
-    [ConsumerFact("git", "jq")]
+    [ConditionalFact("git", "jq")]
     public void a_merge_queue_plans_all_its_commits_and_writes_no_comment()
     {
         using var request = new PullRequest();
@@ -108,7 +108,7 @@ public sealed partial class GitHubActionTests
         Assert.False(File.Exists(Path.Join(request.Temp, "comments.json")));
     }
 
-    [ConsumerFact("shellcheck")]
+    [ConditionalFact("shellcheck")]
     public void the_steps_pass_shellcheck()
     {
         // The script expands the inventories, which come from an environment variable.

@@ -22,7 +22,7 @@ public sealed class GitLabJobTests
         esac
         """;
 
-    [ConsumerFact("git", "jq")]
+    [ConditionalFact("git", "jq")]
     public void a_merge_request_is_checked_and_gets_one_note()
     {
         using var request = new PullRequest();
@@ -42,7 +42,7 @@ public sealed class GitLabJobTests
         Assert.Equal(4, File.ReadAllLines(note + ".calls").Length);
     }
 
-    [ConsumerFact("git", "jq")]
+    [ConditionalFact("git", "jq")]
     public void a_merge_request_that_lowers_the_failure_tolerance_fails()
     {
         using var request = new PullRequest();

@@ -82,7 +82,7 @@ public sealed class MergeTests(ITestOutputHelper output)
         ("upgrade", "1.21.4", "1.22.7"),
     ];
 
-    [ConsumerFact("git")]
+    [ConditionalFact("git")]
     public void everyday_branches_merge_in_pairs()
     {
         using var repository = CreateRepository([.. Branches.Select(branch => branch.Name)]);
@@ -108,7 +108,7 @@ public sealed class MergeTests(ITestOutputHelper output)
         Assert.True(independent >= 60 && failures.Count <= independent / 20, report);
     }
 
-    [ConsumerTheory("git")]
+    [ConditionalTheory("git")]
     [InlineData("merge")]
     [InlineData("rebase")]
     [InlineData("cherry-pick")]
@@ -123,7 +123,7 @@ public sealed class MergeTests(ITestOutputHelper output)
         Assert.Empty(repository.RunGate());
     }
 
-    [ConsumerFact("git")]
+    [ConditionalFact("git")]
     public void a_checkout_with_crlf_passes_the_gate()
     {
         using var repository = CreateRepository();

@@ -4,7 +4,7 @@ namespace ConsulGen.Tests.Gates;
 [Trait("Category", "Process")]
 public sealed class PreCommitTests
 {
-    [ConsumerFact("git", "pre-commit")]
+    [ConditionalFact("git", "pre-commit")]
     public void the_hooks_find_what_a_commit_forgot()
     {
         using var request = new PullRequest();

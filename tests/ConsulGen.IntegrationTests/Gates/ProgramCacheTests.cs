@@ -19,7 +19,7 @@ public sealed class ProgramCacheTests
         git init -q job
         """;
 
-    [ConsumerFact("git", "curl", "jq")]
+    [ConditionalFact("git", "curl", "jq")]
     public void only_other_sources_are_built_again()
     {
         using var scratch = new ScratchDirectory();
@@ -32,7 +32,7 @@ public sealed class ProgramCacheTests
         Assert.Single(Directory.GetDirectories(scratch["job/.consulgen-cache"]));
     }
 
-    [ConsumerFact("git", "curl", "jq")]
+    [ConditionalFact("git", "curl", "jq")]
     public void a_committed_cache_is_refused()
     {
         using var scratch = new ScratchDirectory();

@@ -19,7 +19,7 @@ public sealed class ReleasedProgramTests
         clone/packaging/pin 9.8.7 "file://$PWD/release" release/SHA256SUMS
         """;
 
-    [ConsumerFact("bash", "curl", "tar")]
+    [ConditionalFact("bash", "curl", "tar")]
     public void a_release_downloads_its_program_once()
     {
         using var scratch = new ScratchDirectory();
@@ -35,7 +35,7 @@ public sealed class ReleasedProgramTests
         );
     }
 
-    [ConsumerFact("bash", "curl", "tar")]
+    [ConditionalFact("bash", "curl", "tar")]
     public void a_changed_download_never_runs()
     {
         using var scratch = new ScratchDirectory();

@@ -14,7 +14,7 @@ public sealed class InstallScriptTests : IDisposable
 
     public void Dispose() => _host.Dispose();
 
-    [ConsumerFact("bash")]
+    [ConditionalFact("bash")]
     public void refuses_files_without_the_hashes_that_decide_on_a_restart()
     {
         _host.Build(ImageHost.Inventory, vendor: false);
@@ -27,7 +27,7 @@ public sealed class InstallScriptTests : IDisposable
     }
 
     /// <summary>The engine has no hashes for a host that the inventory no longer has.</summary>
-    [ConsumerFact("bash")]
+    [ConditionalFact("bash")]
     public void removes_a_host_without_those_hashes()
     {
         Assert.Equal(0, _host.Install().ExitCode);
@@ -37,7 +37,7 @@ public sealed class InstallScriptTests : IDisposable
         Assert.False(File.Exists(_host.Root + Config));
     }
 
-    [ConsumerFact("bash")]
+    [ConditionalFact("bash")]
     public void installs_what_differs()
     {
         var first = _host.Install();
@@ -63,7 +63,7 @@ public sealed class InstallScriptTests : IDisposable
         );
     }
 
-    [ConsumerFact("bash")]
+    [ConditionalFact("bash")]
     public void ends_if_it_cannot_print_because_its_connection_is_gone()
     {
         const string Command = "exec timeout --signal KILL 60 bash \"$@\" &>/dev/full";
@@ -73,7 +73,7 @@ public sealed class InstallScriptTests : IDisposable
         Assert.Equal(0, _host.Install().ExitCode);
     }
 
-    [ConsumerFact("bash")]
+    [ConditionalFact("bash")]
     public void fills_in_secrets_whatever_characters_they_have()
     {
         const string Key = """a"b\c&d@agent_token@$(e) 'f' *""";
@@ -87,7 +87,7 @@ public sealed class InstallScriptTests : IDisposable
         Assert.Equal("first-token", tokens.GetProperty("agent").GetString());
     }
 
-    [ConsumerFact("bash")]
+    [ConditionalFact("bash")]
     public void refuses_a_directory_without_its_secrets()
     {
         File.Delete(_host.HostDirectory + "/secrets/gossip_key");
@@ -104,7 +104,7 @@ public sealed class InstallScriptTests : IDisposable
         Assert.False(File.Exists(_host.Root + Config));
     }
 
-    [ConsumerFact("bash")]
+    [ConditionalFact("bash")]
     public void uses_a_secret_that_the_host_has()
     {
         File.Delete(_host.HostDirectory + "/rootfs/etc/consul.d/agent.token");
@@ -114,7 +114,7 @@ public sealed class InstallScriptTests : IDisposable
         Assert.Contains("token-of-the-host", _host.Read(Secrets), StringComparison.Ordinal);
     }
 
-    [ConsumerFact("bash")]
+    [ConditionalFact("bash")]
     public void check_shows_differences_without_secrets_and_changes_nothing()
     {
         _host.Install();
@@ -132,7 +132,7 @@ public sealed class InstallScriptTests : IDisposable
         Assert.Equal(before, _host.Snapshot());
     }
 
-    [ConsumerFact("bash")]
+    [ConditionalFact("bash")]
     public void moves_the_files_of_an_agent_that_ran_before_into_an_archive()
     {
         string[] old = ["/etc/consul.d/.hidden.json", Config, "/etc/consul.d/server.json"];
@@ -152,7 +152,7 @@ public sealed class InstallScriptTests : IDisposable
         Assert.All(old, path => Assert.Equal("old", _host.Read(path)));
     }
 
-    [ConsumerFact("bash")]
+    [ConditionalFact("bash")]
     public void archives_a_file_that_it_replaces_although_no_agent_ran()
     {
         _host.Write(Config, "old");
@@ -163,7 +163,7 @@ public sealed class InstallScriptTests : IDisposable
         Assert.Equal("old", Run.Program("tar", ["-xOf", archive]).Out);
     }
 
-    [ConsumerFact("bash")]
+    [ConditionalFact("bash")]
     public void removes_only_what_it_installed_and_no_longer_has()
     {
         const string Service = "/etc/consul.d/service-web.hcl";
@@ -187,7 +187,7 @@ public sealed class InstallScriptTests : IDisposable
         Assert.False(File.Exists(_host.Root + "/etc/consul.d/agent.token"));
     }
 
-    [ConsumerFact("bash")]
+    [ConditionalFact("bash")]
     public void an_upgrade_changes_the_link_to_the_program()
     {
         Directory.CreateDirectory(_host.Root + "/usr/local/bin");
@@ -211,7 +211,7 @@ public sealed class InstallScriptTests : IDisposable
         Assert.Equal("of a package", _host.Read("/usr/local/bin/consul"));
     }
 
-    [ConsumerTheory("bash")]
+    [ConditionalTheory("bash")]
     [InlineData("host=inventory/dc1/server1", "these secrets belong to another host, inventory/dc1/server1")]
     [InlineData("cluster_id=2", "these secrets belong to another cluster")]
     [InlineData("", "consul on this machine is another agent", "10.0.0.2")]
@@ -231,7 +231,7 @@ public sealed class InstallScriptTests : IDisposable
         Assert.Equal(before, _host.Snapshot());
     }
 
-    [ConsumerFact("bash")]
+    [ConditionalFact("bash")]
     public void check_shows_nothing_of_a_file_that_it_did_not_write()
     {
         _host.Write(Config, "encrypt = \"old-key\"\n");
@@ -242,7 +242,7 @@ public sealed class InstallScriptTests : IDisposable
         Assert.DoesNotContain("old-key", ran.Out + ran.Error, StringComparison.Ordinal);
     }
 
-    [ConsumerFact("bash")]
+    [ConditionalFact("bash")]
     public void check_hides_the_values_that_somebody_has_put_into_a_file()
     {
         const string Edits = """
@@ -264,7 +264,7 @@ public sealed class InstallScriptTests : IDisposable
         Assert.DoesNotContain("hunter2", ran.Out + ran.Error, StringComparison.Ordinal);
     }
 
-    [ConsumerFact("bash")]
+    [ConditionalFact("bash")]
     public void a_removed_host_keeps_only_foreign_files_and_data_without_secrets()
     {
         Assert.Equal(0, _host.Install().ExitCode);
@@ -282,7 +282,7 @@ public sealed class InstallScriptTests : IDisposable
     }
 
     /// <summary>The agent's user owns <c>/opt/consul</c>, and could replace a directory in it by a link.</summary>
-    [ConsumerFact("bash", "setpriv")]
+    [ConditionalFact("bash", "setpriv")]
     public void does_not_change_the_owner_of_a_links_target()
     {
         if (!Environment.IsPrivilegedProcess)
@@ -309,7 +309,7 @@ public sealed class InstallScriptTests : IDisposable
     }
 
     /// <summary>Everyone can open <c>/var/lib</c>, and whoever can open a directory can lock it.</summary>
-    [ConsumerFact("bash", "flock")]
+    [ConditionalFact("bash", "flock")]
     public void only_root_can_lock_it_out()
     {
         Assert.Equal(0, _host.Install().ExitCode);
@@ -324,7 +324,7 @@ public sealed class InstallScriptTests : IDisposable
         Assert.Equal(new ProgramResult(0, "web1: nothing to do\n", ""), ran);
     }
 
-    [ConsumerTheory("bash")]
+    [ConditionalTheory("bash")]
     [InlineData("--wrong")]
     [InlineData("--dry-run")]
     [InlineData("--keyring")]
@@ -338,7 +338,7 @@ public sealed class InstallScriptTests : IDisposable
     }
 
     /// <summary>Otherwise a playbook skips a host whose service still runs with its old settings.</summary>
-    [ConsumerFact("bash")]
+    [ConditionalFact("bash")]
     public void check_reports_a_host_with_all_files_whose_last_run_was_killed()
     {
         _host.Write("/usr/local/bin/consul", "");
@@ -353,7 +353,7 @@ public sealed class InstallScriptTests : IDisposable
     }
 
     /// <summary>The next run finishes the job. No temporary file keeps a secret.</summary>
-    [LongFact]
+    [ConditionalFact(Needs.Time)]
     public void survives_being_killed_at_any_moment()
     {
         var watch = Stopwatch.StartNew();

@@ -16,7 +16,7 @@ public sealed class PlaybookTests : IDisposable
 
     public void Dispose() => _directory.Dispose();
 
-    [ConsumerFact("ansible-lint", "bash")]
+    [ConditionalFact("ansible-lint", "bash")]
     public void it_passes_the_strictest_profile_of_ansible_lint()
     {
         _directory.Write("prod/collect.yml", CollectedHost.Playbook);
@@ -32,7 +32,7 @@ public sealed class PlaybookTests : IDisposable
         Assert.True(ran.ExitCode == 0, ran.Out + ran.Error);
     }
 
-    [ConsumerFact("ansible-playbook")]
+    [ConditionalFact("ansible-playbook")]
     public void it_fails_without_a_host_to_deploy()
     {
         const string External = "deploy: { vendor: true, hosts: external, api: \"https://10.0.0.1:8501\" }";

@@ -29,7 +29,7 @@ public sealed class PoolTests : IDisposable
         Assert.InRange(compressed.Length, 1000, 16384);
     }
 
-    [ConsumerFact("tofu")]
+    [ConditionalFact("tofu")]
     public void opentofu_gets_the_ports_the_hash_and_both_parts_of_the_user_data()
     {
         var (pool, module) = ($"{Build()}/pools/dc1/servers", Directory.CreateDirectory(_directory["module"]).FullName);
@@ -53,7 +53,7 @@ public sealed class PoolTests : IDisposable
         Assert.Matches("(?s)^#cloud-config-archive.*consul-boot.service.*our-setup", reader.ReadToEnd());
     }
 
-    [ConsumerFact("packer")]
+    [ConditionalFact("packer")]
     public void packer_finds_all_files_of_an_image()
     {
         File.WriteAllText(_directory["consul"], "");
@@ -76,7 +76,7 @@ public sealed class PoolTests : IDisposable
         Assert.True(ran.ExitCode == 0, ran.Out + ran.Error);
     }
 
-    [ConsumerFact("bash", "systemctl")]
+    [ConditionalFact("bash", "systemctl")]
     public void an_image_needs_no_secrets_and_starts_consul_only_through_its_boot_unit()
     {
         var (bundle, root) = (Build(), Directory.CreateDirectory(_directory["image"]).FullName);

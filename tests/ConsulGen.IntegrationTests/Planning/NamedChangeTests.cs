@@ -47,7 +47,7 @@ public sealed class NamedChangeTests
         .. TemplateSet.Names.Select(name => $"templates: {{ {name}: {name}.liquid }}"),
     ];
 
-    [LongFact]
+    [ConditionalFact(Needs.Time)]
     public void the_plan_names_each_difference_of_a_random_change()
     {
         var compared = 0;

@@ -13,7 +13,7 @@ public sealed class BuildKillTests : IDisposable
 
     public void Dispose() => _scratch.Dispose();
 
-    [LongFact]
+    [ConditionalFact(Needs.Time)]
     public void a_build_that_is_killed_never_mixes_two_bundles()
     {
         var watch = new Stopwatch();

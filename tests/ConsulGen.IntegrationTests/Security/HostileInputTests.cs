@@ -13,7 +13,7 @@ public sealed partial class HostileInputTests
 
     public static TheoryData<string> Inputs => [.. HostileInputs.All.Select(i => i.What)];
 
-    [LongTheory]
+    [ConditionalTheory(Needs.Time)]
     [MemberData(nameof(Inputs))]
     public void ends_soon_with_a_clear_finding(string what)
     {

@@ -6,7 +6,7 @@ namespace ConsulGen.Tests.Security;
 public class LargeInputTests
 {
     /// <summary>Comparing all items with each other would take minutes here.</summary>
-    [LongTheory]
+    [ConditionalTheory(Needs.Time)]
     [InlineData("agent: { client_addr: \"@\" }", " ")]
     [InlineData("agent: { retry_join: [@] }", ", ")]
     [InlineData("services: { web: { port: 80, tags: [@] } }", ", ")]
@@ -38,7 +38,7 @@ public class LargeInputTests
     }
 
     /// <summary>Very large and deeply nested inputs end with a finding.</summary>
-    [LongTheory]
+    [ConditionalTheory(Needs.Time)]
     [InlineData("a.hcl", "a = ", "[", 200_000, "", "config-syntax")]
     [InlineData("a.hcl", "", "a {", 200_000, "", "config-syntax")]
     [InlineData("a.hcl", "", "a ", 200_000, "", "config-syntax")]

@@ -213,7 +213,7 @@ public sealed class FixTests : IDisposable
         Assert.Equal(Bytes("consul", "log_level"), File.ReadAllBytes(_scratch["x.yml"]));
     }
 
-    [MachineFact(Needs.Unix)]
+    [ConditionalFact(Needs.Unix)]
     [UnsupportedOSPlatform("windows")]
     public void keeps_the_mode_and_the_link()
     {

@@ -3,7 +3,7 @@ namespace ConsulGen.Tests.Commands;
 [Collection(CurrentDirectory.Name)]
 public sealed class FixedLinkTests
 {
-    [MachineFact(Needs.Unix)]
+    [ConditionalFact(Needs.Unix)]
     public void a_link_is_followed_from_its_own_directory()
     {
         const string hosts =

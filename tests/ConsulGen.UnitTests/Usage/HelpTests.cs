@@ -125,7 +125,7 @@ public sealed class HelpTests : IDisposable
         Assert.Contains($"\n\nUsage: consulgen {command} ", help.Out, StringComparison.Ordinal);
     }
 
-    [ConsumerFact("git")]
+    [ConditionalFact("git")]
     public void its_examples_work()
     {
         var inventory = File.ReadAllText(Repository.PathOf("inventories/ha-lb.yml")) + "gossip: {}\n";

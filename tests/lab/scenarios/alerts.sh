@@ -1,6 +1,7 @@
 # shellcheck shell=bash source=common.sh disable=SC2016 # hosts and jq expand their own variables
 # Each alert fires for its fault and is silent without it, in Prometheus and in vmalert. Each panel shows its event. It
-# needs alerts.yml. The rules wait 15 seconds instead of minutes, and averages cover 30 seconds.
+# needs alerts.yml. The rules wait 15 seconds instead of minutes, averages cover 30 seconds, and elections count
+# for the whole run.
 . "${BASH_SOURCE[0]%/*}/common.sh"
 servers=(server1 server2 server3)
 monitor=$HOME/monitor
@@ -11,10 +12,10 @@ vmalert=127.0.0.1:8880
 start_monitoring() {
     cp -r prometheus "$monitor"
     sed -i -e 's/for: .*/for: 15s/' -e 's/\[5m\]/[30s]/g' -e 's/^  - name: .*/&\n    interval: 5s/' \
-        "$monitor/rules/consul.rules.yml"
+        -e 's/\[15m\]/[2h]/' "$monitor/rules/consul.rules.yml"
     echo 'global: { scrape_interval: 5s }' >>"$monitor/consul.scrape.yml"
     prometheus --config.file "$monitor/prometheus.yml" --storage.tsdb.path "$monitor/prometheus" \
-        --web.listen-address "$prometheus" &>"$monitor/prometheus.log" &
+        --query.lookback-delta 30s --web.listen-address "$prometheus" &>"$monitor/prometheus.log" &
     scrapers=($!)
     victoria-metrics -promscrape.config "$monitor/consul.scrape.yml" -storageDataPath "$monitor/victoria-metrics" \
         -search.latencyOffset 5s -httpListenAddr "$victoria_metrics" &>"$monitor/victoria-metrics.log" &
@@ -190,8 +191,8 @@ elect_another_leader
 expect ConsulLeaderFlaps
 
 title 'the quorum is lost'
-for host in $(list_followers); do crash "$host"; done
-api web1 catalog/nodes &>"$output" || true
+for host in $(list_followers); do on "$host" 'systemctl stop consul'; done
+eventually fails error api web1 'catalog/nodes?consistent'
 shows Servers '== 1'
 shows 'RPC requests' '> 0' 1
 expect ConsulAgentDown ConsulLeaderFlaps ConsulNoLeader

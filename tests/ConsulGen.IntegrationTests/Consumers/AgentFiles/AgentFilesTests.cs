@@ -31,7 +31,7 @@ public sealed class AgentFilesTests : IDisposable
 
     public void Dispose() => _directory.Dispose();
 
-    [ConsulTheory]
+    [ConditionalTheory(Needs.Consul)]
     [ConsulSince("1.7.3")]
     public async Task lint_and_import_read_random_files_as_consul_does(string version)
     {

@@ -21,7 +21,7 @@ public class MutationTests
     private static int Count =>
         int.TryParse(Environment.GetEnvironmentVariable("CONSULGEN_MUTATIONS"), out var count) ? count : Standard;
 
-    [ConsulTheory]
+    [ConditionalTheory(Needs.Consul)]
     [MemberData(nameof(Versions))]
     public void lint_agrees_with_consul_validate(string version)
     {

@@ -35,7 +35,7 @@ public sealed class ReloadTests
     public static TheoryData<string> Keys => [.. ReloadRow.All.Select(r => r.Key)];
 
     /// <summary>Changes one key at a time. If a reload isn't enough, the old value stays until a restart.</summary>
-    [ConsulTheory("curl", "dig", "jq", "openssl")]
+    [ConditionalTheory(Needs.Consul, "curl", "dig", "jq", "openssl")]
     [MemberData(nameof(Agents))]
     public void a_reload_applies_the_keys_that_the_table_lists(string version, string kind)
     {

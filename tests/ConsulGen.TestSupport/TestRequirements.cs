@@ -1,0 +1,87 @@
+namespace ConsulGen.Tests.Support;
+
+/// <summary>What a test needs besides its programs.</summary>
+internal enum Needs
+{
+    None,
+
+    /// <summary>File modes, links and pipes.</summary>
+    Unix,
+    Linux,
+
+    /// <summary>A user who isn't root, because root can write everywhere.</summary>
+    UnixUser,
+
+    /// <summary>Many seconds, on Linux.</summary>
+    Time,
+
+    /// <summary>The packages of <c>tests/node</c>, which <c>.ci/install</c> adds.</summary>
+    Node,
+
+    /// <summary>Any of the <see cref="ConsulBinaries"/>.</summary>
+    Consul,
+
+    /// <summary>Its own network namespace, but not root.</summary>
+    Namespaces,
+
+    /// <summary>Its own namespaces, with this machine's users.</summary>
+    Root,
+
+    /// <summary>One machine that boots its own systemd.</summary>
+    Systemd,
+
+    /// <summary>A whole cluster in the lab.</summary>
+    Lab,
+}
+
+/// <summary>Decides whether a test can run on this machine.</summary>
+internal sealed class TestRequirements(Needs needs, string[] programs)
+{
+    private const string Systemd = "/usr/lib/systemd/systemd";
+    private const string Ssh = "/usr/sbin/sshd";
+
+    private static readonly string[] NamespaceTools = ["unshare", "nsenter", "ip"];
+    private static readonly string[] LabTools = ["ansible-playbook", "sudo", "curl", "python3", "nginx", "nft", "ss"];
+
+    private readonly string[] _programs = needs switch
+    {
+        Needs.Node => ["node", .. programs],
+        Needs.Namespaces or Needs.Root => [.. NamespaceTools, .. programs],
+        Needs.Systemd => [.. NamespaceTools, Systemd, "mount", "pivot_root", .. programs],
+        Needs.Lab => [.. NamespaceTools, Systemd, Ssh, .. LabTools, .. programs],
+        _ => programs,
+    };
+
+    /// <summary>Whether slow tests run too, as in CI. Those that start other programs than bash are slow.</summary>
+    public static bool RunsSlowTests { get; } = Environment.GetEnvironmentVariable("CONSULGEN_SLOW_TESTS") == "1";
+
+    public static string NodeModules { get; } = Repository.PathOf("artifacts/node");
+
+    /// <inheritdoc cref="IDeclaresPrograms.Declared"/>
+    public IReadOnlyList<string>? Declared => NeedsRoot || _programs.Contains("chroot") ? null : _programs;
+
+    private bool NeedsRoot => needs is Needs.Root or Needs.Systemd or Needs.Lab;
+
+    /// <summary>Null if the test can run. <c>.ci/expected-skips</c> lists the reasons that CI accepts.</summary>
+    public string? FindSkipReason()
+    {
+        var isSlow = needs is Needs.Time or Needs.Consul || _programs.Any(program => program != "bash");
+        if (isSlow && !RunsSlowTests)
+            return "slow: set CONSULGEN_SLOW_TESTS=1";
+        if (Programs.Missing(_programs) is { } missing)
+            return missing;
+        if (NeedsRoot && !Environment.IsPrivilegedProcess)
+            return "needs root";
+        if ((NeedsRoot || needs == Needs.Namespaces) && !Namespaces.AreAllowed)
+            return "this user can't create network namespaces";
+        return needs switch
+        {
+            Needs.Linux or Needs.Time when !OperatingSystem.IsLinux() => "this is not Linux",
+            Needs.Unix or Needs.UnixUser when OperatingSystem.IsWindows() => "this is not Unix",
+            Needs.UnixUser when Environment.IsPrivilegedProcess => "root may write everywhere",
+            Needs.Node when !Directory.Exists($"{NodeModules}/node_modules") => "no packages of Node: see tests/node",
+            Needs.Consul when ConsulBinaries.All.Count == 0 => "no Consul: set CONSUL_BIN or CONSUL_BIN_DIR",
+            _ => null,
+        };
+    }
+}
