@@ -40,7 +40,9 @@ def find_outdated_secrets(facts: Facts, datacenter: str) -> Iterator[str]:
     """Yields a refusal if the run would replace a value that the directory never had, or bring a removed one back."""
     cluster = facts.contract.cluster_of(datacenter)
     lineages = facts.secrets_of(datacenter).list_lineages()
-    older, removed, unknown = set(), set(), set()
+    older: set[str] = set()
+    removed: set[str] = set()
+    unknown: set[str] = set()
     for name in {cluster.primary_datacenter, *facts.list_covered(cluster)}:
         for reference, history in facts.state[name].secrets.items():
             lineage = lineages.get(reference)
