@@ -121,6 +121,10 @@ def inherit_objects(state: DatacenterState, old: DatacenterState) -> None:
     """Copies the records of the global objects. The new primary's copies can be older, and entries have new indexes."""
     kinds = tuple(f"{kind}:" for kind in (*acl.KINDS, entries.KIND))
     state.former_objects.update((key, list(one)) for key, one in old.former_objects.items() if key.startswith(kinds))
+    # A datacenter that was the primary before still has the records of what runs have deleted since.
+    for key in state.objects.keys() - old.objects.keys():
+        if key.startswith(kinds) and old.former_objects.get(key):
+            state.retire_object(key)
     for key in (key for key in (*old.objects, *old.intents) if key.startswith(kinds)):
         state.record_object(key, ObjectRecord())
 
