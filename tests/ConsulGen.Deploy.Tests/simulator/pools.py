@@ -259,7 +259,7 @@ class PoolStory(Story):
         if not outcomes.is_green or any(machine.pool.size for machine in self.touched):
             return  # A server can have changed after the last check.
         [cluster] = self.bundle.contract.clusters
-        differences = list(promises.compare_cluster(self.world, self.bundle, cluster, self.secrets, False, set()))
+        differences = list(promises.compare_cluster(self.world, self.bundle, cluster, self.secrets, set()))
         keys, queries = (self.bundle.read_json(f"cluster/dc1/{name}.json") for name in ("kv", "queries"))
         found = self._list_objects() - self.orphans
         differences += [f"{name} is left over" for name in sorted(found - {*keys["managed"], *queries})]

@@ -73,7 +73,8 @@ def list_differences(
                 yield from (f"{host.name} {text}" for text in texts)
         if limit is None and cluster.primary_datacenter not in omitted:
             names = [name for name in cluster.datacenters if name not in omitted]
-            yield from compare_cluster(world, bundle, replace(cluster, datacenters=names), secrets, ignored, omitted)
+            yield from compare_voters(world, bundle, names, ignored)
+            yield from compare_cluster(world, bundle, replace(cluster, datacenters=names), secrets, omitted)
     wanted = {(host.key, host.identity) for host in contract.all_hosts}
     for machine in world.machines.values():
         for unit in machine.units.values():
@@ -119,17 +120,22 @@ def compare_host(world: World, bundle: Bundle, host: Host, secrets: Secrets, is_
         yield "doesn't replicate"
 
 
-def compare_cluster(
-    world: World, bundle: Bundle, cluster: Cluster, secrets: Secrets, ignored: set[SimulatedMachine], omitted: Set[str]
-) -> Iterator[str]:
-    for name in cluster.datacenters:
-        datacenter = world.datacenters[name]
-        leader = datacenter.find_leader()
+def compare_voters(world: World, bundle: Bundle, names: list[str], ignored: set[SimulatedMachine]) -> Iterator[str]:
+    for name in names:
+        leader = world.datacenters[name].find_leader()
         if leader:
             voters = {address for address, peer in leader.data.peers.items() if peer.is_voter}
             wrong = voters ^ {host.raft for host in bundle.contract.servers_in(name) if host.votes}
             if set(map(find_ip, wrong)) - {machine.address for machine in ignored}:
                 yield f"{name} has the voters {sorted(voters)}"
+
+
+def compare_cluster(
+    world: World, bundle: Bundle, cluster: Cluster, secrets: Secrets, omitted: Set[str]
+) -> Iterator[str]:
+    for name in cluster.datacenters:
+        datacenter = world.datacenters[name]
+        leader = datacenter.find_leader()
         entries = read_entries(bundle, cluster.primary_datacenter if name in cluster.secondaries else name)
         stored = datacenter.log.store.entries if datacenter.log else {}
         stored = {key: entry for key, entry in stored.items() if key in entries or is_managed(world, key, entry)}
