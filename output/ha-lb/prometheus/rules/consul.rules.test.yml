@@ -130,7 +130,7 @@ tests:
               severity: "warning"
             exp_annotations:
               summary: "The leader of dc1 is slow to contact its followers"
-              description: "The 99th percentile is above 200 ms. At 1 s, the followers elect a new leader. Check the load, disks and network of the servers."
+              description: "The 99th percentile is above 200 ms. At 1 s, the followers elect a new leader. Check the load, disks and network of the servers. A follower can also be unreachable, although autopilot calls it healthy."
               runbook_url: "prometheus/rules/README.md#consulslowleadercontact"
   - name: "ConsulSlowCommit"
     interval: "15s"

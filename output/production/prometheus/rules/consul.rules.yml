@@ -82,7 +82,7 @@ groups:
           severity: "warning"
         annotations:
           summary: "The leader of {{ $labels.datacenter }} is slow to contact its followers"
-          description: "The 99th percentile is above 200 ms. At 1 s, the followers elect a new leader. Check the load, disks and network of the servers."
+          description: "The 99th percentile is above 200 ms. At 1 s, the followers elect a new leader. Check the load, disks and network of the servers. A follower can also be unreachable, although autopilot calls it healthy."
           runbook_url: "prometheus/rules/README.md#consulslowleadercontact"
       - alert: "ConsulSlowCommit"
         expr: "sum by (datacenter) (rate(consul_raft_commitTime_sum{job=\"consul\"}[5m])) / sum by (datacenter) (rate(consul_raft_commitTime_count{job=\"consul\"}[5m])) > 100"
