@@ -135,7 +135,7 @@ class Story:
         known = secrets.list_known_values(self.directory, generation)
         secrets.check_losses(uses - secrets.list_uses(self.world), bundle, known)
         if options.command == "deploy" and not colleague:
-            promises.check_preview(outcomes.announced, steps)
+            promises.check_preview(outcomes.announced, steps, self.world.hit_objects)
             if not outcomes.is_green and "old-machines-fail" not in options.accept:
                 promises.check_untouched_agents(self.world, bundle, working)
         if outcomes.is_green:

@@ -13,6 +13,7 @@ from consulgen_deploy.model.bundle import Bundle
 from consulgen_deploy.model.contract import Cluster, Host
 from consulgen_deploy.model.secrets import Secrets, decrypt_with_command
 from consulgen_deploy.objects.entries import read_entries
+from consulgen_deploy.objects.table import OBJECT_KINDS
 
 from .installer import SimulatedMachine
 from .model import Agent, BrokenPromise, Store
@@ -35,13 +36,15 @@ def check_untouched_agents(world: World, bundle: Bundle, working_before: list[Ag
             raise BrokenPromise(f"{agent.name} worked before the run, wasn't changed, and doesn't work now")
 
 
-def check_preview(announced: list[str] | None, titles: list[str]) -> None:
+def check_preview(announced: list[str] | None, titles: list[str], hit_objects: Set[str] = frozenset()) -> None:
     """Each step must be in the preview, maybe with other hosts. Without a leader, it says that it can't know."""
     if announced is None or any(title.startswith("Compare ") for title in announced):
         return
     kinds = set(map(drop_names, announced))
+    # No preview knows what the second writer does during the run.
+    hit = [kind.plural for kind in OBJECT_KINDS for name in hit_objects if name.partition(":")[0] in kind.names]
     for title in titles:
-        if drop_names(title) not in kinds:
+        if drop_names(title) not in kinds and not any(plural in title for plural in hit):
             raise BrokenPromise(f"the preview lacks the step `{title}`: {announced}")
 
 
