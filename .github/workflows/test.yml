@@ -46,7 +46,7 @@ jobs:
         run: |
           sudo apt-get install -y --no-install-recommends faketime libnss3-tools mmdebstrap patroni postgresql \
             python3-consul2 qemu-user
-          micromamba create -y -p "$RUNNER_TEMP/apps" -c conda-forge nomad=1.11.3 vault=2.0.1 traefik=3
+          micromamba create -y -p "$RUNNER_TEMP/apps" -c conda-forge nomad=1.11.3 vault=2.0.1 traefik=3.7.1
           sudo ln -s "$RUNNER_TEMP"/apps/bin/{nomad,vault,traefik} /usr/local/bin
       - name: Run the tests that name their versions of Consul
         if: inputs.labs

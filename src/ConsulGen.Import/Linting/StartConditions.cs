@@ -18,7 +18,9 @@ internal static class StartConditions
                 var (directive, path) = line.Setting!.Value;
                 var mayBeEmpty = directive.EndsWith("Exists", StringComparison.Ordinal);
                 var isMet = files[agent.Location with { OnHost = path }].Any(f => mayBeEmpty || f.Text.Length > 0);
-                var isPlain = path.StartsWith("/etc/", StringComparison.Ordinal) && !path.Contains('%');
+                var isPlain =
+                    path.StartsWith("/etc/", StringComparison.Ordinal)
+                    && !path.Contains('%', StringComparison.Ordinal);
                 if (!isMet && isPlain && AgentCommand.IsConfigFile(path))
                     findings.Add(
                         "override-breaks-agent",

@@ -1,5 +1,3 @@
-using ConsulGen.Tests.Consumers;
-
 namespace ConsulGen.Tests.Fuzzing;
 
 /// <summary>Passes generated files with hostile texts to the programs that read them.</summary>

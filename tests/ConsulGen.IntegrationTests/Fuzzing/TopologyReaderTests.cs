@@ -1,5 +1,3 @@
-using ConsulGen.Tests.Consumers;
-
 namespace ConsulGen.Tests.Fuzzing;
 
 /// <summary>Like <see cref="ReaderTests"/>, for files that belong to no host.</summary>

@@ -11,7 +11,7 @@ public sealed class ImportMergeTests
     [InlineData("1.22.7", Allow, "acl_default_policy = \"deny\"", "", "acl.default_policy", "deny")]
     [InlineData("1.7.3", Allow, "acl_default_policy = \"deny\"", "", "acl.default_policy", "allow")]
     [InlineData("1.22.7", "acl_datacenter = \"dc1\"", "acl { enabled = false }", "", "acl_datacenter", null)]
-    [InlineData("1.22.7", Replicates, "enable_acl_replication = false", "", "acl.enable_token_replication", "false")]
+    [InlineData("1.22.7", Replicates, "enable_acl_replication = false", "", "acl.enable_token_replication", null)]
     [InlineData("1.22.7", "ui_config { enabled = false }", "", "-ui", "ui_config.enabled", "true")]
     [InlineData("1.22.7", "", "", "-hcl 'log_level=\"trace\"' -log-level debug", "log_level", "trace")]
     [InlineData("1.22.7", "locality { zone = \"a\" }", "locality { region = \"b\" }", "", "locality.zone", null)]

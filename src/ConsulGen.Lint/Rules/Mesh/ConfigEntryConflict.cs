@@ -174,7 +174,7 @@ public sealed class ConfigEntryConflict : LintRule
                     ):
                 return (
                     "the mesh doesn't allow `mutual_tls_mode: permissive`",
-                    "Set `allow_enabling_permissive_mutual_tls: true` in an entry of the kind `mesh`."
+                    "Add an entry of the kind `mesh` with `allow_enabling_permissive_mutual_tls: true`."
                 );
             default:
                 return null;

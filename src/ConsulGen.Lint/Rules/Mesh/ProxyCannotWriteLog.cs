@@ -17,7 +17,7 @@ internal sealed class ProxyCannotWriteLog : MeshRule
             report(
                 place,
                 "Envoy rejects its listeners and doesn't start again, because its unit may not write this log file.",
-                "Set `type: stdout`, and remove `path`. The access log then goes to the journal."
+                "Replace `type` and `path` with `type: stdout`. The access log then goes to the journal."
             );
     }
 }
