@@ -69,10 +69,8 @@ class Apps(Case):
         with mock.patch.object(Watcher, "confirm", return_value=None) as confirm:
             for limit, count in (({"web1"}, 1), ({"web2"}, 0)):
                 self.story.deploy(commits.RESTART, limit=limit, apps=kinds, asks=True)
-                handovers = confirm.call_args[0][0]["interruptions"]
-                self.assertEqual(
-                    [text.partition(":")[0] for text in handovers], ["web1 leads Base at db/main/"] * count
-                )
+                starts = [text.partition(":")[0] for text in confirm.call_args[0][0]["interruptions"]]
+                self.assertEqual(starts, ["web1 leads Base at db/main/", "Warning"] * count)  # Its session ends too.
 
     def test_the_host_that_leads_an_application_restarts_last(self) -> None:
         self.write_keys({"db/main/leader": "1"})

@@ -98,7 +98,7 @@ def has_new_result(check: Check, attempt: Attempt) -> bool:
     if check["Status"] == "critical" or check["Type"] == "ttl":
         return True
     has_run = bool(check["Output"]) or (check.get("ModifyIndex") or 0) > check["CreateIndex"]
-    return has_run and check["Status"] == "passing"  # A warning can be the first of several failures.
+    return bool(has_run and check["Status"] == "passing")  # A warning can be the first of several failures.
 
 
 def await_other_instances(deployment: Deployment, datacenter: str, agents: list[Host]) -> None:
