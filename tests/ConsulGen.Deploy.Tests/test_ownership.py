@@ -42,7 +42,10 @@ class Objects(Case):
         self.story.save_backup()
         self.succeeds(self.story.deploy(commits.OTHER_KEYS, prune_all=True))
         self.story.restore_backup()
-        self.succeeds(self.story.deploy(commits.OTHER_KEYS, prune_all=True), "deleted key app/rack")
+        # A policy that the snapshot lacks looks like one that somebody has revoked.
+        self.fails(self.story.deploy(commits.OTHER_KEYS, prune_all=True), "consulgen_adopt=policy:billing")
+        outcomes = self.story.deploy(commits.OTHER_KEYS, prune_all=True, adopt={"policy:billing"})
+        self.succeeds(outcomes, "deleted key app/rack")
 
     def test_a_restore_without_a_state_knows_the_managed_objects_of_its_snapshot(self) -> None:
         backup = self.story.run_backup()

@@ -398,9 +398,8 @@ public sealed class LauncherTests : IDisposable
         Assert.Contains("add --yes. Nothing was changed", Run("restart").Error);
         Assert.Contains("3 hosts restarted", Succeeds(Run("restart", "--yes")).Error);
         var refused = Run("restart", "--reboot", "--yes", "--color", "always");
-        Fails(refused, "\u001b[31;1mError:\u001b[0m s1, s2 share a machine", "--accept outage");
-        var preview = Succeeds(Run("restart", "--reboot", "--check", "--accept", "outage"));
-        Assert.Contains("Reboot s1, s2, with an outage", preview.Out);
+        Fails(refused, "\u001b[31;1mError:\u001b[0m s1, s2 share a machine", "reboot it yourself");
+        Fails(Run("restart", "--reboot", "--yes", "--accept", "outage"), "would lose its quorum");
     }
 
     [Theory]
