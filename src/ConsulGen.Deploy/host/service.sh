@@ -59,7 +59,8 @@ read_unit_log() { # SECONDS
 read_log_file() { # SECONDS. Consul can add a time to the name of the file, and starts each entry with the local time.
     local name=${conf[log_file]##*/} file newest='' since line is_recent=''
     name=${name:-consul}
-    for file in "${conf[log_file]%/*}/${name%.*}"?(-+([0-9]))?(.+([^.])); do
+    for file in "${conf[log_file]%/*}/${name%.*}"*; do
+        [[ ${file##*/} == "${name%.*}"?(-+([0-9]))?(.+([^.])) ]] || continue
         if [[ -f $file && $file -nt $newest ]]; then newest=$file; fi
     done
     [[ $newest ]] || return 0

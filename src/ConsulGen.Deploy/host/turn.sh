@@ -129,7 +129,7 @@ is_leader() {
 # Autopilot calls a dead server healthy for some seconds, then drops it, and calls the rest healthy. So only servers
 # count that have replicated the lock, and the export says how many voters there should be.
 has_quorum_without_agent() {
-    local status is_healthy index name voters=0 others=0
+    local status is_healthy index name voters=0 others=0 expected=${exported[voters]}
     read_servers || return 1
     while read -r status is_healthy index name; do
         [[ $status == @(leader|voter) ]] || continue
@@ -138,7 +138,7 @@ has_quorum_without_agent() {
             others=$((others + 1))
         fi
     done <<<"$reply"
-    if ((voters < ${exported[voters]})); then voters=${exported[voters]}; fi
+    if ((voters < expected)); then voters=$expected; fi
     obstacle="the quorum is $((voters / 2 + 1)) of $voters servers, and only $others would be left"
     ((others > voters / 2))
 }
@@ -155,7 +155,7 @@ is_healthy_server() { # INDEX that it must have replicated
 }
 
 are_servers_upgraded() {
-    local name status type build upgraded=0
+    local name status type build upgraded=0 voters=${exported[voters]}
     ask_cluster members -status 'alive|failed' || return 1
     while read -r name _ status type build _; do
         [[ $type == server ]] || continue
@@ -166,7 +166,7 @@ are_servers_upgraded() {
         upgraded=$((upgraded + 1))
     done <<<"$reply"
     obstacle="the servers must be upgraded first, and only $upgraded of them run Consul $version or later"
-    ((upgraded > 0 && upgraded >= ${exported[voters]}))
+    ((upgraded > 0 && upgraded >= voters))
 }
 
 declare -A critical=() # the keys are NODE/SERVICE, and NODE/ for a check of the node
@@ -235,6 +235,7 @@ are_services_back() {
 
 # The catalog can still have the results from before the restart, and a check can start as passing.
 has_recovered() { # INDEX that a server must have replicated
+    local check_seconds=${exported[check_seconds]}
     renew_lock || true # Without the lock, the agent must recover all the same.
     if ! are_services_back || { [[ $role == server ]] && ! is_healthy_server "$1"; }; then
         passing_since=''
@@ -242,20 +243,21 @@ has_recovered() { # INDEX that a server must have replicated
     fi
     passing_since=${passing_since:-$SECONDS}
     obstacle="its health checks don't keep passing"
-    [[ ! $healthy_before ]] || ((SECONDS - passing_since >= ${exported[check_seconds]} + SYNC_SECONDS))
+    [[ ! $healthy_before ]] || ((SECONDS - passing_since >= check_seconds + SYNC_SECONDS))
 }
 
 await_recovery() { # SETTINGS: the file with the address of the agent's API
+    local check_seconds=${exported[check_seconds]}
     local -A installed=()
     read_settings "$1" installed
     passing_since=''
     retry $RECOVERY_SECONDS read_lock || return 1
-    retry $((RECOVERY_SECONDS + 2 * ${exported[check_seconds]})) has_recovered $((lock_index + 1))
+    retry $((RECOVERY_SECONDS + 2 * check_seconds)) has_recovered $((lock_index + 1))
 }
 
 take_turn() {
-    local patience=0
-    if [[ $role == server ]] && ((${exported[voters]} < 3)); then
+    local patience=0 voters=${exported[voters]}
+    if [[ $role == server ]] && ((voters < 3)); then
         obstacle='with fewer than three servers, each restart is an outage'
         return 1
     elif [[ ! ${installed[api]-} || ! ${conf[api]-} ]]; then
