@@ -129,7 +129,8 @@ is_leader() {
 # Autopilot calls a dead server healthy for some seconds, then drops it, and calls the rest healthy. So only servers
 # count that have replicated the lock, and the export says how many voters there should be.
 has_quorum_without_agent() {
-    local status is_healthy index name voters=0 others=0 expected=${exported[voters]}
+    local expected=${exported[voters]}
+    local status is_healthy index name voters=0 others=0
     read_servers || return 1
     while read -r status is_healthy index name; do
         [[ $status == @(leader|voter) ]] || continue
