@@ -69,7 +69,7 @@ class Apps(Case):
         with mock.patch.object(Watcher, "confirm", return_value=None) as confirm:
             for limit, count in (({"web1"}, 1), ({"web2"}, 0)):
                 self.story.deploy(commits.RESTART, limit=limit, apps=kinds, asks=True)
-                starts = [text.partition(":")[0] for text in confirm.call_args[0][0]["interruptions"]]
+                starts = [text.partition(":")[0] for text in confirm.call_args[0][0]["side_effects"]]
                 self.assertEqual(starts, ["web1 leads Base at db/main/", "Warning"] * count)  # Its session ends too.
 
     def test_the_host_that_leads_an_application_restarts_last(self) -> None:

@@ -177,11 +177,9 @@ internal sealed class ApplyCommand(ApplyOptions options, Workspace workspace, Cl
 
         _launcher.Change = string.Join("; ", (plan?.Changes ?? []).Concat(others).Select(Summarize));
         foreach (var effect in preview.SideEffects)
-            context.Out.Write($"\nWarning: {SafeText.Sanitize(effect)}\n");
+            context.Out.Write($"\n{SafeText.Sanitize(effect)}\n");
         foreach (var loss in preview.Losses)
             context.Out.Write($"\nWarning: {SafeText.Sanitize(loss.Text)}.\n");
-        foreach (var interruption in preview.Interruptions)
-            context.Out.Write($"\n{SafeText.Sanitize(interruption)}\n");
         foreach (var host in preview.Hosts.Where(host => host.Diff is [_, ..]))
             context.Out.Write($"\n{host.Name}:\n{string.Join('\n', host.Diff!)}\n");
     }

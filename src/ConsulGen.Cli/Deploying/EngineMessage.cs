@@ -62,10 +62,7 @@ internal sealed class EngineMessage
     /// <summary>Of a preview: what its steps do, or may do, to things that ConsulGen doesn't manage.</summary>
     public List<Loss> Losses { get; set; } = [];
 
-    /// <summary>Of a preview: what restarts do to sessions, and to the leaders of applications.</summary>
-    public List<string> Interruptions { get; set; } = [];
-
-    /// <summary>Of a preview: a sentence for each side effect of a write to an object.</summary>
+    /// <summary>Of a preview: what else its writes and restarts do, such as ending sessions.</summary>
     public List<string> SideEffects { get; set; } = [];
 
     /// <summary>Of a preview: the datacenters whose running agents are deployed for the first time.</summary>

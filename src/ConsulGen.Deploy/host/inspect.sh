@@ -60,6 +60,15 @@ list_registrations() {
     done
 }
 
+list_registered_services() { # the names of those that applications have registered through the API
+    local path text
+    [[ $old_data_dir ]] || return 0
+    for path in "$root$old_data_dir"/services/*; do
+        read_text "$path" text
+        if [[ $text =~ \"Service\":\"([[:alnum:]:._@-]+)\" ]]; then echo "${BASH_REMATCH[1]}"; fi
+    done
+}
+
 agent_resolves() { # NAME ADDRESS PORT: asks the agent itself, with a DNS query as in RFC 1035, 4.1
     local label query='\x00\x01\x01\x00\x00\x01\x00\x00\x00\x00\x00\x00' header
     for label in ${1//./ }; do printf -v query '%s\\x%02x%s' "$query" "${#label}" "$label"; done

@@ -52,7 +52,10 @@ run_apply() { # [preview]
         if [[ ${foreign[*]} ]]; then broken=$(list_security_overrides "${foreign[@]}"); fi
         if [[ ! $is_different$broken && ${conf[dns_forward]-} ]]; then broken=$(list_dns_failure); fi
         report_each broken "$broken"
-        if [[ ${option[porcelain]-} ]]; then report_each registered "$(list_registrations)"; fi
+        if [[ ${option[porcelain]-} ]]; then
+            report_each registered "$(list_registrations)"
+            report_each registered_service "$(list_registered_services)"
+        fi
         report_each fence "$(list_fences)" 'fenced off from '
     fi
     if [[ $is_different ]]; then

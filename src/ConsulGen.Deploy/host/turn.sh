@@ -23,6 +23,7 @@ lock_index='' lock_holder='' # ModifyIndex and value, at the last read
 has_turn=''
 healthy_before='' # what passed its checks before the restart, one in each line: "the node", and its services
 passing_since=''
+declare -A instances_before=() # on how many nodes each service passed that an application has registered here
 
 find_turn_token() { # The installed token can be revoked, or be older than its policy for restarts.
     local reference path
@@ -191,16 +192,34 @@ read_own_services() { # into reply
     if [[ $reply == 'No services match'* ]]; then reply=''; fi
 }
 
-can_spare_instance() { # SERVICE. Nothing can keep a service up that has no other instance.
-    local name has_others=''
+other_instances=0 healthy_instances=0 # of a service, on other nodes
+
+count_other_instances() { # SERVICE
+    local name
     ask_cluster catalog nodes -service="$1" || return 1
+    other_instances=0 healthy_instances=0
+    [[ $reply != 'No nodes match'* ]] || return 0
     while read -r name _; do
         [[ $name != "${exported[node_name]}" ]] || continue
-        if is_passing "$name" "$1"; then return 0; fi
-        has_others=1
+        other_instances=$((other_instances + 1))
+        if is_passing "$name" "$1"; then healthy_instances=$((healthy_instances + 1)); fi
     done <<<"${reply#*$'\n'}"
+}
+
+can_spare_instance() { # SERVICE. Nothing can keep a service up that has no other instance.
+    local registered
+    count_other_instances "$1" || return 1
+    mapfile -t registered < <(list_registered_services)
+    if contains "$1" "${registered[@]}"; then instances_before[$1]=$((healthy_instances + 1)); fi
     obstacle="it has the last healthy instance of $1"
-    [[ ! $has_others ]]
+    ((healthy_instances > 0 || other_instances == 0))
+}
+
+has_moved() { # SERVICE that an application has registered. A scheduler can start it on another node.
+    local expected=${instances_before[$1]}
+    count_other_instances "$1" || return 1
+    obstacle="$1 has $healthy_instances of $expected healthy instances"
+    ((healthy_instances >= expected))
 }
 
 can_spare_agent() {
@@ -227,9 +246,13 @@ are_services_back() {
         if ! is_passing "${exported[node_name]}" "$name"; then
             obstacle="$name fails its health checks"
             return 1
-        elif contains "$name" "${wanted[@]}" && ! contains "$name" "${registered[@]}"; then
+        elif contains "$name" "${registered[@]}"; then
+            continue
+        elif contains "$name" "${wanted[@]}"; then
             obstacle="the catalog lacks $name"
             return 1
+        elif [[ ${instances_before[$name]-} ]]; then
+            has_moved "$name" || return 1
         fi
     done <<<"$healthy_before"
 }

@@ -191,6 +191,7 @@ class SimulatedMachine(Machine):
             lines.append("had_data yes")
         if unit.agent:
             lines.append(f"running {unit.agent.host.version}")
+            lines += [f"registered_service {one['Service']}" for one in unit.agent.data.external_services.values()]
         elif wanted.host.is_agent:
             lines += [f"{key} {wanted.get('unit')} is stopped" for key in ("problem", "drift")]
         if installed.initial_token:

@@ -37,4 +37,10 @@ title 'it comes back on another host'
 register_shop server1
 succeeds restart_clients
 has_shops 2
+
+title 'a service goes with its file, and nobody waits for it'
+on web2 'cat >/etc/consul.d/old.hcl' <<<"service { name = \"old\", token = \"$(<"$HOME/secrets/management.token")\" }"
+on web2 'systemctl reload consul'
+eventually eval 'api server1 catalog/services | jq -e .old'
+succeeds launch restart --yes --limit web2 --drain 0 --timeout 20 --before 'rm /etc/consul.d/old.hcl'
 title 'done'

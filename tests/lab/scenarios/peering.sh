@@ -124,22 +124,23 @@ title 'the dialer deletes the peering'
 ask_cluster b1 peering/dc1 -X DELETE
 sleep 2
 save b1 without
-repair
+fails 'it grants access again' launch apply --yes
+repair --adopt peering:dc1
 
 title 'the dialer is restored to before the peering'
 restore b1 without
-repair
+repair --adopt peering:dc1
 
 title 'the acceptor deletes the peering'
 ask_cluster a1 peering/dc2 -X DELETE
-repair
+repair --adopt peering:dc2
 
 title 'the acceptor deletes the peering while the dialer is away'
 on b1 systemctl stop consul
 ask_cluster a1 peering/dc2 -X DELETE
 on b1 systemctl start consul
 eventually ask_cluster b1 peerings
-repair
+repair --adopt peering:dc2
 
 title 'the root of the acceptor changes twice while the dialer is away'
 on b1 systemctl stop consul

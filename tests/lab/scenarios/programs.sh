@@ -132,7 +132,8 @@ job "web" {
       }
       template {
         destination = "local/index.html"
-        data = "{{ range service \"consul\" }}Consul is on {{ .Node }}{{ end }}"
+        # "any" includes a server in maintenance.
+        data = "{{ range service \"consul|any\" }}Consul is on {{ .Node }}{{ end }}"
         change_mode = "noop"
       }
     }

@@ -183,6 +183,19 @@ sleep 5
 fails 'the last healthy instance of web' on web1 $install apply --restart-when-safe --repair restart
 on web2 systemctl start services
 
+title 'a service that registers itself holds the turn until it is back on any host'
+api web1 agent/service/register -X PUT -d '{"Name": "shop"}'
+on web1 'install -D /dev/stdin /run/systemd/system/consul.service.d/forget.conf && systemctl daemon-reload' \
+    <<<$'[Service]\nExecStopPost=/bin/rm -rf /opt/consul/services'
+eventually is_healthy
+before=$(processes web1)
+on web1 $install apply --restart-when-safe --repair restart &>"$output" &
+eventually on web1 "pgrep -x --oldest consul | grep -vx $before"
+sleep 40
+holds web1 clients
+api web2 agent/service/register -X PUT -d '{"Name": "shop"}'
+wait $!
+
 title "a host that has died doesn't keep the lock"
 api server1 kv/consulgen/restart/clients -X PUT -d web3 >/dev/null
 succeeds on web1 $install apply --restart-when-safe --repair restart

@@ -97,6 +97,7 @@ class Report:
         for line in values.get("registered", []):
             accessor, _, name = line.partition(" ")
             self.registrations.setdefault(accessor, []).append(name)
+        self.registered_services = values.get("registered_service", [])  # through the agent's API, by name
         self.has_backup = "has_backup" in values
         self.is_backup_unproven = "backup" in values
         self.foreign_files = values.get("foreign", [])

@@ -37,7 +37,7 @@ class Peerings(ObjectKind):
         records = {record["Name"]: record for record in listed or [] if record["State"] != peering.DELETING}
         items = []
         for name in dict.fromkeys([*wanted, *known]):
-            item = Item(KIND, name, remove=peering.call_deletion(name))
+            item = Item(KIND, name, remove=peering.call_deletion(name), grants_access=True)
             if name in records:
                 item.live, item.identity = {}, records[name]["ID"]
             if name in wanted and name not in scope.apis:

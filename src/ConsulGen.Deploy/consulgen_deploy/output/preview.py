@@ -105,11 +105,11 @@ def create_preview(deployment: Deployment, phases: list[Phase]) -> dict[str, Any
         "hosts": [describe_host(deployment, host) for host in hosts],
         "differences": [asdict(difference) for difference in differences],
         "steps": list_titles(deployment, phases),
-        "side_effects": list_side_effects(deployment),
         "adopt": list_adoptions(deployment),
         "overwrites": len({one.prune_name for one in deployment.list_changes() if one.is_foreign and one.lost_value}),
         "losses": [loss._asdict() for loss in list_all_losses(deployment)],
-        "interruptions": [
+        "side_effects": [
+            *list_side_effects(deployment),
             *describe_handovers(deployment, restarting),
             *describe_ending_sessions(deployment, restarting),
         ],
@@ -121,7 +121,7 @@ def create_preview(deployment: Deployment, phases: list[Phase]) -> dict[str, Any
 
 def list_side_effects(facts: Facts) -> list[str]:
     updated = [change.item for change in facts.list_changes() if change.request and not change.is_removal]
-    return [item.side_effect for item in updated if item.side_effect]
+    return [f"Warning: {item.side_effect}" for item in updated if item.side_effect]
 
 
 def describe_host(facts: Facts, host: Host) -> dict[str, Any]:
@@ -190,7 +190,5 @@ def report_differences(deployment: Deployment, preview: dict[str, Any]) -> None:
         deployment.show(effect)
     for loss in preview["losses"]:
         deployment.show(loss["text"])
-    for text in preview["interruptions"]:
-        deployment.show(text)
     for number, title in enumerate(preview["steps"], start=1):
         deployment.show(f"Step {number}: {title}")

@@ -46,9 +46,9 @@ def note_health(deployment: Deployment, datacenter: str, hosts: list[Host]) -> d
         is_member, record = is_alive(status.members, host.node), deployment.state.find_record(host)
         if is_member and record:  # The catalog can lack a service that works, as after a restore.
             services |= set(list_changed_checks(deployment, host)) & set(record.checks)
-        registered = select_undeclared(deployment, host, list_services(nodes.get(host) or {}))
-        attempts[host] = Attempt(is_member, list_healthy(checks or [], services | registered))
-        working = attempts[host].select_healthy(registered)
+        undeclared = list_services(nodes.get(host) or {}) - {"consul", *host.services}
+        attempts[host] = Attempt(is_member, list_healthy(checks or [], services | undeclared))
+        working = attempts[host].select_healthy(undeclared)
         attempts[host].check_seconds = count_check_seconds(
             [one for one in checks or [] if one["ServiceName"] in working]
         )
@@ -68,16 +68,6 @@ def may_lose_registrations(deployment: Deployment, host: Host) -> bool:
 def list_services(node: Json) -> set[str]:
     """Returns the names of the services in an answer of /v1/catalog/node."""
     return {service["Service"] for service in (node.get("Services") or {}).values()}
-
-
-def select_undeclared(deployment: Deployment, host: Host, services: set[str]) -> set[str]:
-    """Returns the services that applications have registered: neither the host's old nor its new files have them."""
-    record = deployment.state.find_record(host)
-    earlier = deployment.state.find_attempt(host)
-    declared = {"", "consul", *host.services, *(record.services if record else ())}
-    if earlier and not earlier.is_rolled_back:  # The files of that unfinished change can have added services.
-        declared |= services - earlier.healthy_services
-    return {name for name in services - declared if name.removesuffix("-sidecar-proxy") not in declared}
 
 
 def count_check_seconds(checks: list[Check]) -> int:

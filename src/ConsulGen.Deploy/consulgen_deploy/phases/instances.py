@@ -14,7 +14,7 @@ from ..model.errors import Problem, ProblemKind, TimedOut, count
 from ..model.options import FAILING_CHECKS
 from ..model.state import Attempt
 from ..run.deployment import Deployment
-from .health import list_critical, may_lose_registrations, select_undeclared
+from .health import list_critical, may_lose_registrations
 
 
 def read_instances(api: Api, services: list[str]) -> dict[str, list[str]]:
@@ -32,8 +32,11 @@ def read_instances(api: Api, services: list[str]) -> dict[str, list[str]]:
 def count_instances(deployment: Deployment, datacenter: str, attempts: dict[Host, Attempt]) -> None:
     """Adds to each attempt how many instances its services had before the first of their hosts restarted."""
     known = deployment.progress.instances.setdefault(datacenter, {})
+    # A scheduler can have moved a service since the hosts have reported theirs.
+    reports = [deployment.reports[host.key] for host in deployment.hosts if host.datacenter == datacenter]
+    registered = {name for report in reports for name in report.registered_services}
     services = {
-        host: select_undeclared(deployment, host, attempt.healthy_services)
+        host: attempt.select_healthy(registered) - set(host.services)
         for host, attempt in attempts.items()
         if may_lose_registrations(deployment, host)
     }
