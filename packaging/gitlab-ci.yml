@@ -29,6 +29,7 @@ consulgen:
       committed=$(git ls-files -- .consulgen-cache)
       if [ -n "$committed" ]; then
         echo 'Remove .consulgen-cache from Git. This job would run the program in it.' >&2
+        rm -rf -- .consulgen-cache # GitLab would save it for the next job.
         exit 1
       fi
       export CONSULGEN_CACHE="$PWD/.consulgen-cache"

@@ -43,6 +43,7 @@ public sealed class ProgramCacheTests
 
         Assert.Equal(1, ran.ExitCode);
         Assert.Contains("Remove .consulgen-cache from Git", ran.Error, StringComparison.Ordinal);
+        Assert.False(Directory.Exists(scratch["job/.consulgen-cache"]));
     }
 
     private static int CountBuilds(ScratchDirectory scratch, string change)
