@@ -18,16 +18,24 @@ class Takeover(unittest.TestCase):
         new = {"TLS": {"InternalRPC": {**side, "VerifyIncoming": True}, "HTTPS": side, "GRPC": side}}
         for config in (old, new):
             found = list_protections({"DebugConfig": config, "Stats": stats})
-            self.assertEqual({"tls.internal_rpc.verify_incoming", "tls_min_version=1.2"}, found)
+            versions = {f"tls.{name}.tls_min_version=1.2" for name in ("internal_rpc", "https", "grpc")}
+            self.assertEqual({"tls.internal_rpc.verify_incoming", *versions}, found)
+
+    def test_a_closed_http_port_and_the_version_of_one_side_are_protections(self) -> None:
+        config = {"HTTPPort": -1, "TLS": {"HTTPS": {"CertFile": "a", "TLSMinVersion": "TLSv1_3"}}}
+        found = list_protections({"DebugConfig": config, "Stats": {"serf_lan": {"encrypted": "false"}}})
+        self.assertLess({"ports.http", "tls.https.tls_min_version=1.3"}, found)
 
     def test_the_servers_stand_for_a_client_that_does_not_answer(self) -> None:
-        server, client = (mock.Mock(datacenter="dc1", protections=text) for text in ("encrypt", ""))
+        running = {"tls.https.verify_incoming", "tls.internal_rpc.verify_incoming"}
+        server = mock.Mock(datacenter="dc1", is_server=True, protections=" ".join(running))
+        client = mock.Mock(datacenter="dc1", is_server=False, protections="")
         client.name = "web1"
-        facts = mock.MagicMock(hosts=[server, client], protections={server: {"encrypt"}})
+        facts = mock.MagicMock(hosts=[server, client], protections={server: running})
         facts.contract.servers_in.return_value = [server]
         [(_, hosts, text)] = list_lost_protections(facts, "dc1")
         self.assertEqual([client], hosts)
-        self.assertIn("would weaken `encrypt` on web1", text)
+        self.assertIn("may weaken `tls.https.verify_incoming` on web1", text)
 
         facts.protections[client] = set()
         self.assertEqual([], list(list_lost_protections(facts, "dc1")))

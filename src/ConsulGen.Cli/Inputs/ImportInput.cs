@@ -85,7 +85,9 @@ internal sealed class ImportInput
 
         isCollected |= Array.Exists(entries, e => e.Name == CollectedHost.FactsFile);
         // Consul reads hidden files too.
-        var isConfigDirectory = Path.GetExtension(Path.GetFullPath(directory)) == ".d";
+        var isConfigDirectory =
+            Path.GetExtension(Path.GetFullPath(directory)) == ".d"
+            || directory.Contains("etc/consul", StringComparison.Ordinal);
         var listed = entries.Where(e =>
             isCollected || !e.Name.StartsWith('.') || (isConfigDirectory && AgentCommand.IsConfigFile(e.Name))
         );

@@ -40,6 +40,13 @@ internal sealed class AgentFinder
         {
             var files = FilesOf(launch);
             taken.UnionWith(files);
+            if (launch.Command.HasFormat)
+                _findings.Add(
+                    ImportRules.Todo,
+                    launch.Span,
+                    "With `-config-format`, this agent reads files of any name. Only .hcl and .json files were read.",
+                    "Use `consulgen import --hosts`, or add the settings of the other files."
+                );
             if (
                 launch.Command.IsDev
                 && files.All(f => f.HasOnlyServices)

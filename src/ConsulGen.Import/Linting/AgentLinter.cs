@@ -137,13 +137,17 @@ public sealed class AgentLinter
         var own = directories.CountBy(d => d).Where(d => d.Value == 1).Select(d => d.Key).ToHashSet();
         // A syntax error beside a dollar sign looks like a template.
         var todos = import.Findings.Where(f => f.Rule == ImportRules.Todo).Select(f => f.Span.Path).ToHashSet();
+        var named = import.Agents.SelectMany(h => h.Found.Launch?.Command.Paths ?? []).ToHashSet();
         return import.Files.Where(f =>
             AgentCommand.IsConfigFile(f.Path)
             && !read.Contains(f.Path)
             && Path.GetFileName(f.Path) != CollectedHost.FactsFile
             && (own.Contains(ImportPath.ParentOf(f.Path)) || todos.Contains(f.Path))
-            && !ConfigFile.BelongsToAnotherProgram(f)
+            && (IsInNamedDirectory(f) || !ConfigFile.BelongsToAnotherProgram(f))
         );
+
+        bool IsInNamedDirectory(SourceText file) =>
+            ImportPath.FromPath(ImportPath.ParentOf(file.Path)).OnHost is { } directory && named.Contains(directory);
     }
 
     private static YamlMapping Map(SourceSpan span, params IEnumerable<(string Key, YamlNode Value)> entries) =>

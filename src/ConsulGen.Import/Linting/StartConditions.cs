@@ -18,8 +18,9 @@ internal static class StartConditions
                 var (directive, path) = line.Setting!.Value;
                 var mayBeEmpty = directive.EndsWith("Exists", StringComparison.Ordinal);
                 var isMet = files[agent.Location with { OnHost = path }].Any(f => mayBeEmpty || f.Text.Length > 0);
+                // The files of other programs may not have been copied.
                 var isPlain =
-                    path.StartsWith("/etc/", StringComparison.Ordinal)
+                    path.StartsWith("/etc/consul", StringComparison.Ordinal)
                     && !path.Contains('%', StringComparison.Ordinal);
                 if (!isMet && isPlain && AgentCommand.IsConfigFile(path))
                     findings.Add(

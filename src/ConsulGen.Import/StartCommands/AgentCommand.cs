@@ -127,6 +127,13 @@ public sealed record AgentCommand(string Binary, MapValue Lists, MapValue Values
             var key = AgentFlags.KeyOf(name);
             if (!AgentFlags.Exists(name) && !FlagsWithoutKey.Contains(name))
                 findings.Add(ConfigText.FormRule, span, $"Consul has no flag -{name.Split()[0].Truncate()}.");
+            if (value is null && key?.Type == "bool" && words.ElementAtOrDefault(i + 1) is "true" or "false")
+            {
+                value = words[++i];
+                var help = $"Write `-{name}={value}`.";
+                findings.Add(ConfigText.FormRule, span, $"Consul refuses a separate value for -{name}.", help);
+            }
+
             var takesNext = value is null && key?.Type != "bool" && name != "dev" && i + 1 < words.Length;
             if (takesNext && (key is not null || !words[i + 1].StartsWith('-')))
                 value = words[++i];

@@ -158,10 +158,28 @@ public sealed class LintAgentFilesTests : IDisposable
     }
 
     [Theory]
+    [InlineData("nomad.hcl", "", "unknown-agent-key")]
+    [InlineData(".hidden.hcl", "", "unknown-agent-key")]
+    [InlineData("other.conf", "-config-format=hcl", "can be incomplete")]
+    public void no_file_of_the_named_directory_is_skipped_in_silence(string name, string flags, string expected)
+    {
+        _scratch.Write("s/etc/consul/conf/a.hcl", File.ReadAllText(_scratch["hosts/s1/consul.hcl"]));
+        _scratch.Write("s/etc/consul/conf/" + name, "client { enabled = true }");
+        var start = $"ExecStart=/usr/bin/consul agent -config-dir=/etc/consul/conf {flags}";
+        _scratch.Write("s/etc/systemd/system/consul.service", $"[Service]\nUser=consul\n{start}");
+
+        var ran = Lint("s");
+
+        Assert.Contains(expected, ran.Out + ran.Error, StringComparison.Ordinal);
+    }
+
+    [Theory]
     [InlineData("ConditionFileNotEmpty=/etc/consul.d/consul.hcl", "", "override-breaks-agent")]
     [InlineData("ConditionFileNotEmpty=/etc/consul.d/consul.hcl\nConditionFileNotEmpty=", "", null)]
     [InlineData("ConditionFileNotEmpty=/etc/consul.d/a.hcl", "-rejoin=1 -node-meta spare", null)]
     [InlineData("", "-log-rotate-bytes 1000", "ignored-agent-key")]
+    [InlineData("ConditionPathExists=/etc/vault.d/agent.hcl", "", null)]
+    [InlineData("", "-rejoin false", "config-syntax")]
     [InlineData("", "-enable-debug", "config-syntax")]
     [InlineData("", "-data-dir /tmp", "data-in-temporary-directory")]
     public void a_unit_must_fit_its_files(string condition, string flags, string? rule)

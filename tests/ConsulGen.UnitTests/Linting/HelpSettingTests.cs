@@ -55,7 +55,7 @@ public sealed partial class HelpSettingTests
         var results =
             from place in Enumerable.Range(0, Load(yaml).AllNodes.OfType<YamlMappingNode>().Count())
             from prefix in (string[])["", "agent."]
-            let findings = Lint(Apply(yaml, place, prefix, ListSettings(help)))
+            let findings = Lint(Apply(yaml, place, prefix, help))
             select findings.FindAll(f => f.Rule == rule || (!known.Contains(f.Rule) && IsHarmful(f)));
         if (results.All(found => found.Count > 0))
         {
@@ -84,11 +84,20 @@ public sealed partial class HelpSettingTests
             : [];
 
     /// <param name="place">The number of a mapping in the document.</param>
-    private static string Apply(string yaml, int place, string prefix, IEnumerable<(string Key, string Value)> settings)
+    private static string Apply(string yaml, int place, string prefix, string help)
     {
         var document = Load(yaml);
         var level = document.AllNodes.OfType<YamlMappingNode>().ElementAt(place);
-        foreach (var (key, value) in settings)
+        var groups = Advice().Match(help).Groups;
+        foreach (var old in groups["old"].Captures.Select(capture => capture.Value))
+            level.Children.Remove(old);
+        if (groups["kind"].Success)
+        {
+            level = new YamlMappingNode { { "kind", groups["kind"].Value } };
+            ((YamlSequenceNode)document.RootNode["config_entries"]).Add(level);
+        }
+
+        foreach (var (key, value) in ListSettings(help))
         {
             var (names, parent) = ((prefix + key).Split('.'), level);
             foreach (var name in names[..^1])
@@ -116,7 +125,9 @@ public sealed partial class HelpSettingTests
     }
 
     [GeneratedRegex(
-        @"\A(Set|Forward HTTPS:|On the \w+, set)( (and )?`(?<key>[a-z_.]+)(: |` to `)(?<value>[^`]+)`)+(?! and)"
+        @"\A(Set|Forward HTTPS:|On the \w+, set|Replace( (and )?`(?<old>[a-z_]+)`)+ with"
+            + @"|Add an entry of the kind `(?<kind>[a-z-]+)` with)"
+            + @"( (and )?`(?<key>[a-z_.]+)(: |` to `)(?<value>[^`]+)`)+(?! and)"
     )]
     private static partial Regex Advice();
 }

@@ -1,3 +1,4 @@
+using ConsulGen.Core.Consul;
 using ConsulGen.Core.Topologies;
 
 namespace ConsulGen.Core.Bundles;
@@ -24,15 +25,26 @@ internal static class Protections
             ("encrypt_verify_outgoing", hasKey && agent.Gossip.VerifiesOutgoing),
             ("verify_outgoing", tls.VerifyOutgoing(TlsSettings.Rpc) is not null),
             ("verify_server_hostname", tls.VerifyServerHostname is not null),
+            ("ports.http", !agent.Ports["http"].IsOpen),
         ];
-        foreach (var side in TlsSettings.Interfaces)
-            all.Add(($"tls.{side}.verify_incoming", tls.VerifyIncoming(side) is not null));
-        // The last digit of tls12 or TLSv1_2.
-        var oldest = TlsSettings.Interfaces.Min(s => $"{tls.Find(s, "tls_min_version")?.Value}".LastOrDefault('2'));
-        all.Add(("tls_min_version=1.2", !tls.IsEmpty && oldest >= '2'));
-        all.Add(("tls_min_version=1.3", oldest == '3'));
+        foreach (var side in tls.IsEmpty ? [] : TlsSettings.Interfaces)
+        {
+            all.Add(($"tls.{side}.verify_incoming", tls.VerifyIncoming(side) is not null || IsClosed(agent, side)));
+            var oldest = $"{tls.Find(side, "tls_min_version")?.Value}".LastOrDefault('2'); // of tls12 or TLSv1_2
+            all.Add(($"tls.{side}.tls_min_version=1.2", oldest >= '2'));
+            all.Add(($"tls.{side}.tls_min_version=1.3", oldest >= '3'));
+        }
+
         return all.Where(protection => protection.IsOn).Select(protection => protection.Name);
 
         string? AclText(string key) => agent.Config.Map("acl").Text(key) ?? agent.Config.Text("acl_" + key);
     }
+
+    private static bool IsClosed(Agent agent, string side) =>
+        side switch
+        {
+            TlsSettings.Https => !agent.Ports["https"].IsOpen,
+            TlsSettings.Grpc => !agent.Ports[agent.Version.Has(Feature.GrpcTlsPort) ? "grpc_tls" : "grpc"].IsOpen,
+            _ => false,
+        };
 }

@@ -45,7 +45,6 @@ def list_protections(agent: Json) -> set[str]:
     sides = config.get("TLS", {})  # Before Consul 1.12, all sides share their settings.
     https, grpc = sides.get("HTTPS", config), sides.get("GRPC", config)
     has_tls = config.get("CAFile") or config.get("CertFile") or https.get("CertFile")
-    oldest = min(side.get("TLSMinVersion", "")[-1:] for side in (config, https, grpc))  # of tls12 or TLSv1_2
     protections = {
         "acl.enabled": has_acls,
         "acl.default_policy": has_acls and config.get("ACLDefaultPolicy") == "deny",
@@ -59,9 +58,12 @@ def list_protections(agent: Json) -> set[str]:
         "tls.internal_rpc.verify_incoming": "raft" in agent["Stats"] and describe_security(agent)["tls"] == 3,
         "tls.https.verify_incoming": https.get("VerifyIncoming") or config.get("VerifyIncomingHTTPS"),
         "tls.grpc.verify_incoming": sides and grpc.get("VerifyIncoming"),
-        "tls_min_version=1.2": has_tls and oldest in ("2", "3"),
-        "tls_min_version=1.3": has_tls and oldest == "3",
+        "ports.http": has_tls and config.get("HTTPPort", 1) <= 0,
     }
+    for name, side in (("internal_rpc", config), ("https", https), ("grpc", grpc)):
+        oldest = side.get("TLSMinVersion", "")[-1:]  # of tls12 or TLSv1_2
+        for minor in ("2", "3"):
+            protections[f"tls.{name}.tls_min_version=1.{minor}"] = has_tls and oldest >= minor
     return {name for name, is_on in protections.items() if is_on}
 
 

@@ -10,18 +10,18 @@ from .facts import Facts
 PROTECTION_REMOVED = "protection-removed"
 MISSING_RIGHTS = "token-lacks-rights"
 BASIC_PROTECTIONS = {"acl.enabled", "acl.default_policy", "encrypt", "verify_outgoing"}
+SERVER_PROTECTIONS = {"tls.internal_rpc.verify_incoming", "ports.http"}  # They say nothing about clients.
 
 
 def list_lost_protections(facts: Facts, datacenter: str) -> Iterator[tuple[str, list[Host], str]]:
     """Yields a risk for agents that the takeover would weaken. The servers stand for an agent that doesn't answer."""
     servers = [facts.protections[host] for host in facts.contract.servers_in(datacenter) if host in facts.protections]
     common = set.intersection(*servers) if servers else BASIC_PROTECTIONS
-    # Clients often require no certificates, although their servers do.
-    usual = {name for name in common if not name.endswith(".verify_incoming")}
     losses: dict[tuple[str, bool], list[Host]] = {}
     for host in facts.hosts:
         if host.datacenter == datacenter and facts.reports[host.key].is_takeover:
-            lost = facts.protections.get(host, usual) - set(host.protections.split())
+            assumed = common if host.is_server else common - SERVER_PROTECTIONS
+            lost = facts.protections.get(host, assumed) - set(host.protections.split())
             if lost:
                 names = ", ".join(sorted({f"`{name.partition('=')[0]}`" for name in lost}))
                 losses.setdefault((names, host in facts.protections), []).append(host)
@@ -29,7 +29,7 @@ def list_lost_protections(facts: Facts, datacenter: str) -> Iterator[tuple[str, 
         if has_answered:
             text = f"The takeover would weaken {names} on {name_hosts(hosts)}, compared with the running agent."
         elif servers:
-            text = f"The takeover would weaken {names} on {name_hosts(hosts)}, compared with the running servers."
+            text = f"The takeover may weaken {names} on {name_hosts(hosts)}, compared with the running servers."
         else:
             text = f"The takeover may weaken {names} on {name_hosts(hosts)}. No agent shows its settings."
         yield PROTECTION_REMOVED, hosts, f"{text} Check the inventory."

@@ -174,7 +174,9 @@ public sealed class ConfigEntryConflict : LintRule
                     ):
                 return (
                     "the mesh doesn't allow `mutual_tls_mode: permissive`",
-                    "Add an entry of the kind `mesh` with `allow_enabling_permissive_mutual_tls: true`."
+                    set.Find("mesh", "mesh") is null
+                        ? "Add an entry of the kind `mesh` with `allow_enabling_permissive_mutual_tls: true`."
+                        : "Set `allow_enabling_permissive_mutual_tls: true` in the entry of the kind `mesh`."
                 );
             default:
                 return null;
