@@ -152,6 +152,11 @@ public sealed class LiveDeployTests(ITestOutputHelper log)
     public void the_guide_for_environments_works(string version) =>
         Run("environments", version, inventoryName: "environments");
 
+    [ConditionalTheory(Needs.Lab, "git", "jq")]
+    [ConsulSince("1.21.4")]
+    public void a_team_merges_and_deploys_its_pull_requests(string version) =>
+        Run("pull-requests", version, inventoryName: "pull-requests");
+
     [ConditionalTheory(Needs.Lab, "nomad", "vault", "traefik", "patroni", "psql")]
     [ConsulSince("1.21.4", "apps")]
     [ConsulSince("1.21.4", "rights")]
