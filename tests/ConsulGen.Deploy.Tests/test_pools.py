@@ -187,6 +187,12 @@ class PoolOfClients(Case):
         self.succeeds(self.story.apply(settles=30))
         self.assertEqual(len(machine.data["/opt/consul"].keyring), 2)
 
+    def test_a_copy_from_the_middle_of_a_rotation_does_not_bring_the_old_key_back(self) -> None:
+        for _ in range(3):
+            self.succeeds(self.story.apply(rotates=True))
+        self.story.stage -= 1
+        self.fails(self.story.apply(), "has newer secrets than this directory: gossip.key")
+
 
 class Restores(KeyCase):
     def test_keys_that_are_locked_in_the_cluster_or_the_snapshot_are_written(self) -> None:

@@ -48,8 +48,11 @@ internal static class ExportCommand
         var export = new HostExport(topology);
         var hosts = SelectHosts(topology, options);
         // Each export takes the management token from all servers. Their lists of files change with it.
-        if (!options.NewCluster)
-            hosts = [.. hosts.UnionBy(topology.DeployedHosts.Where(HasManagementToken), host => host.BundlePath)];
+        var servers = topology
+            .DeployedHosts.Where(host => !options.NewCluster && HasManagementToken(host))
+            .ExceptBy(hosts.Select(host => host.BundlePath), host => host.BundlePath)
+            .ToList();
+        hosts.AddRange(servers);
         var request = new SecretsRequest(options.Inventory)
         {
             RenewBefore = TimeSpan.Zero,
@@ -71,6 +74,12 @@ internal static class ExportCommand
             .Except(hosts.Select(export.DirectoryOf))
             .ToHashSet();
         var (written, deleted) = directory.Write(files, Stays);
+        if (servers.Count > 0)
+        {
+            var names = HostNames.Short(servers.Select(server => server.Name));
+            context.Note($"Also exported {names}, whose last export had the management token.");
+        }
+
         context.Note(
             $"{options.Output}: {Quantity.Format(hosts.Count, "host")}, {Quantity.Format(written, "file")} written, "
                 + $"{deleted} deleted. To install a host, copy its directory there, and run its install.sh as root."

@@ -91,6 +91,14 @@ read_text() { # FILE VARIABLE: empty if there is no such file
     if [[ -f $1 ]]; then IFS= read -rd '' "$2" <"$1" || true; fi
 }
 
+retry() { # SECONDS COMMAND...
+    local deadline=$((SECONDS + $1))
+    until "${@:2}"; do
+        ((SECONDS < deadline)) || return 1
+        sleep 2
+    done
+}
+
 contains() { # WORD ITEM...
     local item
     for item in "${@:2}"; do

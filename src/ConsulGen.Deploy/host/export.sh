@@ -114,12 +114,22 @@ If the token is new, run 'consulgen apply' first. Otherwise, fetch the latest se
     done <<<"${conf[source]-}"
 }
 
+# Each new leader creates the management token of its files again, also one that has leaked and was deleted.
+refuse_retired_management_token() {
+    [[ $process ]] && has_input management.token || return 0
+    [[ $(read_own_token "$(<"$host_dir/management.token")") == *'response code: 403'* ]] || return 0
+    read_own_token "$(find_agent_token)" >/dev/null || return 0
+    fail "Consul rejects this export's management token. Nothing was changed.
+Fetch the latest secrets, and export again without --new-cluster."
+}
+
 refuse_harmful_export() {
     [[ ${conf[is_export]-} && ! ${option[force]-} ]] || return 0
     refuse_old_secrets
     refuse_invalid_certificates
     refuse_downgrade
     refuse_rejected_tokens
+    refuse_retired_management_token
 }
 
 # A tool runs install.sh again and again, and each attempt would restart the service twice.

@@ -35,8 +35,8 @@ run_apply() { # [preview]
         validate_configuration
     fi
     if [[ $is_different && $subcommand == apply ]]; then refuse_failed_export; fi
-    if [[ $action == restart ]] && takes_turns; then
-        if take_turn; then
+    if [[ $action == restart || ($interrupts_proxy && ! ${option[no-start]-}) ]] && takes_turns; then
+        if take_turn "$action"; then
             verify_export # A tool can have replaced the files meanwhile.
         else
             warn "$(describe_obstacle)"
@@ -46,6 +46,7 @@ run_apply() { # [preview]
     report_differences "$is_preview"
     if [[ $is_different && ! $is_preview ]]; then apply_changes "$action" "$pending"; fi
     if [[ $has_turn ]]; then end_turn; fi
+    if [[ ! $is_preview ]]; then require_working_proxies; fi
     if [[ ${conf[pool]-} && ! $is_preview ]]; then enable_extra_units; fi
     report_backup "$is_preview"
     if [[ $subcommand == check ]]; then
@@ -320,7 +321,10 @@ finish() { # STATUS
     trap - EXIT
     trap '' HUP INT TERM PIPE
     print_errors
-    if [[ -e $undo && $has_saved_undo ]] && (roll_back); then warn 'the old files are back'; fi
+    if [[ -e $undo && $has_saved_undo ]] && (roll_back); then
+        warn 'the old files are back'
+        (reopen_listeners)
+    fi
     if [[ $has_turn ]]; then end_turn_after_rollback; fi
     if [[ $1 != 0 && $subcommand == apply && $unfinished ]]; then warn "$(describe_upgrade "$unfinished")"; fi
     print_errors
@@ -389,7 +393,7 @@ undo_killed_run() {
     read_settings "$record" installed
     if takes_turns && [[ $has_service_manager && ${installed[node]-} ]]; then find_process; fi
     if [[ $process ]]; then # A rollback restarts the agent too.
-        take_turn || fail "the last run was interrupted, and $(describe_obstacle)" $RESTART_PENDING
+        take_turn restart || fail "the last run was interrupted, and $(describe_obstacle)" $RESTART_PENDING
     fi
     roll_back || true
     if [[ $has_turn ]]; then end_turn_after_rollback; fi

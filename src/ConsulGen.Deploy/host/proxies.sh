@@ -8,6 +8,7 @@ readonly DRAIN_SECONDS=2 PROXY_START_SECONDS=20 PROXY_UPDATE_SECONDS=3
 # What inspect_proxy has found last. state is down, unknown, disconnected or connected. missing has the ports without a
 # listener. lds and cds count the rejected updates of listeners and clusters.
 declare -A envoy=()
+interrupts_proxy='' # whether the change restarts one that works
 
 read_http_body() { # from a response on standard input. False unless that is complete, and has the status 200.
     local line chunk is_chunked=''
@@ -141,7 +142,10 @@ compare_proxies() {
             stale_units[$name]=1
         fi
         if [[ $(read_maintenance "$id") == *"$DRAIN_REASON"* ]]; then add_drift "$id is still in maintenance"; fi
-        if [[ ${stale_units[$name]-} ]]; then report restarts_proxy "$name"; fi
+        if [[ ${stale_units[$name]-} ]]; then
+            report restarts_proxy "$name"
+            if proxy_works; then interrupts_proxy=1; fi
+        fi
     done <<<"${conf[proxy]-}"
 }
 
@@ -186,6 +190,22 @@ reopen_listeners() {
     done <<<"${conf[proxy]-}"
 }
 
+describe_proxy() { echo "$1 is ${envoy[state]}${envoy[missing]:+, and lacks port ${envoy[missing]}}."; } # UNIT
+
+is_proxy_working() { inspect_proxy "$@" && proxy_works; } # UNIT ADMIN-PORT PORTS
+
+# No engine asks the proxies of an export. A new one can't work before `consulgen apply` has created its token.
+require_working_proxies() {
+    local name admin ports
+    [[ ${conf[is_export]-} && $has_service_manager && ! ${option[no-start]-} ]] || return 0
+    while read -r name admin ports _; do
+        [[ $name && ${installed[extra_unit]-} == *"$name "* ]] || continue
+        retry $PROXY_START_SECONDS is_proxy_working "$name" "$admin" "$ports" ||
+            fail "the files are installed, but $(describe_proxy "$name") It says: $(find_proxy_log_line "$name")
+If its configuration entries or its token are new, run 'consulgen apply'."
+    done <<<"${conf[proxy]-}"
+}
+
 run_proxies() {
     local name admin ports wrong_envoy failing=()
     wrong_envoy=$(list_wrong_envoy) # The proxies that still run wouldn't start again.
@@ -194,7 +214,7 @@ run_proxies() {
         [[ $name ]] || continue
         inspect_proxy "$name" "$admin" "$ports"
         report_proxy "$name" "$admin"
-        proxy_works || failing+=("$name is ${envoy[state]}${envoy[missing]:+, and lacks port ${envoy[missing]}}.")
+        proxy_works || failing+=("$(describe_proxy "$name")")
     done <<<"${conf[proxy]-}"
     report_summary "${failing[*]:-each proxy has its listeners}"
     if [[ ${failing[*]}$wrong_envoy ]]; then exit 3; fi

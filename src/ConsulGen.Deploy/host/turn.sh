@@ -45,14 +45,6 @@ ask_cluster() { # ARGUMENT... of the command consul
     return 1
 }
 
-retry() { # SECONDS COMMAND...
-    local deadline=$((SECONDS + $1))
-    until "${@:2}"; do
-        ((SECONDS < deadline)) || return 1
-        sleep 2
-    done
-}
-
 read_lock() {
     local name value
     lock_index=0 lock_holder=''
@@ -222,7 +214,7 @@ has_moved() { # SERVICE that an application has registered. A scheduler can star
     ((healthy_instances >= expected))
 }
 
-can_spare_agent() {
+can_spare_agent() { # ACTION
     local name
     read_critical_checks && read_own_services || return 1
     healthy_before=''
@@ -233,7 +225,7 @@ can_spare_agent() {
             healthy_before+=$name$'\n'
         fi
     done <<<"$reply"
-    [[ $role != server ]] || has_quorum_without_agent
+    [[ $role != server || $1 != restart ]] || has_quorum_without_agent
 }
 
 are_services_back() {
@@ -279,9 +271,9 @@ await_recovery() { # SETTINGS: the file with the address of the agent's API
     retry $((RECOVERY_SECONDS + 2 * check_seconds)) has_recovered $((lock_index + 1))
 }
 
-take_turn() {
+take_turn() { # ACTION of the agent. Unless that is restart, only a proxy restarts.
     local patience=0 voters=${exported[voters]}
-    if [[ $role == server ]] && ((voters < 3)); then
+    if [[ $role == server && $1 == restart ]] && ((voters < 3)); then
         obstacle='with fewer than three servers, each restart is an outage'
         return 1
     elif [[ ! ${installed[api]-} || ! ${conf[api]-} ]]; then
@@ -292,7 +284,7 @@ take_turn() {
     fi
     if is_leader; then patience=$LEADER_SECONDS; fi
     acquire_lock $patience || return 1
-    if retry $ELECTION_SECONDS holds_lock && retry $ELECTION_SECONDS can_spare_agent && renew_lock; then
+    if retry $ELECTION_SECONDS holds_lock && retry $ELECTION_SECONDS can_spare_agent "$1" && renew_lock; then
         has_turn=1
     else
         (end_turn) # It must not replace the obstacle.

@@ -36,6 +36,7 @@ title 'so does a gateway, which somebody has put into maintenance'
 api gw1 'agent/service/maintenance/in?enable=true' -X PUT
 edit 's/port: 5433/port: 8088/'
 fails 'consul-envoy-in.service has rejected a listener' apply
+fails consul-envoy-in.service apply --changed --timeout 10
 edit 's/ port: 8088/ port: 5433/'
 fails "consul-envoy-in.service doesn't listen on port 5433" launch status
 
@@ -53,6 +54,20 @@ edit 's|{ name: ext }|{ name: ext, sni: ext, ca_file: /etc/cert, cert_file: /etc
 fails "permission denied, open '/etc/key'" apply --changed
 [[ $(proxy_of gw1 out) == "$before" ]]
 on gw1 chmod 644 /etc/key
+
+title 'an export restarts a proxy only in its turn, and fails if a listener is missing'
+install_export() { # OPTION...
+    consulgen export "$INVENTORY" db1 -o "$HOME/export" --secrets "$HOME/secrets"
+    tar -C "$HOME/export" -c db1 | on db1 tar -x
+    on db1 db1/install.sh apply "$@"
+}
+edit 's/local_bind_port: 80/local_bind_port: 8088/'
+fails "a restart isn't safe now" install_export --restart-when-safe # Only external hosts may take the lock.
+reaches db1 127.0.0.1/80
+for _ in 1 2; do fails 'lacks port 8088' install_export; done
+edit 's/local_bind_port: 8088/local_bind_port: 80/'
+succeeds install_export
+reaches db1 127.0.0.1/80
 
 title 'a reboot brings an Envoy that Consul refuses'
 (power_off gw1 && boot gw1) &

@@ -152,6 +152,17 @@ says 'the old files are back'
 cp good.yml "$INVENTORY"
 had_no_outage
 
+title 'no client upgrades before the servers'
+old=$(grep -oP 'version: \K[0-9.]+' "$INVENTORY")
+new=${old%.*}.$((${old##*.} + 1))
+printf '#!/bin/sh\nconsul "$@" | sed s/%s/%s/\n' "$old" "$new" |
+    on web1 "install -m 755 /dev/stdin /usr/local/bin/consul-$new"
+edit "s/$old/$new/"
+publish
+fails 'the servers must be upgraded first' install_directly web1
+cp good.yml "$INVENTORY"
+publish
+
 title 'a rotation'
 on web1 'mkdir old && tar -C old -xf /srv/consulgen/web1.tgz'
 rotate --rotate gossip.key
@@ -176,6 +187,14 @@ check_writes server1
 had_no_outage
 cp all-pulls "$output"
 counts 0 "$(show_secret gossip.key)"
+
+title "an old export doesn't bring a retired management token back"
+publish --new-cluster
+rotate --rotate management.token
+update_cluster
+rotate --drop-previous management.token
+update_cluster --accept hosts-have-new-secrets
+fails "Consul rejects this export's management token" install_directly server1
 
 title 'the last healthy instance stays'
 on web2 systemctl stop services

@@ -114,6 +114,10 @@ class Secrets:
         file = self._index.get(reference, {}).get("previous_file")
         return self._read_value(reference, file) if file else ""
 
+    def has_previous(self, reference: str) -> bool:
+        """Whether the secret is between `--rotate` and `--drop-previous`."""
+        return "previous_file" in self._index[reference]
+
     def list_retired_tokens(self) -> list[str]:
         """Returns management tokens that `consulgen secrets --drop-previous` has dropped."""
         return [self.get(reference) for reference in self._index if reference.startswith("retired.json#")]

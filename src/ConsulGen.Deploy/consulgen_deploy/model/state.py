@@ -95,6 +95,7 @@ class SecretHistory:
 
     lineage: list[str]  # see Secrets.find_lineage
     settled: str  # the fingerprint of the value that all hosts had last. Empty if a run has removed the secret.
+    has_previous: bool = False  # Its rotation hasn't ended.
 
     def is_known_to(self, lineage: list[str]) -> bool:
         """Whether a directory with this lineage has the value, or has replaced it. A rotation can repeat a value."""

@@ -107,12 +107,15 @@ def note_old_rejection(deployment: Deployment, host: Host, proxy: ProxyStatus) -
 def verify_proxies(deployment: Deployment) -> None:
     """Asks all proxies, because an entry also changes those of hosts whose files stay. Raises DeployError."""
     hosts = select_with_proxies(deployment, deployment.hosts)
-    failures = await_proxies(deployment, hosts, is_final=True).values()
+    failures = await_proxies(deployment, hosts, is_final=True)
     if failures:
+        for record in filter(None, map(deployment.state.find_record, failures)):
+            record.has_open_tasks = True
+        deployment.save_state()
         advice = "Fix the cause, or revert your change, and deploy again."
-        if any(failure.kind is ProblemKind.UNKNOWN_HEALTH for failure in failures):
+        if any(failure.kind is ProblemKind.UNKNOWN_HEALTH for failure in failures.values()):
             advice += f" To go on without an answer, add {deployment.options.spell_accept(UNKNOWN_HEALTH)}."
-        raise DeployError(*failures, advice)
+        raise DeployError(*failures.values(), advice)
     if FAILING_CHECKS not in deployment.options.accept:
         deployment.wait_until("the proxies' health checks to pass", lambda: list_failing_checks(deployment, hosts))
 

@@ -169,9 +169,10 @@ def record_secrets(deployment: Deployment, datacenter: str) -> None:
     if datacenter != primary and primary in deployment.datacenters:
         histories.clear()
         return
-    for reference, lineage in deployment.secrets_of(datacenter).list_lineages().items():
+    secrets = deployment.secrets_of(datacenter)
+    for reference, lineage in secrets.list_lineages().items():
         settled = histories[reference].settled if reference in histories else ""
-        histories[reference] = SecretHistory(lineage, settled or lineage[-1])
+        histories[reference] = SecretHistory(lineage, settled or lineage[-1], secrets.has_previous(reference))
 
 
 def list_present_hosts(deployment: Deployment) -> list[Host]:

@@ -5,6 +5,7 @@ from collections.abc import Iterator
 from ..model.errors import list_names
 from ..model.options import OLDER_SECRETS, UNKNOWN_SECRETS
 from .facts import Facts
+from .pools import has_pools
 
 FETCH_SECRETS = "Fetch the latest secrets directory, such as with `git pull`."
 
@@ -39,7 +40,9 @@ def describe_other_cluster(name: str) -> str:
 def find_outdated_secrets(facts: Facts, datacenter: str) -> Iterator[str]:
     """Yields a refusal if the run would replace a value that the directory never had, or bring a removed one back."""
     cluster = facts.contract.cluster_of(datacenter)
-    lineages = facts.secrets_of(datacenter).list_lineages()
+    secrets = facts.secrets_of(datacenter)
+    lineages = secrets.list_lineages()
+    is_with_pools = has_pools(facts, cluster.primary_datacenter)
     older: set[str] = set()
     removed: set[str] = set()
     unknown: set[str] = set()
@@ -49,11 +52,14 @@ def find_outdated_secrets(facts: Facts, datacenter: str) -> Iterator[str]:
             if lineage is None:  # It goes with its host or token, whose removal needs a confirmation.
                 continue
             was_deployed = lineage[-1] in history.lineage
+            uses_previous = is_with_pools and secrets.has_previous(reference)  # Their machines boot with both values.
             if not history.settled:
                 if was_deployed:
                     removed.add(reference)
             elif not history.is_known_to(lineage):
                 (older if was_deployed else unknown).add(reference)
+            elif uses_previous and lineage == history.lineage and not history.has_previous:
+                older.add(reference)
 
     options = facts.options
     if older and OLDER_SECRETS not in options.accept:
