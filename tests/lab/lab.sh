@@ -392,6 +392,9 @@ make_system() { # ROOT FILE SYSTEM
         sys-{kernel-{config,debug,tracing},fs-fuse-connections}.mount proc-sys-fs-binfmt_misc.automount; do
         ln -s /dev/null "systemd/system/$i"
     done
+    # Each reload of systemd would run these programs, and no host needs them.
+    mkdir -p systemd/system-generators
+    for i in "$1"/usr/lib/systemd/system-generators/*; do ln -sf /dev/null "systemd/system-generators/${i##*/}"; done
     printf '%s\n' '[Service]' 'ExecStart=/usr/sbin/nginx -c /etc/services.nginx' >systemd/system/services.service
     ln -s /lib/systemd/system/ssh.service systemd/system/multi-user.target.wants
     printf '%s\n' 'UsePAM no' 'UseDNS no' 'PermitRootLogin prohibit-password' >ssh/sshd_config.d/lab.conf

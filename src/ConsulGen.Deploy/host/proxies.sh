@@ -8,7 +8,7 @@ readonly DRAIN_SECONDS=2 PROXY_START_SECONDS=20 PROXY_UPDATE_SECONDS=3
 # What inspect_proxy has found last. state is down, unknown, disconnected or connected. missing has the ports without a
 # listener. lds and cds count the rejected updates of listeners and clusters.
 declare -A envoy=()
-interrupts_proxy='' # whether the change restarts one that works
+interrupts_proxy='' # whether the change restarts one that runs
 
 read_http_body() { # from a response on standard input. False unless that is complete, and has the status 200.
     local line chunk is_chunked=''
@@ -144,7 +144,7 @@ compare_proxies() {
         if [[ $(read_maintenance "$id") == *"$DRAIN_REASON"* ]]; then add_drift "$id is still in maintenance"; fi
         if [[ ${stale_units[$name]-} ]]; then
             report restarts_proxy "$name"
-            if proxy_works; then interrupts_proxy=1; fi
+            if [[ ${envoy[state]} != down ]]; then interrupts_proxy=1; fi
         fi
     done <<<"${conf[proxy]-}"
 }

@@ -52,14 +52,13 @@ def find_outdated_secrets(facts: Facts, datacenter: str) -> Iterator[str]:
             if lineage is None:  # It goes with its host or token, whose removal needs a confirmation.
                 continue
             was_deployed = lineage[-1] in history.lineage
-            uses_previous = is_with_pools and secrets.has_previous(reference)  # Their machines boot with both values.
+            # The machines of pools boot with both values, so a run would bring a dropped one back.
+            has_dropped = lineage == history.lineage and secrets.has_previous(reference) and not history.has_previous
             if not history.settled:
                 if was_deployed:
                     removed.add(reference)
-            elif not history.is_known_to(lineage):
+            elif not history.is_known_to(lineage) or (is_with_pools and has_dropped):
                 (older if was_deployed else unknown).add(reference)
-            elif uses_previous and lineage == history.lineage and not history.has_previous:
-                older.add(reference)
 
     options = facts.options
     if older and OLDER_SECRETS not in options.accept:
