@@ -62,6 +62,7 @@ LOCK_REACHABLE = partial(connect.lock_servers, requires_servers=False)
 DEPLOY = Workflow(
     inspect=[
         connect.check_inputs,
+        connect.check_secrets,
         LOCK_ALL,  # Lock the servers, and read the deployment state.
         survey.survey_datacenters,  # Ask the cluster.
         survey.report_weak_servers,
@@ -119,6 +120,7 @@ DEPLOY = Workflow(
 RESTORE = Workflow(
     inspect=[
         connect.check_inputs,
+        connect.check_secrets,
         LOCK_ALL,
         restore_command.select_snapshot,  # Choose the snapshot, and check it.
         survey.survey_datacenters,
@@ -155,6 +157,7 @@ HISTORY = Workflow(inspect=[LOCK_REACHABLE, history.show_history], change=[])
 RESTART = Workflow(
     inspect=[
         connect.check_inputs,
+        connect.check_secrets,
         LOCK_ALL,
         survey.survey_datacenters,
         replicas.survey_replicas,

@@ -92,7 +92,7 @@ sed -i 's/default_policy: deny/default_policy: allow/' prod.yml
 fails 'in the running agent' consulgen import --hosts hosts -o prod.yml --verify </dev/null
 says 'has changed since the agent started'
 fails 'would weaken `acl.default_policy` on server1' run_apply
-says 'would weaken `acl.default_policy` on web'
+says 'may weaken `acl.default_policy` on web'
 for host in "${hosts[@]}"; do on "$host" 'sed -i s/allow/deny/ /etc/consul/config.json'; done
 sed -i 's/default_policy: allow/default_policy: deny/' prod.yml
 

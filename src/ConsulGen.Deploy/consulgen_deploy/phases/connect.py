@@ -24,10 +24,14 @@ from .contacts import ignore_lost_servers, list_contacts
 
 
 def check_inputs(deployment: Deployment) -> None:
-    """Finds a changed bundle, a missing secret or a wrong Vault password before anything is locked."""
+    """Finds a changed bundle or wrong options before anything is locked."""
     if deployment.is_limited and (deployment.options.prune or deployment.options.prune_all):
         raise DeployError("A run with --limit removes nothing. Leave out either --limit or the prune option.")
     deployment.bundle.verify([])
+
+
+def check_secrets(deployment: Deployment) -> None:
+    """Finds a missing secret or a wrong Vault password before anything is locked. It decrypts all tokens."""
     for cluster in deployment.clusters:
         secrets = deployment.secrets_of(cluster.primary_datacenter)
         secrets.resolve(cluster.gossip_key)
