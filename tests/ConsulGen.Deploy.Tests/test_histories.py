@@ -36,6 +36,15 @@ class Gates(Case):
         self.fails(outcomes, "web1 can't report its health checks", "rolled back", "consulgen_accept=failing-checks")
         self.assertNotIn("Reload web2", outcomes.text)
 
+    def test_a_change_that_may_have_broken_an_unreachable_host_does_not_spread(self) -> None:
+        def lose_host(*_: object) -> None:
+            if self.story.find_machine("web1") in self.story.world.changed:
+                self.story.fail("unreachable", "web1")
+
+        with mock.patch("consulgen_deploy.phases.host_changes.show_changes", lose_host):
+            self.fails(self.story.deploy(commits.BAD_CHECK), "web1")
+        self.fails(self.story.deploy(commits.BAD_CHECK), "hasn't seen them pass", "Nothing was changed")
+
     def test_a_service_that_the_catalog_lacks_still_has_a_gate(self) -> None:
         del self.story.world.datacenters["dc1"].log.store.nodes["web1"]
         # As when its token has just come back, the agent registers again only after the reload.

@@ -31,7 +31,7 @@ install_directly() { # HOST: as a cron job would, which is faster than Puppet
     on "$1" "tar -C ${install%/*} -xf /srv/consulgen/$1.tgz && $install apply --restart-when-safe"
 }
 
-counts() { [[ $(grep -cF -- "$2" "$output") == "$1" ]]; } # NUMBER TEXT
+counts() { [[ $(grep -cF -- "$2" "$output" || :) == "$1" ]]; } # NUMBER TEXT
 
 require_restart() { edit "s/reconnect_timeout: [0-9]*h/reconnect_timeout: $1h/"; } # HOURS
 

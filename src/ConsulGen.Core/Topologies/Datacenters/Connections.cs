@@ -37,9 +37,6 @@ public sealed class Connections
     /// <summary>The ports that the agents of a datacenter use on its servers.</summary>
     public static ImmutableArray<string> ToServers { get; } = ["server", "serf_lan"];
 
-    /// <summary>The ports that the servers of a datacenter use on each other, also without other datacenters.</summary>
-    public static ImmutableArray<string> AmongServers { get; } = ["server", "serf_lan", "serf_wan"];
-
     /// <summary>The ports that servers of different datacenters use.</summary>
     public static ImmutableArray<string> AcrossDatacenters { get; } = ["server", "serf_wan"];
 

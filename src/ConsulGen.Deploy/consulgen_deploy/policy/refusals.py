@@ -13,6 +13,7 @@ from ..model.options import (
     DATA_LOST,
     FAILING_CHECKS,
     OLD_MACHINES,
+    OUTAGE,
     PRIMARY_CHANGED,
     STATE_LOST,
     UNKNOWN_HEALTH,
@@ -79,6 +80,7 @@ def find_missing_confirmations(facts: Facts) -> Iterator[str]:
     yield from find_tokens_in_use(facts)
     yield from find_stranded_hosts(facts)
     yield from find_clients_without_api(facts)
+    yield from find_unseen_attempts(facts)
 
 
 def find_unfinished_command(facts: Facts, datacenter: str) -> Iterator[str]:
@@ -343,6 +345,21 @@ def find_stranded_hosts(facts: Facts) -> Iterator[str]:
             "fences there allow. Make the hosts reachable. To go on anyway, add "
             f"{facts.options.spell_accept(OLD_MACHINES)}."
         )
+
+
+def find_unseen_attempts(facts: Facts) -> Iterator[str]:
+    """Yields a refusal if changed health checks may have broken an unreachable host, and others would get them next."""
+    for host in [] if OUTAGE in facts.options.accept else facts.scope:
+        attempt, record = facts.state.find_attempt(host), facts.state.find_record(host)
+        if host.key in facts.reports or not attempt or attempt.is_rolled_back or not (record and record.hash):
+            continue
+        others = [other for other in facts.hosts if other.datacenter == host.datacenter]
+        changing = {name for other in others for name in list_changed_checks(facts, other)}
+        if attempt.select_healthy(list_changed_checks(facts, host)) & changing:
+            yield (
+                f"An earlier run has changed the health checks of {host.name}, and hasn't seen them pass. Make that "
+                f"host reachable. To change others anyway, add {facts.options.spell_accept(OUTAGE)}."
+            )
 
 
 def find_clients_without_api(facts: Facts) -> Iterator[str]:
