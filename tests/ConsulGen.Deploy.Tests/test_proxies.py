@@ -94,11 +94,13 @@ class RecordedAnswers(unittest.TestCase):
 class Gates(Case):
     """web1 has a proxy. Its status is a state, an invocation, the counts of rejections, and the missing ports."""
 
+    with_proxy: tuple[str, ...] = ("web1",)
+
     def setUp(self) -> None:
         super().setUp()
 
         def settings_of(facts: Facts, host: Host) -> HostSettings:
-            return replace(facts.bundle.settings_of(host), proxies=["in"] if host.name == "web1" else [])
+            return replace(facts.bundle.settings_of(host), proxies=["in"] if host.name in self.with_proxy else [])
 
         patch = mock.patch.object(Facts, "settings_of", settings_of)
         patch.start()
@@ -123,6 +125,14 @@ class Gates(Case):
                 self.fails(self.story.deploy(timeout=20), text)
         with self.reporting("proxies", "lacks Envoy 1.33"):
             self.fails(self.story.restart(limit={"web1"}), "web1 lacks Envoy 1.33")
+
+    def test_a_server_with_a_proxy_restarts_once_its_token_exists(self) -> None:
+        self.with_proxy = ("server1", "server3")
+        story = type(self.story)(self.story.directory)
+        outcomes = story.deploy(new_cluster=True, asks=True)
+        self.succeeds(outcomes, "> Restart server1 for its proxies", "> Restart server3 for its proxies")
+        self.assertEqual(outcomes.text.count("consul restarted"), 2)
+        self.assertNotIn("Restart", story.deploy().text)
 
     def test_only_an_unknown_answer_can_be_accepted(self) -> None:
         with self.after("unknown a 0 0"):

@@ -50,7 +50,8 @@ done
 title "the primary doesn't stop while its replica is cut off"
 eventually make_primary db1
 eventually streams
-on db2 nft -f - <<<'table ip cut { chain out { type filter hook output priority -10; tcp dport 5432 drop; }; }'
+rule='ip daddr 10.0.1.1 tcp dport 5432 drop' # The replica still reaches its own database, and passes its check.
+on db2 nft -f - <<<"table ip cut { chain out { type filter hook output priority -10; $rule; }; }"
 fails 'PostgreSQL does not replicate' restart_with Patroni db1
 get db1:8008/primary >/dev/null
 on db2 nft delete table ip cut

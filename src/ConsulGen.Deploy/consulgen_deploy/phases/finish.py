@@ -13,9 +13,9 @@ from ..policy.facts import Facts
 from ..policy.federation import reports_leader
 from ..policy.host_actions import (
     create_install_options,
+    gets_initial_token,
     list_admitted,
     needs_change,
-    needs_initial_token,
     needs_only_firewall,
 )
 from ..policy.leftovers import may_remove
@@ -48,10 +48,6 @@ def list_unpruned(facts: Facts) -> list[HostRecord]:
 def is_changed(facts: Facts, host: Host) -> bool:
     """Whether this run has changed the host. In a preview: whether its earlier phases will."""
     return host.key in facts.progress.applied or needs_change(facts, host)
-
-
-def gets_initial_token(facts: Facts, host: Host) -> bool:
-    return host.key in facts.progress.with_initial_token or needs_initial_token(facts, host)
 
 
 def needs_backup_test(facts: Facts, host: Host) -> bool:

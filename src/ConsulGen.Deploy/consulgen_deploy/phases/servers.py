@@ -25,6 +25,7 @@ from ..model.contract import Host
 from ..model.state import HostRecord
 from ..policy.host_actions import (
     find_action,
+    gets_initial_token,
     is_leader,
     is_new,
     is_unproven,
@@ -38,8 +39,8 @@ from ..policy.leftovers import list_replaced, may_remove
 from ..run.deployment import Deployment
 from .catalog import decide_repairs
 from .host_changes import change_hosts, create_options, keep_services_up
-from .installing import run_on_host
-from .records import record_node_id
+from .installing import compare_again, run_on_host
+from .records import record_host, record_node_id
 from .removal import decide_removal
 from .replicas import repair_replicas
 from .snapshots import decide_snapshot, release_first_snapshot
@@ -71,6 +72,24 @@ def decide_secondaries(deployment: Deployment) -> Iterator[Step]:
     for datacenter in deployment.datacenters:
         if not deployment.contract.is_primary(datacenter):
             yield from decide(deployment, datacenter)
+
+
+def decide_for_proxies(deployment: Deployment) -> Iterator[Step]:
+    """Restarts the servers that have started before the tokens of their proxies existed.
+
+    Such a server can stop watching a proxy's configuration, without an error (submatview/local_materializer.go).
+    """
+    for server in deployment.hosts:
+        if gets_initial_token(deployment, server) and deployment.settings_of(server).proxies:
+            yield Step(partial(restart_again, deployment, server), f"Restart {server.name} for its proxies")
+
+
+def restart_again(deployment: Deployment, server: Host) -> None:
+    survey_again(deployment, server.datacenter)
+    compare_again(deployment, server)
+    record_host(deployment, server).must_restart = True
+    # The other instances of its services can be on clients, which start later.
+    change_server(deployment, server, Action.RESTART, needs_quorum=True, keeps_services=False)
 
 
 def decide(deployment: Deployment, datacenter: str) -> Iterator[Step]:
@@ -154,7 +173,9 @@ def find_rank(deployment: Deployment, host: Host, replaced: list[HostRecord]) ->
     return Rank.LEADER if is_leader(deployment, host) else Rank.FOLLOWER
 
 
-def change_server(deployment: Deployment, server: Host, action: Action, needs_quorum: bool) -> None:
+def change_server(
+    deployment: Deployment, server: Host, action: Action, needs_quorum: bool, keeps_services: bool = True
+) -> None:
     """Stops a server only while the others prove a quorum. It must then vote and catch up, or it is rolled back."""
     options = create_options(
         deployment, server, may_restart=True, with_initial_token=needs_initial_token(deployment, server)
@@ -163,7 +184,8 @@ def change_server(deployment: Deployment, server: Host, action: Action, needs_qu
         action = run_on_host(deployment, server, ["check", *options.to_arguments()], options.with_initial_token).action
     deployment.apis[server.datacenter].avoid(deployment.relays[server.key])
     if action is Action.RESTART:
-        keep_services_up(deployment, [server])
+        if keeps_services:
+            keep_services_up(deployment, [server])
         shorten_replay(deployment, server)
         prepare_stop(deployment, [server], needs_quorum)
     else:

@@ -117,6 +117,10 @@ def needs_initial_token(facts: Facts, host: Host) -> bool:
     return facts.settings_of(host).takes_initial_token and not accepts_token(facts, primary)
 
 
+def gets_initial_token(facts: Facts, host: Host) -> bool:
+    return host.key in facts.progress.with_initial_token or needs_initial_token(facts, host)
+
+
 def list_agents(facts: Facts, datacenter: str) -> list[AgentStatus]:
     return [agent for key, agent in facts.agents.items() if key.startswith(f"{datacenter}/")]
 
