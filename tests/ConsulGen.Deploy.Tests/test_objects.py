@@ -151,7 +151,7 @@ class EachKind(Case):
     def test_a_deletion_by_hand(self, example: Example) -> None:
         self.deploy("a")
         example.delete()
-        grants_access = example.kind in ("token", "role", "policy", "auth-method")
+        grants_access = example.kind in ("token", "role", "policy", "auth-method", "peering")
         if grants_access:
             self.fails(self.deploy("a"), None, "was deleted outside ConsulGen", "consulgen_adopt=")
         self.succeeds(self.deploy("a", adopt_all=grants_access), "a", f"created {example.kind}")
