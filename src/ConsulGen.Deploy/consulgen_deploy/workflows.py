@@ -90,7 +90,7 @@ DEPLOY = Workflow(
         replicas.decide_repairs,  # Restart servers that lack data, before a snapshot makes that permanent.
         servers.decide_primaries,  # Add, restart and remove servers, one at a time.
         credentials.decide,  # Create what needed a leader, or new servers.
-        servers.decide_for_proxies,
+        servers.decide_for_proxies,  # Restart servers that have started before their proxies' tokens.
         clients.decide_primary_gateways,  # Secondary datacenters need them to reach the primary.
         leaders.decide_secondaries,
         secondaries.decide,  # Save those that had no leader,

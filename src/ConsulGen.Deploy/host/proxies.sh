@@ -192,7 +192,7 @@ reopen_listeners() {
 
 describe_proxy() { echo "$1 is ${envoy[state]}${envoy[missing]:+, and lacks port ${envoy[missing]}}."; } # UNIT
 
-is_proxy_working() { inspect_proxy "$@" && proxy_works; } # UNIT ADMIN-PORT PORTS
+check_proxy() { inspect_proxy "$@" && proxy_works; } # UNIT ADMIN-PORT PORTS
 
 # No engine asks the proxies of an export. A new one can't work before `consulgen apply` has created its token.
 require_working_proxies() {
@@ -200,7 +200,7 @@ require_working_proxies() {
     [[ ${conf[is_export]-} && $has_service_manager && ! ${option[no-start]-} ]] || return 0
     while read -r name admin ports _; do
         [[ $name && ${installed[extra_unit]-} == *"$name "* ]] || continue
-        retry $PROXY_START_SECONDS is_proxy_working "$name" "$admin" "$ports" ||
+        retry $PROXY_START_SECONDS check_proxy "$name" "$admin" "$ports" ||
             fail "the files are installed, but $(describe_proxy "$name") It says: $(find_proxy_log_line "$name")
 If its configuration entries or its token are new, run 'consulgen apply'."
     done <<<"${conf[proxy]-}"

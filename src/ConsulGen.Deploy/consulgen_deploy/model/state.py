@@ -22,7 +22,7 @@ from .errors import DeployError
 # A copy of the state: "serial", "run" and "data" for each datacenter.
 Parts = dict[str, dict[str, Any]]
 
-FORMAT = 1  # Increase it when a field of the state is added, is removed, or gets another meaning.
+FORMAT = 2  # Increase it when a field of the state is added, is removed, or gets another meaning.
 MIXED_FILES = "mixed"  # in place of the hash of a host that has files of two bundles
 
 

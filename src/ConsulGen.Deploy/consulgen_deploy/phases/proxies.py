@@ -109,8 +109,10 @@ def verify_proxies(deployment: Deployment) -> None:
     hosts = select_with_proxies(deployment, deployment.hosts)
     failures = await_proxies(deployment, hosts, is_final=True)
     if failures:
-        for record in filter(None, map(deployment.state.find_record, failures)):
-            record.has_open_tasks = True
+        for host in failures:
+            record = deployment.state.find_record(host)
+            if record:
+                record.has_open_tasks = True  # A retry with --changed must ask it again.
         deployment.save_state()
         advice = "Fix the cause, or revert your change, and deploy again."
         if any(failure.kind is ProblemKind.UNKNOWN_HEALTH for failure in failures.values()):

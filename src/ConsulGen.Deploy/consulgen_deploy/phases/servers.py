@@ -88,8 +88,9 @@ def restart_again(deployment: Deployment, server: Host) -> None:
     survey_again(deployment, server.datacenter)
     compare_again(deployment, server)
     record_host(deployment, server).must_restart = True
-    # The other instances of its services can be on clients, which start later.
-    change_server(deployment, server, Action.RESTART, needs_quorum=True, keeps_services=False)
+    # In a new datacenter, the other instances of its services can be on clients, which start later.
+    was_running = server.datacenter not in deployment.progress.repaired
+    change_server(deployment, server, Action.RESTART, needs_quorum=True, keeps_services=was_running)
 
 
 def decide(deployment: Deployment, datacenter: str) -> Iterator[Step]:

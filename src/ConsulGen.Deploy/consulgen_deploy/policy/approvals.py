@@ -111,6 +111,6 @@ def find_unknown_inventory(facts: Facts, datacenter: str) -> Iterator[str]:
     if has_agents or has_servers or has_objects or datacenter in facts.lost_states:
         yield (
             f"{datacenter} has no record of the inventory that it runs, so the risks of this deployment are unknown. "
-            "Hosts and tokens that only the old inventory has go unnoticed. "
+            "The run can't find old hosts and tokens, so remove them yourself. "
             f"Review it with --check --diff. To deploy it, add {facts.options.spell_accept(UNKNOWN_INVENTORY)}."
         )

@@ -349,7 +349,9 @@ def find_stranded_hosts(facts: Facts) -> Iterator[str]:
 
 def find_unseen_attempts(facts: Facts) -> Iterator[str]:
     """Yields a refusal if changed health checks may have broken an unreachable host, and others would get them next."""
-    for host in [] if OUTAGE in facts.options.accept else facts.scope:
+    if OUTAGE in facts.options.accept:
+        return
+    for host in facts.scope:
         attempt, record = facts.state.find_attempt(host), facts.state.find_record(host)
         if host.key in facts.reports or not attempt or attempt.is_rolled_back or not (record and record.hash):
             continue
