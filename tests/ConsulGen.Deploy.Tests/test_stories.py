@@ -209,6 +209,20 @@ class Deployments(Case):
         self.succeeds(self.story.deploy(accept={"state-lost", "unknown-inventory"}, adopt_all=True))
         self.succeeds(self.story.deploy(), "nothing to do")
 
+    def test_the_tokens_of_a_lost_state_are_named_until_they_are_gone(self) -> None:
+        self.succeeds(self.story.deploy(commits.ONE_MORE_CLIENT))
+        for machine in self.story.world.machines.values():
+            machine.state = {}
+        self.succeeds(self.story.deploy(accept={"state-lost", "unknown-inventory"}, adopt_all=True, limit={"web1"}))
+        first, second = self.story.deploy(adopt_all=True), self.story.deploy()
+        self.succeeds(first, "The record of earlier runs in dc1 was lost")
+        self.assertNotIn("The record of earlier runs", second.text)
+        for run in (first, second):
+            self.assertRegex(run.text, r'was lost: token [\da-f-]+ "dc1.web3.agent \(consulgen prod\)"\. Stop')
+        [accessor] = self.story.world.listed_objects
+        del self.story.world.datacenters["dc1"].log.store.tokens[accessor]
+        self.assertNotIn("pending", self.story.deploy().text)
+
     def test_the_state_of_a_newer_engine_is_not_taken_for_a_lost_one(self) -> None:
         for machine in self.story.world.machines.values():
             if machine.state:

@@ -43,6 +43,7 @@ from .phases import (
     servers,
     survey,
     takeover,
+    unrecorded,
     verify,
 )
 from .phases.step import Phase, as_phase
@@ -71,7 +72,7 @@ DEPLOY = Workflow(
         takeover.inspect_agents,  # Ask the agents that ran before ConsulGen how they are protected,
         takeover.inspect_tokens,  # and what their tokens may do.
         promotion.inspect_promotion,
-        promotion.report_unrecorded_objects,
+        unrecorded.report_objects,
         secondaries.inspect_federation,  # Ask the datacenters about each other.
         refusals.refuse,  # Stop if the change isn't safe, or isn't confirmed.
     ],
@@ -111,6 +112,7 @@ DEPLOY = Workflow(
         verify.decide,  # Ask the hosts and the cluster again.
         restore.decide_result,
         pools.decide_result,
+        as_phase(unrecorded.report_lost_records),
         as_phase(records.record_result),
     ],
     confirm=confirm_deployment,
@@ -127,7 +129,7 @@ RESTORE = Workflow(
         survey.survey_datacenters,
         compare.compare_hosts,
         promotion.inspect_promotion,
-        promotion.report_unrecorded_objects,
+        unrecorded.report_objects,
         secondaries.inspect_federation,
         refusals.refuse,
     ],
@@ -151,7 +153,7 @@ RECOVER = Workflow(inspect=[LOCK_REACHABLE, recover.find_survivors], change=[rec
 
 RECOVER_POOL = Workflow(inspect=[LOCK_REACHABLE, pool_recover.find_survivor], change=[pool_recover.decide])
 
-STATUS = Workflow(inspect=[LOCK_REACHABLE, status.show_status, promotion.report_unrecorded_objects], change=[])
+STATUS = Workflow(inspect=[LOCK_REACHABLE, status.show_status, unrecorded.report_objects], change=[])
 
 HISTORY = Workflow(inspect=[LOCK_REACHABLE, history.show_history], change=[])
 

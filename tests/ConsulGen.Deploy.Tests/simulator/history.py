@@ -64,6 +64,7 @@ class Story:
         self.sources: set[str] = set()  # of all inventories that a run has tried
         self.before_restart: list[Agent] = []  # the processes from before the first try of a restart
         self.unshared: set[str] = set()  # hosts and objects that only the state on the servers of dc1 knows
+        self.forgotten: set[str] = set()  # those that existed when no host of a run had a state
         self.failed: set[SimulatedMachine] = set()  # that ever had a fault
 
     def load(self, variant: Variant) -> Bundle:
@@ -121,11 +122,15 @@ class Story:
         has_record = any(machine.state for machine in self.world.machines.values())
         uses = secrets.list_uses(self.world) if has_record and options.accept.isdisjoint(REPLACES_SECRETS) else set()
         before = self._list_hosts_and_objects()
+        if not any(self.world.machine_of(host).state for host in bundle.contract.all_hosts):
+            self.forgotten |= before
         outcomes = self.world.run(bundle, options, limit, killed_after, during_question=during_question)
         if options.datacenter == {"dc1"}:
             self.unshared |= self._list_hosts_and_objects() - before
         elif self.unshared and self._is_state_shared():
             self.unshared.clear()
+        if "The record of earlier runs in dc1 was lost" in outcomes.text:
+            self.world.unrecorded |= self.forgotten
         for listed in re.findall(r"These ACL objects stay valid.*", outcomes.text):
             self.world.listed_objects.update(re.findall(r"(?:token|policy) (\S+)", listed))
         self.log.append(outcomes.text)

@@ -98,7 +98,7 @@ class World(Clock):
         self.may_lose_objects = False  # The operator has confirmed that secondaries copy an empty or older primary.
         self.may_stop_in_dns = False  # The operator has accepted a restart without maintenance.
         self.confirmed: set[str] = set()  # the objects and risks that the options or the question of the run name
-        self.unrecorded: set[str] = set()  # hosts and objects whose only record was lost with the primary
+        self.unrecorded: set[str] = set()  # hosts and objects whose only record was lost
         self.listed_objects: set[str] = set()  # the IDs of those that a run has said stay valid
         self.kept_objects: set[str] = set()  # that all secondaries had when the primary was lost
         self.harmed: list[Agent] = []  # that worked before this run, or an earlier try, gave them a bad change

@@ -22,7 +22,7 @@ from .errors import DeployError
 # A copy of the state: "serial", "run" and "data" for each datacenter.
 Parts = dict[str, dict[str, Any]]
 
-FORMAT = 2  # Increase it when a field of the state is added, is removed, or gets another meaning.
+FORMAT = 3  # Increase it when a field of the state is added, is removed, or gets another meaning.
 MIXED_FILES = "mixed"  # in place of the hash of a host that has files of two bundles
 
 
@@ -170,7 +170,8 @@ class DatacenterState:
     unfinished: str = ""  # recover or restore, while a deployment must not take its place
     primary: str = ""  # the datacenter that it was seen to copy, in lower case, until a promotion has finished
     old_primary_servers: list[str] = field(default_factory=list)  # the addresses of those that would lead beside it
-    # Of a promoted primary: the description of each ACL object whose record was lost, by "KIND ID".
+    has_lost_records: bool = False  # This state replaces a lost one, and no run has said yet what is left over.
+    # Of a primary: the description of each ACL object whose record was lost, by "KIND ID".
     unrecorded: dict[str, str] = field(default_factory=dict)
     # Of a primary: the secondaries that would copy its empty or older data, until a run has saved their snapshots.
     unsaved_secondaries: list[str] = field(default_factory=list)

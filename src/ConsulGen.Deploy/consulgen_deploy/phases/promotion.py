@@ -13,7 +13,7 @@ from functools import partial
 
 from ..consul.api import Json, call
 from ..consul.federation import create_ca_key, read_mesh_root, replace_ca_key, require_signing
-from ..model.errors import ApiError, DeployError
+from ..model.errors import ApiError
 from ..model.state import DatacenterState, ObjectRecord
 from ..objects import acl, entries
 from ..objects.fields import fingerprint_fields
@@ -21,7 +21,7 @@ from ..policy.facts import Facts
 from ..policy.federation import find_old_primary
 from ..policy.host_actions import list_addresses, list_agents, list_management_tokens
 from ..run.deployment import Deployment
-from . import servers
+from . import servers, unrecorded
 from .credentials import decide_management_token
 from .installing import compare_again
 from .objects import create_scope
@@ -90,7 +90,7 @@ def inspect_promotion(deployment: Deployment) -> None:
     for datacenter in (name for name in list_promoted(deployment) if name in deployment.statuses):
         inherit_state(deployment, datacenter, find_old_primary(deployment, datacenter))
         deployment.retry(f"{datacenter} to answer", partial(record_missed_deletions, deployment, datacenter))
-        deployment.retry(f"{datacenter} to answer", partial(note_unrecorded_objects, deployment, datacenter))
+        unrecorded.note_objects(deployment, datacenter)
         report_unknown_changes(deployment, find_old_primary(deployment, datacenter))
         survey_datacenter(deployment, datacenter)
         survey_mesh_root(deployment, datacenter)
@@ -141,10 +141,6 @@ def record_missed_deletions(deployment: Deployment, datacenter: str) -> None:
             scope.state.record_object(item.key, ObjectRecord(item.identity, fingerprint_fields(item.live)))
 
 
-def note_unrecorded_objects(deployment: Deployment, datacenter: str) -> None:
-    deployment.state[datacenter].unrecorded = acl.AclObjects().list_unrecorded(create_scope(deployment, datacenter))
-
-
 def report_unknown_changes(deployment: Deployment, old_primary: str) -> None:
     """Says so if no server of the old primary has given its deployment state. The copies can be older."""
     own = [one for key, one in deployment.inspections.items() if key.lower().startswith(f"{old_primary}/")]
@@ -153,29 +149,6 @@ def report_unknown_changes(deployment: Deployment, old_primary: str) -> None:
             f"If your last runs changed only {old_primary}, their record is lost. Remove the hosts and configuration "
             "entries that they have added, unless the inventory still has them."
         )
-
-
-def report_unrecorded_objects(deployment: Deployment) -> None:
-    """Lists the ACL objects that a promotion has left, until somebody deletes, relabels or adopts them."""
-    for datacenter, api in deployment.apis.items():
-        state = deployment.state[datacenter]
-        if not state.unrecorded:
-            continue
-        with contextlib.suppress(DeployError):  # Without an answer, they may all be there.
-            current = acl.read_descriptions(api)
-            managed = {record.identity for record in state.objects.values()}
-            state.unrecorded = {
-                name: description
-                for name, description in state.unrecorded.items()
-                if current.get(name) == description and name.partition(" ")[2] not in managed
-            }
-        if state.unrecorded:
-            objects = ", ".join(f'{name} "{description}"' for name, description in sorted(state.unrecorded.items()))
-            deployment.result.pending.append(
-                f"These ACL objects stay valid, because their record was lost with the old primary: {objects}. Stop "
-                "Consul on the hosts that they name, unless the inventory has them, and delete the objects. To keep "
-                "one, such as a clone, change its description."
-            )
 
 
 def survey_mesh_root(deployment: Deployment, datacenter: str) -> None:

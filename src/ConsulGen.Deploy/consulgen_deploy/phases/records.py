@@ -10,7 +10,7 @@ from ..consul.raft import find_ip, find_peer
 from ..model.contract import Host, parse_version
 from ..model.state import HostRecord, SecretHistory
 from ..objects.table import OBJECT_KINDS
-from ..policy.approvals import is_takeover, is_unused
+from ..policy.approvals import has_lost_record, is_takeover, is_unused
 from ..policy.federation import find_copied_datacenter
 from ..policy.host_actions import list_addresses, list_admitted
 from ..policy.leaderless import has_lost_all_data
@@ -102,6 +102,8 @@ def record_missing_rights(deployment: Deployment, datacenter: str) -> None:
 def record_intent(deployment: Deployment) -> None:
     """Comes before the changes, so that a later run can remove what a killed one has installed."""
     takeovers = [name for name in deployment.datacenters if is_takeover(deployment, name)]
+    for datacenter in deployment.datacenters:
+        deployment.state[datacenter].has_lost_records |= has_lost_record(deployment, datacenter)
     for host in list_present_hosts(deployment):
         record_host(deployment, host).admits_others |= bool(list_admitted(deployment, host, deployment.old_hosts))
     for record in deployment.old_hosts:

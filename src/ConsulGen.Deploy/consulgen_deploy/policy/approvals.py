@@ -86,6 +86,19 @@ def require_approvals(facts: Facts) -> None:
         raise DeployError(*missing)
 
 
+def has_lost_record(facts: Facts, datacenter: str) -> bool:
+    """Whether ConsulGen has deployed the datacenter before, and no longer knows with which inventory."""
+    if facts.state[datacenter].sources or is_new_datacenter(facts, datacenter) or is_takeover(facts, datacenter):
+        return False
+    hosts = [host for host in facts.hosts if host.datacenter == datacenter]
+    has_agents = any(facts.reports[host.key].has_data or facts.reports[host.key].is_installed for host in hosts)
+    has_servers = any(facts.inspections[host.key].has_data for host in facts.list_reachable_servers(datacenter))
+    # Only the policies of ConsulGen's own agents are updated without a record. So the KV store has lost the state.
+    changes = facts.statuses[datacenter].list_changes("policy", "role") if datacenter in facts.statuses else []
+    has_objects = any(change.verb is not Verb.CREATE and not change.is_foreign for change in changes)
+    return has_agents or has_servers or has_objects or datacenter in facts.lost_states
+
+
 def find_unknown_inventory(facts: Facts, datacenter: str) -> Iterator[str]:
     """Yields a refusal if the inventory that the datacenter runs is unknown.
 
@@ -93,24 +106,11 @@ def find_unknown_inventory(facts: Facts, datacenter: str) -> Iterator[str]:
     """
     if UNKNOWN_INVENTORY in facts.options.accept or is_new_datacenter(facts, datacenter):
         return
-    if is_takeover(facts, datacenter):
-        if not facts.options.asks:
-            yield (
-                f"This run takes over the agents of {datacenter}, so there is no earlier inventory to plan from. "
-                f"Review it with --check --diff. To deploy it, add {facts.options.spell_accept(UNKNOWN_INVENTORY)}."
-            )
-        return
-    if facts.state[datacenter].sources:
-        return
-    hosts = [host for host in facts.hosts if host.datacenter == datacenter]
-    has_agents = any(facts.reports[host.key].has_data or facts.reports[host.key].is_installed for host in hosts)
-    has_servers = any(facts.inspections[host.key].has_data for host in facts.list_reachable_servers(datacenter))
-    # Only the policies of ConsulGen's own agents are updated without a record. So the KV store has lost the state.
-    changes = facts.statuses[datacenter].list_changes("policy", "role") if datacenter in facts.statuses else []
-    has_objects = any(change.verb is not Verb.CREATE and not change.is_foreign for change in changes)
-    if has_agents or has_servers or has_objects or datacenter in facts.lost_states:
+    advice = f"Review it with --check --diff. To deploy it, add {facts.options.spell_accept(UNKNOWN_INVENTORY)}."
+    if is_takeover(facts, datacenter) and not facts.options.asks:
+        yield f"This run takes over the agents of {datacenter}, so there is no earlier inventory to plan from. {advice}"
+    elif has_lost_record(facts, datacenter):
         yield (
             f"{datacenter} has no record of the inventory that it runs, so the risks of this deployment are unknown. "
-            "The run can't find old hosts and tokens, so remove them yourself. "
-            f"Review it with --check --diff. To deploy it, add {facts.options.spell_accept(UNKNOWN_INVENTORY)}."
+            f"The run removes no old host or token, and says at its end what you must remove. {advice}"
         )
