@@ -8,8 +8,9 @@ namespace ConsulGen.Cli;
 /// </summary>
 internal sealed class StepDisplay(CliContext context)
 {
-    /// <summary>A log gets at most one line about waiting in this time.</summary>
-    private static readonly TimeSpan LogInterval = TimeSpan.FromSeconds(15);
+    // Seconds before a log's line about waiting. They double with each such line of a step, up to the longest.
+    private const int FirstPause = 15;
+    private const int LongestPause = 240;
 
     private const int StepColumn = 64;
     private const int DefaultWidth = 80;
@@ -19,6 +20,7 @@ internal sealed class StepDisplay(CliContext context)
     private string? _wait;
     private long _started;
     private long _logged;
+    private int _pause = FirstPause;
 
     private bool IsTerminal => context.TerminalWidth is not null && !context.IsQuiet;
 
@@ -52,8 +54,9 @@ internal sealed class StepDisplay(CliContext context)
     {
         if (IsTerminal && _step is not null)
             Draw();
-        else if (_wait is not null && context.Clock.GetElapsedTime(_logged) >= LogInterval)
+        else if (_wait is not null && context.Clock.GetElapsedTime(_logged).TotalSeconds >= _pause)
         {
+            _pause = Math.Min(2 * _pause, LongestPause);
             Log(_step is null ? $"  {_wait}" : $"  waiting for {Seconds} s: {_wait}");
             if (_step is null) // Nothing says when this wait ends.
                 _wait = null;
@@ -72,6 +75,7 @@ internal sealed class StepDisplay(CliContext context)
 
         _step = null;
         _wait = null;
+        _pause = FirstPause;
         _lines.Clear();
     }
 

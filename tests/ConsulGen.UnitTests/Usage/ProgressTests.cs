@@ -69,6 +69,25 @@ public sealed class ProgressTests : IDisposable
         public override void Write(ReadOnlySpan<char> buffer) => _ = clock.GetTimestamp() == 0 ? clock.Advance(3) : 0;
     }
 
+    [Fact]
+    public void a_log_says_less_and_less_often_that_a_step_waits()
+    {
+        var steps = new StepDisplay(new CliContext(TextReader.Null, _screen, _screen) { Clock = _clock });
+        foreach (var duration in new[] { 800, 20 })
+        {
+            steps.Start("Reload web[1:50]");
+            steps.Wait("3 of 50 hosts done");
+            for (var second = 0; second < duration; second++)
+            {
+                _clock.Advance(1);
+                steps.Refresh();
+            }
+        }
+
+        var times = Regex.Matches(_screen.ToString(), @"waiting for (\d+) s").Select(line => line.Groups[1].Value);
+        Assert.Equal(["15", "45", "105", "225", "465", "705", "15"], times);
+    }
+
     private sealed class SlowReader(ManualClock clock) : TextReader
     {
         public override int Read(Span<char> buffer) => clock.Advance(3);
