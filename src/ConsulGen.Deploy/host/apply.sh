@@ -189,7 +189,7 @@ commit_upgrade() {
     fi
 }
 
-apply_changes() { # ACTION PENDING-ACTION. If it fails, finish rolls back.
+apply_changes() { # ACTION. If it fails, finish rolls back.
     local started=$SECONDS cause notes=()
     list_new_parents
     keep_old_binary
@@ -197,7 +197,7 @@ apply_changes() { # ACTION PENDING-ACTION. If it fails, finish rolls back.
     save_undo
     create_directories
     change_files
-    if [[ $has_service_manager && ! ${option[no-start]-} ]]; then start_extra_units "$1"; fi
+    if [[ $has_service_manager ]]; then start_extra_units "$1"; fi
     if [[ $1 ]]; then
         commit_upgrade
         if ! reload_or_restart "${1/#start/restart}" >"$work_dir/cause"; then
@@ -206,11 +206,11 @@ apply_changes() { # ACTION PENDING-ACTION. If it fails, finish rolls back.
         fi
         sync_agent_data "$data_dir"
     fi
-    if [[ $has_service_manager && ! ${option[no-start]-} ]]; then start_proxies; fi
+    if [[ $has_service_manager ]]; then start_proxies; fi
     if [[ $has_turn ]]; then
+        require_recovered_proxies
         await_recovery "$host_dir/install.conf" || fail_change "$service has restarted, but $obstacle"
     fi
-    if [[ $2 ]]; then notes+=("pending=$process $2"); fi
     if [[ $upgraded_from && ${option[keep-rollback]-} ]]; then notes+=("upgraded_from=$upgraded_from"); fi
     write_record "${notes[@]}"
     rm -f "$state_dir/$unit".{rollback,failed}

@@ -28,7 +28,6 @@
 # Options of one subcommand:
 #   --diff             check: show the differences of files
 #   --restart-when-safe  apply: restart a running agent only in its turn, and while the cluster can spare it
-#   --no-start         apply: install the files, and leave the service alone
 #   --backup           apply: also save a backup, unless one has worked with these files
 #   --keep-rollback    apply: keep the old files for rollback
 #   --dry-run          remove: only show whether the host is installed

@@ -17,13 +17,10 @@ run_apply() { # [preview]
     # action is what the service is told, and pending is what it would have to be told.
     if [[ $process ]]; then
         action=${required_action#none}
-    elif [[ $has_service_manager && ! ${option[no-start]-} ]]; then
+    elif [[ $has_service_manager ]]; then
         action=start
     fi
-    if [[ ${option[no-start]-} && $process ]]; then
-        if must_stop; then fail "$service must stop for this. Leave out --no-start."; fi
-        pending=$action action=''
-    elif [[ $action == restart && $role == server && ! ${option[restart]-} ]] && ! takes_turns; then
+    if [[ $action == restart && $role == server && ! ${option[restart]-} ]] && ! takes_turns; then
         # A server keeps its old files until it may restart: it could crash meanwhile, and nobody would bring them back.
         is_preview=preview pending=restart action=''
     fi
@@ -35,7 +32,7 @@ run_apply() { # [preview]
         validate_configuration
     fi
     if [[ $is_different && $subcommand == apply ]]; then refuse_failed_export; fi
-    if [[ $action == restart || ($interrupts_proxy && ! ${option[no-start]-}) ]] && takes_turns; then
+    if [[ $action == restart || ($process && $interrupts_proxy) ]] && takes_turns; then
         if take_turn "$action"; then
             verify_export # A tool can have replaced the files meanwhile.
         else
@@ -44,7 +41,7 @@ run_apply() { # [preview]
         fi
     fi
     report_differences "$is_preview"
-    if [[ $is_different && ! $is_preview ]]; then apply_changes "$action" "$pending"; fi
+    if [[ $is_different && ! $is_preview ]]; then apply_changes "$action"; fi
     if [[ $has_turn ]]; then end_turn; fi
     if [[ ! $is_preview ]]; then require_working_proxies; fi
     if [[ ${conf[pool]-} && ! $is_preview ]]; then enable_extra_units; fi
@@ -343,7 +340,7 @@ parse_arguments() {
     subcommand=${1-}
     case $subcommand in
         check) allowed+=' restart repair keyring admit diff' ;;
-        apply) allowed+=' restart restart-when-safe repair keyring admit no-start backup keep-rollback' ;;
+        apply) allowed+=' restart restart-when-safe repair keyring admit backup keep-rollback' ;;
         firewall) allowed+=' admit' ;;
         remove) allowed+=' dry-run' ;;
         rollback | admit | fence | reset | stop | start | drain | undrain | restart | halt | reboot | ping | log) ;;

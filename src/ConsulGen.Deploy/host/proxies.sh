@@ -4,11 +4,13 @@
 
 readonly DRAIN_REASON='consulgen restarts the proxy'
 readonly DRAIN_SECONDS=2 PROXY_START_SECONDS=20 PROXY_UPDATE_SECONDS=3
+readonly PROXY_RECONNECT_SECONDS=45 # Envoy waits up to 30 seconds between its attempts to reach the agent.
 
 # What inspect_proxy has found last. state is down, unknown, disconnected or connected. missing has the ports without a
 # listener. lds and cds count the rejected updates of listeners and clusters.
 declare -A envoy=()
-interrupts_proxy='' # whether the change restarts one that runs
+interrupts_proxy=''           # whether the change restarts one that runs
+declare -A working_proxies=() # 1 for each unit that had its agent and its listeners before the change
 
 read_http_body() { # from a response on standard input. False unless that is complete, and has the status 200.
     local line chunk is_chunked=''
@@ -119,9 +121,11 @@ compare_listeners() { # UNIT PORTS, after inspect_proxy
         if [[ $name == "$1" ]]; then old_ports=$ports; fi
     done <<<"${installed[proxy]-}"
     if [[ $2 != "$old_ports" ]]; then add_problem "the ports of $1 change to $2"; fi
+    if [[ ${envoy[state]} == connected ]]; then working_proxies[$1]=1; fi
     for port in ${envoy[missing]}; do
         if [[ ${old_ports//[^0-9]/ } == *" $port "* ]]; then
             add_drift "$1 doesn't listen on port $port"
+            working_proxies[$1]=''
             stale_units[$1]=1
         elif [[ ${envoy[lds]} != 0 ]]; then
             stale_units[$1]=1
@@ -194,10 +198,19 @@ describe_proxy() { echo "$1 is ${envoy[state]}${envoy[missing]:+, and lacks port
 
 check_proxy() { inspect_proxy "$@" && proxy_works; } # UNIT ADMIN-PORT PORTS
 
+require_recovered_proxies() { # before the next host gets its turn
+    local name admin ports
+    while read -r name admin ports _; do
+        [[ $name && ${working_proxies[$name]-} ]] || continue
+        retry $PROXY_RECONNECT_SECONDS check_proxy "$name" "$admin" "$ports" ||
+            fail_change "$(describe_proxy "$name") It says: $(find_proxy_log_line "$name")"
+    done <<<"${conf[proxy]-}"
+}
+
 # No engine asks the proxies of an export. A new one can't work before `consulgen apply` has created its token.
 require_working_proxies() {
     local name admin ports
-    [[ ${conf[is_export]-} && $has_service_manager && ! ${option[no-start]-} ]] || return 0
+    [[ ${conf[is_export]-} && $has_service_manager ]] || return 0
     while read -r name admin ports _; do
         [[ $name && ${installed[extra_unit]-} == *"$name "* ]] || continue
         retry $PROXY_START_SECONDS check_proxy "$name" "$admin" "$ports" ||

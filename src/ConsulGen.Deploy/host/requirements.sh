@@ -11,7 +11,7 @@ list_missing_programs() {
         packages+=([getent]='libc-bin or glibc-common' [ip]='iproute2 or iproute' [ss]='iproute2 or iproute'
             [setpriv]=util-linux)
     fi
-    if [[ ! $root && ! ${option[no-start]-} ]]; then
+    if [[ ! $root ]]; then
         while read -r program package; do
             if [[ $program ]]; then packages[$program]=$package; fi
         done <<<"${conf[program]-}"
@@ -27,7 +27,7 @@ list_missing_programs() {
 
 list_missing_units() { # Debian's dnsmasq-base has the program, but no unit.
     local name kind
-    [[ $has_service_manager && ! ${option[no-start]-} ]] || return 0
+    [[ $has_service_manager ]] || return 0
     while read -r name kind; do
         if [[ $kind == shared ]] && hash "${name%.service}" && ! systemctl cat "$name" >/dev/null; then
             echo "$name. Install the package ${name%.service}."
@@ -76,7 +76,7 @@ list_wrong_envoy() { # The agent sends an older one no configuration, and `consu
 list_missing() {
     list_missing_programs
     [[ $subcommand == check || $subcommand == apply ]] || return 0
-    if [[ ! $has_service_manager && ! $root && ! ${option[no-start]-}${conf[pool]-} ]]; then
+    if [[ ! $has_service_manager && ! $root && ! ${conf[pool]-} ]]; then
         echo "a running ${service_manager/#@(nginx|haproxy)/systemd}. Start it, or set consul.service_manager."
     fi
     list_missing_units

@@ -64,9 +64,23 @@ install_export() { # OPTION...
 edit 's/local_bind_port: 80/local_bind_port: 8088/'
 fails "a restart isn't safe now" install_export --restart-when-safe # Only external hosts may take the lock.
 reaches db1 127.0.0.1/80
-for _ in 1 2; do fails 'lacks port 8088' install_export; done
+
+title 'in its turn, it rolls back before the next host can lose that listener too'
+policy=$(api server1 acl/policy -X PUT \
+    -d '{"Name": "lock", "Rules": "key_prefix \"consulgen/restart/\" { policy = \"write\" }"}' | jq -r .ID)
+token=$(api server1 acl/tokens | jq '.[] | select(.Description | startswith("dc1.db1.agent"))
+    | {AccessorID, Description, NodeIdentities, ServiceIdentities, Roles, Policies: (.Policies + [{Name: "lock"}])}')
+succeeds api server1 "acl/token/$(jq -r .AccessorID <<<"$token")" -X PUT -d "$token"
+fails 'lacks port 8088' install_export --restart-when-safe
+says 'the old files are back'
+reaches db1 127.0.0.1/80
+succeeds api server1 "acl/policy/$policy" -X DELETE
+for _ in 1 2; do fails 'lacks port 8088' install_export --force; done
+
+title 'a stopped agent needs no turn, even if its proxy restarts'
 edit 's/local_bind_port: 8088/local_bind_port: 80/'
-succeeds install_export
+on db1 systemctl stop consul
+succeeds install_export --restart-when-safe
 reaches db1 127.0.0.1/80
 
 title 'a reboot brings an Envoy that Consul refuses'
