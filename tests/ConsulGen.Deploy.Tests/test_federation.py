@@ -380,6 +380,7 @@ class LostPrimary(Federation):
         self.story.wait(30)
         outcomes = self.story.deploy(commits.SWITCHED, accept={"unknown-inventory"}, adopt_all=True, prune_all=True)
         self.succeeds(outcomes, "dc1-before-replication")
+        self.assertNotIn("was lost", outcomes.text)
         self.check_survivors("dc1", "dc2", "dc3")
 
     def test_a_promotion_keeps_the_fence_of_a_primary_that_has_started_empty(self) -> None:

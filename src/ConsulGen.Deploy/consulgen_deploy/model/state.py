@@ -38,7 +38,7 @@ class HostRecord(NamedHost):
     machine: str = ""  # its name in the Ansible inventory. Empty for a server that ConsulGen didn't install.
     node_id: str = ""  # of a server that had data
     initial_token: str = ""  # the accessor ID of the management token with which the running server was started
-    must_restart: bool = False  # It has run since before a restore.
+    must_restart: bool = False  # It has run since before a restore, or since before its proxies' tokens.
     fenced: list[str] = field(default_factory=list)  # the addresses of lost servers that it can't talk to
     admits_others: bool = False  # Its firewall may let addresses through that its files don't have.
     was_left_over: bool = False  # A bundle has lacked it, so the firewalls of others may admit it only for now.

@@ -103,7 +103,9 @@ def record_intent(deployment: Deployment) -> None:
     """Comes before the changes, so that a later run can remove what a killed one has installed."""
     takeovers = [name for name in deployment.datacenters if is_takeover(deployment, name)]
     for datacenter in deployment.datacenters:
-        deployment.state[datacenter].has_lost_records |= has_lost_record(deployment, datacenter)
+        state = deployment.state[datacenter]
+        if has_lost_record(deployment, datacenter) and not state.pruned:  # A removed datacenter has lost nothing.
+            state.has_lost_records = True
     for host in list_present_hosts(deployment):
         record_host(deployment, host).admits_others |= bool(list_admitted(deployment, host, deployment.old_hosts))
     for record in deployment.old_hosts:

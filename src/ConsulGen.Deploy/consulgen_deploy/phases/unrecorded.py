@@ -24,8 +24,8 @@ def report_lost_records(deployment: Deployment) -> None:
         note_objects(deployment, datacenter)
         deployment.state[datacenter].has_lost_records = False
         deployment.result.pending.append(
-            f"The record of earlier runs in {datacenter} was lost. Remove the hosts, configuration entries and keys "
-            "that they have added, unless the inventory still has them."
+            f"The record of earlier runs in {datacenter} was lost. Remove the hosts and objects that they have added, "
+            "such as entries, keys, auth methods and peerings, unless the inventory still has them."
         )
     report_objects(deployment)
 
@@ -48,6 +48,7 @@ def report_objects(deployment: Deployment) -> None:
             objects = ", ".join(f'{name} "{description}"' for name, description in sorted(state.unrecorded.items()))
             deployment.result.pending.append(
                 f"These ACL objects stay valid, because their record was lost: {objects}. Stop Consul on the hosts "
-                "that they name, unless the inventory has them, and delete the objects. To keep one, such as a clone, "
-                "change its description."
+                "that they name, unless the inventory has them, and delete the objects. If the inventory has a token "
+                "with the same name, this is an older value: first give the new one to all of its users. To keep an "
+                "object, such as a clone, change its description."
             )
