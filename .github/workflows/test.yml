@@ -51,7 +51,7 @@ jobs:
       - name: Run the tests that name their versions of Consul
         if: inputs.labs
         run: |
-          .ci/download-consul "$RUNNER_TEMP/named" 1.1.0 1.6.5 1.7.3 1.8.4 1.10.11 1.12.9 1.18.2 1.21.4 2.1.0
+          .ci/download-consul "$RUNNER_TEMP/named" 1.1.0 1.6.5 1.7.3 1.8.4 1.10.11 1.12.9 1.18.2 1.21.4 1.22.7 2.1.0
           sudo env "PATH=$PATH" "CONSUL_BIN_DIR=$RUNNER_TEMP/named" .ci/labs LateNetworkTests SystemdMachineTests \
             a_failed_upgrade only_the_known_panic what_the_agent_really_runs_with consul_reads_special_characters \
             no_explanation_is_unused consul_finds_the_installed_configuration an_upgrade_ a_pool_of_servers

@@ -21,7 +21,7 @@ internal sealed class LiveCluster : IDisposable
     /// <param name="version">Consul's version in the inventory.</param>
     public LiveCluster(string version)
     {
-        _binary = ConsulReleaseAttribute.Binary(version) ?? throw new InvalidOperationException($"no Consul {version}");
+        _binary = ConsulBinaries.Path(version);
     }
 
     /// <summary>The agents of the last bundle, by name.</summary>

@@ -142,6 +142,17 @@ public sealed class LiveDeployTests(ITestOutputHelper log)
     public void machines_of_pools_come_and_go(string version, string scenario, string inventory) =>
         Run(scenario, version, inventoryName: inventory);
 
+    [ConditionalTheory(Needs.Lab, "unbound", "packer", "tofu", "prometheus", "apt-get")]
+    [ConsulSince("1.21.4")]
+    public void machines_of_pools_boot_through_cloud_init(string version)
+    {
+        using var packages = new ScratchDirectory();
+        var script = Repository.PathOf("tests/lab/download-packages.sh");
+        var download = Support.Run.Program("bash", [script, packages.Path, "cloud-init"], minutes: 10);
+        Assert.True(download.ExitCode == 0, download.Error);
+        Run("pools-cloud-init", version, $"LAB_DEBS={Shell.Word(packages.Path)}", inventoryName: "pools");
+    }
+
     [ConditionalTheory(Needs.Lab, "unbound")]
     [ConsulSince("2.0.0")]
     public void a_pool_of_servers_is_replaced_and_upgraded(string version) =>
@@ -168,7 +179,7 @@ public sealed class LiveDeployTests(ITestOutputHelper log)
     [ConsulSince("1.21.4")]
     public void patroni_loses_no_committed_row(string version) => Run("patroni", version, inventoryName: "patroni");
 
-    [ConditionalTheory(Needs.Lab, "node", "npm", "traefik")]
+    [ConditionalTheory(Needs.Lab, "node", "npm", "traefik", "jq")]
     [ConsulSince("1.21.4", "mesh")]
     [ConsulSince("1.21.4", "proxies")]
     public void the_mesh_works_or_the_run_fails(string version, string name) =>
@@ -179,7 +190,11 @@ public sealed class LiveDeployTests(ITestOutputHelper log)
     public void keys_and_queries_follow_the_inventory(string version) => Run("keys", version, inventoryName: "keys");
 
     [ConditionalTheory(Needs.Lab)]
-    [ConsulUpgrade]
+    [ConsulRelease("1.8.4", "1.10.11")]
+    [ConsulRelease("1.10.11", "1.12.9")]
+    [ConsulRelease("1.18.2", "1.21.4")]
+    [ConsulRelease("1.21.4", "1.22.7")]
+    [ConsulRelease("1.21.4", "2.1.0")]
     public void an_upgrade_loses_no_write(string old, string version) => Run("upgrade", old, $"NEXT={version}");
 
     [ConditionalTheory(Needs.Lab, "mkfs.ext4", "fsfreeze", "/dev/loop-control")]

@@ -73,7 +73,7 @@ public class NamesConsumerTests
                 echo $SECONDS
                 """,
             config,
-            ConsulReleaseAttribute.Binary(version)!
+            ConsulBinaries.Path(version)
         );
 
         Assert.InRange(int.Parse(ran.Out, System.Globalization.CultureInfo.InvariantCulture), 0, 150);

@@ -36,7 +36,7 @@ internal static class SystemdMachine
                 Boot,
                 "bash",
                 directory.Path,
-                ConsulReleaseAttribute.Binary(version) ?? "",
+                ConsulBinaries.Path(version),
             ],
             minutes: 10
         );

@@ -101,9 +101,8 @@ public sealed class ReaderTests
             "/etc/consul.d/consul.",
             $$"""
             for file; do
-                said=$({{ConsulReleaseAttribute.Binary(
-                version
-            )}} validate "${file%/*}" 2>&1) || echo "$file: $(tail -n 2 <<<"$said" | tr '\n' ' ')"
+                said=$({{ConsulBinaries.Path(version)}} validate "${file%/*}" 2>&1) ||
+                    echo "$file: $(tail -n 2 <<<"$said" | tr '\n' ' ')"
             done
             """,
             version

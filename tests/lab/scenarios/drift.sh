@@ -19,7 +19,8 @@ on web2 'systemctl stop consul; chmod 644 /etc/consul.d/secrets.json; rm /etc/co
 on server1 'nft delete table inet consul'
 on server2 'systemctl stop consul-backup.timer; echo "{}" >/etc/consul.d/foreign.json'
 on server3 'nft insert rule inet consul input accept; systemctl stop consul'
-repairs '-  rack = "x"' 'the directory /opt/consul needs another owner or mode' 'consul.service is disabled' \
+repairs '-  rack = (hidden)' '+  rack = "a"' \
+    'the directory /opt/consul needs another owner or mode' 'consul.service is disabled' \
     'consul is stopped' '/etc/consul.d/secrets.json' '/etc/consul.d/tls/agent.pem' \
     'the loaded firewall rules are out of date' 'consul-backup.timer is stopped' \
     'On server2, Consul also reads /etc/consul.d/foreign.json'

@@ -94,7 +94,9 @@ succeeds consulgen secrets staging.yml --drop-previous gossip.key
 
 title 'find a change by hand'
 on web1 'echo "# by hand" >>/etc/consul.d/consul.hcl'
-fails '# by hand' consulgen apply staging.yml --check --diff
+fails '-(hidden)' consulgen apply staging.yml --check --diff
+says '--- /etc/consul.d/consul.hcl'
+never_says '# by hand'
 task 'repair it'
 succeeds consulgen apply staging.yml --check
 title 'done'

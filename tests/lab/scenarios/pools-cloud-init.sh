@@ -1,9 +1,10 @@
 # shellcheck shell=bash source=pools-common.sh
 # For pools.yml. Clients boot through cloud-init with a team's own user data: one from Packer's image, and one from a
 # plain disk. It needs packer, tofu and prometheus. LAB_DEBS is a directory with Debian's package of cloud-init, and the
-# packages that it needs and this machine lacks: `apt-get download` gets them.
+# packages that it needs and this machine lacks: ../download-packages.sh gets them.
 . "${BASH_SOURCE[0]%/*}/pools-common.sh"
 examples=${BASH_SOURCE[0]%/*}/../../../inventories/pools pool=$bundle/pools/dc1/workers
+version=$(grep -oP 'version: \K[\d.]+' "$INVENTORY")
 export CHECKPOINT_DISABLE=1
 
 add_cloud_init() { # DISK
@@ -45,7 +46,7 @@ for package in "${LAB_DEBS:?}"/*.deb; do dpkg-deb -x "$package" unpacked; done
 
 title 'Packer prepares an image over SSH'
 add_host packer 10.254.1.1
-succeeds packer build -var "pool=$pool" -var consul=consul/1.21.4/consul -var host=10.254.1.1 -var user=deploy \
+succeeds packer build -var "pool=$pool" -var "consul=consul/$version/consul" -var host=10.254.1.1 -var user=deploy \
     "$examples/image.pkr.hcl"
 stop packer
 mv "$LAB/packer" "$LAB/image-packer"
@@ -60,16 +61,16 @@ echo 'daemon off; events {} http { server { } }' >"$LAB/image-plain/etc/services
 prepare_disk "$LAB/image-plain"
 add_cloud_init "$LAB/image-plain"
 seed "$LAB/image-plain" false '{"node_name": "i-0def", "zone": "eu-1b"}'
-mkdir "$store/1.21.4"
-name=consul_1.21.4_linux_$(dpkg --print-architecture).zip
-python3 -c 'import sys, zipfile; zipfile.ZipFile(sys.argv[1], "w").write("consul/1.21.4/consul", "consul")' \
-    "$store/1.21.4/$name"
-printf '%064d  %s\n' 0 "$name" >"$store/1.21.4/consul_1.21.4_SHA256SUMS"
+mkdir "$store/$version"
+name=consul_${version}_linux_$(dpkg --print-architecture).zip
+python3 -c 'import sys, zipfile; zipfile.ZipFile(sys.argv[1], "w").write(sys.argv[2], "consul")' \
+    "$store/$version/$name" "consul/$version/consul"
+printf '%064d  %s\n' 0 "$name" >"$store/$version/consul_${version}_SHA256SUMS"
 boot_from plain w2 10.0.1.2
 await_boot w2
 WITHIN=150 eventually has_logged w2 'has the checksum'
 on w2 '[[ ! -e /usr/local/bin/consul ]]'
-(cd "$store/1.21.4" && sha256sum "$name" >consul_1.21.4_SHA256SUMS)
+(cd "$store/$version" && sha256sum "$name" >"consul_${version}_SHA256SUMS")
 
 title 'a malformed value stops the boot'
 eventually has_logged w1 'prints a malformed zone'

@@ -91,7 +91,8 @@ succeeds consulgen build "$INVENTORY" -o bundles --check
 (cd bundles/prod && start_hosts && copy_programs)
 sed -i '/^\[all:vars\]/a ansible_become_password=secret' hosts.ini
 succeeds launch apply --yes --locked --prune web1 </dev/null
-says 'app1: ' 'web3: '
+grep -qE 'app1(, web3)?: ' "$output" # Hosts with the same result share a line.
+says 'web3: '
 (cd bundles/prod && LEFT_ALONE='server2 server3' check_promise)
 [[ ! $(git status --porcelain bundles secrets) ]]
 

@@ -10,8 +10,6 @@ public class MutationTests
 {
     private const int Standard = 250;
 
-    private static readonly string[] References = ["1.1.0", "1.6.5", "1.8.4", "1.10.11", "1.12.9", "1.18.2", "1.21.4"];
-
     private static readonly ConcurrentDictionary<string, Lazy<IReadOnlyList<Disagreement>>> Tried = new(
         StringComparer.Ordinal
     );
@@ -40,10 +38,11 @@ public class MutationTests
     public void every_known_difference_has_an_explanation() =>
         Assert.All(Explanation.All, explanation => Assert.Contains(explanation.Class, Explanation.Classes));
 
-    [ReferenceFact]
-    public void no_explanation_is_unused()
+    [ConditionalTheory(Needs.Consul)]
+    [ConsulRelease("1.1.0", "1.6.5", "1.8.4", "1.10.11", "1.12.9", "1.18.2", "1.21.4")]
+    public void no_explanation_is_unused(params string[] versions)
     {
-        var all = References.SelectMany(Disagreements).ToList();
+        var all = versions.SelectMany(Disagreements).ToList();
 
         Assert.Equal(
             "",
@@ -138,13 +137,5 @@ public class MutationTests
         public bool IsExplainedBy(Explanation explanation) => explanation.Covers(Version, Who, Mutation);
 
         public override string ToString() => $"{Version} {Mutation}\n    {Who}: {Said}";
-    }
-
-    private sealed class ReferenceFactAttribute : FactAttribute
-    {
-        public ReferenceFactAttribute() =>
-            Skip = References.All(r => ConsulBinaries.All.Any(b => b.Version == r))
-                ? null
-                : $"needs Consul {string.Join(", ", References)}: set CONSUL_BIN_DIR";
     }
 }
