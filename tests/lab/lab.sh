@@ -400,6 +400,7 @@ make_system() { # ROOT FILE SYSTEM
     printf '%s\n' 'UsePAM no' 'UseDNS no' 'PermitRootLogin prohibit-password' >ssh/sshd_config.d/lab.conf
     # Copying Consul to a host would take most of its processor time.
     printf '%s\n' 'Compression no' 'Ciphers aes128-gcm@openssh.com' >>ssh/sshd_config.d/lab.conf
+    echo 'KexAlgorithms curve25519-sha256' >>ssh/sshd_config.d/lab.conf # The default makes each login much slower.
     ssh-keygen -q -t ed25519 -N '' -f ssh/ssh_host_ed25519_key
     [[ ! -e supervisor/supervisord.conf ]] ||
         sed -i 's|^files *=.*|files = conf.d/*.conf ../supervisord.d/*.ini|' supervisor/supervisord.conf
