@@ -271,6 +271,8 @@ await_recovery() { # SETTINGS: the file with the address of the agent's API
     retry $((RECOVERY_SECONDS + 2 * check_seconds)) has_recovered $((lock_index + 1))
 }
 
+may_restart_now() { can_spare_agent "$1" && renew_lock; } # ACTION. A write can fail while a server restarts.
+
 take_turn() { # ACTION of the agent. Unless that is restart, only a proxy restarts.
     local patience=0 voters=${exported[voters]}
     if [[ $role == server && $1 == restart ]] && ((voters < 3)); then
@@ -284,7 +286,7 @@ take_turn() { # ACTION of the agent. Unless that is restart, only a proxy restar
     fi
     if is_leader; then patience=$LEADER_SECONDS; fi
     acquire_lock $patience || return 1
-    if retry $ELECTION_SECONDS holds_lock && retry $ELECTION_SECONDS can_spare_agent "$1" && renew_lock; then
+    if retry $ELECTION_SECONDS holds_lock && retry $ELECTION_SECONDS may_restart_now "$1"; then
         has_turn=1
     else
         (end_turn) # It must not replace the obstacle.
