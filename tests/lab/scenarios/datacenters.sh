@@ -77,10 +77,11 @@ check_promise
 
 title 'dc1 is restored while dc2 is off'
 on a1 systemctl start consul-backup
+backup=$(on a1 'ls /var/backups/consul/*.snap' | tail -n 1) # The timer can add a newer one at any moment.
 api a1 acl/policy -X PUT -d '{"Name": "after-the-backup"}' >/dev/null
 eventually has_policy b1 after-the-backup
 stop b1
-succeeds launch restore --datacenter dc1 --yes --accept data-lost
+succeeds launch restore "a1:$backup" --datacenter dc1 --yes --accept data-lost
 says 'fenced off'
 if has_policy a1 after-the-backup; then false; fi
 start b1
