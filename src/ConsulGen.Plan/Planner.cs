@@ -29,7 +29,7 @@ public static class Planner
         ImmutableArray<RiskAcceptance> acceptances =
         [
             .. next.Inventory?.Risks ?? [],
-            .. settings.AcceptedRisks.Select(risk => new RiskAcceptance(risk, SourceSpan.None, [], "--accept", null)),
+            .. settings.AcceptedRisks.Select(risk => new RiskAcceptance(risk, [], "--accept", null)),
         ];
         var earlier = old?.Inventory?.Risks ?? [];
         var found = FindRisks(settings, (rule, report) => rule.Check(change, report));

@@ -4,19 +4,12 @@ using ConsulGen.Core.Text;
 namespace ConsulGen.Core.Inventories;
 
 /// <summary>An accepted risk in the inventory's <c>risks</c>.</summary>
-/// <param name="Span">The position of the risk's name.</param>
 /// <param name="Hosts">The hosts for which it is accepted. Empty for all.</param>
 /// <param name="Until">The last day of the acceptance, such as <c>2027-01-31</c>. Null if it has no
 /// end.</param>
-public sealed record RiskAcceptance(
-    string Accept,
-    SourceSpan Span,
-    ImmutableArray<string> Hosts,
-    string Reason,
-    string? Until
-)
+public sealed record RiskAcceptance(string Accept, ImmutableArray<string> Hosts, string Reason, string? Until)
 {
-    /// <summary>Whether both say the same, wherever they are written.</summary>
+    /// <summary>Whether both say the same. A record compares its array only by reference.</summary>
     public bool IsSameAs(RiskAcceptance other) =>
         Accept == other.Accept && Reason == other.Reason && Until == other.Until && Hosts.SequenceEqual(other.Hosts);
 
@@ -52,7 +45,6 @@ public sealed record RiskAcceptance(
             return null;
         return new RiskAcceptance(
             accept.Text,
-            accept.Span,
             [.. HostsOf(map).SelectMany(h => Expand(h.Text))],
             reason.Text,
             Text(map["until"])?.Text

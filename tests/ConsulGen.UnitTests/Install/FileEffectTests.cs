@@ -12,6 +12,9 @@ public class FileEffectTests
     [InlineData("consul: { version: 1.21.4 }", "consul: { version: 1.21.4, unit_dir: /etc/u }", FileEffect.Restart, "")]
     [InlineData("", "backup: {}", FileEffect.None, "consul-backup.timer")]
     [InlineData("dns_forward: dnsmasq", "dns_forward: unbound", FileEffect.None, "dnsmasq.service unbound.service")]
+    [InlineData("", "files: { a: { dest: /etc/sysctl.d/a, text: a } }", FileEffect.None, "systemd-sysctl.service")]
+    [InlineData("", "files: { a: { dest: /etc/dnsmasq.d/a, text: a } }", FileEffect.None, "dnsmasq.service")]
+    [InlineData("", "files: { a: { dest: /etc/unbound/a, text: a } }", FileEffect.None, "unbound.service")]
     public void a_change_has_the_effect_of_its_files(string before, string after, FileEffect effect, string units)
     {
         var (old, next) = (ListFiles(before), ListFiles(after));

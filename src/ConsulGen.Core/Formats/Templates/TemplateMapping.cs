@@ -73,11 +73,18 @@ internal sealed class TemplateMapping(object source, JsonSerializerContext? mode
     public override IAsyncEnumerable<FluidValue> EnumerateAsync(TemplateContext context) =>
         Entries.Select(FluidValue (e) => ArrayValue.Create([StringValue.Create(e.Key), e.Value])).ToAsyncEnumerable();
 
-    public override bool Equals(FluidValue? other) => ReferenceEquals(this, other);
+    /// <summary>Compares the entries, in any order. Without any, it equals <c>empty</c> and <c>blank</c>.</summary>
+    public override bool Equals(FluidValue? other)
+    {
+        if (other is not TemplateMapping mapping)
+            return other is EmptyValue or BlankValue && !Keys.Any();
+        return Entries.Count() == mapping.Entries.Count()
+            && Entries.All(entry => mapping.Find(entry.Key) is { } value && entry.Value.Equals(value));
+    }
 
-    public override bool Equals(object? obj) => ReferenceEquals(this, obj);
+    public override bool Equals(object? obj) => Equals(obj as FluidValue);
 
-    public override int GetHashCode() => source.GetHashCode();
+    public override int GetHashCode() => Entries.Count();
 
     public override bool ToBooleanValue(TemplateContext context) => true;
 
