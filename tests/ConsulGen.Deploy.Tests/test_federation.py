@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import unittest
 from dataclasses import replace
 from unittest import mock
 
@@ -415,3 +416,15 @@ class LostPrimary(Federation):
         self.succeeds(self.story.restore(commits.PROMOTED, datacenter={"dc2"}, snapshot=backup))
         self.assertTrue(self.story.world.datacenters["dc2"].log.store.is_bootstrapped)
         self.check_survivors("dc2", "dc3")
+
+
+class FirstStart(unittest.TestCase):
+    def test_the_start_of_a_secondary_keeps_the_records_of_the_new_primary(self) -> None:
+        story = Story(DIRECTORY)
+        bundle = story.load(commits.TWO_DATACENTERS)
+        # Only its record shows who has written the anonymous token, because its ID is always the same.
+        acl = {**bundle.read_acl(bundle.contract.clusters[0]), "anonymous": {"policies": ["dns"]}}
+        with mock.patch.object(Bundle, "read_acl", return_value=acl):
+            outcomes = story.deploy(commits.TWO_DATACENTERS, new_cluster=True)
+        self.assertIn("created token anonymous", outcomes.text)
+        self.assertTrue(outcomes.is_green, outcomes.text)

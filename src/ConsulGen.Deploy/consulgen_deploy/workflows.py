@@ -77,7 +77,7 @@ DEPLOY = Workflow(
         refusals.refuse,  # Stop if the change isn't safe, or isn't confirmed.
     ],
     change=[
-        as_phase(records.record_intent),  # Remember what the run is about to install.
+        records.decide_intent,  # Remember what the run is about to install.
         secondaries.decide,  # Save the secondary datacenters that are about to copy other data.
         prepare.decide_binaries,  # A download that fails must come before the first change.
         objects.decide_snapshots,  # Save the values of others that the run is about to overwrite.

@@ -19,7 +19,7 @@ from ..policy.voters import has_data
 from ..run.deployment import Deployment
 from .host_changes import change_hosts, create_options, require_all
 from .installing import describe_log
-from .records import record_intent
+from .records import forget_lost_data, record_intent
 from .removal import leave_and_uninstall
 from .step import Step
 from .survey import ask_agents, ask_datacenter, survey_again, survey_datacenter
@@ -56,6 +56,7 @@ def decide(deployment: Deployment, datacenter: str) -> Iterator[Step]:
     wait = partial(await_leader, deployment, datacenter, [host for host in contacts if is_new and host.votes])
     repair = f"Compare {datacenter} again, then repair its servers (one at a time) and its objects"
     yield Step(wait, f"Wait for a leader in {datacenter}", "" if is_new_datacenter(deployment, datacenter) else repair)
+    yield Step(partial(forget_lost_data, deployment, datacenter))
     yield Step(partial(record_intent, deployment))
 
 

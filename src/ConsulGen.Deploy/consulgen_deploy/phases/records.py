@@ -99,6 +99,18 @@ def record_missing_rights(deployment: Deployment, datacenter: str) -> None:
         deployment.state[datacenter].missing_rights = deployment.missing_rights[datacenter]
 
 
+def decide_intent(deployment: Deployment) -> Iterator[Step]:
+    for datacenter in deployment.statuses:
+        yield Step(partial(forget_lost_data, deployment, datacenter))
+    yield Step(partial(record_intent, deployment))
+
+
+def forget_lost_data(deployment: Deployment, datacenter: str) -> None:
+    """Call it before the first write there. Servers that were empty at the start look so until the run ends."""
+    if has_lost_all_data(deployment, datacenter):
+        deployment.state[datacenter].forget_data()
+
+
 def record_intent(deployment: Deployment) -> None:
     """Comes before the changes, so that a later run can remove what a killed one has installed."""
     takeovers = [name for name in deployment.datacenters if is_takeover(deployment, name)]
@@ -116,8 +128,6 @@ def record_intent(deployment: Deployment) -> None:
             deployment.state[datacenter].sources = [deployment.bundle.read_source()]
         record_cluster_id(deployment, datacenter)
         deployment.state[datacenter].inventory_id = deployment.contract.id
-        if datacenter in deployment.statuses and has_lost_all_data(deployment, datacenter):
-            deployment.state[datacenter].forget_data()
         record_missing_rights(deployment, datacenter)
         record_peers(deployment, datacenter)
         record_gossip_key(deployment, datacenter)
