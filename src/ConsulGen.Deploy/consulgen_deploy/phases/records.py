@@ -115,9 +115,7 @@ def record_intent(deployment: Deployment) -> None:
     """Comes before the changes, so that a later run can remove what a killed one has installed."""
     takeovers = [name for name in deployment.datacenters if is_takeover(deployment, name)]
     for datacenter in deployment.datacenters:
-        state = deployment.state[datacenter]
-        if has_lost_record(deployment, datacenter) and not state.pruned:  # A removed datacenter has lost nothing.
-            state.has_lost_records = True
+        record_loss_of_state(deployment, datacenter)
     for host in list_present_hosts(deployment):
         record_host(deployment, host).admits_others |= bool(list_admitted(deployment, host, deployment.old_hosts))
     for record in deployment.old_hosts:
@@ -140,6 +138,12 @@ def record_intent(deployment: Deployment) -> None:
     for datacenter in deployment.datacenters:
         record_secrets(deployment, datacenter)
     deployment.save_state(repairs_copies=True)
+
+
+def record_loss_of_state(deployment: Deployment, datacenter: str) -> None:
+    state = deployment.state[datacenter]
+    if has_lost_record(deployment, datacenter) and not state.pruned:  # A removed datacenter has lost nothing.
+        state.has_lost_records = True
 
 
 def record_external_hosts(deployment: Deployment) -> None:
