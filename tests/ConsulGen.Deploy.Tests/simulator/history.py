@@ -132,7 +132,7 @@ class Story:
         if "The record of earlier runs in dc1 was lost" in outcomes.text:
             self.world.unrecorded |= self.forgotten
         for listed in re.findall(r"These ACL objects stay valid.*", outcomes.text):
-            self.world.listed_objects.update(re.findall(r"(?:token|policy) (\S+)", listed))
+            self.world.listed_objects.update(re.findall(r'(?:token|policy) (\S+) "', listed))
         self.log.append(outcomes.text)
         self._note_abandoned(installed, rebooting, outcomes)
         if options.is_check or options.command not in ("deploy", "restore"):
