@@ -43,7 +43,7 @@ for name in s4 s5 s6; do on "$name" 'systemctl restart consul' && await_ready "$
 eventually launch status
 
 title 'restore into the running cluster'
-api w1 kv/newer -X PUT -d x >/dev/null
+eventually api w1 kv/newer -X PUT -d x # See findings/consul-first-write-after-server-restart.sh.
 succeeds launch restore backup --yes --accept data-lost
 [[ $(api s4 'kv/?keys') != *newer* && $(zcat backup.before-restore-* | grep -ac newer) != 0 ]]
 await_ready w1 w2
