@@ -8,6 +8,7 @@ public class TemplateMappingTests
     [InlineData("{% for pair in vars.disk %}{{ pair[0] }};{% endfor %}", "id;tags;")]
     [InlineData("""{{ vars.disk["id"] }}""", "1")]
     [InlineData("""{{ vars.disk.tags | join: "+" }}""", "ssd+true")]
+    [InlineData("{{ vars.racks | uniq | size }}", "2")]
     public void it_is_printed(string template, string expected) => Assert.Equal(expected, Render(template));
 
     [Theory]
@@ -36,6 +37,7 @@ public class TemplateMappingTests
           same: { tags: [ssd, true], id: 1 }
           other: { id: 1, tags: [hdd, true] }
           none: {}
+          racks: [{ name: a }, { name: b }, { name: a }]
         files: { disk: { dest: /etc/disk.txt, text: '{{template}}' } }
         datacenters: { dc1: { servers: { hosts: { s1: { address: 10.0.0.1 } } } } }
         """;

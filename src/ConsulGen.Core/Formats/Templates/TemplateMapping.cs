@@ -84,7 +84,9 @@ internal sealed class TemplateMapping(object source, JsonSerializerContext? mode
 
     public override bool Equals(object? obj) => Equals(obj as FluidValue);
 
-    public override int GetHashCode() => Entries.Count();
+    /// <summary>Includes the strings, so that the filter <c>uniq</c> doesn't compare all pairs of hosts.</summary>
+    public override int GetHashCode() =>
+        Entries.Aggregate(0, (hash, entry) => hash ^ HashCode.Combine(entry.Key, entry.Value as StringValue));
 
     public override bool ToBooleanValue(TemplateContext context) => true;
 
