@@ -10,7 +10,7 @@ from ..consul.raft import find_ip, find_peer
 from ..model.contract import Host, parse_version
 from ..model.state import HostRecord, SecretHistory
 from ..objects.table import OBJECT_KINDS
-from ..policy.approvals import has_lost_record, is_takeover, is_unused
+from ..policy.approvals import is_inventory_unknown, is_takeover, is_unused
 from ..policy.federation import find_copied_datacenter
 from ..policy.host_actions import list_addresses, list_admitted
 from ..policy.leaderless import has_lost_all_data
@@ -142,7 +142,7 @@ def record_intent(deployment: Deployment) -> None:
 
 def record_loss_of_state(deployment: Deployment, datacenter: str) -> None:
     state = deployment.state[datacenter]
-    if has_lost_record(deployment, datacenter) and not state.pruned:  # A removed datacenter has lost nothing.
+    if is_inventory_unknown(deployment, datacenter) and not state.pruned:  # A removed datacenter has lost nothing.
         state.has_lost_records = True
 
 

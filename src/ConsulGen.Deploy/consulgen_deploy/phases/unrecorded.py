@@ -16,7 +16,7 @@ def note_objects(deployment: Deployment, datacenter: str) -> None:
 
 
 def report_lost_records(deployment: Deployment) -> None:
-    """Ends the first complete run after the loss of a state. The run that accepted the loss may have had no leader."""
+    """Reports what a lost state has left, at the end of the first complete run after the loss."""
     datacenters = [name for name in deployment.statuses if deployment.state[name].has_lost_records]
     if not datacenters or deployment.is_limited:
         return

@@ -86,7 +86,7 @@ def require_approvals(facts: Facts) -> None:
         raise DeployError(*missing)
 
 
-def has_lost_record(facts: Facts, datacenter: str) -> bool:
+def is_inventory_unknown(facts: Facts, datacenter: str) -> bool:
     """Whether ConsulGen has deployed the datacenter before, and no longer knows with which inventory."""
     if facts.state[datacenter].sources or is_new_datacenter(facts, datacenter) or is_takeover(facts, datacenter):
         return False
@@ -109,8 +109,8 @@ def find_unknown_inventory(facts: Facts, datacenter: str) -> Iterator[str]:
     advice = f"Review it with --check --diff. To deploy it, add {facts.options.spell_accept(UNKNOWN_INVENTORY)}."
     if is_takeover(facts, datacenter) and not facts.options.asks:
         yield f"This run takes over the agents of {datacenter}, so there is no earlier inventory to plan from. {advice}"
-    elif has_lost_record(facts, datacenter):
+    elif is_inventory_unknown(facts, datacenter):
         yield (
             f"{datacenter} has no record of the inventory that it runs, so the risks of this deployment are unknown. "
-            f"The run removes no old host or token, and says at its end what you must remove. {advice}"
+            f"You must remove old hosts and tokens yourself. The run can list only the ACL objects. {advice}"
         )
