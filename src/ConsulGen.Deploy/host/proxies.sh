@@ -155,6 +155,7 @@ compare_proxies() {
 
 restart_proxy() { # UNIT ADMIN-PORT PORTS ID: callers first move to other instances
     local answer was_running=''
+    keep_turn
     if unit_listens "$1" "$2"; then
         was_running=1
         answer=$(set_proxy_maintenance "$4" -enable -reason "$DRAIN_REASON") ||
@@ -198,11 +199,16 @@ describe_proxy() { echo "$1 is ${envoy[state]}${envoy[missing]:+, and lacks port
 
 check_proxy() { inspect_proxy "$@" && proxy_works; } # UNIT ADMIN-PORT PORTS
 
+has_proxy_recovered() { # UNIT ADMIN-PORT PORTS
+    keep_turn
+    check_proxy "$@"
+}
+
 require_recovered_proxies() { # before the next host gets its turn
     local name admin ports
     while read -r name admin ports _; do
         [[ $name && ${working_proxies[$name]-} ]] || continue
-        retry $PROXY_RECONNECT_SECONDS check_proxy "$name" "$admin" "$ports" ||
+        retry $PROXY_RECONNECT_SECONDS has_proxy_recovered "$name" "$admin" "$ports" ||
             fail_change "$(describe_proxy "$name") It says: $(find_proxy_log_line "$name")"
     done <<<"${conf[proxy]-}"
 }

@@ -72,6 +72,11 @@ holds_lock() {
 
 renew_lock() { holds_lock && write_lock "$lock_holder"; }
 
+keep_turn() { # while proxies restart, which together can outlast a lease. The agent already runs with conf.
+    local -A installed=([api]=${conf[api]-} [ca]=${conf[ca]-} [cert]=${conf[cert]-} [key]=${conf[key]-})
+    if [[ $has_turn ]]; then renew_lock || true; fi
+}
+
 release_lock() {
     read_lock || return 1
     [[ $lock_holder != "${exported[node_name]}" ]] || write_lock

@@ -71,7 +71,14 @@ policy=$(api server1 acl/policy -X PUT \
 token=$(api server1 acl/tokens | jq '.[] | select(.Description | startswith("dc1.db1.agent"))
     | {AccessorID, Description, NodeIdentities, ServiceIdentities, Roles, Policies: (.Policies + [{Name: "lock"}])}')
 succeeds api server1 "acl/token/$(jq -r .AccessorID <<<"$token")" -X PUT -d "$token"
+while sleep 5; do
+    api server1 'kv/consulgen/restart/?recurse' 2>/dev/null | jq '.[] | select(.Value) | .ModifyIndex' || true
+done >"$HOME/lock-indexes" &
+watcher=$!
 fails 'lacks port 8088' install_export --restart-when-safe
+kill "$watcher"
+longest_pause=$(uniq -c "$HOME/lock-indexes" | sort -n | awk 'END { print 5 * $1 }')
+((longest_pause > 0 && longest_pause < 45)) # It renews the lock while it waits that long for the proxy.
 says 'the old files are back'
 reaches db1 127.0.0.1/80
 succeeds api server1 "acl/policy/$policy" -X DELETE
