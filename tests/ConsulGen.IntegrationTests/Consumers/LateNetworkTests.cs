@@ -5,11 +5,7 @@ namespace ConsulGen.Tests.Consumers;
 public class LateNetworkTests
 {
     [ConditionalTheory(Needs.Namespaces, "nsenter", "chroot", "mount", "curl", "ip")]
-    [ConsulRelease("1.6.5")]
-    [ConsulRelease("1.8.4")]
-    [ConsulRelease("1.10.11")]
-    [ConsulRelease("1.12.9")]
-    [ConsulRelease("1.18.2")]
+    [ConsulSince("1.6.5")]
     public void servers_that_start_without_a_network_are_one_cluster_once_it_is_there(string version)
     {
         using var cluster = new LiveCluster(version);

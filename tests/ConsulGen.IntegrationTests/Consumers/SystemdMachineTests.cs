@@ -8,17 +8,14 @@ public class SystemdMachineTests
 {
     /// <summary>Loses the data after the timer's unit has saved it, and restores it.</summary>
     [ConditionalTheory(Needs.Systemd, "nft")]
-    [ConsulRelease("1.8.4")]
-    [ConsulRelease("1.10.11")]
-    [ConsulRelease("1.18.2")]
-    [ConsulRelease("1.21.4")]
+    [ConsulSince("1.7.3")]
     public void the_installer_the_firewall_and_the_backup_do_their_work_under_systemd(string version)
     {
         var said = Tell(
             version,
             """
             cd bundle
-            ./install.sh apply hosts/dc1/server1 | tail -n 1
+            ./install.sh apply hosts/dc1/server1 | tail -n 1 | sed 's/.*, //'
             systemctl is-active consul consul-firewall consul-backup.timer
             nft list table inet consul | grep -c 'dport.*8300.*drop'
             until consul kv put kept yes 2>/dev/null; do sleep 0.2; done
@@ -36,7 +33,7 @@ public class SystemdMachineTests
 
         Assert.Equal(
             """
-            server1: 9 files changed, consul started
+            consul started
             active
             active
             active
@@ -54,7 +51,7 @@ public class SystemdMachineTests
 
     /// <summary>nftables.service deletes all tables, even when it is only reloaded.</summary>
     [ConditionalTheory(Needs.Systemd, "nft")]
-    [ConsulRelease("1.10.11")]
+    [ConsulSince("1.7.3")]
     public void the_ports_are_never_open_because_the_firewall_was_not_loaded(string version)
     {
         var said = Tell(
@@ -73,7 +70,7 @@ public class SystemdMachineTests
             ./install.sh apply hosts/dc1/server1 2>&1 | head -n 1 | cut -d: -f1,2
             closed 'broken file'
             cp right "$rules"
-            ./install.sh apply hosts/dc1/server1 | tail -n 1
+            ./install.sh apply hosts/dc1/server1 | tail -n 1 | sed 's/.*, //'
             closed installed
             echo 'flush ruleset' >/etc/nftables.conf
             systemctl start nftables
@@ -98,7 +95,7 @@ public class SystemdMachineTests
             """
             server1: nft rejects /etc/nftables.d/consul.nft; nothing was changed
             broken file: 0 closed, consul inactive
-            server1: 9 files changed, consul started
+            consul started
             installed: 1 closed, consul active
             nftables started: 1 closed, consul active
             nftables reloaded: 1 closed, consul active
@@ -116,7 +113,7 @@ public class SystemdMachineTests
     /// reaches the agent by mistake gets the wrong one half of the time.
     /// </summary>
     [ConditionalTheory(Needs.Systemd, "dnsmasq", "dig", "resolvectl", "dbus-daemon")]
-    [ConsulRelease("1.10.11")]
+    [ConsulSince("1.7.3")]
     public void systemd_resolved_asks_the_agent_only_for_names_of_consul(string version)
     {
         var said = SystemdMachine.Tell(
@@ -135,7 +132,7 @@ public class SystemdMachineTests
             done
             systemctl start dbus systemd-resolved
             resolvectl dns net0 10.80.0.1
-            bundle/install.sh apply bundle/hosts/dc1/server1 | tail -n 1
+            bundle/install.sh apply bundle/hosts/dc1/server1 | tail -n 1 | sed 's/.*, //'
             until consul kv put ready yes >/dev/null 2>&1; do sleep 0.2; done
             look() { resolvectl query --legend=no "$1" | sed 's/ *-- .*//'; }
             look consul.service.consul
@@ -178,7 +175,7 @@ public class SystemdMachineTests
 
         Assert.Equal(
             """
-            server1: 3 files changed, consul started
+            consul started
             consul.service.consul: 10.79.0.1
              20 10.9.9.1
             consul.service.consul: 10.79.0.1

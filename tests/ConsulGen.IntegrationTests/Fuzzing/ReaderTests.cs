@@ -93,9 +93,7 @@ public sealed class ReaderTests
         );
 
     [ConditionalTheory(Needs.Namespaces, "bash")]
-    [ConsulRelease("1.6.5")]
-    [ConsulRelease("1.8.4")]
-    [ConsulRelease("1.10.11")]
+    [ConsulSince("1.6.5")]
     public void consul_reads_special_characters_as_values(string version) =>
         BundleReader.Read(
             "/etc/consul.d/consul.",
