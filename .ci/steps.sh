@@ -1,5 +1,5 @@
 # shellcheck shell=bash
-# Runs steps and counts their results, for .ci/run and packaging/check. Steps can run at the same time.
+# Runs steps and counts their results, for .ci/run, .ci/labs and packaging/check. Steps can run at the same time.
 exec </dev/null
 export CI=true DOTNET_CLI_TELEMETRY_OPTOUT=1 DOTNET_NOLOGO=1 DOTNET_CLI_UI_LANGUAGE=en
 # MSBuild's servers would outlive this run. The compiler's server is stopped at the end.
@@ -10,6 +10,7 @@ export DOTNET_TieredPGO=0
 scratch=$(mktemp -d)
 trap 'rm -rf -- "$scratch"; dotnet build-server shutdown --vbcscompiler >/dev/null' EXIT
 touch "$scratch"/{results,skips}
+expected_skips=$(grep -v '^#' .ci/expected-skips)
 
 record() { # passed|failed|skipped COUNT NAME
     printf '%s\t%s\t%s\n' "$@" >>"$scratch/results"
@@ -52,10 +53,9 @@ record_tests() { # TRX_FILE
 
 record_unexpected_skips() {
     local reason
-    grep -v '^#' .ci/expected-skips >"$scratch/expected"
     while IFS= read -r reason; do
         record failed 1 "an unexpected skip: $reason"
-    done < <(sort -u "$scratch/skips" | grep -vEf "$scratch/expected")
+    done < <(sort -u "$scratch/skips" | grep -vE "$expected_skips")
 }
 
 # Counts each step and each test. Fails if one of them failed, or was skipped unexpectedly.

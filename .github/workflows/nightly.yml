@@ -8,10 +8,65 @@ on:
 permissions: {}
 
 jobs:
-  labs:
+  packages:
     uses: ./.github/workflows/test.yml
     permissions: { contents: read }
-    with: { labs: true, packages: true }
+    with: { packages: true }
+
+  # One job would need more than the six hours that GitHub allows.
+  labs:
+    name: labs, ${{ matrix.shard || matrix.name }}
+    strategy:
+      fail-fast: false
+      matrix:
+        include:
+          - { shard: 1/4, versions: recommended }
+          - { shard: 2/4, versions: recommended }
+          - { shard: 3/4, versions: recommended }
+          - { shard: 4/4, versions: recommended }
+          - name: one cluster through all upgrades
+            versions: 1.15.10 1.17.3 1.19.2 1.21.4 1.22.7 2.1.0
+            tests: the_ladder
+          - name: other versions of Consul
+            versions: 1.1.0 1.6.5 1.7.3 1.8.4 1.10.11 1.12.9 1.18.2 1.21.4 1.22.7 2.1.0
+            tests: >-
+              LateNetworkTests SystemdMachineTests a_failed_upgrade only_the_known_panic what_the_agent_really_runs_with
+              consul_reads_special_characters no_explanation_is_unused consul_finds_the_installed_configuration
+              an_upgrade_ a_pool_of_servers
+    runs-on: ubuntu-24.04
+    timeout-minutes: 360
+    permissions: { contents: read }
+    steps:
+      - uses: actions/checkout@v4
+        with: { persist-credentials: false }
+      - uses: actions/setup-dotnet@v4
+        with: { global-json-file: global.json }
+      - uses: actions/setup-node@v4
+        with: { node-version: 22 }
+      - uses: mamba-org/setup-micromamba@v2
+        with: { init-shell: none }
+      - name: Download Consul
+        run: .ci/download-consul "$RUNNER_TEMP/consul" ${{ matrix.versions }}
+      - name: Build the tests and the native binary
+        run: |
+          dotnet build -p:RestoreLockedMode=true
+          .ci/check native_binary
+      # The runner's image has Chromium and systemd-resolved.
+      - name: Install the other programs
+        run: |
+          sudo env "PATH=$PATH" .ci/install
+          sudo apt-get install -y --no-install-recommends faketime libnss3-tools mmdebstrap patroni postgresql \
+            python3-consul2 qemu-user
+          micromamba create -y -p "$RUNNER_TEMP/apps" -c conda-forge nomad=1.11.3 vault=2.0.1 traefik=3.7.1
+          sudo ln -s "$RUNNER_TEMP"/apps/bin/{nomad,vault,traefik} /usr/local/bin
+      - name: Run the labs
+        shell: bash # for pipefail
+        env: { SHARD: "${{ matrix.shard }}", TESTS: "${{ matrix.tests }}" }
+        run: |
+          # Git refuses to read the clone of another user.
+          sudo git config --system --add safe.directory "$PWD"
+          if [[ $SHARD ]]; then TESTS=$(.ci/labs --list | split --number "r/$SHARD"); fi
+          xargs sudo env "PATH=$PATH" "CONSUL_BIN_DIR=$RUNNER_TEMP/consul" .ci/labs <<<"$TESTS"
 
   # The engine uses Ansible's internals, so these versions are not pinned on purpose.
   ansible:
@@ -33,6 +88,8 @@ jobs:
       # With an older Python, pip would silently choose an older Ansible.
       - uses: actions/setup-python@v5
         with: { python-version: 3.x, check-latest: true }
+      - uses: mamba-org/setup-micromamba@v2
+        with: { init-shell: none }
       - name: Install Ansible
         env: { PIP_PRE: "${{ matrix.pre }}" }
         run: |
