@@ -27,12 +27,15 @@ jobs:
           - name: one cluster through all upgrades
             versions: 1.15.10 1.17.3 1.19.2 1.21.4 1.22.7 2.1.0
             tests: the_ladder
-          - name: other versions of Consul
-            versions: 1.1.0 1.6.5 1.7.3 1.8.4 1.10.11 1.12.9 1.18.2 1.21.4 1.22.7 2.1.0
+          - name: single upgrades
+            versions: 1.8.4 1.10.11 1.12.9 1.18.2 1.21.4 1.22.7 2.1.0
+            tests: an_upgrade_ a_failed_upgrade
+          - name: older versions of Consul
+            versions: 1.1.0 1.6.5 1.7.3 1.8.4 1.10.11 1.12.9 1.18.2 1.21.4 1.22.7
             tests: >-
-              LateNetworkTests SystemdMachineTests a_failed_upgrade only_the_known_panic what_the_agent_really_runs_with
-              consul_reads_special_characters no_explanation_is_unused consul_finds_the_installed_configuration
-              an_upgrade_ a_pool_of_servers
+              ConfigEntryConsumerTests LateNetworkTests MutationTests ReloadTests SystemdMachineTests
+              consul_finds_the_installed_configuration consul_reads_special_characters finds_a_client_that_is_far_ahead
+              only_the_known_panic what_the_agent_really_runs_with
     runs-on: ubuntu-24.04
     timeout-minutes: 360
     permissions: { contents: read }
@@ -56,7 +59,7 @@ jobs:
         run: |
           sudo env "PATH=$PATH" .ci/install
           sudo apt-get install -y --no-install-recommends faketime libnss3-tools mmdebstrap patroni postgresql \
-            python3-consul2 qemu-user
+            python3-consul2 qemu-user debian-archive-keyring
           micromamba create -y -p "$RUNNER_TEMP/apps" -c conda-forge nomad=1.11.3 vault=2.0.1 traefik=3.7.1
           sudo ln -s "$RUNNER_TEMP"/apps/bin/{nomad,vault,traefik} /usr/local/bin
       - name: Run the labs

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# Builds the root file systems of other hosts for lab.sh, unless DIRECTORY has them. Needs root, mmdebstrap and
-# micromamba, 2 GB, and about ten minutes.
+# Builds the root file systems of other hosts for lab.sh, unless DIRECTORY has them. Needs root, mmdebstrap,
+# debian-archive-keyring, micromamba, 2 GB, and about ten minutes.
 #
 #   tests/lab/make-roots.sh DIRECTORY
 #
@@ -16,6 +16,7 @@ bootstrap() { # SUITE ROOT [OPTION OF mmdebstrap...]
     # The lab replaces only /usr, so /bin and /lib must be links into it.
     # shellcheck disable=SC2016 # mmdebstrap's shell expands it
     mmdebstrap --variant=apt --include="${PACKAGES[*]}" "${@:3}" \
+        --keyring=/usr/share/keyrings/debian-archive-keyring.gpg \
         --setup-hook='for i in bin sbin lib lib64; do mkdir -p "$1/usr/$i"; ln -sfT "usr/$i" "$1/$i"; done' \
         "$1" "$2" "deb http://deb.debian.org/debian $1 main"
 }

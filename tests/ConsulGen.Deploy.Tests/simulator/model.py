@@ -158,7 +158,6 @@ class Agent:
         self.started_with = loaded
         self.loaded = loaded
         self.data = data
-        self.started_at = world.now
         self.is_broken = loaded.contains(BREAKS_AGENT)
         self.has_left = False
         self.expected_servers = int(loaded.find_setting("bootstrap_expect") or 1)

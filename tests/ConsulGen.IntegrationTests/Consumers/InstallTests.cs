@@ -216,14 +216,14 @@ public class InstallTests
             server1: 3 files changed, consul started
             server1: copy Consul 1.22.2 to /opt/bin/consul-1.22.2 first
             server1: /opt/bin/consul-1.22.2 doesn't run as Consul 1.22.2. `/opt/bin/consul-1.22.2 version` says: NOEXEC
-            server1: 4 files would be changed, consul needs a restart
+            server1: 5 files would be changed, consul needs a restart
             server1: the old files are back
             consul-1.21.4
             active
             server1: consul is down, and keeps Consul 1.22.2, which may have changed its data. Consul 1.21.4 ran before.
             server1: consul is down, and keeps Consul 1.22.2, which may have changed its data
             consul-1.22.2
-            server1: 4 files changed, consul started
+            server1: 5 files changed, consul started
 
             """,
             Regex.Replace(Regex.Replace(said, "timeout: .*Permission denied", "NOEXEC"), " To roll back.*", "")
@@ -367,12 +367,12 @@ public class InstallTests
         );
 
         const string Cause = "server1: consul did not restart: ==> cannot load data\n";
-        // A host with Consul 1.22 has three more files, for consul-bind-address.socket.
+        // A host with Consul 1.22 has another unit and three more files, for consul-bind-address.socket.
         Assert.Matches(
             $"^{Cause}.*but consul is down. Consul 1.21.4 ran before: install it again.*\n"
                 + "server1: 0 files changed, consul started\n"
                 + $"{Cause}server1: consul is down.*install Consul 1.21.4 again.*snapshot.*\n"
-                + "server1: 3 files changed, consul started\n$",
+                + "server1: 4 files changed, consul started\n$",
             said
         );
     }
@@ -394,6 +394,8 @@ public class InstallTests
                     '[Install]' 'WantedBy=multi-user.target' >/etc/systemd/system/dnsmasq.service
                 mkdir /etc/dnsmasq.d
                 echo 'hosts: dns' >/etc/nsswitch.conf
+                systemctl mask --quiet systemd-resolved # Where it is installed, resolv.conf is a link to its file.
+                rm -f /etc/resolv.conf
                 echo 'nameserver 192.0.2.1' >/etc/resolv.conf
                 install dnsmasq >/dev/null
                 until consul catalog services -http-addr 127.0.0.1:8500 2>/dev/null | grep -q consul; do sleep 0.2; done

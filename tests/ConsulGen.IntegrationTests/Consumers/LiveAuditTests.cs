@@ -347,23 +347,15 @@ public sealed class LiveAuditTests
     }
 
     [ConditionalTheory(Needs.Consul)]
-    [ConsulSince("1.21.0")]
-    public void finds_a_client_that_is_far_ahead_of_its_server(string version)
+    [ConsulRelease("1.7.3", "1.21.4")]
+    public void finds_a_client_that_is_far_ahead_of_its_server(string old, string version)
     {
         using var agents = new LoopbackAgents(version);
-        var oldest = ConsulBinaries
-            .All.Select(b => ConsulVersion.Parse(b.Version))
-            .Where(v => v >= ConsulVersion.Parse(Oldest))
-            .Min()!
-            .Value;
-        agents.Start("s1", Alone, otherVersion: oldest.ToString());
+        agents.Start("s1", Alone, otherVersion: old);
         agents.Start("c1", $"retry_join = [\"{agents.AddressOf("s1")}\"]");
         agents.WaitUntil(() => agents.Call("s1", "agent/members")!.AsArray().Count == 2, () => "2 members");
         var report = WaitForFindings(agents, new() { ["CONSUL_HTTP_ADDR"] = agents.AddressOf("s1") + ":8500" }, []);
-        Assert.Equal(
-            UpgradePath.AreTooFarApart(oldest, agents.Version),
-            Names(report["findings"], "check").Contains("versions-too-far-apart")
-        );
+        Assert.Contains("versions-too-far-apart", Names(report["findings"], "check"));
     }
 
     [ConditionalTheory(Needs.Lab)]

@@ -154,9 +154,10 @@ public sealed class LiveDeployTests(ITestOutputHelper log)
     }
 
     [ConditionalTheory(Needs.Lab, "unbound")]
-    [ConsulSince("2.0.0")]
-    public void a_pool_of_servers_is_replaced_and_upgraded(string version) =>
-        Run("pools-servers", "1.21.4", $"NEXT_VERSION={version}", inventoryName: "pools");
+    [ConsulRelease("1.21.4", "1.22.7")]
+    [ConsulRelease("1.21.4", "2.1.0")]
+    public void an_upgrade_replaces_a_pool_of_servers(string old, string version) =>
+        Run("pools-servers", old, $"NEXT={version}", inventoryName: "pools");
 
     [ConditionalTheory(Needs.Lab, "git", "jq", "script")]
     [ConsulSince("1.21.4")]
@@ -196,6 +197,24 @@ public sealed class LiveDeployTests(ITestOutputHelper log)
     [ConsulRelease("1.21.4", "1.22.7")]
     [ConsulRelease("1.21.4", "2.1.0")]
     public void an_upgrade_loses_no_write(string old, string version) => Run("upgrade", old, $"NEXT={version}");
+
+    [ConditionalTheory(Needs.Lab, "git", "jq", "script")]
+    [ConsulRelease("1.21.4", "1.22.7")]
+    public void an_upgrade_works_in_one_environment(string old, string version) =>
+        Run("environments", old, $"NEXT={version}", inventoryName: "environments");
+
+    [ConditionalTheory(Needs.Lab)]
+    [ConsulRelease("1.21.4", "1.22.7")]
+    public void an_upgrade_works_after_a_takeover(string old, string version) =>
+        Run("take-over", old, $"VERSION={old} NEXT={version} LAYOUT=zip", inventoryName: "take-over");
+
+    [ConditionalTheory(Needs.Lab, "script", "git")]
+    [ConsulRelease("1.21.4", "1.22.7")]
+    public void an_upgrade_by_hand_is_drift(string old, string version) => Run("drift", old, $"NEXT={version}");
+
+    [ConditionalTheory(Needs.Lab, "mkfs.ext4", "fsfreeze", "/dev/loop-control")]
+    [ConsulRelease("1.21.4", "1.22.7")]
+    public void an_upgrade_survives_a_power_cut(string old, string version) => Run("power", old, $"NEXT={version}");
 
     [ConditionalTheory(Needs.Lab, "mkfs.ext4", "fsfreeze", "/dev/loop-control")]
     [ConsulSince("1.21.4", "disks")]

@@ -2,7 +2,7 @@
 # A cluster that a team builds by hand. A host at 192.168.N.* is in dcN, and those named web* are clients.
 . "${BASH_SOURCE[0]%/*}/common.sh"
 scenarios=${BASH_SOURCE[0]%/*} url=http://192.168.1.1:8500
-consul=$HOME/consul/$(grep -oP 'version: \K[\d.]+' "$INVENTORY")/consul
+consul=$HOME/consul/$(consul_version)/consul
 CONSUL_HTTP_TOKEN=$(</proc/sys/kernel/random/uuid) agent_token=$(</proc/sys/kernel/random/uuid) key=$("$consul" keygen)
 export CONSUL_HTTP_TOKEN
 mkdir "$HOME"/{team,pki} && touch "$output"

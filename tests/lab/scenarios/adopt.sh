@@ -34,7 +34,7 @@ title 'import --api'
 cd "$HOME/team"
 succeeds consulgen import --api --kv app/ --kv vault/ -o prod.yml
 says 'role identity' 'key app/leader' 'belong to Vault'
-[[ -e $HOME/consul/1.7.3 ]] || grep -q auth_methods prod.yml
+[[ $(consul_version) == 1.7.* ]] || grep -q auth_methods prod.yml
 [[ ! $(grep -r -e hunter2 -e "$app_token" -e "$CONSUL_HTTP_TOKEN" . "$output" || true) ]]
 CONSUL_HTTP_AUTH='' fails 'set CONSUL_HTTP_AUTH' consulgen apply prod.yml --check
 CONSUL_CLIENT_CERT='' fails 'set CONSUL_CLIENT_CERT' consulgen apply prod.yml --check

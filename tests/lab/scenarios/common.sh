@@ -51,6 +51,8 @@ print_block() { # LANGUAGE NUMBER, from 1, of the page $guide
         '/^```$/ { is_in = 0 } is_in; $0 ~ start { is_in = ++n == wanted }' "${guide:?}"
 }
 
+consul_version() { grep -m 1 -oP '\bversion: \K[\d.]+' "$INVENTORY"; }
+
 rotate() { consulgen secrets "$INVENTORY" -o "$HOME/secrets" --quiet "$@" >/dev/null; }
 
 show_secret() { consulgen secrets "$INVENTORY" -o "$HOME/secrets" --quiet --show "$1"; }

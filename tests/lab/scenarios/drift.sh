@@ -1,5 +1,6 @@
 # shellcheck shell=bash source=common.sh
 # Breaks hosts and the cluster by hand. --check names each difference, and a run repairs it.
+# With NEXT=VERSION, one host also gets that binary.
 . "${BASH_SOURCE[0]%/*}/common.sh"
 
 repairs() { # TEXT...
@@ -40,10 +41,8 @@ repairs 'policy service-web is missing' 'policy dns differs' 'token dc1.web1.age
 [[ $(api server1 acl/policies) == *foreign* ]]
 
 title 'another binary, a lost disk, and an edit that was undone after a restart'
-version=$(sed -n 's/^version=//p' hosts/dc1/web1/install.conf)
-other=$(find "$HOME/consul/" -mindepth 1 -maxdepth 1 ! -name "$version" | sort -V | tail -n 1)
 on web1 'systemctl stop consul; rm /usr/local/bin/consul*'
-[[ ! $other ]] || on web1 'install -m 755 /dev/stdin /usr/local/bin/consul' <"$other/consul"
+[[ ! ${NEXT-} ]] || on web1 'install -m 755 /dev/stdin /usr/local/bin/consul' <"$HOME/consul/$NEXT/consul"
 serve_downloads
 crash server2 && rm -r "$LAB"/server2/{opt/consul,var/lib/consulgen} "$LAB"/server2/etc/systemd/system/*/consul.service
 start server2

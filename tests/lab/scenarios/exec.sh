@@ -115,7 +115,7 @@ limit_signing() { # CERTIFICATES PER SECOND
     session --token management -- sh -c 'consul connect ca get-config | sed "$0" >ca.json &&
         consul connect ca set-config -config-file ca.json' "/CSRMax/d; s/\"Config\": {/& \"CSRMaxPerSecond\": $1,\n/"
 }
-if [[ ! -e consul/1.7.3 ]]; then # There, the mesh is off by default.
+if [[ $(consul_version) != 1.7.* ]]; then # There, the mesh is off by default.
     succeeds launch status
     says 'mesh CA         signs'
     succeeds limit_signing 0.0001

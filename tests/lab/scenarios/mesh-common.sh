@@ -7,7 +7,7 @@ copy_stand_in() { # HOST...
     local host
     for host; do
         on "$host" 'mkdir /opt/envoy && cd /opt/envoy && tar -x' < <(tar -C "$XDS_CLIENT" -c .)
-        on "$host" "ln -s $(realpath "$(command -v node)") /opt/envoy/node"
+        on "$host" 'install -m 755 /dev/stdin /opt/envoy/node' <"$(command -v node)"
     done
 }
 

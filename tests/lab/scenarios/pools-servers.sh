@@ -1,5 +1,5 @@
 # shellcheck shell=bash source=pools-common.sh
-# For pools.yml. All servers are replaced twice while a client writes. The second time is an upgrade to NEXT_VERSION.
+# For pools.yml. All servers are replaced twice while a client writes. The second time is an upgrade to $NEXT.
 . "${BASH_SOURCE[0]%/*}/pools-common.sh"
 
 # It prints each key that Consul has acknowledged, with the time.
@@ -48,7 +48,7 @@ check_acknowledged
 
 title 'an upgrade: three new servers, and three retire at the same moment'
 cp "$INVENTORY" deployed.yml
-edit "s/^    servers:/&\n      consul: { version: ${NEXT_VERSION:-2.1.0} }/"
+edit "s/^    servers:/&\n      consul: { version: $NEXT }/"
 echo 'risks: [{ accept: upgrade-skips-versions, reason: the lab has few releases }]' >>"$INVENTORY"
 succeeds consulgen plan deployed.yml "$INVENTORY"
 says 'replace its machines'
@@ -67,7 +67,7 @@ delete s4 s5 s6
 has_voters 3
 check_acknowledged
 succeeds launch status
-says "3 on ${NEXT_VERSION:-2.1.0}"
+says "3 on $NEXT"
 
 title 'without successors, only one of three may retire'
 for name in s7 s8 s9; do

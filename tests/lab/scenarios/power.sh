@@ -1,6 +1,6 @@
 # shellcheck shell=bash source=common.sh
-# Power cuts on real file systems, during and after changes. CUTS is the number of those at random moments. With newer
-# versions in CONSUL_BIN_DIR, some hit an upgrade.
+# Power cuts on real file systems, during and after changes. CUTS is the number of those at random moments. With
+# NEXT=VERSION, one hits an upgrade.
 . "${BASH_SOURCE[0]%/*}/common.sh"
 
 hosts=(server1 server2 server3 web1)
@@ -62,9 +62,7 @@ for host in server2 web1; do
 done
 succeeds deploy
 
-version=$(sed -n 's/^version=//p' hosts/dc1/web1/install.conf)
 for ((cut = 2; cut <= ${CUTS:-5}; cut++)); do
-    next=$(find "$HOME/consul" -mindepth 1 -maxdepth 1 -printf '%f\n' | sort -V | sed "0,/^$version$/d" | sed -n 1p)
     if ((cut % 4 == 0)); then
         edit "s/rack: [a-z0-9]*/rack: r$cut/"
         cut_during 'a reload' 6
@@ -72,10 +70,9 @@ for ((cut = 2; cut <= ${CUTS:-5}; cut++)); do
         rotate --drop-previous gossip.key
         rotate --rotate gossip.key
         cut_during 'a gossip rotation' 8
-    elif ((cut % 4 == 2)) && [[ $next ]]; then
-        edit "s/version: $version/version: $next/"
-        version=$next
-        cut_during "an upgrade to $next" 40
+    elif ((cut == 2)) && [[ ${NEXT-} ]]; then
+        edit "s/version: $(consul_version)/version: $NEXT/"
+        cut_during "an upgrade to $NEXT" 40
     else
         edit '/^  ports:/d' "/^agent:/a\\  ports: { dns: $((8600 + cut)) }"
         cut_during 'a restart' 35

@@ -23,7 +23,7 @@ done
 
 title 'reboot all machines'
 # On Consul 1.7, the token of a client isn't enough for `consul maint`.
-[[ -e $HOME/consul/1.7.3 ]] || sed -i 's|^web2 .*|& ansible_python_interpreter=/missing|' "$HOME/hosts.ini"
+[[ $(consul_version) == 1.7.* ]] || sed -i 's|^web2 .*|& ansible_python_interpreter=/missing|' "$HOME/hosts.ini"
 list_boots "${hosts[@]}" >"$HOME/boots"
 python3 "${BASH_SOURCE[0]%/*}/../users.py" "$HOME/secrets/management.token" web,shop 10.0.{1,2}.{1,2} >"$HOME/users" &
 users=$!

@@ -2,7 +2,7 @@
 # Upgrades to the release $NEXT on hosts whose Consul is a regular file, and refuses the way back.
 . "${BASH_SOURCE[0]%/*}/common.sh"
 
-old=$(sed -n 's/^version=//p' hosts/dc1/web1/install.conf)
+old=$(consul_version)
 for host in server1 web1; do
     on $host 'install -m 755 /dev/stdin /usr/local/bin/consul' <"$HOME/consul/$old/consul"
 done

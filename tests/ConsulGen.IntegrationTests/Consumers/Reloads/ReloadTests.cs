@@ -7,9 +7,7 @@ public sealed class ReloadTests
 {
     private static readonly string[] Releases = ["1.4.4", "1.6.5", "1.8.4", "1.10.11", "1.12.9", "1.18.2", "1.21.4"];
 
-    /// <summary>
-    /// Each kind takes one or two minutes, so a normal run uses one release. <c>CONSULGEN_RELOADS=1</c> uses all.
-    /// </summary>
+    /// <summary>Each installed release with each kind of agent. A row takes one or two minutes.</summary>
     public static TheoryData<string, string> Agents
     {
         get
@@ -21,11 +19,7 @@ public sealed class ReloadTests
                 .OrderBy(ConsulVersion.Parse)
                 .ToList();
             var data = new TheoryData<string, string>();
-            foreach (
-                var version in Environment.GetEnvironmentVariable("CONSULGEN_RELOADS") == "1"
-                    ? versions
-                    : versions.TakeLast(1)
-            )
+            foreach (var version in versions)
                 foreach (var kind in ReloadRow.All.Where(r => r.IsSeen).Select(r => r.Agent).Distinct())
                     data.Add(version, kind);
             return data;
