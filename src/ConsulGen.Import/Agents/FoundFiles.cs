@@ -1,5 +1,6 @@
 using ConsulGen.Core.Bundles;
 using ConsulGen.Core.Text;
+using ConsulGen.Core.Topologies;
 
 namespace ConsulGen.Import;
 
@@ -112,10 +113,14 @@ internal sealed class FoundFiles
         var directory = ImportPath.ParentOf(conf.Path);
         var template = _files[directory + "/secrets.json"].FirstOrDefault();
         var host = _hosts[directory] = BundledHost.Read(conf, template, _findings);
-        if (host.ExtraUnits.Length > 0)
+        // That socket follows from the version, so the new bundle has it too.
+        var unread = host.ExtraUnits.RemoveAll(unit =>
+            unit.EndsWith(RaftReplay.UnitSuffix + ".socket", StringComparison.Ordinal)
+        );
+        if (unread.Length > 0)
             ReportSkipped(
                 conf,
-                $"Import doesn't read {string.Join(", ", host.ExtraUnits.Select(u => TruncatedText.Truncate(u)))}, "
+                $"Import doesn't read {string.Join(", ", unread.Select(u => TruncatedText.Truncate(u)))}, "
                     + "which this bundle installs too.",
                 "Add `backup`, `dns_forward` and `firewall` as in the inventory of the bundle."
             );

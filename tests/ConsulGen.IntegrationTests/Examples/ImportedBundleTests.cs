@@ -47,6 +47,7 @@ public class ImportedBundleTests
         scratch.Write("all/more.yml", $"name: {name}\n{Unknown.GetValueOrDefault(name)}");
         var import = Tool.Run("import", ExampleBundles.PathOf(name), "-o", scratch["all/imported.yml"]);
         Assert.Equal((0, ""), (import.ExitCode, import.Out));
+        Assert.DoesNotContain("bind-address.socket", import.Error, StringComparison.Ordinal);
         if (name == "peering")
         {
             // No file of an agent names its peers.

@@ -39,7 +39,7 @@ internal sealed record HostProgram(string Name, string Hosts, string Purpose)
         yield return (unit, $"The Consul agent. It runs as the user `{user}`, which is created if it is missing.");
         if (RaftReplay.IsProtected(agent))
             yield return (
-                $"{unit}-bind-address",
+                unit + RaftReplay.UnitSuffix,
                 "A socket that answers one request while the server starts. Without it, this version of Consul can "
                     + "lose configuration entries at each start."
             );

@@ -9,6 +9,9 @@ namespace ConsulGen.Core.Topologies;
 /// </summary>
 public static class RaftReplay
 {
+    /// <summary>The socket unit that protects a server has the name of the agent's unit with this suffix.</summary>
+    public const string UnitSuffix = "-bind-address";
+
     private static readonly string[] ScriptKeys = ["enable_script_checks", "enable_local_script_checks"];
 
     /// <summary>Whether the server's release has the bug.</summary>
