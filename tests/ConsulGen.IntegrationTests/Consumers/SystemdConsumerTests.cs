@@ -13,7 +13,6 @@ public class SystemdConsumerTests
         "/bin/sh",
         "/bin/systemctl",
         "/sbin/ip",
-        "/usr/bin/env",
         "/usr/bin/firewall-cmd",
         "/usr/bin/resolvectl",
         "/usr/bin/timeout",

@@ -3,12 +3,15 @@ namespace ConsulGen.Tests.Install;
 /// <summary>A team's own directives don't take away what the lab's <c>service-managers.sh</c> proves.</summary>
 public sealed class AgentUnitTests
 {
-    private const string Env = "/usr/bin/env CONSUL_HTTP_ADDR=unix:///run/consul-bind-address.sock";
+    private const string Variable = "CONSUL_HTTP_ADDR=unix:///run/consul-bind-address.sock";
+    private const string Wrapper = $"/bin/sh -c 'export \"$$0\" && exec \"$$@\"' {Variable}";
 
     [Theory]
-    [InlineData("/opt/run-consul", $"{Env} /opt/run-consul")]
-    [InlineData("-!/bin/nice consul agent", $"-!{Env} /bin/nice consul agent")]
-    [InlineData("@/usr/bin/consul a-name agent", $"{Env} /usr/bin/consul agent")]
+    [InlineData("/opt/run-consul", $"{Wrapper} /opt/run-consul")]
+    [InlineData("-!/bin/nice consul agent", $"-!{Wrapper} /bin/nice consul agent")]
+    [InlineData("@/usr/bin/consul a-name agent", $"{Wrapper} /usr/bin/consul agent")]
+    [InlineData("/opt/a$b $FLAGS", $"{Wrapper} /opt/a$$b $FLAGS")]
+    [InlineData(":/opt/a$b", $":/bin/sh -c 'export \"$0\" && exec \"$@\"' {Variable} /opt/a$b")]
     public void an_own_command_gets_the_socket_for_the_bind_address(string own, string expected) =>
         Assert.Equal([expected], ReadValues("ExecStart", $"ExecStart: '{own}'"));
 

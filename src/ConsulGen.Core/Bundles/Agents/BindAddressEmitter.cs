@@ -29,8 +29,9 @@ internal sealed partial class BindAddressEmitter : IAgentEmitter
     }
 
     /// <summary>
-    /// Starts the agent through <c>env</c>, whoever wrote the unit's <c>ExecStart</c>. With <c>Environment</c>, the
+    /// Starts the agent through a shell, whoever wrote the unit's <c>ExecStart</c>. With <c>Environment</c>, the
     /// unit's other commands would talk to the socket too, and an <c>EnvironmentFile</c> could replace the value.
+    /// The <c>env</c> of uutils 0.0.30 would stay the main process, and a reload would kill it and the agent.
     /// </summary>
     public static string PassSocketToAgent(string unit, Agent agent)
     {
@@ -42,13 +43,16 @@ internal sealed partial class BindAddressEmitter : IAgentEmitter
         string Wrap(Match command)
         {
             var text = new StringBuilder();
-            // The journal would name the agent "env".
+            // The journal would name the agent "sh".
             if (!hasIdentifier)
                 text.Line("SyslogIdentifier=consul");
             text.Line($"# The variable works around a bug of Consul, which {socket}.socket describes.");
             var prefix = string.Concat(command.Groups["prefix"].Captures);
-            var program = command.Groups["program"].Value.Replace("$", "$$", StringComparison.Ordinal);
-            return $"{text}ExecStart={prefix}/usr/bin/env {variable} {program}";
+            var start = $"""/bin/sh -c 'export "$0" && exec "$@"' {variable} {command.Groups["program"].Value}""";
+            // After the prefix ":", systemd leaves dollars alone.
+            if (!prefix.Contains(':', StringComparison.Ordinal))
+                start = start.Replace("$", "$$", StringComparison.Ordinal);
+            return $"{text}ExecStart={prefix}{start}";
         }
     }
 
@@ -63,7 +67,7 @@ internal sealed partial class BindAddressEmitter : IAgentEmitter
 internal sealed class BindAddressModel(Agent agent)
 {
     /// <summary>Of the socket unit, without its suffix.</summary>
-    public string Name => $"{agent.Install.Unit}-bind-address";
+    public string Name => agent.Install.Unit + RaftReplay.UnitSuffix;
 
     public string User => agent.Install.User;
 
