@@ -190,15 +190,6 @@ public class AgreementTests
 
         private int ZoneOf(int server) => AreTogether && server < Unmarked ? 0 : server % 3;
 
-        public int Quorum =>
-            Voters switch
-            {
-                1 => 1,
-                2 or 3 => 2,
-                4 or 5 => 3,
-                _ => throw new InvalidOperationException("no such number of voters here"),
-            };
-
         public int Tolerance =>
             Voters switch
             {

@@ -27,9 +27,6 @@ internal sealed class LiveCluster : IDisposable
     /// <summary>The agents of the last bundle, by name.</summary>
     public Dictionary<string, Agent> Agents { get; } = new(StringComparer.Ordinal);
 
-    /// <summary>The values of secrets, by environment variable.</summary>
-    public Dictionary<string, string> Secrets { get; } = new(StringComparer.Ordinal);
-
     /// <summary>The machine's root directory.</summary>
     public string this[string host] => _machines[host];
 
@@ -61,20 +58,16 @@ internal sealed class LiveCluster : IDisposable
     public void Install(string bundle, string host)
     {
         var directory = $"{bundle}/hosts/{Agents[host].Datacenter}/{host}";
-        Directory.CreateDirectory(directory + "/secrets");
-        foreach (var secret in Agents[host].Secrets.Values)
-            if (Secrets.TryGetValue(secret.Text, out var value))
-                File.WriteAllText($"{directory}/secrets/{secret.Name}", value);
         var ran = Run.Program("bash", [BundleHost.Script, "apply", "--root", _machines[host], directory]);
         Assert.True(ran.ExitCode == 0, ran.Error + ran.Out);
     }
 
-    /// <summary>Runs the command of the agent's unit.</summary>
+    /// <summary>Runs Consul with the arguments in the agent's unit.</summary>
     public void Start(string host)
     {
         var unit = $"{_machines[host]}{Agents[host].Install.UnitDir}/{Agents[host].Install.Unit}.service";
         var command = Regex
-            .Match(File.ReadAllText(unit), "^ExecStart=[^ ]+ (.+)$", RegexOptions.Multiline)
+            .Match(File.ReadAllText(unit), "^ExecStart=.*/consul (agent .+)$", RegexOptions.Multiline)
             .Groups[1]
             .Value;
         _machines.Do($"agent {host} {Program} {_binary} {command}");
@@ -91,25 +84,12 @@ internal sealed class LiveCluster : IDisposable
         _machines.Do($"stop {host} {signal}");
     }
 
-    public string Consul(string host, params IEnumerable<string> arguments) =>
-        _machines.On(host, ["chroot", _machines[host], "/" + Program, .. arguments]);
-
     /// <summary>Runs a program in a host's network.</summary>
     public (int Code, string Said) Try(string host, params IEnumerable<string> command) =>
         _machines.TryOn(host, command);
 
     /// <summary>Requests a path from any running server. Null if none responds with JSON.</summary>
     public JsonNode? Get(string path) => _running.Select(h => Get(h, path)).FirstOrDefault(n => n is not null);
-
-    public bool Put(string key, string value) =>
-        _running.Any(h =>
-            _machines
-                .TryOn(
-                    h,
-                    ["curl", "-s", "--max-time", "5", "-X", "PUT", "-d", value, "http://127.0.0.1:8500/v1/kv/" + key]
-                )
-                .Said == "true"
-        );
 
     /// <summary>Null without a leader.</summary>
     public string? Leader() =>
@@ -173,37 +153,6 @@ internal sealed class LiveCluster : IDisposable
         foreach (var host in Agents.Keys)
             Start(host);
         AwaitVoters();
-    }
-
-    /// <summary>Writes keys to any of these hosts until the cluster stops.</summary>
-    /// <returns>Returns the acknowledged writes so far.</returns>
-    public Func<IReadOnlyList<(double Time, string Key)>> Write(params IEnumerable<string> hosts)
-    {
-        var file = _machines["written"];
-        _machines.Do(
-            $$"""
-            (
-                n=0
-                while :; do
-                    for host in {{string.Join(' ', hosts)}}; do
-                        [[ $(on "$host" curl -s --max-time 3 -X PUT -d x \
-                            "http://127.0.0.1:8500/v1/kv/written/$n") == true ]] || continue
-                        echo "$EPOCHREALTIME written/$n" >>{{file}}
-                        break
-                    done
-                    n=$((n + 1))
-                    sleep 0.1
-                done
-            ) >/dev/null 2>&1 &
-            """
-        );
-        return () =>
-            [
-                .. (File.Exists(file) ? File.ReadAllText(file) : "")
-                    .Split('\n')[..^1]
-                    .Select(l => l.Split(' '))
-                    .Select(l => (double.Parse(l[0], CultureInfo.InvariantCulture), l[1])),
-            ];
     }
 
     public void Dispose() => _machines.Dispose();
