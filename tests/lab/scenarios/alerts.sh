@@ -124,7 +124,7 @@ shows 'Failed members' '== 1'
 shows Clients '== 0'
 WITHIN=30 eventually are_firing ConsulAgentDown
 plug web1
-on web1 'consul join 10.0.0.1' >"$output"
+eventually on web1 'consul join 10.0.0.1' # Just after the link is back, there can be no route yet.
 shows 'Flapping members' '> 0' # It also tells the others that their peers have failed.
 
 title 'single requests'
