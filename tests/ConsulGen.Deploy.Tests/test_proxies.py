@@ -12,6 +12,7 @@ from pathlib import Path
 from unittest import mock
 
 from simulator import commits
+from simulator.machine import Machine
 from test_stories import Case
 
 import consulgen_deploy
@@ -129,7 +130,10 @@ class Gates(Case):
     def test_a_server_with_a_proxy_restarts_once_its_token_exists(self) -> None:
         self.with_proxy = ("server1", "server3")
         story = type(self.story)(self.story.directory)
-        outcomes = story.deploy(new_cluster=True, asks=True)
+        with mock.patch.object(Machine, "save_snapshot", autospec=True, side_effect=Machine.save_snapshot) as save:
+            outcomes = story.deploy(new_cluster=True, asks=True)
+        # Without its own snapshot, a server would start without the tokens again.
+        self.assertEqual(sum(call.args[-1].endswith("-own") for call in save.call_args_list), 2)
         self.succeeds(outcomes, "> Restart server1 for its proxies", "> Restart server3 for its proxies")
         self.assertEqual(outcomes.text.count("consul restarted"), 2)
         self.assertNotIn("Restart", story.deploy().text)

@@ -47,11 +47,13 @@ def shorten_replay(deployment: Deployment, server: Host) -> None:
     A start can skip entries. And another minor version can apply them differently: Consul 1.17 assigns virtual IPs
     for the configuration entries of 1.15. The snapshot also makes what the server lacks permanent, so compare it
     first. If this fails, the next comparison finds a loss.
+
+    Until its replay, a server also lacks newer tokens, and can stop watching the configuration of its proxies for good.
     """
     running = deployment.reports[server.key].running_version
     is_upgrade = running and parse_version(running)[:2] != parse_version(server.version)[:2]
     can_save = server.is_server and server.key in deployment.relays and server not in deployment.missing_data
-    if can_save and (server.skips_entries or is_upgrade):
+    if can_save and (server.skips_entries or is_upgrade or deployment.settings_of(server).proxies):
         with contextlib.suppress(DeployError):
             [path] = deployment.api_of(server).read(call("GET", "snapshot?stale", snapshot_name="own"))
             deployment.relay_of(server).remove_file(path)
