@@ -72,7 +72,9 @@ holds_lock() {
 
 renew_lock() { holds_lock && write_lock "$lock_holder"; }
 
-keep_turn() { # while proxies restart, which together can outlast a lease. The agent already runs with conf.
+# Renews the lock while proxies restart, because several of them can outlast a lease.
+keep_turn() {
+    # The agent already runs with the files that conf describes, so its API may have moved.
     local -A installed=([api]=${conf[api]-} [ca]=${conf[ca]-} [cert]=${conf[cert]-} [key]=${conf[key]-})
     if [[ $has_turn ]]; then renew_lock || true; fi
 }

@@ -113,7 +113,7 @@ internal sealed class FoundFiles
         var directory = ImportPath.ParentOf(conf.Path);
         var template = _files[directory + "/secrets.json"].FirstOrDefault();
         var host = _hosts[directory] = BundledHost.Read(conf, template, _findings);
-        // That socket follows from the version, so the new bundle has it too.
+        // A server's bind-address socket follows from its version, so the new bundle has it too.
         var unread = host.ExtraUnits.RemoveAll(unit =>
             unit.EndsWith(RaftReplay.UnitSuffix + ".socket", StringComparison.Ordinal)
         );
