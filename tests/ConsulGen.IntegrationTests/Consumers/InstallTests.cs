@@ -394,8 +394,10 @@ public class InstallTests
                     '[Install]' 'WantedBy=multi-user.target' >/etc/systemd/system/dnsmasq.service
                 mkdir /etc/dnsmasq.d
                 echo 'hosts: dns' >/etc/nsswitch.conf
-                systemctl mask --quiet systemd-resolved # Where it is installed, resolv.conf is a link to its file.
-                rm -f /etc/resolv.conf
+                if systemctl cat systemd-resolved >/dev/null 2>&1; then
+                    systemctl mask --quiet systemd-resolved # So that the bundle which needs it fails below.
+                fi
+                rm -f /etc/resolv.conf # It can be a link to a file of systemd-resolved.
                 echo 'nameserver 192.0.2.1' >/etc/resolv.conf
                 install dnsmasq >/dev/null
                 until consul catalog services -http-addr 127.0.0.1:8500 2>/dev/null | grep -q consul; do sleep 0.2; done
