@@ -6,7 +6,8 @@ import socketserver
 import subprocess
 import threading
 import unittest
-from contextlib import AbstractContextManager
+from collections.abc import Iterator
+from contextlib import AbstractContextManager, contextmanager
 from dataclasses import replace
 from pathlib import Path
 from unittest import mock
@@ -20,7 +21,8 @@ from consulgen_deploy.hosts.installer import Report
 from consulgen_deploy.hosts.proxy_status import ProxyState
 from consulgen_deploy.model.bundle import HostSettings
 from consulgen_deploy.model.contract import Host
-from consulgen_deploy.phases import proxies
+from consulgen_deploy.model.errors import ApiError
+from consulgen_deploy.phases import proxies, stopping
 from consulgen_deploy.policy.facts import Facts
 
 HEALTHY = "healthy, on port 5433"
@@ -62,6 +64,18 @@ def compare(moment: str, ports: str = "5433", old_ports: str = "5433", head: str
         output = subprocess.check_output(command, cwd=Path(consulgen_deploy.__file__).parents[1] / "host", text=True)
         server.shutdown()
     return Report(output)
+
+
+@contextmanager
+def own_snapshots() -> Iterator[list[str]]:
+    """Afterwards, the list names the servers that have saved a snapshot for their next start, in that order."""
+    names: list[str] = []
+    with mock.patch.object(Machine, "save_snapshot", autospec=True, side_effect=Machine.save_snapshot) as save:
+        yield names
+    for call in save.call_args_list:
+        _, agent, stem = call.args
+        if stem.endswith("-own"):
+            names.append(agent.host.name)
 
 
 class RecordedAnswers(unittest.TestCase):
@@ -130,13 +144,55 @@ class Gates(Case):
     def test_a_server_with_a_proxy_restarts_once_its_token_exists(self) -> None:
         self.with_proxy = ("server1", "server3")
         story = type(self.story)(self.story.directory)
-        with mock.patch.object(Machine, "save_snapshot", autospec=True, side_effect=Machine.save_snapshot) as save:
+        with own_snapshots() as saved:
             outcomes = story.deploy(new_cluster=True, asks=True)
-        # Without its own snapshot, a server would start without the tokens again.
-        self.assertEqual(sum(call.args[-1].endswith("-own") for call in save.call_args_list), 2)
+        self.assertEqual(saved, ["server1", "server3"] * 2)  # before their restarts, and at the end
         self.succeeds(outcomes, "> Restart server1 for its proxies", "> Restart server3 for its proxies")
         self.assertEqual(outcomes.text.count("consul restarted"), 2)
         self.assertNotIn("Restart", story.deploy().text)
+
+    def test_a_server_keeps_the_tokens_of_its_proxies_for_a_reboot(self) -> None:
+        self.with_proxy = ("server2", "web1")
+        with own_snapshots() as saved:
+            self.succeeds(self.story.deploy())
+        self.assertEqual(saved, ["server2"])
+        with mock.patch.object(stopping, "save_own_snapshot", side_effect=ApiError("no room")):
+            self.succeeds(self.story.deploy(), "the proxies of server2 may get no updates: no room")
+
+    def test_a_new_server_with_a_proxy_restarts_before_the_old_one_leaves(self) -> None:
+        self.with_proxy = ("server4",)
+        outcomes = self.story.deploy(commits.REPLACED_SERVER, asks=True)
+        self.succeeds(outcomes)
+        self.assertRegex(outcomes.text, "(?s)> Add server4.*> Restart server4 for its proxies.*> Remove")
+        self.assertNotIn("Restart", self.story.deploy(commits.REPLACED_SERVER).text)
+
+    def test_a_new_server_needs_its_listeners_only_after_that_restart(self) -> None:
+        self.with_proxy = ("server4",)
+        stuck = Report("proxy envoy connected a 0 0 80").proxies["envoy"]
+        with mock.patch.object(proxies, "ask_proxies", return_value=[stuck]):
+            outcomes = self.story.deploy(commits.REPLACED_SERVER, asks=True)
+        self.fails(outcomes, "port 80", "> Restart server4 for its proxies")
+        self.assertNotIn("> Remove", outcomes.text)
+
+    def test_a_killed_run_does_not_lose_that_restart(self) -> None:
+        self.with_proxy = ("server4",)
+        for commands in range(70, 150, 20):
+            story = type(self.story)(self.story.directory)
+            story.deploy(new_cluster=True)
+            killed = story.deploy(commits.FIVE_SERVERS, killed_after=commands)
+            retry = story.deploy(commits.FIVE_SERVERS, take_lock=True)
+            self.succeeds(retry)
+            self.assertRegex(killed.text + retry.text, "server4: .* restarted")
+
+    def test_a_killed_first_start_does_not_lose_it_either(self) -> None:
+        self.with_proxy = ("server2",)
+        for commands in range(50, 150, 30):
+            story = type(self.story)(self.story.directory)
+            killed = story.deploy(new_cluster=True, killed_after=commands)
+            retry = story.deploy(new_cluster=True, take_lock=True)
+            self.succeeds(retry)
+            self.assertRegex(killed.text + retry.text, "server2: .* restarted")
+            self.assertNotIn("Restart", story.deploy().text)
 
     def test_only_an_unknown_answer_can_be_accepted(self) -> None:
         with self.after("unknown a 0 0"):

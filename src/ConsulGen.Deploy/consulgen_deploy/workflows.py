@@ -41,6 +41,7 @@ from .phases import (
     restore,
     secondaries,
     servers,
+    stopping,
     survey,
     takeover,
     unrecorded,
@@ -110,6 +111,7 @@ DEPLOY = Workflow(
         restore.decide_end,  # The restored data has the inventory's objects now.
         finish.decide,  # Load the final firewall rules, and try a backup.
         verify.decide,  # Ask the hosts and the cluster again.
+        stopping.decide_for_reboots,  # Servers keep their proxies' tokens for their next start.
         restore.decide_result,
         pools.decide_result,
         as_phase(unrecorded.report_lost_records),

@@ -84,11 +84,12 @@ internal sealed class PlanSimulator
     private void Start(AgentChange change, bool isFirst)
     {
         var next = change.Agent;
+        var hasStarted = _running.Contains(next); // A server starts twice in a promotion, and for its proxies.
         if (change.Old is { } old)
             Stop(old);
-        Stop(next); // A promotion restarts servers twice.
+        Stop(next);
         // An agent that didn't leave also finds the others in its gossip snapshot.
-        var isEmpty = change.Update is HostUpdate.Add or HostUpdate.Replace;
+        var isEmpty = !hasStarted && change.Update is HostUpdate.Add or HostUpdate.Replace;
         var mustJoin = isEmpty || (change.Update == HostUpdate.Restart && change.Old!.Stop.Leaves);
         if (mustJoin && !isFirst && _kinds.GetValueOrDefault(next.Datacenter) is { Count: > 0 })
         {

@@ -38,6 +38,9 @@ internal sealed class Schedule(TopologyChange change, ClusterObjects objects)
             else
                 Add(StageAction.Bootstrap, datacenter.AddedServers);
             AddIf(writesAcl && !hasAclApi && datacenter == kept[0], StageAction.WriteAcl);
+            if (!HadTokens(datacenter))
+                foreach (var server in datacenter.New!.Servers.Where(RestartsForProxies))
+                    Add(new Stage(StageAction.Restart, [server]));
             ChangeInBatches([.. ListAgents(datacenter, primaryGateways: true)]);
         }
 
@@ -108,6 +111,18 @@ internal sealed class Schedule(TopologyChange change, ClusterObjects objects)
     private static bool IsPromotedWithAcls(AgentChange server) =>
         server is { Old.Acl.IsInPrimary: false, New.Acl: { IsInPrimary: true, IsOn: true } };
 
+    private static bool HadTokens(DatacenterChange datacenter) =>
+        datacenter.IsLive && datacenter.Old!.Servers.Any(server => server.Acl.IsOn);
+
+    /// <summary>
+    /// Whether the engine restarts the server after a start without tokens. Until then, an API gateway on it would get
+    /// no configuration (run with 1.21.4 and 1.22.7).
+    /// </summary>
+    private bool RestartsForProxies(Agent server) =>
+        !change.New.Deploy.HasExternalHosts
+        && change.New.RequiredSecrets.TakesManagementToken(server)
+        && server.Apps.Any(app => app.Preset == AppPreset.Envoy);
+
     private void ChangeServers(DatacenterChange datacenter)
     {
         var old = datacenter.Old!.Servers;
@@ -121,6 +136,10 @@ internal sealed class Schedule(TopologyChange change, ClusterObjects objects)
             Run(StageAction.Restart, server.Agent, cluster.Stop("old " + server.Old!.Name));
         foreach (var server in kept[HostUpdate.Replace])
             Run(StageAction.Replace, server.Agent, cluster.Leave("old " + server.Old!.Name));
+        var joined = datacenter.AddedServers.Concat(kept[HostUpdate.Replace]).Select(server => server.Agent);
+        if (HadTokens(datacenter))
+            foreach (var server in joined.Where(RestartsForProxies))
+                Run(StageAction.Restart, server, cluster.Stop("new " + server.Name));
         foreach (var server in datacenter.RemovedServers)
             Run(StageAction.Remove, server.Old!, cluster.Leave("old " + server.Old!.Name));
 

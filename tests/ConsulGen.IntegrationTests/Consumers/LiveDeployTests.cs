@@ -183,6 +183,7 @@ public sealed class LiveDeployTests(ITestOutputHelper log)
     [ConditionalTheory(Needs.Lab, "node", "npm", "traefik", "jq")]
     [ConsulSince("1.21.4", "mesh")]
     [ConsulSince("1.21.4", "proxies")]
+    [ConsulSince("1.21.4", "server-gateway")]
     public void the_mesh_works_or_the_run_fails(string version, string name) =>
         log.WriteLine(Lab.RunScenario(name, version, name: name, environment: ("XDS_CLIENT", InstallXdsClient())));
 

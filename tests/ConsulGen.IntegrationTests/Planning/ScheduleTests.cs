@@ -73,6 +73,40 @@ public class ScheduleTests
         Assert.Empty(PlanText.Order(plan));
     }
 
+    [Theory]
+    [InlineData("[1:3]", "[2:4]", "Add s4, Restart s4, Remove s1", false)]
+    [InlineData("1", "[1:3]", "Add s2 s3, Restart s2 s3", false)]
+    [InlineData("1", "[1:2]", "Add s2, Restart s2", true)]
+    public void a_new_server_restarts_for_its_proxies(string old, string next, string order, bool stopsWrites)
+    {
+        var plan = RiskPage.Plan(ServersWithProxies(old), ServersWithProxies(next));
+
+        Assert.Empty(plan.Errors);
+        Assert.Equal(order, DescribeStartsAndStops(plan));
+        Assert.Equal(stopsWrites, plan.Stages.Any(stage => stage.StopsWrites));
+    }
+
+    [Fact]
+    public void the_first_servers_restart_for_their_proxies()
+    {
+        var next = ServersWithProxies("[1:3]");
+        var plan = RiskPage.Plan(ServersWithProxies("4").Replace("dc1", "old", StringComparison.Ordinal), next);
+
+        Assert.Equal("Bootstrap s1 s2 s3, Restart s1 s2 s3, Remove s4", DescribeStartsAndStops(plan));
+    }
+
+    [Theory]
+    [InlineData("acl: true")]
+    [InlineData("envoy: true")]
+    public void a_new_server_starts_only_once_without(string line)
+    {
+        var plan = RiskPage.Plan(Without("1"), Without("[1:3]"));
+
+        Assert.Equal("Add s2 s3", DescribeStartsAndStops(plan));
+
+        string Without(string range) => ServersWithProxies(range).Replace(line, "", StringComparison.Ordinal);
+    }
+
     [Fact]
     public void servers_restart_before_a_datacenter_becomes_too_small()
     {
@@ -91,5 +125,26 @@ public class ScheduleTests
             $$"""
             datacenters: { dc1: { servers: { hosts: { "s[1:{{count}}]": { address: "10.0.0.[1:{{count}}]" } } } } }
             """;
+    }
+
+    private static string ServersWithProxies(string range) =>
+        $$"""
+            acl: true
+            envoy: true
+            lint: { ignore: { even-server-count: a test } }
+            datacenters:
+              dc1:
+                servers:
+                  services: { web: { port: 80, connect: { sidecar_service: {} } } }
+                  hosts: { "s{{range}}": { address: "10.0.0.{{range}}" } }
+            """;
+
+    private static string DescribeStartsAndStops(ChangePlan plan)
+    {
+        var stages =
+            from stage in Schedule.Create(plan.Change, new ClusterObjects(plan.Change))
+            where stage.Action is StageAction.Bootstrap or StageAction.Add or StageAction.Restart or StageAction.Remove
+            select $"{stage.Action} {string.Join(' ', stage.Hosts.Select(host => host.Name))}";
+        return string.Join(", ", stages);
     }
 }

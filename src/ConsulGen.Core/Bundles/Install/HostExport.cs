@@ -34,7 +34,7 @@ public sealed class HostExport(Topology topology)
             .DistinctBy(InstallConf.PathOf)
             .ToDictionary(InstallConf.PathOf, copy => findSecret(copy.Reference));
         List<BundleFile> files = [.. ListPublicFiles(host), DescribeSecrets(host, clusterId, secrets.Values)];
-        var takesToken = isNewCluster && host is Agent agent && InstallConf.TakesManagementToken(agent, topology);
+        var takesToken = isNewCluster && host is Agent agent && topology.RequiredSecrets.TakesManagementToken(agent);
         if (takesToken && topology.RequiredSecrets.ClusterOf(host).ManagementToken is { } token)
             secrets[SecretFiles.ManagementToken] = token.Literal is { } literal
                 ? new ExportedSecret(SecretFiles.ManagementToken, Sha256: null, Lineage: []) { Literal = literal }

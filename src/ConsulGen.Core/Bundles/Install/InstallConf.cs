@@ -80,11 +80,6 @@ internal static class InstallConf
         return text;
     }
 
-    /// <summary>Whether the server creates the management token from a file if it is the first leader.</summary>
-    public static bool TakesManagementToken(Agent agent, Topology topology) =>
-        agent is { IsServer: true, Acl: { IsOn: true, IsInPrimary: true, FirstToken: null } }
-        && topology.RequiredSecrets.ClusterOf(agent).Acl is not null;
-
     /// <summary>Where <c>install.sh</c> finds a secret, below the host's directory.</summary>
     public static string PathOf(SecretCopy copy) => copy.Path is null ? $"secrets/{copy.Name}" : $"rootfs{copy.Path}";
 
@@ -101,7 +96,7 @@ internal static class InstallConf
             Set(text, "agent_token", topology.RequiredSecrets.Locate(agent, token)?.Reference);
         if (agent is { IsServer: true, Acl.RecoveryToken: SecretValue recovery })
             Set(text, "recovery_token", topology.RequiredSecrets.Locate(agent, recovery)?.Reference);
-        if (TakesManagementToken(agent, topology))
+        if (topology.RequiredSecrets.TakesManagementToken(agent))
         {
             var spelling = KeySpellings.For("acl.tokens.initial_management", agent.Version);
             Set(text, "initial_token_key", spelling?.Path.Split('.')[^1] ?? "master");

@@ -41,6 +41,11 @@ public sealed class RequiredSecrets
 
     public ClusterSecrets ClusterOf(Host host) => _byDatacenter[host.Datacenter];
 
+    /// <summary>Whether the server creates the management token from a file if it is the first leader.</summary>
+    public bool TakesManagementToken(Agent agent) =>
+        agent is { IsServer: true, Acl: { IsOn: true, IsInPrimary: true, FirstToken: null } }
+        && ClusterOf(agent).Acl is not null;
+
     /// <summary>What a deployment sends to the host, besides its files in the bundle.</summary>
     public IReadOnlyList<SecretCopy> For(Host host) => ClusterOf(host).For(host);
 

@@ -20,6 +20,7 @@ from ..policy.host_actions import (
     compute_hash,
     create_install_options,
     find_repair,
+    joins_without_proxy_tokens,
     list_management_tokens,
     list_server_addresses,
     list_token_accessors,
@@ -103,6 +104,15 @@ def record_tokens(deployment: Deployment, options: dict[Host, InstallOptions]) -
             record.tokens = sorted({*record.tokens, *list_token_accessors(deployment, host)})
         if record and options[host].with_initial_token:
             record.initial_token = derive_accessor(list_management_tokens(deployment, host.datacenter)[0])
+        if record and needs_second_start(deployment, host, options[host]):
+            record.must_restart = True
+
+
+def needs_second_start(deployment: Deployment, host: Host, options: InstallOptions) -> bool:
+    """Whether this change starts a server without the tokens of its proxies."""
+    if options.with_initial_token:
+        return bool(deployment.settings_of(host).proxies)
+    return joins_without_proxy_tokens(deployment, host)
 
 
 def handle_failure(deployment: Deployment, host: Host, failure: Problem) -> str:
@@ -193,7 +203,7 @@ def apply_files(
             if options[host].with_initial_token:
                 deployment.progress.with_initial_token.add(host.key)
             if record and outcome.action in (Action.START, Action.RESTART):
-                record.must_restart = False
+                record.must_restart = needs_second_start(deployment, host, options[host])
                 if not options[host].with_initial_token:
                     record.initial_token = ""
             record_open_tasks(deployment, host, outcome)

@@ -13,6 +13,7 @@ from ..model.errors import DeployError, Problem, ProblemKind, TimedOut, Unreacha
 from ..model.options import FAILING_CHECKS, UNKNOWN_HEALTH
 from ..objects.entries import ConfigEntries
 from ..objects.peerings import Peerings
+from ..policy.host_actions import joins_without_proxy_tokens
 from ..policy.leftovers import may_delete_any
 from ..run.deployment import Deployment
 from .installing import run_without_files
@@ -36,7 +37,8 @@ def await_proxies(deployment: Deployment, hosts: list[Host], is_final: bool = Fa
     failures: dict[Host, Problem] = {}
     if not waiting:
         return failures
-    is_early = not is_final and has_pending_objects(deployment)
+    restarts_later = any(joins_without_proxy_tokens(deployment, host) for host in waiting)
+    is_early = not is_final and (restarts_later or has_pending_objects(deployment))
     if deployment.progress.has_started:
         deployment.clock.sleep(UPDATE_SECONDS)
 
@@ -66,7 +68,8 @@ def has_pending_objects(deployment: Deployment) -> bool:
 def find_problem(deployment: Deployment, host: Host, is_early: bool) -> Problem | None:
     """Compares the host's proxies with how the run has found them. Raises DeployError.
 
-    is_early: objects are pending, so only what has worked before must work. The end of the run asks for the rest.
+    is_early: objects or a restart are pending, so only what has worked before must work. The end of the run asks for
+    the rest.
     """
     baseline = deployment.reports[host.key].proxies
     for proxy in ask_proxies(deployment, host):

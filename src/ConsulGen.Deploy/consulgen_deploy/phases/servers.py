@@ -30,6 +30,7 @@ from ..policy.host_actions import (
     is_new,
     is_unproven,
     is_up,
+    joins_without_proxy_tokens,
     needs_initial_token,
     needs_own_step,
     stays_up,
@@ -75,13 +76,22 @@ def decide_secondaries(deployment: Deployment) -> Iterator[Step]:
 
 
 def decide_for_proxies(deployment: Deployment) -> Iterator[Step]:
-    """Restarts the servers that have started before the tokens of their proxies existed.
-
-    Such a server can stop watching a proxy's configuration, without an error (submatview/local_materializer.go).
-    """
+    """Restarts the servers that have started before the tokens of their proxies existed."""
     for server in deployment.hosts:
         if gets_initial_token(deployment, server) and deployment.settings_of(server).proxies:
-            yield Step(partial(restart_again, deployment, server), f"Restart {server.name} for its proxies")
+            yield decide_second_start(deployment, server)
+
+
+def decide_for_joined(deployment: Deployment, datacenter: str) -> Iterator[Step]:
+    """Restarts new servers with proxies. All must have joined first, or there may be no quorum without one."""
+    for server in deployment.hosts:
+        if server.datacenter == datacenter and joins_without_proxy_tokens(deployment, server):
+            yield decide_second_start(deployment, server)
+
+
+def decide_second_start(deployment: Deployment, server: Host) -> Step:
+    """For a server that has started without the tokens of its proxies: see save_proxy_tokens."""
+    return Step(partial(restart_again, deployment, server), f"Restart {server.name} for its proxies")
 
 
 def restart_again(deployment: Deployment, server: Host) -> None:
@@ -126,6 +136,7 @@ def decide_with_leader(deployment: Deployment, datacenter: str, old: list[HostRe
         for record in replaced[host]:
             yield from decide_removal(deployment, [record])
         yield decide_change(deployment, host)
+    yield from decide_for_joined(deployment, datacenter)
     for record in others:
         yield from decide_removal(deployment, [record])
     primary_servers = deployment.contract.servers_in(deployment.contract.primary_of(datacenter))

@@ -3,15 +3,20 @@
 from __future__ import annotations
 
 import contextlib
+from collections.abc import Iterator
+from functools import partial
 
 from ..consul.api import call
-from ..consul.raft import Peer, is_peer, read_peers
+from ..consul.raft import Peer, is_peer, read_peers, write_probe
 from ..model.contract import Host, parse_version
-from ..model.errors import DeployError
+from ..model.errors import DeployError, TimedOut, Unreachable
 from ..policy.federation import needs_primary_for_election
 from ..run.deployment import Deployment
 from .federation import await_primary
 from .quorum import await_quorum_without
+from .step import Step
+
+SNAPSHOT_SECONDS = 15
 
 
 def prepare_stop(deployment: Deployment, servers: list[Host], needs_quorum: bool = True) -> None:
@@ -47,13 +52,53 @@ def shorten_replay(deployment: Deployment, server: Host) -> None:
     A start can skip entries. And another minor version can apply them differently: Consul 1.17 assigns virtual IPs
     for the configuration entries of 1.15. The snapshot also makes what the server lacks permanent, so compare it
     first. If this fails, the next comparison finds a loss.
-
-    Until its replay, a server also lacks newer tokens, and can stop watching the configuration of its proxies for good.
     """
     running = deployment.reports[server.key].running_version
     is_upgrade = running and parse_version(running)[:2] != parse_version(server.version)[:2]
-    can_save = server.is_server and server.key in deployment.relays and server not in deployment.missing_data
-    if can_save and (server.skips_entries or is_upgrade or deployment.settings_of(server).proxies):
+    if not can_save(deployment, server):
+        return
+    if has_proxy_tokens(deployment, server):
+        save_proxy_tokens(deployment, server)
+    elif server.skips_entries or is_upgrade:
         with contextlib.suppress(DeployError):
-            [path] = deployment.api_of(server).read(call("GET", "snapshot?stale", snapshot_name="own"))
-            deployment.relay_of(server).remove_file(path)
+            save_own_snapshot(deployment, server)
+
+
+def decide_for_reboots(deployment: Deployment) -> Iterator[Step]:
+    """Also without a change, because the run that has created a token may not have come this far."""
+    for host in deployment.hosts:
+        if can_save(deployment, host) and has_proxy_tokens(deployment, host):
+            yield Step(partial(save_proxy_tokens, deployment, host))
+
+
+def can_save(deployment: Deployment, host: Host) -> bool:
+    return host.is_server and host.key in deployment.relays and host not in deployment.missing_data
+
+
+def has_proxy_tokens(deployment: Deployment, server: Host) -> bool:
+    has_acls = bool(deployment.contract.cluster_of(server.datacenter).management_token)
+    return has_acls and bool(deployment.settings_of(server).proxies)
+
+
+def save_proxy_tokens(deployment: Deployment, server: Host) -> None:
+    """Makes a server save its own snapshot, because it starts with only the tokens of that. A failure is a note.
+
+    If it starts without the token that registers an API gateway, that gets no configuration, even after the replay.
+    Nor do other proxies with that token (submatview/local_materializer.go; run with 1.21.4 and 1.22.7).
+    """
+
+    def save() -> None:
+        # After a server has joined or left, Raft takes no snapshot until the next write.
+        write_probe(deployment.apis[server.datacenter], deployment.contract.name)
+        save_own_snapshot(deployment, server)
+
+    try:
+        deployment.retry(f"{server.name} to save a snapshot", save, SNAPSHOT_SECONDS)
+    except (TimedOut, Unreachable) as error:
+        deployment.result.notes.append(f"After a restart, the proxies of {server.name} may get no updates: {error}")
+
+
+def save_own_snapshot(deployment: Deployment, server: Host) -> None:
+    """Raft keeps the snapshot, so the download is deleted. Raises DeployError."""
+    [path] = deployment.api_of(server).read(call("GET", "snapshot?stale", snapshot_name="own"))
+    deployment.relay_of(server).remove_file(path)

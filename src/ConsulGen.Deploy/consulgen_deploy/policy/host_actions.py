@@ -121,6 +121,14 @@ def gets_initial_token(facts: Facts, host: Host) -> bool:
     return host.key in facts.progress.with_initial_token or needs_initial_token(facts, host)
 
 
+def joins_without_proxy_tokens(facts: Facts, host: Host) -> bool:
+    """Whether this is a server with proxies that joins a primary datacenter without data, and so without any token."""
+    settings = facts.settings_of(host)
+    if not settings.proxies or not settings.takes_initial_token:
+        return False
+    return not facts.reports[host.key].has_data and not gets_initial_token(facts, host)
+
+
 def list_agents(facts: Facts, datacenter: str) -> list[AgentStatus]:
     return [agent for key, agent in facts.agents.items() if key.startswith(f"{datacenter}/")]
 
