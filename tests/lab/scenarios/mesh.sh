@@ -13,6 +13,8 @@ has_received() { read_log "$1" "$2" | grep -E "$3" >/dev/null; } # HOST SERVICE 
 
 db_allows() { [[ $(read_log db1 db | grep public_listener | tail -n 1) == *"allows [$1]" ]]; }
 
+is_critical() { [[ $(api server1 health/state/critical) == *"\"$1\""* ]]; } # CHECK
+
 title 'Envoy is missing or too old'
 prepare
 copy_stand_in server1 web1 db1
@@ -69,6 +71,7 @@ has_received web1 web '^listener db 9191'
 title 'a deployment fails if a proxy gets no configuration'
 install_envoy web1 "$envoy" && on web1 "sed -i 's/VERSION=$envoy/VERSION=1.20.1/' /usr/local/bin/envoy"
 on web1 systemctl stop consul-envoy-web
+eventually is_critical service:web-sidecar-proxy:1 # Otherwise, the gate for health checks would fail first.
 fails "consul-envoy-web.service doesn't listen" apply --timeout 15
 grep -a '^Error' "$output"
 
