@@ -114,6 +114,12 @@ class Restarts(Case):
             self.assertEqual([title for title in list_steps(outcomes) if "Reboot" in title][0], f"Reboot {name}")
             self.assertEqual((machine.boots, machine.disk_fault), (1, ""))
 
+    def test_a_reboot_fails_if_the_read_only_disk_has_also_lost_the_agent(self) -> None:
+        self.story.fail("read_only", "web2")
+        self.story.fail("disk_lost", "web2")
+        self.fails(self.story.restart(reboot=True, limit={"web2"}), "web2 hasn't started")
+        self.succeeds(self.story.deploy())
+
     def test_a_reboot_after_a_disk_has_failed_during_a_restart_ends_the_maintenance(self) -> None:
         with mock.patch("consulgen_deploy.commands.restart.drain", lambda *_: self.story.fail("read_only", "web2")):
             self.fails(self.story.restart(limit={"web2"}), "may still be in maintenance mode")

@@ -42,7 +42,10 @@ class SimulatedMachine(Machine):
             if not self._set_maintenance(unit, arguments[0] == "drain", files["agent.token"].decode()):
                 return CommandResult(1, "", f"{conf['node'][0]}: can't change the maintenance mode")
             lines = ["summary done"]
-        elif arguments[0] in ("restart", "halt", "reboot"):
+        elif arguments[0] == "reboot":
+            self._reboot()
+            lines = ["summary done"]
+        elif arguments[0] in ("restart", "halt"):
             assert unit
             self._restart(unit, arguments[0])
             lines = ["summary done"]
@@ -76,23 +79,29 @@ class SimulatedMachine(Machine):
         agent.set_maintenance("consulgen restart" if is_on else "")
         return True
 
+    def _reboot(self) -> None:
+        for unit in self.units.values():
+            self._halt(unit)
+        self.is_on, self.boots_at, self.disk_fault = False, self.world.now + self.boot_seconds, ""
+
     def _restart(self, unit: Unit, subcommand: str) -> None:
-        for one in self.units.values() if subcommand == "reboot" else [unit]:
-            if one.agent:
-                datacenter = self.world.datacenter_of(one.agent.host)
-                node = datacenter.log.store.nodes.get(one.agent.name, {}) if datacenter.log else {}
-                leaves = bool(self.disk_fault) and not one.agent.host.is_server
-                is_in_dns = one.installed.host.services and node.get("Maintenance") == "" and not leaves
-                if is_in_dns and not self.world.may_stop_in_dns:
-                    raise BrokenPromise(f"{one.agent.name} was stopped while it was in DNS")
-                with self.world.keeping_quorum(datacenter, f"{one.agent.name} was restarted"):
-                    self.stop(one.agent, leaves)
-        if subcommand == "reboot":
-            self.is_on, self.boots_at, self.disk_fault = False, self.world.now + self.boot_seconds, ""
-        elif subcommand == "restart":
+        self._halt(unit)
+        if subcommand == "restart":
             self.world.restarted.add(self)
             self.world.sleep(2)
             self.start(unit)
+
+    def _halt(self, unit: Unit) -> None:
+        if unit.agent is None:
+            return
+        datacenter = self.world.datacenter_of(unit.agent.host)
+        node = datacenter.log.store.nodes.get(unit.agent.name, {}) if datacenter.log else {}
+        leaves = bool(self.disk_fault) and not unit.agent.host.is_server
+        is_in_dns = unit.installed.host.services and node.get("Maintenance") == "" and not leaves
+        if is_in_dns and not self.world.may_stop_in_dns:
+            raise BrokenPromise(f"{unit.agent.name} was stopped while it was in DNS")
+        with self.world.keeping_quorum(datacenter, f"{unit.agent.name} was restarted"):
+            self.stop(unit.agent, leaves)
 
     def _ping(self, unit: Unit | None) -> str:
         if unit is None or unit.agent is None or not unit.installed.get("api"):
