@@ -166,7 +166,7 @@ class Gates(Case):
         self.assertRegex(outcomes.text, "(?s)> Add server4.*> Restart server4 for its proxies.*> Remove")
         self.assertNotIn("Restart", self.story.deploy(commits.REPLACED_SERVER).text)
 
-    def test_a_new_server_needs_its_listeners_only_after_that_restart(self) -> None:
+    def test_a_new_server_needs_its_listeners_only_after_its_second_start(self) -> None:
         self.with_proxy = ("server4",)
         stuck = Report("proxy envoy connected a 0 0 80").proxies["envoy"]
         with mock.patch.object(proxies, "ask_proxies", return_value=[stuck]):
@@ -174,7 +174,7 @@ class Gates(Case):
         self.fails(outcomes, "port 80", "> Restart server4 for its proxies")
         self.assertNotIn("> Remove", outcomes.text)
 
-    def test_a_killed_run_does_not_lose_that_restart(self) -> None:
+    def test_a_killed_run_does_not_lose_the_second_start_of_a_new_server(self) -> None:
         self.with_proxy = ("server4",)
         for commands in range(70, 150, 20):
             story = type(self.story)(self.story.directory)
@@ -184,7 +184,7 @@ class Gates(Case):
             self.succeeds(retry)
             self.assertRegex(killed.text + retry.text, "server4: .* restarted")
 
-    def test_a_killed_first_start_does_not_lose_it_either(self) -> None:
+    def test_a_killed_first_deployment_does_not_lose_the_second_start(self) -> None:
         self.with_proxy = ("server2",)
         for commands in range(50, 150, 30):
             story = type(self.story)(self.story.directory)

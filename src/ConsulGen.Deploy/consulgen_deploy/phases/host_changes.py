@@ -97,7 +97,7 @@ def await_gates(deployment: Deployment, reports: dict[Host, Report]) -> dict[Hos
 
 
 def record_tokens(deployment: Deployment, options: dict[Host, InstallOptions]) -> None:
-    """Records the hosts' tokens before the hosts get them, because the run can be killed."""
+    """Records the hosts' tokens and pending restarts before the hosts change, because the run can be killed."""
     for host in options:
         record = deployment.state.find_record(host)
         if record:

@@ -82,7 +82,7 @@ def decide_for_proxies(deployment: Deployment) -> Iterator[Step]:
             yield decide_second_start(deployment, server)
 
 
-def decide_for_joined(deployment: Deployment, datacenter: str) -> Iterator[Step]:
+def decide_for_new_servers(deployment: Deployment, datacenter: str) -> Iterator[Step]:
     """Restarts new servers with proxies. All must have joined first, or there may be no quorum without one."""
     for server in deployment.hosts:
         if server.datacenter == datacenter and joins_without_proxy_tokens(deployment, server):
@@ -90,7 +90,7 @@ def decide_for_joined(deployment: Deployment, datacenter: str) -> Iterator[Step]
 
 
 def decide_second_start(deployment: Deployment, server: Host) -> Step:
-    """For a server that has started without the tokens of its proxies: see save_proxy_tokens."""
+    """Returns the step that restarts a server which lacked its proxies' tokens. save_proxy_tokens says why."""
     return Step(partial(restart_again, deployment, server), f"Restart {server.name} for its proxies")
 
 
@@ -136,7 +136,7 @@ def decide_with_leader(deployment: Deployment, datacenter: str, old: list[HostRe
         for record in replaced[host]:
             yield from decide_removal(deployment, [record])
         yield decide_change(deployment, host)
-    yield from decide_for_joined(deployment, datacenter)
+    yield from decide_for_new_servers(deployment, datacenter)
     for record in others:
         yield from decide_removal(deployment, [record])
     primary_servers = deployment.contract.servers_in(deployment.contract.primary_of(datacenter))

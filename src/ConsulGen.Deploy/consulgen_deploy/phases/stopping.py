@@ -55,7 +55,7 @@ def shorten_replay(deployment: Deployment, server: Host) -> None:
     """
     running = deployment.reports[server.key].running_version
     is_upgrade = running and parse_version(running)[:2] != parse_version(server.version)[:2]
-    if not can_save(deployment, server):
+    if not can_save_own_snapshot(deployment, server):
         return
     if has_proxy_tokens(deployment, server):
         save_proxy_tokens(deployment, server)
@@ -65,13 +65,16 @@ def shorten_replay(deployment: Deployment, server: Host) -> None:
 
 
 def decide_for_reboots(deployment: Deployment) -> Iterator[Step]:
-    """Also without a change, because the run that has created a token may not have come this far."""
+    """Saves the tokens of each server with proxies, so that it can reboot at any time.
+
+    A run without changes does this too, because the run that created a token may have failed.
+    """
     for host in deployment.hosts:
-        if can_save(deployment, host) and has_proxy_tokens(deployment, host):
+        if can_save_own_snapshot(deployment, host) and has_proxy_tokens(deployment, host):
             yield Step(partial(save_proxy_tokens, deployment, host))
 
 
-def can_save(deployment: Deployment, host: Host) -> bool:
+def can_save_own_snapshot(deployment: Deployment, host: Host) -> bool:
     return host.is_server and host.key in deployment.relays and host not in deployment.missing_data
 
 
@@ -81,10 +84,11 @@ def has_proxy_tokens(deployment: Deployment, server: Host) -> bool:
 
 
 def save_proxy_tokens(deployment: Deployment, server: Host) -> None:
-    """Makes a server save its own snapshot, because it starts with only the tokens of that. A failure is a note.
+    """Makes a server save its own snapshot, or adds a note to the result if that fails.
 
-    If it starts without the token that registers an API gateway, that gets no configuration, even after the replay.
-    Nor do other proxies with that token (submatview/local_materializer.go; run with 1.21.4 and 1.22.7).
+    A server starts with only the tokens of its last snapshot. If the token that registers an API gateway is missing,
+    the gateway gets no configuration, even after the replay. Nor do other proxies with that token
+    (submatview/local_materializer.go; run with 1.21.4 and 1.22.7).
     """
 
     def save() -> None:
@@ -99,6 +103,6 @@ def save_proxy_tokens(deployment: Deployment, server: Host) -> None:
 
 
 def save_own_snapshot(deployment: Deployment, server: Host) -> None:
-    """Raft keeps the snapshot, so the download is deleted. Raises DeployError."""
+    """Makes this server save a Raft snapshot, and deletes the downloaded copy. Raises DeployError."""
     [path] = deployment.api_of(server).read(call("GET", "snapshot?stale", snapshot_name="own"))
     deployment.relay_of(server).remove_file(path)
