@@ -108,18 +108,19 @@ runs:
         # A merge queue can rebase several commits instead, so it names the base.
         base=${QUEUE_BASE:-$GITHUB_SHA^1}
         git fetch --quiet --depth=2 origin "${QUEUE_BASE:-$GITHUB_SHA}"
-        mapfile -t patterns < <(grep . <<<"$INVENTORIES")
+        patterns=()
+        while IFS= read -r pattern; do patterns+=("$pattern"); done < <(grep . <<<"$INVENTORIES")
         consulgen plan --format markdown --base "$base" --today "$(date -u +%F)" --fail-on "$FAIL_ON" \
           -- "${patterns[@]}" >>"$plan" || ended=$?
         ((ended < 2)) || echo "The plan failed. The job's log says why." >>"$plan"
         cat "$plan" >>"$GITHUB_STEP_SUMMARY"
-        truncate --size='<65000' "$plan" # the limit of a comment
+        head -c 65000 "$plan" >"$plan.cut" && mv "$plan.cut" "$plan" # the limit of a comment
         [[ $WANTS_COMMENT == true && -z $QUEUE_BASE ]] || exit "$ended"
 
         issues=repos/$GITHUB_REPOSITORY/issues
         ours=".[] | select(.user.type == \"Bot\" and (.body | startswith(\"$mark\"))) | .id"
         comment=$(gh api --paginate "$issues/$PULL/comments" --jq "$ours" | head -n 1)
-        if [[ $(wc -l <"$plan") == 1 ]]; then
+        if [[ $(wc -l <"$plan") -eq 1 ]]; then
           [[ -n $comment ]] || exit "$ended"
           echo 'This pull request no longer changes a cluster.' >>"$plan"
         fi

@@ -69,6 +69,15 @@ jobs:
         run: |
           binary/consulgen --version
           for bundle in output/*; do binary/consulgen build --check "inventories/${bundle#output/}.yml"; done
+          # Each system has its own cryptography, and its own rules for replacing a file.
+          binary/consulgen init trial/prod.yml
+          binary/consulgen secrets trial/prod.yml -o trial/secrets --new-cluster
+          binary/consulgen secrets trial/prod.yml -o trial/secrets --check
+          grep -q 'BEGIN CERTIFICATE' trial/secrets/ca.pem
+          sed 's/^gossip:/gosip:/' trial/prod.yml >trial/typo.yml
+          grep -q '^gosip:' trial/typo.yml
+          binary/consulgen lint --fix trial/typo.yml
+          cmp trial/prod.yml trial/typo.yml
       - uses: actions/upload-artifact@v4
         with:
           name: ${{ matrix.system }}

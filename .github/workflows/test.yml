@@ -37,3 +37,22 @@ jobs:
       - name: Build and try the packages
         if: inputs.packages
         run: sudo env "PATH=$PATH" packaging/check artifacts/native/publish/ConsulGen.Cli/release_linux-x64/consulgen
+
+  readme:
+    name: The README's commands on ${{ matrix.machine }}
+    runs-on: ${{ matrix.machine }}
+    timeout-minutes: 45
+    permissions: { contents: read }
+    strategy:
+      fail-fast: false
+      matrix:
+        machine: [windows-2025, macos-15]
+    steps:
+      - uses: actions/checkout@v4
+        with: { persist-credentials: false }
+      - uses: actions/setup-dotnet@v4
+        with: { global-json-file: global.json }
+      - run: dotnet run --project src/ConsulGen.Cli -- build inventories/production.yml
+      - name: Check that the bundle has the committed bytes
+        run: git diff --exit-code
+      - run: dotnet test

@@ -26,6 +26,14 @@ internal static class NativeMethods
         const int TypeMask = 0xf000;
         const int RegularFile = 0x8000;
         var status = new ushort[128];
+        if (OperatingSystem.IsMacOS())
+        {
+            const int ModeOnMac = 2; // the index of st_mode in sys/stat.h, with 64-bit inodes
+            var isIntel = RuntimeInformation.ProcessArchitecture == Architecture.X64;
+            var result = isIntel ? StatOnIntelMac(Terminated(path), status) : Stat(Terminated(path), status);
+            return result == 0 && (status[ModeOnMac] & TypeMask) != RegularFile;
+        }
+
         return TryOnLinux(() => StatX(CurrentDirectory, Terminated(path), 0, Type, status))
             && (status[Mode] & TypeMask) != RegularFile;
     }
@@ -122,6 +130,12 @@ internal static class NativeMethods
 
     [DllImport("libc", EntryPoint = "statx")]
     private static extern int StatX(int directory, byte[] path, int flags, uint mask, [Out] ushort[] status);
+
+    [DllImport("libc", EntryPoint = "stat")]
+    private static extern int Stat(byte[] path, [Out] ushort[] status);
+
+    [DllImport("libc", EntryPoint = "stat$INODE64")]
+    private static extern int StatOnIntelMac(byte[] path, [Out] ushort[] status);
 
     [DllImport("libc", EntryPoint = "fcntl")]
     private static extern int Control(int descriptor, int command);

@@ -17,13 +17,22 @@ public abstract partial class DocumentedRule(string? name = null)
     public virtual string Page => Resources.Text($"rules/{Name}.md", GetType().Assembly);
 
     /// <summary>The default severity. For a risk or a check, the highest one that it reports.</summary>
-    public virtual Severity Severity => Enum.Parse<Severity>(Heading.Groups["severity"].ValueSpan, ignoreCase: true);
+    public virtual Severity Severity => Heading.Severity;
 
     /// <summary>One short sentence without a period, for <c>consulgen explain</c>.</summary>
-    public virtual string Title => Heading.Groups["title"].Value;
+    public virtual string Title => Heading.Title;
 
-    private Match Heading => field ??= HeadingLine().Match(Page);
+    // Threads share each rule, so this must be immutable. A Match isn't, because it creates its groups on first use.
+    private PageHeading Heading => field ??= ParseHeading(Page);
+
+    private static PageHeading ParseHeading(string page)
+    {
+        var groups = HeadingLine().Match(page).Groups;
+        return new(Enum.Parse<Severity>(groups["severity"].ValueSpan, ignoreCase: true), groups["title"].Value);
+    }
 
     [GeneratedRegex(@"^(?<severity>error|warning|info), since [\d.]+ (?<title>.+)\.\r?$", RegexOptions.Multiline)]
     private static partial Regex HeadingLine();
+
+    private sealed record PageHeading(Severity Severity, string Title);
 }

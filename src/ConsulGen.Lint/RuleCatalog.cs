@@ -266,6 +266,7 @@ public static class RuleCatalog
         new("invalid-template"),
         new("inventories-overlap") { ComparesInventories = true },
         new("inventory-too-large"),
+        new("key-file-has-crlf"),
         new("missing-key") { ReportsUndefined = true },
         new("nesting-too-deep"),
         new("not-an-inventory"),

@@ -152,6 +152,15 @@ class Downloading(Case):
         with self.refuses("no build for arm"):
             self.find("armv7l")
 
+    def test_the_forked_worker_opens_no_url_itself(self):
+        with mock.patch("urllib.request.urlopen", side_effect=AssertionError("macOS would kill this process.")):
+            self.assertEqual(self.find("x86_64")[18], 62)
+
+    def test_a_failed_download_names_its_cause(self):
+        self.mirror += "/elsewhere"
+        with self.refuses("1.21.4: the server answers with status 404. Add"):
+            self.find("x86_64")
+
     def test_a_changed_file_is_rejected(self):
         (self.directory / "mirror/1.21.4/consul_1.21.4_linux_amd64.zip").write_text("other")
         with self.refuses("has the checksum"):

@@ -46,6 +46,14 @@ class Case(unittest.TestCase):
 
 
 class Manifest(Case):
+    def test_the_files_of_desktops_are_neither_refused_nor_deployed(self):
+        root = Path(shutil.copytree(self.bundle.root, self.directory / "prod"))
+        for name in (".DS_Store", "._consul.hcl", "Thumbs.db"):
+            (root / "hosts/dc1/web1/rootfs/etc/consul.d" / name).write_text("icons")
+        host = self.contract.hosts["dc1/web1"]
+        Bundle(root).verify([host])
+        self.assertEqual(Bundle(root).read_host_files(host), self.bundle.read_host_files(host))
+
     def test_edited_and_added_files_are_refused(self):
         root = Path(shutil.copytree(self.bundle.root, self.directory / "prod"))
         Bundle(root).verify(self.contract.hosts.values())

@@ -10,6 +10,8 @@ internal static class Inputs
     /// <summary>For the pages of rules.</summary>
     private static readonly SourceText[] ExampleFiles =
     [
+        new("with-crlf.ini", "currency=EUR\r\n"),
+        new("with-lf.ini", "currency=EUR\n"),
         new("base.yml", "consul: { version: 1.21.4 }\n"),
         new(
             "hosts.json",

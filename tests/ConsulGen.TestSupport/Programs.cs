@@ -26,8 +26,9 @@ internal static class Programs
             .Split(System.IO.Path.PathSeparator)
             .Concat(["/usr/sbin", "/usr/bin", "/usr/lib/systemd", "/lib/systemd"]);
         var parts = program.Split(':');
+        var name = OperatingSystem.IsWindows() ? parts[0] + ".exe" : parts[0];
         return directories
-            .Select(f => System.IO.Path.Combine(f, parts[0]))
+            .Select(f => System.IO.Path.Combine(f, name))
             .FirstOrDefault(p => File.Exists(p) && (parts.Length == 1 || CanImport(p, parts[1])));
     }
 

@@ -8,7 +8,7 @@ internal static class Repository
     /// <summary>Set to 1, tests write what they expect instead of comparing. Review the diff.</summary>
     public static bool Accepts => Environment.GetEnvironmentVariable("CONSULGEN_ACCEPT") == "1";
 
-    public static string PathOf(string relative) => Path.Join(Root, relative);
+    public static string PathOf(string relative) => LocalPath.Join(Root, relative);
 
     public static IEnumerable<string> Inventories =>
         Directory
@@ -24,7 +24,7 @@ internal static class Repository
             directory = Path.GetDirectoryName(directory)
         )
             if (File.Exists(Path.Join(directory, "ConsulGen.sln")))
-                return directory;
+                return LocalPath.WithSlashes(directory);
         throw new InvalidOperationException("the tests do not run within the repository");
     }
 }

@@ -3,9 +3,10 @@ namespace ConsulGen.Tests.Support;
 /// <summary>A temporary directory that is deleted at the end. Its path is short enough for a socket.</summary>
 internal sealed class ScratchDirectory : IDisposable
 {
-    public string Path { get; } = Directory.CreateTempSubdirectory("cg-").FullName;
+    /// <summary>With <c>/</c>, as commands print it, and without links, such as <c>/var</c> of macOS.</summary>
+    public string Path { get; } = LinkPolicy.NameOf(Directory.CreateTempSubdirectory("cg-").FullName);
 
-    public string this[string name] => System.IO.Path.Combine(Path, name);
+    public string this[string name] => LocalPath.WithSlashes(System.IO.Path.Combine(Path, name));
 
     public string Write(string name, string text)
     {
@@ -14,5 +15,12 @@ internal sealed class ScratchDirectory : IDisposable
         return this[name];
     }
 
-    public void Dispose() => Directory.Delete(Path, recursive: true);
+    public void Dispose()
+    {
+        // Windows doesn't delete read-only files, such as the objects of Git.
+        if (OperatingSystem.IsWindows())
+            foreach (var file in new DirectoryInfo(Path).EnumerateFiles("*", SearchOption.AllDirectories))
+                file.IsReadOnly = false;
+        Directory.Delete(Path, recursive: true);
+    }
 }

@@ -9,6 +9,17 @@ internal enum Needs
     Unix,
     Linux,
 
+    Windows,
+
+    /// <summary>A temporary directory on a disk that ignores case, as those of Windows and macOS do.</summary>
+    IgnoredCase,
+
+    /// <summary>What the scripts of a cluster's hosts need: Linux, and bash 4 or later.</summary>
+    LinuxHost,
+
+    /// <summary>A system that runs the deployment engine.</summary>
+    Engine,
+
     /// <summary>A user who isn't root, because root can write everywhere.</summary>
     UnixUser,
 
@@ -43,8 +54,13 @@ internal sealed class TestRequirements(Needs needs, string[] programs)
     private static readonly string[] NamespaceTools = ["unshare", "nsenter", "ip"];
     private static readonly string[] LabTools = ["ansible-playbook", "sudo", "curl", "python3", "nginx", "nft", "ss"];
 
+    private static readonly Lazy<bool> IsLinuxHost = new(() =>
+        OperatingSystem.IsLinux() && Run.Program("bash", ["-c", "((BASH_VERSINFO[0] >= 4))"]).ExitCode == 0
+    );
+
     private readonly string[] _programs = needs switch
     {
+        Needs.LinuxHost => ["bash", .. programs],
         Needs.Node => ["node", .. programs],
         Needs.Namespaces or Needs.Root => [.. NamespaceTools, .. programs],
         Needs.Systemd => [.. NamespaceTools, Systemd, "mount", "pivot_root", .. programs],
@@ -77,11 +93,22 @@ internal sealed class TestRequirements(Needs needs, string[] programs)
         return needs switch
         {
             Needs.Linux or Needs.Time when !OperatingSystem.IsLinux() => "this is not Linux",
+            Needs.LinuxHost when !IsLinuxHost.Value => "the scripts of hosts need Linux, and bash 4 or later",
+            Needs.Windows when !OperatingSystem.IsWindows() => "this is not Windows",
+            Needs.IgnoredCase when !IgnoresCase() => "the temporary directory doesn't ignore case",
+            Needs.Engine when OperatingSystem.IsWindows() => "the engine doesn't run on Windows",
             Needs.Unix or Needs.UnixUser when OperatingSystem.IsWindows() => "this is not Unix",
             Needs.UnixUser when Environment.IsPrivilegedProcess => "root may write everywhere",
             Needs.Node when !Directory.Exists($"{NodeModules}/node_modules") => "no packages of Node: see tests/node",
             Needs.Consul when ConsulBinaries.All.Count == 0 => "no Consul: set CONSUL_BIN or CONSUL_BIN_DIR",
             _ => null,
         };
+    }
+
+    private static bool IgnoresCase()
+    {
+        using var scratch = new ScratchDirectory();
+        scratch.Write("probe", "");
+        return File.Exists(scratch["PROBE"]);
     }
 }

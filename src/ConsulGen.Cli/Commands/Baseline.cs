@@ -121,7 +121,7 @@ internal sealed partial class Baseline
     private string ToRelativePath(string path) =>
         _files.GetOrAdd(path, _ =>
             File.Exists(path) && InputFile.IsFile(path)
-                ? Path.GetRelativePath(_directory, LinkPolicy.NameOf(path)).Replace('\\', '/')
+                ? LocalPath.GetRelativePath(_directory, LinkPolicy.NameOf(path))
                 : path
         );
 

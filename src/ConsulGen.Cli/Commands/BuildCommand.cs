@@ -46,7 +46,7 @@ internal static class BuildCommand
     private static List<(string Path, Compilation Inventory)> CompileAll(BuildOptions options, CliContext context)
     {
         var found = new List<(string Path, Compilation Inventory)>();
-        foreach (var path in options.Inventories.DefaultIfEmpty(CommandOptions.DefaultInventory))
+        foreach (var path in options.Inventories.DefaultIfEmpty(DiskSpelling.Correct(CommandOptions.DefaultInventory)))
         {
             var input = InventoryInput.Read(path, context);
             var compilation = InventoryCompiler.Compile(input, new CompileOptions { Profile = options.Profile });

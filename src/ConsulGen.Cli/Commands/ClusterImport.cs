@@ -36,7 +36,9 @@ internal sealed class ClusterImport(ImportOptions options, CliContext context)
         if (local.Services.Problem is { } problem)
             live.Problems.Add($"Configuration entries may be missing. {problem}");
 
-        var url = settings.Socket is { } socket ? "unix://" + Path.GetFullPath(socket) : $"{settings.Url}".TrimEnd('/');
+        var url = settings.Socket is { } socket
+            ? "unix://" + LocalPath.GetFullPath(socket)
+            : $"{settings.Url}".TrimEnd('/');
         List<(string, Value)> deploy = [("api", ScalarValue.From(url))];
         if (settings.Url is { Scheme: "http", IsLoopback: false })
             deploy.Add(("allow_http", ScalarValue.From(true)));
@@ -48,6 +50,7 @@ internal sealed class ClusterImport(ImportOptions options, CliContext context)
     /// <param name="use">Gets the collected files. They have secrets, and are deleted afterwards.</param>
     public int Collect(Func<ImportInput, string, int> use)
     {
+        EngineProcess.RequireUnix("`import --hosts`");
         var directory = Directory.CreateTempSubdirectory("consulgen-");
         PosixSignal[] signals = [PosixSignal.SIGINT, PosixSignal.SIGTERM, PosixSignal.SIGHUP];
         var registrations = Array.ConvertAll(signals, signal => PosixSignalRegistration.Create(signal, _ => Delete()));
@@ -87,7 +90,7 @@ internal sealed class ClusterImport(ImportOptions options, CliContext context)
         var reading = PrepareReading(import, directory, secrets: null);
         var live = reading is null ? Fail(HasErrors) : ReadObjects(reading, import.Secrets);
         var hosts = Path.GetFullPath(options.Hosts!);
-        var relative = Path.GetRelativePath(InventoryDirectory, hosts).Replace('\\', '/');
+        var relative = LocalPath.GetRelativePath(InventoryDirectory, hosts);
         var root = ClusterInventory.AddDeploy(import.Root, ("ansible_inventory", ScalarValue.From(relative)));
         root = ClusterInventory.AddIdentity(root, new(InventoryId.Choose(options.Output), []));
         return Finish(ClusterInventory.Create(root, import.Comment, live), live);
@@ -219,7 +222,7 @@ internal sealed class ClusterImport(ImportOptions options, CliContext context)
             );
         foreach (var (name, text) in inventory.Files)
         {
-            var path = Path.Join(InventoryDirectory, name);
+            var path = LocalPath.Join(InventoryDirectory, name);
             LinkPolicy.Check(path);
             Directory.CreateDirectory(Path.GetDirectoryName(path)!);
             ImportCommand.Write(path, text, options.Force);

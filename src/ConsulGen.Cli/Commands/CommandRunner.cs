@@ -95,11 +95,17 @@ internal static class CommandRunner
 
     private static int Run(CommandOptions options, CliContext context)
     {
-        if (options.ExtraArguments.FirstOrDefault() is not { } extra)
-            return AllCommands.Run(options, context);
-        var command = ProgramUsage.Command(options.GetType());
-        var accepted = string.Join(' ', command.Values.Select(v => v.Argument.Name).DefaultIfEmpty("options"));
-        throw new InputException($"Unexpected argument \"{extra}\". {command.Name} accepts only {accepted}.");
+        if (options.ExtraArguments.FirstOrDefault() is { } extra)
+        {
+            var command = ProgramUsage.Command(options.GetType());
+            var accepted = string.Join(' ', command.Values.Select(v => v.Argument.Name).DefaultIfEmpty("options"));
+            throw new InputException($"Unexpected argument \"{extra}\". {command.Name} accepts only {accepted}.");
+        }
+
+        if (options is LauncherOptions)
+            EngineProcess.RequireUnix($"`{ProgramUsage.Verb(options.GetType()).Name}`");
+        PathArguments.Resolve(options);
+        return AllCommands.Run(options, context);
     }
 
     /// <summary>Answers <c>--help</c> and <c>--version</c>, which are no options of a class, and wrong usage.</summary>

@@ -56,7 +56,7 @@ internal static class InitCommand
         var path =
             isFile ? options.Path
             : directory == "." ? FileName
-            : Path.Join(directory, FileName);
+            : LocalPath.Join(directory, FileName);
         var preset = Resources.Text($"{Prefix}{options.Preset}.yml", typeof(InitCommand).Assembly);
         var text = preset.Replace(VersionMark, VersionText, StringComparison.Ordinal);
         text = InventoryId.AddTo(text, InventoryId.Create());

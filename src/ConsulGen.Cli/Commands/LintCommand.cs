@@ -46,7 +46,7 @@ internal static class LintCommand
     public static int Run(LintOptions options, CliContext context)
     {
         if (!options.Inventories.Any())
-            options.Inventories = [CommandOptions.DefaultInventory];
+            options.Inventories = [DiskSpelling.Correct(CommandOptions.DefaultInventory)];
         var format = FindingsFormats.Find(options.Format, context.UseColor(options.Color));
         if (format is null)
             return context.RefuseFormat(options.Format, FindingsFormats.Names);

@@ -68,7 +68,7 @@ internal static class PlanCommand
         var pairs = options.Base is { } revision
             ? InventoryChange.FromGit(revision, paths, context)
             : ReadFiles(paths, context);
-        var isList = options.Base is not null && (paths.Count > 1 || paths.Exists(GitRevision.IsPattern));
+        var isList = options.Base is not null && (paths.Count > 1 || paths.Exists(PathPattern.IsPattern));
         isList |= pairs.Count > 1;
         if (isList && options.Format == "json")
             throw new InputException("--format json needs a single inventory.");

@@ -25,6 +25,18 @@ internal sealed class EngineProcess : IDisposable
     /// <summary>Until then, nothing is changed or locked.</summary>
     public bool IsConnected => _connection is not null;
 
+    /// <summary>Refuses what needs the engine or Ansible on Windows, where neither runs.</summary>
+    /// <param name="task">The subject of the message, such as a command.</param>
+    /// <exception cref="InputException">This is Windows.</exception>
+    public static void RequireUnix(string task)
+    {
+        if (OperatingSystem.IsWindows())
+            throw new InputException(
+                $"{task} needs Linux or macOS. On Windows, install ConsulGen in WSL, and run this command there. "
+                    + "Nothing was changed."
+            );
+    }
+
     /// <param name="variables">Without the prefix <c>consulgen_</c>.</param>
     /// <param name="arguments">For <c>ansible-playbook</c>.</param>
     /// <exception cref="InputException">Ansible or Python is missing, or there is nothing to reach.</exception>

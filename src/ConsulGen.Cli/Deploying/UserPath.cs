@@ -12,6 +12,6 @@ internal static class UserPath
 
     public static string ExpandHome(string path) =>
         path.StartsWith("~/", StringComparison.Ordinal)
-            ? Path.Join(Environment.GetFolderPath(Environment.SpecialFolder.UserProfile), path[2..])
+            ? LocalPath.Join(Environment.GetFolderPath(Environment.SpecialFolder.UserProfile), path[2..])
             : path;
 }

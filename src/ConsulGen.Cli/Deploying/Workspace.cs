@@ -34,7 +34,7 @@ internal sealed class Workspace : IDisposable
 
     public Topology Topology => Inventory.Topology!;
 
-    public string BundleDirectory => Path.Join(_options.Output, Topology.Name);
+    public string BundleDirectory => LocalPath.Join(_options.Output, Topology.Name);
 
     public string SecretsDirectory => _options.Secrets ?? SecretsRun.DefaultDirectory(Topology);
 
@@ -170,6 +170,7 @@ internal sealed class Workspace : IDisposable
 
     private static string ExportHosts(string path, WorkspaceOptions options, CliContext context)
     {
+        EngineProcess.RequireUnix("Exporting hosts from Ansible");
         // ansible-core 2.22 masks parts of what it displays. --output gets the data, and a pipe keeps it off the disk.
         string[] arguments = ["-i", UserPath.ExpandHome(path), "--list", "--output", "/dev/stdout"];
         var start = new ProcessStartInfo("ansible-inventory", arguments);

@@ -20,7 +20,7 @@ internal enum ChangeKind
 {
     Added,
 
-    /// <summary>Its content or its executable bit differs.</summary>
+    /// <summary>Its content differs.</summary>
     Changed,
 
     Removed,

@@ -74,6 +74,13 @@ internal sealed class BundleComparison
             .OrderDescending(StringComparer.Ordinal);
     }
 
+    /// <summary>Returns the required directories that the disk has only in another case, parents first.</summary>
+    public IEnumerable<string> ListRespelledDirectories() =>
+        _requiredDirectories
+            .Where(path => !_disk.ContainsKey(path))
+            .Intersect(_disk.Keys.Where(IsDirectory), StringComparer.OrdinalIgnoreCase)
+            .Order(StringComparer.Ordinal);
+
     private BundleChanges ListChanges(bool force)
     {
         var changes = new List<BundleChange>();
@@ -106,6 +113,6 @@ internal sealed class BundleComparison
         var names = path.Split('/');
         // Python writes its cache whenever a vendored playbook runs, and Git ignores it.
         var isPythonCache = names[0] == "deploy" && names.Contains("__pycache__");
-        return DeployedDirectories.Contains(names[0]) && !isPythonCache;
+        return DeployedDirectories.Contains(names[0]) && !isPythonCache && !DesktopFile.Matches(path);
     }
 }

@@ -81,6 +81,9 @@ internal sealed class BundleWriter(string outputDirectory, Action? onFile = null
         ParallelWork.ForEach(comparison.FilesToDelete.Except([Manifest.FileName]).ToList(), target.Delete);
         foreach (var path in comparison.ListObsoleteDirectories())
             target.DeleteIfEmpty(path);
+        // If WEB1 becomes web1, a desktop's file can have kept the old directory.
+        foreach (var path in comparison.ListRespelledDirectories())
+            target.Respell(path);
         if (stagedPaths.Remove(Manifest.FileName, out var manifest))
             File.Move(Path.Join(staging, manifest), Path.Join(directory, Manifest.FileName), overwrite: true);
         ParallelWork.ForEach(stagedPaths.ToList(), file => target.MoveIn(Path.Join(staging, file.Value), file.Key));
@@ -106,7 +109,7 @@ internal sealed class BundleWriter(string outputDirectory, Action? onFile = null
     private string GetDirectory(string name)
     {
         RelativePath.CheckName(name);
-        var path = Path.Join(outputDirectory, name);
+        var path = LocalPath.Join(outputDirectory, name);
         if (DiskEntry.Read(path).Kind is EntryKind.File or EntryKind.Link)
             throw new BundleWriteException(
                 $"{path} is a file or a symbolic link, but the bundle needs a directory there. Move it, or choose "
@@ -118,9 +121,9 @@ internal sealed class BundleWriter(string outputDirectory, Action? onFile = null
     private LockFile TakeLock(Bundle bundle)
     {
         Directory.CreateDirectory(outputDirectory);
-        return LockFile.TryTake(Path.Join(outputDirectory, $".{bundle.Name}.consulgen-lock"))
+        return LockFile.TryTake(LocalPath.Join(outputDirectory, $".{bundle.Name}.consulgen-lock"))
             ?? throw new BundleWriteException(
-                $"Another build is writing {Path.Join(outputDirectory, bundle.Name)}. Try again when it has finished."
+                $"Another build is writing {Describe(bundle)}. Try again when it has finished."
             );
     }
 
@@ -130,8 +133,10 @@ internal sealed class BundleWriter(string outputDirectory, Action? onFile = null
             Directory.Delete(staging, recursive: true);
     }
 
+    private string Describe(Bundle bundle) => LocalPath.Join(outputDirectory, bundle.Name);
+
     private BundleWriteException DescribeFailure(string verb, Bundle bundle, Exception cause) =>
-        new($"Can't {verb} {Path.Join(outputDirectory, bundle.Name)}: {cause.Message.TrimEnd('.')}.", cause);
+        new($"Can't {verb} {Describe(bundle)}: {cause.Message.TrimEnd('.')}.", cause);
 }
 
 /// <summary>An error of the disk that stops a build. The message is for the user, and names the path.</summary>

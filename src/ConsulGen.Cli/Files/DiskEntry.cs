@@ -17,7 +17,8 @@ internal readonly record struct DiskEntry(EntryKind Kind, long Length = 0, UnixF
     {
         if (info.Attributes == Missing)
             return default;
-        if (info.Attributes.HasFlag(FileAttributes.ReparsePoint))
+        // OneDrive's files are reparse points too. Only symbolic links and junctions have a target.
+        if (info.Attributes.HasFlag(FileAttributes.ReparsePoint) && info.LinkTarget is not null)
             return new(EntryKind.Link);
         if (info is not FileInfo file || info.Attributes.HasFlag(FileAttributes.Directory))
             return new(EntryKind.Directory);

@@ -31,7 +31,7 @@ internal static class EarlierBuilds
     {
         if (LinkPolicy.WorkTreeOf(directory) is not { } repository)
             return [];
-        var path = Path.GetRelativePath(repository, Path.Join(directory, Manifest.FileName)).Replace('\\', '/');
+        var path = LocalPath.GetRelativePath(repository, Path.Join(directory, Manifest.FileName));
         var theirs = OtherSides.SelectMany(ReadCommit).ToList();
         return theirs.Count == 0 ? [] : theirs.Concat(ReadCommit("HEAD"));
 

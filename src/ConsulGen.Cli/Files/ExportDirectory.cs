@@ -73,7 +73,8 @@ internal sealed class ExportDirectory(string directory, string cluster)
         LinkPolicy.Check(directory);
         if (!Directory.Exists(directory))
             return;
-        var names = Directory.GetFileSystemEntries(directory).Select(Path.GetFileName).ToList();
+        var names = Directory.GetFileSystemEntries(directory).Select(entry => Path.GetFileName(entry)).ToList();
+        names.RemoveAll(DesktopFile.Matches);
         if (!names.Contains(_manifest) && !names.TrueForAll(SecretsDirectory.IsTemporary))
             throw new DeployException(
                 $"{directory} has other files than an export of {cluster}. Choose a new or an empty directory."
@@ -151,5 +152,5 @@ internal sealed class ExportDirectory(string directory, string cluster)
             File.SetUnixFileMode(path, Private);
     }
 
-    private string PathOf(string path) => Path.Join(directory, path);
+    private string PathOf(string path) => LocalPath.Join(directory, path);
 }

@@ -10,14 +10,12 @@ internal static class FileContent
     private const UnixFileMode Execute =
         UnixFileMode.UserExecute | UnixFileMode.GroupExecute | UnixFileMode.OtherExecute;
 
-    /// <summary>Whether a path has a regular file with the expected content and executable bit.</summary>
+    /// <summary>Whether a path has a regular file with the expected content.</summary>
+    /// <remarks>The mode doesn't count, because Git for Windows commits new files without one.</remarks>
     /// <param name="entry">What is at the path.</param>
     public static bool Matches(string path, DiskEntry entry, BundleFile expected)
     {
         if (entry.Kind != EntryKind.File || entry.Length != expected.Content.Bytes.Length)
-            return false;
-        // Git also stores only whether the owner can execute a file.
-        if (!OperatingSystem.IsWindows() && entry.Mode.HasFlag(UnixFileMode.UserExecute) != expected.Executable)
             return false;
         // An empty file can be a pipe, where reading would wait.
         return entry.Length == 0 || expected.Content.Bytes.SequenceEqual(File.ReadAllBytes(path));
@@ -49,11 +47,7 @@ internal static class FileContent
     public static void Replace(string path, string text)
     {
         var file = File.ResolveLinkTarget(Path.GetFullPath(path), returnFinalTarget: true)?.FullName ?? path;
-        // Opening the file checks its permissions, which replacing it in the directory wouldn't.
-        using var old = new FileStream(file, FileMode.Open, FileAccess.ReadWrite);
-        var mark = new byte[Encoding.UTF8.Preamble.Length];
-        old.ReadAtLeast(mark, mark.Length, throwOnEndOfStream: false);
-        if (Encoding.UTF8.Preamble.SequenceEqual(mark))
+        if (HasByteOrderMark(file))
             text = '\ufeff' + text;
         var next = Path.Join(Path.GetDirectoryName(file), $".{Path.GetRandomFileName()}.consulgen");
         try
@@ -65,5 +59,14 @@ internal static class FileContent
         {
             File.Delete(next);
         }
+    }
+
+    private static bool HasByteOrderMark(string path)
+    {
+        // Opening the file for writing checks its permissions, which replacing it in the directory wouldn't.
+        using var file = new FileStream(path, FileMode.Open, FileAccess.ReadWrite);
+        var start = new byte[Encoding.UTF8.Preamble.Length];
+        file.ReadAtLeast(start, start.Length, throwOnEndOfStream: false);
+        return Encoding.UTF8.Preamble.SequenceEqual(start);
     }
 }

@@ -43,13 +43,21 @@ internal sealed class FileTree(string root)
         _directories.TryRemove(directory, out _);
     }
 
+    /// <summary>Renames a directory to this spelling, if the disk ignores case and has it in another one.</summary>
+    public void Respell(string directory)
+    {
+        var path = Path.Join(root, directory);
+        if (new DiskSpelling().FindOtherName(path) is { } name)
+            Directory.Move(Path.Join(Path.GetDirectoryName(path), name), path);
+    }
+
     private void CreateDirectory(string directory)
     {
         if (_directories.ContainsKey(directory))
             return;
         if (directory.Length > 0)
             CreateDirectory(RelativePath.Parent(directory));
-        var path = Path.Join(root, directory);
+        var path = LocalPath.Join(root, directory);
         var kind = DiskEntry.Read(path).Kind;
         if (kind is EntryKind.File or EntryKind.Link)
             throw new IOException($"{path} is not a directory.");

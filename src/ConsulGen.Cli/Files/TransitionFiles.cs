@@ -23,15 +23,15 @@ internal sealed class TransitionFiles(string directory, string bundle)
         {
             var name = FormattableString.Invariant($"{i + 1}-{phase.Name}");
             var inventory = AddInventoryName(phase.Compile());
-            var paths = Place(inventory.Files, Path.Join(directory, name));
+            var paths = Place(inventory.Files, LocalPath.Join(directory, name));
             files.AddRange(paths.Zip(inventory.Files, (path, source) => (path, source.Text)));
             var own = paths[inventory.Files.TakeWhile(f => !f.IsSameFile(inventory.Sources[0])).Count()];
-            written.Add((inventory.Sources.Length == 1 ? own : Path.GetDirectoryName(own)!, inventory));
+            written.Add((inventory.Sources.Length == 1 ? own : LocalPath.GetDirectoryName(own), inventory));
             readme.Line().Line($"## {name}").Line();
             readme.Line(string.Join('\n', phase.Notes));
         }
 
-        files.Add((Path.Join(directory, "README.md"), readme.ToString()));
+        files.Add((LocalPath.Join(directory, "README.md"), readme.ToString()));
         LinkPolicy.Check(directory);
         foreach (var (path, _) in files)
             LinkPolicy.CheckToWrite(path);
@@ -54,6 +54,8 @@ internal sealed class TransitionFiles(string directory, string bundle)
         phases
             .Where(p => Directory.Exists(p.Path))
             .SelectMany(p => Directory.GetFiles(p.Path))
+            .Where(file => !DesktopFile.Matches(file))
+            .Select(LocalPath.WithSlashes)
             .Except(files.Select(f => f.Path))
             .Order(StringComparer.Ordinal);
 
@@ -66,7 +68,7 @@ internal sealed class TransitionFiles(string directory, string bundle)
         var top = Path.GetDirectoryName(paths[0])!;
         while (!paths.TrueForAll(path => LinkPolicy.IsBelow(path, top)))
             top = Path.GetDirectoryName(top)!;
-        return [.. paths.Select(path => Path.Join(target, Path.GetRelativePath(top, path)))];
+        return [.. paths.Select(path => LocalPath.Join(target, Path.GetRelativePath(top, path)))];
     }
 
     /// <summary>

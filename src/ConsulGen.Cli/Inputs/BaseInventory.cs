@@ -22,7 +22,7 @@ internal static class BaseInventory
         var siblings = Directory
             .EnumerateFiles(InventoryInput.DirectoryOf(path), "*", new EnumerationOptions())
             .Where(InventoryInput.IsPartOfDirectory)
-            .Select(file => Path.Join(directory, Path.GetFileName(file)))
+            .Select(file => LocalPath.Join(directory, Path.GetFileName(file)))
             .Order(StringComparer.Ordinal);
         // A pipe can be read only once.
         var named = others.Where(other => Directory.Exists(other) || (File.Exists(other) && InputFile.IsFile(other)));

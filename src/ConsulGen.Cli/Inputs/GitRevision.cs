@@ -1,5 +1,4 @@
 using System.Diagnostics;
-using System.IO.Enumeration;
 using ConsulGen.Core.Formats;
 using ConsulGen.Core.Inventories;
 using ConsulGen.Core.Text;
@@ -22,7 +21,7 @@ internal sealed class GitRevision(string revision, bool usesMergeBase = false)
     {
         if (Read(path) is not var (isDirectory, bytes))
             return null;
-        List<string> files = isDirectory ? [.. List(path).Select(f => Path.Join(path, f))] : [];
+        List<string> files = isDirectory ? [.. List(path).Select(f => LocalPath.Join(path, f))] : [];
         List<SourceText> sources = isDirectory
             ? [.. files.Where(InventoryInput.IsPartOfDirectory).Select(ReadFile)]
             : [ToSource(path, bytes)];
@@ -59,18 +58,17 @@ internal sealed class GitRevision(string revision, bool usesMergeBase = false)
         var files = Git(path, "", "ls-tree", "-r", "-z", "--name-only", FindCommits(path).Read)
             .Output.Split('\0')
             .Where(file => InventoryInput.IsPartOfDirectory(file) && !file.Any(char.IsControl))
-            .Select(file => Path.GetRelativePath(".", Path.Join(RootOf(path), file)))
-            .Where(file => !File.Exists(file) && MayBeInventory(file))
+            .Where(file => !file.Split('/').Contains("rootfs"))
+            .Select(file => LocalPath.GetRelativePath(".", Path.Join(RootOf(path), file)))
+            .Where(file => !DiskSpelling.Exists(file) && MayBeInventory(file))
             .ToList();
-        var directories = files.Select(InventoryInput.DirectoryOf).Distinct().Where(d => !Directory.Exists(d));
+        var directories = files.Select(InventoryInput.DirectoryOf).Distinct().Where(d => !DiskSpelling.Exists(d));
         // A directory of several inventories isn't valid as one.
         return directories.Select(Compile).Where(one => one is { HasErrors: false }).Concat(files.Select(Compile));
     }
 
     private bool MayBeInventory(string file)
     {
-        if (file.Split('/', '\\').Contains("rootfs"))
-            return false;
         var bytes = Find(file).Bytes.AsSpan();
         return bytes.IndexOf("datacenters"u8) >= 0 || bytes.IndexOf("extends"u8) >= 0;
     }
@@ -88,21 +86,8 @@ internal sealed class GitRevision(string revision, bool usesMergeBase = false)
         return lines[0][Head.Length..] + (lines.All(line => line.StartsWith('#')) ? "" : "-dirty");
     }
 
-    public static bool IsPattern(string path) => path.AsSpan().ContainsAny('*', '?');
-
-    /// <summary>The paths in the commit or on disk that match a pattern with <c>*</c> and <c>?</c>.</summary>
-    public IEnumerable<string> Expand(string pattern)
-    {
-        if (!IsPattern(pattern))
-            return [pattern];
-        var own = Path.GetFileName(pattern);
-        return from parent in Expand(Path.GetDirectoryName(pattern) ?? "")
-               let directory = parent.Length == 0 ? "." : parent
-               let onDisk = Directory.Exists(directory) ? Directory.GetFileSystemEntries(directory) : []
-               from name in onDisk.Select(f => Path.GetFileName(f)).Union(List(directory)).Order(StringComparer.Ordinal)
-               where !name.StartsWith('.') && FileSystemName.MatchesSimpleExpression(own, name, ignoreCase: false)
-               select Path.Join(parent, name);
-    }
+    /// <summary>Returns the paths in the commit or on disk that match a pattern, or else the pattern.</summary>
+    public List<string> Expand(string pattern) => PathPattern.Expand(pattern, List);
 
     private FileResult ReadReferenced(string path, string root)
     {
@@ -156,7 +141,7 @@ internal sealed class GitRevision(string revision, bool usesMergeBase = false)
             throw Unreadable(path, "Its name has a control character.");
         var root = RootOf(path);
         var commit = FindCommits(path).Read;
-        var relative = Path.GetRelativePath(root, path).Replace('\\', '/').TrimEnd('/');
+        var relative = LocalPath.GetRelativePath(root, path).TrimEnd('/');
         var answer = Git(
             path,
             $"{commit}:{(relative == "." ? "" : relative)}\n",

@@ -61,7 +61,7 @@ internal sealed class ImportInput
     {
         if (path.Length == 0)
             throw new InputException("The name of a file or directory is empty.");
-        var clean = path.Replace('\\', '/').TrimEnd('/');
+        var clean = LocalPath.WithSlashes(path).TrimEnd('/');
         while (clean.StartsWith("./", StringComparison.Ordinal))
             clean = clean[2..];
         return clean.Length == 0 ? path : clean;
@@ -89,12 +89,14 @@ internal sealed class ImportInput
             Path.GetExtension(Path.GetFullPath(directory)) == ".d"
             || directory.Contains("etc/consul", StringComparison.Ordinal);
         var listed = entries.Where(e =>
-            isCollected || !e.Name.StartsWith('.') || (isConfigDirectory && AgentCommand.IsConfigFile(e.Name))
+            isCollected
+            || (!e.Name.StartsWith('.') && !DesktopFile.Matches(e.Name))
+            || (isConfigDirectory && AgentCommand.IsConfigFile(e.Name))
         );
         foreach (var entry in listed.OrderBy(e => e.Name, StringComparer.Ordinal))
         {
             var path = directory == "." ? entry.Name : $"{directory.TrimEnd('/')}/{entry.Name}";
-            if (entry.Attributes.HasFlag(FileAttributes.ReparsePoint))
+            if (entry.LinkTarget is not null)
                 _unread.Add($"Skipped {path}, because it is a link. Name its target instead.");
             else if (entry is DirectoryInfo)
                 AddDirectory(path, depth + 1, isCollected);

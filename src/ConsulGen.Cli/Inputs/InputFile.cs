@@ -31,6 +31,11 @@ internal static class InputFile
                     : $"There is no file {path}."
             );
         }
+        catch (IOException) when (PathPattern.IsPattern(path))
+        {
+            // Windows reports an invalid name instead.
+            throw new InputException($"There is no file {path}.");
+        }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
             throw new InputException($"Can't read {path}: {e.Message}");
@@ -116,11 +121,12 @@ internal static class LinkPolicy
     public static void CheckBelow(string directory, string path)
     {
         var full = Path.GetFullPath(path);
-        var root = Path.GetFullPath(directory);
+        var root = LocalPath.GetFullPath(directory);
         if (!IsBelow(full, root))
             throw new InputException($"It is outside of the repository, which is {root}.");
         Check(path, full, root, directory);
-        if (Path.GetRelativePath(NameOf(root), NameOf(full)).Split('/', '\\').Contains(".git"))
+        var names = LocalPath.GetRelativePath(NameOf(root), NameOf(full)).Split('/');
+        if (names.Contains(".git", StringComparer.OrdinalIgnoreCase))
             throw new InputException("It belongs to Git.");
     }
 
@@ -130,7 +136,7 @@ internal static class LinkPolicy
         var at = Path.GetFullPath(path);
         while (at is not null && !Path.Exists(Path.Join(at, ".git")))
             at = Path.GetDirectoryName(at);
-        return at;
+        return at is null ? null : LocalPath.WithSlashes(at);
     }
 
     /// <summary>Without Git, it is the current directory if that contains the directory, or else this one.</summary>
@@ -187,13 +193,14 @@ internal static class LinkPolicy
 
             if (++links > MaxLinks)
                 return null;
-            if (Path.IsPathRooted(target))
-                real = Path.GetPathRoot(target) ?? "/";
-            foreach (var below in Parts(target))
+            var targetRoot = Path.GetPathRoot(target) ?? "";
+            if (targetRoot.Length > 0)
+                real = targetRoot;
+            foreach (var below in Parts(target[targetRoot.Length..]))
                 parts.Push(below);
         }
 
-        return real;
+        return LocalPath.WithSlashes(real);
     }
 
     /// <summary>In reverse order.</summary>

@@ -23,9 +23,9 @@ internal sealed record InventoryChange(string InventoryPath, Compilation? Old, C
             throw new InputException("--base needs the path of an inventory.");
         var git = new GitRevision(revision, usesMergeBase: true);
         var paths = patterns
-            .DefaultIfEmpty(InventoryInput.DefaultPath)
+            .DefaultIfEmpty(DiskSpelling.Correct(InventoryInput.DefaultPath))
             .Select(Path.TrimEndingDirectorySeparator)
-            .SelectMany(pattern => git.Expand(pattern).DefaultIfEmpty(pattern))
+            .SelectMany(git.Expand)
             .ToList();
         var changes = paths
             .SelectMany(path => Read(path, paths, git, context))
@@ -45,7 +45,7 @@ internal sealed record InventoryChange(string InventoryPath, Compilation? Old, C
 
     private static IEnumerable<InventoryChange> Read(string path, List<string> all, GitRevision git, CliContext context)
     {
-        if (!Path.Exists(path) && git.Compile(path) is { } deleted)
+        if (!DiskSpelling.Exists(path) && git.Compile(path) is { } deleted)
         {
             // A deleted base is no deleted cluster.
             if (!deleted.IsIncomplete || deleted.Topology!.Hosts.Any())

@@ -36,7 +36,7 @@ internal static class InventoryInput
         };
     }
 
-    public static string DirectoryOf(string file) => Path.GetDirectoryName(file) is { Length: > 0 } name ? name : ".";
+    public static string DirectoryOf(string file) => LocalPath.GetDirectoryName(file) is [_, ..] name ? name : ".";
 
     /// <summary>Whether a file belongs to the inventory of its directory.</summary>
     public static bool IsPartOfDirectory(string file) =>
@@ -47,7 +47,7 @@ internal static class InventoryInput
         [
             .. files
                 .Where(file => Path.GetExtension(file) == ".json" && !Path.GetFileName(file).StartsWith('.'))
-                .Select(file => new SourceText(file.Replace('\\', '/'), "")),
+                .Select(file => new SourceText(file, "")),
         ];
 
     /// <summary>The directories in which Ansible would look for variables, in ordinal order.</summary>
@@ -56,7 +56,7 @@ internal static class InventoryInput
             .. paths
                 .Where(path => Path.GetFileName(path) is "group_vars" or "host_vars")
                 .Order(StringComparer.Ordinal)
-                .Select(path => new SourceText(path.Replace('\\', '/'), "")),
+                .Select(path => new SourceText(LocalPath.WithSlashes(path), "")),
         ];
 
     private static string? FindParentName(string path) => new DirectoryInfo(path).Parent?.Name;
@@ -67,7 +67,7 @@ internal static class InventoryInput
         LinkPolicy.Check(path);
         try
         {
-            files = Directory.GetFiles(path);
+            files = [.. Directory.GetFiles(path).Select(LocalPath.WithSlashes)];
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
@@ -113,6 +113,8 @@ internal static class InventoryInput
                 // Its text can reach the bundle and the plan, also for a stranger's pull request.
                 if (SecretsDirectory.Contains(path))
                     return new FileResult(null, "It is in a directory of secrets.");
+                if (DiskSpelling.Correct(path) is var onDisk && onDisk != path)
+                    return new FileResult(null, $"It is spelled {onDisk}, and the case counts on Linux.");
                 var maxBytes = directory is null ? MaxBytes : MaxTemplateBytes;
                 return new FileResult(ReadFile(path, maxBytes, isLinkChecked: true));
             }
@@ -123,7 +125,7 @@ internal static class InventoryInput
         };
 
     private static SourceText ReadFile(string path, int maxBytes, bool isLinkChecked = false) =>
-        new(path.Replace('\\', '/'), InputFile.Decode(path, InputFile.Read(path, maxBytes, isLinkChecked)));
+        new(path, InputFile.Decode(path, InputFile.Read(path, maxBytes, isLinkChecked)));
 
     private static string ReadStandardInput(CliContext context)
     {

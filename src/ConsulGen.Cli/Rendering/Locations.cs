@@ -74,13 +74,14 @@ internal static class ReportPath
     public static string Plain(string path)
     {
         var plain = WithoutDots(path);
-        var here = Directory.GetCurrentDirectory().Replace('\\', '/') + '/';
+        var here = LocalPath.GetFullPath(".") + '/';
         return plain.StartsWith(here, StringComparison.Ordinal) ? plain[here.Length..] : plain;
     }
 
     /// <summary>Removes <c>./</c> and double slashes. Keeps <c>..</c>, because a link can come before it.</summary>
     public static string WithoutDots(string path) =>
-        string.Join('/', path.Split('/').Where((part, i) => part != "." && (part.Length > 0 || i == 0)));
+        (PortablePath.IsOnShare(path) ? "/" : "")
+        + string.Join('/', path.Split('/').Where((part, i) => part != "." && (part.Length > 0 || i == 0)));
 
     /// <summary>A relative reference, or a <c>file:</c> URI for a file elsewhere.</summary>
     public static string Uri(string path)
@@ -88,7 +89,7 @@ internal static class ReportPath
         var parts = Plain(path).Split('/');
         var escaped = string.Join('/', parts.Select(System.Uri.EscapeDataString));
         if (parts[0].Length == 0)
-            return "file://" + escaped;
+            return (PortablePath.IsOnShare(path) ? "file:" : "file://") + escaped;
         var hasDrive = parts[0].Length == 2 && char.IsAsciiLetter(parts[0][0]) && parts[0].EndsWith(':');
         return hasDrive ? $"file:///{parts[0]}{escaped[4..]}" : escaped;
     }

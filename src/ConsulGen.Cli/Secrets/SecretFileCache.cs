@@ -17,12 +17,18 @@ internal sealed partial class SecretFileCache(string directory, AnsibleVault? va
     private readonly Dictionary<string, string?> _texts = [];
     private readonly Dictionary<string, Dictionary<string, string>> _tables = [];
     private readonly HashSet<string> _changed = [];
+    private readonly DiskSpelling _spelling = new();
 
     public bool HasPassword => vault is not null;
 
-    public string Describe(string file) => Path.Join(directory, file);
+    public string Describe(string file) => LocalPath.Join(directory, file);
 
-    public bool Has(string file) => Path.Exists(Path.Join(_fullPath, file));
+    /// <summary>Whether the file exists. On any disk, <c>WEB1.pem</c> doesn't count as <c>web1.pem</c>.</summary>
+    public bool Has(string file)
+    {
+        var path = Path.Join(_fullPath, file);
+        return Path.Exists(path) && _spelling.FindOtherName(path) is null;
+    }
 
     public bool IsEncrypted(string file) => ReadRaw(file) is { } text && AnsibleVault.IsEncrypted(text);
 
@@ -180,8 +186,10 @@ internal sealed partial class SecretFileCache(string directory, AnsibleVault? va
 
     private string? ReadFromDisk(string file)
     {
+        if (!Has(file))
+            return null;
         var info = new FileInfo(Path.Join(_fullPath, file));
-        if (info.Exists && info.Attributes.HasFlag(FileAttributes.ReparsePoint))
+        if (info.Exists && info.LinkTarget is not null)
             info = (FileInfo)info.ResolveLinkTarget(returnFinalTarget: true)!;
         if (!info.Exists)
             return null;

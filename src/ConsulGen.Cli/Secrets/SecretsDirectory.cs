@@ -34,6 +34,8 @@ internal sealed class SecretsDirectory : IDisposable
             throw new SecretsException($"{path} is in the bundle {bundle}, which must not contain secrets.");
         _isNewAndEmpty = !Directory.Exists(_path);
         CreateDirectory(_path);
+        if (!isEncrypted && OperatingSystem.IsWindows())
+            PrivateDirectory.SetAccessList(path);
         if (!isEncrypted && !OperatingSystem.IsWindows() && (File.GetUnixFileMode(_path) & Others) != 0)
             throw new SecretsException(
                 $"Other users can open {path}. Add --vault-password-file, or run: {Shell.Line("chmod", "700", path)}"
@@ -79,6 +81,7 @@ internal sealed class SecretsDirectory : IDisposable
         if (files.Count == 0)
             return;
         RefuseLinkedParents(files.Select(file => file.Path));
+        RefuseOtherSpellings(files);
         try
         {
             Stage(Deletions, new Content(string.Join('\n', files.Where(f => f.Content is null).Select(f => f.Path))));
@@ -133,25 +136,28 @@ internal sealed class SecretsDirectory : IDisposable
     {
         _isNewAndEmpty = false;
         var committed = PathOf(Committed);
-        var deletions = Path.Join(committed, Deletions);
+        var deletions = LocalPath.Join(committed, Deletions);
         var deleted = File.Exists(deletions) ? File.ReadAllLines(deletions) : [];
         var written = Directory
             .GetFiles(committed, "*", SearchOption.AllDirectories)
-            .Where(file => file != deletions)
-            .Select(file => Path.GetRelativePath(committed, file).Replace('\\', '/'))
+            .Where(file => LocalPath.WithSlashes(file) != deletions)
+            .Select(file => LocalPath.GetRelativePath(committed, file))
             .ToList();
         RefuseLinkedParents([.. deleted, .. written, .. written.Select(path => $"{Committed}/{path}")]);
-        ParallelWork.ForEach(written, path =>
-        {
-            CreateDirectory(Path.GetDirectoryName(PathOf(path))!);
-            File.Move(Path.Join(committed, path), PathOf(path), overwrite: true);
-        });
 
+        // On a disk that ignores case, deleting WEB1.pem would hit a new web1.pem. So delete first, and only once.
         foreach (var path in deleted)
         {
             RelativePath.Check(path);
             File.Delete(PathOf(path));
         }
+
+        File.Delete(deletions);
+        ParallelWork.ForEach(written, path =>
+        {
+            CreateDirectory(Path.GetDirectoryName(PathOf(path))!);
+            File.Move(Path.Join(committed, path), PathOf(path), overwrite: true);
+        });
 
         if (FlushesFiles)
             Sync(Directory.GetDirectories(_path, "*", SearchOption.AllDirectories), _path);
@@ -164,6 +170,17 @@ internal sealed class SecretsDirectory : IDisposable
         foreach (var parent in paths.SelectMany(RelativePath.ListParents).Distinct().Select(PathOf))
             if (new DirectoryInfo(parent).LinkTarget is not null)
                 throw new SecretsException($"{parent} is a symbolic link. Replace it with a directory.");
+    }
+
+    /// <summary>On a disk that ignores case, a new ca-key.pem would replace the user's CA-key.pem.</summary>
+    private void RefuseOtherSpellings(IReadOnlyList<(string Path, Content? Content)> files)
+    {
+        var spelling = new DiskSpelling();
+        var written = files.Where(file => file.Content is not null).Select(file => file.Path);
+        var deleted = files.Where(file => file.Content is null).Select(file => file.Path);
+        foreach (var path in written.Except(deleted, StringComparer.OrdinalIgnoreCase).Select(PathOf))
+            if (spelling.FindOtherName(path) is { } name)
+                throw new SecretsException($"{path} would replace {name}, because the disk ignores case. Rename it.");
     }
 
     private void DeleteStaged()
@@ -205,13 +222,13 @@ internal sealed class SecretsDirectory : IDisposable
         for (var directory = path; directory is not null; directory = Path.GetDirectoryName(directory))
         {
             if (EarlierBuilds.ReadManifest(directory).Any())
-                return directory;
+                return LocalPath.WithSlashes(directory);
         }
 
         return null;
     }
 
-    private string PathOf(string path) => Path.Join(_path, path);
+    private string PathOf(string path) => LocalPath.Join(_path, path);
 }
 
 /// <summary>

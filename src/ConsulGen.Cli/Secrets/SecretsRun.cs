@@ -123,7 +123,7 @@ internal sealed class SecretsRun(SecretsRequest request, Topology topology, CliC
     {
         if (!Directory.Exists(DirectoryPath) || LinkPolicy.WorkTreeOf(request.Inventory) is not { } root)
             return false;
-        var path = Path.GetRelativePath(root, DirectoryPath).Replace('\\', '/');
+        var path = LocalPath.GetRelativePath(root, DirectoryPath);
         string[] arguments = ["-C", root, "ls-files", "--", $"{path}/*{SecretFiles.Index}"];
         return ExternalProgram.Run(new ProcessStartInfo("git", arguments), input: "").Output.Length > 0;
     }
@@ -247,7 +247,7 @@ internal sealed class SecretsRun(SecretsRequest request, Topology topology, CliC
         if (AnsibleVault.Find(request.VaultPasswordFile, context) is not { } vault)
             return null;
         var stores = topology.RequiredSecrets.Clusters.Select(cluster =>
-            new SecretStore(Path.Join(DirectoryPath, cluster.Directory), null, Now)
+            new SecretStore(LocalPath.Join(DirectoryPath, cluster.Directory), null, Now)
         );
         var isPlain = request.VaultPasswordFile is null && stores.Any(store => store.IsPlainText);
         return isPlain ? null : vault;
@@ -271,7 +271,7 @@ internal sealed class SecretsRun(SecretsRequest request, Topology topology, CliC
     /// <summary>Hides a directory of plain secrets from Git, until they are encrypted.</summary>
     private IEnumerable<(string Path, string? Text)> ChangeIgnoreFile()
     {
-        var path = Path.Join(DirectoryPath, IgnoreFile);
+        var path = LocalPath.Join(DirectoryPath, IgnoreFile);
         if (!IsEncrypted && !File.Exists(path) && Files.Count > 0)
             yield return (IgnoreFile, IgnoreAll);
         else if (IsEncrypted && File.Exists(path) && File.ReadAllText(path) == IgnoreAll)
@@ -306,7 +306,7 @@ internal sealed class SecretsRun(SecretsRequest request, Topology topology, CliC
     /// <exception cref="SecretsException">The directory belongs to another cluster.</exception>
     private SecretStore Open(string root, ClusterSecrets required)
     {
-        var store = new SecretStore(Path.Join(root, required.Directory), Vault, Now);
+        var store = new SecretStore(LocalPath.Join(root, required.Directory), Vault, Now);
         // Without an index of its own, the cluster must not move in beside or above another one.
         string[] around =
             store.Index is null && Directory.Exists(root) ? [root, .. Directory.GetDirectories(root)] : [];

@@ -22,7 +22,7 @@ internal sealed partial class VaultPasswords
         var label = ReadSetting("vault_identity")?.Text ?? DefaultLabel;
         var file = passwordFile is null ? ReadSetting("vault_password_file") : (passwordFile, ".");
         if (file is var (path, directory))
-            Add(label, Path.Combine(directory, Expand(path)));
+            Add(label, LocalPath.WithSlashes(Path.Combine(directory, Expand(path))));
         foreach (var item in ReadSetting("vault_identity_list")?.Text.Split(',', StringSplitOptions.TrimEntries) ?? [])
             if (item.Trim('"', '\'').Split('@', 2) is [.., not ("" or "prompt" or "prompt_ask_vault_pass")] parts)
                 Add(parts is [[_, ..] own, _] ? own : label, Expand(parts[^1]));
@@ -126,7 +126,9 @@ internal sealed partial class VaultPasswords
     }
 
     private string Expand(string path) =>
-        Variable().Replace(path, m => _context.Variable(m.Value == "~" ? "HOME" : m.Groups["name"].Value) ?? m.Value);
+        Variable().Replace(path, m => (m.Value == "~" ? Home : _context.Variable(m.Groups["name"].Value)) ?? m.Value);
+
+    private string? Home => _context.Variable("HOME") ?? _context.Variable("USERPROFILE");
 
     [GeneratedRegex(@"^\[defaults\].*(\n(?!\[).*)*", RegexOptions.Multiline)]
     private static partial Regex DefaultsSection();

@@ -60,6 +60,8 @@ internal sealed record CliContext(TextReader In, TextWriter Out, TextWriter Erro
         // Otherwise, .NET's console sends an escape sequence to the terminal before the first output.
         if (!OperatingSystem.IsWindows())
             Environment.SetEnvironmentVariable("TERM", null);
+        else if (!Console.IsOutputRedirected || !Console.IsErrorRedirected)
+            SetCodePage(utf8);
         var error = new StreamWriter(StandardStream.Error(), utf8) { NewLine = "\n", AutoFlush = true };
         var context = new CliContext(
             new StreamReader(StandardStream.Input(), new UTF8Encoding(false, throwOnInvalidBytes: true)),
@@ -81,6 +83,14 @@ internal sealed record CliContext(TextReader In, TextWriter Out, TextWriter Erro
             IsInteractive = !Console.IsInputRedirected,
             TerminalWidth = () => Console.WindowWidth,
         };
+    }
+
+    /// <summary>Sets how a console of Windows shows bytes, until this process ends.</summary>
+    private static void SetCodePage(Encoding encoding)
+    {
+        var before = Console.OutputEncoding;
+        Console.OutputEncoding = encoding;
+        AppDomain.CurrentDomain.ProcessExit += (_, _) => Console.OutputEncoding = before;
     }
 
     // NO_COLOR has priority over FORCE_COLOR, which has priority over the terminal (no-color.org, force-color.org).

@@ -18,8 +18,46 @@ public static class MachineFiles
         if (topology.HasCustomFiles)
             foreach (var host in topology.Managed.Hosts)
                 found |= CheckCustomFiles(host, topology, customFileRule, findings);
+        foreach (var host in topology.Managed.Hosts.Where(host => HasCapitalsInPaths(host, topology)))
+            found |= CheckCaseOfDirectories(host, topology, findings);
         foreach (var machine in topology.Managed.SharedMachines)
             found |= CheckHosts(machine, topology, findings);
+        return found;
+    }
+
+    /// <summary>Our own directories are in lower case, so the files of other hosts needn't be rendered.</summary>
+    private static bool HasCapitalsInPaths(Host host, Topology topology)
+    {
+        var install = (host as Agent)?.Install;
+        string?[] paths = [host.ScriptDir, install?.ConfigDir, install?.UnitDir, install?.Unit];
+        return paths
+            .Concat(topology.GetCustomFiles(host).Select(custom => custom.File.Path))
+            .Any(path => path.AsSpan().ContainsAnyInRange('A', 'Z'));
+    }
+
+    /// <summary>A disk that ignores case would merge <c>/etc/App</c> and <c>/etc/app</c>.</summary>
+    private static bool CheckCaseOfDirectories(Host host, Topology topology, FindingBag findings)
+    {
+        var own = BundleBuilder.PlacedFiles(host, topology, withCustomFiles: false).Select(f => (f.Path, host.Span));
+        var custom = topology.GetCustomFiles(host).Select(f => (f.File.Path, f.File.Span));
+        var spellings = new Dictionary<string, string>(StringComparer.OrdinalIgnoreCase);
+        var found = false;
+        foreach (var (path, span) in own.Concat(custom))
+        {
+            var directories = Enumerable.Range(0, path.Length).Where(i => path[i] == '/').Select(i => path[..i]);
+            if (directories.FirstOrDefault(one => spellings.GetOrAdd(one, _ => one) != one) is not { } directory)
+                continue;
+            found = true;
+            findings.Add(
+                "invalid-path",
+                span,
+                $"{host.Name} has files in `{spellings[directory]}` and in `{directory}`. On Windows and macOS, those "
+                    + "are one directory of the bundle.",
+                "Spell both the same, or rename one.",
+                shared: directory
+            );
+        }
+
         return found;
     }
 

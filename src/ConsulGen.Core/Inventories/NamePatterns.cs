@@ -52,6 +52,20 @@ public static class NamePatterns
     public static bool IsUnit(string name) =>
         name.Length is > 0 and <= 200 && !name.AsSpan().ContainsAnyExcept(OfNode) && char.IsAsciiLetterOrDigit(name[0]);
 
+    /// <summary>Reports a value that gives the bundle a path which Git can't check out on every system.</summary>
+    /// <param name="path">The part of the bundle's path that comes from the value.</param>
+    internal static void CheckPortable(string path, SourceSpan span, FindingBag findings)
+    {
+        if (PortablePath.FindUnportableName(path) is { } name)
+            findings.Add(
+                "invalid-path",
+                span,
+                $"The bundle can't contain the name `{name.Truncate()}`, because Git can't check it out on Windows.",
+                "Use a name that has no `:`, and doesn't end with `.` or a space. `.git` and the names of devices, "
+                    + "such as `aux` and `con`, are reserved."
+            );
+    }
+
     public static bool IsAbsolutePath(string path) =>
         path.Length is > 1 and <= 1024
         && path[0] == '/'

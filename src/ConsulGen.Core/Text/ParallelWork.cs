@@ -17,7 +17,7 @@ public static class ParallelWork
 
     public static void ForEach<T>(IReadOnlyList<T> items, Action<T> action) => For(items.Count, i => action(items[i]));
 
-    /// <summary>Rethrows the first exception instead of an <see cref="AggregateException"/>.</summary>
+    /// <summary>If several actions fail, it rethrows the exception of the lowest index, as a loop would.</summary>
     /// <param name="portion">The number of actions for each thread. Up to this number, this thread runs
     /// them.</param>
     public static void For(int count, Action<int> action, int portion = Portion)
@@ -29,17 +29,23 @@ public static class ParallelWork
             return;
         }
 
-        try
+        var failures = new ConcurrentDictionary<int, Exception>();
+        Parallel.ForEach(Partitioner.Create(0, count, portion), Few, (range, state) =>
         {
-            Parallel.ForEach(Partitioner.Create(0, count, portion), Few, (range, state) =>
+            var (from, to) = range;
+            try
             {
-                for (var i = range.Item1; i < range.Item2 && !state.IsExceptional; i++)
+                for (var i = from; i < to; i++)
                     action(i);
-            });
-        }
-        catch (AggregateException e)
-        {
-            ExceptionDispatchInfo.Throw(e.InnerExceptions[0]);
-        }
+            }
+            catch (Exception e)
+            {
+                failures[from] = e;
+                // Earlier ranges still run.
+                state.Break();
+            }
+        });
+        if (!failures.IsEmpty)
+            ExceptionDispatchInfo.Throw(failures[failures.Keys.Min()]);
     }
 }

@@ -1,8 +1,12 @@
+using System.Buffers;
+
 namespace ConsulGen.Core.Text;
 
-/// <summary>Handles paths in the same way on each operating system, without reading the disk.</summary>
+/// <summary>Handles the paths of each operating system, without reading the disk.</summary>
 public static class PortablePath
 {
+    private static readonly SearchValues<char> ForbiddenOnWindows = SearchValues.Create("<>:\"\\|?*");
+
     /// <summary>Removes <c>.</c> and <c>..</c> where possible, and uses forward slashes.</summary>
     public static string Normalize(string path)
     {
@@ -15,6 +19,19 @@ public static class PortablePath
         var plain = (path.StartsWith('/') ? "/" : "") + string.Join('/', parts);
         return plain.Length == 0 ? "." : plain;
     }
+
+    /// <summary>Whether this is Windows, and the path starts like <c>//server/share</c>.</summary>
+    public static bool IsOnShare(string path) => OperatingSystem.IsWindows() && path is ['/' or '\\', '/' or '\\', ..];
+
+    /// <summary>Returns the first name in a path that Git can't check out on every system, or null.</summary>
+    /// <remarks>Source: <c>is_valid_win32_path</c> and <c>verify_path</c> in Git.</remarks>
+    public static string? FindUnportableName(string path) =>
+        Array.Find(path.Split('/'), name =>
+            name.AsSpan().ContainsAny(ForbiddenOnWindows)
+            || name is [.., '.' or ' ']
+            || IsWindowsDevice(name.Split('.')[0].TrimEnd(' '))
+            || name.Equals(".git", StringComparison.OrdinalIgnoreCase)
+        );
 
     /// <summary>Whether Windows reserves the name, such as <c>nul</c>. Git can't check such a file out.</summary>
     internal static bool IsWindowsDevice(string name)

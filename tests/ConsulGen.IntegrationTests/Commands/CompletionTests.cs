@@ -17,7 +17,7 @@ public sealed class CompletionTests : IDisposable
 
     public void Dispose() => _scratch.Dispose();
 
-    [ConditionalTheory("bash")]
+    [ConditionalTheory(Needs.Unix, "bash")]
     [InlineData("co", "completion")]
     [InlineData("--v", "--version")]
     [InlineData("help|tra", "transition")]
@@ -101,7 +101,7 @@ public sealed class CompletionTests : IDisposable
         }
     }
 
-    [ConditionalFact("bash")]
+    [ConditionalFact(Needs.Unix, "bash")]
     public void bash_parses() => Parses("bash");
 
     [ConditionalFact("zsh")]

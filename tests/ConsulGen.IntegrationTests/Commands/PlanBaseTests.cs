@@ -30,6 +30,20 @@ public sealed class PlanBaseTests : IDisposable
         Assert.Contains("error tls-changed", Plan(1, "prod/"), StringComparison.Ordinal);
     }
 
+    [ConditionalFact(Needs.IgnoredCase, "git")]
+    public void another_case_of_the_path_hides_no_change()
+    {
+        _repository.Write("inventories/prod.yml", "tls: {}\n" + Hosts);
+        Commit();
+        _repository.Write("inventories/prod.yml", Hosts);
+        Assert.Contains("error tls-changed", Plan(1, "Inventories/prod.yml"), StringComparison.Ordinal);
+
+        // Git keeps its own spelling.
+        Directory.Move(_repository["inventories"], _repository["moved"]);
+        Directory.Move(_repository["moved"], _repository["INVENTORIES"]);
+        Assert.Contains("error tls-changed", Plan(1, "inventories/prod.yml"), StringComparison.Ordinal);
+    }
+
     [ConditionalFact("git")]
     public void templates_come_from_the_revision_too()
     {

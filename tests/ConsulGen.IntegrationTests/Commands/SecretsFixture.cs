@@ -110,7 +110,7 @@ public abstract partial class SecretsFixture : IDisposable
                 Directory.Exists(directory ??= Keys)
                     ? Directory.GetFiles(directory, "*", SearchOption.AllDirectories)
                     : []
-            ).ToDictionary(f => Path.GetRelativePath(directory, f), File.ReadAllText),
+            ).ToDictionary(f => LocalPath.GetRelativePath(directory, f), File.ReadAllText),
             StringComparer.Ordinal
         );
 

@@ -13,7 +13,7 @@ public class InstallConsumerTests
             .Where(f => File.ReadLines(f).FirstOrDefault("") is ['#', '!', .., 's', 'h'])
             .DistinctBy(File.ReadAllText);
 
-    [ConditionalFact("bash")]
+    [ConditionalFact(Needs.LinuxHost)]
     public void bash_can_read_every_script() =>
         Assert.All(Scripts, script => Assert.Equal(new ProgramResult(0, "", ""), Run.Program("bash", ["-n", script])));
 
@@ -25,7 +25,7 @@ public class InstallConsumerTests
         Assert.Equal(new ProgramResult(0, "", ""), ran);
     }
 
-    [ConditionalTheory("bash")]
+    [ConditionalTheory(Needs.LinuxHost)]
     [SampleData(nameof(Hosts))]
     public void it_installs_every_file_at_its_place_and_then_has_nothing_to_do(string key)
     {

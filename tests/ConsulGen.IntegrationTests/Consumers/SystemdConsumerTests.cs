@@ -85,7 +85,7 @@ public class SystemdConsumerTests
     }
 
     /// <summary>systemd doesn't start a service if one of these is missing (226/NAMESPACE, 200/CHDIR).</summary>
-    [ConditionalTheory("bash")]
+    [ConditionalTheory(Needs.LinuxHost)]
     [SampleData(nameof(Hosts))]
     public void all_that_a_unit_needs_is_there_after_the_installation(string key)
     {

@@ -73,13 +73,11 @@ public sealed class BundleWriterTests : IDisposable
 
     [ConditionalFact(Needs.Unix)]
     [UnsupportedOSPlatform("windows")]
-    public void repairs_the_executable_bit()
+    public void accepts_a_script_that_was_committed_on_windows()
     {
         _output.Build(_two);
         File.SetUnixFileMode(_output["hosts/dc1/a/install.sh"], UnixFileMode.UserRead | UnixFileMode.UserWrite);
-        Assert.Equal("Changed hosts/dc1/a/install.sh", _output.Check(_two));
-        Assert.Equal("Changed hosts/dc1/a/install.sh", _output.Build(_two));
-        _output.AssertHolds(_two);
+        Assert.Equal("", _output.Check(_two));
     }
 
     [ConditionalFact(Needs.Unix)]

@@ -9,16 +9,16 @@ internal sealed class OutputDirectory : IDisposable
 
     private readonly string _top = Directory.CreateTempSubdirectory("consulgen-").FullName;
 
-    public string Path => System.IO.Path.Join(_top, "output");
+    public string Path => LocalPath.Join(_top, "output");
 
     /// <summary>A path outside the output directory, as the target of a link.</summary>
-    public string Outside(string name) => System.IO.Path.Join(_top, name);
+    public string Outside(string name) => LocalPath.Join(_top, name);
 
     /// <summary>A path in the bundle, or the bundle itself.</summary>
-    public string this[string path] => System.IO.Path.Join(Path, Name, path);
+    public string this[string path] => LocalPath.Join($"{Path}/{Name}", path);
 
     /// <summary>Temporary names that a build uses next to the bundle.</summary>
-    public string Neighbour(string suffix) => System.IO.Path.Join(Path, $".{Name}.consulgen-{suffix}");
+    public string Neighbour(string suffix) => LocalPath.Join(Path, $".{Name}.consulgen-{suffix}");
 
     public static Bundle BundleOf(params IEnumerable<BundleFile> files) => BundleOf(Name, files);
 
@@ -49,7 +49,7 @@ internal sealed class OutputDirectory : IDisposable
     public string Inodes(string under = "") =>
         Run.Program("find", [System.IO.Path.Join(Path, under), "-printf", "%y %i %T@ %m %p\\n"]).Out;
 
-    public string Inode(string path) => Run.Program("stat", ["-c", "%i", this[path]]).Out;
+    public string Inode(string path) => Run.Program("ls", ["-di", this[path]]).Out;
 
     /// <summary>
     /// Checks that the directory contains exactly the bundle, with content and modes, and that nothing is next to it.
@@ -64,6 +64,7 @@ internal sealed class OutputDirectory : IDisposable
     {
         var found = Directory
             .EnumerateFiles(this[""], "*", SearchOption.AllDirectories)
+            .Select(LocalPath.WithSlashes)
             .Order(StringComparer.Ordinal)
             .ToList();
         Assert.Equal(bundle.Files.Select(f => this[f.Path]), found);

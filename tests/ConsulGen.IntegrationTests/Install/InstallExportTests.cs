@@ -17,7 +17,7 @@ public sealed class InstallExportTests : SecretsFixture
         Export("first");
     }
 
-    [ConditionalFact("bash")]
+    [ConditionalFact(Needs.LinuxHost)]
     public void an_incomplete_copy_is_refused()
     {
         foreach (var name in new[] { "secrets.json", "secrets.conf", "export.conf", "secrets/gossip_key" })
@@ -32,7 +32,7 @@ public sealed class InstallExportTests : SecretsFixture
         }
     }
 
-    [ConditionalFact("bash")]
+    [ConditionalFact(Needs.LinuxHost)]
     public void a_file_of_an_earlier_export_is_ignored()
     {
         Scratch.Write("first/server1/management.token", Uuid);
@@ -41,7 +41,7 @@ public sealed class InstallExportTests : SecretsFixture
         Assert.False(File.Exists(Scratch["image/etc/consul.d/initial-management.json"]));
     }
 
-    [ConditionalFact("bash")]
+    [ConditionalFact(Needs.LinuxHost)]
     public void secrets_that_others_can_read_are_refused()
     {
         Run.Program("chmod", ["-R", "a+rX", Scratch.Path]);
@@ -51,7 +51,7 @@ public sealed class InstallExportTests : SecretsFixture
         Assert.Equal(0, Install("first").ExitCode);
     }
 
-    [ConditionalFact("bash")]
+    [ConditionalFact(Needs.LinuxHost)]
     public void a_host_skips_rotations_but_never_goes_back()
     {
         Assert.Equal(0, Install("first").ExitCode);
@@ -71,7 +71,7 @@ public sealed class InstallExportTests : SecretsFixture
         Assert.Equal(0, Install("first", "--force").ExitCode);
     }
 
-    [ConditionalFact("bash")]
+    [ConditionalFact(Needs.LinuxHost)]
     public void a_server_is_not_downgraded()
     {
         Scratch.Write(InventoryFile, Edit(Inventory, "1.21.4", "1.21.5"));
@@ -82,7 +82,7 @@ public sealed class InstallExportTests : SecretsFixture
         AssertRefused("first", "from Consul 1.21.5 to 1.21.4");
     }
 
-    [ConditionalTheory("bash")]
+    [ConditionalTheory(Needs.LinuxHost)]
     [InlineData(3, "isn't valid before")]
     [InlineData(-400 * 24, "expired on")]
     public void a_certificate_from_a_wrong_clock_is_refused(int hours, string error)

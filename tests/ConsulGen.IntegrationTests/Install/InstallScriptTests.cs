@@ -14,7 +14,7 @@ public sealed class InstallScriptTests : IDisposable
 
     public void Dispose() => _host.Dispose();
 
-    [ConditionalFact("bash")]
+    [ConditionalFact(Needs.LinuxHost)]
     public void refuses_files_without_the_hashes_that_decide_on_a_restart()
     {
         _host.Build(ImageHost.Inventory, vendor: false);
@@ -27,7 +27,7 @@ public sealed class InstallScriptTests : IDisposable
     }
 
     /// <summary>The engine has no hashes for a host that the inventory no longer has.</summary>
-    [ConditionalFact("bash")]
+    [ConditionalFact(Needs.LinuxHost)]
     public void removes_a_host_without_those_hashes()
     {
         Assert.Equal(0, _host.Install().ExitCode);
@@ -37,7 +37,7 @@ public sealed class InstallScriptTests : IDisposable
         Assert.False(File.Exists(_host.Root + Config));
     }
 
-    [ConditionalFact("bash")]
+    [ConditionalFact(Needs.LinuxHost)]
     public void installs_what_differs()
     {
         var first = _host.Install();
@@ -63,7 +63,7 @@ public sealed class InstallScriptTests : IDisposable
         );
     }
 
-    [ConditionalFact("bash")]
+    [ConditionalFact(Needs.LinuxHost)]
     public void ends_if_it_cannot_print_because_its_connection_is_gone()
     {
         const string Command = "exec timeout --signal KILL 60 bash \"$@\" &>/dev/full";
@@ -73,7 +73,7 @@ public sealed class InstallScriptTests : IDisposable
         Assert.Equal(0, _host.Install().ExitCode);
     }
 
-    [ConditionalFact("bash")]
+    [ConditionalFact(Needs.LinuxHost)]
     public void fills_in_secrets_whatever_characters_they_have()
     {
         const string Key = """a"b\c&d@agent_token@$(e) 'f' *""";
@@ -87,7 +87,7 @@ public sealed class InstallScriptTests : IDisposable
         Assert.Equal("first-token", tokens.GetProperty("agent").GetString());
     }
 
-    [ConditionalFact("bash")]
+    [ConditionalFact(Needs.LinuxHost)]
     public void refuses_a_directory_without_its_secrets()
     {
         File.Delete(_host.HostDirectory + "/secrets/gossip_key");
@@ -104,7 +104,7 @@ public sealed class InstallScriptTests : IDisposable
         Assert.False(File.Exists(_host.Root + Config));
     }
 
-    [ConditionalFact("bash")]
+    [ConditionalFact(Needs.LinuxHost)]
     public void uses_a_secret_that_the_host_has()
     {
         File.Delete(_host.HostDirectory + "/rootfs/etc/consul.d/agent.token");
@@ -114,7 +114,7 @@ public sealed class InstallScriptTests : IDisposable
         Assert.Contains("token-of-the-host", _host.Read(Secrets), StringComparison.Ordinal);
     }
 
-    [ConditionalFact("bash")]
+    [ConditionalFact(Needs.LinuxHost)]
     public void check_shows_differences_without_secrets_and_changes_nothing()
     {
         _host.Install();
@@ -132,7 +132,7 @@ public sealed class InstallScriptTests : IDisposable
         Assert.Equal(before, _host.Snapshot());
     }
 
-    [ConditionalFact("bash")]
+    [ConditionalFact(Needs.LinuxHost)]
     public void moves_the_files_of_an_agent_that_ran_before_into_an_archive()
     {
         string[] old = ["/etc/consul.d/.hidden.json", Config, "/etc/consul.d/server.json"];
@@ -152,7 +152,7 @@ public sealed class InstallScriptTests : IDisposable
         Assert.All(old, path => Assert.Equal("old", _host.Read(path)));
     }
 
-    [ConditionalFact("bash")]
+    [ConditionalFact(Needs.LinuxHost)]
     public void archives_a_file_that_it_replaces_although_no_agent_ran()
     {
         _host.Write(Config, "old");
@@ -163,7 +163,7 @@ public sealed class InstallScriptTests : IDisposable
         Assert.Equal("old", Run.Program("tar", ["-xOf", archive]).Out);
     }
 
-    [ConditionalFact("bash")]
+    [ConditionalFact(Needs.LinuxHost)]
     public void removes_only_what_it_installed_and_no_longer_has()
     {
         const string Service = "/etc/consul.d/service-web.hcl";
@@ -187,7 +187,7 @@ public sealed class InstallScriptTests : IDisposable
         Assert.False(File.Exists(_host.Root + "/etc/consul.d/agent.token"));
     }
 
-    [ConditionalFact("bash")]
+    [ConditionalFact(Needs.LinuxHost)]
     public void an_upgrade_changes_the_link_to_the_program()
     {
         Directory.CreateDirectory(_host.Root + "/usr/local/bin");
@@ -211,7 +211,7 @@ public sealed class InstallScriptTests : IDisposable
         Assert.Equal("of a package", _host.Read("/usr/local/bin/consul"));
     }
 
-    [ConditionalTheory("bash")]
+    [ConditionalTheory(Needs.LinuxHost)]
     [InlineData("host=inventory/dc1/server1", "these secrets belong to another host, inventory/dc1/server1")]
     [InlineData("cluster_id=2", "these secrets belong to another cluster")]
     [InlineData("", "consul on this machine is another agent", "10.0.0.2")]
@@ -231,7 +231,7 @@ public sealed class InstallScriptTests : IDisposable
         Assert.Equal(before, _host.Snapshot());
     }
 
-    [ConditionalFact("bash")]
+    [ConditionalFact(Needs.LinuxHost)]
     public void check_shows_nothing_of_a_file_that_it_did_not_write()
     {
         _host.Write(Config, "encrypt = \"old-key\"\n");
@@ -242,7 +242,7 @@ public sealed class InstallScriptTests : IDisposable
         Assert.DoesNotContain("old-key", ran.Out + ran.Error, StringComparison.Ordinal);
     }
 
-    [ConditionalFact("bash")]
+    [ConditionalFact(Needs.LinuxHost)]
     public void check_hides_the_values_that_somebody_has_put_into_a_file()
     {
         const string Edits = """
@@ -264,7 +264,7 @@ public sealed class InstallScriptTests : IDisposable
         Assert.DoesNotContain("hunter2", ran.Out + ran.Error, StringComparison.Ordinal);
     }
 
-    [ConditionalFact("bash")]
+    [ConditionalFact(Needs.LinuxHost)]
     public void a_removed_host_keeps_only_foreign_files_and_data_without_secrets()
     {
         Assert.Equal(0, _host.Install().ExitCode);
@@ -324,7 +324,7 @@ public sealed class InstallScriptTests : IDisposable
         Assert.Equal(new ProgramResult(0, "web1: nothing to do\n", ""), ran);
     }
 
-    [ConditionalTheory("bash")]
+    [ConditionalTheory(Needs.LinuxHost)]
     [InlineData("--wrong")]
     [InlineData("--dry-run")]
     [InlineData("--keyring")]
@@ -338,7 +338,7 @@ public sealed class InstallScriptTests : IDisposable
     }
 
     /// <summary>Otherwise a playbook skips a host whose service still runs with its old settings.</summary>
-    [ConditionalFact("bash")]
+    [ConditionalFact(Needs.LinuxHost)]
     public void check_reports_a_host_with_all_files_whose_last_run_was_killed()
     {
         _host.Write("/usr/local/bin/consul", "");

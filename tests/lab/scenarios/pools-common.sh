@@ -34,7 +34,7 @@ build_image() { # POOL: as Packer does, on a machine that then shuts down
     add_host "$builder" "10.254.0.$builders"
     on "$builder" "install -m 755 /dev/stdin /usr/local/bin/consul-$version" <"consul/$version/consul"
     tar -c -C "$bundle" install.sh -C "pools/dc1/$1" . |
-        succeeds on "$builder" 'mkdir /run/files && tar -x -C /run/files && /run/files/install.sh apply'
+        succeeds on "$builder" 'mkdir /run/files && tar -x -C /run/files && bash /run/files/install.sh apply'
     on "$builder" '! pgrep -x consul'
     stop "$builder"
     prepare_disk "$LAB/$builder"

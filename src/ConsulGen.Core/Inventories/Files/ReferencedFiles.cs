@@ -51,7 +51,7 @@ public sealed class ReferencedFiles(FileReader? read)
     /// <param name="verbatim">Keeps CRLF, which otherwise becomes LF, because Git can have converted the file.</param>
     internal SourceText? ReadContent(ScalarValue name, string rule, FindingBag findings, bool verbatim = false)
     {
-        var directory = PortablePath.Normalize(DirectoryOf(name.Span));
+        var directory = Normalize(DirectoryOf(name.Span));
         if (read is null || Read(name.Text, name.Span, directory, rule, findings) is not { } text)
             return null;
         if (!verbatim && text.Text.Contains("\r\n", StringComparison.Ordinal))
@@ -61,8 +61,11 @@ public sealed class ReferencedFiles(FileReader? read)
     }
 
     /// <summary>A path that is relative to the file that contains it, as a path from the current directory.</summary>
-    public static string Resolve(string path, SourceSpan span) =>
-        PortablePath.Normalize(Path.Combine(DirectoryOf(span), path));
+    public static string Resolve(string path, SourceSpan span) => Normalize(Path.Combine(DirectoryOf(span), path));
+
+    /// <summary>Normalizes a path of this machine, where two slashes at the start can have a meaning.</summary>
+    private static string Normalize(string path) =>
+        (PortablePath.IsOnShare(path) ? "/" : "") + PortablePath.Normalize(path.Replace('\\', '/'));
 
     private static string DirectoryOf(SourceSpan span) => Path.GetDirectoryName(span.Source?.Location) ?? "";
 
@@ -75,7 +78,7 @@ public sealed class ReferencedFiles(FileReader? read)
                 ? "It is not in the inventory's directory."
             : Path.IsPathRooted(name) ? "Its path is absolute."
             : null;
-        var key = (Path: PortablePath.Normalize(Path.Join(DirectoryOf(span), name)), directory);
+        var key = (Path: Normalize(Path.Join(DirectoryOf(span), name)), directory);
         var result = problem is not null || read is null
             ? new FileResult(null, problem ?? "Only the command line reads files.")
             : _results.GetOrAdd(key, _ => read(key.Path, directory));

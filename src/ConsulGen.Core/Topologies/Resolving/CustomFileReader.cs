@@ -40,6 +40,7 @@ internal sealed class CustomFileReader(FindingBag findings)
             return null;
         }
 
+        NamePatterns.CheckPortable(dest.Text, dest.Span, findings);
         var isWritten = map["template"] is not ScalarValue;
         return new CustomFile(entry.Key, dest.Text, dest.Span)
         {

@@ -88,12 +88,16 @@ internal sealed class InstallReader(FindingBag findings)
     private string Unit(MapValue consul)
     {
         var unit = Word(consul, "unit", "consul", NamePatterns.IsUnit, NamePatterns.UnitHelp);
+        NamePatterns.CheckPortable(unit + ".service", consul["unit"]?.Span ?? consul.Span, findings);
         return unit.EndsWith(".service", StringComparison.Ordinal) ? unit[..^".service".Length] : unit;
     }
 
     private string Path(MapValue consul, string key, string standard)
     {
         var path = Word(consul, key, standard, NamePatterns.IsAbsolutePath, NamePatterns.PathHelp);
+        // Of the binary's path, the bundle has at most the directory, for its scripts.
+        var inBundle = key == "binary" ? ConsulInstall.FindScriptDir(path) : path;
+        NamePatterns.CheckPortable(inBundle, consul[key]?.Span ?? consul.Span, findings);
         return path.Length > 1 ? path.TrimEnd('/') : standard;
     }
 

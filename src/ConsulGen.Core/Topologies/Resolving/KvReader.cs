@@ -51,8 +51,7 @@ internal sealed partial class KvReader(ReferencedFiles files, FindingBag finding
             ),
             MapValue map when map.Text("file")?.Split('/', '\\').Any(IsHidden) is true =>
                 Report("A hidden file can't be the value of a key, because it often has a password.", "Rename it."),
-            MapValue map when map["file"] is ScalarValue file =>
-                files.ReadContent(file, "invalid-path", findings, verbatim: true)?.Text,
+            MapValue map when map["file"] is ScalarValue file => ReadFile(file),
             _ when ((entry.Value as MapValue)?["value"] ?? entry.Value) is ScalarValue scalar => scalar.Spelling,
             // The schema check can't see what a placeholder stands for.
             _ => Report("The value of a key can't be a list or a mapping.", "Write it as a string, or use `file`."),
@@ -66,6 +65,24 @@ internal sealed partial class KvReader(ReferencedFiles files, FindingBag finding
             findings.Add("value-not-allowed", entry.KeySpan, message, help);
             return null;
         }
+    }
+
+    private string? ReadFile(ScalarValue file)
+    {
+        var text = files.ReadContent(file, "invalid-path", findings, verbatim: true)?.Text;
+        if (text is null || !text.Contains("\r\n", StringComparison.Ordinal))
+            return text;
+        // In .gitattributes, a space ends the pattern, and a bracket starts a set. `?` matches both.
+        var pattern = "/" + PortablePath.Normalize(file.Text).Replace(' ', '?').Replace('[', '?');
+        findings.Add(
+            "key-file-has-crlf",
+            file.Span,
+            $"`{file.Text.Truncate()}` has CRLF line ends, which become a part of the key's value. Git for Windows "
+                + "adds them by default.",
+            $"Add the line `{pattern} text eol=lf` to `.gitattributes` in this inventory's directory, and save the "
+                + "file with LF."
+        );
+        return text;
     }
 
     /// <summary>

@@ -1,11 +1,8 @@
 """Finds the Consul binary for a version and an architecture, on the operator's machine."""
 
 import hashlib
-import http.client
 import os
-import shutil
 import tempfile
-import urllib.request
 import zipfile
 from pathlib import Path
 
@@ -13,10 +10,10 @@ from ..model.bundle import HostSettings
 from ..model.contract import Host
 from ..model.errors import DeployError, describe_os_error
 from ..model.options import Options
+from .fetch import fetch
 
 # By bash's HOSTTYPE: HashiCorp's name, and the number in an ELF header.
 ARCHITECTURES = {"x86_64": ("amd64", 62), "aarch64": ("arm64", 183), "arm": ("arm", 40), "i686": ("386", 3)}
-TIMEOUT_SECONDS = 60
 
 
 def hash_file(path: Path) -> str:
@@ -77,12 +74,11 @@ def download(version: str, architecture: str, checksum: str, options: Options) -
         cache.mkdir(parents=True, exist_ok=True)
         with tempfile.TemporaryDirectory(dir=cache) as directory:
             part = Path(directory, name)
-            with urllib.request.urlopen(f"{base}/{name}", timeout=TIMEOUT_SECONDS) as response, part.open("wb") as file:
-                shutil.copyfileobj(response, file)
+            part.write_bytes(fetch(f"{base}/{name}"))
             if hash_file(part) != checksum:
                 raise DeployError(f"{name} has the checksum {hash_file(part)}, expected {checksum}.")
             return part.replace(cache / name)
-    except (OSError, ValueError, http.client.HTTPException) as error:
+    except OSError as error:
         without_password = base.rpartition("@")[2]
         raise DeployError(
             f"Can't download {name} from {without_password}: {describe_os_error(error)}. Add "
@@ -92,9 +88,7 @@ def download(version: str, architecture: str, checksum: str, options: Options) -
 
 def download_checksum(url: str, name: str) -> str:
     """Returns the file's checksum from the list at this URL, or an empty text if the list lacks it."""
-    with urllib.request.urlopen(url, timeout=TIMEOUT_SECONDS) as response:
-        text: str = response.read().decode("utf-8", "replace")
-    for line in text.splitlines():
+    for line in fetch(url).decode("utf-8", "replace").splitlines():
         words = line.split()
         if words[1:] == [name]:
             return words[0]

@@ -15,6 +15,12 @@ from .errors import DeployError, list_names
 
 SOURCE_PATH = "deploy/source.json"  # the inventory of this bundle, without the values of secrets
 UNUSED_PATHS = ("deploy/.gitignore", "deploy/inventory.yml")
+DESKTOP_FILES = (".ds_store", ".directory", "desktop.ini", "thumbs.db")  # as in DesktopFile.cs
+
+
+def is_desktop_file(name: str) -> bool:
+    """Whether a file manager has left this file. Hosts never get it, because the manifest doesn't list it."""
+    return name.lower() in DESKTOP_FILES or name.startswith("._")
 
 
 @dataclass(frozen=True)
@@ -118,7 +124,8 @@ class Bundle:
         for directory in directories:
             for parent, _, names in os.walk(self.root / directory):
                 prefix = os.path.relpath(parent, self.root)
-                different += [f"{prefix}/{name}" for name in names if f"{prefix}/{name}" not in self._hashes]
+                found = [f"{prefix}/{name}" for name in names if not is_desktop_file(name)]
+                different += [path for path in found if path not in self._hashes]
         if different:
             raise self._describe_mismatch(different)
 

@@ -1,0 +1,38 @@
+"""Downloads a URL in a new process.
+
+The engine runs in a worker that Ansible has forked. macOS kills such a process when it asks the system for its proxy
+settings, as urllib does (ansible/ansible#32554).
+"""
+
+import http.client
+import shutil
+import subprocess
+import sys
+import urllib.request
+from pathlib import Path
+
+from ..model.errors import describe_os_error
+
+TIMEOUT_SECONDS = 60
+# The new process gets our search path, so that it imports nothing else from the current directory.
+PROGRAM = "import sys; sys.path[:] = sys.argv[1:]; from consulgen_deploy.hosts.fetch import main; main()"
+
+
+def fetch(url: str) -> bytes:
+    """Returns the content at this URL. Raises OSError, whose text is the cause in words."""
+    command = [sys.executable, "-c", PROGRAM, str(Path(__file__).parents[2]), *sys.path]
+    # The URL can contain a password, so it is no argument.
+    result = subprocess.run(command, input=url.encode(), capture_output=True, check=False)
+    if result.returncode != 0:
+        last_line = result.stderr.decode(errors="replace").strip().rpartition("\n")[2]
+        raise OSError(None, last_line or f"the download has ended with exit code {result.returncode}")
+    return result.stdout
+
+
+def main() -> None:
+    """Reads a URL from standard input, and writes its content to standard output."""
+    try:
+        with urllib.request.urlopen(sys.stdin.read(), timeout=TIMEOUT_SECONDS) as response:
+            shutil.copyfileobj(response, sys.stdout.buffer)
+    except (OSError, ValueError, http.client.HTTPException) as error:
+        sys.exit(describe_os_error(error))
