@@ -7,14 +7,10 @@ public class InventorySchemaTests
     private static readonly string FilePath = Repository.PathOf("schemas/inventory.schema.json");
 
     [Fact]
-    public void generated_parts_of_the_schema_are_up_to_date()
+    public void generated_schema_matches_its_source()
     {
-        var current = File.ReadAllText(FilePath);
-        var renewed = SchemaGenerator.Renew(current);
-        if (Repository.Accepts)
-            Golden.Write(FilePath, renewed);
-        else
-            Assert.Equal(renewed, current);
+        var source = File.ReadAllText(Repository.PathOf("schemas/inventory.source.yml"));
+        Golden.CheckFile(FilePath, SchemaGenerator.Generate(source));
     }
 
     [Fact]

@@ -3,12 +3,11 @@ using System.Text.Encodings.Web;
 namespace ConsulGen.Tests.Schema;
 
 /// <summary>
-/// Generates the agent's part of the schema from the table of Consul's keys, and copies the keys that levels inherit
-/// from the definition "trait". The rest is written by hand.
+/// Generates the published schema from <c>schemas/inventory.source.yml</c>, the table of Consul's keys, and the risks.
 /// </summary>
 internal static class SchemaGenerator
 {
-    private static readonly string[] Levels = ["datacenter", "group", "load_balancers", "host"];
+    private static readonly string[] Levels = ["top", "datacenter", "group", "load_balancers", "host", "trait"];
 
     private static readonly JsonSerializerOptions Format = new()
     {
@@ -17,33 +16,52 @@ internal static class SchemaGenerator
         Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping,
     };
 
-    /// <summary>The schema file with updated definitions.</summary>
-    public static string Renew(string schemaText)
+    /// <summary>The text of <c>schemas/inventory.schema.json</c>.</summary>
+    /// <exception cref="InvalidDataException">The source is invalid.</exception>
+    public static string Generate(string source)
     {
-        var schema = JsonNode.Parse(schemaText)?.AsObject()
-            ?? throw new InvalidDataException("the schema is no object");
+        var findings = new FindingBag();
+        var yaml = YamlReader.Read(new SourceText("inventory.source.yml", source), findings);
+        if (findings.Findings is [var finding, ..])
+            throw new InvalidDataException($"inventory.source.yml:{finding.Span.Line}: {finding.Message}");
+
+        var schema = ToJson(yaml!)!.AsObject();
+        schema.Insert(1, "$comment", "Generated from inventory.source.yml in ConsulGen's repository.");
         var definitions = schema["definitions"]?.AsObject()
             ?? throw new InvalidDataException("the schema has no definitions");
         definitions["agent"] = Object("", "Agent configuration, in Consul's own keys.");
         definitions["service"] = Object("service.", "A service definition, in Consul's own keys.");
         definitions["check"] = OrPlaceholder(Object("check.", "A health check, in Consul's own keys."));
         Properties(definitions["risk"])["accept"]!["enum"] = new JsonArray([.. RiskCatalog.All.Keys]);
-        CopyLevelKeys(schema, definitions);
-        ForEditors(schema);
+        AddInheritedKeys(schema, definitions);
+        AddEditorHints(schema);
         return schema.ToJsonString(Format) + "\n";
     }
 
-    /// <summary>Copies each key to the levels that have it. A new key comes to all levels.</summary>
-    private static void CopyLevelKeys(JsonObject schema, JsonObject definitions)
+    private static JsonNode? ToJson(YamlNode node)
     {
-        var keys = Properties(definitions["trait"]);
-        List<JsonObject> levels = [Properties(schema), .. Levels.Select(l => Properties(definitions[l]))];
-        foreach (var key in keys.Select(k => k.Key).Where(k => k != "traits"))
+        if (node is YamlMapping mapping)
+            return new JsonObject(mapping.Entries.Select(e => KeyValuePair.Create(e.Key.Text, ToJson(e.Value))));
+        if (node is YamlSequence sequence)
+            return new JsonArray([.. sequence.Items.Select(ToJson)]);
+        var (kind, text) = CoreSchema.Resolve((YamlScalar)node);
+        return kind == ScalarKind.String ? JsonValue.Create(text) : JsonNode.Parse(text);
+    }
+
+    /// <summary>Moves the keys of <c>inherited</c> to each level that their <c>not-on</c> doesn't list.</summary>
+    private static void AddInheritedKeys(JsonObject schema, JsonObject definitions)
+    {
+        foreach (var (name, key) in schema["inherited"]!.AsObject())
         {
-            var owners = levels.FindAll(l => l.ContainsKey(key));
-            foreach (var level in owners.Count > 0 ? owners : levels)
-                level[key] = keys[key]?.DeepClone();
+            var excluded = key!["not-on"]?.AsArray().GetValues<string>().ToList() ?? [];
+            if (excluded.Except(Levels).FirstOrDefault() is { } unknown)
+                throw new InvalidDataException($"`not-on` of {name} has the unknown level {unknown}");
+            key.AsObject().Remove("not-on");
+            foreach (var level in Levels.Except(excluded))
+                Properties(level == "top" ? schema : definitions[level]).Add(name, key.DeepClone());
         }
+
+        schema.Remove("inherited");
     }
 
     private static JsonObject Properties(JsonNode? schema) =>
@@ -53,22 +71,22 @@ internal static class SchemaGenerator
     /// Adds messages for yaml-language-server, which would otherwise show patterns. Defaults are in the descriptions,
     /// because it would write each default into a completed mapping.
     /// </summary>
-    private static void ForEditors(JsonNode? node, bool isOfNames = false)
+    private static void AddEditorHints(JsonNode? node, bool hasNamesAsKeys = false)
     {
         if (node is JsonArray list)
         {
             foreach (var item in list)
-                ForEditors(item);
+                AddEditorHints(item);
         }
         else if (node is JsonObject schema)
         {
             foreach (var (name, inner) in schema.ToList())
-                if (isOfNames || name is not ("examples" or "defaultSnippets"))
-                    ForEditors(
+                if (hasNamesAsKeys || name is not ("examples" or "defaultSnippets"))
+                    AddEditorHints(
                         inner,
-                        isOfNames: !isOfNames && name is ("properties" or "patternProperties" or "definitions")
+                        !hasNamesAsKeys && name is ("properties" or "patternProperties" or "definitions")
                     );
-            if (isOfNames)
+            if (hasNamesAsKeys)
                 return;
             if (schema["pattern"] is not null)
                 schema["patternErrorMessage"] =

@@ -142,7 +142,8 @@ public sealed class InventorySchema
 
     /// <summary>Whether the keyword doesn't affect validation.</summary>
     private static bool IsNote(string keyword) =>
-        keyword is "$schema" or "title" or "description" or "examples" or "default" or "deprecated" || IsOwn(keyword);
+        keyword is "$schema" or "$comment" or "title" or "description" or "examples" or "default" or "deprecated"
+        || IsOwn(keyword);
 
     /// <summary>Throws if the keyword affects validation, because this class doesn't support it.</summary>
     private static void RequireNote(string keyword)
