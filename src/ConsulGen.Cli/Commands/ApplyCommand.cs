@@ -107,7 +107,7 @@ internal sealed class ApplyCommand(ApplyOptions options, Workspace workspace, Cl
         _launcher.Confirm = Confirm;
         var result = _launcher.Run("deploy", arguments);
         var code = _launcher.Report(result);
-        if (workspace.HasFirstSecrets && result.Errors.Exists(error => error.Kind == "wrong-secrets"))
+        if (workspace.SecretsUpdate.HasFirstSecrets && result.Errors.Exists(error => error.Kind == "wrong-secrets"))
             context.Note($"If this cluster already runs, restore its secrets in {workspace.SecretsDirectory}.");
         if (_isOutOfDate)
         {
@@ -148,10 +148,11 @@ internal sealed class ApplyCommand(ApplyOptions options, Workspace workspace, Cl
 
     private void Show(EngineMessage preview, ChangePlan? plan, PlanTextFormat format)
     {
-        if (workspace.HasFirstSecrets && !options.NewCluster && plan?.Deployment?.CreatesSecrets is not true)
+        var mayCreateSecrets = options.NewCluster || plan?.Deployment?.CreatesSecrets is true;
+        if (workspace.SecretsUpdate.HasFirstSecrets && !mayCreateSecrets)
             throw new DeployException(
                 $"This cluster already runs, but its secrets aren't in {workspace.SecretsDirectory}. Restore them, or "
-                    + $"take them over: {workspace.Secrets!.Command("--from", "DIRECTORY")}"
+                    + $"take them over: {workspace.Secrets.FormatCommand("secrets", "--from", "DIRECTORY")}"
             );
         // The plan knows only the inventories, so it takes these objects for new or deleted ones.
         var kept = preview.Differences.Where(d => d.Kind == "ownership").Select(d => d.Subject).ToHashSet();
@@ -160,7 +161,7 @@ internal sealed class ApplyCommand(ApplyOptions options, Workspace workspace, Cl
             {
                 Changes = plan.Changes.RemoveAll(c => !c.PruneNames.IsEmpty && kept.IsSupersetOf(c.PruneNames)),
             };
-        var others = DriftList.Create(preview, plan, workspace.Secrets).ToImmutableArray();
+        var others = DriftList.Create(preview, plan, workspace.SecretsUpdate).ToImmutableArray();
         if (!options.Diff)
         {
             others = DriftList.GroupObjects(others);
@@ -200,7 +201,7 @@ internal sealed class ApplyCommand(ApplyOptions options, Workspace workspace, Cl
     {
         var hasWork = preview.Steps.Count + preview.Hosts.Count + preview.Differences.Count > 0;
         return options.Yes
-            || !(hasWork || workspace.HasFirstSecrets)
+            || !(hasWork || workspace.SecretsUpdate.HasFirstSecrets)
             || _launcher.AskYesOrNo(CreateQuestion(preview), DescribeOptions(preview));
     }
 
@@ -209,7 +210,7 @@ internal sealed class ApplyCommand(ApplyOptions options, Workspace workspace, Cl
         var question = "Apply these changes?";
         if (preview.NewDatacenters.Count > 0)
             question += $" This starts {HostNames.Short(preview.NewDatacenters)} as new and empty.";
-        if (workspace.HasFirstSecrets)
+        if (workspace.SecretsUpdate.HasFirstSecrets)
             question += $" This creates {workspace.SecretsDirectory}.";
         if (preview.Takeovers.Count > 0)
             question += $" This takes over the running agents of {HostNames.Short(preview.Takeovers)}.";
@@ -233,7 +234,7 @@ internal sealed class ApplyCommand(ApplyOptions options, Workspace workspace, Cl
     private string DescribeOptions(EngineMessage preview)
     {
         List<string> words = ["--yes"];
-        if (preview.NewDatacenters.Count > 0 || workspace.HasFirstSecrets)
+        if (preview.NewDatacenters.Count > 0 || workspace.SecretsUpdate.HasFirstSecrets)
             words.Add("--new-cluster");
         if (preview.Prune.Count > 0)
             words.AddRange(["--prune", string.Join(',', preview.Prune)]);

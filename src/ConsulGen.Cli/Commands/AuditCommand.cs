@@ -65,7 +65,9 @@ internal static class AuditCommand
 
         // The tables load while Consul answers.
         _ = Task.Run(Auditor.LoadTables);
-        var cluster = options.File is { } file ? Load(file) : ClusterReader.Read(context);
+        var cluster = options.File is { } file
+            ? Load(file)
+            : ClusterReader.Read(ConsulEnvironment.ReadSettings(context), new(context.Clock, context.Progress));
         if (options.Save is { } path)
             File.WriteAllBytes(path, ObservedJson.Write(cluster));
         var report = Auditor.Run(cluster, ignored, target);

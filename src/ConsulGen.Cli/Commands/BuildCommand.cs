@@ -2,7 +2,6 @@ using CommandLine;
 using ConsulGen.Core.Bundles;
 using ConsulGen.Core.Formats;
 using ConsulGen.Core.Text;
-using static ConsulGen.Cli.WorkspaceOptions;
 
 namespace ConsulGen.Cli.Commands;
 
@@ -87,20 +86,19 @@ internal static class BuildCommand
         if (!options.Check)
             return Write(writer, bundle, options, context);
 
-        var request = new SecretsRequest(path) { Check = true, Bundles = options.Output };
-        using var secrets = new SecretsRun(request, compilation.Topology!, context);
+        var secrets = new SecretsArguments(compilation.Topology!, path);
         var checkingSecrets = Task.Run(() =>
-        {
-            if (secrets.IsCommitted())
-                secrets.Try(secrets.CheckAgainstInventory);
-        });
+            SecretsInGit.IsCommitted(secrets.Directory, path)
+                ? SecretsChecker.CheckAgainstInventory(secrets.Topology, new LocalDirectory(secrets.Directory))
+                : []
+        );
         var changes = writer.Compare(bundle);
-        checkingSecrets.GetAwaiter().GetResult();
-        if (secrets.Problems.Count == 0)
+        var problems = checkingSecrets.GetAwaiter().GetResult();
+        if (problems.Count == 0)
             return Check(path, changes, bundle, options, context);
-        foreach (var problem in SecretsReport.DescribeProblems(secrets))
+        foreach (var problem in SecretsReport.DescribeProblems(problems))
             context.Out.WriteLine(problem);
-        context.Note($"{secrets.DirectoryPath} is out of date. Run: {secrets.PrepareCommand}");
+        context.Note($"{secrets.Directory} is out of date. Run: {secrets.FormatPrepareCommand(options.Output)}");
         return ExitCode.GateFails;
     }
 
@@ -121,7 +119,7 @@ internal static class BuildCommand
         }
 
         List<string> command = ["consulgen", "build", path];
-        if (options.Output != DefaultOutput)
+        if (options.Output != CommandOptions.DefaultOutput)
             command.AddRange("-o", options.Output);
         var advice = "Run";
         if (changes.ListForeignFiles().Count > 0)

@@ -1,5 +1,4 @@
 using System.Diagnostics;
-using System.Net;
 using System.Runtime.InteropServices;
 using ConsulGen.Core.Formats;
 using ConsulGen.Core.Text;
@@ -20,10 +19,11 @@ internal sealed class ClusterImport(ImportOptions options, CliContext context)
 
     public int ImportFromApi()
     {
-        var cluster = ClusterReader.Read(context, isForAudit: false);
-        var settings = new ConnectionSettings(context.Variable);
-        using var client = ApiClient.ForAddress(settings, context);
-        var live = CreateReader(paths => Task.WhenAll(paths.Select(p => Get(client, p))).Result, []);
+        var settings = ConsulEnvironment.ReadSettings(context);
+        var clientContext = new ClientContext(context.Clock, context.Progress);
+        var cluster = ClusterReader.Read(settings, clientContext, isForAudit: false);
+        using var client = ApiClient.ForAddress(settings, clientContext);
+        var live = CreateReader(paths => Task.WhenAll(paths.Select(client.GetJson)).Result, []);
         var local = cluster.Datacenters[0];
         var primary = ClusterInventory.FindPrimary(cluster);
         var hasAcls = local.Agents[0].Settings.Value!["acl.enabled"] == "true";
@@ -31,7 +31,7 @@ internal sealed class ClusterImport(ImportOptions options, CliContext context)
         live.Problems.AddRange(reached[false].Select(d => $"Can't read {d.Name}. {d.RaftPeers.Problem}"));
         live.Read([.. reached[true].Select(d => d.Name).OrderBy(name => name != primary)], options.Kv, hasAcls);
         // Consul 1.7 hides what the token can't read, and doesn't say so.
-        if (hasAcls && !MayReadQueries(client))
+        if (hasAcls && !client.MayRead("query"))
             live.Problems.Add($"Prepared queries may be missing. {TokenRights.DescribeMissing("query")}");
         if (local.Services.Problem is { } problem)
             live.Problems.Add($"Configuration entries may be missing. {problem}");
@@ -174,7 +174,7 @@ internal sealed class ClusterImport(ImportOptions options, CliContext context)
     private LiveObjects CreateReader(ApiReader read, IEnumerable<string> secrets)
     {
         var password = context.Variable("CONSUL_HTTP_AUTH")?.Split(':', 2).ElementAtOrDefault(1);
-        string?[] own = [ConnectionSettings.ReadToken(context.Variable), password];
+        string?[] own = [ConsulEnvironment.ReadToken(context.Variable), password];
         var earlier = File.Exists(options.Output)
             ? InventoryCompiler.Compile(InventoryInput.Read(options.Output, context), new() { Lint = false })
             : null;
@@ -195,17 +195,17 @@ internal sealed class ClusterImport(ImportOptions options, CliContext context)
     {
         if (topology.RequiredSecrets.IsEmpty)
             return;
-        var request = new SecretsRequest(options.Output!) { From = collected, Output = output };
-        using var run = new SecretsRun(request, topology, context);
-        run.Try(() => run.Update(isRepeatable: true));
-        run.Try(run.Save);
-        if (run.Problems.Count > 0)
+        var arguments = new SecretsArguments(topology, options.Output!, output);
+        var request = arguments.CreateRequest(context) with { From = new LocalDirectory(collected) };
+        using var transaction = new SecretsTransaction(arguments, context);
+        var problems = transaction.Save(transaction.Prepare(request)).Select(problem => problem.Message).ToList();
+        if (problems.Count > 0)
             throw new DeployException(
                 "Can't take over the cluster's secrets. Nothing was written.",
-                string.Join('\n', run.Problems).Replace(collected, "the hosts", StringComparison.Ordinal)
+                string.Join('\n', problems).Replace(collected, "the hosts", StringComparison.Ordinal)
             );
         if (output is null)
-            context.Note($"The cluster's secrets are in {run.DirectoryPath}. Back it up.");
+            context.Note($"The cluster's secrets are in {arguments.Directory}. Back it up.");
     }
 
     /// <summary>An inventory can't name hidden files.</summary>
@@ -252,33 +252,9 @@ internal sealed class ClusterImport(ImportOptions options, CliContext context)
     private static ImmutableArray<string> ReadIds(ApiClient client, string datacenter)
     {
         var query = "?dc=" + Uri.EscapeDataString(datacenter);
-        var roots = Get(client, "connect/ca/roots" + query).Result.Value as JsonObject;
-        var servers = Get(client, "catalog/service/consul" + query).Result.Value as JsonArray ?? [];
+        var roots = client.GetJson("connect/ca/roots" + query).Result.Value as JsonObject;
+        var servers = client.GetJson("catalog/service/consul" + query).Result.Value as JsonArray ?? [];
         string[] ids = [$"{roots?["TrustDomain"]}", .. servers.OfType<JsonObject>().Select(s => $"{s["ID"]}")];
         return [.. ids.Where(id => id.Length >= IdLength).Select(id => id[..IdLength])];
-    }
-
-    private static bool MayReadQueries(ApiClient client)
-    {
-        try
-        {
-            return client.Authorize(["query"], "").GetAwaiter().GetResult() is [{ Allow: true }];
-        }
-        catch (ApiException e)
-        {
-            throw new InputException(e.Message);
-        }
-    }
-
-    private static async Task<Answer<JsonNode>> Get(ApiClient client, string path)
-    {
-        try
-        {
-            return new(await client.Get<JsonElement, JsonNode?>(path, json => JsonNode.Parse(json.GetRawText())));
-        }
-        catch (ApiException e)
-        {
-            return new(Problem: e.Status == HttpStatusCode.NotFound ? null : e.Message);
-        }
     }
 }

@@ -28,7 +28,7 @@ internal static class CommandRunner
             context.Out.Flush();
             return code;
         }
-        catch (InputException e)
+        catch (Exception e) when (e is InputException or ApiException)
         {
             return Fail(context, e.Message, ExitCode.Usage);
         }

@@ -53,27 +53,19 @@ internal static class ExportCommand
             .ExceptBy(hosts.Select(host => host.BundlePath), host => host.BundlePath)
             .ToList();
         hosts.AddRange(servers);
-        var request = new SecretsRequest(options.Inventory)
-        {
-            RenewBefore = TimeSpan.Zero,
-            Output = options.Secrets,
-            VaultPasswordFile = options.VaultPasswordFile,
-        };
-        using var secrets = new SecretsRun(request, topology, context);
+        var arguments = new SecretsArguments(topology, options.Inventory, options.Secrets, options.VaultPasswordFile);
+        var stored = arguments.Open(arguments.FindVault(context));
         var directory = new ExportDirectory(options.Output, topology.Name);
-        var files = new List<BundleFile>();
-        secrets.Try(secrets.CheckPublicFiles);
-        if (secrets.Problems.Count == 0)
-            foreach (var cluster in hosts.GroupBy(topology.RequiredSecrets.ClusterOf))
-                secrets.Try(() => AddFiles(cluster.Key, [.. cluster]));
-        if (secrets.Problems.Count > 0)
-            throw DescribeProblems(secrets);
+        var exporter = new SecretsExporter(topology, stored, directory.FindSecret, context.Progress);
+        var result = exporter.Export(hosts, options.NewCluster, context.Clock.GetUtcNow());
+        if (result.Problems.Count > 0)
+            throw DescribeProblems(result, arguments);
 
         var others = topology
             .DeployedHosts.Select(export.DirectoryOf)
             .Except(hosts.Select(export.DirectoryOf))
             .ToHashSet();
-        var (written, deleted) = directory.Write(files, Stays);
+        var (written, deleted) = directory.Write(result.Files, BelongsToOtherHost);
         if (servers.Count > 0)
         {
             var names = HostNames.Short(servers.Select(server => server.Name));
@@ -86,56 +78,11 @@ internal static class ExportCommand
         );
         return ExitCode.Ok;
 
-        void AddFiles(ClusterSecrets cluster, List<Host> own)
-        {
-            var store = secrets.Clusters.Find(c => c.Required == cluster)?.Store;
-            var id = store?.Index?.Id;
-            var exported = new ExportedHost[own.Count];
-            ParallelWork.For(own.Count, i =>
-                exported[i] = export.ListFiles(own[i], name => FindSecret(store!, name), id, options.NewCluster)
-            );
-            files.AddRange(exported.SelectMany(host => host.PublicFiles));
-            files.AddRange(ReadSecrets(exported, store, directory));
-        }
-
-        bool Stays(string path) => others.Contains(path.Split('/')[0]);
+        bool BelongsToOtherHost(string path) => others.Contains(path.Split('/')[0]);
 
         bool HasManagementToken(Host host) =>
             host is Agent { IsServer: true }
             && File.Exists(Path.Join(options.Output, export.DirectoryOf(host), SecretFiles.ManagementToken));
-    }
-
-    /// <summary>
-    /// Returns the files with the values. Decrypting takes most of an export's time, so a secret whose encrypted file
-    /// hasn't changed comes from the earlier export, if that has the value of the index.
-    /// </summary>
-    private static List<BundleFile> ReadSecrets(ExportedHost[] hosts, SecretStore? store, ExportDirectory earlier)
-    {
-        var files = new List<BundleFile>();
-        var missing = new Dictionary<string, string>();
-        foreach (var (path, secret) in hosts.SelectMany(host => host.Secrets))
-        {
-            if (secret.Literal is { } literal)
-                files.Add(new BundleFile(path, literal + "\n"));
-            else if (store!.IsUnchanged(secret.Reference) && earlier.FindSecret(path, secret.Sha256) is { } content)
-                files.Add(new BundleFile(path, content));
-            else
-                missing[path] = secret.Reference;
-        }
-
-        store?.DecryptAhead(missing.Values);
-        files.AddRange(missing.Select(secret => new BundleFile(secret.Key, store!.GetChecked(secret.Value) + "\n")));
-        return files;
-    }
-
-    private static ExportedSecret FindSecret(SecretStore store, string reference)
-    {
-        var entry = store.Entries.GetValueOrDefault(reference) ?? throw store.Damaged(reference, "is missing");
-        return new ExportedSecret(reference, entry.Sha256, entry.Lineage)
-        {
-            NotBefore = entry.NotBefore,
-            Expires = entry.Expires,
-        };
     }
 
     /// <exception cref="InputException">A name is unknown, or its host has no directory in the bundle.</exception>
@@ -170,12 +117,12 @@ internal static class ExportCommand
             };
     }
 
-    private static DeployException DescribeProblems(SecretsRun secrets)
+    private static DeployException DescribeProblems(SecretsExport result, SecretsArguments arguments)
     {
-        var lines = SecretsReport.DescribeProblems(secrets).ToList();
-        var advice = secrets.Clusters.Exists(c => c.Store.Index is null)
-            ? $"If the cluster never ran, create its secrets: {secrets.Command("--new-cluster")}"
-            : $"To update the secrets, run: {secrets.Command()}";
+        var lines = SecretsReport.DescribeProblems(result.Problems).ToList();
+        var advice = result.LacksIndex
+            ? $"If the cluster never ran, create its secrets: {arguments.FormatCommand("secrets", "--new-cluster")}"
+            : $"To update the secrets, run: {arguments.FormatCommand("secrets")}";
         return new DeployException(lines[0], string.Join('\n', [.. lines[1..], advice, "Nothing was written."]));
     }
 }

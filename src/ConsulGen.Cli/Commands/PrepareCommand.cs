@@ -18,9 +18,7 @@ internal static class PrepareCommand
         using var workspace = Workspace.Prepare(options, _ => options.NewCluster, context);
         new TextFormat(context.UseColor(options.Color)).Write([workspace.Inventory], context.Out);
         workspace.Save();
-        foreach (var (action, subject) in SecretsReport.Describe(workspace.Secrets?.Changes ?? []))
-            context.Out.WriteLine($"{action,-10}  {subject}");
-        context.Out.Flush();
+        SecretsReport.PrintChanges(workspace.SecretsUpdate.Changes, context);
         var saved = workspace.DescribeSaved(mayCommit: true);
         context.Note(saved.Length > 0 ? saved : $"{workspace.BundleDirectory} is up to date.");
         return ExitCode.Ok;

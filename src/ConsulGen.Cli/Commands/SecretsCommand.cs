@@ -41,42 +41,19 @@ internal sealed class SecretsOptions : CommandOptions
 
     [Option(
         "renew-before",
-        Default = SecretsRequest.DefaultRenewal,
+        Default = SecretsArguments.DefaultRenewal,
         MetaValue = "TIME",
         HelpText = "Renew certificates that expire within this time."
     )]
-    public string RenewBefore { get; set; } = SecretsRequest.DefaultRenewal;
+    public string RenewBefore { get; set; } = SecretsArguments.DefaultRenewal;
 }
 
 internal static class SecretsCommand
 {
     public static int Run(SecretsOptions options, CliContext context)
     {
-        var lifetime = CertificateAuthority.CertificateLifetime;
-        if (Duration.Parse(options.RenewBefore) is not { } renewBefore || renewBefore >= lifetime)
-            throw new InputException(
-                $"--renew-before \"{options.RenewBefore}\" is not a time such as 30d, 4w or 12h, or not below "
-                    + $"{lifetime.Days} days."
-            );
-        if (options.Output is "" || options.From is "" || options.VaultPasswordFile is "")
-            throw new InputException("--output, --from or --vault-password-file is empty.");
-        bool[] modes =
-        [
-            options.NewCluster,
-            options.Check,
-            options.Show is not null,
-            options.Rotate is not null,
-            options.DropPrevious is not null,
-        ];
-        if (modes.Count(isSet => isSet) > 1)
-            throw new InputException("Use only one of --new-cluster, --check, --show, --rotate and --drop-previous.");
-
-        // A bundle's README can't know the inventory's file, and shows this command with the bundle's name.
-        if (options.Inventory != "-" && !Path.Exists(options.Inventory) && File.Exists(InventoryInput.DefaultPath))
-            throw new InputException(
-                $"There is no file {options.Inventory}. Did you mean {InventoryInput.DefaultPath}?"
-            );
-
+        var renewBefore = ParseRenewBefore(options);
+        CheckOptions(options);
         var compilation = InventoryCompiler.Compile(InventoryInput.Read(options.Inventory, context));
         if (compilation.Topology is not { } topology || compilation.HasErrors)
         {
@@ -96,41 +73,104 @@ internal static class SecretsCommand
             return ExitCode.Ok;
         }
 
-        var request = new SecretsRequest(options.Inventory)
+        var arguments = new SecretsArguments(topology, options.Inventory, options.Output, options.VaultPasswordFile);
+        if (options.From is { } from && !Directory.Exists(from))
+            return Fail([new SecretsProblem($"{from} is not a directory.")], context);
+        if (options.Show is { } name)
+            return Show(arguments, name, context);
+        if (options.Check)
+            return Check(arguments, renewBefore, context);
+
+        var request = arguments.CreateRequest(context) with
         {
-            Output = options.Output,
             NewCluster = options.NewCluster,
-            From = options.From,
-            Check = options.Check,
+            RefusesExisting = options.NewCluster,
+            From = options.From is null ? null : new LocalDirectory(options.From),
             Rotate = options.Rotate,
             DropPrevious = options.DropPrevious,
-            VaultPasswordFile = options.VaultPasswordFile,
             RenewBefore = renewBefore,
         };
-        using var run = new SecretsRun(request, topology, context);
-        if (options.Show is { } name)
-            run.Try(() => context.Out.Write(run.Show(name) + "\n"));
-        else if (options.Check)
-            run.Try(run.Check);
-        else
+        return Update(arguments, request, context);
+    }
+
+    private static int Update(SecretsArguments arguments, SecretsRequest request, CliContext context)
+    {
+        using var transaction = new SecretsTransaction(arguments, context);
+        var update = transaction.Prepare(request);
+        var problems = transaction.Save(update);
+        if (problems.Count > 0)
+            return Fail(problems, context);
+
+        SecretsReport.PrintChanges(update.Changes, context);
+        PrintSummary(arguments, update.Status, isUpdated: update.Changes.Count > 0, context);
+        if (update.Changes.Count > 0)
         {
-            run.Try(() => run.Update(isRepeatable: false));
-            run.Try(run.Save);
+            var directory = arguments.Directory;
+            var again = request.NewCluster ? "" : " again";
+            context.Note(transaction.IsEncrypted ? $"Commit {directory}." : $"Back up {directory}{again}.");
+            PrintDeploymentSteps(arguments, request, update, context);
         }
 
-        if (run.Problems.Count > 0)
-        {
-            PrintProblems(run, context);
-            return ExitCode.GateFails;
-        }
-
-        if (options.Show is null)
-        {
-            PrintChanges(run, context);
-            PrintNextSteps(run, context);
-        }
-
+        PrintRotationSteps(arguments, update.Status, context);
         return ExitCode.Ok;
+    }
+
+    private static int Show(SecretsArguments arguments, string name, CliContext context)
+    {
+        var stored = arguments.Open(arguments.FindVault(context));
+        var command = arguments.FormatCommand("secrets");
+        var (value, problems) = SecretsReader.Read(arguments.Topology, stored, name, command);
+        SecretsReport.ThrowIfUsageError(problems);
+        if (problems.Count > 0)
+            return Fail(problems, context);
+        context.Out.Write(value + "\n");
+        return ExitCode.Ok;
+    }
+
+    private static int Check(SecretsArguments arguments, TimeSpan renewBefore, CliContext context)
+    {
+        // Never use Ansible's own password, because a stranger's ansible.cfg can name a program that prints it.
+        var stored = arguments.Open(arguments.VaultPasswordFile is null ? null : arguments.FindVault(context));
+        var now = context.Clock.GetUtcNow();
+        var (status, problems) = SecretsChecker.Check(arguments.Topology, stored, now, renewBefore, context.Progress);
+        if (problems.Count > 0)
+            return Fail(problems, context, $"To update the secrets, run: {arguments.FormatCommand("secrets")}");
+        PrintSummary(arguments, status, isUpdated: false, context);
+        PrintRotationSteps(arguments, status, context);
+        return ExitCode.Ok;
+    }
+
+    private static TimeSpan ParseRenewBefore(SecretsOptions options)
+    {
+        var lifetime = SecretsRequest.CertificateLifetime;
+        if (Duration.Parse(options.RenewBefore) is not { } renewBefore || renewBefore >= lifetime)
+            throw new InputException(
+                $"--renew-before \"{options.RenewBefore}\" is not a time such as 30d, 4w or 12h, or not below "
+                    + $"{lifetime.Days} days."
+            );
+        return renewBefore;
+    }
+
+    private static void CheckOptions(SecretsOptions options)
+    {
+        if (options.Output is "" || options.From is "" || options.VaultPasswordFile is "")
+            throw new InputException("--output, --from or --vault-password-file is empty.");
+        bool[] modes =
+        [
+            options.NewCluster,
+            options.Check,
+            options.Show is not null,
+            options.Rotate is not null,
+            options.DropPrevious is not null,
+        ];
+        if (modes.Count(isSet => isSet) > 1)
+            throw new InputException("Use only one of --new-cluster, --check, --show, --rotate and --drop-previous.");
+
+        // A bundle's README can't know the inventory's file, and shows this command with the bundle's name.
+        if (options.Inventory != "-" && !Path.Exists(options.Inventory) && File.Exists(InventoryInput.DefaultPath))
+            throw new InputException(
+                $"There is no file {options.Inventory}. Did you mean {InventoryInput.DefaultPath}?"
+            );
     }
 
     private static void CheckInsideRepository(string directory, string inventory)
@@ -145,60 +185,60 @@ internal static class SecretsCommand
         }
     }
 
-    private static void PrintProblems(SecretsRun run, CliContext context)
+    private static int Fail(IEnumerable<SecretsProblem> problems, CliContext context, string? advice = null)
     {
-        foreach (var line in SecretsReport.DescribeProblems(run))
+        foreach (var line in SecretsReport.DescribeProblems(problems))
             context.Error.WriteLine(line.StartsWith(' ') ? line : $"consulgen: {line}");
-        context.Note(run.Request.Check ? $"To update the secrets, run: {run.Command()}" : "Nothing was changed.");
+        context.Note(advice ?? "Nothing was changed.");
+        return ExitCode.GateFails;
     }
 
-    private static void PrintChanges(SecretsRun run, CliContext context)
+    private static void PrintSummary(
+        SecretsArguments arguments,
+        SecretsStatus status,
+        bool isUpdated,
+        CliContext context
+    )
     {
-        foreach (var (action, subject) in SecretsReport.Describe(run.Changes))
-            context.Out.WriteLine($"{action,-10}  {subject}");
-        context.Out.Flush();
-        var expiry = run.Clusters.SelectMany(c => c.Store.Entries.Values).Min(e => e.Expires);
-        context.Note(
-            $"{run.DirectoryPath}: {(run.Changes.Count > 0 ? "updated" : "nothing to do")}."
-                + (expiry is null ? "" : $" The first certificate expires on {expiry:yyyy-MM-dd}.")
-        );
+        var expiry = status.FirstExpiry is { } date ? $" The first certificate expires on {date:yyyy-MM-dd}." : "";
+        context.Note($"{arguments.Directory}: {(isUpdated ? "updated" : "nothing to do")}.{expiry}");
     }
 
-    private static void PrintNextSteps(SecretsRun run, CliContext context)
+    private static void PrintDeploymentSteps(
+        SecretsArguments arguments,
+        SecretsRequest request,
+        SecretsUpdate update,
+        CliContext context
+    )
     {
-        var forgotten = run.Clusters.SelectMany(c => c.Dropped).Count(reference => !IsKeptInCluster(reference));
-        var again = run.Request.NewCluster ? "" : " again";
-        if (run.Changes.Count > 0)
-            context.Note(run.IsEncrypted ? $"Commit {run.DirectoryPath}." : $"Back up {run.DirectoryPath}{again}.");
-        if (run.Changes.Count > forgotten)
-            context.Note($"Next, deploy them: {run.DeployCommand}");
-        if (run.Changes.Count > 0 && run.Pools.FirstOrDefault() is { } pool)
-            context.Note($"Each pool needs its secrets in your store: {run.Command("--show", pool.BundlePath)}");
-        foreach (var cluster in run.Clusters)
+        var deploy = arguments.Topology.Deploy.HasExternalHosts && request.NewCluster
+            ? arguments.FormatCommand("export", "-o", "export", "--new-cluster")
+            : arguments.FormatCommand("apply");
+        if (update.NeedsDeployment)
+            context.Note($"Next, deploy them: {deploy}");
+        if (arguments.Topology.Pools.FirstOrDefault() is { } pool)
         {
-            var entries = cluster.Store.Entries;
-            var rotated = cluster.Rotatable.Where(s => entries.GetValueOrDefault(s.Reference)?.Previous is not null);
-            foreach (var (reference, name) in rotated.Take(SecretsReport.MaxProblems))
-            {
-                var isHalfway = reference == SecretFiles.Ca && entries.ContainsKey(SecretFiles.NextCaKey);
-                context.Note(
-                    isHalfway
-                        ? "When every host trusts both CAs, let the new one issue the certificates:"
-                        : Effect(reference)
-                );
-                context.Note("  " + run.Command(isHalfway ? "--rotate" : "--drop-previous", cluster.Qualify(name)));
-            }
+            var show = arguments.FormatCommand("secrets", "--show", pool.BundlePath);
+            context.Note($"Each pool needs its secrets in your store: {show}");
         }
     }
 
-    /// <summary>Whether the cluster accepts a secret's previous value until it is dropped and deployed.</summary>
-    private static bool IsKeptInCluster(string reference) =>
-        SecretReference.GroupOf(reference) is SecretFiles.Ca or SecretFiles.Tokens or SecretFiles.ManagementToken;
-
-    /// <summary>What the previous value of a rotated secret still does.</summary>
-    private static string Effect(string reference) =>
-        SecretReference.GroupOf(reference) switch
+    private static void PrintRotationSteps(SecretsArguments arguments, SecretsStatus status, CliContext context)
+    {
+        var clusters = status.Rotations.GroupBy(rotation => rotation.Cluster);
+        foreach (var rotation in clusters.SelectMany(rotations => rotations.Take(SecretsReport.MaxProblems)))
         {
+            var option = rotation.NeedsSecondRotation ? "--rotate" : "--drop-previous";
+            context.Note(DescribeNextStep(rotation));
+            context.Note("  " + arguments.FormatCommand("secrets", option, rotation.Cluster.PathOf(rotation.Name)));
+        }
+    }
+
+    private static string DescribeNextStep(UnfinishedRotation rotation) =>
+        rotation.Reference.GroupOrFile switch
+        {
+            SecretFiles.Ca when rotation.NeedsSecondRotation =>
+                "When every host trusts both CAs, let the new one issue the certificates:",
             SecretFiles.Ca =>
                 "Hosts still trust the old CA. When all have new certificates, run this and deploy again:",
             SecretFiles.GossipKey => "Hosts that are down need the old gossip key. When all have the new one, run:",

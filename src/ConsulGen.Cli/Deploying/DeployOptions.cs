@@ -6,8 +6,6 @@ namespace ConsulGen.Cli;
 /// <summary>Options of the commands that use an inventory together with its bundle and its secrets.</summary>
 internal abstract class WorkspaceOptions : CommandOptions
 {
-    public const string DefaultOutput = "output";
-
     private const string PathHelp = "A file or a directory. Default: " + DefaultInventory + ".";
 
     [Value(0, MetaName = "INVENTORY", Default = DefaultInventory, HelpText = PathHelp)]

@@ -14,7 +14,7 @@ internal static class DriftList
     private const int MaxObjects = 5;
 
     /// <param name="plan">Null if the inventory hasn't changed, or if the deployed one isn't known.</param>
-    public static IEnumerable<Change> Create(EngineMessage preview, ChangePlan? plan, SecretsRun? secrets)
+    public static IEnumerable<Change> Create(EngineMessage preview, ChangePlan? plan, SecretsUpdate secrets)
     {
         var changes = plan?.Changes ?? [];
         var planned = changes.Where(c => c.Type == "host").SelectMany(c => c.Names).ToHashSet(StringComparer.Ordinal);
@@ -31,7 +31,7 @@ internal static class DriftList
                 Details = [.. lines.Select(line => ("", line))],
             };
         // The plan implies the secrets of added and removed hosts.
-        var renewals = secrets?.Changes.Where(change => change.Action is not ("created" or "deleted")) ?? [];
+        var renewals = secrets.Changes.Where(c => c.Action is not (SecretAction.Created or SecretAction.Deleted));
         var objects = changes.SelectMany(change => change.PruneNames).ToHashSet(StringComparer.Ordinal);
         var changing = preview.Hosts.Where(host => host.IsNew).Select(host => host.Key).ToHashSet();
         changing.UnionWith([.. planned, .. preview.NewDatacenters]);

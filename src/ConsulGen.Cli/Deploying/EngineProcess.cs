@@ -71,7 +71,7 @@ internal sealed class EngineProcess : IDisposable
             start.Environment.TryAdd(name, value);
         // Otherwise, Ansible only warns about a typo in its own --limit, and nobody sees that.
         start.Environment["ANSIBLE_HOST_PATTERN_MISMATCH"] = "error";
-        Start(AnsibleVault.WithPassword(start, options.VaultPasswordFile));
+        Start(VaultPasswords.WithPassword(start, options.VaultPasswordFile));
     }
 
     /// <summary>The next message. Null if the engine has ended.</summary>

@@ -238,7 +238,7 @@ internal sealed class Launcher(Workspace workspace, LauncherOptions options, Cli
     {
         try
         {
-            _vault ??= workspace.Secrets?.Vault ?? AnsibleVault.Find(options.VaultPasswordFile, context);
+            _vault ??= workspace.Vault ?? VaultPasswords.FindVault(options.VaultPasswordFile, context);
             engine.Send("text", AnsibleVault.Decrypt(_vault, request.Text, request.Path));
         }
         catch (SecretsException e)

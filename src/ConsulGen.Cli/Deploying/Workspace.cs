@@ -21,6 +21,9 @@ internal sealed class Workspace : IDisposable
     /// <summary>Whether the bundle differs from its directory, or null before they are compared.</summary>
     private bool? _bundleDiffers;
 
+    /// <summary>Null if the inventory needs no secrets, or if they are used as they are.</summary>
+    private SecretsTransaction? _transaction;
+
     private Workspace(WorkspaceOptions options, Compilation inventory, Bundle bundle, CliContext context)
     {
         _options = options;
@@ -36,18 +39,15 @@ internal sealed class Workspace : IDisposable
 
     public string BundleDirectory => LocalPath.Join(_options.Output, Topology.Name);
 
-    public string SecretsDirectory => _options.Secrets ?? SecretsRun.DefaultDirectory(Topology);
+    public SecretsArguments Secrets => new(Topology, _options.Inventory, _options.Secrets, _options.VaultPasswordFile);
 
-    /// <summary>
-    /// The pending update of the secrets, or null if the inventory needs no secrets, or if they are used as they are.
-    /// </summary>
-    public SecretsRun? Secrets { get; private set; }
+    public string SecretsDirectory => Secrets.Directory;
 
-    /// <summary>Whether a cluster gets its first CA, gossip key or management token.</summary>
-    public bool HasFirstSecrets =>
-        (Secrets?.Clusters ?? []).Exists(c =>
-            c.Store.Index is null && (c.Required.SharedValues.Count > 0 || c.Required.NeedsCa)
-        );
+    /// <summary>What <see cref="Save"/> changes in the secrets. Empty if they are used as they are.</summary>
+    public SecretsUpdate SecretsUpdate { get; private set; } = new();
+
+    /// <summary>The vault of that update, which has already asked for its password. Null if it has none.</summary>
+    public AnsibleVault? Vault => _transaction?.Vault;
 
     public bool IsSaved { get; private set; }
 
@@ -61,7 +61,7 @@ internal sealed class Workspace : IDisposable
                 yield return export.Path;
             if (_bundleDiffers is true)
                 yield return BundleDirectory;
-            if (Secrets?.Files.Count > 0)
+            if (SecretsUpdate.Files.Count > 0)
                 yield return SecretsDirectory;
         }
     }
@@ -115,13 +115,13 @@ internal sealed class Workspace : IDisposable
 
     /// <summary>The text of each file of secrets that <see cref="Save"/> writes. Null deletes it.</summary>
     public JsonObject ListUnsavedSecrets() =>
-        new((Secrets?.Files ?? []).Select(file => KeyValuePair.Create(file.Path, (JsonNode?)file.Text)));
+        new(SecretsUpdate.Files.Select(file => KeyValuePair.Create(file.Key, (JsonNode?)file.Value)));
 
     /// <summary>Writes the secrets first, because nothing could create them again.</summary>
     public void Save()
     {
-        Secrets?.Try(Secrets.Save);
-        CheckSecrets();
+        if (_transaction is not null)
+            ThrowIfAny(_transaction.Save(SecretsUpdate));
         Dispose();
         foreach (var export in _exports)
         {
@@ -139,14 +139,14 @@ internal sealed class Workspace : IDisposable
     {
         if (!IsSaved)
             return "";
-        var paths = ChangedPaths.ToLookup(path => path == SecretsDirectory && Secrets is { IsEncrypted: false });
+        var paths = ChangedPaths.ToLookup(path => path == SecretsDirectory && _transaction is { IsEncrypted: false });
         var verb = mayCommit ? "Commit" : "This run has updated";
         var commit = paths[false].Any() ? $" {verb} {string.Join(", ", paths[false])}." : "";
         return (commit + (paths[true].Any() ? $" Back up {SecretsDirectory}." : "")).TrimStart();
     }
 
     /// <summary>Releases the lock of the secrets.</summary>
-    public void Dispose() => Secrets?.Dispose();
+    public void Dispose() => _transaction?.Dispose();
 
     /// <param name="export">Null to use the exported hosts as they are.</param>
     private static Workspace Compile(WorkspaceOptions options, AnsibleExporter? export, CliContext context)
@@ -177,7 +177,7 @@ internal sealed class Workspace : IDisposable
         start.Environment["ANSIBLE_VERBOSE_TO_STDERR"] = "true";
         // Otherwise, Ansible only warns about an inventory that it can't read.
         start.Environment["ANSIBLE_INVENTORY_ANY_UNPARSED_IS_FAILED"] = "true";
-        start = AnsibleVault.WithPassword(start, options.VaultPasswordFile);
+        start = VaultPasswords.WithPassword(start, options.VaultPasswordFile);
         // Otherwise, Ansible also reads host_vars and group_vars in the current directory. A deployment doesn't.
         var empty = Directory.CreateTempSubdirectory("consulgen-");
         start.ArgumentList.Add("--playbook-dir=" + empty.FullName);
@@ -216,30 +216,21 @@ internal sealed class Workspace : IDisposable
     {
         if (Topology.RequiredSecrets.IsEmpty)
             return;
-        var request = new SecretsRequest(_options.Inventory)
+        var request = Secrets.CreateRequest(_context) with
         {
-            Output = _options.Secrets,
-            Bundles = _options.Output,
             NewCluster = mayCreate,
-            VaultPasswordFile = _options.VaultPasswordFile,
+            RepairCommand = Secrets.FormatPrepareCommand(_options.Output),
         };
-        Secrets = new SecretsRun(request, Topology, _context);
-        Secrets.Try(() => Secrets.Update(isRepeatable: true));
-        CheckSecrets();
+        _transaction = new SecretsTransaction(Secrets, _context);
+        SecretsUpdate = _transaction.Prepare(request);
+        ThrowIfAny(SecretsUpdate.Problems);
     }
 
-    private void CheckSecrets()
+    private static void ThrowIfAny(IReadOnlyList<SecretsProblem> problems)
     {
-        if (Secrets is not { Problems.Count: > 0 })
+        if (problems.Count == 0)
             return;
-        var lines = SecretsReport.DescribeProblems(Secrets).ToList();
+        var lines = SecretsReport.DescribeProblems(problems).ToList();
         throw new DeployException(lines[0], string.Join('\n', [.. lines[1..], "Nothing was changed."]));
     }
-}
-
-/// <summary>A command can't prepare or deploy a bundle. The message tells the user why. The exit code is 1.</summary>
-/// <param name="details">More lines, such as the output of another program.</param>
-internal sealed class DeployException(string message, string details = "") : Exception(message)
-{
-    public string Details { get; } = details;
 }

@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using ConsulGen.Core.Bundles;
+using ConsulGen.Core.Text;
 
 namespace ConsulGen.Cli;
 

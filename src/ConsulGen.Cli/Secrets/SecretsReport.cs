@@ -2,7 +2,7 @@ using ConsulGen.Core.Text;
 
 namespace ConsulGen.Cli;
 
-/// <summary>Describes the changes and problems of a <see cref="SecretsRun"/>.</summary>
+/// <summary>Describes the changes and problems of secrets.</summary>
 internal static class SecretsReport
 {
     /// <summary>More names or problems than this are only counted.</summary>
@@ -10,7 +10,7 @@ internal static class SecretsReport
     public const int MaxProblems = 10;
 
     /// <summary>Each kind of change in a line, such as <c>("created", "certificate of web1")</c>.</summary>
-    public static IEnumerable<(string Action, string Subject)> Describe(IEnumerable<SecretsRun.Change> changes)
+    public static IEnumerable<(string Action, string Subject)> Describe(IEnumerable<SecretChange> changes)
     {
         foreach (var group in changes.GroupBy(c => c with { Name = "" }, c => c.Name))
         {
@@ -20,14 +20,29 @@ internal static class SecretsReport
                 : group.Count() <= MaxNames ? $"{kind} of {string.Join(", ", group)}"
                 : Quantity.Format(group.Count(), kind);
             var place = cluster == "" ? "" : $" in {cluster}";
-            yield return (action, $"{what}{place}{(reason is null ? "" : $": {reason}")}");
+            var verb = action == SecretAction.TakenOver ? "taken over" : action.ToString().ToLowerInvariant();
+            yield return (verb, $"{what}{place}{(reason is null ? "" : $": {reason}")}");
         }
     }
 
-    /// <summary>The lines of the first problems.</summary>
-    public static IEnumerable<string> DescribeProblems(SecretsRun run)
+    public static void PrintChanges(IEnumerable<SecretChange> changes, CliContext context)
     {
-        var problems = run.Problems.Distinct().ToList();
+        foreach (var (action, subject) in Describe(changes))
+            context.Out.WriteLine($"{action,-10}  {subject}");
+        context.Out.Flush();
+    }
+
+    /// <summary>A wrong argument ends the command with <see cref="ExitCode.Usage"/>, as in all commands.</summary>
+    public static void ThrowIfUsageError(IEnumerable<SecretsProblem> problems)
+    {
+        if (problems.FirstOrDefault(problem => problem.IsUsageError) is { } error)
+            throw new InputException(error.Message);
+    }
+
+    /// <summary>The lines of the first problems.</summary>
+    public static IEnumerable<string> DescribeProblems(IEnumerable<SecretsProblem> all)
+    {
+        var problems = all.Select(problem => problem.Message).Distinct().ToList();
         var lines = problems.Take(MaxProblems).SelectMany(problem => problem.Split('\n'));
         return problems.Count > MaxProblems ? lines.Append($"And {problems.Count - MaxProblems} more.") : lines;
     }

@@ -6,20 +6,18 @@ namespace ConsulGen.Cli;
 /// Finds the passwords of Ansible Vault as Ansible does: "Managing vault passwords" and "The configuration file" in its
 /// manual. Asking Ansible would take half a second. Each password is read once, when it is first needed.
 /// </summary>
-internal sealed partial class VaultPasswords
+internal sealed partial class VaultPasswords : IVaultPasswords
 {
-    public const string DefaultLabel = "default";
-
     private readonly List<(string Label, Lazy<byte[]> Password)> _identities = [];
     private readonly CliContext _context;
     private readonly string? _configFile;
     private readonly string? _encryptionLabel;
 
-    public VaultPasswords(string? passwordFile, CliContext context)
+    private VaultPasswords(string? passwordFile, CliContext context)
     {
         _context = context;
         _configFile = FindConfigFile();
-        var label = ReadSetting("vault_identity")?.Text ?? DefaultLabel;
+        var label = ReadSetting("vault_identity")?.Text ?? AnsibleVault.DefaultLabel;
         var file = passwordFile is null ? ReadSetting("vault_password_file") : (passwordFile, ".");
         if (file is var (path, directory))
             Add(label, LocalPath.WithSlashes(Path.Combine(directory, Expand(path))));
@@ -30,7 +28,22 @@ internal sealed partial class VaultPasswords
         _encryptionLabel = chosen ?? (file is not null || _identities.Count == 1 ? _identities[0].Label : null);
     }
 
-    public bool IsEmpty => _identities.Count == 0;
+    /// <summary>Null if neither the option nor Ansible's settings name a password file.</summary>
+    /// <param name="passwordFile">Replaces <c>vault_password_file</c>, and encrypts. Can be null.</param>
+    public static AnsibleVault? FindVault(string? passwordFile, CliContext context)
+    {
+        var passwords = new VaultPasswords(passwordFile, context);
+        return passwords._identities.Count == 0 ? null : new AnsibleVault(passwords, context.Progress);
+    }
+
+    /// <summary>Gives one of Ansible's programs this password file, unless it is null.</summary>
+    public static ProcessStartInfo WithPassword(ProcessStartInfo start, string? passwordFile)
+    {
+        // Unlike the option, the variable replaces a password file in ansible.cfg.
+        if (passwordFile is not null)
+            start.Environment["ANSIBLE_VAULT_PASSWORD_FILE"] = Path.GetFullPath(passwordFile);
+        return start;
+    }
 
     /// <summary>Like Ansible, it skips passwords that it can't read, unless none is right.</summary>
     /// <exception cref="SecretsException">After the others: a password can't be read.</exception>

@@ -8,7 +8,7 @@ namespace ConsulGen.Cli;
 /// </summary>
 /// <param name="screen">The terminal.</param>
 /// <param name="output">Is flushed before the line appears, because it can be the same terminal.</param>
-internal sealed class ProgressLine(TextWriter screen, TextWriter output, TimeProvider clock)
+internal sealed class ProgressLine(TextWriter screen, TextWriter output, TimeProvider clock) : IProgressReporter
 {
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(0.25);
@@ -39,8 +39,6 @@ internal sealed class ProgressLine(TextWriter screen, TextWriter output, TimePro
         }
     }
 
-    /// <param name="work">Such as "Writing file", which the count follows. It must fit in a line of 40 columns.</param>
-    /// <param name="total">The number of calls of <see cref="Count"/> that will follow, if it is known.</param>
     public void Begin(string work, int? total = null)
     {
         lock (_lock)

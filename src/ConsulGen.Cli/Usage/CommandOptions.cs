@@ -9,6 +9,9 @@ internal abstract class CommandOptions
     /// <summary>The inventory that commands use by default.</summary>
     public const string DefaultInventory = InventoryInput.DefaultPath;
 
+    /// <summary>The directory of the bundles by default.</summary>
+    public const string DefaultOutput = "output";
+
     protected const string InventoryHelp =
         "A file, a directory, or - for standard input. Default: " + DefaultInventory + ".";
 
@@ -27,13 +30,6 @@ internal abstract class CommandOptions
     /// </summary>
     [Value(int.MaxValue, Hidden = true)]
     public IEnumerable<string> ExtraArguments { get; set; } = [];
-}
-
-internal enum ColorMode
-{
-    Auto,
-    Always,
-    Never,
 }
 
 /// <summary>Options of commands that report findings.</summary>

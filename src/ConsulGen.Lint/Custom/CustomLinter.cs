@@ -73,8 +73,8 @@ public sealed class CustomLinter
     {
         try
         {
-            var applies = rule.When is null || _evaluator.Holds(rule.When);
-            if (!applies || _evaluator.Holds(rule.Assert!) || !_reported.Add((rule, span)))
+            var applies = rule.When is null || _evaluator.IsTrue(rule.When);
+            if (!applies || _evaluator.IsTrue(rule.Assert!) || !_reported.Add((rule, span)))
                 return;
             var message = _evaluator.Render(rule.Message!).ReplaceLineEndings(" ").Truncate(MaxMessageLength);
             _findings.Add(rule.Name, span, message, rule.Help?.Truncate(MaxMessageLength));

@@ -1,5 +1,6 @@
 using System.Reflection.Metadata;
 using System.Reflection.PortableExecutable;
+using ConsulGen.Secrets;
 
 namespace ConsulGen.Tests.Commands;
 
@@ -14,6 +15,7 @@ public class OfflineTests
     [InlineData(typeof(Compilation))]
     [InlineData(typeof(ObservedCluster))]
     [InlineData(typeof(Auditor))]
+    [InlineData(typeof(SecretsUpdater))]
     public void a_library_references_no_networking_code(Type of)
     {
         using var file = new PEReader(File.OpenRead(of.Assembly.Location));
@@ -34,7 +36,6 @@ public class OfflineTests
         var source = Repository.PathOf("src/ConsulGen.Cli");
         var connecting = Directory
             .GetFiles(source, "*.cs", SearchOption.AllDirectories)
-            .Where(file => Path.GetFileName(Path.GetDirectoryName(file)) != "Reading")
             .Where(file => Regex.IsMatch(File.ReadAllText(file), types));
         Assert.Equal(
             ["AuditCommand.cs", "ClusterImport.cs"],

@@ -58,8 +58,8 @@ public sealed class SecretsTests : SecretsFixture
             foreach (var copy in topology.RequiredSecrets.For(host))
             {
                 var directory = Path.Join(Keys, topology.RequiredSecrets.ClusterOf(host).Directory);
-                Assert.NotEmpty(PlainSecrets.Read(directory, copy.Reference));
-                Assert.NotEqual(SecretFiles.CaKey, copy.Reference);
+                Assert.NotEmpty(PlainSecrets.Read(directory, copy.Reference.Text));
+                Assert.NotEqual(SecretFiles.CaKey, copy.Reference.Text);
             }
     }
 
@@ -147,7 +147,7 @@ public sealed class SecretsTests : SecretsFixture
         Assert.All(Inputs.Compile(inventory).Topology!.RequiredSecrets.Clusters, cluster =>
         {
             var path = $"/etc/prometheus/consul-client-{cluster.Directory}.pem";
-            Assert.Contains(new SecretCopy("prometheus.pem", path), cluster.Prometheus);
+            Assert.Contains(new SecretCopy(new("prometheus.pem"), path), cluster.Prometheus);
             Says(path, scrape);
         });
     }

@@ -129,9 +129,9 @@ public sealed class TokenRightsTests : IDisposable
             var secrets = bundle.Text(agent.BundlePath + "/secrets.json");
             foreach (var (reference, path, name) in topology.RequiredSecrets.For(agent))
                 if (path is null)
-                    secrets = secrets.Replace($"@{name}@", Secret(reference), StringComparison.Ordinal);
+                    secrets = secrets.Replace($"@{name}@", Secret(reference.Text), StringComparison.Ordinal);
                 else
-                    _directory.Write(path, Secret(reference));
+                    _directory.Write(path, Secret(reference.Text));
             _directory.Write(agent.Install.ConfigDir + "/secrets.json", secrets);
             string[] command =
             [

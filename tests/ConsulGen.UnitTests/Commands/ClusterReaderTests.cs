@@ -275,7 +275,7 @@ public sealed class ClusterReaderTests : IDisposable
             ["CONSUL_HTTP_SSL_VERIFY"] = verifies,
             ["CONSUL_HTTP_TOKEN"] = "t",
         };
-        Assert.Equal(isExposed, new ConnectionSettings(variables.GetValueOrDefault).ExposesSecrets);
+        Assert.Equal(isExposed, ConsulEnvironment.ReadSettings(variables.GetValueOrDefault).ExposesSecrets);
     }
 
     [Theory]

@@ -9,7 +9,7 @@ public sealed class DriftListTests
         List<string> details = ["/a", "/b", "/c", "/d will be archived", warning];
         var preview = new EngineMessage { Hosts = [new("dc1/web1", "web1", "restart", false, false, details, [], [])] };
 
-        var change = Assert.Single(DriftList.Create(preview, null, null));
+        var change = Assert.Single(DriftList.Create(preview, null, new()));
 
         Assert.Equal(("", warning), Assert.Single(change.Details));
     }

@@ -2,71 +2,101 @@ using Mono.Cecil;
 
 namespace ConsulGen.Tests.Design;
 
-/// <summary>Each layer is a namespace, and uses only the layers before it.</summary>
-public sealed class LayerTests
+/// <summary>Each layer is a directory, and uses only the layers before it.</summary>
+public sealed partial class LayerTests
 {
-    private static readonly string[] CoreLayers =
+    private static readonly string[] CoreLayers = ["Text", "Formats", "Consul", "Inventories", "Topologies", "Bundles"];
+
+    private static readonly string[] CliLayers =
     [
-        "ConsulGen.Core.Text",
-        "ConsulGen.Core.Formats",
-        "ConsulGen.Core.Consul",
-        "ConsulGen.Core.Inventories",
-        "ConsulGen.Core.Topologies",
-        "ConsulGen.Core.Bundles",
+        "Platform",
+        "Terminal",
+        "Files",
+        "Inputs",
+        "Usage",
+        "Rendering",
+        "Secrets",
+        "Deploying",
+        "Commands",
     ];
 
-    private static readonly string[] CliLayers = ["ConsulGen.Cli", "ConsulGen.Cli.Commands"];
+    [Fact]
+    public void no_layer_of_core_uses_a_later_one() =>
+        Assert.Empty(FindViolations(typeof(Topology), ReadSources("ConsulGen.Core", CoreLayers)));
 
     [Fact]
-    public void no_layer_of_core_uses_a_later_one() => Assert.Empty(FindViolations(typeof(Topology), CoreLayers));
+    public void no_layer_of_the_command_line_uses_a_later_one()
+    {
+        var sources = ReadSources("ConsulGen.Cli", CliLayers);
+        Assert.Empty(FindViolations(typeof(CliContext), sources));
+        Assert.Empty(FindUsesOfConstants(sources));
+    }
 
     [Fact]
-    public void nothing_below_the_commands_uses_a_command() =>
-        Assert.Empty(FindViolations(typeof(CliContext), CliLayers));
-
-    [Fact]
-    public void a_use_inside_of_a_method_is_found() =>
-        Assert.Contains(
-            $"{nameof(BuildCommand)} uses {nameof(InventoryInput)}",
-            FindViolations(typeof(CliContext), [.. Enumerable.Reverse(CliLayers)])
-        );
+    public void uses_inside_of_a_method_and_uses_of_constants_are_found()
+    {
+        var reversed = ReadSources("ConsulGen.Cli", [.. Enumerable.Reverse(CliLayers)]);
+        Assert.Contains("BuildCommand uses InventoryInput", FindViolations(typeof(CliContext), reversed));
+        Assert.Contains("BuildCommand.cs uses ExitCode", FindUsesOfConstants(reversed));
+    }
 
     /// <summary>The compiler copies constants, so only the source shows where they are from.</summary>
     [Fact]
-    public void each_file_is_in_the_directory_of_its_layer_and_imports_no_later_one()
-    {
-        CheckSources("ConsulGen.Core", CoreLayers);
-        CheckSources("ConsulGen.Cli", CliLayers);
-    }
-
-    private static void CheckSources(string project, string[] layers)
-    {
-        foreach (var directory in Directory.GetDirectories(Repository.PathOf("src/" + project)))
+    public void each_file_of_core_has_the_namespace_of_its_layer_and_imports_no_later_one() =>
+        Assert.All(ReadSources("ConsulGen.Core", CoreLayers), source =>
         {
-            var layer = Array.Find(layers, name => name == $"{project}.{Path.GetFileName(directory)}") ?? project;
-            var forbidden = layers.Skip(Array.IndexOf(layers, layer) + 1).Select(later => $"using {later};");
-            Assert.All(Directory.GetFiles(directory, "*.cs", SearchOption.AllDirectories), file =>
+            var lines = source.Text.Split('\n');
+            Assert.Contains($"namespace ConsulGen.Core.{CoreLayers[source.Layer]};", lines);
+            var forbidden = CoreLayers.Skip(source.Layer + 1).Select(later => $"using ConsulGen.Core.{later};");
+            Assert.Empty(forbidden.Intersect(lines));
+        });
+
+    private static List<Source> ReadSources(string project, string[] layers)
+    {
+        var sources = new List<Source>();
+        foreach (var directory in new DirectoryInfo(Repository.PathOf("src/" + project)).GetDirectories())
+            foreach (var file in directory.GetFiles("*.cs", SearchOption.AllDirectories))
             {
-                var lines = File.ReadAllLines(file);
-                Assert.Contains($"namespace {layer};", lines);
-                Assert.Empty(forbidden.Intersect(lines));
-            });
-        }
+                Assert.Contains(directory.Name, layers);
+                sources.Add(new(file.Name, Array.IndexOf(layers, directory.Name), File.ReadAllText(file.FullName)));
+            }
+
+        return sources;
     }
 
-    private static HashSet<string> FindViolations(Type typeOfAssembly, string[] layers)
+    /// <summary>The layer of each top-level type, by its name.</summary>
+    private static Dictionary<string, int> ListDeclaredTypes(List<Source> sources) =>
+        sources
+            .SelectMany(source => Declaration().Matches(source.Text).Select(m => (m.Groups[1].Value, source.Layer)))
+            .Distinct()
+            .ToDictionary();
+
+    private static HashSet<string> FindViolations(Type typeOfAssembly, List<Source> sources)
     {
         using var module = ModuleDefinition.ReadModule(typeOfAssembly.Assembly.Location);
+        var layers = ListDeclaredTypes(sources);
         var violations = new HashSet<string>();
-        foreach (var type in module.Types.Where(t => t.Namespace.StartsWith("ConsulGen", StringComparison.Ordinal)))
-        {
-            Assert.Contains(type.Namespace, layers);
-            foreach (var used in ListReferences(type).SelectMany(ListTypes))
-                if (Array.IndexOf(layers, used.Namespace) > Array.IndexOf(layers, type.Namespace))
+        foreach (var type in module.Types.Where(IsOurs))
+            foreach (var used in ListReferences(type).SelectMany(ListTypes).Where(IsOurs))
+                if (GetLayer(used) > GetLayer(type))
                     violations.Add($"{type.Name} uses {used.Name}");
-        }
-
         return violations;
+
+        bool IsOurs(TypeReference type) =>
+            type.Scope == module && type.Namespace.StartsWith("ConsulGen", StringComparison.Ordinal);
+
+        int GetLayer(TypeReference type) => layers[type.Name.Split('`')[0]];
+    }
+
+    /// <summary>Finds <c>Type.Member</c> in the source, because the compiler copies constants.</summary>
+    private static IEnumerable<string> FindUsesOfConstants(List<Source> sources)
+    {
+        var layers = ListDeclaredTypes(sources);
+        return
+            from source in sources
+            from type in TypeBeforeMember().Matches(source.Text)
+            where layers.GetValueOrDefault(type.Value) > source.Layer
+            select $"{source.Name} uses {type.Value}";
     }
 
     /// <summary>All that a type refers to. Lambdas and iterators are compiled into nested types.</summary>
@@ -105,4 +135,13 @@ public sealed class LayerTests
             parts.AddRange(method.Parameters.Select(parameter => parameter.ParameterType).Append(method.ReturnType));
         return parts.SelectMany(ListTypes);
     }
+
+    [GeneratedRegex(@"(?m)^(?:public|internal) [a-z ]*(?:class|record|struct|enum|interface|delegate \S+) ([A-Z]\w*)")]
+    private static partial Regex Declaration();
+
+    [GeneratedRegex(@"(?<![\w.""])[A-Z]\w+(?=\.[A-Z])")]
+    private static partial Regex TypeBeforeMember();
+
+    /// <param name="Layer">The index of the file's directory among the layers.</param>
+    private sealed record Source(string Name, int Layer, string Text);
 }

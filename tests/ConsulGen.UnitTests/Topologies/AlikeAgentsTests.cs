@@ -79,7 +79,7 @@ public class AlikeAgentsTests
         Assert.NotNull(topology.Alike.GroupOf(web2));
         Assert.Equal(
             ["ca.pem", "hosts/dc1/web2.pem", "hosts/dc1/web2-key.pem", "tokens.json#dc1.web2.agent"],
-            secrets.For(web2).Select(copy => copy.Reference)
+            secrets.For(web2).Select(copy => copy.Reference.Text)
         );
         Assert.Equal(["web2"], secrets.Acl[0].Tokens[^1].NodeIdentities.Select(n => n.NodeName));
     }

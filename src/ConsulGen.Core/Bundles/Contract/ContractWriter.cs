@@ -47,7 +47,7 @@ internal static class ContractWriter
 
     /// <summary>As the engine's <c>Secrets.resolve</c> takes it.</summary>
     public static JsonObject? Describe(SecretLocation? location) =>
-        location is null ? null : JsonLines.Map(("secret", location.Reference), ("value", location.Literal));
+        location is null ? null : JsonLines.Map(("secret", location.Reference?.Text), ("value", location.Literal));
 
     private static JsonObject Describe(ConsulVersion version) =>
         JsonLines.Map(("upgrades_from", UpgradePath.OldestSource(version).ToString()));
@@ -136,8 +136,8 @@ internal static class ContractWriter
             ("optional", pool.IsOptional ? true : null),
             ("backup_max_age", pool.ActiveBackup?.MaxAgeSeconds),
             ("files", new PoolImage(pool, topology).Hash),
-            ("secrets", JsonLines.List(secrets.Versioned)),
-            ("management_token", secrets.ManagementToken is { } token ? JsonLines.Map(("secret", token)) : null)
+            ("secrets", JsonLines.List(secrets.Versioned.Select(reference => reference.Text))),
+            ("management_token", secrets.ManagementToken is { } token ? JsonLines.Map(("secret", token.Text)) : null)
         );
     }
 

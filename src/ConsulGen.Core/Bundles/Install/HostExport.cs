@@ -24,7 +24,7 @@ public sealed class HostExport(Topology topology)
     /// <param name="isNewCluster">Whether servers get the management token, which their first leader creates.</param>
     public ExportedHost ListFiles(
         Host host,
-        Func<string, ExportedSecret> findSecret,
+        Func<SecretReference, ExportedSecret> findSecret,
         Guid? clusterId,
         bool isNewCluster
     )
@@ -37,7 +37,7 @@ public sealed class HostExport(Topology topology)
         var takesToken = isNewCluster && host is Agent agent && topology.RequiredSecrets.TakesManagementToken(agent);
         if (takesToken && topology.RequiredSecrets.ClusterOf(host).ManagementToken is { } token)
             secrets[SecretFiles.ManagementToken] = token.Literal is { } literal
-                ? new ExportedSecret(SecretFiles.ManagementToken, Sha256: null, Lineage: []) { Literal = literal }
+                ? new ExportedSecret(SecretReference.ManagementToken, Sha256: null, Lineage: []) { Literal = literal }
                 : findSecret(token.Reference!);
 
         files.Add(DescribeExport(host, files, secrets));
@@ -111,7 +111,7 @@ public sealed record ExportedHost(List<BundleFile> PublicFiles, Dictionary<strin
 /// <summary>A secret for an export, as the public index describes it.</summary>
 /// <param name="Sha256">Of the value without a line feed at its end. Null if someone could guess the value.</param>
 /// <param name="Lineage">The fingerprints of the values that it has replaced, and then its own.</param>
-public sealed record ExportedSecret(string Reference, string? Sha256, IReadOnlyList<string> Lineage)
+public sealed record ExportedSecret(SecretReference Reference, string? Sha256, IReadOnlyList<string> Lineage)
 {
     /// <summary>The value, if the inventory has it in plain text. Null if it is in the secrets directory.</summary>
     public string? Literal { get; init; }

@@ -93,9 +93,9 @@ internal static class InstallConf
     private static void SetTokens(StringBuilder text, Agent agent, Topology topology)
     {
         if ((agent.Acl.TokenFor("agent") ?? agent.Acl.DefaultToken) is SecretValue token)
-            Set(text, "agent_token", topology.RequiredSecrets.Locate(agent, token)?.Reference);
+            Set(text, "agent_token", topology.RequiredSecrets.Locate(agent, token)?.Reference?.Text);
         if (agent is { IsServer: true, Acl.RecoveryToken: SecretValue recovery })
-            Set(text, "recovery_token", topology.RequiredSecrets.Locate(agent, recovery)?.Reference);
+            Set(text, "recovery_token", topology.RequiredSecrets.Locate(agent, recovery)?.Reference?.Text);
         if (topology.RequiredSecrets.TakesManagementToken(agent))
         {
             var spelling = KeySpellings.For("acl.tokens.initial_management", agent.Version);

@@ -178,7 +178,7 @@ internal sealed class ReadmeModel(Topology topology)
     public IEnumerable<SecretFile> PrometheusFiles =>
         from cluster in _secrets.Clusters
         from copy in cluster.Prometheus
-        group cluster.PathOf(copy.Reference) by copy.Path! into file
+        group cluster.PathOf(copy.Reference.Text) by copy.Path! into file
         select new SecretFile(file.Key, [.. file]);
 
     /// <summary>Prometheus's CA file, if it also needs the roots of the mesh.</summary>
@@ -198,7 +198,7 @@ internal sealed class ReadmeModel(Topology topology)
             ConsulCommand.Create(agent, "members")!,
             ConsulCommand.Create(agent, "operator", "raft", "list-peers")!,
             voters > 0 ? Quantity.Format(voters, "voter", "voters") : null,
-            cluster.ManagementToken?.Reference is { } file ? $"{Secrets}/{cluster.PathOf(file)}" : null
+            cluster.ManagementToken?.Reference?.Text is { } file ? $"{Secrets}/{cluster.PathOf(file)}" : null
         );
 
     private static IEnumerable<string> ListPackages(Host host)

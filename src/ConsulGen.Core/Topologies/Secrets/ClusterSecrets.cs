@@ -25,11 +25,11 @@ public sealed class ClusterSecrets
         Acl = acl;
         var gossipKey = Agents.Select(a => a.Config["encrypt"]).FirstOrDefault(k => k is not null);
         if (gossipKey is SecretValue or ScalarValue { Text.Length: > 0 })
-            GossipKey = AddShared(SecretKind.GossipKey, SecretFiles.GossipKey, gossipKey, topology);
+            GossipKey = AddShared(SecretKind.GossipKey, SecretReference.GossipKey, gossipKey, topology);
         if (acl is not null && (HasManagedServers || acl.Tokens.Any(t => !t.Users.IsEmpty)))
         {
             var written = AclDomain.FirstToken(acl.Primary, topology);
-            ManagementToken = AddShared(SecretKind.ManagementToken, SecretFiles.ManagementToken, written, topology);
+            ManagementToken = AddShared(SecretKind.ManagementToken, SecretReference.ManagementToken, written, topology);
         }
 
         _loadBalancers = FindLoadBalancers();
@@ -78,7 +78,7 @@ public sealed class ClusterSecrets
     public static SecretLocation Locate(AclToken token) =>
         DefinitionOf(token) is { Source: SecretSource.Literal } literal
             ? new SecretLocation(null, literal.Text)
-            : new SecretLocation($"{SecretFiles.Tokens}#{token.Name}", null);
+            : new SecretLocation(SecretReference.InGroup(SecretFiles.Tokens, token.Name), null);
 
     /// <summary>The certificate that the cluster's CA issues for one of its agents. Null if it issues none.</summary>
     public RequiredCertificate? FindCertificate(Agent agent) =>
@@ -96,15 +96,15 @@ public sealed class ClusterSecrets
         topology.Secrets.GetValueOrDefault(secret) ?? new(secret, SourceSpan.None, SecretSource.Generated, "");
 
     /// <param name="written">What the agents' configuration has. Null if it doesn't have the secret.</param>
-    private SecretLocation AddShared(SecretKind kind, string file, Value? written, Topology topology)
+    private SecretLocation AddShared(SecretKind kind, SecretReference reference, Value? written, Topology topology)
     {
         if (written is ScalarValue scalar)
             return new SecretLocation(null, scalar.Text);
         var definition = written is SecretValue secret ? DefinitionOf(secret.Name, topology) : null;
         if (definition is { Source: SecretSource.Literal })
             return new SecretLocation(null, definition.Text);
-        _shared.Add(new RequiredValue(kind, file, definition));
-        return new SecretLocation(file, null);
+        _shared.Add(new RequiredValue(kind, reference, definition));
+        return new SecretLocation(reference, null);
     }
 
     /// <summary>

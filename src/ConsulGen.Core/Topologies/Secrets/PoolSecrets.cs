@@ -7,7 +7,7 @@ namespace ConsulGen.Core.Topologies;
 public sealed class PoolSecrets(Agent pool, Topology topology)
 {
     private readonly IReadOnlyList<SecretCopy> _copies = topology.RequiredSecrets.For(pool);
-    private readonly string? _gossipKey = topology.RequiredSecrets.ClusterOf(pool).GossipKey?.Reference;
+    private readonly SecretReference? _gossipKey = topology.RequiredSecrets.ClusterOf(pool).GossipKey?.Reference;
 
     /// <summary>A machine refuses a document with another one.</summary>
     public string Id => $"{topology.Name}/{pool.Datacenter}/{pool.Name}";
@@ -15,14 +15,14 @@ public sealed class PoolSecrets(Agent pool, Topology topology)
     public bool IsEmpty => _copies.Count == 0;
 
     /// <summary>The reference of the servers' own management token. Null for clients, and without ACLs.</summary>
-    public string? ManagementToken => _copies.FirstOrDefault(c => c.Name == Pool.ManagementSecret).Reference;
+    public SecretReference? ManagementToken => _copies.FirstOrDefault(c => c.Name == Pool.ManagementSecret).Reference;
 
     /// <summary>
     /// The references that a machine gets only at boot, in ordinal order. A running one gets a new gossip key through
     /// its keyring.
     /// </summary>
-    public IEnumerable<string> Versioned =>
-        _copies.Select(c => c.Reference).Where(r => r != _gossipKey).Distinct().Order(StringComparer.Ordinal);
+    public IEnumerable<SecretReference> Versioned =>
+        _copies.Select(c => c.Reference).Where(r => r != _gossipKey).Distinct().Order(SecretReference.Order);
 
     /// <summary>
     /// Writes the JSON document from which a pool's machines read their secrets. It contains their values.
@@ -30,7 +30,11 @@ public sealed class PoolSecrets(Agent pool, Topology topology)
     /// <param name="getValue">The secret with a reference.</param>
     /// <param name="getHash">Its hash in <c>index.json</c>. The engine computes the same version from these.</param>
     /// <param name="oldGossipKey">The key before a rotation. Null if there is none.</param>
-    public string WriteDocument(Func<string, string> getValue, Func<string, string> getHash, string? oldGossipKey)
+    public string WriteDocument(
+        Func<SecretReference, string> getValue,
+        Func<SecretReference, string> getHash,
+        string? oldGossipKey
+    )
     {
         // An agent sends with its first key. In every step of a rotation, all members can read the old one.
         string?[] keys = _copies.Any(c => c.Reference == _gossipKey) ? [oldGossipKey, getValue(_gossipKey!)] : [];

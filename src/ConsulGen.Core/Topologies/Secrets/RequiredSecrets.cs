@@ -3,11 +3,7 @@ using ConsulGen.Core.Inventories;
 
 namespace ConsulGen.Core.Topologies;
 
-/// <summary>
-/// The secrets that a topology needs, and which host gets which. A secret is named by its reference: the path of its
-/// file in the cluster's directory of secrets, or <c>GROUP#NAME</c>. Only that directory's index says which file has
-/// the value of such a name.
-/// </summary>
+/// <summary>The secrets that a topology needs, and which host gets which.</summary>
 public sealed class RequiredSecrets
 {
     private readonly Dictionary<string, ClusterSecrets> _byDatacenter = [];
@@ -93,23 +89,23 @@ public static class SecretFiles
 /// <summary>A secret that a machine gets at a deployment.</summary>
 /// <param name="Path">The absolute path of its file. Null if it becomes a value in <c>secrets.json</c>.</param>
 /// <param name="Name">The name of that value.</param>
-public readonly record struct SecretCopy(string Reference, string? Path, string? Name = null);
+public readonly record struct SecretCopy(SecretReference Reference, string? Path, string? Name = null);
 
 /// <summary>Where a deployment finds a value. Exactly one of the two is set.</summary>
 /// <param name="Literal">The value, if the inventory contains it.</param>
-public sealed record SecretLocation(string? Reference, string? Literal);
+public sealed record SecretLocation(SecretReference? Reference, string? Literal);
 
 /// <summary>A certificate with its key.</summary>
 /// <param name="Agent">Null for the client certificate of Prometheus.</param>
-/// <param name="Fronts">The load balancers that forward TLS connections to the agent.</param>
-public sealed record RequiredCertificate(Agent? Agent, IEnumerable<LoadBalancer> Fronts)
+/// <param name="LoadBalancers">The load balancers that forward TLS connections to the agent.</param>
+public sealed record RequiredCertificate(Agent? Agent, IEnumerable<LoadBalancer> LoadBalancers)
 {
     /// <summary>
     /// Subject alternative names in openssl's format, such as <c>DNS:server.dc1.consul</c> or <c>IP:10.0.0.1</c>. The
     /// first one is also the common name.
     /// </summary>
     public ImmutableArray<string> Names =>
-        Agent is null ? ["DNS:prometheus"] : CertificateNames.ForAgent(Agent, Fronts);
+        Agent is null ? ["DNS:prometheus"] : CertificateNames.ForAgent(Agent, LoadBalancers);
 
     public string Holder => Agent?.Name ?? "prometheus";
 
@@ -117,6 +113,10 @@ public sealed record RequiredCertificate(Agent? Agent, IEnumerable<LoadBalancer>
     public string Path => Stem + (Stem.EndsWith("-key", StringComparison.OrdinalIgnoreCase) ? ".crt" : ".pem");
 
     public string KeyPath => Stem + "-key.pem";
+
+    public SecretReference Reference => new(Path);
+
+    public SecretReference KeyReference => new(KeyPath);
 
     private string Stem => Agent?.BundlePath ?? Holder;
 }
@@ -147,8 +147,8 @@ public enum SecretKind
 
 /// <summary>A secret that is one line of text.</summary>
 /// <param name="Definition">Null if the inventory doesn't name the secret.</param>
-public sealed record RequiredValue(SecretKind Kind, string Reference, SecretDefinition? Definition)
+public sealed record RequiredValue(SecretKind Kind, SecretReference Reference, SecretDefinition? Definition)
 {
     /// <summary>The key of an entry, such as <c>dc1.web1.agent</c>, or the name of a file.</summary>
-    public string Name => Reference[(Reference.IndexOf('#', StringComparison.Ordinal) + 1)..];
+    public string Name => Reference.Name;
 }

@@ -8,9 +8,9 @@ internal sealed class SecretDistribution
 {
     private readonly ClusterSecrets _cluster;
     private readonly Topology _topology;
-    private readonly OrderedDictionary<string, RequiredValue> _values = [];
+    private readonly OrderedDictionary<SecretReference, RequiredValue> _values = [];
     private readonly Dictionary<(string Datacenter, string Host), List<SecretCopy>> _copies = [];
-    private readonly Dictionary<(string Datacenter, string Host, string Secret), string> _tokenReferences = [];
+    private readonly Dictionary<(string Datacenter, string Host, string Secret), SecretReference> _tokenReferences = [];
 
     public SecretDistribution(ClusterSecrets cluster, Topology topology)
     {
@@ -26,7 +26,7 @@ internal sealed class SecretDistribution
             AddValues(agent);
         AddVipPassword();
         if (NeedsCa || _values.Count > 0)
-            _values[SecretFiles.StateKey] = new RequiredValue(SecretKind.StateKey, SecretFiles.StateKey, null);
+            _values[SecretReference.StateKey] = new RequiredValue(SecretKind.StateKey, SecretReference.StateKey, null);
     }
 
     public bool NeedsCa { get; private set; }
@@ -76,29 +76,29 @@ internal sealed class SecretDistribution
             var files = _topology.Alike.Share(agent, TlsFiles.UsedBy);
             NeedsCa |= !files.Cas.IsEmpty || !files.Certificates.IsEmpty;
             foreach (var path in files.Cas)
-                AddCopy(agent, new SecretCopy(SecretFiles.Ca, path));
+                AddCopy(agent, new SecretCopy(SecretReference.Ca, path));
             foreach (var path in agent.Apps.Select(app => app.CaCopyOn(agent)).OfType<string>())
-                AddCopy(agent, new SecretCopy(SecretFiles.Ca, path));
+                AddCopy(agent, new SecretCopy(SecretReference.Ca, path));
             if (files.Certificates.IsEmpty)
                 continue;
             var certificate = _cluster.CertificateOf(agent);
             Certificates.Add(certificate);
             foreach (var (path, keyPath) in files.Certificates)
             {
-                AddCopy(agent, new SecretCopy(certificate.Path, path));
-                AddCopy(agent, new SecretCopy(certificate.KeyPath, keyPath));
+                AddCopy(agent, new SecretCopy(certificate.Reference, path));
+                AddCopy(agent, new SecretCopy(certificate.KeyReference, keyPath));
             }
         }
 
         if (!NeedsCa || _topology.Monitoring is not { } monitoring)
             return;
         if (ScrapeTls.Ca(monitoring, agents) is { } ca)
-            Prometheus.Add(new SecretCopy(SecretFiles.Ca, ca));
+            Prometheus.Add(new SecretCopy(SecretReference.Ca, ca));
         if (ScrapeTls.Client(monitoring, agents) is not var (clientPath, clientKeyPath))
             return;
         var client = new RequiredCertificate(null, []);
         Certificates.Add(client);
-        Prometheus.AddRange([new(client.Path, clientPath), new(client.KeyPath, clientKeyPath)]);
+        Prometheus.AddRange([new(client.Reference, clientPath), new(client.KeyReference, clientKeyPath)]);
     }
 
     private void AddValues(Agent agent)
@@ -118,10 +118,10 @@ internal sealed class SecretDistribution
     private static UsedSecrets FindNames(Agent agent) => new([.. SecretValue.NamesIn(SecretSplit.SecretsOf(agent))]);
 
     /// <returns>The reference. Null if the host must have the secret already.</returns>
-    private string? AddValue(Agent agent, string name)
+    private SecretReference? AddValue(Agent agent, string name)
     {
         var secret = ClusterSecrets.DefinitionOf(name, _topology);
-        foreach (var file in (ReadOnlySpan<string>)[SecretFiles.GossipKey, SecretFiles.ManagementToken])
+        foreach (var file in new[] { SecretReference.GossipKey, SecretReference.ManagementToken })
             if (_values.GetValueOrDefault(file)?.Definition is { } shared && shared.HasSameValue(secret))
                 return file;
         var kind =
@@ -133,21 +133,23 @@ internal sealed class SecretDistribution
             return null;
         // With the other tokens, so that rotating all of them after a theft replaces it too.
         var isRecoveryToken = name == GeneratedSecrets.RecoveryToken && secret.Source == SecretSource.Generated;
-        var reference = isRecoveryToken ? $"{SecretFiles.Tokens}#servers.recovery" : $"{SecretFiles.Values}#{name}";
+        var reference = isRecoveryToken
+            ? SecretReference.InGroup(SecretFiles.Tokens, "servers.recovery")
+            : SecretReference.InGroup(SecretFiles.Values, name);
         _values.TryAdd(reference, new RequiredValue(kind, reference, secret));
         return reference;
     }
 
     private void AddVipPassword()
     {
-        const string Reference = $"{SecretFiles.Values}#{VipPassword.Name}";
+        var reference = SecretReference.InGroup(SecretFiles.Values, VipPassword.Name);
         if (VipPassword.FileOf(_topology) is not { } path)
             return;
         foreach (var balancer in _cluster.Datacenters.SelectMany(d => d.LoadBalancers))
             if (balancer is { Vip: not null, IsManaged: true })
             {
-                _values[Reference] = new RequiredValue(SecretKind.Password, Reference, null);
-                AddCopy(balancer, new SecretCopy(Reference, path));
+                _values[reference] = new RequiredValue(SecretKind.Password, reference, null);
+                AddCopy(balancer, new SecretCopy(reference, path));
             }
     }
 

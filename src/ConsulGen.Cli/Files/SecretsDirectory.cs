@@ -1,0 +1,232 @@
+using ConsulGen.Core.Formats;
+using ConsulGen.Core.Text;
+using ConsulGen.Core.Topologies;
+
+namespace ConsulGen.Cli;
+
+/// <summary>
+/// The directory of secrets, locked for one run. It changes all files or none: new files wait in a subdirectory, and a
+/// rename commits them. If a run is killed after that, the next one moves the rest into place.
+/// </summary>
+internal sealed class SecretsDirectory : IDisposable
+{
+    private const string Staged = ".new";
+    private const string Committed = ".committed";
+    private const string Lock = ".lock";
+    private const string Deletions = ".delete";
+    private const int ManyFiles = 200;
+    private const UnixFileMode OwnerOnly = UnixFileMode.UserRead | UnixFileMode.UserWrite;
+    private const UnixFileMode Others = (UnixFileMode)0b000_111_111;
+
+    private readonly string _path;
+    private readonly LockFile _lock;
+    private bool _isNewAndEmpty;
+
+    /// <summary>Opens or creates the directory.</summary>
+    /// <param name="isEncrypted">Other users may open the directory, as they can after a checkout.</param>
+    /// <exception cref="SecretsException">Secrets are not safe there, or another run is using it.</exception>
+    public SecretsDirectory(string path, bool isEncrypted)
+    {
+        _path = Path.GetFullPath(path);
+        if (File.Exists(_path))
+            throw new SecretsException($"{path} is a file, not a directory.");
+        if (FindEnclosingBundle(_path) is { } bundle)
+            throw new SecretsException($"{path} is in the bundle {bundle}, which must not contain secrets.");
+        _isNewAndEmpty = !Directory.Exists(_path);
+        CreateDirectory(_path);
+        if (!isEncrypted && OperatingSystem.IsWindows())
+            PrivateDirectory.SetAccessList(path);
+        if (!isEncrypted && !OperatingSystem.IsWindows() && (File.GetUnixFileMode(_path) & Others) != 0)
+            throw new SecretsException(
+                $"Other users can open {path}. Add --vault-password-file, or run: {Shell.Line("chmod", "700", path)}"
+            );
+
+        _lock =
+            LockFile.TryTake(PathOf(Lock))
+            ?? throw new SecretsException($"Another run of consulgen is using {path}. Try again when it has finished.");
+        DeleteStaged();
+        WasInterrupted = Directory.Exists(PathOf(Committed));
+        if (WasInterrupted)
+            MoveIntoPlace();
+    }
+
+    /// <summary>Whether this run has finished the work of a killed one.</summary>
+    public bool WasInterrupted { get; }
+
+    /// <summary>False if all files can be created again, so that none must survive a power failure.</summary>
+    public bool FlushesFiles { get; init; } = true;
+
+    /// <summary>Whether a killed run can have left an entry with this name in the directory.</summary>
+    public static bool IsTemporary(string? name) => name is Lock or Staged or Committed;
+
+    /// <summary>Whether the file is below a directory of secrets, also through a link.</summary>
+    public static bool Contains(string file)
+    {
+        string[] others = [SecretFiles.Ca, SecretFiles.GossipKey, SecretFiles.ManagementToken, SecretFiles.StateKey];
+        for (var parent = Directory.GetParent(LinkPolicy.NameOf(file)); parent is not null; parent = parent.Parent)
+        {
+            var directory = parent.FullName;
+            if (Has(SecretFiles.Index) && Array.Exists(others, Has))
+                return true;
+
+            bool Has(string name) => File.Exists(Path.Join(directory, name));
+        }
+
+        return false;
+    }
+
+    /// <param name="files">Relative paths with their content. Null deletes a file.</param>
+    public void Commit(IReadOnlyList<(string Path, Content? Content)> files)
+    {
+        if (files.Count == 0)
+            return;
+        RefuseLinkedParents(files.Select(file => file.Path));
+        RefuseOtherSpellings(files);
+        try
+        {
+            Stage(Deletions, new Content(string.Join('\n', files.Where(f => f.Content is null).Select(f => f.Path))));
+            var written = files.Where(file => file.Content is not null).ToList();
+            ParallelWork.ForEach(written, file => Stage(file.Path, file.Content!));
+            Sync(Directory.GetFileSystemEntries(PathOf(Staged), "*", SearchOption.AllDirectories), PathOf(Staged));
+            Directory.Move(PathOf(Staged), PathOf(Committed));
+            Sync([_path], Path.GetDirectoryName(_path)!);
+        }
+        finally
+        {
+            DeleteStaged();
+        }
+
+        MoveIntoPlace();
+    }
+
+    public void Dispose()
+    {
+        _lock.Dispose();
+        try
+        {
+            if (_isNewAndEmpty)
+                Directory.Delete(_path);
+        }
+        catch (IOException)
+        {
+            // Another run has put its lock or its secrets there.
+        }
+    }
+
+    private void Stage(string path, Content content)
+    {
+        RelativePath.Check(path);
+        var target = PathOf($"{Staged}/{path}");
+        CreateDirectory(Path.GetDirectoryName(target)!);
+        using var file = new FileStream(target, NewFile());
+        file.Write(content.Bytes);
+        file.Flush(flushToDisk: FlushesFiles && !OperatingSystem.IsLinux());
+    }
+
+    /// <summary>Writes files and directories to the disk. For many, one sync of the file system is faster.</summary>
+    private void Sync(string[] paths, string parent)
+    {
+        if (!FlushesFiles || (paths.Length > ManyFiles && NativeMethods.TrySync(parent, wholeFileSystem: true)))
+            return;
+        foreach (var path in paths.Append(parent))
+            NativeMethods.TrySync(path, wholeFileSystem: false);
+    }
+
+    private void MoveIntoPlace()
+    {
+        _isNewAndEmpty = false;
+        var committed = PathOf(Committed);
+        var deletions = LocalPath.Join(committed, Deletions);
+        var deleted = File.Exists(deletions) ? File.ReadAllLines(deletions) : [];
+        var written = Directory
+            .GetFiles(committed, "*", SearchOption.AllDirectories)
+            .Where(file => LocalPath.WithSlashes(file) != deletions)
+            .Select(file => LocalPath.GetRelativePath(committed, file))
+            .ToList();
+        RefuseLinkedParents([.. deleted, .. written, .. written.Select(path => $"{Committed}/{path}")]);
+
+        // On a disk that ignores case, deleting WEB1.pem would hit a new web1.pem. So delete first, and only once.
+        foreach (var path in deleted)
+        {
+            RelativePath.Check(path);
+            File.Delete(PathOf(path));
+        }
+
+        File.Delete(deletions);
+        ParallelWork.ForEach(written, path =>
+        {
+            CreateDirectory(Path.GetDirectoryName(PathOf(path))!);
+            File.Move(Path.Join(committed, path), PathOf(path), overwrite: true);
+        });
+
+        if (FlushesFiles)
+            Sync(Directory.GetDirectories(_path, "*", SearchOption.AllDirectories), _path);
+        Directory.Delete(committed, recursive: true);
+    }
+
+    /// <summary>A link that someone has committed could lead secrets and deletions anywhere.</summary>
+    private void RefuseLinkedParents(IEnumerable<string> paths)
+    {
+        foreach (var parent in paths.SelectMany(RelativePath.ListParents).Distinct().Select(PathOf))
+            if (new DirectoryInfo(parent).LinkTarget is not null)
+                throw new SecretsException($"{parent} is a symbolic link. Replace it with a directory.");
+    }
+
+    /// <summary>On a disk that ignores case, a new ca-key.pem would replace the user's CA-key.pem.</summary>
+    private void RefuseOtherSpellings(IReadOnlyList<(string Path, Content? Content)> files)
+    {
+        var spelling = new DiskSpelling();
+        var written = files.Where(file => file.Content is not null).Select(file => file.Path);
+        var deleted = files.Where(file => file.Content is null).Select(file => file.Path);
+        foreach (var path in written.Except(deleted, StringComparer.OrdinalIgnoreCase).Select(PathOf))
+            if (spelling.FindOtherName(path) is { } name)
+                throw new SecretsException($"{path} would replace {name}, because the disk ignores case. Rename it.");
+    }
+
+    private void DeleteStaged()
+    {
+        if (Directory.Exists(PathOf(Staged)))
+            Directory.Delete(PathOf(Staged), recursive: true);
+    }
+
+    private static FileStreamOptions NewFile()
+    {
+        var options = new FileStreamOptions
+        {
+            Mode = FileMode.CreateNew,
+            Access = FileAccess.ReadWrite,
+            Share = FileShare.ReadWrite,
+            BufferSize = 0,
+        };
+        if (!OperatingSystem.IsWindows())
+            options.UnixCreateMode = OwnerOnly;
+        return options;
+    }
+
+    /// <summary>With those above it: .NET gives the mode to the last one only.</summary>
+    private static void CreateDirectory(string path)
+    {
+        if (Directory.Exists(path))
+            return;
+        if (Path.GetDirectoryName(path) is { } parent)
+            CreateDirectory(parent);
+        if (OperatingSystem.IsWindows())
+            Directory.CreateDirectory(path);
+        else
+            Directory.CreateDirectory(path, OwnerOnly | UnixFileMode.UserExecute);
+    }
+
+    /// <summary>The bundle that a path is in; null if it is in none.</summary>
+    private static string? FindEnclosingBundle(string path)
+    {
+        for (var directory = path; directory is not null; directory = Path.GetDirectoryName(directory))
+        {
+            if (EarlierBuilds.ReadManifest(directory).Any())
+                return LocalPath.WithSlashes(directory);
+        }
+
+        return null;
+    }
+
+    private string PathOf(string path) => LocalPath.Join(_path, path);
+}

@@ -1,0 +1,61 @@
+using ConsulGen.Core.Formats;
+using ConsulGen.Core.Topologies;
+
+namespace ConsulGen.Cli;
+
+/// <summary>The arguments that say where an inventory's secrets are. Commands in messages repeat them.</summary>
+/// <param name="Inventory">The inventory's path.</param>
+/// <param name="DirectoryOption">The directory of the secrets, or null for the default.</param>
+internal sealed record SecretsArguments(
+    Topology Topology,
+    string Inventory,
+    string? DirectoryOption = null,
+    string? VaultPasswordFile = null
+)
+{
+    public const string DefaultRenewal = "30d";
+
+    /// <summary>The directory of the secrets, from the current directory.</summary>
+    public string Directory => DirectoryOption ?? DefaultDirectory;
+
+    private string DefaultDirectory => UserPath.Resolve(Topology.Deploy.Secrets) ?? $"secrets/{Topology.Name}";
+
+    /// <summary>
+    /// Returns the vault for the secrets, or null if they stay plain text. Ansible's own password encrypts a new
+    /// directory, but only <c>--vault-password-file</c> encrypts one that has plain secrets.
+    /// </summary>
+    public AnsibleVault? FindVault(CliContext context)
+    {
+        var vault = VaultPasswords.FindVault(VaultPasswordFile, context);
+        if (vault is null || VaultPasswordFile is not null)
+            return vault;
+        return Open(vault: null).HasPlainCluster(Topology) ? null : vault;
+    }
+
+    /// <summary>Gives access to the secrets for reading. It takes no lock.</summary>
+    public StoredSecrets Open(AnsibleVault? vault) => new(new LocalDirectory(Directory), vault);
+
+    /// <summary>The request of <c>consulgen secrets</c> without any further option.</summary>
+    public SecretsRequest CreateRequest(CliContext context) =>
+        new(new ExternalSecrets(Topology, context), FormatCommand("secrets"), RepairCommand: FormatCommand("secrets"))
+        {
+            RenewBefore = Duration.Parse(DefaultRenewal)!.Value,
+            RecordsServers = Topology.Name == Path.GetFileNameWithoutExtension(InventoryInput.DefaultPath),
+        };
+
+    /// <summary>A command line for the same inventory, directory and password file.</summary>
+    /// <param name="command">Such as <c>secrets</c> or <c>apply</c>.</param>
+    public string FormatCommand(string command, params string[] options)
+    {
+        List<string> words = ["consulgen", command, Inventory];
+        if (Directory != DefaultDirectory)
+            words.AddRange([command == "secrets" ? "-o" : "--secrets", Directory]);
+        if (VaultPasswordFile is { } file)
+            words.AddRange(["--vault-password-file", file]);
+        return Shell.Line([.. words, .. options]);
+    }
+
+    /// <param name="output">The directory of the bundles.</param>
+    public string FormatPrepareCommand(string output) =>
+        FormatCommand("prepare", output == CommandOptions.DefaultOutput ? [] : ["-o", output]);
+}

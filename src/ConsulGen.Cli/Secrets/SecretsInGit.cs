@@ -1,0 +1,51 @@
+using System.Diagnostics;
+using ConsulGen.Core.Text;
+using ConsulGen.Core.Topologies;
+
+namespace ConsulGen.Cli;
+
+/// <summary>Asks Git about a directory of secrets, and keeps plain secrets out of commits.</summary>
+internal static class SecretsInGit
+{
+    private const string IgnoreFile = ".gitignore";
+    private const string IgnoreAll = "# Plain secrets. ConsulGen deletes this file when it encrypts them.\n*\n";
+
+    /// <summary>
+    /// Whether Git tracks an index in the directory, and that is in the inventory's repository. A stranger's pull
+    /// request can set the path.
+    /// </summary>
+    public static bool IsCommitted(string directory, string inventory)
+    {
+        if (!Directory.Exists(directory) || LinkPolicy.WorkTreeOf(inventory) is not { } root)
+            return false;
+        var path = LocalPath.GetRelativePath(root, directory);
+        return RunGit("-C", root, "ls-files", "--", $"{path}/*{SecretFiles.Index}").Length > 0;
+    }
+
+    /// <summary>Returns the update with a .gitignore that hides plain secrets, until they are encrypted.</summary>
+    public static SecretsUpdate UpdateIgnoreFile(SecretsUpdate update, string directory, bool isEncrypted)
+    {
+        var path = Path.Join(directory, IgnoreFile);
+        var files = update.Files.ToDictionary();
+        if (!isEncrypted && !File.Exists(path) && files.Count > 0)
+            files[IgnoreFile] = IgnoreAll;
+        else if (isEncrypted && File.Exists(path) && File.ReadAllText(path) == IgnoreAll)
+            files[IgnoreFile] = null;
+        return update with { Files = files };
+    }
+
+    public static void WarnAboutPlainFiles(SecretsUpdate update, string directory, CliContext context)
+    {
+        var unignored = RunGit("-C", directory, "ls-files", "-z", "--cached", "--others", "--exclude-standard");
+        var exposed = update.PlainFiles.Intersect(unignored.Split('\0')).ToList();
+        if (exposed.Count == 0)
+            return;
+        context.Error.WriteLine(
+            $"warning: Git would commit {Quantity.Format(exposed.Count, "file")} with plain secrets in {directory}: "
+                + $"{HostNames.Short(exposed)}. Add --vault-password-file FILE, or add the directory to .gitignore."
+        );
+    }
+
+    private static string RunGit(params string[] arguments) =>
+        ExternalProgram.Run(new ProcessStartInfo("git", arguments), input: "").Output;
+}

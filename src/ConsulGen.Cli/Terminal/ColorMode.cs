@@ -1,0 +1,8 @@
+namespace ConsulGen.Cli;
+
+internal enum ColorMode
+{
+    Auto,
+    Always,
+    Never,
+}

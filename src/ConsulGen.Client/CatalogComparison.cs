@@ -1,0 +1,112 @@
+namespace ConsulGen.Client;
+
+/// <summary>Compares the catalog of a datacenter with its members, and with what single agents have.</summary>
+/// <param name="client">Reaches the catalog.</param>
+/// <remarks>All methods throw <see cref="ApiException"/> if an answer is missing.</remarks>
+internal sealed class CatalogComparison(ApiClient client, string query, Recheck secondLook)
+{
+    /// <param name="agent">The agent that listed the members.</param>
+    public Task<IReadOnlyList<Mismatch>> CompareMembers(
+        IReadOnlyList<CatalogNode> nodes,
+        IReadOnlyList<Member> members,
+        ApiClient agent
+    ) =>
+        Confirm(FindMismatches(nodes, members), async () =>
+            FindMismatches(
+                await client.Get<IReadOnlyList<CatalogNode>>("catalog/nodes" + query),
+                await agent.Get<IReadOnlyList<Member>>("agent/members")
+            )
+        );
+
+    /// <summary>Asks for the long list of passing checks only if there is a node without an agent.</summary>
+    public async Task<IReadOnlyList<ObservedCheck>> ListAgentlessChecks(
+        IReadOnlyList<CatalogNode> nodes,
+        IReadOnlyList<Member> members
+    )
+    {
+        var agentless = ListStrangers(nodes, members).Where(n => !HadAgent(n)).Select(n => n.Node).ToHashSet();
+        if (agentless.Count == 0)
+            return [];
+        var passing = await client.Get<IReadOnlyList<ObservedCheck>>("health/state/passing" + query);
+        return [.. passing.Where(c => c.ServiceId.Length > 0 && agentless.Contains(c.Node))];
+    }
+
+    public async Task<IReadOnlyList<Mismatch>> CompareAgent(ApiClient agent, string node)
+    {
+        return await Confirm(await Look(), Look);
+
+        async Task<IEnumerable<Mismatch>> Look()
+        {
+            var path = Uri.EscapeDataString(node) + query;
+            var services = agent.Get<IReadOnlyDictionary<string, ServiceInstance>>("agent/services");
+            var checks = agent.Get<IReadOnlyDictionary<string, CheckStatus>>("agent/checks");
+            var listedServices = client.Get<NodeServices>("catalog/node-services/" + path);
+            var listedChecks = client.Get<IReadOnlyList<CheckStatus>>("health/node/" + path);
+            await Task.WhenAll(services, checks, listedServices, listedChecks);
+            // The leader registers the service `consul` and the check `serfHealth`.
+            var ofServices = Compare(
+                (await services).Values.ToLookup(s => s.Id, DescribeEndpoint),
+                ((await listedServices).Services ?? [])
+                    .Where(s => s.Id != "consul")
+                    .ToLookup(s => s.Id, DescribeEndpoint)
+            );
+            var ofChecks = Compare(
+                (await checks).Values.ToLookup(c => c.CheckId),
+                (await listedChecks).Where(c => c.CheckId != "serfHealth").ToLookup(c => c.CheckId)
+            );
+            // The checks of a service that one side lacks would only repeat that.
+            var lacking = ofServices.Where(m => m.Kind != MismatchKind.Outdated).Select(m => m.Name).ToHashSet();
+            var implied = (await checks).Values.Concat(await listedChecks).Where(c => lacking.Contains(c.ServiceId));
+            return ofServices.Concat(ofChecks.ExceptBy(implied.Select(c => c.CheckId), m => m.Name));
+        }
+    }
+
+    private async Task<IReadOnlyList<Mismatch>> Confirm(
+        IEnumerable<Mismatch> suspects,
+        Func<Task<IEnumerable<Mismatch>>> look
+    ) => [.. (await secondLook.Confirm(suspects, look)).OrderBy(m => m.Name, StringComparer.Ordinal)];
+
+    /// <summary>With several ports, the agent and the catalog give different values for <c>Port</c> (2.1.0).</summary>
+    private static (string Address, int Port) DescribeEndpoint(ServiceInstance service) =>
+        (service.Address, service.Ports is [_, ..] ? 0 : service.Port);
+
+    private static List<Mismatch> Compare<T>(ILookup<string, T> own, ILookup<string, T> listed)
+    {
+        var mismatches = new List<Mismatch>();
+        foreach (var id in own.Concat(listed).Select(same => same.Key).Distinct())
+        {
+            if (!listed.Contains(id))
+                mismatches.Add(new Mismatch(MismatchKind.NotInCatalog, id));
+            else if (!own.Contains(id))
+                mismatches.Add(new Mismatch(MismatchKind.OnlyInCatalog, id));
+            else if (!own[id].SequenceEqual(listed[id]))
+                mismatches.Add(new Mismatch(MismatchKind.Outdated, id));
+        }
+
+        return mismatches;
+    }
+
+    private static IEnumerable<Mismatch> FindMismatches(IReadOnlyList<CatalogNode> nodes, IReadOnlyList<Member> members)
+    {
+        var synced = nodes.Where(n => n.TaggedAddresses is not null).Select(n => n.Node);
+        var silent = members.Where(m => m.IsAlive).Select(m => m.Name).Except(synced, StringComparer.OrdinalIgnoreCase);
+        var gone = ListStrangers(nodes, members).Where(HadAgent);
+        return
+        [
+            .. silent.Select(name => new Mismatch(MismatchKind.NeverSynced, name)),
+            .. gone.Select(node => new Mismatch(MismatchKind.AgentGone, node.Node)),
+        ];
+    }
+
+    /// <summary>Returns the nodes that aren't members. Other network segments have their own members.</summary>
+    private static IEnumerable<CatalogNode> ListStrangers(
+        IEnumerable<CatalogNode> nodes,
+        IEnumerable<Member> members
+    ) =>
+        nodes
+            .Where(n => !n.IsOrchestrated && n.Meta?.Segment is null or "")
+            .ExceptBy(members.Select(m => m.Name), n => n.Node, StringComparer.OrdinalIgnoreCase);
+
+    private static bool HadAgent(CatalogNode node) =>
+        !node.IsExternal && (node.Meta?.Segment is not null || node is { TaggedAddresses.Lan: not null, Meta: null });
+}

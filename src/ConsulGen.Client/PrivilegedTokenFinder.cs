@@ -1,0 +1,81 @@
+using System.Collections.Concurrent;
+using System.Net;
+using ConsulGen.Core.Consul;
+
+namespace ConsulGen.Client;
+
+/// <summary>Finds the tokens that never expire, and whose rules let them give themselves any right.</summary>
+internal sealed class PrivilegedTokenFinder(GrantReader reader, IEnumerable<ObservedRole> roles, SecretGuess secrets)
+{
+    /// <summary>Each policy needs a request, and many teams have one for each agent.</summary>
+    private const int MaxPolicies = 200;
+
+    /// <summary>The limit for policies whose names differ only in digits.</summary>
+    private const int MaxSimilarPolicies = 20;
+
+    /// <summary>The only templated policy with <c>acl = "write"</c>.</summary>
+    private const string NomadServer = "builtin/nomad-server";
+
+    private readonly ILookup<string, ObservedRole> _roles = roles.ToLookup(role => role.Id);
+    private readonly ConcurrentDictionary<AclLink, Grant[]> _rules = [];
+
+    /// <summary>Returns a problem beside the tokens if some policies weren't read.</summary>
+    public async Task<Answer<IReadOnlyList<PrivilegedToken>>> Find(IEnumerable<ObservedToken> tokens)
+    {
+        var lasting = tokens.Where(t => t.ExpirationTime is null).ToList();
+        var linked = lasting.SelectMany(ListPolicies).Distinct().OrderBy(p => p.Name, StringComparer.Ordinal).ToList();
+        var chosen = linked
+            .GroupBy(policy => string.Concat(policy.Name.Where(c => !char.IsAsciiDigit(c))))
+            .OrderBy(similar => (similar.All(policy => policy.Id != AclLink.Management), similar.Count()))
+            .SelectMany(similar => similar.Take(MaxSimilarPolicies))
+            .Take(MaxPolicies)
+            .ToList();
+        var problems = await Task.WhenAll(chosen.Select(ReadRules));
+        // Weighing the rules of each token would take a tenth of the audit.
+        var aboutAcls = _rules.Where(p => p.Value.Any(g => g.Kind == AclResource.Acl)).Select(p => p.Key).ToHashSet();
+        var suspects = lasting.Where(t =>
+            t is { Roles: [_, ..] } or { TemplatedPolicies: [_, ..] } || (t.Policies ?? []).Any(aboutAcls.Contains)
+        );
+        var found = suspects.Select(Describe).OfType<PrivilegedToken>();
+        return new(
+            [.. found.OrderBy(t => t.AccessorId, StringComparer.Ordinal)],
+            chosen.Count < linked.Count
+                ? $"Tokens use {linked.Count:N0} policies. Only the {chosen.Count} with the rarest names were read."
+                : problems.FirstOrDefault(problem => problem is not null)
+        );
+    }
+
+    /// <summary>Returns why the rules are unknown, or null.</summary>
+    private async Task<string?> ReadRules(AclLink policy)
+    {
+        try
+        {
+            _rules[policy] = [.. (await reader.ReadPolicy(policy)).Where(g => g.Kind is AclResource.Acl or "key")];
+            return null;
+        }
+        catch (ApiException e)
+        {
+            // A policy that somebody has just deleted grants nothing.
+            return e.Status == HttpStatusCode.NotFound || TokenRights.IsUnknownToken(e) ? null : e.Message;
+        }
+    }
+
+    /// <summary>Returns null for a token that can't write ACLs.</summary>
+    private PrivilegedToken? Describe(ObservedToken token)
+    {
+        var rules = ListPolicies(token).SelectMany(policy => _rules.GetValueOrDefault(policy, []));
+        var writes = rules.Allowing().Where(g => g.Access == "write").ToList();
+        var inherited = ListRoles(token).SelectMany(role => role.TemplatedPolicies ?? []);
+        var templates = inherited.Concat(token.TemplatedPolicies ?? []);
+        if (!writes.Exists(g => g.Kind == AclResource.Acl) && templates.All(t => t.TemplateName != NomadServer))
+            return null;
+        var description = token.Description is { } text && !secrets.IsInDescription(text) ? text : "";
+        return new(token.AccessorId, description, writes.Exists(g => g is { Kind: "key", CoversAll: true }));
+    }
+
+    private IEnumerable<ObservedRole> ListRoles(ObservedToken token) =>
+        (token.Roles ?? []).SelectMany(link => _roles[link.Id]);
+
+    private IEnumerable<AclLink> ListPolicies(ObservedToken token) =>
+        (token.Policies ?? []).Concat(ListRoles(token).SelectMany(role => role.Policies ?? []));
+}

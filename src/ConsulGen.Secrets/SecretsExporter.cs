@@ -1,0 +1,94 @@
+using ConsulGen.Core.Bundles;
+using ConsulGen.Core.Text;
+using ConsulGen.Core.Topologies;
+
+namespace ConsulGen.Secrets;
+
+/// <summary>Adds the secrets to the hosts' files, for <c>consulgen export</c>.</summary>
+/// <param name="findEarlier">
+/// Gets a path and the SHA-256 of a value. Returns the file of an earlier export if it has that value, or else null.
+/// </param>
+public sealed class SecretsExporter(
+    Topology topology,
+    StoredSecrets stored,
+    Func<string, string?, Content?> findEarlier,
+    IProgressReporter? progress = null
+)
+{
+    /// <summary>Checks the index and the certificates of all hosts, and returns the files of these hosts.</summary>
+    /// <param name="isNewCluster">Whether servers get the management token.</param>
+    public SecretsExport Export(IEnumerable<Host> hosts, bool isNewCluster, DateTimeOffset now)
+    {
+        var collector = new ProblemCollector();
+        var clusters = collector.Run(() => stored.OpenClusters(topology)) ?? [];
+        collector.RunForEach(clusters, cluster =>
+        {
+            var checker = new ClusterChecker(cluster, collector, progress);
+            checker.CheckIndex();
+            checker.CheckCertificates(now.UtcDateTime, deadline: now.UtcDateTime, trustsIndex: true);
+        });
+        if (collector.HasProblems)
+            return new SecretsExport([], collector.Problems, clusters.Exists(cluster => cluster.Store.Index is null));
+
+        var files = new List<BundleFile>();
+        collector.RunForEach(hosts.GroupBy(topology.RequiredSecrets.ClusterOf), members =>
+        {
+            var store = clusters.Find(cluster => cluster.Required == members.Key)?.Store;
+            files.AddRange(ListFiles([.. members], store, isNewCluster));
+        });
+        return new SecretsExport(collector.HasProblems ? [] : files, collector.Problems, LacksIndex: false);
+    }
+
+    /// <param name="store">Null if the cluster of these hosts needs no secrets.</param>
+    private List<BundleFile> ListFiles(List<Host> hosts, SecretStore? store, bool isNewCluster)
+    {
+        var export = new HostExport(topology);
+        var exported = new ExportedHost[hosts.Count];
+        ParallelWork.For(hosts.Count, i =>
+            exported[i] = export.ListFiles(hosts[i], name => FindSecret(store!, name), store?.Index?.Id, isNewCluster)
+        );
+        return [.. exported.SelectMany(host => host.PublicFiles), .. ReadSecrets(exported, store)];
+    }
+
+    /// <summary>
+    /// Returns the files with the values. Decrypting takes most of an export's time, so a secret whose encrypted file
+    /// hasn't changed comes from the earlier export, if that has the value of the index.
+    /// </summary>
+    private List<BundleFile> ReadSecrets(ExportedHost[] hosts, SecretStore? store)
+    {
+        var files = new List<BundleFile>();
+        var missing = new Dictionary<string, SecretReference>();
+        foreach (var (path, secret) in hosts.SelectMany(host => host.Secrets))
+        {
+            if (secret.Literal is { } literal)
+                files.Add(new BundleFile(path, literal + "\n"));
+            else if (store!.IsUnchanged(secret.Reference) && findEarlier(path, secret.Sha256) is { } content)
+                files.Add(new BundleFile(path, content));
+            else
+                missing[path] = secret.Reference;
+        }
+
+        store?.DecryptAhead(missing.Values);
+        files.AddRange(missing.Select(secret => new BundleFile(secret.Key, store!.GetChecked(secret.Value) + "\n")));
+        return files;
+    }
+
+    private static ExportedSecret FindSecret(SecretStore store, SecretReference reference)
+    {
+        var entry = store.Entries.GetValueOrDefault(reference) ?? throw store.Damaged(reference, "is missing");
+        return new ExportedSecret(reference, entry.Sha256, entry.Lineage)
+        {
+            NotBefore = entry.NotBefore,
+            Expires = entry.Expires,
+        };
+    }
+}
+
+/// <summary>The result of <see cref="SecretsExporter.Export"/>.</summary>
+/// <param name="Files">They contain plain secrets. Empty if there are problems.</param>
+/// <param name="LacksIndex">Whether one of the problems is that a cluster has no secrets yet.</param>
+public sealed record SecretsExport(
+    IReadOnlyList<BundleFile> Files,
+    IReadOnlyList<SecretsProblem> Problems,
+    bool LacksIndex
+);

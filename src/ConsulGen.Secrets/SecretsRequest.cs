@@ -1,0 +1,31 @@
+namespace ConsulGen.Secrets;
+
+/// <summary>What the user wants from an update. Most properties are options of <c>consulgen secrets</c>.</summary>
+/// <param name="SecretsCommand">The <c>consulgen secrets</c> command for this directory, for messages.</param>
+/// <param name="RepairCommand">The command that repairs all files after a Git merge, for messages.</param>
+public sealed record SecretsRequest(IExternalSecrets External, string SecretsCommand, string RepairCommand)
+{
+    /// <summary>How long a new certificate is valid, unless its CA expires earlier.</summary>
+    public static TimeSpan CertificateLifetime => CertificateAuthority.CertificateLifetime;
+
+    /// <summary>Renews certificates that expire within this time. Below <see cref="CertificateLifetime"/>.</summary>
+    public required TimeSpan RenewBefore { get; init; }
+
+    /// <summary>Whether a cluster without an index may get a CA, a gossip key and a management token.</summary>
+    public bool NewCluster { get; init; }
+
+    /// <summary>Whether it is a problem if all clusters already have their secrets.</summary>
+    public bool RefusesExisting { get; init; }
+
+    /// <summary>The secrets to take over: another directory of secrets, single files, or agents' files.</summary>
+    public IReadOnlyDirectory? From { get; init; }
+
+    /// <summary>The secret to replace, as the user has typed it: <c>ca</c>, a host, a token or a group.</summary>
+    public string? Rotate { get; init; }
+
+    /// <summary>The secret whose rotation ends, named as in <see cref="Rotate"/>.</summary>
+    public string? DropPrevious { get; init; }
+
+    /// <summary>Whether to record <see cref="SecretIndex.Servers"/>, for an inventory with the default name.</summary>
+    public bool RecordsServers { get; init; }
+}

@@ -1,0 +1,31 @@
+using ConsulGen.Core.Topologies;
+
+namespace ConsulGen.Secrets;
+
+/// <summary>What the user must do later, according to the indexes.</summary>
+/// <param name="FirstExpiry">When the first certificate expires, in UTC. Null without certificates.</param>
+public sealed record SecretsStatus(DateTime? FirstExpiry, IReadOnlyList<UnfinishedRotation> Rotations)
+{
+    internal static SecretsStatus FromClusters(List<StoredCluster> clusters)
+    {
+        var rotations =
+            from cluster in clusters
+            let entries = cluster.Store.Entries
+            from secret in cluster.ListRotatable()
+            where entries.GetValueOrDefault(secret.Reference)?.Previous is not null
+            let hasNextCa = secret.Reference == SecretReference.Ca && entries.ContainsKey(SecretReference.NextCaKey)
+            select new UnfinishedRotation(cluster.Required, secret.Reference, secret.Name, hasNextCa);
+        var firstExpiry = clusters.SelectMany(cluster => cluster.Store.Entries.Values).Min(entry => entry.Expires);
+        return new SecretsStatus(firstExpiry, [.. rotations]);
+    }
+}
+
+/// <summary>A rotated secret that still has its previous value.</summary>
+/// <param name="Name">Its short name in the cluster, such as <c>ca</c>.</param>
+/// <param name="NeedsSecondRotation">Whether the next step is <c>--rotate</c>, and not <c>--drop-previous</c>.</param>
+public sealed record UnfinishedRotation(
+    ClusterSecrets Cluster,
+    SecretReference Reference,
+    string Name,
+    bool NeedsSecondRotation
+);

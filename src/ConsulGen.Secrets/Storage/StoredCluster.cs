@@ -1,0 +1,28 @@
+using ConsulGen.Core.Topologies;
+
+namespace ConsulGen.Secrets;
+
+/// <summary>The secrets that one cluster needs, and those that it has.</summary>
+internal sealed record StoredCluster(ClusterSecrets Required, SecretStore Store)
+{
+    /// <summary>The secrets that can be rotated, each with the short name that the user types.</summary>
+    public IEnumerable<(SecretReference Reference, string Name)> ListRotatable()
+    {
+        if (Required.NeedsCa)
+            yield return (SecretReference.Ca, "ca");
+        foreach (var value in Required.Values)
+            yield return (value.Reference, value.Name);
+        foreach (var certificate in Required.Certificates)
+            yield return (certificate.KeyReference, certificate.Holder);
+    }
+
+    /// <summary>The secrets in the index that the inventory no longer needs.</summary>
+    public List<SecretReference> ListUnneeded()
+    {
+        var needed = Required
+            .Values.Select(v => v.Reference)
+            .Concat(Required.Certificates.SelectMany(c => new[] { c.Reference, c.KeyReference }))
+            .Concat(Required.NeedsCa ? [SecretReference.Ca, SecretReference.CaKey, SecretReference.NextCaKey] : []);
+        return [.. Store.Entries.Keys.Except(needed)];
+    }
+}

@@ -1,0 +1,62 @@
+using ConsulGen.Core.Topologies;
+
+namespace ConsulGen.Secrets;
+
+/// <summary>The secrets of an inventory as they are stored. Separate clusters have a subdirectory each.</summary>
+/// <param name="Vault">Decrypts files, and encrypts all new secrets. Null if there is no password.</param>
+public sealed record StoredSecrets(IReadOnlyDirectory Directory, AnsibleVault? Vault = null)
+{
+    /// <summary>Whether a cluster has a valid index, and none of its secrets is encrypted.</summary>
+    public bool HasPlainCluster(Topology topology)
+    {
+        // The operation that follows reports a damaged index.
+        var ignored = new ProblemCollector();
+        return topology.RequiredSecrets.Clusters.Any(cluster =>
+            ignored.Run(() => new SecretStore(Directory.OpenDirectory(cluster.Directory)).IsPlainText)
+        );
+    }
+
+    /// <summary>Opens each cluster that needs secrets.</summary>
+    /// <inheritdoc cref="OpenCluster"/>
+    internal List<StoredCluster> OpenClusters(Topology topology, DateTimeOffset? now = null)
+    {
+        var clusters = topology.RequiredSecrets.Clusters.Where(required => !required.IsEmpty);
+        return [.. clusters.Select(required => new StoredCluster(required, OpenCluster(topology, required, now)))];
+    }
+
+    /// <param name="now">The time of new values. Null if the caller only reads.</param>
+    /// <exception cref="SecretsException">The index is damaged, or belongs to another cluster.</exception>
+    internal SecretStore OpenCluster(Topology topology, ClusterSecrets required, DateTimeOffset? now = null)
+    {
+        var store = new SecretStore(Directory.OpenDirectory(required.Directory), Vault, now);
+        // A cluster without an index must not be created beside or above the secrets of another inventory.
+        string[] neighbors = store.Index is null ? ["", .. Directory.ListDirectories()] : [];
+        foreach (var other in neighbors.Select(name => new SecretStore(Directory.OpenDirectory(name))).Prepend(store))
+        {
+            if (other.Index is not { } index)
+                continue;
+            var isSibling = other != store && index.Datacenter is not null && required.Directory.Length > 0;
+            if (index.Cluster != topology.Name)
+                throw new SecretsException(
+                    $"{other.Directory} has the secrets of {index.Cluster}, and this inventory is {topology.Name}. Use "
+                        + "another directory. If it is the same cluster, give the inventory that `name`."
+                );
+            if (!isSibling && (other != store || (index.Datacenter ?? required.Directory) != required.Directory))
+                throw new SecretsException(
+                    $"{other.Directory} has the secrets of {index.Datacenter ?? "all datacenters"}, and the inventory "
+                        + $"needs those of {required.Datacenters[0].Name} in {store.Directory}. Move the files."
+                );
+            if (!isSibling && index.Servers is [_, ..] servers && !servers.Intersect(ListServers(required)).Any())
+                throw new SecretsException(
+                    $"{other.Directory} has the secrets of a cluster with other servers. Give each inventory a `name`. "
+                        + $"If all servers have moved, delete \"servers\" in {other.IndexPath}."
+                );
+        }
+
+        return store;
+    }
+
+    /// <summary>The addresses for <see cref="SecretIndex.Servers"/>.</summary>
+    internal static IEnumerable<string> ListServers(ClusterSecrets cluster) =>
+        cluster.Datacenters.SelectMany(d => d.Servers).Select(s => s.Address);
+}

@@ -1,0 +1,183 @@
+using ConsulGen.Core.Formats;
+using ConsulGen.Core.Text;
+using ConsulGen.Core.Topologies;
+
+namespace ConsulGen.Secrets;
+
+/// <summary>Brings the store of one cluster up to date, in memory.</summary>
+internal sealed class ClusterUpdater(UpdateContext context, ProblemCollector collector, IProgressReporter? progress)
+{
+    private const string TokenHelp = "Or set CONSUL_HTTP_TOKEN to a management token, and run this command again.";
+
+    private readonly SecretStore _store = context.Store;
+    private readonly UpdateLog _log = new(context.Required);
+
+    public UpdateLog Update()
+    {
+        collector.Run(RunSteps);
+        return _log;
+    }
+
+    private void RunSteps()
+    {
+        MergeIndex();
+        RekeyCheck.Run(_store);
+        CheckIndexIsNotLost();
+        DropPrevious();
+        UpdateRetiredTokens();
+        var missing = UpdateValues();
+        if (context.Required.NeedsCa)
+        {
+            if (new CaUpdater(context, _log).Update() is { } ca)
+                UpdateCertificates(ca);
+            else
+                missing.Add(SecretReference.Ca);
+        }
+
+        if (missing.Count > 0)
+            throw new SecretsException(DescribeMissing(missing));
+        InheritLineages();
+        DeleteUnneeded();
+        _store.CheckPrevious();
+        if (!collector.HasProblems)
+            DeleteUnlistedTables();
+    }
+
+    private void MergeIndex()
+    {
+        if (_store is not { Index: { } ours, TheirIndex: { } theirs })
+            return;
+        _store.Load(new IndexMerge(_store, ours, theirs).Merge(context.Request.RepairCommand));
+        _log.AddChange(SecretAction.Merged, SecretFiles.Index);
+    }
+
+    private void CheckIndexIsNotLost()
+    {
+        var hasTokens = _store.Files.Has(SecretFiles.Tokens) || _store.UnlistedTables[SecretFiles.Tokens].Count > 0;
+        var wasUsed = hasTokens || (_store.Files.Has("hosts") && !context.Request.NewCluster);
+        if (_store.Index is null && context.Source is null && wasUsed)
+            throw new SecretsException(
+                $"{_store.IndexPath} is missing. Restore it, because hosts remember the cluster's ID. If the directory "
+                    + $"never had one, add {Shell.Line("--from", context.RootDirectory)}."
+            );
+    }
+
+    /// <returns>The secrets that are missing, and may not be created.</returns>
+    private List<SecretReference> UpdateValues()
+    {
+        var updater = new ValueUpdater(context, _log);
+        var missing = new List<SecretReference>();
+        collector.RunForEach(context.Required.Values, value =>
+        {
+            if (!updater.TryUpdate(value))
+                missing.Add(value.Reference);
+        });
+        return missing;
+    }
+
+    private void UpdateCertificates(CertificateAuthority ca)
+    {
+        var updater = new CertificateUpdater(context, _log);
+        progress?.Begin("Checking certificate", context.Required.Certificates.Count);
+        foreach (var certificate in context.Required.Certificates)
+        {
+            progress?.Count();
+            collector.Run(() => updater.Update(certificate, ca));
+        }
+    }
+
+    /// <summary>Tokens that were added after the rotation of their group have no previous value.</summary>
+    private void DropPrevious()
+    {
+        var dropped = context.Dropped;
+        var rotated = dropped.Where(key => _store.Entries.GetValueOrDefault(key)?.Previous is not null).ToList();
+        if (dropped.Count > 0 && rotated.Count == 0)
+            throw new SecretsException($"{_store.Describe(dropped.First())} has no previous value.");
+        foreach (var reference in rotated)
+        {
+            _store.DropPrevious(reference);
+            _log.AddChange(SecretAction.Dropped, "previous value", reference.Name);
+        }
+    }
+
+    /// <summary>A secret that is taken over from a directory with an index keeps its lineage.</summary>
+    private void InheritLineages()
+    {
+        foreach (var (reference, offered) in context.Source?.Entries ?? [])
+        {
+            var isNew = _store.Index?.Secrets.ContainsKey(reference) is not true;
+            if (isNew && _store.Entries.TryGetValue(reference, out var entry))
+                _store.Entries[reference] = entry.InheritLineage(offered);
+        }
+    }
+
+    /// <summary>No inventory names the retired management tokens, so the index gets all that are stored.</summary>
+    private void UpdateRetiredTokens()
+    {
+        var listed = _store.ListSecretValues().Where(value => value.Reference.GroupOrFile == SecretFiles.Retired);
+        collector.RunForEach(listed.GroupBy(value => value.File), values => _store.CheckFile(values.Key, values));
+        foreach (var file in _store.UnlistedTables[SecretFiles.Retired])
+            foreach (var (reference, token) in _store.ReadTable(SecretFiles.Retired, file))
+                _store.Set(reference, token);
+    }
+
+    private string DescribeMissing(List<SecretReference> missing)
+    {
+        var command = context.Request.SecretsCommand;
+        var source = context.Source;
+        var lacks = source is null ? $"{_store.Directory} lacks" : $"{_store.Directory} and {source.Directory} lack";
+        var create = context.IsImported ? "remove `imported: true` first." : $"create them: {command} --new-cluster";
+        var mayBeNew = _store.Index is null && context.Required.Datacenters.Any(d => d.Servers.Any(s => s.IsManaged));
+        return $"{lacks}: {string.Join(", ", missing.Select(reference => reference.Name))}.\n"
+            + $"  If the cluster already runs, put its secrets into files with these names: {command} --from DIRECTORY"
+            + (source is not null && missing.Contains(SecretReference.ManagementToken) ? $"\n  {TokenHelp}" : "")
+            + (mayBeNew ? $"\n  If it never ran with them, {create}" : "");
+    }
+
+    /// <summary>Deletes the certificates and tokens that no host needs. Other secrets may be the last copy.</summary>
+    private void DeleteUnneeded()
+    {
+        foreach (var reference in context.Cluster.ListUnneeded())
+        {
+            var isToken = reference.IsToken;
+            var isCertificate = reference.IsIssued;
+            if (!isToken && !isCertificate && _store.Get(reference) is not null)
+                continue;
+            if (isToken)
+                _log.AddChange(SecretAction.Deleted, "ACL token", reference.Name);
+            else if (isCertificate && _store.Entries[reference].Expires is not null)
+                _log.AddChange(SecretAction.Deleted, "certificate", Path.GetFileNameWithoutExtension(reference.Text));
+            _store.Remove(reference);
+        }
+    }
+
+    /// <summary>A merge leaves a table behind if each branch has removed some of its tokens.</summary>
+    private void DeleteUnlistedTables()
+    {
+        var listed = _store.ListSecretFiles();
+        foreach (var (group, files) in _store.UnlistedTables)
+            foreach (var file in files.Where(file => !listed.Contains(file)))
+                DeleteUnlistedTable(group, file);
+    }
+
+    /// <exception cref="SecretsException">It has a value that could be newer than the index.</exception>
+    private void DeleteUnlistedTable(string group, string file)
+    {
+        var path = _store.Files.Describe(file);
+        foreach (var (reference, value) in _store.ReadTable(group, file))
+        {
+            var isRedundant = _store.Entries.ContainsKey(reference)
+                ? _store.Matches(reference, value) || _store.GetPrevious(reference) == value
+                : reference.IsToken || reference.IsIssued;
+            if (!isRedundant)
+                throw new SecretsException(
+                    $"{path} has a value of {reference.Name} that {SecretFiles.Index} doesn't list. "
+                        + "If the cluster uses it, restore the index that lists it. Otherwise, run:\n    "
+                        + Shell.Line("rm", path)
+                );
+        }
+
+        _store.Files.Delete(file);
+        _log.AddChange(SecretAction.Deleted, file, reason: "nothing uses it");
+    }
+}

@@ -1,0 +1,58 @@
+using ConsulGen.Core.Formats;
+using ConsulGen.Core.Topologies;
+
+namespace ConsulGen.Secrets;
+
+/// <summary>What the update of one cluster works with. Only its store changes, and only in memory.</summary>
+/// <param name="Now">In UTC.</param>
+internal sealed record UpdateContext(StoredCluster Cluster, SecretsRequest Request, DateTime Now)
+{
+    public ClusterSecrets Required => Cluster.Required;
+
+    public SecretStore Store => Cluster.Store;
+
+    /// <summary>The cluster's secrets in the directory of <c>--from</c>. Null without that option.</summary>
+    public required SecretStore? Source { get; init; }
+
+    /// <summary>The values in agents' files below <c>--from</c>. Null if that directory has an index instead.</summary>
+    public required ILookup<SecretReference, string>? AgentValues { get; init; }
+
+    /// <summary>The secrets that <c>--rotate</c> names.</summary>
+    public required IReadOnlySet<SecretReference> Rotated { get; init; }
+
+    /// <summary>The secrets that <c>--drop-previous</c> names.</summary>
+    public required IReadOnlySet<SecretReference> Dropped { get; init; }
+
+    /// <summary>The directory of all clusters, for messages.</summary>
+    public required string RootDirectory { get; init; }
+
+    /// <summary>Whether the inventory says that the cluster ran before ConsulGen.</summary>
+    public required bool IsImported { get; init; }
+
+    /// <summary>Certificates that expire by this time are renewed.</summary>
+    public DateTime RenewalDeadline => Now + Request.RenewBefore;
+
+    /// <summary>
+    /// Whether a missing secret that all hosts share may be created: for a new cluster, or if the index shows that the
+    /// cluster never had it.
+    /// </summary>
+    public bool MayCreateSharedSecrets => Store.Index is null ? Request.NewCluster : Source is null;
+
+    public bool Rotates(SecretReference reference) => Rotated.Contains(reference);
+
+    /// <summary>Such as <c>--rotate dc2/ca</c>, for messages.</summary>
+    public string FormatRotateOption(string name) => Shell.Line("--rotate", Required.PathOf(name));
+
+    public SecretsException CreateMismatchError(SecretReference reference, string rotateName) =>
+        new(
+            $"{Store.Describe(reference)} is not the one in {SecretFiles.Index}. Restore it. To replace it on "
+                + $"purpose, add {FormatRotateOption(rotateName)}."
+        );
+
+    /// <param name="rotateName">Null if the cluster can't work without the value.</param>
+    public SecretsException CreateLostError(SecretReference reference, string? rotateName) =>
+        new(
+            Store.Damaged(reference, "is missing").Message
+                + (rotateName is null ? "" : $" To replace it, add {FormatRotateOption(rotateName)}.")
+        );
+}
