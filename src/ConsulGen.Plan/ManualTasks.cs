@@ -59,7 +59,7 @@ internal static class ManualTasks
     private static IEnumerable<string> ForExternalBinaries(TopologyChange change) =>
         from agent in change.Agents
         where
-            agent is { Old: { } old, New: { IsDeployed: true, Install.Method: ConsulInstall.External } next }
+            agent is { Old: { } old, New: { IsDeployed: true, Install.Method: InstallMethod.External } next }
             && old.Version != next.Version
         group agent.Name by agent.Agent.Version into hosts
         select $"Install the package of Consul {hosts.Key} on {HostNames.Short(hosts)} (`install: external`). "

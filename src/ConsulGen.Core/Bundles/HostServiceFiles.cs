@@ -45,7 +45,7 @@ public static class HostServiceFiles
         if (DescribeCommand(old) != DescribeCommand(next))
             yield return ("backup.after", DescribeCommand(old), DescribeCommand(next));
         if (!AreEqual(Names.Emit(old, before.TemplatesFor(old)), Names.Emit(next, after.TemplatesFor(next))))
-            yield return ("dns_forward", old.DnsForward?.Text, next.DnsForward?.Text);
+            yield return ("dns_forward", old.DnsForward?.Name, next.DnsForward?.Name);
     }
 
     /// <returns>Like <see cref="Compare"/>. Null if the files are the same.</returns>

@@ -53,6 +53,15 @@ public sealed record Agent(string Name, string Datacenter, string Address, Sourc
     /// </summary>
     public SecurityBlocks Security { get; init; } = SecurityBlocks.None;
 
+    /// <summary>Whether another program keeps the agent's CA, certificate and key on its host.</summary>
+    public bool HasExternalCertificates { get; init; }
+
+    /// <summary>Whether the preset <c>tls</c> lets clients get their certificates from the servers.</summary>
+    public bool HasAutoEncryptPreset { get; init; }
+
+    /// <summary>The value of <c>acl.issue_tokens</c>. Null if the inventory leaves it to the host's kind.</summary>
+    public bool? IssuesTokens { get; init; }
+
     public required Ports Ports { get; init; }
 
     /// <summary>The port set in the inventory. Empty if the host has none.</summary>
@@ -67,27 +76,32 @@ public sealed record Agent(string Name, string Datacenter, string Address, Sourc
     /// <inheritdoc cref="HostEntry.Group"/>
     public string? Group { get; init; }
 
-    /// <summary>
-    /// The host's DNS resolver that forwards names to the agent: <c>systemd-resolved</c>, <c>dnsmasq</c> or
-    /// <c>unbound</c>. Null if there is none.
-    /// </summary>
-    public ScalarValue? DnsForward { get; init; }
+    /// <summary>Null if the host's resolver doesn't forward names to the agent.</summary>
+    public DnsForward? DnsForward { get; init; }
 
     /// <summary>The schedule of snapshots, or null without backups. Only servers make them.</summary>
     public Backup? Backup { get; init; }
 
     /// <summary>Whether ConsulGen runs an Envoy for each of its sidecars and gateways.</summary>
-    public bool HasEnvoy => Settings.Flag("envoy") is true;
+    public bool HasEnvoy { get; init; }
+
+    /// <summary>The value of <c>rejoin</c>. Not every agent can have the unit for it.</summary>
+    internal bool WantsRejoin { get; init; }
 
     /// <summary>Whether a unit restarts this client when it has lost all servers.</summary>
     public bool HasRejoinUnit =>
-        (Settings.Flag("rejoin") ?? Pool is not null)
+        WantsRejoin
         && this is { IsServer: false, Install.Systemd: true, RetryJoin.Items.IsEmpty: false }
         && HttpApi.FromAgent(this) is { IsGuessed: false };
 
+    /// <summary>The overrides of the unit's directives, by section.</summary>
     public MapValue Systemd => Settings.Map("systemd");
 
+    /// <summary>The overrides of supervisor's options.</summary>
     public MapValue Supervisor => Settings.Map("supervisor");
+
+    /// <summary>The value of <c>supervisor.conf_dir</c>. Null for the directory of the host's OS family.</summary>
+    public string? SupervisorDirectory { get; init; }
 
     /// <summary>
     /// Red Hat's supervisor reads <c>/etc/supervisord.d/*.ini</c>, and Debian's reads
@@ -98,7 +112,7 @@ public sealed record Agent(string Name, string Datacenter, string Address, Sourc
         get
         {
             var standard = IsRedHat ? "/etc/supervisord.d" : "/etc/supervisor/conf.d";
-            var directory = (Supervisor.Text("conf_dir") ?? standard).TrimEnd('/');
+            var directory = (SupervisorDirectory ?? standard).TrimEnd('/');
             var ending = directory.EndsWith("/supervisord.d", StringComparison.Ordinal) ? "ini" : "conf";
             return $"{directory}/{Install.Unit}.{ending}";
         }
@@ -138,91 +152,6 @@ public sealed record Agent(string Name, string Datacenter, string Address, Sourc
                 _ => value,
             };
     }
-}
-
-/// <summary>How Consul is installed on a host: the inventory's <c>consul</c> block.</summary>
-public sealed record ConsulInstall(ConsulVersion Version)
-{
-    /// <summary>The <see cref="Method"/> of a binary that a package or an image provides.</summary>
-    public const string External = "external";
-
-    /// <summary>
-    /// Whether the inventory chooses the version. False if the inventory sets no valid version, so that the recommended
-    /// release is used.
-    /// </summary>
-    public bool IsPinned { get; private init; }
-
-    public string Binary { get; init; } = "/usr/local/bin/consul";
-
-    /// <summary>
-    /// The command for root: the name of <see cref="Binary"/> if it is in the usual <c>PATH</c>, or its path.
-    /// </summary>
-    public string Command => Binary is "/usr/local/bin/consul" or "/usr/bin/consul" ? "consul" : Binary;
-
-    public string BackupScript => $"{FindScriptDir(Binary)}/{Unit}-backup";
-
-    /// <summary>The directory for generated scripts. With the binary in /opt or /var, /usr may be read-only.</summary>
-    public static string FindScriptDir(string? binary) =>
-        binary?.Split('/') is [_, "opt" or "srv" or "var", _, ..] && NamePatterns.IsAbsolutePath(binary)
-            ? binary[..binary.LastIndexOf('/')]
-            : "/usr/local/sbin";
-
-    public string ConfigDir { get; init; } = "/etc/consul.d";
-
-    public bool Json { get; init; }
-
-    public string User { get; init; } = "consul";
-
-    public string Group { get; init; } = "consul";
-
-    /// <summary><c>systemd</c>, <c>supervisor</c>, or <c>commands</c>.</summary>
-    public string ServiceManager { get; init; } = "systemd";
-
-    public bool Systemd => ServiceManager == "systemd";
-
-    public bool Supervisor => ServiceManager == "supervisor";
-
-    /// <summary>The lines for a shell that control the service, by their key, such as <c>start</c>.</summary>
-    public IEnumerable<(string Name, string Line)> ServiceCommands =>
-        from entry in Source.Map("service_manager").Entries
-        where entry.Value is ListValue { Items.IsEmpty: false }
-        select (entry.Key, Shell.Line(entry.Value.Texts()));
-
-    /// <summary>Where the binary comes from: <c>download</c>, <c>local</c> or <see cref="External"/>.</summary>
-    public string Method => Source.Text("install") ?? "download";
-
-    /// <summary>Whether the agent's systemd unit restricts what it can read, write and run.</summary>
-    public bool HasSandbox => Systemd && Source.Flag("sandbox") is not false;
-
-    /// <summary>The name of the systemd unit or supervisor program, without a suffix.</summary>
-    public string Unit { get; init; } = "consul";
-
-    public string UnitDir { get; init; } = "/etc/systemd/system";
-
-    /// <summary>The inventory's <c>consul</c> block, for positions in findings.</summary>
-    public MapValue Source
-    {
-        get;
-        init
-        {
-            field = value;
-            IsPinned = ConsulVersion.Parse(value.Text("version") ?? "") is not null;
-        }
-    } = MapValue.Empty;
-
-    /// <summary>The effective values by their keys in the <c>consul</c> block.</summary>
-    public (string Key, string Text)[] ListSettings() =>
-        [
-            ("version", Version.ToString()),
-            ("binary", Binary),
-            ("config_dir", ConfigDir),
-            ("config_format", Json ? "json" : "hcl"),
-            ("user", User),
-            ("group", Group),
-            ("service_manager", ServiceManager),
-            ("unit", Unit),
-            ("unit_dir", UnitDir),
-        ];
 }
 
 /// <summary>

@@ -44,7 +44,7 @@ internal readonly record struct FirewallUnit(Host Host)
     public string Name => Unit.StartsWith("consul", StringComparison.Ordinal) ? Unit : "agent-" + Unit;
 
     /// <summary>The directory of systemd units. systemd also loads the firewall if supervisor runs Consul.</summary>
-    public string UnitDir => Host is Agent agent ? agent.Install.UnitDir : "/etc/systemd/system";
+    public string UnitDir => Host is Agent agent ? agent.Install.UnitDir : ConsulInstall.Default.UnitDir;
 
     public string RulesFile => $"/etc/nftables.d/{Unit}.nft";
 

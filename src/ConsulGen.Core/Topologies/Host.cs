@@ -46,28 +46,29 @@ public abstract record Host(string Name, string Datacenter, string Address, Sour
 
     /// <summary>
     /// The keys with <see cref="LevelKey.IsCopied"/>, such as <c>systemd</c>. Placeholders are expanded.
-    /// Nulls within a map stay, because they remove generated directives.
+    /// Nulls within a map stay, because they remove generated directives. <c>inspect</c> and <c>plan</c> use this map.
+    /// Other code uses the properties that <see cref="HostSettingsReader"/> sets.
     /// </summary>
     public MapValue Settings { get; init; } = MapValue.Empty;
 
     /// <summary>The machine's name in Ansible's inventory. Null if it is <see cref="Name"/>.</summary>
-    public string? AnsibleName => Settings.Text("ansible_name");
+    public string? AnsibleName { get; init; }
 
     /// <summary>Whether a deployment goes on without the host if it is unreachable.</summary>
-    public bool IsOptional => Settings.Flag("optional") is true;
+    public bool IsOptional { get; init; }
 
     /// <summary>
     /// The <c>ansible_host</c> of the bundle's own Ansible inventory. Null if it is <see cref="Address"/>.
     /// </summary>
-    public string? SshHost => Settings.Map("ssh").Text("host");
+    public string? SshHost { get; init; }
 
     /// <summary>The <c>ansible_user</c> of the bundle's own Ansible inventory. Null if SSH chooses it.</summary>
-    public string? SshUser => Settings.Map("ssh").Text("user");
+    public string? SshUser { get; init; }
 
-    /// <summary><c>debian</c> or <c>redhat</c>: whose paths the host's packages use. Null means Debian's.</summary>
-    public string? OsFamily => Settings.Text("os_family");
+    /// <summary>Whose paths the host's packages use. Null means Debian's.</summary>
+    public OsFamily? OsFamily { get; init; }
 
-    public bool IsRedHat => OsFamily == "redhat";
+    public bool IsRedHat => OsFamily == Topologies.OsFamily.Redhat;
 
     /// <summary>The directory for generated scripts. It depends on <c>consul.binary</c>.</summary>
     public string ScriptDir => ConsulInstall.FindScriptDir((this as Agent)?.Install.Binary ?? InheritedBinary);
@@ -104,6 +105,13 @@ public abstract record Host(string Name, string Datacenter, string Address, Sour
     /// <summary>Whether the inventory has the same host twice, which <c>duplicate-node-name</c> reports.</summary>
     public bool IsDuplicateOf(Host other) =>
         Datacenter == other.Datacenter && string.Equals(Name, other.Name, StringComparison.OrdinalIgnoreCase);
+}
+
+/// <summary>The values of <c>os_family</c>.</summary>
+public enum OsFamily
+{
+    Debian,
+    Redhat,
 }
 
 /// <summary>Positions of the host's settings that aren't in a block. Null for settings that aren't set.</summary>

@@ -17,10 +17,12 @@ public sealed record LoadBalancer(string Name, string Datacenter, string Address
     /// <summary>Additional nginx directives. Empty for haproxy.</summary>
     public MapValue Nginx => Settings.Map("nginx");
 
-    public bool IsHaproxy { get; init; }
+    public required BalancerSoftware Kind { get; init; }
+
+    public bool IsHaproxy => Kind == BalancerSoftware.Haproxy;
 
     /// <summary>The name of the program, its package and its unit.</summary>
-    public string Software => IsHaproxy ? "haproxy" : "nginx";
+    public string Software => Kind.ToWord();
 
     /// <summary>The IP address that it shares with other load balancers. Null if there is none.</summary>
     public ScalarValue? Vip { get; init; }
@@ -33,6 +35,13 @@ public sealed record LoadBalancer(string Name, string Datacenter, string Address
 
     /// <summary>Whether it accepts UDP too. haproxy can't forward UDP.</summary>
     public bool AnswersUdp(Listener listener) => listener.Name.Name == "dns" && !IsHaproxy;
+}
+
+/// <summary>The values of <c>software</c>.</summary>
+public enum BalancerSoftware
+{
+    Nginx,
+    Haproxy,
 }
 
 /// <summary>A port of a load balancer, with the agents to which it forwards connections.</summary>

@@ -31,16 +31,27 @@ public sealed record Pool(string Name, MapValue Source, ImmutableArray<string> N
     private const string ValueStandIn = "pool-value-";
 
     /// <summary>The number of servers. 1 if it isn't set, as for clients.</summary>
-    public int Size => Math.Max(1, Source.Number("size") ?? 1);
+    public int Size { get; init; } = 1;
 
     /// <summary>Begins the node name of each machine.</summary>
-    public string Prefix => Source.Text("node_prefix") ?? Name + "-";
+    public string Prefix { get; init; } = Name + "-";
 
     /// <summary>The stand-in for a machine's node name, which by default ends with 12 random hex digits.</summary>
     public string NodeName => Prefix + "xxxxxxxxxxxx";
 
     /// <summary>The names of the values that a machine gets from <c>values_command</c>.</summary>
-    public IEnumerable<string> ValueNames => Source["values"]?.Texts().Distinct() ?? [];
+    public ImmutableArray<string> ValueNames { get; init; } = [];
+
+    /// <summary>A program and its arguments that print the values. Empty if there is none.</summary>
+    public ImmutableArray<string> ValuesCommand { get; init; } = [];
+
+    /// <summary>A program and its arguments that print the secrets. Empty if they are in a file.</summary>
+    public ImmutableArray<string> SecretsCommand { get; init; } = [];
+
+    public string SecretsFile { get; init; } = Directory + "/secrets.json";
+
+    /// <summary>The URL below which a machine downloads Consul.</summary>
+    public string Mirror { get; init; } = "https://releases.hashicorp.com/consul";
 
     /// <summary>Whether <c>values_command</c> provides the node name, which another machine can have had.</summary>
     public bool ReusesNames => ValueNames.Contains("node_name");

@@ -319,6 +319,6 @@ internal static class DistinctAgents
         SecurityBlocks Security,
         MapValue Install,
         MapValue Settings,
-        ScalarValue? DnsForward
+        DnsForward? DnsForward
     );
 }

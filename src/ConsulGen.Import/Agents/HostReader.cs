@@ -229,7 +229,7 @@ internal sealed class HostReader(FindingBag findings)
                 $"{name} runs with `-dev`, so it loses its data when it stops. In the inventory, it keeps its data.",
                 "If you need it only for tests, don't import it."
             );
-        var kept = host.Consul.Text("config_dir") ?? "/etc/consul.d";
+        var kept = host.Consul.Text("config_dir") ?? ConsulInstall.Default.ConfigDir;
         foreach (var path in agent.Launch?.Command.Paths ?? [])
             if (NamePatterns.IsAbsolutePath(path) && path != kept && !IsFile(agent, path))
                 _hostNotes.Add(
@@ -305,10 +305,10 @@ internal sealed class HostReader(FindingBag findings)
                 && StandardDirectories.OwnerOf(d) == DirectoryOwner.Program
                 && d != config.Text("data_dir")?.TrimEnd('/')
             );
-        if (directory is not null and not "/etc/consul.d")
+        if (directory is not null && directory != ConsulInstall.Default.ConfigDir)
             install.Add(("config_dir", ScalarValue.From(directory)));
         if (agent.Host is null)
-            install.Add(("install", ScalarValue.From(ConsulInstall.External)));
+            install.Add(("install", ScalarValue.From(InstallMethod.External.ToWord())));
         if (agent.Host is null && agent.Launch?.Name is null)
             install.Add(("sandbox", ScalarValue.From(false)));
         if (!agent.Files.IsEmpty && agent.Files.All(f => f.Path.EndsWith(".json", StringComparison.OrdinalIgnoreCase)))
@@ -316,7 +316,7 @@ internal sealed class HostReader(FindingBag findings)
         if (agent.Version is { } version)
             install.Add(("version", ScalarValue.From(version.ToString())));
         var binary = agent.Facts.Text("binary") ?? agent.Launch?.Command.Binary ?? "";
-        if (binary != "/usr/local/bin/consul" && NamePatterns.IsAbsolutePath(binary))
+        if (binary != ConsulInstall.Default.Binary && NamePatterns.IsAbsolutePath(binary))
             install.Add(("binary", ScalarValue.From(binary)));
         var ofUnit = agent.Launch?.Consul ?? MapValue.Empty;
         // A start script can change the user.

@@ -8,7 +8,6 @@ namespace ConsulGen.Import;
 /// <summary>Reads systemd units and supervisor programs that start an agent.</summary>
 internal static partial class UnitReader
 {
-    private const string StandardUnits = "/etc/systemd/system";
     private const string StandardPrograms = "/etc/supervisor/conf.d";
 
     /// <summary>The usual limit of open files, which ConsulGen's units have too.</summary>
@@ -117,7 +116,7 @@ internal static partial class UnitReader
         lines.RemoveAll(l => l.Setting?.Key is "ExecStart" or "Group" or "User");
         List<(string, Value)> install = [];
         // A package owns its unit, so ours goes where it hides that one.
-        if (directory is not (null or StandardUnits) && IsOfBundle(source))
+        if (directory is not null && directory != ConsulInstall.Default.UnitDir && IsOfBundle(source))
             install.Add(("unit_dir", ScalarValue.From(directory)));
         if (!IsOfBundle(source) || Last("ProtectSystem") is null)
             install.Add(("sandbox", ScalarValue.From(false)));

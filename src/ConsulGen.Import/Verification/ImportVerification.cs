@@ -207,9 +207,9 @@ public sealed class ImportVerification
         var (old, block) = before.ContainsKey("command")
             ? ("supervisor", "supervisor.")
             : ("systemd", "systemd.Service.");
-        CompareText("consul.service_manager", old, agent.Install.ServiceManager, agent);
+        CompareText("consul.service_manager", old, agent.Install.ServiceManager.ToWord(), agent);
         string[] others = ["ExecStart", "Environment", "Group", "User", "command", "user"];
-        var directives = before.Keys.Union(old == agent.Install.ServiceManager ? after.Keys : []);
+        var directives = before.Keys.Union(old == agent.Install.ServiceManager.ToWord() ? after.Keys : []);
         var runtime = after.GetValueOrDefault("RuntimeDirectory", "").Split().Select(name => "/run/" + name).ToList();
         foreach (var key in directives.Except(others))
         {

@@ -47,7 +47,7 @@ internal sealed class HostValues
         AddIfSet("wan_address", agent.WanAddress, agent.Sources.WanAddress);
         AddIfSet("zone", agent.Zone, agent.Sources.Zone);
         AddPlacement(agent);
-        AddIfSet("dns_forward", agent.DnsForward?.Text, agent.DnsForward);
+        AddIfSet("dns_forward", agent.DnsForward?.Name, agent.DnsForward?.Source);
         if (agent is { IsServer: true, Backup: { } backup })
             AddBackup(backup);
         foreach (var (key, value) in agent.Install.ListSettings())

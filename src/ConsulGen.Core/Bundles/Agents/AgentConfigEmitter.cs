@@ -28,7 +28,8 @@ internal static class AgentConfigFile
 {
     public static string PathOf(Agent agent) => $"{agent.Install.ConfigDir}/consul.{(IsJson(agent) ? "json" : "hcl")}";
 
-    public static bool IsJson(Agent agent) => agent.Install.Json || HclLimits.Exceeds(agent.Config, "");
+    public static bool IsJson(Agent agent) =>
+        agent.Install.ConfigFormat == ConfigFormat.Json || HclLimits.Exceeds(agent.Config, "");
 }
 
 /// <summary>

@@ -16,7 +16,8 @@ internal sealed class ServiceEmitter : IAgentEmitter
         foreach (var service in agent.Services.Where(s => !s.Definition.HoldsSecret))
         {
             var document = MapValue.InOrder(("service", service.Definition));
-            var json = agent.Install.Json || HclLimits.Exceeds(service.Definition, "service.");
+            var json =
+                agent.Install.ConfigFormat == ConfigFormat.Json || HclLimits.Exceeds(service.Definition, "service.");
             var text = json ? JsonWriter.Write(document) : HclWriter.Write(document, GeneratedComment.Text);
             var name = Slug.Create(service.Id);
             // Ids can differ only in case, which some file systems ignore.

@@ -11,9 +11,9 @@ internal static class HostRequirements
         var agent = host as Agent;
         var hasLayout =
             host is LoadBalancer { IsHaproxy: false }
-            || agent?.Resolver == "unbound"
-            || (agent is { Install.Supervisor: true } && agent.Supervisor["conf_dir"] is null);
-        yield return ("os_family", host.OsFamily ?? (hasLayout ? "debian" : null));
+            || agent?.Resolver == DnsResolver.Unbound
+            || agent is { Install.Supervisor: true, SupervisorDirectory: null };
+        yield return ("os_family", (host.OsFamily ?? (hasLayout ? OsFamily.Debian : null))?.ToWord());
         foreach (var program in ListPrograms(host, files))
             yield return ("program", program);
         if (RunsEnvoy(agent) && EnvoyVersions.For(agent!.Version) is { } envoy)
@@ -52,7 +52,7 @@ internal static class HostRequirements
         yield return units.Contains(ExtraUnit.Keepalived) ? "keepalived keepalived" : null;
         yield return units.Contains(ExtraUnit.Dnsmasq) ? "dnsmasq dnsmasq" : null;
         yield return units.Contains(ExtraUnit.Unbound) ? "unbound unbound" : null;
-        yield return agent?.Resolver == HostTools.Resolved ? "resolvectl systemd-resolved" : null;
+        yield return agent?.Resolver == DnsResolver.SystemdResolved ? "resolvectl systemd-resolved" : null;
         yield return agent is { Install.Systemd: false, ActiveBackup: not null } ? "crontab cron or cronie" : null;
         yield return agent?.ActiveBackup is null ? null : "gzip gzip";
         yield return RunsEnvoy(agent) ? "envoy envoy" : null;

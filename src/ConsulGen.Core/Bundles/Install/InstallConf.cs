@@ -28,7 +28,7 @@ internal static class InstallConf
         var install = agent.Install;
         var copies = topology.RequiredSecrets.For(agent);
         var common = topology.Alike.Share(agent, a => new CommonLines(a));
-        var text = AppendHead(agent, topology, agent.Role.Name, install.ServiceManager, install.Unit);
+        var text = AppendHead(agent, topology, agent.Role.Name, install.ServiceManager.ToWord(), install.Unit);
         text.Append(common.Installation);
         var api = HttpApi.FromAgent(agent);
         Set(text, "api", api?.Address);
@@ -48,10 +48,10 @@ internal static class InstallConf
         text.Append(common.Encryption);
         SetTokens(text, agent, topology);
         text.Append(common.Directories);
-        if (DnsService.FromAgent(agent) is { } dns && agent.Resolver is not null)
+        if (DnsService.FromAgent(agent) is { } dns && agent.Resolver is { } resolver)
         {
             var name = "consul.service." + DnsService.DomainOf(agent);
-            Set(text, "dns_forward", $"{agent.Resolver} {name} {dns.Address} {dns.Port}");
+            Set(text, "dns_forward", $"{resolver.ToWord()} {name} {dns.Address} {dns.Port}");
         }
 
         AppendFiles(text, agent, files);
@@ -106,11 +106,11 @@ internal static class InstallConf
     /// <summary>For an image. Its machines create the agent's user, directories and secrets at boot.</summary>
     public static StringBuilder CreateForPool(Agent pool, Topology topology, List<HostFile> files)
     {
-        var text = AppendHead(pool, topology, pool.Role.Name, pool.Install.ServiceManager, pool.Install.Unit);
+        var text = AppendHead(pool, topology, pool.Role.Name, pool.Install.ServiceManager.ToWord(), pool.Install.Unit);
         Set(text, "pool", "yes");
         Set(text, "binary", pool.Install.Binary);
         Set(text, "version", pool.Version.ToString());
-        Set(text, "install", pool.Install.Method);
+        Set(text, "install", pool.Install.Method.ToWord());
         Set(text, "program", "python3 python3");
         AppendFiles(text, pool, files);
         return text;
@@ -187,9 +187,9 @@ internal static class InstallConf
                 Set(Installation, $"{name}_command", line);
             Set(Installation, "binary", install.Binary);
             Set(Installation, "version", install.Version.ToString());
-            Set(Installation, "install", install.Method);
-            foreach (var checksum in install.Source.Map("sha256").Entries)
-                Set(Installation, "sha256", $"{checksum.Key} {checksum.Value}");
+            Set(Installation, "install", install.Method.ToWord());
+            foreach (var checksum in install.Checksums)
+                Set(Installation, "sha256", $"{checksum.Architecture} {checksum.Sha256}");
             Set(Installation, "config_dir", install.ConfigDir);
             Set(Installation, "data_dir", agent.DataDirectory?.TrimEnd('/'));
             Set(Installation, "log_file", agent.Config.Text("log_file") is { Length: > 0 } log ? log : null);

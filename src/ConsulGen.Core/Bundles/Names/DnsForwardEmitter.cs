@@ -19,7 +19,7 @@ internal sealed class DnsForwardEmitter : IAgentEmitter
 
     public IEnumerable<HostFile> Emit(Agent agent, TemplateSet templates)
     {
-        if (agent.DnsForward is not { Text: var resolver } || DnsService.FromAgent(agent) is not { } dns)
+        if (agent.DnsForward is not { Resolver: var resolver } || DnsService.FromAgent(agent) is not { } dns)
             return [];
         // A rule reports invalid names.
         var domains = DnsService.DomainsOf(agent).Where(Address.IsName).ToList();
@@ -31,16 +31,17 @@ internal sealed class DnsForwardEmitter : IAgentEmitter
         var model = new DnsForwardModel(unit, domains, dns.Address, dns.Port, link);
         var (path, template, reader) = resolver switch
         {
-            HostTools.Resolved => (
+            DnsResolver.SystemdResolved => (
                 $"{agent.Install.UnitDir}/{service}.service",
                 "resolved.service",
                 new ExtraUnit($"{service}.service", ExtraUnitKind.Dedicated)
             ),
-            "dnsmasq" => ($"/etc/dnsmasq.d/{unit}.conf", "dnsmasq.conf", ExtraUnit.Dnsmasq),
+            DnsResolver.Dnsmasq => ($"/etc/dnsmasq.d/{unit}.conf", "dnsmasq.conf", ExtraUnit.Dnsmasq),
             _ when agent.IsRedHat => ($"/etc/unbound/conf.d/{unit}.conf", "unbound.conf", ExtraUnit.Unbound),
             _ => ($"/etc/unbound/unbound.conf.d/{unit}.conf", "unbound.conf", ExtraUnit.Unbound),
         };
-        var text = templates.Render(template, resolver == HostTools.Resolved ? Systemd.Argument : Escapes.Word, model);
+        var isUnit = resolver == DnsResolver.SystemdResolved;
+        var text = templates.Render(template, isUnit ? Systemd.Argument : Escapes.Word, model);
         return [new HostFile(path, text) { ExtraUnit = reader }];
     }
 }

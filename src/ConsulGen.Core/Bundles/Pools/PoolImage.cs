@@ -12,8 +12,6 @@ namespace ConsulGen.Core.Bundles;
 /// </summary>
 internal sealed class PoolImage
 {
-    private const string Mirror = "https://releases.hashicorp.com/consul";
-
     private readonly Agent _agent;
     private readonly Pool _pool;
     private readonly Topology _topology;
@@ -119,7 +117,6 @@ internal sealed class PoolImage
     private MapValue DescribeSettings(ListValue templates)
     {
         var install = _agent.Install;
-        var source = _pool.Source;
         var secrets = new PoolSecrets(_agent, _topology);
         var api = HttpApi.FromAgent(_agent);
         var token = _agent.Acl.TokenFor("agent") ?? _agent.Acl.DefaultToken;
@@ -136,7 +133,7 @@ internal sealed class PoolImage
             ("pool", Text(secrets.Id)),
             ("prefix", Text(_pool.Prefix)),
             ("stand_ins", MapValue.InOrder(("name", Text(_pool.NodeName)), ("address", Text(Pool.Address)))),
-            ("values_command", source["values_command"] ?? new ListValue([])),
+            ("values_command", ListValue.From(_pool.ValuesCommand)),
             ("values", MapValue.InOrder(_pool.ValueNames.Select(name => (name, (Value)Text(_pool.StandInFor(name)))))),
             ("networks", ListValue.From(_pool.Networks.Where(Network.IsIPv4))),
             ("servers", _agent.IsServer ? _pool.Size : 0),
@@ -147,15 +144,15 @@ internal sealed class PoolImage
             ("group", Text(install.Group)),
             ("binary", Text(install.Binary)),
             ("version", Text(install.Version.ToString())),
-            ("mirror", Text(install.Method == "download" ? source.Text("mirror") ?? Mirror : null)),
-            ("sha256", install.Source.Map("sha256")),
+            ("mirror", Text(install.Method == InstallMethod.Download ? _pool.Mirror : null)),
+            ("sha256", MapValue.InOrder(install.Checksums.Select(sum => (sum.Architecture, (Value)Text(sum.Sha256))))),
             ("machine_config", Text(PathOfMachineConfig(_agent))),
             ("data_dir", Text(_agent.DataDirectory)),
             ("directories", new ListValue([.. directories])),
             ("templates", templates),
             ("needs_secrets", !secrets.IsEmpty),
-            ("secrets_command", source["secrets_command"] ?? new ListValue([])),
-            ("secrets_file", Text(source.Text("secrets_file") ?? Pool.Directory + "/secrets.json")),
+            ("secrets_command", ListValue.From(_pool.SecretsCommand)),
+            ("secrets_file", Text(_pool.SecretsFile)),
             ("secret_files", new ListValue([.. ListSecretFiles()])),
             ("secret_paths", MapValue.InOrder(pathsOfSecrets)),
             ("token_secret", Text(tokenSecret)),
@@ -182,8 +179,8 @@ internal sealed class PoolImage
         var units = _files.Select(f => f.ExtraUnit).OfType<ExtraUnit>().Select(unit => unit.Name).Distinct().ToList();
         string?[] packages =
         [
-            _agent.Firewall?.Tool.ToString().ToLowerInvariant(),
-            _agent.Resolver == HostTools.Resolved ? null : _agent.Resolver,
+            _agent.Firewall?.Tool.ToWord(),
+            _agent.Resolver == DnsResolver.SystemdResolved ? null : _agent.Resolver?.ToWord(),
         ];
         var files = _files.Select(file =>
             MapValue.InOrder(

@@ -53,8 +53,9 @@ internal sealed record HostProgram(string Name, string Hosts, string Purpose)
             yield return ($"{unit}-envoy-*", "An Envoy for each sidecar and gateway.");
         if (agent.Resolver is { } resolver)
             yield return (
-                resolver == HostTools.Resolved ? $"{unit}-dns" : resolver,
-                $"Makes {resolver} send the queries for Consul's domain to the agent, **for the whole machine**."
+                resolver == DnsResolver.SystemdResolved ? $"{unit}-dns" : resolver.ToWord(),
+                $"Makes {resolver.ToWord()} send the queries for Consul's domain to the agent, "
+                    + "**for the whole machine**."
             );
     }
 

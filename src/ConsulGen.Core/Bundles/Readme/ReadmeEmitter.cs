@@ -109,7 +109,7 @@ internal sealed class ReadmeModel(Topology topology)
     public IEnumerable<string> Binaries =>
         _managed
             .DistinctConfigs.Where(a => a.IsDeployed)
-            .Select(a => a.Install.Binary + (a.Install.Method == ConsulInstall.External ? "" : $"-{a.Version}"))
+            .Select(a => a.Install.Binary + (a.Install.Method == InstallMethod.External ? "" : $"-{a.Version}"))
             .Distinct();
 
     public bool HasAcls => _secrets.Clusters.Any(c => c.ManagementToken is not null);
@@ -216,7 +216,7 @@ internal sealed class ReadmeModel(Topology topology)
         if (host is Agent agent && HostRequirements.RunsEnvoy(agent))
             yield return $"Envoy {EnvoyVersions.For(agent.Version)}".TrimEnd();
         if (host is Agent { Resolver: { } resolver })
-            yield return resolver == HostTools.Resolved ? "systemd-resolved 247 or later" : resolver;
+            yield return resolver == DnsResolver.SystemdResolved ? "systemd-resolved 247 or later" : resolver.ToWord();
     }
 
     private string? ListNames(IEnumerable<Agent> agents)

@@ -91,7 +91,7 @@ public static class AgentExtensions
         /// The DNS resolver on the host that forwards names to the agent. Null if there is none, or if the agent offers
         /// no DNS.
         /// </summary>
-        public string? Resolver => DnsService.FromAgent(agent) is null ? null : agent.DnsForward?.Text;
+        public DnsResolver? Resolver => DnsService.FromAgent(agent) is null ? null : agent.DnsForward?.Resolver;
 
         /// <summary>The <c>data_dir</c>, without a trailing slash. Null if the agent has none.</summary>
         public string? DataDirectory =>

@@ -18,9 +18,6 @@ public static class ServiceTimes
 /// <summary>Names of other programs on a host.</summary>
 internal static class HostTools
 {
-    /// <summary>A value of <c>dns_forward</c>.</summary>
-    public const string Resolved = "systemd-resolved";
-
     /// <summary>The unit that tells systemd-resolved about the agent's DNS server.</summary>
     public static string ResolvedService(Agent agent) => agent.Install.Unit + "-dns";
 }

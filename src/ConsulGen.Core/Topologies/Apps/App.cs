@@ -30,7 +30,7 @@ public sealed record App(string Name, SourceSpan Span, AppPreset Preset, MapValu
     /// ConsulGen doesn't have the CA.
     /// </summary>
     public string? CaCopyOn(Agent agent) =>
-        HttpApi.FromAgent(agent) is { Ca: not null, CaIsDirectory: false } && !Tls.HasExternalCertificates(agent)
+        HttpApi.FromAgent(agent) is { Ca: not null, CaIsDirectory: false } && !agent.HasExternalCertificates
             ? DirectoryOn(agent) + "/ca.pem"
             : null;
 

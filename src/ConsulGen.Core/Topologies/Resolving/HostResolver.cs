@@ -122,7 +122,8 @@ internal sealed class HostResolver
         var draft = new Draft(datacenter, host, level, placeholders, address, ReadPortSet(level, placeholders));
         if (host.Pool is not null)
         {
-            var pool = new Pool(host.Name, Merge.Prune(placeholders.Expand(host.Pool)), datacenter.Networks);
+            var block = Merge.Prune(placeholders.Expand(host.Pool));
+            var pool = HostSettingsReader.ReadPool(host.Name, block, datacenter.Networks);
             if (host.Role == Role.Server && Uri.TryCreate(_inventory.Deploy.Api, UriKind.Absolute, out var api))
                 pool = pool with { Api = api.Host is "" ? null : api };
             // Pools have the same stand-in for their address, but share no machine.
@@ -282,7 +283,7 @@ internal sealed class HostResolver
         // Moved ports replace the declared ones, which would otherwise override them.
         var expanded = ports is null ? draft.Expanded : draft.Expanded.Without("ports");
         var sources = draft.Sources;
-        var resolver = draft.Level is { IsManaged: true, DnsForward: { Kind: not ScalarKind.Null } set } ? set : null;
+        var resolver = HostSettingsReader.ReadDnsForward(draft.Level);
         var config = Merge.Prune(derived.AddDerivedKeys(expanded, member, ports, hasResolver: resolver is not null));
         var agent = new Agent(member.Name, member.Datacenter, draft.Address, draft.Host.Span)
         {
@@ -315,6 +316,7 @@ internal sealed class HostResolver
                 install.Supervisor ? draft.Level.SupervisorSettings : draft.Level.SystemdSettings
             ),
         };
+        agent = HostSettingsReader.ReadAgentSettings(agent);
         agent = _tokens.AddTo(EnvoyProxies.AddTo(agent, entries, Findings), draft.Security, draft.Expanded);
         return agent with
         {
@@ -404,7 +406,7 @@ internal sealed class HostResolver
                 continue;
             if (tls["clients"] is { HasPlaceholders: true })
                 tls = PlaceholdersOf(datacenter, client.Host, client.Index).Expand(tls);
-            if (Tls.IsAutomatic(tls))
+            if (Tls.UsesAutoEncrypt(tls))
                 return true;
         }
 

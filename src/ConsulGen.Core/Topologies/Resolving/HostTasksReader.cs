@@ -27,16 +27,16 @@ internal sealed class HostTasksReader(FindingBag findings)
 
     private Backup ReadBackup(MapValue block, SourceSpan span)
     {
-        var usual = new Backup(span);
+        var defaults = new Backup(span);
         var seconds = GoDuration.Seconds(block.Text("every")) ?? 0;
-        return usual with
+        return defaults with
         {
             Source = block,
-            EveryMinutes = seconds >= 60 ? (int)Math.Min(seconds / 60, Year) : usual.EveryMinutes,
-            Keep = block.PositiveNumber("keep") ?? usual.Keep,
-            Dir = Path("dir") ?? usual.Dir,
+            EveryMinutes = seconds >= 60 ? (int)Math.Min(seconds / 60, Year) : defaults.EveryMinutes,
+            Keep = block.PositiveNumber("keep") ?? defaults.Keep,
+            Dir = Path("dir") ?? defaults.Dir,
             TokenFile = Path("token_file"),
-            TextfileDir = Path("textfile_dir") ?? usual.TextfileDir,
+            TextfileDir = Path("textfile_dir") ?? defaults.TextfileDir,
             OnEveryServer = block.Text("run_on") == "all",
             After = [.. block["after"].ListItems<ScalarValue>().Select(word => word.Spelling)],
         };
@@ -59,13 +59,7 @@ internal sealed class HostTasksReader(FindingBag findings)
 
     private Firewall? ReadFirewall(MapValue block)
     {
-        FirewallTool? tool = block.Text(LevelKey.FirewallTool) switch
-        {
-            "nftables" => FirewallTool.Nftables,
-            "firewalld" => FirewallTool.Firewalld,
-            "ufw" => FirewallTool.Ufw,
-            _ => null, // which the schema reports
-        };
+        var tool = SettingWords.Parse<FirewallTool>(block.Text(LevelKey.FirewallTool));
         var allowed = block
             .Map("allow")
             .Entries.Select(e => new AllowedSources(

@@ -27,25 +27,42 @@ internal sealed class InstallReader(FindingBag findings)
                     $"`{entry.Key}` must be a string, but this placeholder has another type.",
                     "Put the variable's value in quotes."
                 );
-        var user = Word(consul, "user", "consul", NamePatterns.IsUser, NamePatterns.UserHelp);
-        return new ConsulInstall(Version(consul))
+        var defaults = ConsulInstall.Default;
+        var user = ReadWord(consul, "user", defaults.User, NamePatterns.IsUser, NamePatterns.UserHelp);
+        var version = ReadVersion(consul);
+        return new ConsulInstall(version ?? defaults.Version)
         {
-            Binary = Path(consul, "binary", "/usr/local/bin/consul"),
-            ConfigDir = Path(consul, "config_dir", "/etc/consul.d"),
-            Json = consul.Text("config_format") == "json",
+            IsPinned = version is not null,
+            Binary = ReadPath(consul, "binary", defaults.Binary),
+            ConfigDir = ReadPath(consul, "config_dir", defaults.ConfigDir),
+            ConfigFormat = SettingWords.Parse<ConfigFormat>(consul.Text("config_format")) ?? defaults.ConfigFormat,
             User = user,
-            Group = Word(consul, "group", user, NamePatterns.IsUser, NamePatterns.UserHelp),
-            ServiceManager = ServiceManager(consul),
-            Unit = Unit(consul),
-            UnitDir = Path(consul, "unit_dir", "/etc/systemd/system"),
+            Group = ReadWord(consul, "group", user, NamePatterns.IsUser, NamePatterns.UserHelp),
+            ServiceManager = ReadServiceManager(consul) ?? defaults.ServiceManager,
+            ServiceCommands = [.. ReadServiceCommands(consul)],
+            Method = SettingWords.Parse<InstallMethod>(consul.Text("install")) ?? defaults.Method,
+            Checksums = [.. consul.Map("sha256").Entries.Select(entry => (entry.Key, $"{entry.Value}"))],
+            HasSandbox = consul.Flag("sandbox") ?? defaults.HasSandbox,
+            Unit = ReadUnit(consul),
+            UnitDir = ReadPath(consul, "unit_dir", defaults.UnitDir),
             Source = consul,
         };
     }
 
-    private string ServiceManager(MapValue consul)
+    private static IEnumerable<(string Name, string Line)> ReadServiceCommands(MapValue consul) =>
+        from entry in consul.Map("service_manager").Entries
+        where entry.Value is ListValue { Items.IsEmpty: false }
+        select (entry.Key, Shell.Line(entry.Value.Texts()));
+
+    private ServiceManager? ReadServiceManager(MapValue consul)
     {
         if (consul["service_manager"] is not MapValue commands)
-            return consul.Text("service_manager") is "supervisor" ? "supervisor" : "systemd";
+        {
+            // Only a map chooses commands. A placeholder can give the word, which the schema doesn't see.
+            var named = SettingWords.Parse<ServiceManager>(consul.Text("service_manager"));
+            return named == ServiceManager.Commands ? null : named;
+        }
+
         foreach (var name in (string[])["start", "stop", "pid"])
             if (commands[name] is not ListValue { Items.IsEmpty: false })
                 findings.Add(
@@ -54,13 +71,13 @@ internal sealed class InstallReader(FindingBag findings)
                     $"`service_manager` has no `{name}` command.",
                     "Set `start`, `stop` and `pid`, each to a list such as `[sv, start, consul]`."
                 );
-        return "commands";
+        return ServiceManager.Commands;
     }
 
-    private ConsulVersion Version(MapValue consul)
+    private ConsulVersion? ReadVersion(MapValue consul)
     {
         if (consul["version"] is not ScalarValue { Kind: not ScalarKind.Null } value)
-            return ConsulVersion.Recommended;
+            return null;
         if (ConsulVersion.Parse(value.Text) is not { } version)
         {
             // The schema check reports other types.
@@ -71,7 +88,7 @@ internal sealed class InstallReader(FindingBag findings)
                     $"`{value.Text.Truncate()}` is not a Consul release.",
                     ReleaseLine.SuggestVersion(value.Text)
                 );
-            return ConsulVersion.Recommended;
+            return null;
         }
 
         if (version < ConsulVersion.Oldest)
@@ -85,26 +102,26 @@ internal sealed class InstallReader(FindingBag findings)
         return version;
     }
 
-    private string Unit(MapValue consul)
+    private string ReadUnit(MapValue consul)
     {
-        var unit = Word(consul, "unit", "consul", NamePatterns.IsUnit, NamePatterns.UnitHelp);
+        var unit = ReadWord(consul, "unit", ConsulInstall.Default.Unit, NamePatterns.IsUnit, NamePatterns.UnitHelp);
         NamePatterns.CheckPortable(unit + ".service", consul["unit"]?.Span ?? consul.Span, findings);
         return unit.EndsWith(".service", StringComparison.Ordinal) ? unit[..^".service".Length] : unit;
     }
 
-    private string Path(MapValue consul, string key, string standard)
+    private string ReadPath(MapValue consul, string key, string defaultValue)
     {
-        var path = Word(consul, key, standard, NamePatterns.IsAbsolutePath, NamePatterns.PathHelp);
+        var path = ReadWord(consul, key, defaultValue, NamePatterns.IsAbsolutePath, NamePatterns.PathHelp);
         // Of the binary's path, the bundle has at most the directory, for its scripts.
         var inBundle = key == "binary" ? ConsulInstall.FindScriptDir(path) : path;
         NamePatterns.CheckPortable(inBundle, consul[key]?.Span ?? consul.Span, findings);
-        return path.Length > 1 ? path.TrimEnd('/') : standard;
+        return path.Length > 1 ? path.TrimEnd('/') : defaultValue;
     }
 
-    private string Word(MapValue consul, string key, string standard, Func<string, bool> isValid, string help)
+    private string ReadWord(MapValue consul, string key, string defaultValue, Func<string, bool> isValid, string help)
     {
         if (consul[key] is not ScalarValue { Kind: ScalarKind.String } value)
-            return standard;
+            return defaultValue;
         if (isValid(value.Text))
             return value.Text;
         findings.Add(
@@ -113,7 +130,7 @@ internal sealed class InstallReader(FindingBag findings)
             $"`{value.Text.Truncate()}` is not a valid value for `{key}`.",
             help
         );
-        return standard;
+        return defaultValue;
     }
 }
 

@@ -401,7 +401,7 @@ internal sealed class HostFacts(string inventory, string datacenter, HostEntry h
     public string? Zone { get; set; }
 
     /// <summary>Before its own placeholders are expanded. Null for a host.</summary>
-    public Pool? Pool { get; } = host.Pool is null ? null : new Pool(host.Name, host.Pool, []);
+    public Pool? Pool { get; } = host.Pool is null ? null : HostSettingsReader.ReadPool(host.Name, host.Pool, []);
 
     /// <summary>
     /// Looks up a built-in placeholder. False if there is no such fact. A null means that this host doesn't have it.

@@ -310,8 +310,9 @@ public sealed class TopologyResolver
             return name.Standard;
         }
 
-        var isHaproxy = draft.Level.Software is { Text: "haproxy" };
-        return new LoadBalancer(draft.Host.Name, draft.Datacenter.Name, draft.Address, draft.Host.Span)
+        var software = SettingWords.Parse<BalancerSoftware>(draft.Level.Software?.Text) ?? BalancerSoftware.Nginx;
+        var kind = software == BalancerSoftware.Haproxy ? HostKinds.Haproxy : HostKinds.Nginx;
+        var balancer = new LoadBalancer(draft.Host.Name, draft.Datacenter.Name, draft.Address, draft.Host.Span)
         {
             AddressSpan = draft.Host.Address?.Span ?? draft.Host.Span,
             Network = draft.Network,
@@ -321,13 +322,12 @@ public sealed class TopologyResolver
             Vars = draft.Placeholders.Vars,
             CustomFiles = resolver.CustomFiles(draft),
             Listeners = listeners.ToImmutable(),
-            Settings = draft.Placeholders.Expand(
-                draft.Level.GetCopiedSettings(isHaproxy ? HostKinds.Haproxy : HostKinds.Nginx)
-            ),
-            IsHaproxy = isHaproxy,
+            Settings = draft.Placeholders.Expand(draft.Level.GetCopiedSettings(kind)),
+            Kind = software,
             InheritedBinary = draft.Level.Consul.Text("binary"),
             Vip = resolver.Vip(draft),
         };
+        return HostSettingsReader.ReadCommonSettings(balancer);
     }
 
     private void CheckSecretNames(IEnumerable<Agent> agents)

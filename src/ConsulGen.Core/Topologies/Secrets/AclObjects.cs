@@ -53,7 +53,7 @@ public sealed record AclObjects(string Primary, ImmutableArray<AclPolicy> Polici
 
     /// <summary>Nobody would install the tokens of an unmanaged host, unless the inventory has their source.</summary>
     private static bool GetsIssuedTokens(Agent agent) =>
-        agent.Security.Acl?.Flag("issue_tokens")
+        agent.IssuesTokens
         ?? agent.IsManaged
             || (
                 agent.Acl.TokenFor("agent") is SecretValue token

@@ -82,7 +82,7 @@ public sealed class ClusterSecrets
 
     /// <summary>The certificate that the cluster's CA issues for one of its agents. Null if it issues none.</summary>
     public RequiredCertificate? FindCertificate(Agent agent) =>
-        Tls.HasExternalCertificates(agent) || TlsFiles.UsedBy(agent).Certificates.IsEmpty ? null : CertificateOf(agent);
+        agent.HasExternalCertificates || TlsFiles.UsedBy(agent).Certificates.IsEmpty ? null : CertificateOf(agent);
 
     internal RequiredCertificate CertificateOf(Agent agent) =>
         new(agent, _loadBalancers.Count == 0 ? [] : _loadBalancers[agent.BundlePath]);

@@ -71,7 +71,7 @@ internal sealed class SecretDistribution
 
     private void AddCertificates(List<Agent> agents)
     {
-        foreach (var agent in agents.Where(a => !Tls.HasExternalCertificates(a)))
+        foreach (var agent in agents.Where(a => !a.HasExternalCertificates))
         {
             var files = _topology.Alike.Share(agent, TlsFiles.UsedBy);
             NeedsCa |= !files.Cas.IsEmpty || !files.Certificates.IsEmpty;

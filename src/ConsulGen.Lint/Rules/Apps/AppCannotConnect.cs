@@ -36,8 +36,8 @@ internal sealed class AppCannotConnect : LintRule
             { Socket: not null } when app.Preset != AppPreset.Generic => "its API has only a Unix socket",
             { Client: not null } => "its API requires a client certificate",
             // An external CA file can contain the mesh's root. auto-encrypt-without-http warns about it.
-            _ when Tls.HasExternalCertificates(agent) => null,
-            { Ca: not null } when !agent.IsServer && Tls.IsAutomatic(agent.Security.Tls) =>
+            _ when agent.HasExternalCertificates => null,
+            { Ca: not null } when !agent.IsServer && agent.HasAutoEncryptPreset =>
                 "its API has only a certificate from auto_encrypt, whose CA isn't in a file",
             _ => null,
         };

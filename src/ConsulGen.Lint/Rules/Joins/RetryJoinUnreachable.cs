@@ -44,7 +44,7 @@ internal sealed class RetryJoinUnreachable : LintRule
     private static void CheckConsulNames(Agent agent, Report report)
     {
         if (
-            agent.Resolver is { } resolver
+            agent.Resolver?.ToWord() is { } resolver
             && DeclaredJoinList(agent) is { } list
             && list.Items.All(i => JoinEntry.Parse(i) is { } entry && DnsService.IsConsulName(agent, entry.Host))
         )

@@ -14,26 +14,26 @@ internal sealed class DnsForwardUnusable : LintRule
             if (agent.Ports.Dns.IsOff)
                 report(
                     forward.Span,
-                    $"{forward.Text} can't forward queries to {agent.Name}, because the agent's DNS port is off.",
+                    $"{forward.Name} can't forward queries to {agent.Name}, because the agent's DNS port is off.",
                     "Set `ports.dns: 8600`, or `dns_forward: null` for this host."
                 );
             else if (DnsService.FromAgent(agent) is null)
                 report(
                     forward.Span,
-                    $"{forward.Text} can't forward queries to {agent.Name}, because the address of the agent's DNS "
+                    $"{forward.Name} can't forward queries to {agent.Name}, because the address of the agent's DNS "
                         + $"is a template.",
                     "Add 127.0.0.1 to `client_addr`, or set `addresses.dns`."
                 );
-            else if (agent.Ports.Dns.Number == DnsService.StandardPort && Clashes(agent, forward.Text))
+            else if (agent.Ports.Dns.Number == DnsService.StandardPort && Clashes(agent, forward.Resolver))
                 report(
                     forward.Span,
-                    $"{forward.Text} and Consul both use port 53 on {agent.Name}. Only one of them can start.",
-                    $"Remove `ports.dns`. Consul then uses port 8600, and {forward.Text} forwards queries to it."
+                    $"{forward.Name} and Consul both use port 53 on {agent.Name}. Only one of them can start.",
+                    $"Remove `ports.dns`. Consul then uses port 8600, and {forward.Name} forwards queries to it."
                 );
             else if (agent.Config.Text("domain") is { Length: > 0 } domain && domain.Trim('.').Length == 0)
                 report(
                     agent.SpanOf(agent.Config["domain"]),
-                    $"{forward.Text} and {agent.Name} forward all names to each other, because the agent's `domain` is "
+                    $"{forward.Name} and {agent.Name} forward all names to each other, because the agent's `domain` is "
                         + $"empty.",
                     "Set a domain, such as `domain: consul`."
                 );
@@ -43,8 +43,12 @@ internal sealed class DnsForwardUnusable : LintRule
     /// <summary>
     /// dnsmasq listens on all addresses, unbound on loopback addresses, and systemd-resolved on 127.0.0.53.
     /// </summary>
-    private static bool Clashes(Agent agent, string resolver) =>
+    private static bool Clashes(Agent agent, DnsResolver resolver) =>
         Listening
             .KnownBindsOf(agent, "dns")
-            .Any(b => Address.IsAny(b) || resolver == "dnsmasq" || (resolver == "unbound" && Address.IsLoopback(b)));
+            .Any(address =>
+                Address.IsAny(address)
+                || resolver == DnsResolver.Dnsmasq
+                || (resolver == DnsResolver.Unbound && Address.IsLoopback(address))
+            );
 }

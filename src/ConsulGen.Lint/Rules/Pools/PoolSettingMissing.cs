@@ -17,7 +17,7 @@ internal sealed class PoolSettingMissing() : LintRule(isConfigurable: false)
                         + $"network in `networks`.",
                     "Set the datacenter's `networks`, such as `networks: [10.0.0.0/16]`."
                 );
-            if (agent.Pool.ValueNames.Any() != agent.Pool.Source["values_command"] is ListValue { Items.Length: > 0 })
+            if (agent.Pool.ValueNames.IsEmpty != agent.Pool.ValuesCommand.IsEmpty)
                 report(
                     agent.SpanOf(agent.Pool.Source["values"] ?? agent.Pool.Source["values_command"]),
                     $"The pool {agent.Name} needs both `values_command` and `values`.",

@@ -54,7 +54,7 @@ internal sealed class PoolSettingUnsupported() : LintRule(isConfigurable: false,
         if (pool.FindStandIn(pool.Source.Without("secrets_command")) is { } early)
             Reject(early, "${…}", "a machine reads this setting before it has its values");
         if (agent.DnsForward is { } resolver && DnsService.FromAgent(agent) is { Address: Pool.Address })
-            Reject(resolver, "dns_forward", "its DNS doesn't listen on 127.0.0.1");
+            Reject(resolver.Source, "dns_forward", "its DNS doesn't listen on 127.0.0.1");
 
         void Reject(Value? value, string setting, string reason) =>
             report(agent.SpanOf(value), $"The pool {pool.Name} can't use `{setting}`, because {reason}.", "Remove it.");

@@ -39,7 +39,7 @@ internal sealed class ServiceAddressUnusable : LintRule
 
     /// <remarks>Run with 1.7.3 and 1.21.4. unbound and systemd-resolved look up the name themselves.</remarks>
     private static bool StopsAtCname(Agent agent) =>
-        agent.DnsForward is { Text: "dnsmasq" } && !DefinitionKeys.IsSet(agent.Config, "recursors");
+        agent.DnsForward?.Resolver == DnsResolver.Dnsmasq && !DefinitionKeys.IsSet(agent.Config, "recursors");
 
     private static string? FindProblem(Agent agent, MapValue service, string address)
     {

@@ -30,7 +30,7 @@ internal sealed class AutoEncryptWithoutHttp : LintRule
                 + $"CA signs the agent's certificate.",
             "Turn on plain HTTP for local commands: remove `ports.http: -1`. Or set `tls.clients: files`, which "
                 + "gives clients certificate files that the commands trust."
-                + (Tls.HasExternalCertificates(client) ? $" Or keep the mesh's current root in {ca}." : "")
+                + (client.HasExternalCertificates ? $" Or keep the mesh's current root in {ca}." : "")
         );
     }
 

@@ -13,7 +13,7 @@ internal sealed class SystemTrustStore : LintRule
 
     public override void Check(Topology topology, Report report)
     {
-        foreach (var agent in topology.Managed.DistinctConfigs.Where(a => !Tls.HasExternalCertificates(a)))
+        foreach (var agent in topology.Managed.DistinctConfigs.Where(a => !a.HasExternalCertificates))
             foreach (var (key, path) in AgentFiles.RequiredFiles(agent))
                 if (!key.EndsWith("ca_path", StringComparison.Ordinal))
                     Check(

@@ -11,33 +11,24 @@ internal static class Gossip
     {
         var keys = new SecurityKeys(block, agent);
         var verify = block["verify"];
-        var strictness = TlsVerification.Read(block);
+        var strictness = keys.Verification;
         keys.Add("encrypt", block["key"] is null ? keys.Secret(GeneratedSecrets.GossipKey) : keys.Or(null, "key"));
         keys.Add(
             "encrypt_verify_incoming",
-            keys.DerivedFrom(verify, ScalarValue.From(strictness == TlsVerification.Full))
+            keys.DerivedFrom(verify, ScalarValue.From(strictness == Verification.Full))
         );
         keys.Add(
             "encrypt_verify_outgoing",
-            keys.DerivedFrom(verify, ScalarValue.From(strictness != TlsVerification.None))
+            keys.DerivedFrom(verify, ScalarValue.From(strictness != Verification.None))
         );
         return keys.Generated;
     }
 }
 
-/// <summary>The values of <c>verify</c>. A running cluster introduces TLS from the last to the first.</summary>
-internal static class TlsVerification
+/// <summary>The values of <c>verify</c>. A running cluster introduces encryption from the last to the first.</summary>
+internal enum Verification
 {
-    public const string Full = "full";
-    public const string Outgoing = "outgoing";
-    public const string None = "none";
-
-    /// <summary>The schema check reports other words. They count as the strictest value.</summary>
-    public static string Read(MapValue block) =>
-        block.Text("verify") switch
-        {
-            Outgoing => Outgoing,
-            None => None,
-            _ => Full,
-        };
+    Full,
+    Outgoing,
+    None,
 }

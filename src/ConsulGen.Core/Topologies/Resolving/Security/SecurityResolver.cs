@@ -9,14 +9,14 @@ namespace ConsulGen.Core.Topologies;
 /// settings share the result.
 /// </summary>
 /// <param name="primaryOf">The primary datacenter if the agents name none.</param>
-/// <param name="frontsOf">Addresses of load balancers that forward TLS connections to the clients of a
+/// <param name="listBalancerAddresses">Addresses of load balancers that forward TLS connections to the clients of a
 /// datacenter.</param>
 /// <param name="hasAutoClients">Whether the clients of a datacenter use <c>auto_encrypt</c>. Called once for each
 /// datacenter.</param>
 internal sealed class SecurityResolver(
     Inventory inventory,
     Func<string, string> primaryOf,
-    Func<DatacenterEntry, ImmutableArray<string>> frontsOf,
+    Func<DatacenterEntry, ImmutableArray<string>> listBalancerAddresses,
     Func<DatacenterEntry, bool> hasAutoClients
 )
 {
@@ -37,7 +37,7 @@ internal sealed class SecurityResolver(
             datacenter.Name,
             host.Primary?.ToLowerInvariant() ?? primaryOf(datacenter.Name),
             host.IsServer && blocks.Tls is not null && HasAutoClients(datacenter),
-            !host.IsServer && Tls.IsAutomatic(blocks.Tls) ? frontsOf(datacenter) : []
+            !host.IsServer && Tls.UsesAutoEncrypt(blocks.Tls) ? listBalancerAddresses(datacenter) : []
         );
         if (_known.TryGetValue((blocks, agent), out var known))
             return known;
@@ -67,17 +67,20 @@ internal sealed class SecurityResolver(
 /// </summary>
 internal sealed class SecurityKeys(MapValue block, AgentSecurity agent)
 {
+    /// <summary>The <c>verify</c> of <c>gossip</c> or <c>tls</c>.</summary>
+    public Verification Verification => SettingWords.Parse<Verification>(block.Text("verify")) ?? Verification.Full;
+
     public MapValue Generated { get; private set; } = MapValue.Empty;
 
     /// <summary>
     /// The value at a path of the block, or a default with the block's position. Null if the block removes it.
     /// </summary>
-    public Value? Or(ScalarValue? usual, params ReadOnlySpan<string> path) =>
+    public Value? Or(ScalarValue? defaultValue, params ReadOnlySpan<string> path) =>
         block.At(path) switch
         {
-            null or MapValue => usual is null ? null : AsDefault(usual),
+            null or MapValue => defaultValue is null ? null : AsDefault(defaultValue),
             ScalarValue { Kind: ScalarKind.Null } => null,
-            var said => said,
+            var declared => declared,
         };
 
     /// <summary>A value that follows from another one in the block, and has its position.</summary>

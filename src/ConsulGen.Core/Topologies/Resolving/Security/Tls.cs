@@ -12,11 +12,11 @@ public static class Tls
     private const string Loopback = "127.0.0.1";
 
     /// <summary>Whether clients get their certificates from servers.</summary>
-    public static bool IsAutomatic(MapValue? block) => block?.Text("clients") == "auto_encrypt";
+    internal static bool UsesAutoEncrypt(MapValue? block) => block?.Text("clients") == "auto_encrypt";
 
-    /// <summary>A pool of clients uses <c>auto_encrypt</c> by default, so that each machine has its own key.</summary>
+    /// <summary>A pool of clients uses <c>auto_encrypt</c> by default, so that each machine has its local key.</summary>
     internal static MapValue? AddPoolDefaults(MapValue? block) =>
-        block is null || block.Text("certificates") == "external"
+        block is null || HasExternalCertificates(block)
             ? block
             : MapValue.Sorted(
                 Merge.Maps(MapValue.Derived(("clients", ScalarValue.From("auto_encrypt"))), block).Entries,
@@ -24,16 +24,16 @@ public static class Tls
             );
 
     /// <summary>Whether another program keeps the agent's CA, certificate and key on its host.</summary>
-    public static bool HasExternalCertificates(Agent agent) => agent.Security.Tls?.Text("certificates") == "external";
+    internal static bool HasExternalCertificates(MapValue? block) => block?.Text("certificates") == "external";
 
     /// <summary>Turns the <c>tls</c> preset into an agent's keys, in the spelling of its version.</summary>
     public static MapValue Resolve(MapValue block, AgentSecurity agent)
     {
         var keys = new SecurityKeys(block, agent);
-        var asks = RequestsCertificate(block, agent);
+        var requestsCert = RequestsCertificate(block, agent);
         var directory = agent.Host.ConfigDir.TrimEnd('/') + "/tls/";
         keys.Add("tls.defaults.ca_file", keys.Or(ScalarValue.From(directory + "ca.pem"), "ca"));
-        if (asks)
+        if (requestsCert)
         {
             keys.Add("auto_encrypt.tls", keys.DerivedFrom(block["clients"], ScalarValue.From(true)));
         }
@@ -43,56 +43,56 @@ public static class Tls
             keys.Add("tls.defaults.key_file", keys.Or(ScalarValue.From(directory + "agent-key.pem"), "key"));
         }
 
-        var gives = agent.IsServer && (IsAutomatic(block) || agent.HasAutoClients);
-        if (gives)
+        var issuesCerts = agent.IsServer && (UsesAutoEncrypt(block) || agent.HasAutoClients);
+        if (issuesCerts)
             keys.Add("auto_encrypt.allow_tls", keys.DerivedFrom(block["clients"], ScalarValue.From(true)));
-        AddVerification(keys, block, agent, gives);
+        AddVerification(keys, block, agent, issuesCerts);
         if (block.Flag("https") is true)
-            AddHttps(keys, block, agent, asks);
-        AddGrpc(keys, agent, asks);
+            AddHttps(keys, block, agent, requestsCert);
+        AddGrpc(keys, agent, requestsCert);
         return keys.Generated;
     }
 
     internal static bool RequestsCertificate(MapValue? block, AgentSecurity agent) =>
-        !agent.IsServer && IsAutomatic(block) && agent.Version.Has(Feature.AutoEncrypt);
+        !agent.IsServer && UsesAutoEncrypt(block) && agent.Version.Has(Feature.AutoEncrypt);
 
-    private static void AddVerification(SecurityKeys keys, MapValue block, AgentSecurity agent, bool gives)
+    private static void AddVerification(SecurityKeys keys, MapValue block, AgentSecurity agent, bool issuesCerts)
     {
-        var strictness = TlsVerification.Read(block);
-        if (strictness == TlsVerification.None)
+        var strictness = keys.Verification;
+        if (strictness == Verification.None)
             return;
         var on = keys.DerivedFrom(block["verify"], ScalarValue.From(true));
         keys.Add("tls.defaults.verify_outgoing", on);
         keys.Add("tls.internal_rpc.verify_server_hostname", on);
         // Clients have no RPC port.
-        if (strictness != TlsVerification.Full || !agent.IsServer)
+        if (strictness != Verification.Full || !agent.IsServer)
             return;
-        var wantsAll =
-            gives
+        var needsAllInterfaces =
+            issuesCerts
             && agent.Version.Has(Feature.AutoEncryptNeedsVerifyIncoming)
             && !agent.Version.Has(Feature.VerifyIncomingOfRpcIsEnough);
-        keys.Add(wantsAll ? "tls.defaults.verify_incoming" : "tls.internal_rpc.verify_incoming", on);
+        keys.Add(needsAllInterfaces ? "tls.defaults.verify_incoming" : "tls.internal_rpc.verify_incoming", on);
     }
 
     /// <summary>
     /// With HTTPS, the plain HTTP port listens only on the host itself, so that no token is sent unencrypted.
     /// </summary>
-    internal static void AddHttps(SecurityKeys keys, MapValue block, AgentSecurity agent, bool asks)
+    internal static void AddHttps(SecurityKeys keys, MapValue block, AgentSecurity agent, bool requestsCert)
     {
         var https = block["https"];
-        if (!asks || agent.Version.Has(Feature.AutoEncryptNames))
+        if (!requestsCert || agent.Version.Has(Feature.AutoEncryptNames))
         {
-            keys.Add("ports.https", keys.DerivedFrom(https, ScalarValue.From(StandardOf("https"))));
-            if (asks)
+            keys.Add("ports.https", keys.DerivedFrom(https, ScalarValue.From(GetDefaultPort("https"))));
+            if (requestsCert)
             {
                 keys.Add("auto_encrypt.dns_san", Names(false));
                 keys.Add("auto_encrypt.ip_san", Names(true));
             }
         }
 
-        var own = agent.Host.ClientAddress.Length > 0 ? OwnMachine(agent.Host.ClientAddress) : "";
-        if (own != agent.Host.ClientAddress)
-            keys.Add("addresses.http", keys.DerivedFrom(https, ScalarValue.From(own)));
+        var local = agent.Host.ClientAddress.Length > 0 ? SelectLoopbackAddresses(agent.Host.ClientAddress) : "";
+        if (local != agent.Host.ClientAddress)
+            keys.Add("addresses.http", keys.DerivedFrom(https, ScalarValue.From(local)));
 
         // Names that others use for the agent. A server only knows the node's name.
         ListValue? Names(bool areIPs)
@@ -109,28 +109,28 @@ public static class Tls
         }
     }
 
-    private static int StandardOf(string port) =>
+    private static int GetDefaultPort(string port) =>
         PortName.Find(port)?.Standard ?? throw new ArgumentException($"no port {port}", nameof(port));
 
     /// <summary>The loopback addresses among some addresses, or the default one.</summary>
-    private static string OwnMachine(string addresses)
+    private static string SelectLoopbackAddresses(string addresses)
     {
-        var own = addresses
+        var local = addresses
             .Split(' ', StringSplitOptions.RemoveEmptyEntries)
             .Where(a => Address.IsLoopback(a) || a.StartsWith("unix://", StringComparison.Ordinal))
             .ToList();
-        return own.Count > 0 ? string.Join(' ', own) : Loopback;
+        return local.Count > 0 ? string.Join(' ', local) : Loopback;
     }
 
     /// <summary>
     /// With a certificate, the agent doesn't start if it has a plain gRPC port and no setting for the one with TLS.
     /// </summary>
-    private static void AddGrpc(SecurityKeys keys, AgentSecurity agent, bool asks)
+    private static void AddGrpc(SecurityKeys keys, AgentSecurity agent, bool requestsCert)
     {
         var isOpen = agent.Host.Grpc > 0;
         if (isOpen && agent.Host.GrpcTls is null && agent.Version.Has(Feature.GrpcTlsPort))
-            keys.Add("ports.grpc_tls", keys.DerivedFrom(null, ScalarValue.From(StandardOf("grpc_tls"))));
-        if (asks && (isOpen || agent.Host.GrpcTls > 0))
+            keys.Add("ports.grpc_tls", keys.DerivedFrom(null, ScalarValue.From(GetDefaultPort("grpc_tls"))));
+        if (requestsCert && (isOpen || agent.Host.GrpcTls > 0))
             keys.Add("tls.grpc.use_auto_cert", keys.DerivedFrom(null, ScalarValue.From(true)));
     }
 }
