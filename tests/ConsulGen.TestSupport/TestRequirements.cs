@@ -17,6 +17,9 @@ internal enum Needs
     /// <summary>What the scripts of a cluster's hosts need: Linux, and bash 4 or later.</summary>
     LinuxHost,
 
+    /// <summary>Like <see cref="LinuxHost"/>, and root, who can change the owner of a file.</summary>
+    LinuxHostAsRoot,
+
     /// <summary>A system that runs the deployment engine.</summary>
     Engine,
 
@@ -60,7 +63,7 @@ internal sealed class TestRequirements(Needs needs, string[] programs)
 
     private readonly string[] _programs = needs switch
     {
-        Needs.LinuxHost => ["bash", .. programs],
+        Needs.LinuxHost or Needs.LinuxHostAsRoot => ["bash", .. programs],
         Needs.Node => ["node", .. programs],
         Needs.Namespaces or Needs.Root => [.. NamespaceTools, .. programs],
         Needs.Systemd => [.. NamespaceTools, Systemd, "mount", "pivot_root", .. programs],
@@ -86,14 +89,15 @@ internal sealed class TestRequirements(Needs needs, string[] programs)
             return "slow: set CONSULGEN_SLOW_TESTS=1";
         if (Programs.Missing(_programs) is { } missing)
             return missing;
-        if (NeedsRoot && !Environment.IsPrivilegedProcess)
+        if ((NeedsRoot || needs == Needs.LinuxHostAsRoot) && !Environment.IsPrivilegedProcess)
             return "needs root";
         if ((NeedsRoot || needs == Needs.Namespaces) && !Namespaces.AreAllowed)
             return "this user can't create network namespaces";
         return needs switch
         {
             Needs.Linux or Needs.Time when !OperatingSystem.IsLinux() => "this is not Linux",
-            Needs.LinuxHost when !IsLinuxHost.Value => "the scripts of hosts need Linux, and bash 4 or later",
+            Needs.LinuxHost or Needs.LinuxHostAsRoot when !IsLinuxHost.Value =>
+                "the scripts of hosts need Linux, and bash 4 or later",
             Needs.Windows when !OperatingSystem.IsWindows() => "this is not Windows",
             Needs.IgnoredCase when !IgnoresCase() => "the temporary directory doesn't ignore case",
             Needs.Engine when OperatingSystem.IsWindows() => "the engine doesn't run on Windows",

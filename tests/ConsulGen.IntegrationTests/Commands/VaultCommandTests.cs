@@ -5,23 +5,7 @@ namespace ConsulGen.Tests.Commands;
 /// <summary>How a bundle's <c>deploy/run.py</c> decrypts secrets without consulgen.</summary>
 public sealed class VaultCommandTests
 {
-    private const string Script = """
-        mkdir tokens
-        echo harmless >password
-        for name in one two three; do printf '{\n  "name": "%s}"\n}\n' $name >tokens/$name.json; done
-        export ANSIBLE_VAULT_PASSWORD_FILE=password ANSIBLE_LOG_PATH=$PWD/log LC_ALL=C.UTF-8
-        ansible-vault encrypt tokens/*.json </dev/null &>output
-        python3 - <<'END'
-        import json, pathlib, subprocess, unittest.mock
-        from consulgen_deploy.entry.vault_command import VaultCommand
-        command = VaultCommand()
-        with unittest.mock.patch("subprocess.run", wraps=subprocess.run) as run:
-            for name in ("one", "two", "three"):
-                print(json.loads(command.decrypt(pathlib.Path(f"tokens/{name}.json"), b""))["name"])
-        print(run.call_count)
-        END
-        grep -s three log
-        """;
+    private static readonly string Script = TestScript.Read("vault/decrypt-tables.sh");
 
     [ConditionalFact("python3", "ansible-vault")]
     public void one_process_decrypts_all_tables_of_tokens_and_logs_none()

@@ -190,30 +190,7 @@ public class BackupConsumerTests
         var script = directory.Write("backup", bundle.Text("hosts/dc1/server1/rootfs" + Script));
 
         var ran = Namespaces.Bash(
-            """
-            set -e
-            consul=$1 work=$2 backup=$3
-            ip link set lo up
-            start() { # in an empty folder
-                "$consul" agent -server -bootstrap-expect=1 -bind=127.0.0.1 -datacenter=dc1 -data-dir="$work/$1" \
-                    >"$work/$1.log" 2>&1 &
-                agent=$!
-                until "$consul" kv put started "$1" >/dev/null 2>&1; do sleep 0.1; done
-            }
-            start before
-            "$consul" kv put kept yes >/dev/null
-            sh "$backup" >/dev/null
-            kill -9 $agent; wait $agent 2>/dev/null || :
-            rm -rf "$work/before"
-            start after
-            if "$consul" kv get kept 2>/dev/null; then exit 1; fi
-            "$consul" snapshot restore "$work"/snapshots/*.snap >/dev/null
-            "$consul" kv get kept
-            "$consul" kv get started
-            grep -c '^consul_backup' "$work/consul-backup.prom"
-            # Consul 1.8 creates snapshots that everyone can read and write.
-            stat -c %a "$work"/snapshots/*.snap
-            """,
+            TestScript.Read("backup/restore.sh"),
             ConsulBinaries.Path(version),
             directory.Path,
             script
@@ -249,30 +226,7 @@ public class BackupConsumerTests
             _directory.Write("snapshots/not-ours.snap", "");
             if (tokens)
                 _directory.Write("token", Token);
-            Programs(
-                "consul",
-                """
-                echo "$*" >>"$0.calls"
-                env >>"$0.calls"
-                for last do :; done
-                case "$*" in
-                    *-h) echo '  -token-file=<value>' ;;
-                    info*) [ "${info-}" != fail ] &&
-                        printf 'consul:\n\tknown_servers = 1\n\tleader = %s\n\tleader_addr = 10.0.0.9:8300\n' \
-                            "${info-true}" ;;
-                    *save*)
-                        if [ -n "${first_error-}" ] && [ ! -e "$0.asked" ]; then
-                            touch "$0.asked"
-                            echo "$first_error" >&2
-                            exit 1
-                        fi
-                        printf 'state' >"$last"
-                        [ -z "${origin-}" ] || echo "consulgen-origin dc1 $origin prod" | gzip >"$last"
-                        [ "${save-}" != fail ] ;;
-                    *inspect*) [ "${inspect-}" != fail ] && cat "$last" ;;
-                esac
-                """
-            );
+            Programs("consul", TestScript.Read("backup/fake-consul.sh"));
             Programs("sleep", "");
             Programs(
                 "date",

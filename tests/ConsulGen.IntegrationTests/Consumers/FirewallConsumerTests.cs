@@ -70,18 +70,7 @@ public class FirewallConsumerTests
                 "/etc/firewalld/policies/",
                 from,
                 "112 8301 8500 8600 9000",
-                """
-                mount -t tmpfs none /run
-                mount -t tmpfs none /var/log
-                mkdir -p /run/firewalld/policies
-                cp "$2" /run/firewalld/policies
-                mount --bind /run/firewalld /etc/firewalld
-                export DBUS_SYSTEM_BUS_ADDRESS=unix:path=/run/bus
-                dbus-daemon --session --address="$DBUS_SYSTEM_BUS_ADDRESS" --fork
-                firewalld --nofork --nopid >/dev/null 2>&1 &
-                until firewall-cmd --state; do sleep 0.2; done >/dev/null 2>&1
-                firewall-cmd -q --add-port=9000/tcp
-                """
+                TestScript.Read("firewall/load-firewalld.sh")
             )
         );
 
@@ -134,23 +123,7 @@ public class FirewallConsumerTests
 
         // Two connected machines. The protected one listens on all ports with both protocols.
         var ran = Namespaces.Bash(
-            $$"""
-            set -e
-            ip link set lo up
-            unshare --net sleep infinity & there=$!
-            until [[ $(readlink /proc/$there/ns/net) != "$(readlink /proc/self/ns/net)" ]]; do sleep 0.02; done
-            ip link add guard type veth peer name other netns $there
-            ip link set guard up
-            ip addr add 10.255.0.1/32 dev guard
-            ip route add default dev guard
-            in_there() { nsenter --net=/proc/$there/ns/net "$@"; }
-            in_there ip link set other up
-            in_there ip addr add "$1/32" dev other
-            in_there ip route add default dev other
-            {{load}}
-            python3 "$3" serve $4 >/dev/null &
-            in_there python3 "$3" ask $4
-            """,
+            TestScript.Read("firewall/probe-ports.sh", ("LOAD_RULES", load)),
             from,
             file,
             probe,

@@ -101,25 +101,7 @@ public class HaproxyConsumerTests
         File.WriteAllText(machines["haproxy.cfg"], config);
         File.WriteAllText(machines["agent.py"], Agent);
 
-        var answers = machines.Do(
-            $$"""
-            machine lb 10.0.2.1
-            for i in 1 2 3; do
-                machine s$i 10.0.0.$i
-                on s$i python3 $scratch/agent.py 10.0.0.$i '"10.0.0.1:8300"' >/dev/null 2>&1 &
-            done
-            on lb haproxy -db -f $scratch/haproxy.cfg >/dev/null 2>&1 &
-            ask() { on lb curl -s -m 2 http://10.0.2.1:8500/v1/kv/a; }
-            for i in {1..100}; do [[ $(ask; ask; ask; ask; ask; ask) != *10.0.0.3* ]] || break; sleep 0.2; done
-            for i in {1..{{waiting}}}; do on lb curl -s http://10.0.2.1:8500/wait >/dev/null 2>&1 & done
-            sleep 3
-            on s3 fuser -s -k 8500/tcp
-            while on s3 fuser -s 8500/tcp; do sleep 0.1; done
-            for i in {1..20}; do
-                on lb curl -s -m 9 -o /dev/null -w '%{http_code} %{time_total}\n' http://10.0.2.1:8500/v1/kv/a
-            done | awk '$1 != 200 { lost++ } $2 > 2 { slow++ } END { print lost + 0, slow + 0 }'
-            """
-        );
+        var answers = machines.Do(TestScript.Read("haproxy/stopped-server.sh", ("WAITING", $"{waiting}")));
 
         Assert.Matches("^[01] 0$", answers);
     }
@@ -145,20 +127,7 @@ public class HaproxyConsumerTests
         File.WriteAllText(machines["agent.py"], Agent);
         File.WriteAllText(machines["resolv.conf"], "nameserver 10.0.2.1\n");
 
-        var answer = machines.Do(
-            $$"""
-            machine lb 10.0.2.1; machine s1 10.0.0.1
-            on s1 python3 $scratch/agent.py 10.0.0.1 '"10.0.0.1:8300"' >/dev/null 2>&1 &
-            on lb unshare --mount bash -c 'mount --bind $0/resolv.conf /etc/resolv.conf &&
-                exec haproxy -db -f $0/haproxy.cfg' $scratch >$scratch/log 2>&1 &
-            for i in {1..100}; do ! grep -qs 'could not resolve' $scratch/log || break; sleep 0.1; done
-            on lb dnsmasq -k --no-resolv --no-hosts --user=root --address=/{{name}}/10.0.0.1 >/dev/null 2>&1 &
-            ask() { exec 3<>/dev/tcp/10.0.2.1/8500 && printf 'GET /v1/kv/a HTTP/1.0\r\n\r\n' >&3 && tail -n 1 <&3; }
-            export -f ask
-            for i in {1..100}; do [[ $(on lb timeout 5 bash -c ask 2>/dev/null) != 10.0.0.1 ]] ||
-                { echo found; break; }; sleep 0.2; done
-            """
-        );
+        var answer = machines.Do(TestScript.Read("haproxy/late-dns.sh", ("SERVER_NAME", name)));
 
         Assert.Equal("found", answer);
     }

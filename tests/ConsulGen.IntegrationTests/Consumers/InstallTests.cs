@@ -20,50 +20,7 @@ public class InstallTests
     [ConsulSince("1.7.3")]
     public void a_failure_brings_the_old_files_back(string version)
     {
-        var said = Tell(
-            version,
-            """
-            look() { # WHAT
-                local process=$(process) files='other files'
-                ! diff -r /etc/consul.d before >/dev/null || files='old files'
-                echo "$1: $(systemctl is-active consul), $files," \
-                    "$( ((process == pid)) && echo same || echo new) process"
-                pid=$process
-            }
-            mkdir -p secrets/rootfs/etc/consul.d/tls
-            cd secrets/rootfs/etc/consul.d/tls
-            openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:prime256v1 -nodes -days 2 \
-                -subj /CN=server.dc1.consul \
-                -addext subjectAltName=DNS:server.dc1.consul,DNS:localhost,IP:127.0.0.1 -keyout agent-key.pem \
-                -out agent.pem 2>/dev/null
-            cp agent.pem ca.pem
-            cd /root
-            for bundle in good quiet unreachable; do cp -r secrets/rootfs "$bundle/hosts/dc1/server1"; done
-
-            install unreachable >said
-            grep -m 1 ^server1: said | grep -o -e 'consul did not start' -e 'cannot assign requested address' | uniq
-            tail -n 1 said | grep -o 'the old files are back'
-            echo "tables: $(nft list tables | wc -l)," \
-                "files: $(find /etc/consul.d /var/lib/consulgen /etc/nftables.d -type f 2>/dev/null | wc -l)"
-
-            install good | tail -n 1
-            until consul kv put kept yes >/dev/null 2>&1; do sleep 0.2; done
-            cp -a /etc/consul.d before
-            pid=$(process)
-            install unreachable --restart | grep -o 'the old files are back'
-            look 'wrong address'
-            openssl ecparam -name prime256v1 -genkey -noout \
-                -out good/hosts/dc1/server1/rootfs/etc/consul.d/tls/agent-key.pem 2>/dev/null
-            install good | grep -o -e 'Failed reloading tls configuration' -e 'the old files are back'
-            look 'wrong key'
-            install quiet | tail -n 1
-            install quiet --restart | tail -n 1
-            look 'in the end'
-            # install.sh doesn't wait for a leader, and an election can take longer than Consul holds a request.
-            for _ in {1..10}; do consul operator raft list-peers &>/dev/null && break; sleep 1; done
-            consul kv get kept
-            """
-        );
+        var said = Tell(version, TestScript.Read("install/rollback.sh"));
 
         Assert.Equal(
             $"""
@@ -186,26 +143,7 @@ public class InstallTests
     {
         var said = SystemdMachine.Tell(
             version,
-            Functions
-                + """
-                mkdir /opt/bin
-                cp /usr/local/bin/consul /opt/bin/consul-1.21.4
-                install old | tail -n 1
-                install new --restart
-                for version in 1.21.5 1.22.2; do
-                    printf '%s\n' '#!/bin/bash' "echo Consul v$version; [[ \$1 != agent ]]" >/opt/bin/consul-$version
-                done
-                install new --restart
-                chmod 755 /opt/bin/consul-*
-                install new | tail -n 1
-                install patch --restart | tail -n 1
-                readlink /opt/bin/consul
-                systemctl is-active consul
-                install new --restart --keep-rollback | tail -n 1
-                run rollback new | cut -d. -f1-3
-                readlink /opt/bin/consul
-                install old --restart | tail -n 1
-                """,
+            Functions + TestScript.Read("install/failed-upgrade.sh"),
             ("old", Inventory("1.21.4, binary: /opt/bin/consul", "systemd", SystemdMachine.Address)),
             ("patch", Inventory("1.21.5, binary: /opt/bin/consul", "systemd", SystemdMachine.Address)),
             ("new", Inventory("1.22.2, binary: /opt/bin/consul", "systemd", SystemdMachine.Address))
@@ -237,24 +175,7 @@ public class InstallTests
     {
         var said = SystemdMachine.Tell(
             version,
-            """
-            run() { lb/install.sh "$1" --porcelain lb/hosts/dc1/lb1 2>&1 | grep -E '^(lacks|manual|problem|summary)'; }
-            program() { printf '#!/bin/sh\n%s\n' "$2" >"/usr/local/bin/$1" && chmod 755 "/usr/local/bin/$1"; }
-            mkdir -p /etc/nginx/modules-enabled /var/{log,lib}/nginx
-            echo 'user root; pid /run/nginx.pid; events {}' >/etc/nginx/nginx.conf
-            run check | cut -d. -f1
-            sed -i '1i include /etc/nginx/modules-enabled/*.conf;' /etc/nginx/nginx.conf
-            run check | cut -d. -f1
-            echo 'load_module /usr/lib/nginx/modules/ngx_stream_module.so;' >/etc/nginx/modules-enabled/50.conf
-            touch /root/booleans
-            echo 'other_port_t tcp 80, 8500' >/root/ports
-            program selinuxenabled true
-            program getsebool 'grep "$1" /root/booleans'
-            program setsebool 'echo "$2 --> $3" >>/root/booleans'
-            program semanage '[ $2 = -l ] && cat /root/ports || echo "$4 $6 1, $7" >>/root/ports'
-            run apply
-            run check
-            """,
+            TestScript.Read("install/selinux.sh"),
             (
                 "lb",
                 $$"""
@@ -295,29 +216,7 @@ public class InstallTests
     {
         var said = SystemdMachine.Tell(
             version,
-            Functions
-                + """
-                mkdir -p /etc/supervisor/conf.d
-                cat >/etc/supervisord.conf <<'CONF'
-                [unix_http_server]
-                file=/run/supervisor.sock
-                [supervisord]
-                logfile=/run/supervisord.log
-                [rpcinterface:supervisor]
-                supervisor.rpcinterface_factory = supervisor.rpcinterface:make_main_rpcinterface
-                [supervisorctl]
-                serverurl=unix:///run/supervisor.sock
-                [include]
-                files=/etc/supervisor/conf.d/*.conf
-                CONF
-                supervisord -c /etc/supervisord.conf
-                install good | tail -n 1
-                install good | tail -n 1
-                install debug | tail -n 1
-                install unreachable --restart | grep -o 'the old files are back'
-                install debug | tail -n 1
-                supervisorctl status | grep -oE 'consul +(STARTING|RUNNING)' | tr -s ' ' | cut -d' ' -f1
-                """,
+            Functions + TestScript.Read("install/supervisor.sh"),
             ("good", Inventory(version, "supervisor", SystemdMachine.Address)),
             ("debug", Inventory(version, "supervisor", SystemdMachine.Address, ", log_level: DEBUG")),
             ("unreachable", Inventory(version, "supervisor", SystemdMachine.Address, ", client_addr: 10.79.0.99"))
@@ -345,22 +244,7 @@ public class InstallTests
         const string External = ", install: external, binary: /opt/consul-bin";
         var said = SystemdMachine.Tell(
             version,
-            Functions
-                + """
-                upgrade() { # VERSION
-                    rm /opt/consul-bin
-                    printf '%s\n' '#!/bin/bash' "[[ \$1 != agent ]] || { echo '==> cannot load data'; exit 1; }" \
-                        "echo Consul v$1" >/opt/consul-bin
-                    chmod 755 /opt/consul-bin
-                    "$1/install.sh" apply --restart "$1/hosts/dc1/server1" 2>&1 >/dev/null | sed -n '1p; $p'
-                    cp --remove-destination /usr/local/bin/consul /opt/consul-bin
-                    install old | tail -n 1
-                }
-                cp /usr/local/bin/consul /opt/consul-bin
-                install old >/dev/null
-                upgrade 1.21.5
-                upgrade 1.22.2
-                """,
+            Functions + TestScript.Read("install/failed-package-upgrade.sh"),
             ("old", Inventory("1.21.4" + External, "systemd", SystemdMachine.Address)),
             ("1.21.5", Inventory("1.21.5" + External, "systemd", SystemdMachine.Address)),
             ("1.22.2", Inventory("1.22.2" + External, "systemd", SystemdMachine.Address))
@@ -383,38 +267,7 @@ public class InstallTests
     {
         var said = SystemdMachine.Tell(
             version,
-            Functions
-                + """
-                look() {
-                    echo "$(getent hosts consul.service.consul | wc -l) name, $(nft list tables | wc -l) table," \
-                        "$(ip -o link | grep -c consul-dns) links, $(grep -c DEBUG /etc/consul.d/consul.hcl) debug"
-                }
-                run check dnsmasq | grep lacks # Debian's dnsmasq-base has no unit.
-                printf '%s\n' '[Service]' 'ExecStart=/usr/sbin/dnsmasq -k -u root -R --conf-dir=/etc/dnsmasq.d' \
-                    '[Install]' 'WantedBy=multi-user.target' >/etc/systemd/system/dnsmasq.service
-                mkdir /etc/dnsmasq.d
-                echo 'hosts: dns' >/etc/nsswitch.conf
-                if systemctl cat systemd-resolved >/dev/null 2>&1; then
-                    systemctl mask --quiet systemd-resolved # So that the bundle which needs it fails below.
-                fi
-                rm -f /etc/resolv.conf # It can be a link to a file of systemd-resolved.
-                echo 'nameserver 192.0.2.1' >/etc/resolv.conf
-                install dnsmasq >/dev/null
-                until consul catalog services -http-addr 127.0.0.1:8500 2>/dev/null | grep -q consul; do sleep 0.2; done
-                run check dnsmasq --porcelain | grep -e ^broken -e ^action | cut -d' ' -f1-9
-                echo 'nameserver 127.0.0.1' >/etc/resolv.conf
-                run check dnsmasq
-                printf '%s\n' '#!/bin/sh' >/usr/local/bin/resolvectl # but its unit needs a running systemd-resolved
-                chmod 755 /usr/local/bin/resolvectl
-                install resolved | tail -n 1
-                look
-                install other --keep-rollback | tail -n 1
-                look
-                run rollback other
-                look
-                run rollback other
-                run check dnsmasq
-                """,
+            Functions + TestScript.Read("install/rollback-of-units.sh"),
             ("dnsmasq", Inventory(version, "systemd", SystemdMachine.Address) + "\ndns_forward: dnsmasq"),
             ("resolved", Inventory(version, "systemd", SystemdMachine.Address) + "\ndns_forward: systemd-resolved"),
             (
@@ -476,42 +329,7 @@ public class InstallTests
             + "\nbackup: { every: 1h, token_file: /etc/token }\nlint: { ignore: { plaintext-secret: a test } }";
         var said = SystemdMachine.Tell(
             version,
-            Functions
-                + """
-                look() { run check "${1-good}" --porcelain --restart | grep -E '^(problem|needs|action|backup)'; }
-                copy() { cp --remove-destination /usr/local/bin/consul /opt/bin/consul-1.21.4; }
-                mkdir /opt/bin
-                copy
-                touch /etc/token
-                install good >/dev/null
-                until consul acl bootstrap >bootstrap 2>/dev/null; do sleep 0.2; done
-                export CONSUL_HTTP_TOKEN=$(sed -n 's/^SecretID: *//p' bootstrap)
-                echo "$CONSUL_HTTP_TOKEN" >/etc/token
-                install good --backup
-                for name in default dns; do consul acl set-agent-token $name "$CONSUL_HTTP_TOKEN" >/dev/null; done
-                look
-                install good | tail -n 1
-                grep -oE '"(default|dns)"' /opt/consul/acl-tokens.json
-                CONSUL_HTTP_TOKEN= consul acl token read -self | grep -o 'Anonymous Token'
-
-                copy
-                echo >>/opt/bin/consul-1.21.4
-                systemctl restart consul
-                look
-                install good --restart | cut -d. -f1-5
-                copy
-                echo /opt/bin/consul-1.21.4 >>/var/lib/consulgen/programs
-                install good --restart | tail -n 1
-                look
-                look unit
-
-                cp /opt/bin/consul /opt/bin/launcher
-                mkdir /etc/systemd/system/consul.service.d
-                printf '[Service]\nExecStart=\nExecStart=/opt/bin/launcher agent -config-dir /etc/consul.d\n' \
-                    >/etc/systemd/system/consul.service.d/launcher.conf
-                systemctl daemon-reload && systemctl restart consul
-                run check good --porcelain | grep -c ^summary
-                """,
+            Functions + TestScript.Read("install/drift.sh"),
             ("good", inventory),
             ("unit", inventory + "\nsystemd: { Service: { Nice: 1 } }")
         );
@@ -546,37 +364,7 @@ public class InstallTests
         var inventory = Inventory(version, "systemd", SystemdMachine.Address) + "\nfirewall: nftables\nbackup: {}";
         var said = SystemdMachine.Tell(
             version,
-            Functions
-                + """
-                # Every word of the script that is a program here. Only those can be found, except the hidden one.
-                mkdir all # Only the backup uses gzip.
-                for word in gzip $(grep -v '^ *#' old/install.sh | grep -oE '[a-z][a-z0-9-]+' | sort -u); do
-                    ! path=$(type -P "$word") || ln -s "$path" all
-                done
-                sed -i 's|PATH="$PATH:[^"]*"||' {old,new}/install.sh
-                state() { find /etc /opt /var/lib/consulgen -printf '%p %C@\n' 2>&1 | sort; }
-                only() { PATH=/root/all /bin/bash "$2/install.sh" "$1" "${@:3}" "$2/hosts/dc1/server1" 2>&1; }
-                optional=()
-                for path in all/*; do
-                    name=${path#all/} before=$(state)
-                    mv "$path" hidden
-                    if [[ $(only check old --porcelain) != *"lacks $name. Install the package "* ]]; then
-                        optional+=("$path")
-                    elif [[ $(only apply old) != "server1: lacks $name. "* || $(state) != "$before" ]]; then
-                        echo "wrong without $name: $(only apply old) $(diff <(echo "$before") <(state))"
-                    else
-                        echo "$name" >>required
-                    fi
-                    mv hidden "$path"
-                done
-                grep -cxE 'flock|getent|groupadd|ip|nft|ss|tar|diff' required
-                rm "${optional[@]}"
-                only apply old | tail -n 1
-                only check new --diff | grep -e '^[+]log' -e 'not found'
-                only apply new --keep-rollback | tail -n 1
-                only rollback new
-                only remove old | grep -v 'its data is in'
-                """,
+            Functions + TestScript.Read("install/missing-programs.sh"),
             ("old", inventory),
             ("new", inventory.Replace("data_dir:", "log_level: DEBUG, data_dir:", StringComparison.Ordinal))
         );

@@ -5,26 +5,7 @@ public class KeepalivedConsumerTests
 {
     private const string Stream = "/usr/lib/nginx/modules/ngx_stream_module.so";
 
-    private const string Functions = $$"""
-        module='load_module {{Stream}}; master_process off; daemon off; error_log stderr; events {}'
-        balance() { # MACHINE ADDRESS
-            local root=$scratch/$1
-            machine "$1" "$2"
-            sed -i "s,\"/etc/nginx/,\"$root/etc/nginx/," "$root"/etc/nginx/modules-enabled/*
-            echo "$module pid $root/pid; include $root/etc/nginx/modules-enabled/*.conf;" >$root/nginx.conf
-            # keepalived runs no script from a folder where others may write.
-            on "$1" unshare --mount bash -c '
-                cd "$0"
-                mount --bind usr/local/sbin /usr/local/sbin
-                mount --bind etc/keepalived /etc/keepalived
-                mount -t tmpfs none /run
-                sysctl -q -p etc/sysctl.d/*
-                nginx -c "$0/nginx.conf" -e stderr &
-                /usr/local/sbin/consul-vip prepare &&
-                    exec keepalived --dont-fork --log-console' "$root" >$root/log 2>&1 &
-        }
-
-        """;
+    private static readonly string Functions = TestScript.Read("keepalived/functions.sh", ("STREAM_MODULE", Stream));
 
     [ConditionalTheory(Needs.Root, "nginx", Stream, "keepalived")]
     [InlineData("host-services/dc1/lb1", "host-services/dc1/lb2")]
@@ -38,23 +19,7 @@ public class KeepalivedConsumerTests
             File.WriteAllText(machines[host.Name] + "/etc/keepalived/consul.password", "the same on both");
         }
 
-        machines.Do(
-            Functions
-                + """
-                machine web1 10.20.1.1
-                machine client 10.20.9.9
-                answer="return 'HTTP/1.0 200 OK\r\n\r\n\"\$remote_addr:1\"';"
-                echo "$module pid $scratch/web1/pid; stream { server { listen 8500; $answer } }" \
-                    >$scratch/web1/nginx.conf
-                on web1 nginx -c "$scratch/web1/nginx.conf" -e stderr >$scratch/web1/log 2>&1 &
-                ask() { exec 3<>/dev/tcp/10.20.2.100/8500 && printf 'GET / HTTP/1.0\r\n\r\n' >&3 && tail -n 1 <&3; }
-                export -f ask
-                comes_through() { until [[ $(on client timeout 5 bash -c ask 2>/dev/null) == "\"$1:1\"" ]]; do
-                    sleep 0.2; done; }
-                balance lb1 10.20.2.1
-                balance lb2 10.20.2.2
-                """
-        );
+        machines.Do(Functions + TestScript.Read("keepalived/start-with-web-server.sh"));
 
         machines.Do("comes_through 10.20.2.1");
         machines.Do("ip link set vlb1 down; comes_through 10.20.2.2");
@@ -93,27 +58,7 @@ public class KeepalivedConsumerTests
             File.WriteAllText(path, file.Text);
         }
 
-        machines.Do(
-            Functions
-                + $$"""
-                chmod 755 $scratch/lb?/usr/local/sbin/consul-vip
-                machine servers 10.0.0.1
-                machine client 10.0.9.9
-                for i in {2..{{servers}}}; do on servers ip addr add 10.0.0.$i/32 dev eth0; done
-                openssl req -x509 -newkey rsa:2048 -nodes -subj /CN=test -keyout $scratch/key \
-                    -out $scratch/cert 2>/dev/null
-                answer="ssl_certificate $scratch/cert; ssl_certificate_key $scratch/key;"
-                answer+=" access_log off; return 200 \$remote_addr;"
-                echo "$module pid $scratch/servers/pid; http { server { listen 8501 ssl; $answer } }" \
-                    >$scratch/nginx.conf
-                on servers nginx -c $scratch/nginx.conf -e stderr >$scratch/servers/log 2>&1 &
-                balance lb1 10.0.0.11
-                balance lb2 10.0.0.12
-                ask() { on client curl -sk -m 4 https://10.0.0.100:8501/; }
-                comes_through() { for i in {1..200}; do [[ $(ask) != "$1" ]] || return 0; sleep 0.2; done; return 1; }
-                comes_through 10.0.0.11
-                """
-        );
+        machines.Do(Functions + TestScript.Read("keepalived/start-with-servers.sh", ("SERVERS", $"{servers}")));
 
         machines.Do(
             """

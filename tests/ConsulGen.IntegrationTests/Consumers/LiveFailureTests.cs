@@ -39,141 +39,27 @@ public sealed class LiveFailureTests(ITestOutputHelper log)
 
         """;
 
-    private const string Users = """
-        { prepare && apply; } &>~/log || { tail -n 40 ~/log; exit 1; }
-        url=http://10.0.2.100:8500/v1/kv header=@$HOME/header
-        echo "X-Consul-Token: $(<~/secrets/management.token)" >~/header
-        write() {
-            i=$((i + 1))
-            curl -sf -m 2 -H "$header" -X PUT "$url/w/$i" -d x && echo "w/$i" >>~/acknowledged
-        }
-        watch() {
-            curl -sf -m 12 -H "$header" -D ~/watched "$url/w/?keys&wait=10s&index=${index:-1}" &&
-                index=$(sed -n 's/^X-Consul-Index: \([0-9]*\).*/\1/pI' ~/watched)
-        }
-        look_up() { on w1 'dig +short +time=1 +tries=2 @127.0.0.1 web.service.consul | grep -qx 10.0.1.1'; }
-        as_admin() { # HOST COMMAND
-            on "$1" "read -r CONSUL_HTTP_TOKEN; export CONSUL_HTTP_TOKEN; ${*:2}" <~/secrets/management.token
-        }
-        wait_for_voters() { # a server that comes back votes after 10 seconds
-            for _ in {1..60}; do
-                ! as_admin w1 'curl -s -H "X-Consul-Token: $CONSUL_HTTP_TOKEN" \
-                    127.0.0.1:8500/v1/operator/autopilot/health' | grep -q '"FailureTolerance":1' || return 0
-                sleep 1
-            done
-            return 1
-        }
-        count_lost() {
-            sort ~/acknowledged >~/sorted # first, because writes go on
-            as_admin w1 'consul kv get -keys w/' | sort >~/kept
-            echo "lost: $(comm -23 ~/sorted ~/kept | wc -l) of $(wc -l <~/sorted)"
-        }
-        keep_closed s{1,2,3}/{8300,8301,8500} w1/{8301,8500}
-        ask write write
-        ask watch watch
-        ask names look_up
-        sleep 3
-
-        """;
+    private static readonly string Users = TestScript.Read("failures/start-clients.sh");
 
     [ConditionalTheory(Needs.Lab, "haproxy", "keepalived", "unbound", "dig", "nft", "tc")]
     [ConsulSince("1.7.3")]
     public void writes_pause_for_seconds_and_none_is_lost(string version) =>
-        Check(
-            version,
-            scenarios: 7,
-            """
-            during 'the leader restarts' on $(leader w1) 'systemctl restart consul'
-            leader=$(leader w1)
-            during 'the leader loses its power' crash $leader
-            during 'it comes back' start $leader
-            wait_for_voters
-            during 'a load balancer loses its power' crash lb1
-            during 'it comes back' start lb1
-            leader=$(leader w1)
-            lose_both() { crash $leader; crash lb1; }
-            during 'the leader and a load balancer lose their power' lose_both
-            start_both() { boot $leader; boot lb1; wait_for $leader; wait_for lb1; }
-            during 'both come back' start_both
-            count_lost
-            """
-        );
+        Check(version, scenarios: 7, TestScript.Read("failures/power-loss.sh"));
 
     [ConditionalTheory(Needs.Lab, "haproxy", "keepalived", "unbound", "dig", "nft", "tc")]
     [ConsulSince("1.7.3")]
     public void a_bad_network_loses_no_write(string version) =>
-        Check(
-            version,
-            scenarios: 8,
-            """
-            leader=$(leader w1)
-            during 'the leader loses its network' unplug $leader
-            during 'it comes back' plug $leader
-            wait_for_voters
-            leader=$(leader w1)
-            lose_packets() {
-                nsenter --net=/run/netns/$leader nft \
-                    'table ip loss { chain in { type filter hook input priority -10; numgen random mod 5 0 drop; }; }'
-            }
-            during 'the leader loses every fifth packet' lose_packets
-            during 'it gets all packets' nsenter --net=/run/netns/$leader nft delete table ip loss
-            during 'the leader has a slow network' nsenter --net=/run/netns/$leader \
-                tc qdisc add dev eth0 root tbf rate 512kbit burst 10kb latency 200ms
-            during 'it is fast again' nsenter --net=/run/netns/$leader tc qdisc delete dev eth0 root
-            during 'the resolver restarts' on w1 'systemctl restart unbound'
-            during 'the firewall restarts' on $(leader w1) 'systemctl restart nftables'
-            count_lost
-            """
-        );
+        Check(version, scenarios: 8, TestScript.Read("failures/bad-network.sh"));
 
     [ConditionalTheory(Needs.Lab, "haproxy", "keepalived", "unbound", "dig", "nft", "tc")]
     [ConsulSince("1.7.3")]
     public void the_next_deployment_finishes_one_that_was_killed(string version) =>
-        Check(
-            version,
-            scenarios: 2,
-            """
-            sed -i 's/servers: {/servers: { agent: { performance: { raft_multiplier: 2 } },/' "$INVENTORY"
-            kill_install() {
-                deploy & local deployment=$!
-                until on s1 'test -e /var/lib/consulgen/consul.undo'; do
-                    [[ -d /proc/$deployment ]] || return 1
-                    sleep 0.1
-                done
-                on s1 'kill -KILL $(fuser /var/lib/consulgen 2>/dev/null)'
-                ! wait $deployment
-            }
-            during 'something kills install.sh in a rolling change' kill_install
-            during 'the next deployment finishes it' deploy
-            for host in s1 s2 s3; do
-                as_admin $host 'curl -s -H "X-Consul-Token: $CONSUL_HTTP_TOKEN" 127.0.0.1:8500/v1/agent/self' |
-                    grep -qE '"ConsulRaftHeartbeatTimeout": *"2s"'
-            done
-            count_lost
-            """
-        );
+        Check(version, scenarios: 2, TestScript.Read("failures/killed-deployment.sh"));
 
     [ConditionalTheory(Needs.Lab, "haproxy", "keepalived", "unbound", "dig", "nft", "tc")]
     [ConsulSince("1.7.3")]
     public void a_deployment_can_be_repeated_after_a_host_was_unreachable(string version) =>
-        Check(
-            version,
-            scenarios: 2,
-            """
-            sed -i 's/servers: {/servers: { agent: { performance: { raft_multiplier: 2 } },/' "$INVENTORY"
-            lose_host() { unplug s2 && ! deploy && plug s2; }
-            during 'Ansible cannot reach a server' lose_host
-            restart_proxies() {
-                apply & local deployment=$!
-                while [[ -d /proc/$deployment ]]; do
-                    for host in lb1 lb2; do on $host 'systemctl restart haproxy'; sleep 3; done
-                done
-                wait $deployment && check_promise
-            }
-            during 'load balancers restart during a deployment' restart_proxies
-            count_lost
-            """
-        );
+        Check(version, scenarios: 2, TestScript.Read("failures/unreachable-host.sh"));
 
     [ConditionalTheory(Needs.Lab, "haproxy", "keepalived", "unbound", "dig", "nft", "tc")]
     [ConsulSince("1.7.3")]
@@ -181,18 +67,7 @@ public sealed class LiveFailureTests(ITestOutputHelper log)
         Check(
             version,
             scenarios: 1,
-            """
-            certificate() { # that the agent presents
-                on s1 'openssl s_client -connect 127.0.0.1:8501 </dev/null 2>/dev/null | openssl x509'
-            }
-            old=$(certificate)
-            renew() {
-                consulgen secrets "$INVENTORY" -o ~/secrets --rotate s1 && deploy &&
-                    new=$(certificate) && [[ $new != "$old" ]]
-            }
-            during 'a certificate is renewed' renew
-            count_lost
-            """,
+            TestScript.Read("failures/renewed-certificate.sh"),
             inventory: Inventory
                 .Replace("tls: {}", "tls: { https: true }", StringComparison.Ordinal)
                 .Replace("client_addr:", "addresses: { http: 0.0.0.0 }, client_addr:", StringComparison.Ordinal)
@@ -218,38 +93,7 @@ public sealed class LiveFailureTests(ITestOutputHelper log)
     [ConditionalTheory(Needs.Lab, "haproxy", "keepalived", "unbound", "dig", "nft", "/usr/bin/qemu-x86_64", Clock)]
     [ConsulSince("1.7.3")]
     public void a_clock_that_jumps_loses_no_write(string version) =>
-        Check(
-            version,
-            scenarios: 4,
-            $$"""
-            leader=$(leader w1)
-            set_clock() { on $leader "echo $1 >/run/clock"; }
-            set_clock +0
-            # Go reads the clock without libc, so libfaketime can only change it for an emulator.
-            on $leader 'emulator="/usr/bin/qemu-x86_64 -E LD_PRELOAD="
-                mkdir -p /run/systemd/system/consul.service.d
-                printf "%s\n" "[Service]" MemoryDenyWriteExecute=no SystemCallFilter= \
-                    "Environment=LD_PRELOAD={{Clock}} FAKETIME_TIMESTAMP_FILE=/run/clock" \
-                    "Environment=FAKETIME_DONT_FAKE_MONOTONIC=1 FAKETIME_NO_CACHE=1" ExecStart= \
-                    "ExecStart=$emulator /usr/local/bin/consul agent -config-dir=/etc/consul.d" \
-                    >/run/systemd/system/consul.service.d/clock.conf
-                systemctl daemon-reload; systemctl restart consul'
-            wait_for_voters
-            for _ in {1..9}; do
-                [[ $(leader w1) != $leader ]] || break
-                # An emulated server rarely wins an election, so it gets the leadership if this Consul can transfer it.
-                api w1 "operator/raft/transfer-leader?id=$(on $leader 'cat /opt/consul/node-id')" -X POST ||
-                    on $(leader w1) 'systemctl restart consul'
-                wait_for_voters
-            done
-            [[ $(leader w1) == $leader ]]
-            during 'the clock of the leader jumps ahead by a day' set_clock +1d
-            during 'it is right again' set_clock +0
-            during 'it jumps back by a day' set_clock -1d
-            during 'it is right again' set_clock +0
-            count_lost
-            """
-        );
+        Check(version, scenarios: 4, TestScript.Read("failures/clock-jump.sh", ("FAKETIME_LIBRARY", Clock)));
 
     [ConditionalTheory(Needs.Lab, "haproxy", "keepalived", "unbound", "dig", "nft", "supervisord")]
     [ConsulSince("1.7.3")]
@@ -272,19 +116,7 @@ public sealed class LiveFailureTests(ITestOutputHelper log)
         Check(
             version,
             scenarios: 2,
-            """
-            sed 's/^acl:/tls: {}\nacl:/' "$INVENTORY" >~/next
-            consulgen transition tls "$INVENTORY" ~/next -o ~/phases
-            cp ~/phases/1-*.yml "$INVENTORY"
-            consulgen secrets "$INVENTORY" -o ~/secrets # creates the CA
-            follower=s1
-            [[ $(leader w1) != s1 ]] || follower=s2
-            lose_server() { crash $follower && ! deploy && start $follower; }
-            during 'a server has no power when TLS is turned on' lose_server
-            during 'the next deployment finishes it' deploy
-            for host in s1 s2 s3 w1; do on $host 'test -s /etc/consul.d/tls/agent.pem'; done
-            count_lost
-            """,
+            TestScript.Read("failures/turn-on-tls.sh"),
             inventory: "name: failures\n" + Inventory.Replace("tls: {}\n", "", StringComparison.Ordinal)
         );
 
@@ -336,46 +168,7 @@ public sealed class LiveFailureTests(ITestOutputHelper log)
         Check(
             version,
             scenarios: 3,
-            """
-            leader=$(leader w1)
-            fill_disk() {
-                ! on $leader 'dd if=/dev/zero of=/opt/consul/full bs=64k' || return
-                # Consul 1.21 reserves 64 MB for its log, and notices nothing until it has used them.
-                head -c 500000 /dev/zero >~/large
-                for _ in {1..40}; do
-                    curl -sf -m 2 -H "$header" -T ~/large "$url/large/[1-5]"
-                    ! on $leader 'journalctl -u consul | grep -q "no space left"' || return 0
-                done
-                return 1
-            }
-            during 'the disk of the leader is full' fill_disk
-            free_disk() { on $leader 'rm /opt/consul/full; systemctl restart consul'; }
-            during 'it has space again' free_disk
-            wait_for_voters
-            as_admin s1 'for _ in {1..9}; do ! consul snapshot save /root/saved.snap || exit 0; done; exit 1'
-            restore() {
-                for host in s1 s2 s3; do on $host 'systemctl stop consul; rm -rf /opt/consul/*'; done
-                for host in s1 s2 s3; do on $host 'systemctl start consul'; done
-                for _ in {1..60}; do
-                    ! on s1 'consul acl bootstrap' >~/bootstrap || break
-                    sleep 1
-                done
-                sed -n 's/^SecretID: *//p' ~/bootstrap | on s1 'read -r CONSUL_HTTP_TOKEN; export CONSUL_HTTP_TOKEN
-                    consul snapshot restore /root/saved.snap'
-                for host in s1 s2 s3; do
-                    # There is another election after the restore.
-                    curl -sf --retry 20 --retry-delay 1 --retry-all-errors -H "$header" -X PUT \
-                        -d "{\"Node\": \"$host\"}" "${url%kv}catalog/deregister"
-                done
-            }
-            count_lost
-            during 'all data is lost and restored' restore
-            for _ in {1..90}; do
-                [[ $(as_admin s1 'consul catalog nodes' | grep -c '^s[123] ') != 3 ]] || break
-                sleep 1
-            done
-            [[ $(as_admin s1 'consul catalog nodes' | grep -c '^s[123] ') == 3 ]]
-            """,
+            TestScript.Read("failures/disks.sh"),
             // Without servers, nobody can write.
             longest: 240,
             prepare: """
@@ -403,34 +196,7 @@ public sealed class LiveFailureTests(ITestOutputHelper log)
                   listeners: { servers: [http] }
                   hosts: { lb1: { address: 10.0.2.1 } }
             """,
-            """
-            { prepare && apply; } &>~/log || { tail -n 40 ~/log; exit 1; }
-            url=http://10.0.2.1:8500/v1/kv/watched
-            curl -sf -m 5 --retry 30 --retry-delay 1 --retry-all-errors -X PUT "$url" -d x >/dev/null
-            index=$(curl -s "$url" | grep -o '"ModifyIndex":[0-9]*')
-            wait_for_change() {
-                curl -s -o /dev/null -w '%{http_code}\n' "$url?wait=9m&index=${index#*:}" >>~/answers || :
-            }
-            for _ in {1..70}; do wait_for_change & done
-            # Health checks use connections too. Take those that they occupied at that moment.
-            for _ in {1..10}; do sleep 0.7; wait_for_change & done
-            sleep 3
-            # Every server has its 20 connections. The load balancer doesn't take them for dead.
-            echo "at the limit: $(for _ in {1..9}; do curl -s -m 5 -o /dev/null -w '%{http_code}\n' "$url" || :; done |
-                sort -u | xargs)"
-            before=$(wc -l <~/answers)
-            # If the leader fails, everyone gets an answer.
-            follower=s2
-            [[ $(leader s1) != s2 ]] || follower=s3
-            unplug $follower
-            for _ in {1..40}; do
-                noticed=$(($(wc -l <~/answers) - before))
-                ((noticed < 10)) || break
-                sleep 1
-            done
-            sleep 2
-            echo "noticed by $(($(wc -l <~/answers) - before))"
-            """
+            TestScript.Read("failures/blocking-queries.sh")
         );
 
         Assert.Matches("at the limit: (200 )?429\n", output);

@@ -58,20 +58,8 @@ public class NamesConsumerTests
         var ran = Namespaces.Bash(
             "ip link set lo up; ("
                 + Unbound
-                + """
-                ) >&2 &
-                start() { "$2" agent -dev >/dev/null 2>&1 & agent=$!; }
-                look_up() { dig +short +time=1 +tries=1 @127.0.0.1 consul.service.consul | grep -q ^127; }
-                start "$@"
-                for _ in {1..60}; do ! look_up || break; sleep 0.5; done
-                kill $agent
-                SECONDS=0
-                while ((SECONDS < 100)); do look_up; sleep 1; done
-                start "$@"
-                SECONDS=0
-                until look_up || ((SECONDS > 150)); do sleep 1; done
-                echo $SECONDS
-                """,
+                + ") >&2 &\n"
+                + TestScript.Read("dns/agent-outage.sh"),
             config,
             ConsulBinaries.Path(version)
         );
@@ -94,8 +82,8 @@ public class NamesConsumerTests
             (
             """
                 + Unbound
+                + ") >&2 &\n"
                 + """
-                ) >&2 &
                 for _ in {1..100}; do ss -Hlun | grep -q :53 && break; sleep 0.1; done
                 ip link add docker0 up type bridge
                 ip address add 172.17.0.1/16 dev docker0

@@ -9,18 +9,7 @@ public sealed class GitLabJobTests
     private const string Token = "glpat-hidden";
 
     /// <summary>Stores one note. The token must come from standard input.</summary>
-    private const string Curl = """
-        note=${0%/*}/../note
-        [[ "$(cat)" == 'header = "PRIVATE-TOKEN: glpat-hidden"' && $* != *glpat* ]] || exit 22
-        echo "$*" >>"$note.calls"
-        case $* in
-          *'-X POST '*'/projects/3/merge_requests/7/notes') cp plan.md "$note" ;;
-          *'-X PUT '*'/projects/3/merge_requests/7/notes/41') cp plan.md "$note" ;;
-          *notes'?'*) if [[ -e $note ]]; then jq -R -s '[{id: 40, body: "hello"}, {id: 41, body: .}]' "$note"
-              else echo '[]'; fi ;;
-          *) exit 22 ;;
-        esac
-        """;
+    private static readonly string Curl = TestScript.Read("gates/fake-curl.sh");
 
     [ConditionalFact("git", "jq")]
     public void a_merge_request_is_checked_and_gets_one_note()

@@ -4,20 +4,7 @@ namespace ConsulGen.Tests.Gates;
 public sealed class ProgramCacheTests
 {
     /// <summary>Makes a repository of ConsulGen, and the checkout of a job.</summary>
-    private const string Setup = """
-        mkdir -p bin origin/{src,schemas} job
-        cp -r "$REPOSITORY"/{packaging,global.json,Directory.Build.props} origin
-        touch origin/schemas/schema origin/src/code
-        cat >bin/dotnet <<'END'
-        #!/bin/sh
-        echo build >>"${0%/*}/builds"
-        while [ "$1" != -o ]; do shift; done
-        install -m 755 /bin/true "$2/consulgen"
-        END
-        chmod 755 bin/dotnet
-        git init -qb main origin
-        git init -q job
-        """;
+    private static readonly string Setup = TestScript.Read("gates/create-repositories.sh");
 
     [ConditionalFact("git", "curl", "jq")]
     public void only_other_sources_are_built_again()

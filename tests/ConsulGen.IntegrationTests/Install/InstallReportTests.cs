@@ -218,11 +218,9 @@ public sealed class InstallReportTests : IDisposable
         Assert.Equal(family is null, File.Exists($"{_host.Root}/etc/unbound/{directory}/consul.conf"));
     }
 
-    [ConditionalFact(Needs.LinuxHost)]
+    [ConditionalFact(Needs.LinuxHostAsRoot)]
     public void a_directory_that_it_created_is_compared()
     {
-        if (!Environment.IsPrivilegedProcess)
-            return; // Only root's runs compare modes.
         const UnixFileMode Open = (UnixFileMode)0b111_101_101;
         _host.Build(WithFile);
         Succeed("apply");

@@ -282,11 +282,9 @@ public sealed class InstallScriptTests : IDisposable
     }
 
     /// <summary>The agent's user owns <c>/opt/consul</c>, and could replace a directory in it by a link.</summary>
-    [ConditionalFact("bash", "setpriv")]
+    [ConditionalFact(Needs.LinuxHostAsRoot, "setpriv")]
     public void does_not_change_the_owner_of_a_links_target()
     {
-        if (!Environment.IsPrivilegedProcess)
-            return; // Others can't give files away.
         _host.Write("/etc/passwd", "root:x:0:0::/:/bin/sh\nconsul:x:7777:7777::/:/bin/false\n");
         _host.Write("/etc/group", "root:x:0:\nconsul:x:7777:\n");
         File.SetUnixFileMode(_host.Root, (UnixFileMode)0b111_101_101);

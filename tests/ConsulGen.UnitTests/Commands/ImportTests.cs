@@ -179,7 +179,7 @@ public class ImportTests
 
     /// <summary>Truncated and mixed files must not stop the import or show a secret.</summary>
     [Fact]
-    public void random_files_cause_no_crash()
+    public void random_files_cause_no_crash_and_show_no_secret()
     {
         var files = Directory
             .GetFiles(CasesFolder, "*", SearchOption.AllDirectories)
@@ -189,6 +189,7 @@ public class ImportTests
             .ToList();
         var texts = EdgeCaseStrings.Texts(300, seed: 7);
         var random = new Random(7);
+        var foundSecrets = new HashSet<string>();
         for (var round = 0; round < 20; round++)
         {
             var mixed = files.Select(file =>
@@ -201,6 +202,9 @@ public class ImportTests
                 return new SourceText(file.Path, text);
             });
             var import = ImportResult.FromFiles([.. mixed.Where(_ => random.Next(3) > 0)]);
+            // The secrets of the cases contain "secret-of".
+            Assert.DoesNotContain("secret-of", import.Inventory + import.Comment, StringComparison.Ordinal);
+            foundSecrets.UnionWith(import.Secrets);
             if (import.Hosts == 0)
                 continue;
             var compilation = Inputs.CompileFiles([new SourceText("new.yml", import.Inventory)], "new");
@@ -209,5 +213,7 @@ public class ImportTests
                 string.Join('\n', compilation.Findings.Select(Inputs.Show)) + import.Inventory
             );
         }
+
+        Assert.Contains(foundSecrets, secret => secret.Contains("secret-of", StringComparison.Ordinal));
     }
 }

@@ -1,0 +1,18 @@
+# shellcheck shell=bash
+# InstallTests runs this script.
+run() { lb/install.sh "$1" --porcelain lb/hosts/dc1/lb1 2>&1 | grep -E '^(lacks|manual|problem|summary)'; }
+program() { printf '#!/bin/sh\n%s\n' "$2" >"/usr/local/bin/$1" && chmod 755 "/usr/local/bin/$1"; }
+mkdir -p /etc/nginx/modules-enabled /var/{log,lib}/nginx
+echo 'user root; pid /run/nginx.pid; events {}' >/etc/nginx/nginx.conf
+run check | cut -d. -f1
+sed -i '1i include /etc/nginx/modules-enabled/*.conf;' /etc/nginx/nginx.conf
+run check | cut -d. -f1
+echo 'load_module /usr/lib/nginx/modules/ngx_stream_module.so;' >/etc/nginx/modules-enabled/50.conf
+touch /root/booleans
+echo 'other_port_t tcp 80, 8500' >/root/ports
+program selinuxenabled true
+program getsebool 'grep "$1" /root/booleans'
+program setsebool 'echo "$2 --> $3" >>/root/booleans'
+program semanage '[ $2 = -l ] && cat /root/ports || echo "$4 $6 1, $7" >>/root/ports'
+run apply
+run check

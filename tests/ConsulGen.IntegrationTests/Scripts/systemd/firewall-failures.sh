@@ -1,0 +1,33 @@
+# shellcheck shell=bash
+# SystemdMachineTests runs this script.
+cd bundle || exit
+rules=hosts/dc1/server1/rootfs/etc/nftables.d/consul.nft
+closed() {
+    local rules
+    sleep 1 # nftables.service does not wait until the table is loaded again
+    rules=$(nft list table inet consul 2>/dev/null | grep -c 'dport.*8300.*drop')
+    echo "$1: $rules closed, consul $(systemctl is-active consul)"
+}
+cp "$rules" right
+echo 'no rule' >>"$rules"
+./install.sh apply hosts/dc1/server1 2>&1 | head -n 1 | cut -d: -f1,2
+closed 'broken file'
+cp right "$rules"
+./install.sh apply hosts/dc1/server1 | tail -n 1 | sed 's/.*, //'
+closed installed
+echo 'flush ruleset' >/etc/nftables.conf
+systemctl start nftables
+closed 'nftables started'
+systemctl reload nftables
+closed 'nftables reloaded'
+systemctl restart nftables
+closed 'nftables restarted'
+systemctl stop consul consul-firewall
+echo 'no rule' >>/etc/nftables.d/consul.nft
+systemctl start consul-firewall 2>/dev/null
+systemctl start consul 2>/dev/null
+closed 'firewall failed'
+cp right /etc/nftables.d/consul.nft
+systemctl restart consul-firewall
+until systemctl is-active --quiet consul; do sleep 0.2; done
+closed repaired
