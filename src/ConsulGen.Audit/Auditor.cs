@@ -29,7 +29,7 @@ public static class Auditor
         var model = new ClusterModel(cluster);
         var steps = target is { } version ? UpgradeStep.Find(model, version) : [];
         var findings = new List<AuditFinding>();
-        var gaps = new List<Gap>();
+        var gaps = new List<SkippedCheck>();
         var passed = new List<string>();
         foreach (var check in CheckCatalog.All.Concat(steps))
         {
@@ -43,7 +43,9 @@ public static class Auditor
                 findings.AddRange(
                     run.Findings.Select(f => Qualify(f, datacenter) with { Step = (check as UpgradeStep)?.Hop.To })
                 );
-                gaps.AddRange(run.Problems.Select(p => new Gap(check.Name, p.Problem, Locate(p.Agent, datacenter))));
+                gaps.AddRange(
+                    run.Problems.Select(p => new SkippedCheck(check.Name, p.Problem, Locate(p.Agent, datacenter)))
+                );
             }
 
             if (applies && before == (findings.Count, gaps.Count))
@@ -92,7 +94,7 @@ public static class Auditor
                 .OrderByDescending(f => f.Severity),
         ];
 
-    private static ImmutableArray<NotChecked> Combine(IEnumerable<Gap> gaps) =>
+    private static ImmutableArray<NotChecked> Combine(IEnumerable<SkippedCheck> gaps) =>
         [
             .. gaps.GroupBy(g => g.Problem)
                 .Select(same => new NotChecked(
@@ -102,7 +104,7 @@ public static class Auditor
                 )),
         ];
 
-    private sealed record Gap(string Check, string Problem, string? Place);
+    private sealed record SkippedCheck(string Check, string Problem, string? Place);
 }
 
 /// <summary>One cause, with all objects that it affects. Names from the cluster aren't sanitized.</summary>

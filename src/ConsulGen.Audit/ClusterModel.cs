@@ -110,7 +110,7 @@ internal sealed class ClusterModel(ObservedCluster cluster)
             if (AgentKeys.Instance.Find(path) is not { } key || IsDefault(key, text, host))
                 continue;
             Set(config, key.Names.AsSpan(), ToJson(text, key.Type));
-            // Consul hides whether this one is set.
+            // Consul hides whether `cert_file` is set.
             if (key.Name == "cert_file")
                 Set(config, [.. key.Names[..^1], "key_file"], "hidden");
         }

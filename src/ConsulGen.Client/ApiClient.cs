@@ -16,7 +16,7 @@ public sealed class ApiClient : IDisposable
     private const string ConnectionLimit =
         " Other programs at your address may be using all connections that `limits.http_max_conns_per_client` allows.";
 
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
+    private static readonly TimeSpan RequestTimeout = TimeSpan.FromSeconds(60);
     private static readonly JsonSerializerOptions Json = ObservedJson.CreateOptions(ResponseTypes.Default);
 
     private readonly ConnectionSettings _settings;
@@ -144,7 +144,7 @@ public sealed class ApiClient : IDisposable
         var path = "/v1/" + request.RequestUri!.OriginalString.Split('?')[0];
         if (sendsToken && _settings.Token is { } token)
             request.Headers.TryAddWithoutValidation("X-Consul-Token", token);
-        using var timeout = new CancellationTokenSource(Patience, _context.Clock);
+        using var timeout = new CancellationTokenSource(RequestTimeout, _context.Clock);
         try
         {
             using var response = await _http.SendAsync(
@@ -204,7 +204,8 @@ public sealed class ApiClient : IDisposable
         error switch
         {
             OperationCanceledException { InnerException: TimeoutException } => $"Timed out connecting to {_name}.",
-            OperationCanceledException => $"Timed out after {Patience.TotalSeconds} s waiting for {path} from {_name}.",
+            OperationCanceledException =>
+                $"Timed out after {RequestTimeout.TotalSeconds} s waiting for {path} from {_name}.",
             // The parser's message can quote the answer.
             JsonException => $"The answer of {_name} to {path} is not what Consul sends.",
             InvalidDataException => $"The answer of {_name} to {path} is longer than {MaxMegabytes} MB.",

@@ -3,7 +3,7 @@ namespace ConsulGen.Client;
 /// <summary>Compares the catalog of a datacenter with its members, and with what single agents have.</summary>
 /// <param name="client">Reaches the catalog.</param>
 /// <remarks>All methods throw <see cref="ApiException"/> if an answer is missing.</remarks>
-internal sealed class CatalogComparison(ApiClient client, string query, Recheck secondLook)
+internal sealed class CatalogComparison(ApiClient client, string query, Recheck recheck)
 {
     /// <param name="agent">The agent that listed the members.</param>
     public Task<IReadOnlyList<Mismatch>> CompareMembers(
@@ -24,7 +24,7 @@ internal sealed class CatalogComparison(ApiClient client, string query, Recheck 
         IReadOnlyList<Member> members
     )
     {
-        var agentless = ListStrangers(nodes, members).Where(n => !HadAgent(n)).Select(n => n.Node).ToHashSet();
+        var agentless = ListNonMembers(nodes, members).Where(n => !HadAgent(n)).Select(n => n.Node).ToHashSet();
         if (agentless.Count == 0)
             return [];
         var passing = await client.Get<IReadOnlyList<ObservedCheck>>("health/state/passing" + query);
@@ -64,7 +64,7 @@ internal sealed class CatalogComparison(ApiClient client, string query, Recheck 
     private async Task<IReadOnlyList<Mismatch>> Confirm(
         IEnumerable<Mismatch> suspects,
         Func<Task<IEnumerable<Mismatch>>> look
-    ) => [.. (await secondLook.Confirm(suspects, look)).OrderBy(m => m.Name, StringComparer.Ordinal)];
+    ) => [.. (await recheck.Confirm(suspects, look)).OrderBy(m => m.Name, StringComparer.Ordinal)];
 
     /// <summary>With several ports, the agent and the catalog give different values for <c>Port</c> (2.1.0).</summary>
     private static (string Address, int Port) DescribeEndpoint(ServiceInstance service) =>
@@ -89,17 +89,18 @@ internal sealed class CatalogComparison(ApiClient client, string query, Recheck 
     private static IEnumerable<Mismatch> FindMismatches(IReadOnlyList<CatalogNode> nodes, IReadOnlyList<Member> members)
     {
         var synced = nodes.Where(n => n.TaggedAddresses is not null).Select(n => n.Node);
-        var silent = members.Where(m => m.IsAlive).Select(m => m.Name).Except(synced, StringComparer.OrdinalIgnoreCase);
-        var gone = ListStrangers(nodes, members).Where(HadAgent);
+        var aliveNames = members.Where(m => m.IsAlive).Select(m => m.Name);
+        var neverSynced = aliveNames.Except(synced, StringComparer.OrdinalIgnoreCase);
+        var departed = ListNonMembers(nodes, members).Where(HadAgent);
         return
         [
-            .. silent.Select(name => new Mismatch(MismatchKind.NeverSynced, name)),
-            .. gone.Select(node => new Mismatch(MismatchKind.AgentGone, node.Node)),
+            .. neverSynced.Select(name => new Mismatch(MismatchKind.NeverSynced, name)),
+            .. departed.Select(node => new Mismatch(MismatchKind.AgentGone, node.Node)),
         ];
     }
 
     /// <summary>Returns the nodes that aren't members. Other network segments have their own members.</summary>
-    private static IEnumerable<CatalogNode> ListStrangers(
+    private static IEnumerable<CatalogNode> ListNonMembers(
         IEnumerable<CatalogNode> nodes,
         IEnumerable<Member> members
     ) =>

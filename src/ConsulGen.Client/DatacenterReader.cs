@@ -24,7 +24,7 @@ internal sealed class DatacenterReader(ClusterReader.Entry entry, string name)
     private readonly ApiClient _client = entry.Client;
     private readonly bool _isLocal = name == entry.Self.Datacenter;
     private readonly string _datacenterQuery = "?dc=" + Uri.EscapeDataString(name);
-    private readonly Recheck _secondLook = new(entry.Context, entry.Self.MemberCount);
+    private readonly Recheck _recheck = new(entry.Context, entry.Self.MemberCount);
     private string _query = "";
     private bool _hasLeader;
     private CatalogComparison _catalog = null!;
@@ -51,7 +51,7 @@ internal sealed class DatacenterReader(ClusterReader.Entry entry, string name)
         // Without a leader, other reads would fail after several seconds.
         _query = _datacenterQuery + (_hasLeader ? "" : "&stale");
         _grants = new GrantReader(_client, name, _query);
-        _catalog = new CatalogComparison(_client, _query, _secondLook);
+        _catalog = new CatalogComparison(_client, _query, _recheck);
         if (leader.Problem is { } unreachable && !_isLocal)
             return ObservedDatacenter.CreateUnknown(name, leader, unreachable);
         var rights = await Ask(() => TokenRights.Read(_client, _grants, _query));
@@ -221,7 +221,7 @@ internal sealed class DatacenterReader(ClusterReader.Entry entry, string name)
         var index = first.Servers.FirstOrDefault(s => s.Leader)?.LastIndex;
         var path = "operator/autopilot/health" + _query;
         return await Ask(() =>
-            _secondLook.Confirm(
+            _recheck.Confirm(
                 ListBehind(first.Servers.Where(s => s.Healthy)),
                 async () => ListBehind((await _client.Get<AutopilotHealth>(path)).Servers)
             )
@@ -241,7 +241,7 @@ internal sealed class DatacenterReader(ClusterReader.Entry entry, string name)
         var alive = members.Where(m => m.IsAlive).Select(m => m.Name).ToHashSet();
         IReadOnlyList<string> suspects = alive.Count < 2 ? [] : [.. await Look()];
         for (var round = 0; round < Rounds; round++)
-            suspects = await _secondLook.Confirm(suspects, Look);
+            suspects = await _recheck.Confirm(suspects, Look);
         return suspects;
 
         async Task<IEnumerable<string>> Look()
@@ -293,12 +293,12 @@ internal sealed class DatacenterReader(ClusterReader.Entry entry, string name)
     private static TokenList Summarize(IEnumerable<ObservedToken> tokens)
     {
         var byLogin = tokens.ToLookup(t => t.AuthMethod is { Length: > 0 });
-        var lasting = byLogin[true].Where(t => t.ExpirationTime is null).CountBy(t => t.AuthMethod!).ToDictionary();
+        var nonExpiring = byLogin[true].Where(t => t.ExpirationTime is null).CountBy(t => t.AuthMethod!).ToDictionary();
         var created = byLogin[false].Select(token => token with { Description = null });
         var managed = byLogin[false].Where(t => $"{t.Description}".Contains("(consulgen ", StringComparison.Ordinal));
         return new TokenList(
             [.. created],
-            new SortedDictionary<string, int>(lasting, StringComparer.Ordinal),
+            new SortedDictionary<string, int>(nonExpiring, StringComparer.Ordinal),
             managed.SelectMany(token => token.Policies ?? []).Any(policy => policy.Name == "dns")
         );
     }

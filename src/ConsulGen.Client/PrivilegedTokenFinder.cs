@@ -22,8 +22,12 @@ internal sealed class PrivilegedTokenFinder(GrantReader reader, IEnumerable<Obse
     /// <summary>Returns a problem beside the tokens if some policies weren't read.</summary>
     public async Task<Answer<IReadOnlyList<PrivilegedToken>>> Find(IEnumerable<ObservedToken> tokens)
     {
-        var lasting = tokens.Where(t => t.ExpirationTime is null).ToList();
-        var linked = lasting.SelectMany(ListPolicies).Distinct().OrderBy(p => p.Name, StringComparer.Ordinal).ToList();
+        var nonExpiring = tokens.Where(t => t.ExpirationTime is null).ToList();
+        var linked = nonExpiring
+            .SelectMany(ListPolicies)
+            .Distinct()
+            .OrderBy(p => p.Name, StringComparer.Ordinal)
+            .ToList();
         var chosen = linked
             .GroupBy(policy => string.Concat(policy.Name.Where(c => !char.IsAsciiDigit(c))))
             .OrderBy(similar => (similar.All(policy => policy.Id != AclLink.Management), similar.Count()))
@@ -33,7 +37,7 @@ internal sealed class PrivilegedTokenFinder(GrantReader reader, IEnumerable<Obse
         var problems = await Task.WhenAll(chosen.Select(ReadRules));
         // Weighing the rules of each token would take a tenth of the audit.
         var aboutAcls = _rules.Where(p => p.Value.Any(g => g.Kind == AclResource.Acl)).Select(p => p.Key).ToHashSet();
-        var suspects = lasting.Where(t =>
+        var suspects = nonExpiring.Where(t =>
             t is { Roles: [_, ..] } or { TemplatedPolicies: [_, ..] } || (t.Policies ?? []).Any(aboutAcls.Contains)
         );
         var found = suspects.Select(Describe).OfType<PrivilegedToken>();

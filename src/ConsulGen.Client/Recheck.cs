@@ -1,7 +1,7 @@
 namespace ConsulGen.Client;
 
 /// <summary>
-/// Tells a lasting problem from a change that is under way, by asking again. It waits only while something looks wrong.
+/// Tells a persistent problem from a change that is under way, by asking again while the problem remains.
 /// </summary>
 internal sealed class Recheck(ClientContext context, int members)
 {
@@ -11,17 +11,17 @@ internal sealed class Recheck(ClientContext context, int members)
     /// </summary>
     private readonly int[] _pauses = members > 128 ? [1, 2, 4, 8, 16] : [1, 2, 4, 8];
 
-    /// <summary>Returns the suspects that each further look finds too.</summary>
-    /// <exception cref="ApiException">A look failed.</exception>
-    public async Task<IReadOnlyList<T>> Confirm<T>(IEnumerable<T> suspects, Func<Task<IEnumerable<T>>> look)
+    /// <summary>Returns the problems that each further check finds too.</summary>
+    /// <exception cref="ApiException">A check failed.</exception>
+    public async Task<IReadOnlyList<T>> Confirm<T>(IEnumerable<T> problems, Func<Task<IEnumerable<T>>> findProblems)
     {
-        var lasting = suspects.ToList();
-        foreach (var seconds in _pauses.TakeWhile(_ => lasting.Count > 0))
+        var persistent = problems.ToList();
+        foreach (var seconds in _pauses.TakeWhile(_ => persistent.Count > 0))
         {
             await Task.Delay(TimeSpan.FromSeconds(seconds), context.Clock);
-            lasting = [.. lasting.Intersect(await look())];
+            persistent = [.. persistent.Intersect(await findProblems())];
         }
 
-        return lasting;
+        return persistent;
     }
 }

@@ -76,7 +76,7 @@ internal sealed class ServerComparison(IReadOnlyList<string> kinds, TimeProvider
             }
             catch (ApiException e) when (e.Says("invalid config entry kind"))
             {
-                // Its version doesn't have this kind.
+                // The server's version doesn't have this kind of configuration entry.
             }
 
         return copy;

@@ -101,13 +101,13 @@ public sealed record Deployment(ImmutableArray<string> Prune, bool StartsCluster
             .Where(h => h.IsDeployed)
             .ToList();
         var paths = hosts.Select(h => h.BundlePath).ToHashSet();
-        var namesakes = change.Old.Hosts.ToLookup(h => h.Name);
+        var hostsByName = change.Old.Hosts.ToLookup(h => h.Name);
         return
         [
             .. datacenters.Where(d => !change.IsAbandoned(d)).Select(d => "datacenter:" + d),
             .. hosts
                 .Where(h => !datacenters.Contains(h.Datacenter))
-                .Select(h => namesakes[h.Name].Count() > 1 ? $"{h.Datacenter}/{h.Name}" : h.Name),
+                .Select(h => hostsByName[h.Name].Count() > 1 ? $"{h.Datacenter}/{h.Name}" : h.Name),
             .. objects
                 .Changes.Where(o => o.New is null && !paths.Contains(o.Old!.Owner?.BundlePath ?? ""))
                 .Select(o => o.Old!.PruneName),

@@ -16,10 +16,10 @@ internal static class Expiry
     )
     {
         var left = (certificate.NotAfter - now).TotalDays;
-        var life = (certificate.NotAfter - certificate.NotBefore).TotalDays;
+        var lifetimeDays = (certificate.NotAfter - certificate.NotBefore).TotalDays;
         // Replacing a CA takes several rounds of restarts.
         var (error, warning) = certificate.IsCa ? (30, 90) : (14, 30);
-        if (left > warning || ((isRenewed || life < ShortLifeDays) && left > life / 4))
+        if (left > warning || ((isRenewed || lifetimeDays < ShortLifeDays) && left > lifetimeDays / 4))
             return null;
         var when =
             left < 0 ? "has expired"

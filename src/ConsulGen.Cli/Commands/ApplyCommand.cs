@@ -124,7 +124,7 @@ internal sealed class ApplyCommand(ApplyOptions options, Workspace workspace, Cl
         return code;
     }
 
-    private ImmutableArray<string>? Confirm(EngineMessage preview)
+    private Confirmation Confirm(EngineMessage preview)
     {
         var skipped = preview.Skipped == 0 ? "" : $", and didn't check {preview.Skipped}";
         var isExternal = workspace.Topology.Deploy.HasExternalHosts;
@@ -140,10 +140,10 @@ internal sealed class ApplyCommand(ApplyOptions options, Workspace workspace, Cl
         _isFirst = preview.Sources.Count == 0;
         _isOutOfDate = preview.IsCheck && workspace.ChangedPaths.Any();
         if (gate.Approvals is null || !(preview.IsCheck || IsConfirmed(preview)))
-            return null;
+            return Confirmation.Declined;
         if (!preview.IsCheck)
             workspace.Save();
-        return gate.Approvals;
+        return new Confirmation(IsConfirmed: true) { Approvals = gate.Approvals.Value };
     }
 
     private void Show(EngineMessage preview, ChangePlan? plan, PlanTextFormat format)

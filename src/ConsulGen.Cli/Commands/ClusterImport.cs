@@ -12,7 +12,7 @@ internal sealed class ClusterImport(ImportOptions options, CliContext context)
     private const int IdLength = 13;
     private const string HasErrors = "The inventory has errors.";
 
-    /// <summary>Of the inventory, and of the directory beside it for long rules and values.</summary>
+    /// <summary>The name of the inventory, and of the directory beside it for long rules and values.</summary>
     private readonly string? _name = Path.GetFileNameWithoutExtension(options.Output);
 
     private string InventoryDirectory => Path.GetDirectoryName(Path.GetFullPath(options.Output!))!;

@@ -28,7 +28,7 @@ internal static class RecoverCommand
         using var workspace = Workspace.Open(options, context);
         workspace.RequireSsh("recover", "Remove that setting for this run, or start empty servers and use `restore`.");
         var launcher = new Launcher(workspace, options, context);
-        launcher.Confirm = question => launcher.ConfirmLoss(question, options.Yes) ? [] : null;
+        launcher.Confirm = question => new Confirmation(launcher.ConfirmLoss(question, options.Yes));
         return launcher.RunAndReport("recover");
     }
 }

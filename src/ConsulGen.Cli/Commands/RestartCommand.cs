@@ -62,7 +62,7 @@ internal static class RestartCommand
         workspace.RequireSsh("restart", "Run `install.sh restart` and `install.sh ping` on one host at a time.");
         var launcher = new Launcher(workspace, options, context) { Limit = options.Limit };
         launcher.Confirm = preview =>
-            launcher.ConfirmText(preview, options.Yes || preview.IsCheck, "--yes") ? [] : null;
+            new Confirmation(launcher.ConfirmText(preview, options.Yes || preview.IsCheck, "--yes"));
         List<string> arguments = [];
         if (options.Check)
             arguments.Add("--check");

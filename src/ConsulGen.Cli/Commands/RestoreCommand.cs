@@ -66,7 +66,7 @@ internal static class RestoreCommand
         context.Note($"{result.Summary} {workspace.DescribeSaved(mayCommit: result.HasSucceeded)}".TrimEnd());
         return code;
 
-        ImmutableArray<string>? Confirm(EngineMessage preview)
+        Confirmation Confirm(EngineMessage preview)
         {
             var gate = PlanGate.Create(preview, workspace, options, context);
             var format = new PlanTextFormat(context.UseColor(options.Color), context.Out);
@@ -85,14 +85,14 @@ internal static class RestoreCommand
                 var risks = gate.Plan!.Risks.Where(risk => risk.Severity == Severity.Error).Select(risk => risk.Rule);
                 var names = string.Join(',', risks.Distinct());
                 context.Out.WriteLine($"Undo that change for `restore`, or accept its risks with --accept {names}.");
-                return null;
+                return Confirmation.Declined;
             }
 
             if (!launcher.ConfirmLoss(preview, options.Yes))
-                return null;
+                return Confirmation.Declined;
             if (preview.Deploys)
                 workspace.Save();
-            return gate.Approvals;
+            return new Confirmation(IsConfirmed: true) { Approvals = gate.Approvals.Value };
         }
     }
 }

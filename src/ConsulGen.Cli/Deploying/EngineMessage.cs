@@ -9,87 +9,87 @@ internal sealed class EngineMessage
     /// <summary>step, wait, line, secrets, preview, decrypt, session, responses, or at last result.</summary>
     public string Event { get; set; } = "";
 
-    /// <summary>Of the preview of a command other than <c>apply</c>: its steps, and what may be lost.</summary>
+    /// <summary>The steps and possible losses, in the preview of a command other than <c>apply</c>.</summary>
     public string Text { get; set; } = "";
 
-    /// <summary>Of a request to decrypt <see cref="Text"/>: its file, for messages.</summary>
+    /// <summary>The file whose <see cref="Text"/> the engine wants decrypted, for messages.</summary>
     public string Path { get; set; } = "";
 
-    /// <summary>Of a session: for the environment of the user's command. An empty value removes one.</summary>
+    /// <summary>The environment variables for the command of a session. An empty value removes one.</summary>
     public Dictionary<string, string> Variables { get; set; } = [];
 
-    /// <summary>Of responses: one for each path that was asked for.</summary>
+    /// <summary>Consul's response for each requested path.</summary>
     public List<Answer<JsonNode>> Responses { get; set; } = [];
 
-    /// <summary>Of a preview: how many hosts the engine has compared with the bundle.</summary>
+    /// <summary>A preview says how many hosts the engine has compared with the bundle.</summary>
     public int Compared { get; set; }
 
-    /// <summary>Of a preview: how many hosts it hasn't contacted.</summary>
+    /// <summary>A preview says how many hosts the engine hasn't contacted.</summary>
     public int Skipped { get; set; }
 
-    /// <summary>Of a preview: whether the run changes nothing. Options for Ansible can say that too.</summary>
+    /// <summary>A preview says whether the run changes nothing. Options for Ansible can say that too.</summary>
     public bool IsCheck { get; set; }
 
-    /// <summary>Of a preview: whether the run installs the bundle.</summary>
+    /// <summary>A preview says whether the run installs the bundle.</summary>
     public bool Deploys { get; set; }
 
-    /// <summary>Of a preview: the hosts that a limit selects, such as <c>dc1/web1</c>. Null without a limit.</summary>
+    /// <summary>A preview has the hosts that a limit selects, such as <c>dc1/web1</c>. Null without a limit.</summary>
     public HashSet<string>? Selected { get; set; }
 
-    /// <summary>Of a preview: each <c>deploy/source.json</c> that hosts may have, the oldest first.</summary>
+    /// <summary>A preview has each <c>deploy/source.json</c> that hosts may have, the oldest first.</summary>
     public List<string> Sources { get; set; } = [];
 
     /// <summary>For each datacenter, the positions in <see cref="Sources"/> of those that it may run.</summary>
     public Dictionary<string, List<int>> SourceIndexes { get; set; } = [];
 
-    /// <summary>Of a preview: the hosts that differ from the bundle.</summary>
+    /// <summary>A preview has the hosts that differ from the bundle.</summary>
     public List<HostDifference> Hosts { get; set; } = [];
 
-    /// <summary>Of a preview: what else differs.</summary>
+    /// <summary>A preview lists what else differs.</summary>
     public List<ClusterDifference> Differences { get; set; } = [];
 
     public List<string> Steps { get; set; } = [];
 
-    /// <summary>Of a preview: the names of what its steps remove.</summary>
+    /// <summary>A preview has the names of what its steps remove.</summary>
     public List<string> Prune { get; set; } = [];
 
-    /// <summary>Of a preview: the names of the objects that others have made, and that the inventory has too.</summary>
+    /// <summary>A preview has the names of the objects that others have made, and that the inventory has too.</summary>
     public List<string> Adopt { get; set; } = [];
 
-    /// <summary>Of a preview: how many objects of <see cref="Adopt"/> lose the value that they have.</summary>
+    /// <summary>A preview says how many objects of <see cref="Adopt"/> lose the value that they have.</summary>
     public int Overwrites { get; set; }
 
-    /// <summary>Of a preview: what its steps do, or may do, to things that ConsulGen doesn't manage.</summary>
+    /// <summary>A preview lists what its steps do, or may do, to things that ConsulGen doesn't manage.</summary>
     public List<Loss> Losses { get; set; } = [];
 
-    /// <summary>Of a preview: what else its writes and restarts do, such as ending sessions.</summary>
+    /// <summary>A preview lists what else its writes and restarts do, such as ending sessions.</summary>
     public List<string> SideEffects { get; set; } = [];
 
-    /// <summary>Of a preview: the datacenters whose running agents are deployed for the first time.</summary>
+    /// <summary>A preview has the datacenters whose running agents are deployed for the first time.</summary>
     public List<string> Takeovers { get; set; } = [];
 
     public List<string> NewDatacenters { get; set; } = [];
 
-    /// <summary>Of a preview: the names of the plan's risks that don't apply to the cluster as it is now.</summary>
+    /// <summary>A preview has the names of the plan's risks that don't apply to the cluster as it is now.</summary>
     public List<string> HarmlessRisks { get; set; } = [];
 
-    /// <summary>Of a result. A run that was declined, or a check with differences, fails without an error.</summary>
+    /// <summary>Whether the run succeeded. A declined run, or a check with differences, has no error.</summary>
     public bool HasSucceeded { get; set; }
 
     public List<EngineError> Errors { get; set; } = [];
 
     public List<string> Notes { get; set; } = [];
 
-    /// <summary>Of a result: what a person or a later deployment must still do.</summary>
+    /// <summary>A result lists what a person or a later deployment must still do.</summary>
     public List<string> Pending { get; set; } = [];
 
-    /// <summary>Of a result: the text of <c>status</c> or <c>restore --list</c>.</summary>
+    /// <summary>A result has the text of <c>status</c> or <c>restore --list</c>.</summary>
     public List<string> Lines { get; set; } = [];
 
-    /// <summary>Of a result: the JSON of <c>status</c>.</summary>
+    /// <summary>A result has the JSON of <c>status</c>.</summary>
     public JsonObject? Data { get; set; }
 
-    /// <summary>Of a result: the last line.</summary>
+    /// <summary>A result has the last line.</summary>
     public string Summary { get; set; } = "";
 }
 

@@ -19,8 +19,8 @@ internal sealed class Launcher(Workspace workspace, LauncherOptions options, Cli
     private int _interrupts;
     private int _handledInterrupts;
 
-    /// <summary>Returns the approvals for what the engine's preview shows, or null to decline it.</summary>
-    public Func<EngineMessage, ImmutableArray<string>?> Confirm { get; set; } = _ => null;
+    /// <summary>Returns whether the engine may do what its preview shows.</summary>
+    public Func<EngineMessage, Confirmation> Confirm { get; set; } = _ => Confirmation.Declined;
 
     /// <summary>Runs the user's command with these environment variables, and returns when it has ended.</summary>
     public Action<Dictionary<string, string>> RunSession { get; set; } = _ => { };
@@ -50,7 +50,7 @@ internal sealed class Launcher(Workspace workspace, LauncherOptions options, Cli
         if (Limit is not null)
             own = [.. own, ("limit", Limit), ("limit_names", ListOwnNames())];
         engine.Start(workspace, options, [.. own, .. options.ListVariables()], arguments);
-        return context.Progress.Pause(() => Converse(engine));
+        return context.Progress.Pause(() => HandleMessages(engine));
     }
 
     /// <summary>Reads a line from the terminal. Null after Ctrl-C or Ctrl-D.</summary>
@@ -165,7 +165,7 @@ internal sealed class Launcher(Workspace workspace, LauncherOptions options, Cli
         Interlocked.CompareExchange(ref _interrupts, 1, 0);
     }
 
-    private EngineMessage Converse(EngineProcess engine)
+    private EngineMessage HandleMessages(EngineProcess engine)
     {
         while (Receive(engine) is { } message)
             switch (message.Event)
@@ -184,11 +184,11 @@ internal sealed class Launcher(Workspace workspace, LauncherOptions options, Cli
                     break;
                 case "preview":
                     _steps.Finish(hasFailed: false);
-                    var approvals = _interrupts == 0 ? Confirm(message) : null;
+                    var confirmation = _interrupts == 0 ? Confirm(message) : Confirmation.Declined;
                     engine.Send(
                         new JsonObject
                         {
-                            ["approvals"] = approvals is { } list ? JsonText.List(list) : null,
+                            ["approvals"] = confirmation.IsConfirmed ? JsonText.List(confirmation.Approvals) : null,
                             ["change"] = Change,
                         }
                     );

@@ -90,14 +90,14 @@ internal sealed class StepDisplay(CliContext context)
         var time = $" ({Seconds} s)";
         // A line that wraps can't be erased.
         var width = context.TerminalWidth!();
-        var room = (width > 20 ? width : DefaultWidth) - time.Length - 1;
+        var freeColumns = (width > 20 ? width : DefaultWidth) - time.Length - 1;
         var title = $"  … {_step}";
         var wait = _wait is null ? "" : $": {_wait}";
         // A title with many hosts must leave room for how many are done.
-        var titleRoom = Math.Max(room / 2, room - wait.Length);
+        var titleRoom = Math.Max(freeColumns / 2, freeColumns - wait.Length);
         if (title.Length > titleRoom)
             title = title[..(titleRoom - 1)] + "…";
         var text = SafeText.Sanitize(title + wait);
-        context.Progress.Draw(text[..Math.Min(text.Length, room)] + time);
+        context.Progress.Draw(text[..Math.Min(text.Length, freeColumns)] + time);
     }
 }

@@ -36,7 +36,7 @@ internal sealed class BundleWriter(string outputDirectory, Action? onFile = null
             var directory = GetDirectory(bundle.Name);
             var staging = GetDirectory($".{bundle.Name}.consulgen-new");
             using var buildLock = TakeLock(bundle);
-            // A killed build can have left it.
+            // A killed build can have left its staging directory.
             DeleteStaging(staging);
             try
             {

@@ -116,7 +116,7 @@ internal sealed class ExportDirectory(string directory, string cluster)
         var entry = DiskEntry.Read(PathOf(path));
         if (entry.Kind != EntryKind.File)
             return entry.Kind == EntryKind.None ? null : "";
-        // It can be a pipe, where reading would wait.
+        // An entry without a length can be a pipe, where reading would wait.
         if (entry.Length == 0)
             return Content.HashOf([]);
         using var file = File.OpenRead(PathOf(path));

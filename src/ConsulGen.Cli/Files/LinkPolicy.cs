@@ -80,7 +80,7 @@ internal static class LinkPolicy
         return RealPath(full) ?? full;
     }
 
-    /// <summary>The path without links. Null if they form a circle.</summary>
+    /// <summary>The path without links. Null if they form a cycle.</summary>
     private static string? RealPath(string full)
     {
         var real = Path.GetPathRoot(full) ?? "/";

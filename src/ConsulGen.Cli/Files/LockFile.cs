@@ -7,7 +7,7 @@ namespace ConsulGen.Cli;
 internal sealed class LockFile : IDisposable
 {
     // EWOULDBLOCK of Linux and of macOS, and Windows' sharing violation.
-    private static readonly int[] Taken = [11, 35, unchecked((int)0x80070020)];
+    private static readonly int[] LockHeldErrors = [11, 35, unchecked((int)0x80070020)];
 
     private readonly FileStream _stream;
 
@@ -27,7 +27,7 @@ internal sealed class LockFile : IDisposable
                 return new LockFile(stream);
             stream.Dispose();
         }
-        catch (IOException e) when (Taken.Contains(e.HResult)) { }
+        catch (IOException e) when (LockHeldErrors.Contains(e.HResult)) { }
 
         return null;
     }

@@ -10,13 +10,13 @@ namespace ConsulGen.Cli;
 /// </summary>
 internal sealed class SecretsDirectory : IDisposable
 {
-    private const string Staged = ".new";
+    private const string Staging = ".new";
     private const string Committed = ".committed";
     private const string Lock = ".lock";
     private const string Deletions = ".delete";
     private const int ManyFiles = 200;
     private const UnixFileMode OwnerOnly = UnixFileMode.UserRead | UnixFileMode.UserWrite;
-    private const UnixFileMode Others = (UnixFileMode)0b000_111_111;
+    private const UnixFileMode GroupAndOthers = (UnixFileMode)0b000_111_111;
 
     private readonly string _path;
     private readonly LockFile _lock;
@@ -36,7 +36,7 @@ internal sealed class SecretsDirectory : IDisposable
         CreateDirectory(_path);
         if (!isEncrypted && OperatingSystem.IsWindows())
             PrivateDirectory.SetAccessList(path);
-        if (!isEncrypted && !OperatingSystem.IsWindows() && (File.GetUnixFileMode(_path) & Others) != 0)
+        if (!isEncrypted && !OperatingSystem.IsWindows() && (File.GetUnixFileMode(_path) & GroupAndOthers) != 0)
             throw new SecretsException(
                 $"Other users can open {path}. Add --vault-password-file, or run: {Shell.Line("chmod", "700", path)}"
             );
@@ -57,7 +57,7 @@ internal sealed class SecretsDirectory : IDisposable
     public bool FlushesFiles { get; init; } = true;
 
     /// <summary>Whether a killed run can have left an entry with this name in the directory.</summary>
-    public static bool IsTemporary(string? name) => name is Lock or Staged or Committed;
+    public static bool IsTemporary(string? name) => name is Lock or Staging or Committed;
 
     /// <summary>Whether the file is below a directory of secrets, also through a link.</summary>
     public static bool Contains(string file)
@@ -87,8 +87,8 @@ internal sealed class SecretsDirectory : IDisposable
             Stage(Deletions, new Content(string.Join('\n', files.Where(f => f.Content is null).Select(f => f.Path))));
             var written = files.Where(file => file.Content is not null).ToList();
             ParallelWork.ForEach(written, file => Stage(file.Path, file.Content!));
-            Sync(Directory.GetFileSystemEntries(PathOf(Staged), "*", SearchOption.AllDirectories), PathOf(Staged));
-            Directory.Move(PathOf(Staged), PathOf(Committed));
+            Sync(Directory.GetFileSystemEntries(PathOf(Staging), "*", SearchOption.AllDirectories), PathOf(Staging));
+            Directory.Move(PathOf(Staging), PathOf(Committed));
             Sync([_path], Path.GetDirectoryName(_path)!);
         }
         finally
@@ -116,7 +116,7 @@ internal sealed class SecretsDirectory : IDisposable
     private void Stage(string path, Content content)
     {
         RelativePath.Check(path);
-        var target = PathOf($"{Staged}/{path}");
+        var target = PathOf($"{Staging}/{path}");
         CreateDirectory(Path.GetDirectoryName(target)!);
         using var file = new FileStream(target, NewFile());
         file.Write(content.Bytes);
@@ -185,8 +185,8 @@ internal sealed class SecretsDirectory : IDisposable
 
     private void DeleteStaged()
     {
-        if (Directory.Exists(PathOf(Staged)))
-            Directory.Delete(PathOf(Staged), recursive: true);
+        if (Directory.Exists(PathOf(Staging)))
+            Directory.Delete(PathOf(Staging), recursive: true);
     }
 
     private static FileStreamOptions NewFile()

@@ -61,7 +61,7 @@ internal static class ConsulEnvironment
         }
     }
 
-    /// <summary>Also warns if others can read the token.</summary>
+    /// <summary>Reads the settings, and warns if others can read the token.</summary>
     /// <inheritdoc cref="ReadSettings(Func{string, string})"/>
     public static ConnectionSettings ReadSettings(CliContext context)
     {

@@ -179,7 +179,7 @@ internal sealed class GitRevision(string revision, bool usesMergeBase = false)
 
     private bool IsBranch(string path)
     {
-        var name = Ask(path, "rev-parse", "--verify", "--symbolic-full-name", "--end-of-options", revision);
+        var name = QueryGit(path, "rev-parse", "--verify", "--symbolic-full-name", "--end-of-options", revision);
         return name?.Split('/') is ["refs", "heads" or "remotes", ..];
     }
 
@@ -190,7 +190,7 @@ internal sealed class GitRevision(string revision, bool usesMergeBase = false)
             return branch;
         // During a merge, the work tree already has the changes of both sides.
         var merging = ParseCommit(path, "MERGE_HEAD") ?? head;
-        if (Ask(path, "merge-base", branch, head, merging) is { } mergeBase)
+        if (QueryGit(path, "merge-base", branch, head, merging) is { } mergeBase)
             return mergeBase;
         if (IsShallow(path))
             throw new InputException($"This shallow clone lacks the merge base with {revision}. {SuggestFetch(path)}");
@@ -212,13 +212,13 @@ internal sealed class GitRevision(string revision, bool usesMergeBase = false)
         return $"Check its name. For a branch that you haven't checked out, write origin/{revision}.";
     }
 
-    private bool IsShallow(string path) => Ask(path, "rev-parse", "--is-shallow-repository") == "true";
+    private bool IsShallow(string path) => QueryGit(path, "rev-parse", "--is-shallow-repository") == "true";
 
     private string? ParseCommit(string path, string name) =>
-        Ask(path, "rev-parse", "--quiet", "--verify", "--end-of-options", name + "^{commit}");
+        QueryGit(path, "rev-parse", "--quiet", "--verify", "--end-of-options", name + "^{commit}");
 
     /// <summary>Git's answer of one line, or null if it exits with 1, which means that there is none.</summary>
-    private string? Ask(string path, params string[] arguments)
+    private string? QueryGit(string path, params string[] arguments)
     {
         var result = ExternalProgram.Run(new ProcessStartInfo("git", ["-C", RootOf(path), .. arguments]), "");
         return result.ExitCode == 1 ? null : Check(result, path).Output.Trim();

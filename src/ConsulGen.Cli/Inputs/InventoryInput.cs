@@ -110,7 +110,7 @@ internal static class InventoryInput
             try
             {
                 LinkPolicy.CheckBelow(directory ?? LinkPolicy.RepositoryOf(home), path);
-                // Its text can reach the bundle and the plan, also for a stranger's pull request.
+                // The file's text can reach the bundle and the plan, also for a stranger's pull request.
                 if (SecretsDirectory.Contains(path))
                     return new FileResult(null, "It is in a directory of secrets.");
                 if (DiskSpelling.Correct(path) is var onDisk && onDisk != path)

@@ -30,11 +30,11 @@ internal static class NativeMethods
         {
             const int ModeOnMac = 2; // the index of st_mode in sys/stat.h, with 64-bit inodes
             var isIntel = RuntimeInformation.ProcessArchitecture == Architecture.X64;
-            var result = isIntel ? StatOnIntelMac(Terminated(path), status) : Stat(Terminated(path), status);
+            var result = isIntel ? StatOnIntelMac(ToCString(path), status) : Stat(ToCString(path), status);
             return result == 0 && (status[ModeOnMac] & TypeMask) != RegularFile;
         }
 
-        return TryOnLinux(() => StatX(CurrentDirectory, Terminated(path), 0, Type, status))
+        return TryOnLinux(() => StatX(CurrentDirectory, ToCString(path), 0, Type, status))
             && (status[Mode] & TypeMask) != RegularFile;
     }
 
@@ -85,7 +85,7 @@ internal static class NativeMethods
         const int ReadOnly = 0; // O_RDONLY
         // EACCES for a parent directory that the user may not list, EINVAL, ENOSYS and EOPNOTSUPP
         int[] unsupported = [13, 22, 38, 95];
-        var result = Open(Terminated(path), ReadOnly);
+        var result = Open(ToCString(path), ReadOnly);
         var error = Marshal.GetLastPInvokeError();
         if (result >= 0)
         {
@@ -111,7 +111,7 @@ internal static class NativeMethods
         }
     }
 
-    private static byte[] Terminated(string path) => Encoding.UTF8.GetBytes(path + '\0');
+    private static byte[] ToCString(string path) => Encoding.UTF8.GetBytes(path + '\0');
 
     [DllImport("libc", EntryPoint = "flock")]
     private static extern int Lock(SafeFileHandle file, int operation);

@@ -16,7 +16,7 @@ internal sealed class GitLabFormat : IFindingsFormat
             ["description"] = FindingText.WithHelp(tracked.Finding, "; "),
             ["check_name"] = tracked.Finding.Rule,
             ["fingerprint"] = tracked.Fingerprint,
-            ["severity"] = Degree(tracked.Finding.Severity),
+            ["severity"] = FormatSeverity(tracked.Finding.Severity),
             ["location"] = new JsonObject
             {
                 ["path"] = tracked.Path,
@@ -24,7 +24,7 @@ internal sealed class GitLabFormat : IFindingsFormat
             },
         };
 
-    private static string Degree(Severity severity) =>
+    private static string FormatSeverity(Severity severity) =>
         severity switch
         {
             Severity.Error => "major",

@@ -7,7 +7,7 @@ namespace ConsulGen.Cli;
 internal static class JsonText
 {
     /// <summary>In bytes. Larger documents are written in pieces.</summary>
-    private const int Piece = 1 << 16;
+    private const int ChunkSize = 1 << 16;
 
     public static void Write(TextWriter output, Action<Utf8JsonWriter> document)
     {
@@ -25,7 +25,7 @@ internal static class JsonText
     /// <summary>Call it after each item of a long list, so that the whole document is never in memory.</summary>
     public static void WriteFinishedPiece(this Utf8JsonWriter json)
     {
-        if (json.BytesPending >= Piece)
+        if (json.BytesPending >= ChunkSize)
             json.Flush();
     }
 

@@ -88,10 +88,10 @@ internal static class KeyPage
                 + note;
         }
 
-        var usual =
+        var effect =
             key.ReloadableSince is not { } reloadable ? "restart"
             : reloadable <= key.Since.Earliest ? "reload"
             : $"reload since {reloadable}, restart before";
-        return KeyEffects.IsTls(key.Path) ? $"{usual}; a reload changes TLS only for new connections" : usual;
+        return KeyEffects.IsTls(key.Path) ? $"{effect}; a reload changes TLS only for new connections" : effect;
     }
 }

@@ -74,8 +74,8 @@ internal static class ReportPath
     public static string Plain(string path)
     {
         var plain = WithoutDots(path);
-        var here = LocalPath.GetFullPath(".") + '/';
-        return plain.StartsWith(here, StringComparison.Ordinal) ? plain[here.Length..] : plain;
+        var currentDirectory = LocalPath.GetFullPath(".") + '/';
+        return plain.StartsWith(currentDirectory, StringComparison.Ordinal) ? plain[currentDirectory.Length..] : plain;
     }
 
     /// <summary>Removes <c>./</c> and double slashes. Keeps <c>..</c>, because a link can come before it.</summary>

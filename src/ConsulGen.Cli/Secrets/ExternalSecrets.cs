@@ -23,7 +23,7 @@ internal sealed class ExternalSecrets(Topology topology, CliContext context) : I
             ? Path.GetFullPath(secret.Command[0], directory)
             : secret.Command[0];
         var start = new ProcessStartInfo(program, secret.Command[1..]) { WorkingDirectory = directory };
-        // It can ask for a password.
+        // The command can ask for a password.
         var result = context.Progress.Pause(() => ExternalProgram.Run(start));
         return result.ExitCode == 0
             ? result.Output

@@ -96,7 +96,7 @@ internal sealed partial class VaultPasswords : IVaultPasswords
         {
             var isClient = Path.GetFileNameWithoutExtension(path).EndsWith("-client", StringComparison.Ordinal);
             var start = new ProcessStartInfo(Path.GetFullPath(path), isClient ? ["--vault-id", label] : []);
-            // It can ask for a passphrase.
+            // The script can ask for a passphrase.
             var result = _context.Progress.Pause(() => ExternalProgram.Run(start));
             if (result.ExitCode != 0)
                 throw new SecretsException(

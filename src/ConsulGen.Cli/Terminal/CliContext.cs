@@ -8,7 +8,7 @@ internal sealed record CliContext(TextReader In, TextWriter Out, TextWriter Erro
     /// <summary>Whether to color findings with <c>--color auto</c>.</summary>
     public bool OutputSupportsColor { get; init; }
 
-    /// <summary>It shows nothing unless standard error is a terminal.</summary>
+    /// <summary>The progress line, which shows nothing unless standard error is a terminal.</summary>
     public ProgressLine Progress { get; init; } = new(TextWriter.Null, TextWriter.Null, TimeProvider.System);
 
     /// <summary>Whether a person can answer questions.</summary>

@@ -10,11 +10,11 @@ namespace ConsulGen.Cli;
 /// <param name="output">Is flushed before the line appears, because it can be the same terminal.</param>
 internal sealed class ProgressLine(TextWriter screen, TextWriter output, TimeProvider clock) : IProgressReporter
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan InitialDelay = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(0.25);
 
     private readonly Lock _lock = new();
-    private long _silentSince;
+    private long _lastOutputTime;
     private int _pauses;
     private int _width;
     private string _work = "Working";
@@ -27,7 +27,7 @@ internal sealed class ProgressLine(TextWriter screen, TextWriter output, TimePro
         if (screen == TextWriter.Null)
             return command();
         Erase();
-        using var timer = clock.CreateTimer(_ => Show(), null, Patience, Interval);
+        using var timer = clock.CreateTimer(_ => Show(), null, InitialDelay, Interval);
         try
         {
             return command();
@@ -88,12 +88,12 @@ internal sealed class ProgressLine(TextWriter screen, TextWriter output, TimePro
     {
         lock (_lock)
         {
-            var silence = clock.GetElapsedTime(_silentSince);
-            if (_pauses > 0 || silence < Patience)
+            var idleTime = clock.GetElapsedTime(_lastOutputTime);
+            if (_pauses > 0 || idleTime < InitialDelay)
                 return;
             var count = _count == 0 ? "" : $" {Limits.Count(_count)}";
             var total = _count > 0 && _total is { } all ? $" of {Limits.Count(all)}" : "";
-            Draw($"{_work}{count}{total} ({Limits.Count((int)silence.TotalSeconds)} s)");
+            Draw($"{_work}{count}{total} ({Limits.Count((int)idleTime.TotalSeconds)} s)");
         }
     }
 
@@ -102,7 +102,7 @@ internal sealed class ProgressLine(TextWriter screen, TextWriter output, TimePro
         lock (_lock)
         {
             _pauses += pauses;
-            _silentSince = clock.GetTimestamp();
+            _lastOutputTime = clock.GetTimestamp();
             if (_width > 0)
                 screen.Write('\r' + new string(' ', _width) + '\r');
             _width = 0;

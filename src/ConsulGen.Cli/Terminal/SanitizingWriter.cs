@@ -35,7 +35,7 @@ internal sealed class SanitizingWriter(TextWriter inner) : TextWriter(inner.Form
         if (buffer.IsEmpty)
             return;
         if (!_isArmed && _last is not (':' or '#') && IsHarmless(buffer))
-            Pass(buffer);
+            Forward(buffer);
         else
             WriteFiltered(buffer);
     }
@@ -49,7 +49,7 @@ internal sealed class SanitizingWriter(TextWriter inner) : TextWriter(inner.Form
     }
 
     /// <summary>Prints an intended command for the CI runner.</summary>
-    public void WriteCommand(string line) => Pass(SafeText.Sanitize(line) + '\n');
+    public void WriteCommand(string line) => Forward(SafeText.Sanitize(line) + '\n');
 
     public override void Flush() => inner.Flush();
 
@@ -71,7 +71,7 @@ internal sealed class SanitizingWriter(TextWriter inner) : TextWriter(inner.Form
         return false;
     }
 
-    private void Pass(ReadOnlySpan<char> text)
+    private void Forward(ReadOnlySpan<char> text)
     {
         var line = text[(text.LastIndexOf('\n') + 1)..];
         _isAtStart = (_isAtStart || line.Length < text.Length) && (line.Trim() is "" or ":");

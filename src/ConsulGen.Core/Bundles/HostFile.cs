@@ -43,7 +43,7 @@ public sealed record HostFile(string Path, Content Content, string Mode, string 
     /// <summary>The unit or supervisor program of an agent. The inventory can replace its template.</summary>
     internal static HostFile CreateUnit(string path, string text)
     {
-        // These only name the host, and check for its configuration file before a start.
+        // These lines only name the host, and check for its configuration file before a start.
         string[] ignored = ["#", ";", "Description=", "AssertFileNotEmpty="];
         var directives = text.Split('\n', StringSplitOptions.RemoveEmptyEntries)
             .Where(line => !Array.Exists(ignored, start => line.StartsWith(start, StringComparison.Ordinal)));
@@ -87,12 +87,12 @@ public sealed record ExtraUnit(string Name, ExtraUnitKind Kind)
 /// <summary>How <c>install.sh</c> treats an <see cref="ExtraUnit"/>.</summary>
 public enum ExtraUnitKind
 {
-    /// <summary>It runs only for the bundle's files, and is disabled when they are removed.</summary>
+    /// <summary>The unit runs only for the bundle's files, and is disabled when they are removed.</summary>
     Dedicated,
 
-    /// <summary>It has other work too, and restarts when the bundle's files are removed.</summary>
+    /// <summary>The unit has other work too, and restarts when the bundle's files are removed.</summary>
     Shared,
 
-    /// <summary>It applies its files and ends.</summary>
+    /// <summary>The unit applies its files and exits.</summary>
     Oneshot,
 }

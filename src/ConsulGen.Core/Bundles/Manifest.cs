@@ -17,7 +17,7 @@ public sealed record Manifest(IReadOnlyList<string> Paths, IReadOnlyDictionary<s
         .Assembly.GetCustomAttribute<AssemblyInformationalVersionAttribute>()!
         .InformationalVersion;
 
-    private static readonly JsonWriterOptions Readable = new()
+    private static readonly JsonWriterOptions JsonOptions = new()
     {
         Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping,
         Indented = true,
@@ -65,7 +65,7 @@ public sealed record Manifest(IReadOnlyList<string> Paths, IReadOnlyDictionary<s
     public Content Write()
     {
         var bytes = new ArrayBufferWriter<byte>();
-        using var json = new Utf8JsonWriter(bytes, Readable);
+        using var json = new Utf8JsonWriter(bytes, JsonOptions);
         json.WriteStartObject();
         json.WriteString("consulgen", ProgramVersion);
         json.WriteStartArray("files");

@@ -13,8 +13,8 @@ namespace ConsulGen.Core.Inventories;
 public sealed class SecretFinder
 {
     /// <summary>Shorter texts are no secrets. It also finds the start of a secret that a message truncated.</summary>
-    private const int Shortest = 4;
-    private const int Beginning = 40;
+    private const int MinSecretLength = 4;
+    private const int PrefixLength = 40;
 
     /// <summary>A longer variable name with upper and lower case is probably a token.</summary>
     private const int LongestPlainName = 16;
@@ -23,7 +23,7 @@ public sealed class SecretFinder
     /// Keys that always contain a secret. Others, such as <c>agent</c> and <c>default</c>, only do so if their value is
     /// a scalar.
     /// </summary>
-    private static readonly ImmutableArray<string> Telling =
+    private static readonly ImmutableArray<string> AlwaysSecretKeys =
     [
         "encrypt",
         "token",
@@ -38,7 +38,7 @@ public sealed class SecretFinder
     private static readonly HashSet<string> Names = AgentKeys
         .Instance.With("secret")
         .Select(k => k.Name)
-        .Concat(Telling)
+        .Concat(AlwaysSecretKeys)
         .ToHashSet(StringComparer.OrdinalIgnoreCase);
 
     /// <summary>
@@ -235,9 +235,9 @@ public sealed class SecretFinder
     private bool IsSecretKey(string key) => _telling.GetOrAdd(key, IsClose);
 
     private static bool IsClose(string key) =>
-        Telling.Contains(key, StringComparer.OrdinalIgnoreCase)
+        AlwaysSecretKeys.Contains(key, StringComparer.OrdinalIgnoreCase)
         || SecretNames.IsName(key)
-        || (key.Length is > 4 and < 20 && Suggestion.For(key, Telling) is not null);
+        || (key.Length is > 4 and < 20 && Suggestion.For(key, AlwaysSecretKeys) is not null);
 
     private void AddAll(YamlNode node)
     {
@@ -245,15 +245,15 @@ public sealed class SecretFinder
         {
             case YamlScalar { Text.Length: > 0 } scalar when scalar.Text is not ("null" or "~" or "true" or "false"):
                 _spans.Add(scalar.Span);
-                if (scalar.Text.Length < Shortest)
+                if (scalar.Text.Length < MinSecretLength)
                     break;
                 _texts.Add(scalar.Text);
                 // Messages contain only one line of the text.
                 foreach (var line in scalar.Text.Split('\n'))
-                    if (line.Trim() is { Length: > Shortest } text)
+                    if (line.Trim() is { Length: > MinSecretLength } text)
                         _texts.Add(text);
-                if (scalar.Text.Length > Beginning)
-                    _texts.Add(scalar.Text[..TruncatedText.Border(scalar.Text, Beginning)]);
+                if (scalar.Text.Length > PrefixLength)
+                    _texts.Add(scalar.Text[..TruncatedText.Border(scalar.Text, PrefixLength)]);
                 break;
             case YamlSequence sequence:
                 foreach (var item in sequence.Items)
@@ -274,10 +274,10 @@ public sealed class SecretFinder
 /// </summary>
 public static partial class SecretNames
 {
-    private const int LongestName = 64;
+    private const int MaxNameLength = 64;
 
     /// <summary>Names that end with one of these words are secret.</summary>
-    private static readonly ImmutableHashSet<string> Last =
+    private static readonly ImmutableHashSet<string> SecretSuffixes =
     [
         "password",
         "passwd",
@@ -360,12 +360,12 @@ public static partial class SecretNames
     /// </summary>
     public static bool IsName(string name)
     {
-        if (name.Length is < 4 or > LongestName)
+        if (name.Length is < 4 or > MaxNameLength)
             return false;
         var words = Words(name);
         if (words is not [.., var last])
             return false;
-        if (Last.Contains(last))
+        if (SecretSuffixes.Contains(last))
             return true;
         if (words is [.., "secret", "access", "key"])
             return true;

@@ -40,7 +40,7 @@ internal sealed class Traits
             _traits[key.Text] = new Trait(key, read(map, "trait " + key.Text)) { Names = Names(map) };
         }
 
-        // In the order of the file.
+        // The traits are resolved in the order of the file.
         foreach (var (key, _) in traits.Entries)
             Resolve(_traits[key.Text], []);
     }
@@ -119,14 +119,14 @@ internal sealed class Traits
             var at = path.IndexOf(inner);
             if (at >= 0)
             {
-                var circle = path.Skip(at).Append(inner).Select(t => t.Key.Text.Truncate());
+                var cycle = path.Skip(at).Append(inner).Select(t => t.Key.Text.Truncate());
                 foreach (var one in path)
                     one.IsUsed = true;
                 _findings.Add(
                     "trait-cycle",
                     name.Span,
                     $"These traits (named sets of settings) include each other in a loop: "
-                        + $"{string.Join(" -> ", circle)}.",
+                        + $"{string.Join(" -> ", cycle)}.",
                     $"Remove `{name.Text.Truncate()}` from this `traits` list."
                 );
                 continue;
@@ -168,7 +168,7 @@ internal sealed class Traits
 
     private const int MaxNames = 12;
 
-    /// <summary>Also accepts a single name, which the schema check reports.</summary>
+    /// <summary>Reads the list of traits. A single name counts too, although the schema check reports it.</summary>
     private static ImmutableArray<YamlScalar> Names(YamlMapping map) =>
         map["traits"] switch
         {

@@ -13,7 +13,7 @@ public static class ParallelWork
     private const int Portion = 64;
 
     // More threads would only wait for the file system or memory.
-    private static readonly ParallelOptions Few = new() { MaxDegreeOfParallelism = 4 };
+    private static readonly ParallelOptions FourThreads = new() { MaxDegreeOfParallelism = 4 };
 
     public static void ForEach<T>(IReadOnlyList<T> items, Action<T> action) => For(items.Count, i => action(items[i]));
 
@@ -30,7 +30,7 @@ public static class ParallelWork
         }
 
         var failures = new ConcurrentDictionary<int, Exception>();
-        Parallel.ForEach(Partitioner.Create(0, count, portion), Few, (range, state) =>
+        Parallel.ForEach(Partitioner.Create(0, count, portion), FourThreads, (range, state) =>
         {
             var (from, to) = range;
             try

@@ -12,7 +12,7 @@ public static class Quantity
 /// <summary>Shortens long values for messages.</summary>
 public static class TruncatedText
 {
-    private const string Dots = "...";
+    private const string Ellipsis = "...";
 
     /// <summary>
     /// A visible character rarely has more UTF-16 units. The emoji of a family with four people has eleven.
@@ -25,12 +25,12 @@ public static class TruncatedText
     {
         if (text.Length <= maxLength)
             return text;
-        int available = maxLength - Dots.Length,
+        int available = maxLength - Ellipsis.Length,
             end = 0;
         for (var next = 0; end + next <= available; next = StringInfo.GetNextTextElementLength(text, end))
             end += next;
         // A character can have any number of combining marks. Then it is cut anyway.
-        return text[..(end < available - LongestCharacter ? Border(text, available) : end)] + Dots;
+        return text[..(end < available - LongestCharacter ? Border(text, available) : end)] + Ellipsis;
     }
 
     /// <summary>The index, or the one before if it is within a surrogate pair.</summary>

@@ -5,7 +5,7 @@ public sealed class SourceText(string path, string text)
 {
     private int[]? _lineStarts;
 
-    // One object, because several threads use it.
+    // The line and its number are one object, so that other threads never see a mixed pair.
     private NumberedLine? _lastLine;
 
     public string Path { get; } = path;

@@ -126,7 +126,7 @@ internal sealed class AgentFinder
             if (found.Count == before && path.StartsWith('/'))
                 found.AddRange(FilesAt(ImportPath.Combine(host, path)));
             if (found.Count == before)
-                found.AddRange(Beside(launch.Source, path));
+                found.AddRange(FindFilesBeside(launch.Source, path));
             if (found.Count == before)
                 missing.Add(TruncatedText.Truncate(path));
         }
@@ -150,7 +150,7 @@ internal sealed class AgentFinder
     /// A relative path is relative to the file with the command. A file that will be copied to <c>/etc/consul.d</c>
     /// often lies next to the unit that names it there.
     /// </summary>
-    private IEnumerable<ConfigFile> Beside(SourceText source, string path)
+    private IEnumerable<ConfigFile> FindFilesBeside(SourceText source, string path)
     {
         var directory = ImportPath.ParentOf(source.Path);
         if (path.StartsWith('/'))
@@ -284,7 +284,7 @@ internal sealed class AgentFinder
         // Without -config-dir and -config-file, Consul reads no files.
         var machines = open.Where(l => l.Command.MayReadFiles)
             .ToLookup(l => ImportPath.FromPath(ImportPath.ParentOf(l.Source.Path)).Host, StringComparer.Ordinal);
-        var started = agents.ConvertAll(a => a with { Launch = Near(a, machines) });
+        var started = agents.ConvertAll(a => a with { Launch = FindNearestLaunch(a, machines) });
         var used = started.Select(a => a.Launch).ToHashSet(ReferenceEqualityComparer.Instance);
         // A repository often has one unit for all of its hosts.
         if (
@@ -349,7 +349,7 @@ internal sealed class AgentFinder
         }
     }
 
-    private static Launch? Near(FoundAgent agent, ILookup<string, Launch> machines)
+    private static Launch? FindNearestLaunch(FoundAgent agent, ILookup<string, Launch> machines)
     {
         for (var above = agent.Location.Host; ; above = ImportPath.ParentOf(above))
         {

@@ -159,7 +159,7 @@ internal sealed class HostReader(FindingBag findings)
 
         ImportedHost Separate(ImportedHost host)
         {
-            Assume(
+            NoteAssumption(
                 host.Name,
                 $"Agents on one machine can't share `consul.{key}`. The inventory has a new one for",
                 "The first deployment replaces the old unit. Its files stay where they are."
@@ -169,7 +169,7 @@ internal sealed class HostReader(FindingBag findings)
         }
     }
 
-    private void Assume(string host, string message, string help) =>
+    private void NoteAssumption(string host, string message, string help) =>
         _hostNotes.Add((ImportRules.Assumed, message, help, host));
 
     private void ReportUnknown(string host, string what, string help) =>
@@ -186,9 +186,10 @@ internal sealed class HostReader(FindingBag findings)
             : -1;
         if (at >= 0 && ValueComparison.AreEqual(known[at].Agent, config.Without("services")))
         {
-            var twin = known[at];
-            known[at] = twin with { Found = twin.Found with { Files = [.. twin.Found.Files, .. agent.Files] } };
-            findings.Add(ImportRules.OtherFile, span, $"This file duplicates the settings of {twin.Name}.");
+            var earlier = known[at];
+            var withAllFiles = earlier.Found with { Files = [.. earlier.Found.Files, .. agent.Files] };
+            known[at] = earlier with { Found = withAllFiles };
+            findings.Add(ImportRules.OtherFile, span, $"This file duplicates the settings of {earlier.Name}.");
             return null;
         }
 
@@ -245,7 +246,7 @@ internal sealed class HostReader(FindingBag findings)
         ReportMixedNames(host);
         // Units name the user.
         if (!host.IsWindows && agent.Launch?.Name is null && agent.Facts.IsEmpty)
-            Assume(
+            NoteAssumption(
                 name,
                 "The inventory assumes systemd and the user consul, because import found no unit for",
                 "Read the hosts with `consulgen import --hosts`, or check the settings below `consul`."
@@ -269,7 +270,7 @@ internal sealed class HostReader(FindingBag findings)
                 && directory != configDirectory
                 && file.Config.Texts().Any(Secrets.Texts.Contains)
             )
-                Assume(
+                NoteAssumption(
                     host.Name,
                     $"After the takeover, {directory}/{Path.GetFileName(file.Path)} stays with its secrets on",
                     "Delete it when you are sure that you won't undo the takeover."
@@ -333,7 +334,7 @@ internal sealed class HostReader(FindingBag findings)
     {
         if (config["datacenter"] is not ScalarValue { Text.Length: > 0 } written)
             return "dc1";
-        // Consul converts it to lower case.
+        // Consul converts the name to lower case.
         var name = written.Text.ToLowerInvariant();
         if (NamePatterns.IsDatacenter(name))
             return name;
@@ -360,7 +361,7 @@ internal sealed class HostReader(FindingBag findings)
         // One directory per host usually has the agent's name. Files and units often don't.
         var isDirectoryPerHost = found == agent.Location.Name && _hasSeveralAgents;
         if (found is not null && isDirectoryPerHost && !IsGeneral(found))
-            Assume(name, "No file sets `node_name`, so the inventory assumes", help);
+            NoteAssumption(name, "No file sets `node_name`, so the inventory assumes", help);
         else
             ReportUnknown(name, "real name", help);
         return name;

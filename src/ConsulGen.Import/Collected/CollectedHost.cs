@@ -60,12 +60,12 @@ public sealed class CollectedHost
                     $"{datacenter.Key} has members that weren't collected: {HostNames.Short(missing)}.",
                     "Add them to your Ansible inventory, or to this one with `managed: false`."
                 );
-            var strangers = datacenter.Where(h => h.Found.IsRunning && members[NodeOf(h)] is null).ToList();
-            if (strangers.Count > 0 && !members.IsEmpty)
+            var nonMembers = datacenter.Where(h => h.Found.IsRunning && members[NodeOf(h)] is null).ToList();
+            if (nonMembers.Count > 0 && !members.IsEmpty)
                 findings.Add(
                     ImportRules.Todo,
                     SourceSpan.None,
-                    $"{server.Name} doesn't know {HostNames.Short(strangers.Select(h => h.Name))} as members.",
+                    $"{server.Name} doesn't know {HostNames.Short(nonMembers.Select(h => h.Name))} as members.",
                     "If these hosts belong to another cluster, import each one with `-- --limit PATTERN`."
                 );
         }

@@ -55,7 +55,7 @@ internal sealed class ConfigDecoder(FindingBag findings, bool isJson = false, Co
         else if (version is { } release && !key.IsIntroducedAtOrBefore(release.ClampedToNewest) && IsEmpty(entry.Value))
             Refuse(entry.KeySpan, $"Consul {release} has no key `{key.Name}`.", "Remove it.");
 
-        // The rules of lint never see these.
+        // Lint rules never see empty values.
         static bool IsEmpty(Value value) => value is ScalarValue { Kind: ScalarKind.Null } or ListValue { Items: [] };
     }
 

@@ -10,7 +10,7 @@ public static partial class AgentFileFindings
     private const string MoveToRole = "Set it only on agents with the other role.";
 
     /// <summary>For rules whose own help relies on ConsulGen. That of others ends before it mentions it.</summary>
-    private static readonly Dictionary<string, string> Helps = new(StringComparer.Ordinal)
+    private static readonly Dictionary<string, string> HelpTexts = new(StringComparer.Ordinal)
     {
         ["address-of-another-host"] = "Use an address of this host.",
         ["advertise-address-guessed"] = "Set `advertise_addr` to the address that other agents use.",
@@ -106,7 +106,7 @@ public static partial class AgentFileFindings
                 return row.Help;
         // A later sentence can depend on the one before it.
         var sentences = SentenceGap().Split(help ?? "").TakeWhile(s => !InventoryTerm().IsMatch(s));
-        return Helps.GetValueOrDefault(rule) ?? (string.Join(' ', sentences) is [_, ..] rest ? rest : null);
+        return HelpTexts.GetValueOrDefault(rule) ?? (string.Join(' ', sentences) is [_, ..] rest ? rest : null);
     }
 
     private static Finding Combine(IEnumerable<Finding> same)

@@ -167,7 +167,7 @@ public sealed record AgentSettings(string Version, bool EncryptsGossip, IReadOnl
     private static string? Convert(string key, JsonElement field)
     {
         if (field.ValueKind != JsonValueKind.Array)
-            // These stand for "not set".
+            // These values stand for "not set".
             return (key, Text(field)) switch
             {
                 ("raft_protocol", "0") or (_, "0s") or ("raft_logstore.backend", "default") => null,

@@ -7,17 +7,17 @@ namespace ConsulGen.Import;
 /// <summary>Leaves out settings that are Consul's default in all known versions. Installers write dozens.</summary>
 internal static class DefaultValues
 {
-    private static readonly ImmutableHashSet<string> Kept =
+    private static readonly ImmutableHashSet<string> KeysToKeep =
     [
         .. DerivedValues.Keys,
-        // Their defaults depend on the version.
+        // The defaults of these keys depend on the version.
         .. DefaultChanges.All.Select(change => change.Key),
         "http_config.read_timeout",
         "rpc.enable_streaming",
         // Even empty, these turn on another setting.
         "acl_datacenter",
         "acl_replication_token",
-        // A reader should see an open cluster.
+        // The inventory should show if the cluster allows everything by default.
         "acl.default_policy",
         "acl_default_policy",
     ];
@@ -39,7 +39,7 @@ internal static class DefaultValues
             var path = prefix + entry.Key;
             // The block `tls` would turn verification on. Local scripts must outlast a ban of remote ones.
             var isKept =
-                Kept.Contains(path)
+                KeysToKeep.Contains(path)
                 || entry.Key.StartsWith("verify_", StringComparison.Ordinal)
                 || (path.EndsWith("_replication", StringComparison.Ordinal) && hasOldReplicationToken)
                 || (path == "enable_local_script_checks" && map.Flag(path) is true);

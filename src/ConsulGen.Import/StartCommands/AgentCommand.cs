@@ -139,7 +139,7 @@ public sealed record AgentCommand(string Binary, MapValue Lists, MapValue Values
                 value = words[++i];
             if (name is "config-dir" or "config-file")
                 paths.Add(WithoutDoubleSlashes(value ?? "").TrimEnd('/'));
-            // It is HCL even if the command is in a JSON file.
+            // The flag's value is HCL even if the command is in a JSON file.
             else if (name == "hcl")
                 fragments.Add(ConfigFile.ReadKnown(new($"{span.Path} -hcl", value ?? ""), findings));
             else if (key is not null)

@@ -182,8 +182,8 @@ public sealed class ImportVerification
         var oldServices = ServicesOf(before);
         var newServices = ServicesOf(after);
         foreach (var id in oldServices.Entries.Concat(newServices.Entries).Select(e => e.Key).Distinct())
-            if (oldServices[id] is MapValue was && newServices[id] is MapValue becomes)
-                Compare($"services.{id}.", "service.", was, becomes, agent);
+            if (oldServices[id] is MapValue previous && newServices[id] is MapValue becomes)
+                Compare($"services.{id}.", "service.", previous, becomes, agent);
             else
                 Add(agent, "services." + id, oldServices[id], newServices[id]);
 
@@ -213,24 +213,24 @@ public sealed class ImportVerification
         var runtime = after.GetValueOrDefault("RuntimeDirectory", "").Split().Select(name => "/run/" + name).ToList();
         foreach (var key in directives.Except(others))
         {
-            var was = before.GetValueOrDefault(key);
+            var previous = before.GetValueOrDefault(key);
             var becomes = after.GetValueOrDefault(key);
-            if (was == becomes || was + "s" == becomes)
+            if (previous == becomes || previous + "s" == becomes)
                 continue;
-            if ((was is "true" or "on" && becomes == "yes") || (was is "false" or "off" && becomes == "no"))
+            if ((previous is "true" or "on" && becomes == "yes") || (previous is "false" or "off" && becomes == "no"))
                 continue;
-            var isReplaced = was is null
+            var isReplaced = previous is null
                 ? key is "RuntimeDirectory" or "RuntimeDirectoryMode"
-                : becomes is null && was.Split('\n').All(command => UnitReader.OnlyPrepares(command, runtime));
+                : becomes is null && previous.Split('\n').All(command => UnitReader.OnlyPrepares(command, runtime));
             // Any argument of another program can be a password, and so can any variable.
-            if (key.StartsWith("Exec", StringComparison.Ordinal) && was?.Split() is [var program, _, ..])
-                was = program + " ...";
-            if (key == "environment" && was is not null)
-                was = "(hidden)";
-            if (isReplaced || UnitReader.IsSetByConsulGen(key, was is not null))
-                _expected.Add((agent.Name, $"{key} {was ?? "(not set)"} -> {becomes ?? "(not set)"}"));
+            if (key.StartsWith("Exec", StringComparison.Ordinal) && previous?.Split() is [var program, _, ..])
+                previous = program + " ...";
+            if (key == "environment" && previous is not null)
+                previous = "(hidden)";
+            if (isReplaced || UnitReader.IsSetByConsulGen(key, previous is not null))
+                _expected.Add((agent.Name, $"{key} {previous ?? "(not set)"} -> {becomes ?? "(not set)"}"));
             else
-                Add(agent, block + key, ValueOf(was), ValueOf(becomes));
+                Add(agent, block + key, ValueOf(previous), ValueOf(becomes));
         }
 
         var inCommand = before.GetValueOrDefault("ExecStart", "").Split(' ', '$', '{', '}', '"', '\'');
@@ -247,12 +247,12 @@ public sealed class ImportVerification
         Agent agent
     )
     {
-        var was = assignments.Where(a => a.Contains('=', StringComparison.Ordinal)).ToLookup(a => a.Split('=')[0]);
+        var previous = assignments.Where(a => a.Contains('=', StringComparison.Ordinal)).ToLookup(a => a.Split('=')[0]);
         var becomes = ReadEnvironment(after).ToLookup(a => a.Split('=')[0]);
-        foreach (var name in was.Select(v => v.Key).Except(ignoredNames))
+        foreach (var name in previous.Select(v => v.Key).Except(ignoredNames))
         {
             var value = becomes[name].LastOrDefault();
-            if (value == was[name].Last())
+            if (value == previous[name].Last())
                 continue;
             var shown = value is null ? null : ScalarValue.From("(another value)");
             Add(agent, "environment." + name, ScalarValue.From("(hidden)"), shown);
@@ -302,14 +302,14 @@ public sealed class ImportVerification
     {
         foreach (var key in before.Entries.Concat(after.Entries).Select(e => e.Key).Distinct(StringComparer.Ordinal))
         {
-            var was = before[key];
+            var previous = before[key];
             var becomes = after[key];
-            if (IsSame(path + key, was, becomes, agent))
+            if (IsSame(path + key, previous, becomes, agent))
                 continue;
-            if (was is MapValue a && becomes is MapValue b)
+            if (previous is MapValue a && becomes is MapValue b)
                 Compare($"{name}{key}.", $"{path}{key}.", a, b, agent);
             else
-                Add(agent, name + key, was, becomes);
+                Add(agent, name + key, previous, becomes);
         }
     }
 

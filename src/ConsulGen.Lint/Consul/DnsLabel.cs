@@ -5,7 +5,7 @@ namespace ConsulGen.Lint;
 /// <summary>Names that work in DNS: up to 63 letters, digits and hyphens (agent/agent.go, all versions).</summary>
 internal static class DnsLabel
 {
-    private const int Longest = 63;
+    private const int MaxLength = 63;
 
     /// <summary>A sentence about what goes wrong with the name in DNS. Null if nothing does.</summary>
     /// <param name="subject">What has the name, such as "this node".</param>
@@ -16,7 +16,7 @@ internal static class DnsLabel
         foreach (var c in name.EnumerateRunes())
             if (c.Value is not ('-' or '_') && !(c.IsAscii && Rune.IsLetterOrDigit(c)))
                 return c.Value == ' ' ? $"{missing} contains a space." : $"{missing} contains `{c}`.";
-        if (name.Length > Longest)
+        if (name.Length > MaxLength)
             return $"{missing} is longer than 63 characters.";
         return name.Contains('_', StringComparison.Ordinal)
             ? $"Some DNS resolvers reject the name of {subject}, because it contains `_`."

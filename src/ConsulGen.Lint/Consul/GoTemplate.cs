@@ -22,7 +22,7 @@ internal static partial class GoTemplate
     );
 
     /// <summary>Functions, keywords and constants of text/template itself.</summary>
-    private static readonly ImmutableSortedSet<string> Own = Words(
+    private static readonly ImmutableSortedSet<string> BuiltIns = Words(
         "and block break call continue define else end eq false ge gt html if index js le len lt ne nil not or print "
             + "printf println range slice template true urlquery with"
     );
@@ -122,7 +122,7 @@ internal static partial class GoTemplate
                     at++;
                 // Fields, variables and numbers are not functions.
                 var word = text[first..at];
-                if ((char.IsLetter(letter) || letter == '_') && !Functions.Contains(word) && !Own.Contains(word))
+                if ((char.IsLetter(letter) || letter == '_') && !Functions.Contains(word) && !BuiltIns.Contains(word))
                     return (
                         $"uses the unknown function `{word.Truncate()}`",
                         Suggestion.Ask(word, Functions)

@@ -38,9 +38,9 @@ public sealed class JoinTargets(IReadOnlyDictionary<string, List<Agent>> address
                 && !(entry.IsLoopback && addresses.TryGetValue(joiner.Address, out there))
             )
                 return null;
-            var meant = there.FindAll(t => t.Ports[port].Number == (entry.Port ?? joiner.Ports[port].Number));
+            var intended = there.FindAll(t => t.Ports[port].Number == (entry.Port ?? joiner.Ports[port].Number));
             // If no agent uses this port, the entry has a wrong port, which retry-join-port reports.
-            targets.AddRange(meant.Count > 0 || entry.IsLoopback ? meant : there);
+            targets.AddRange(intended.Count > 0 || entry.IsLoopback ? intended : there);
         }
 
         return targets;

@@ -24,11 +24,12 @@ public readonly record struct RpcTls(
     {
         var settings = agent.Tls;
         var isGiven = !agent.IsServer && settings.GetsCertificate;
-        var demands = isGiven || settings.VerifyOutgoing(TlsSettings.Rpc) is not null;
+        var requiresTls = isGiven || settings.VerifyOutgoing(TlsSettings.Rpc) is not null;
         return new RpcTls(
             settings.HasCertificate(TlsSettings.Rpc),
-            demands,
-            demands || (settings.HasCa(TlsSettings.Rpc) && !agent.Version.Has(Feature.CallsPlainWithoutVerifyOutgoing)),
+            requiresTls,
+            requiresTls
+                || (settings.HasCa(TlsSettings.Rpc) && !agent.Version.Has(Feature.CallsPlainWithoutVerifyOutgoing)),
             agent.IsServer && settings.VerifyIncoming(TlsSettings.Rpc) is not null,
             isGiven,
             settings.VerifyServerHostname is not null

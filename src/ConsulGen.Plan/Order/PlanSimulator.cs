@@ -47,7 +47,7 @@ internal sealed class PlanSimulator
     {
         var simulator = new PlanSimulator(change);
         var changes = change.Agents.ToLookup(a => a.Agent.BundlePath);
-        // Their owners change unmanaged servers first.
+        // The owners of unmanaged servers change them first.
         foreach (
             var server in change.Agents.Where(a => a is { IsSame: false, New: { IsManaged: false, IsServer: true } })
         )

@@ -62,14 +62,14 @@ internal sealed class GossipTransition() : Transition("gossip-encryption", "Enab
         var written = DeclaredKeys.At(next, verify).ToList();
         if (written.Exists(w => w.Value is not ScalarValue { Kind: ScalarKind.Boolean, Text: "true" }))
             return null;
-        var says = written.Select(w => w.Level).ToHashSet<Level>(ReferenceEqualityComparer.Instance);
+        var declaringLevels = written.Select(w => w.Level).ToHashSet<Level>(ReferenceEqualityComparer.Instance);
         var changed = written.Select(w => w.Change("false")).OfType<Fix>().ToList();
         if (changed.Count < written.Count)
             return null;
         return
         [
             .. changed,
-            .. keys.Where(k => !SelfAndAncestors(k.Level).Any(says.Contains))
+            .. keys.Where(k => !SelfAndAncestors(k.Level).Any(declaringLevels.Contains))
                 .Select(k => k.InsertBefore(verify, "false")),
         ];
     }

@@ -27,8 +27,8 @@ internal sealed class TlsTransition() : Transition("tls", "Enable TLS")
     private static readonly ImmutableArray<string> Outgoing = ["verify_outgoing", "verify_server_hostname"];
 
     private const string Certificates = "Agents get certificates, but don't require TLS yet.";
-    private const string Talking = "All agents use TLS, but servers still accept plaintext.";
-    private const string Insisting = "Servers reject agents without a certificate of the CA.";
+    private const string OutgoingPhaseText = "All agents use TLS, but servers still accept plaintext.";
+    private const string IncomingPhaseText = "Servers reject agents without a certificate of the CA.";
 
     public override TransitionResult Phases(Compilation old, Compilation next)
     {
@@ -39,12 +39,12 @@ internal sealed class TlsTransition() : Transition("tls", "Enable TLS")
         var incoming = Added(old, next, Incoming);
         var outgoing = Added(old, next, Outgoing);
         var block = SecurityBlockEdit.Read(next, "tls");
-        var blockCalls = block.IsWritten && TurnsOn(old, next, Calls);
-        var blockInsists = block.IsWritten && TurnsOn(old, next, RequiresTls);
-        var calls = outgoing.Count > 0 || blockCalls;
-        var insists = incoming.Count > 0 || blockInsists;
+        var presetVerifiesOutgoing = block.IsWritten && TurnsOn(old, next, Calls);
+        var presetVerifiesIncoming = block.IsWritten && TurnsOn(old, next, RequiresTls);
+        var calls = outgoing.Count > 0 || presetVerifiesOutgoing;
+        var verifiesIncoming = incoming.Count > 0 || presetVerifiesIncoming;
         var wasOn = old.Topology?.Agents.Any(a => a.Tls.IsOn) is true;
-        if (!calls && !insists && wasOn)
+        if (!calls && !verifiesIncoming && wasOn)
             return TransitionResult.None(
                 "The new inventory verifies no more than the old one, so you need only one deployment."
             );
@@ -54,19 +54,19 @@ internal sealed class TlsTransition() : Transition("tls", "Enable TLS")
                     + $"{stuck.Value.Span.Path}:{stuck.Value.Span.Line.ToString(CultureInfo.InvariantCulture)} is not "
                     + "a plain true or false. Write it out."
             );
-        List<Fix>? none = blockCalls || blockInsists ? block.Set("verify", "none") : [],
-            half = blockInsists ? block.Set("verify", "outgoing") : [];
+        List<Fix>? none = presetVerifiesOutgoing || presetVerifiesIncoming ? block.Set("verify", "none") : [],
+            half = presetVerifiesIncoming ? block.Set("verify", "outgoing") : [];
         if (none is null || half is null)
             return TransitionResult.None(block.ExplainFailure("tls", "verify"));
         var phases = ImmutableArray.CreateBuilder<Phase>();
-        if (calls || (insists && !wasOn))
+        if (calls || (verifiesIncoming && !wasOn))
             phases.Add(new Phase("certificates", next, [.. Off(incoming.Concat(outgoing)), .. none], [Certificates]));
-        if (insists && calls)
-            phases.Add(new Phase("outgoing", next, [.. Off(incoming), .. half], [Talking]));
-        if (insists)
-            phases.Add(new Phase("incoming", next, [], [Insisting]));
+        if (verifiesIncoming && calls)
+            phases.Add(new Phase("outgoing", next, [.. Off(incoming), .. half], [OutgoingPhaseText]));
+        if (verifiesIncoming)
+            phases.Add(new Phase("incoming", next, [], [IncomingPhaseText]));
         else if (calls)
-            phases.Add(new Phase("outgoing", next, [], [Talking]));
+            phases.Add(new Phase("outgoing", next, [], [OutgoingPhaseText]));
         else
             phases.Add(new Phase("certificates", next, [], [Certificates]));
         return TransitionResult.WithPhases(phases.ToImmutable());

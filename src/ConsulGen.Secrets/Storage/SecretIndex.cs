@@ -85,7 +85,7 @@ public sealed record IndexEntry(DateTime Created)
     /// <summary>The table that has the value. Null if the reference names the file.</summary>
     public string? File { get; init; }
 
-    /// <summary>Of the value in UTF-8, in hex. Null for the user's own values, which someone could guess.</summary>
+    /// <summary>The hash of the value in UTF-8, in hex. Null for the user's own values, which can be guessed.</summary>
     public string? Sha256 { get; init; }
 
     /// <summary>For the user's own values: the hash of their table's secret salt and the value.</summary>
@@ -105,7 +105,7 @@ public sealed record IndexEntry(DateTime Created)
     public string? PreviousFile { get; init; }
 
     /// <summary>
-    /// Of a token or a host's key: a hash of <see cref="Hash"/> and the encrypted file. While it and
+    /// A token or a host's key has a hash of <see cref="Hash"/> and the encrypted file. While it and
     /// <see cref="Vault"/> stay the same, nothing has to decrypt the file to check it.
     /// </summary>
     public string? Encrypted { get; init; }
@@ -117,7 +117,7 @@ public sealed record IndexEntry(DateTime Created)
     public string? Vault { get; init; }
 
     /// <summary>
-    /// Of a host's certificate: a hash of all that its last verification depended on. While it stays the same, nothing
+    /// A host's certificate has a hash of all inputs of its last verification. While it stays the same, nothing
     /// has to parse the certificate or its key.
     /// </summary>
     public string? Verified { get; init; }

@@ -54,7 +54,7 @@ internal sealed class SecretStore
 
     public SecretFileCache Files { get; }
 
-    /// <summary>As it was read, with our side of merge conflicts. Null if the directory has none.</summary>
+    /// <summary>The index as it was read, with our side of merge conflicts. Null if the directory has none.</summary>
     public SecretIndex? Index { get; private set; }
 
     /// <summary>The index with their side of its merge conflicts. Null if it has none.</summary>
@@ -81,7 +81,7 @@ internal sealed class SecretStore
     public static bool IsTable(string file) =>
         Array.Exists(Groups, group => file == group || SecretFileCache.IsTableOf(group, file));
 
-    /// <summary>Starts from this index.</summary>
+    /// <summary>Replaces the entries with those of this index.</summary>
     public void Load(SecretIndex? index)
     {
         Index = index;
@@ -166,7 +166,7 @@ internal sealed class SecretStore
     }
 
     /// <summary>Stores a value, and puts it into the index.</summary>
-    /// <param name="dates">Of a certificate, in UTC.</param>
+    /// <param name="dates">The validity of a certificate, in UTC. Null for other secrets.</param>
     public void Set(SecretReference reference, string value, (DateTime NotBefore, DateTime Expires)? dates = null)
     {
         var entry = Entries.GetValueOrDefault(reference);
@@ -193,7 +193,7 @@ internal sealed class SecretStore
         Entries.Remove(reference);
     }
 
-    /// <summary>Call it before <see cref="Set"/> replaces the value. A value in a table stays there.</summary>
+    /// <summary>Keeps a secret's value as its previous one. Call this before <see cref="Set"/> replaces it.</summary>
     public void KeepPrevious(SecretReference reference, string value)
     {
         var entry = Entries[reference];
@@ -287,7 +287,7 @@ internal sealed class SecretStore
     {
         foreach (var file in PlainFiles)
             Files.Rewrite(file);
-        // Only these grow with the number of hosts. Each update decrypts the other secrets.
+        // Only tokens and hosts' keys grow with the number of hosts. Each update decrypts the other secrets.
         var perHost = Entries.Keys.Where(key => key.IsToken || (key.IsPrivateKey && key.IsIssued));
         var intact = perHost.Where(IsIntact).ToList();
         var changes = Files.TakeChanges(IsPublic);

@@ -4,7 +4,7 @@ namespace ConsulGen.Audit;
 internal sealed class AclReplicationStalled : AuditCheck
 {
     /// <summary>An idle replication succeeds whenever its blocking query ends, after about five minutes.</summary>
-    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(30);
+    private static readonly TimeSpan MaxLag = TimeSpan.FromMinutes(30);
 
     internal override void Check(ObservedDatacenter datacenter, CheckRun run)
     {
@@ -31,5 +31,5 @@ internal sealed class AclReplicationStalled : AuditCheck
         !replication.Enabled
         || !replication.Running
         || replication.LastError > replication.LastSuccess
-        || now - replication.LastSuccess > Patience;
+        || now - replication.LastSuccess > MaxLag;
 }

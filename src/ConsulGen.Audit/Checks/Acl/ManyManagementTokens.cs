@@ -12,8 +12,8 @@ internal sealed class ManyManagementTokens : AuditCheck
         // Snapshots need `acl = "write"`, and so does each server that replicates tokens.
         var secondaries = run.Model.Cluster.Datacenters.Where(d => d.Name != datacenter.Name);
         var required = 1 + secondaries.Sum(d => d.RaftPeers.Value?.Count ?? UsualServers);
-        var excused = Math.Min(required, tokens.Count(t => !t.WritesAllKeys));
-        if (tokens.Count - excused > MaxTokens)
+        var exempt = Math.Min(required, tokens.Count(t => !t.WritesAllKeys));
+        if (tokens.Count - exempt > MaxTokens)
             run.Report(
                 $"{tokens.Count} tokens can write ACLs, so they can get any right. They never expire.",
                 "Keep one for emergencies, one for automation, and those for snapshots, replication and logins. Give "

@@ -5,7 +5,7 @@ internal sealed class AgentNeverSynced : AuditCheck
 {
     internal override void Check(ObservedDatacenter datacenter, CheckRun run)
     {
-        var silent = (run.Read(datacenter.Mismatches) ?? []).Where(m => m.Kind == MismatchKind.NeverSynced);
+        var neverSynced = (run.Read(datacenter.Mismatches) ?? []).Where(m => m.Kind == MismatchKind.NeverSynced);
         var hasAcls = datacenter.Agents.Any(a => a.Settings.Value?["acl.enabled"] == "true");
         run.Report(
             "Agents are alive, but have never synced with the catalog. Their services can be missing there, or stay "
@@ -13,7 +13,7 @@ internal sealed class AgentNeverSynced : AuditCheck
             (hasAcls ? "Give each an `acl.tokens.agent` that exists and has `node:write` for its name. " : "")
                 + "Check that they can reach the servers' RPC port. Their logs name the cause.",
             "agents",
-            silent.Select(m => m.Name).Except(NodeIdConflict.ListAffected(datacenter))
+            neverSynced.Select(m => m.Name).Except(NodeIdConflict.ListAffected(datacenter))
         );
     }
 }

@@ -22,7 +22,8 @@ internal sealed class RaftLogBloated : AuditCheck
     }
 
     /// <summary>
-    /// A server with an older <c>raft.db</c> keeps it. It then has that metric, if it has the others.
+    /// A server with an older <c>raft.db</c> keeps using BoltDB. A BoltDB server that reports any gauges also
+    /// reports freePageBytes.
     /// </summary>
     private static bool UsesWal(ObservedAgent agent, ServerGauges gauges) =>
         gauges.Keys is not null

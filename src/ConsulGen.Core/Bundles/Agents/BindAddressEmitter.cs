@@ -66,7 +66,7 @@ internal sealed partial class BindAddressEmitter : IAgentEmitter
 
 internal sealed class BindAddressModel(Agent agent)
 {
-    /// <summary>Of the socket unit, without its suffix.</summary>
+    /// <summary>The name of the socket unit, without its suffix.</summary>
     public string Name => agent.Install.Unit + RaftReplay.UnitSuffix;
 
     public string User => agent.Install.User;

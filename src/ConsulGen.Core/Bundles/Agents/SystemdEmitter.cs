@@ -30,8 +30,8 @@ internal sealed class SystemdModel(Agent agent)
     private const string TmpDir = "TMPDIR=";
     private const long StandardFileLimit = 65536;
 
-    private static readonly string[] Temporary = ["/tmp", "/var/tmp"];
-    private static readonly string[] Homes = ["/home", "/root", "/run/user"];
+    private static readonly string[] TempDirectories = ["/tmp", "/var/tmp"];
+    private static readonly string[] HomeDirectories = ["/home", "/root", "/run/user"];
 
     private readonly List<string> _written = [.. AgentPaths.WritableDirectories(agent)];
     private readonly List<string> _read = [.. AgentFiles.ReadFiles(agent), agent.Install.Binary];
@@ -68,7 +68,7 @@ internal sealed class SystemdModel(Agent agent)
     public IEnumerable<string> WritableDirectories =>
         _written
             .Where(path => !path.StartsWith(Run, StringComparison.Ordinal))
-            .Select(path => Array.Find(Temporary, top => StandardDirectories.IsBelow(path, top)) ?? path)
+            .Select(path => Array.Find(TempDirectories, top => StandardDirectories.IsBelow(path, top)) ?? path)
             .Distinct();
 
     /// <summary>Relative to /run. systemd creates them.</summary>
@@ -79,9 +79,9 @@ internal sealed class SystemdModel(Agent agent)
 
     public bool HasSandbox => agent.Install.HasSandbox;
 
-    public bool UsesHome => Uses(Homes);
+    public bool UsesHome => Uses(HomeDirectories);
 
-    public bool UsesTmp => Uses(Temporary);
+    public bool UsesTmp => Uses(TempDirectories);
 
     /// <summary>Whether it has a port below 1024.</summary>
     public bool HasPrivilegedPort => PortName.All.Any(name => agent.Ports[name.Name].Number is > 0 and < 1024);
@@ -97,7 +97,7 @@ internal sealed class SystemdModel(Agent agent)
         from word in line.Replace("\"", "", StringComparison.Ordinal).Split(' ', '\'')
         where word.StartsWith(TmpDir, StringComparison.Ordinal)
         let path = word[TmpDir.Length..].TrimEnd('/')
-        where NamePatterns.IsAbsolutePath(path) && !Temporary.Contains(path)
+        where NamePatterns.IsAbsolutePath(path) && !TempDirectories.Contains(path)
         select path;
 
     private bool Uses(string[] directories) =>

@@ -36,7 +36,7 @@ internal static class FallbackInventory
     public static string Write(List<Host> hosts)
     {
         var machines = hosts.GroupBy(h => h.MachineId).ToList();
-        var namesakes = hosts.ToLookup(h => h.Name);
+        var hostsByName = hosts.ToLookup(h => h.Name);
         // The playbook reaches a removed host by its address, with the variables of `all`.
         var user = hosts.CountBy(h => h.SshUser ?? "").MaxBy(users => users.Value).Key;
         user = hosts.Any(h => h.SshUser is null) ? "" : user;
@@ -49,7 +49,7 @@ internal static class FallbackInventory
         string NameOf(IEnumerable<Host> machine)
         {
             var host = machine.First();
-            var isTaken = host.Name is "all" or "ungrouped" or "localhost" || namesakes[host.Name].Skip(1).Any();
+            var isTaken = host.Name is "all" or "ungrouped" or "localhost" || hostsByName[host.Name].Skip(1).Any();
             return machine.Select(h => h.AnsibleName).FirstOrDefault(n => n is not null)
                 ?? (isTaken ? $"{host.Name}.{host.Datacenter}" : host.Name);
         }

@@ -9,14 +9,14 @@ namespace ConsulGen.Core.Bundles;
 /// </summary>
 public sealed class HostExport(Topology topology)
 {
-    private readonly ILookup<string, Host> _namesakes = topology.DeployedHosts.ToLookup(
+    private readonly ILookup<string, Host> _hostsByName = topology.DeployedHosts.ToLookup(
         host => host.Name,
         StringComparer.OrdinalIgnoreCase
     );
 
     /// <summary>The host's name. If several datacenters have that name, a dot and the datacenter follow.</summary>
     public string DirectoryOf(Host host) =>
-        _namesakes[host.Name].Skip(1).Any() ? $"{host.Name}.{host.Datacenter}" : host.Name;
+        _hostsByName[host.Name].Skip(1).Any() ? $"{host.Name}.{host.Datacenter}" : host.Name;
 
     /// <summary>The files of a host with <see cref="Host.IsDeployed"/>, below <see cref="DirectoryOf"/>.</summary>
     /// <param name="findSecret">Finds a reference in the secrets of the host's cluster.</param>

@@ -12,7 +12,7 @@ namespace ConsulGen.Core.Bundles;
 internal sealed class KeepalivedEmitter : IHostEmitter
 {
     /// <summary>Higher than the priority of a machine whose check fails, for any number of machines.</summary>
-    private const int Highest = 200;
+    private const int MaxPriority = 200;
 
     private const int Penalty = 100;
 
@@ -55,7 +55,7 @@ internal sealed class KeepalivedEmitter : IHostEmitter
                 addresses.Count == 1 ? "consul" : "consul_" + users.Key,
                 users.Key,
                 RouterId(users.Key, topology),
-                Highest - Math.Min(sharing.TakeWhile(b => b.MachineId != first.MachineId).Count(), Penalty - 1),
+                MaxPriority - Math.Min(sharing.TakeWhile(b => b.MachineId != first.MachineId).Count(), Penalty - 1),
                 first.Address,
                 [.. sharing.Where(b => b.MachineId != first.MachineId).Select(b => b.Address)],
                 [.. users.Select(Check)]

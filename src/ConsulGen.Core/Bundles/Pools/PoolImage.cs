@@ -45,7 +45,7 @@ internal sealed class PoolImage
         _files.Sort((a, b) => string.CompareOrdinal(a.Path, b.Path));
     }
 
-    /// <summary>Of all files and settings: 12 hex digits. Each machine has it in its <c>node_meta</c>.</summary>
+    /// <summary>A hash of all files and settings, in 12 hex digits. Machines have it in <c>node_meta</c>.</summary>
     public string Hash { get; }
 
     /// <summary>The file in which a machine gives its agent what only that machine knows.</summary>

@@ -18,9 +18,9 @@ internal static class RaftMetrics
 /// </summary>
 internal sealed class LeaderMetric
 {
-    private const string Gauge = "consul_server_isLeader";
-    private const string Counter = "consul_raft_leader_lastContact_count";
-    private const string Alone = "consul_autopilot_healthy";
+    private const string IsLeader = "consul_server_isLeader";
+    private const string LastContact = "consul_raft_leader_lastContact_count";
+    private const string AutopilotHealthy = "consul_autopilot_healthy";
 
     private readonly bool _hasGauge;
     private readonly bool _needsCounter;
@@ -48,11 +48,11 @@ internal sealed class LeaderMetric
         {
             var parts = new List<string>(3);
             if (_hasGauge)
-                parts.Add($"{Gauge}{{{AlertsModel.Job}}} == 1");
+                parts.Add($"{IsLeader}{{{AlertsModel.Job}}} == 1");
             if (_needsCounter)
-                parts.Add($"increase({Counter}{{{AlertsModel.Job}}}[{_window}]) > 0");
+                parts.Add($"increase({LastContact}{{{AlertsModel.Job}}}[{_window}]) > 0");
             if (!_alone.IsEmpty)
-                parts.Add($"{Alone}{{{AlertsModel.Job}, datacenter=~\"{string.Join('|', _alone)}\"}} >= 0");
+                parts.Add($"{AutopilotHealthy}{{{AlertsModel.Job}, datacenter=~\"{string.Join('|', _alone)}\"}} >= 0");
             return $"({string.Join(" or ", parts)})";
         }
     }
@@ -68,9 +68,9 @@ internal sealed class LeaderMetric
             var parts = new List<string>(2);
             // Counts how often a leader became a follower. In VictoriaMetrics, changes() also counts each new series.
             if (_hasGauge)
-                parts.Add($"sum by (datacenter) (resets({Gauge}{{{AlertsModel.Job}, role=\"server\"}}[15m])) > 2");
+                parts.Add($"sum by (datacenter) (resets({IsLeader}{{{AlertsModel.Job}, role=\"server\"}}[15m])) > 2");
             if (_needsCounter)
-                parts.Add($"count by (datacenter) (increase({Counter}{{{AlertsModel.Job}}}[15m]) > 0) > 2");
+                parts.Add($"count by (datacenter) (increase({LastContact}{{{AlertsModel.Job}}}[15m]) > 0) > 2");
             return parts.Count == 0 ? null : string.Join(" or ", parts);
         }
     }
@@ -79,17 +79,17 @@ internal sealed class LeaderMetric
     public (string Series, string Values) LeaderSeries(string datacenter, string node)
     {
         if (_hasGauge)
-            return ($"{Gauge}{{{Labels(datacenter, node)}}}", "1x60");
+            return ($"{IsLeader}{{{Labels(datacenter, node)}}}", "1x60");
         if (_needsCounter)
-            return ($"{Counter}{{{Labels(datacenter, node)}}}", "0+12x60");
-        return ($"{Alone}{{{Labels(datacenter, node)}}}", "1x60");
+            return ($"{LastContact}{{{Labels(datacenter, node)}}}", "0+12x60");
+        return ($"{AutopilotHealthy}{{{Labels(datacenter, node)}}}", "1x60");
     }
 
     /// <summary>The servers' series in a test in which the leader changes often.</summary>
     public ImmutableArray<(string Series, string Values)> Flapping(string datacenter) =>
         _hasGauge
-            ? [($"{Gauge}{{{Labels(datacenter, "n1")}}}", "1x4 0x4 1x4 0x4 1x4 0x4 1x40")]
-            : [.. Enumerable.Range(1, 3).Select(i => ($"{Counter}{{{Labels(datacenter, $"n{i}")}}}", "0+12x60"))];
+            ? [($"{IsLeader}{{{Labels(datacenter, "n1")}}}", "1x4 0x4 1x4 0x4 1x4 0x4 1x40")]
+            : [.. Enumerable.Range(1, 3).Select(i => ($"{LastContact}{{{Labels(datacenter, $"n{i}")}}}", "0+12x60"))];
 
     private static string Labels(string datacenter, string node) =>
         $"datacenter=\"{datacenter}\", {AlertsModel.Job}, node=\"{node}\", role=\"server\"";

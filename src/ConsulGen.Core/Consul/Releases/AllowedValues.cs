@@ -42,17 +42,17 @@ public sealed class AllowedValues
     /// </summary>
     public static readonly AllowedValues CaProviders = new(
         ("aws-pca", "1.7.0", null),
-        ("consul", Always, null),
+        ("consul", Oldest, null),
         ("pan-distributed-issuer", "2.0.0+ent", null),
-        ("vault", Always, null)
+        ("vault", Oldest, null)
     );
 
     /// <summary>Source: CHANGELOG 1.2.0.</summary>
     public static readonly AllowedValues DownPolicies = new(
-        ("allow", Always, null),
+        ("allow", Oldest, null),
         ("async-cache", "1.2.0", null),
-        ("deny", Always, null),
-        ("extend-cache", Always, null)
+        ("deny", Oldest, null),
+        ("extend-cache", Oldest, null)
     );
 
     /// <summary>
@@ -60,22 +60,22 @@ public sealed class AllowedValues
     /// agent/retry_join.go; release notes 2.1.0 (24021).
     /// </summary>
     public static readonly AllowedValues JoinProviders = new(
-        ("aliyun", Always, null),
-        ("aws", Always, null),
-        ("azure", Always, null),
-        ("digitalocean", Always, null),
-        ("gce", Always, null),
+        ("aliyun", Oldest, null),
+        ("aws", Oldest, null),
+        ("azure", Oldest, null),
+        ("digitalocean", Oldest, null),
+        ("gce", Oldest, null),
         ("hcp", "1.14.0", "1.22.3"),
         ("k8s", "1.2.3", null),
         ("linode", "1.7.0", null),
         ("mdns", "1.5.0", null),
-        ("os", Always, null),
+        ("os", Oldest, null),
         ("packet", "1.2.2", null),
-        ("scaleway", Always, null),
-        ("softlayer", Always, null),
+        ("scaleway", Oldest, null),
+        ("softlayer", Oldest, null),
         ("srv", "2.1.0", null),
         ("tencentcloud", "1.7.0", null),
-        ("triton", Always, null),
+        ("triton", Oldest, null),
         ("vsphere", "1.2.2", null)
     );
 
@@ -84,12 +84,12 @@ public sealed class AllowedValues
     /// 1.8.4.
     /// </summary>
     public static readonly AllowedValues LogLevels = new(
-        ("DEBUG", Always, null),
-        ("ERR", Always, null),
+        ("DEBUG", Oldest, null),
+        ("ERR", Oldest, null),
         ("ERROR", "1.7.0", null),
-        ("INFO", Always, null),
-        ("TRACE", Always, null),
-        ("WARN", Always, null)
+        ("INFO", Oldest, null),
+        ("TRACE", Oldest, null),
+        ("WARN", Oldest, null)
     );
 
     /// <summary>
@@ -97,9 +97,9 @@ public sealed class AllowedValues
     /// 1.6.5, which refuses tls13, and 1.8.4.
     /// </summary>
     public static readonly AllowedValues TlsVersions = new(
-        ("tls10", Always, null),
-        ("tls11", Always, null),
-        ("tls12", Always, null),
+        ("tls10", Oldest, null),
+        ("tls11", Oldest, null),
+        ("tls12", Oldest, null),
         ("tls13", "1.7.1", null),
         ("TLS_AUTO", "1.12.0", null),
         ("TLSv1_0", "1.12.0", null),
@@ -110,33 +110,33 @@ public sealed class AllowedValues
 
     /// <summary>Source: types/tls.go of 1.12.0 to 1.21; tried with 1.1.0 to 1.10.11.</summary>
     public static readonly AllowedValues CipherSuites = new(
-        ("TLS_ECDHE_ECDSA_WITH_AES_128_CBC_SHA", Always, null),
-        ("TLS_ECDHE_ECDSA_WITH_AES_128_CBC_SHA256", Always, "1.12.0"),
-        ("TLS_ECDHE_ECDSA_WITH_AES_128_GCM_SHA256", Always, null),
-        ("TLS_ECDHE_ECDSA_WITH_AES_256_CBC_SHA", Always, null),
-        ("TLS_ECDHE_ECDSA_WITH_AES_256_GCM_SHA384", Always, null),
-        ("TLS_ECDHE_ECDSA_WITH_CHACHA20_POLY1305", Always, "1.8.0"),
+        ("TLS_ECDHE_ECDSA_WITH_AES_128_CBC_SHA", Oldest, null),
+        ("TLS_ECDHE_ECDSA_WITH_AES_128_CBC_SHA256", Oldest, "1.12.0"),
+        ("TLS_ECDHE_ECDSA_WITH_AES_128_GCM_SHA256", Oldest, null),
+        ("TLS_ECDHE_ECDSA_WITH_AES_256_CBC_SHA", Oldest, null),
+        ("TLS_ECDHE_ECDSA_WITH_AES_256_GCM_SHA384", Oldest, null),
+        ("TLS_ECDHE_ECDSA_WITH_CHACHA20_POLY1305", Oldest, "1.8.0"),
         ("TLS_ECDHE_ECDSA_WITH_CHACHA20_POLY1305_SHA256", "1.12.0", null),
-        ("TLS_ECDHE_ECDSA_WITH_RC4_128_SHA", Always, "1.8.0"),
-        ("TLS_ECDHE_RSA_WITH_3DES_EDE_CBC_SHA", Always, "1.8.0"),
-        ("TLS_ECDHE_RSA_WITH_AES_128_CBC_SHA", Always, null),
-        ("TLS_ECDHE_RSA_WITH_AES_128_CBC_SHA256", Always, "1.12.0"),
-        ("TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256", Always, null),
-        ("TLS_ECDHE_RSA_WITH_AES_256_CBC_SHA", Always, null),
-        ("TLS_ECDHE_RSA_WITH_AES_256_GCM_SHA384", Always, null),
-        ("TLS_ECDHE_RSA_WITH_CHACHA20_POLY1305", Always, "1.8.0"),
+        ("TLS_ECDHE_ECDSA_WITH_RC4_128_SHA", Oldest, "1.8.0"),
+        ("TLS_ECDHE_RSA_WITH_3DES_EDE_CBC_SHA", Oldest, "1.8.0"),
+        ("TLS_ECDHE_RSA_WITH_AES_128_CBC_SHA", Oldest, null),
+        ("TLS_ECDHE_RSA_WITH_AES_128_CBC_SHA256", Oldest, "1.12.0"),
+        ("TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256", Oldest, null),
+        ("TLS_ECDHE_RSA_WITH_AES_256_CBC_SHA", Oldest, null),
+        ("TLS_ECDHE_RSA_WITH_AES_256_GCM_SHA384", Oldest, null),
+        ("TLS_ECDHE_RSA_WITH_CHACHA20_POLY1305", Oldest, "1.8.0"),
         ("TLS_ECDHE_RSA_WITH_CHACHA20_POLY1305_SHA256", "1.12.0", null),
-        ("TLS_ECDHE_RSA_WITH_RC4_128_SHA", Always, "1.8.0"),
-        ("TLS_RSA_WITH_3DES_EDE_CBC_SHA", Always, "1.8.0"),
-        ("TLS_RSA_WITH_AES_128_CBC_SHA", Always, "1.8.0"),
-        ("TLS_RSA_WITH_AES_128_CBC_SHA256", Always, "1.8.0"),
-        ("TLS_RSA_WITH_AES_128_GCM_SHA256", Always, "1.8.0"),
-        ("TLS_RSA_WITH_AES_256_CBC_SHA", Always, "1.8.0"),
-        ("TLS_RSA_WITH_AES_256_GCM_SHA384", Always, "1.8.0"),
-        ("TLS_RSA_WITH_RC4_128_SHA", Always, "1.8.0")
+        ("TLS_ECDHE_RSA_WITH_RC4_128_SHA", Oldest, "1.8.0"),
+        ("TLS_RSA_WITH_3DES_EDE_CBC_SHA", Oldest, "1.8.0"),
+        ("TLS_RSA_WITH_AES_128_CBC_SHA", Oldest, "1.8.0"),
+        ("TLS_RSA_WITH_AES_128_CBC_SHA256", Oldest, "1.8.0"),
+        ("TLS_RSA_WITH_AES_128_GCM_SHA256", Oldest, "1.8.0"),
+        ("TLS_RSA_WITH_AES_256_CBC_SHA", Oldest, "1.8.0"),
+        ("TLS_RSA_WITH_AES_256_GCM_SHA384", Oldest, "1.8.0"),
+        ("TLS_RSA_WITH_RC4_128_SHA", Oldest, "1.8.0")
     );
 
-    private const string Always = "1.1.0";
+    private const string Oldest = "1.1.0";
 
     private readonly ImmutableArray<(string Word, FirstReleases Since, FirstReleases? Until)> _words;
 

@@ -30,11 +30,11 @@ internal sealed partial class JsonParser(SourceText source, FindingBag findings)
             reader.Read();
             var root = ReadValue(ref reader) as MapValue
                 ?? throw new SyntaxException(0, 1, "Expected an object.", "Start the file with `{`.");
-            // It throws if more text follows.
+            // The reader throws if more text follows.
             reader.Read();
             return root;
         }
-        // Their messages can contain parts of a secret.
+        // The parser's messages can contain parts of a secret.
         catch (JsonException e)
         {
             var start = 0;

@@ -36,7 +36,7 @@ public sealed class RuleEvaluator
                 var steps = Measure(input) * (1 + (arguments.Values?.Sum(Measure) ?? 0));
                 if (steps > MaxFilterSteps)
                     throw new FluidException($"The input of `{name}` is too large.");
-                Spend(steps);
+                CountSteps(steps);
                 return filter(input, arguments, context);
             });
         _context = new TemplateContext(options.Build(), StringComparer.Ordinal) { MaxOutputSize = MaxMessageLength };
@@ -53,7 +53,7 @@ public sealed class RuleEvaluator
 
     /// <summary>Whether a condition is true. Unlike in Liquid, an empty text, list or mapping is false.</summary>
     /// <exception cref="FormatException">A filter has failed, or a limit is exceeded.</exception>
-    public bool Holds(RuleText condition) => Run(condition, () => Holds(condition.Condition!));
+    public bool IsTrue(RuleText condition) => Run(condition, () => IsTrue(condition.Condition!));
 
     /// <summary>Renders a message, without escaping its values.</summary>
     /// <exception cref="FormatException">A filter has failed, or a limit is exceeded.</exception>
@@ -64,7 +64,7 @@ public sealed class RuleEvaluator
     {
         try
         {
-            Spend(text.Length);
+            CountSteps(text.Length);
             return evaluate();
         }
         catch (Exception e) when (e is not OutOfMemoryException)
@@ -73,23 +73,23 @@ public sealed class RuleEvaluator
         }
     }
 
-    private bool Holds(Expression condition)
+    private bool IsTrue(Expression condition)
     {
         if (condition is AndBinaryExpression both)
-            return Holds(both.Left) && Holds(both.Right);
+            return IsTrue(both.Left) && IsTrue(both.Right);
         if (condition is OrBinaryExpression either)
-            return Holds(either.Left) || Holds(either.Right);
+            return IsTrue(either.Left) || IsTrue(either.Right);
         // As an operand, a comparison has the value of its left side in Fluid, and not true or false.
         if (condition is EqualBinaryExpression { Left: BinaryExpression } equal)
-            return Holds(equal.Left) == Holds(equal.Right);
+            return IsTrue(equal.Left) == IsTrue(equal.Right);
         if (condition is NotEqualBinaryExpression { Left: BinaryExpression } unequal)
-            return Holds(unequal.Left) != Holds(unequal.Right);
+            return IsTrue(unequal.Left) != IsTrue(unequal.Right);
         var value = condition.EvaluateAsync(_context).AsTask().GetAwaiter().GetResult();
         var isEmpty = value is StringValue or ArrayValue or DictionaryValue && EmptyValue.Instance.Equals(value);
         return !isEmpty && value.ToBooleanValue(_context);
     }
 
-    private void Spend(long steps)
+    private void CountSteps(long steps)
     {
         _remainingSteps -= steps;
         if (IsExhausted)
@@ -108,7 +108,7 @@ public sealed class RuleEvaluator
 
     private FluidValue Convert(Value? value)
     {
-        Spend(StepsPerValue + ((value as ScalarValue)?.Text.Length ?? 0));
+        CountSteps(StepsPerValue + ((value as ScalarValue)?.Text.Length ?? 0));
         return value switch
         {
             MapValue map => Wrap(map),

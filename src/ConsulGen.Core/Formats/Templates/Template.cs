@@ -203,7 +203,7 @@ internal sealed partial class Template(string text, IFluidTemplate template)
 /// <summary>Limits for users' templates. They count steps, not time, so that all machines agree.</summary>
 internal sealed record TemplateLimits(int Steps, int Characters)
 {
-    /// <summary>They take a few seconds.</summary>
+    /// <summary>Rendering this many steps takes a few seconds.</summary>
     public const int TotalSteps = 20_000_000;
 }
 

@@ -5,7 +5,7 @@ namespace ConsulGen.Core.Formats;
 /// <summary>File names that are valid on every system and need no quotes in any format.</summary>
 public static class Slug
 {
-    private const int Longest = 63;
+    private const int MaxLength = 63;
     private const int HashLength = 8;
 
     /// <summary>
@@ -15,14 +15,14 @@ public static class Slug
     public static string Create(string text)
     {
         var name = Safe(text);
-        return name == text && name.Length is > 0 and <= Longest && !HasHashSuffix(name) ? name : Hashed(name, text);
+        return name == text && name.Length is > 0 and <= MaxLength && !HasHashSuffix(name) ? name : Hashed(name, text);
     }
 
     private static string Hashed(string name, string text)
     {
         var hash = Content.HashOf(Encoding.UTF8.GetBytes(text))[..HashLength];
-        if (name.Length > Longest - HashLength - 1)
-            name = name[..(Longest - HashLength - 1)];
+        if (name.Length > MaxLength - HashLength - 1)
+            name = name[..(MaxLength - HashLength - 1)];
         return $"{(name.Length == 0 ? "x" : name)}-{hash}";
     }
 

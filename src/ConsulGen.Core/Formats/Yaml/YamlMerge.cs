@@ -9,9 +9,9 @@ namespace ConsulGen.Core.Formats;
 internal static class YamlMerge
 {
     /// <summary>If a file has more duplicate keys, it is probably another inventory.</summary>
-    private const int Slips = 2;
+    private const int MaxDuplicatesToList = 2;
 
-    private const string Apart =
+    private const string SeparateInventoriesHelp =
         "All files in a directory are one inventory. To check separate inventories, run `consulgen lint DIR/*.yml`.";
 
     /// <summary>
@@ -26,19 +26,25 @@ internal static class YamlMerge
             .ToList();
         if (named.Find(n => !IsSameScalar(named[0].Value, n.Value)) is { Key: { } other })
         {
-            DuplicateKey.Report(findings, other, named[0].Key.Span, Apart);
+            DuplicateKey.Report(findings, other, named[0].Key.Span, SeparateInventoriesHelp);
             return null;
         }
 
         var merged = documents[0];
         foreach (var next in documents.Skip(1))
         {
-            var clashes = new List<(YamlScalar Key, SourceSpan First)>();
-            merged = Merge(merged, next, clashes);
-            if (clashes.Count > Slips || clashes.Exists(c => c.Key.Text == "extends"))
-                DuplicateKey.Report(findings, clashes[0].Key, clashes[0].First, Apart, clashes.Count - 1);
+            var conflicts = new List<(YamlScalar Key, SourceSpan First)>();
+            merged = Merge(merged, next, conflicts);
+            if (conflicts.Count > MaxDuplicatesToList || conflicts.Exists(c => c.Key.Text == "extends"))
+                DuplicateKey.Report(
+                    findings,
+                    conflicts[0].Key,
+                    conflicts[0].First,
+                    SeparateInventoriesHelp,
+                    conflicts.Count - 1
+                );
             else
-                clashes.ForEach(c => DuplicateKey.Report(findings, c.Key, c.First));
+                conflicts.ForEach(c => DuplicateKey.Report(findings, c.Key, c.First));
         }
 
         return merged;
@@ -47,7 +53,7 @@ internal static class YamlMerge
     private static YamlMapping Merge(
         YamlMapping first,
         YamlMapping second,
-        List<(YamlScalar Key, SourceSpan First)> clashes
+        List<(YamlScalar Key, SourceSpan First)> conflicts
     )
     {
         var entries = new OrderedDictionary<string, YamlEntry>();
@@ -59,10 +65,10 @@ internal static class YamlMerge
             if (!entries.TryGetValue(entry.Key.Text, out var known))
                 entries[entry.Key.Text] = entry;
             else if (known.Value is YamlMapping a && entry.Value is YamlMapping b)
-                entries[entry.Key.Text] = known with { Value = Merge(a, b, clashes) };
+                entries[entry.Key.Text] = known with { Value = Merge(a, b, conflicts) };
             else if (!IsSameScalar(known.Value, entry.Value) || entry.Key.Text != "consulgen")
             {
-                clashes.Add((entry.Key, known.Key.Span));
+                conflicts.Add((entry.Key, known.Key.Span));
                 duplicates.Add(entry);
             }
         }

@@ -24,7 +24,7 @@ public sealed partial class InventorySource
         "name",
     ];
 
-    private static readonly JsonSerializerOptions Readable = new()
+    private static readonly JsonSerializerOptions JsonOptions = new()
     {
         Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping,
         NewLine = "\n",
@@ -101,7 +101,7 @@ public sealed partial class InventorySource
         var kept = root.With(root.Entries.Where(e => !SkippedKeys.Contains(e.Key.Text)));
         AddLines(new YamlOverride(new FindingBag()).Flatten(kept), "", lines);
         var source = new JsonObject { ["inventory"] = JsonLines.List(lines), ["files"] = new JsonObject(files) };
-        return source.ToJsonString(Readable) + "\n";
+        return source.ToJsonString(JsonOptions) + "\n";
     }
 
     /// <summary>A mapping without mappings has one line, so that a new host is one new line.</summary>

@@ -8,7 +8,7 @@ public static class AgentFiles
 {
     private const string Socket = "unix://";
 
-    private static readonly ImmutableArray<string> Material = ["ca_file", "ca_path", "cert_file", "key_file"];
+    private static readonly ImmutableArray<string> TlsFileKeys = ["ca_file", "ca_path", "cert_file", "key_file"];
 
     /// <summary>Devices exist on every host and keep their owner.</summary>
     private static readonly ImmutableArray<string> Devices = ["/dev/null", "/dev/stderr", "/dev/stdout"];
@@ -59,13 +59,13 @@ public static class AgentFiles
     /// </summary>
     public static IEnumerable<(string Key, string Path)> RequiredFiles(Agent agent)
     {
-        foreach (var key in Material)
+        foreach (var key in TlsFileKeys)
             if (agent.Config.Text(key) is { } path && IsPath(path))
                 yield return (key, path);
         if (agent.Version.Has(Feature.TlsStanza) && agent.Config["tls"] is MapValue tls)
             foreach (var side in tls.Entries)
                 if (side.Value is MapValue settings)
-                    foreach (var key in Material)
+                    foreach (var key in TlsFileKeys)
                         if (settings.Text(key) is { } path && IsPath(path))
                             yield return ($"tls.{side.Key}.{key}", path);
     }

@@ -13,9 +13,9 @@ public static class CertificateNames
     /// The names that an agent's certificate needs, in the format of openssl, such as <c>DNS:server.dc1.consul</c> or
     /// <c>IP:10.0.0.1</c>, without duplicates. The name of the role is first.
     /// </summary>
-    /// <param name="fronts">Load balancers that forward TLS connections to the agent. Callers use their
+    /// <param name="balancers">Load balancers that forward TLS connections to the agent. Callers use their
     /// names.</param>
-    public static ImmutableArray<string> ForAgent(Agent agent, IEnumerable<LoadBalancer> fronts)
+    public static ImmutableArray<string> ForAgent(Agent agent, IEnumerable<LoadBalancer> balancers)
     {
         var datacenter = agent.Datacenter.ToLowerInvariant();
         var domain = DnsService.DomainOf(agent);
@@ -36,10 +36,10 @@ public static class CertificateNames
                 Add(bind);
         Add("localhost");
         Add("127.0.0.1");
-        foreach (var front in fronts)
+        foreach (var balancer in balancers)
         {
-            Add(front.Name);
-            foreach (var address in front.Addresses)
+            Add(balancer.Name);
+            foreach (var address in balancer.Addresses)
                 Add(address);
         }
 

@@ -33,7 +33,7 @@ public static class StandardDirectories
     /// Directories at the root, below <c>/usr/local</c> and below <c>/var</c> that the standard defines or that every
     /// Linux system has.
     /// </summary>
-    private static readonly FrozenSet<string> Defined = Set(
+    private static readonly FrozenSet<string> StandardPaths = Set(
         "/bin /boot /dev /lib /lib32 /lib64 /libx32 /lost+found /proc /root /sbin /sys /usr /usr/local/bin "
             + "/usr/local/games /usr/local/include /usr/local/lib /usr/local/lib64 /usr/local/libexec /usr/local/man "
             + "/usr/local/sbin /usr/local/share /usr/local/src /var/account /var/adm /var/backups /var/crash /var/db "
@@ -46,7 +46,7 @@ public static class StandardDirectories
     /// <summary>
     /// Names in these parents that belong to the operating system, or to programs that a bundle configures.
     /// </summary>
-    private static readonly FrozenSet<string> Taken = Set(
+    private static readonly FrozenSet<string> ReservedNames = Set(
         "NetworkManager X11 acpi alternatives apparmor apparmor.d apt audisp audit auditd avahi bash_completion.d "
             + "binfmt.d blkid ca-certificates chrony cloud cloud-init cni conf.d consulgen containerd containers "
             + "cron.d cron.daily cron.hourly cron.monthly cron.weekly cron.yearly crond cryptsetup cups dbus dbus-1 "
@@ -69,10 +69,10 @@ public static class StandardDirectories
             return DirectoryOwner.Shared;
         for (var parent = path; parent.Length > 0; parent = parent[..parent.LastIndexOf('/')])
         {
-            if (Defined.Contains(parent))
+            if (StandardPaths.Contains(parent))
                 return IsLocal(path) ? DirectoryOwner.Program : DirectoryOwner.System;
             var slash = parent.LastIndexOf('/');
-            if (Common.Contains(parent[..slash]) && Taken.Contains(parent[(slash + 1)..]))
+            if (Common.Contains(parent[..slash]) && ReservedNames.Contains(parent[(slash + 1)..]))
                 return DirectoryOwner.System;
         }
 
@@ -81,7 +81,7 @@ public static class StandardDirectories
         // The distribution owns everything below /usr except this.
         static bool IsLocal(string path) =>
             path.StartsWith("/usr/local/", StringComparison.Ordinal)
-            && !Defined.Contains("/usr/local/" + path.Split('/')[3]);
+            && !StandardPaths.Contains("/usr/local/" + path.Split('/')[3]);
     }
 
     /// <summary>Whether every user can create files there.</summary>

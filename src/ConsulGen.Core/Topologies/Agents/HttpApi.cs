@@ -8,7 +8,7 @@ namespace ConsulGen.Core.Topologies;
 /// </summary>
 public sealed record HttpApi
 {
-    private const string Standard = "http://127.0.0.1:8500";
+    private const string DefaultAddress = "http://127.0.0.1:8500";
     private const string SocketScheme = "unix://";
 
     /// <summary>
@@ -38,7 +38,7 @@ public sealed record HttpApi
     /// </summary>
     public IEnumerable<string> Options()
     {
-        if (Address != Standard)
+        if (Address != DefaultAddress)
             yield return $"-http-addr={Address}";
         if (Ca is not null)
             yield return $"-ca-{(CaIsDirectory ? "path" : "file")}={Ca}";
@@ -54,7 +54,7 @@ public sealed record HttpApi
     /// </summary>
     public IEnumerable<(string Name, string Value)> Environment()
     {
-        if (Address != Standard)
+        if (Address != DefaultAddress)
             yield return ("CONSUL_HTTP_ADDR", Address);
         if (Ca is not null)
             yield return (CaIsDirectory ? "CONSUL_CAPATH" : "CONSUL_CACERT", Ca);

@@ -48,7 +48,7 @@ public sealed class JoinedDatacenters(List<Datacenter> datacenters)
         foreach (var datacenter in datacenters)
             foreach (var server in datacenter.Servers)
             {
-                if (IsOpen(server))
+                if (HasUnknownJoinTargets(server))
                     return null;
                 // Servers share the list of their group.
                 var port = server.Ports.SerfWan.Number;
@@ -70,7 +70,7 @@ public sealed class JoinedDatacenters(List<Datacenter> datacenters)
     }
 
     /// <summary>Whether the server joins by something other than a list, or through gateways.</summary>
-    private static bool IsOpen(Agent server) =>
+    private static bool HasUnknownJoinTargets(Agent server) =>
         server.Config["start_join_wan"] is not null
         || server.Config["primary_gateways"] is not null
         || server.Config["retry_join_wan"] is not (null or ListValue)

@@ -147,7 +147,7 @@ public sealed class MeshProxy
             route.Has("hostnames") && route.Scalars("hostnames").All(name => name.Text != listener.Text("hostname"));
     }
 
-    /// <summary>These are optional, because a running Envoy opens them only after its next start.</summary>
+    /// <summary>The metrics listeners are optional, because Envoy opens them only after its next start.</summary>
     private IEnumerable<ProxyListener> ListMetrics() =>
         from value in ProxyConfigKeys.MetricsListeners.Select(FindConfig).OfType<ScalarValue>()
         let colon = value.Text.LastIndexOf(':')

@@ -11,7 +11,7 @@ public enum ListenerPurpose
 
     Upstream,
 
-    /// <summary>It takes the redirected traffic of <c>mode: transparent</c>.</summary>
+    /// <summary>The listener accepts the redirected traffic of <c>mode: transparent</c>.</summary>
     Outbound,
 
     ExposedPath,

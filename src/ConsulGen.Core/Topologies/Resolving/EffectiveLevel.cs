@@ -7,7 +7,7 @@ namespace ConsulGen.Core.Topologies;
 internal sealed class EffectiveLevel(MapValue settings)
 {
     /// <summary>The parent of the top level.</summary>
-    private static readonly EffectiveLevel Nothing = new(MapValue.Empty);
+    private static readonly EffectiveLevel Empty = new(MapValue.Empty);
 
     /// <summary>By <see cref="LevelKey"/>.</summary>
     public MapValue Settings { get; } = settings;
@@ -96,7 +96,7 @@ internal sealed class EffectiveLevel(MapValue settings)
     {
         if (known.TryGetValue(level, out var resolved))
             return resolved;
-        var parent = level.Parent is null ? Nothing : Resolve(level.Parent, known);
+        var parent = level.Parent is null ? Empty : Resolve(level.Parent, known);
         return known[level] = level.Settings.IsEmpty
             ? parent
             : new EffectiveLevel(Merge.Maps(parent.Settings, level.Settings));

@@ -8,8 +8,7 @@ namespace ConsulGen.Core.Topologies;
 /// <summary>Reads a host's firewall and backup blocks. Hosts of a group share the results.</summary>
 internal sealed class HostTasksReader(FindingBag findings)
 {
-    /// <summary>In minutes.</summary>
-    private const int Year = 60 * 24 * 365;
+    private const int MinutesPerYear = 60 * 24 * 365;
 
     private readonly NetworkListReader _sources = new(findings);
     private readonly Dictionary<MapValue, Backup> _backups = new(ReferenceEqualityComparer.Instance);
@@ -32,7 +31,7 @@ internal sealed class HostTasksReader(FindingBag findings)
         return defaults with
         {
             Source = block,
-            EveryMinutes = seconds >= 60 ? (int)Math.Min(seconds / 60, Year) : defaults.EveryMinutes,
+            EveryMinutes = seconds >= 60 ? (int)Math.Min(seconds / 60, MinutesPerYear) : defaults.EveryMinutes,
             Keep = block.PositiveNumber("keep") ?? defaults.Keep,
             Dir = Path("dir") ?? defaults.Dir,
             TokenFile = Path("token_file"),

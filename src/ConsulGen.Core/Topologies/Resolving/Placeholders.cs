@@ -283,14 +283,14 @@ internal sealed class Placeholders(HostFacts? facts, MapValue vars, ExpansionLim
         var at = Open.IndexOf(name);
         if (at >= 0)
         {
-            var circle = Open.Skip(at).Append(name).Select(n => n.Truncate()).ToList();
+            var cycle = Open.Skip(at).Append(name).Select(n => n.Truncate()).ToList();
             ReportInvalid(
                 span,
-                circle.Count == 2
-                    ? $"The value of `{circle[0]}` uses `${{{circle[0]}}}`, so it refers to itself."
-                    : $"These variables refer to each other in a circle: {string.Join(" -> ", circle)}.",
-                circle.Count == 2
-                    ? $"Remove `${{{circle[0]}}}` from the value."
+                cycle.Count == 2
+                    ? $"The value of `{cycle[0]}` uses `${{{cycle[0]}}}`, so it refers to itself."
+                    : $"These variables refer to each other in a circle: {string.Join(" -> ", cycle)}.",
+                cycle.Count == 2
+                    ? $"Remove `${{{cycle[0]}}}` from the value."
                     : "Give one of these variables a value without a placeholder."
             );
             return null;

@@ -164,10 +164,10 @@ public sealed class TopologyResolver
     {
         if (hosts.TrueForAll(h => h.AnsibleName is null))
             return;
-        foreach (var namesakes in hosts.GroupBy(h => h.AnsibleName ?? h.Name))
+        foreach (var sameName in hosts.GroupBy(h => h.AnsibleName ?? h.Name))
             if (
-                namesakes.FirstOrDefault(h => h.AnsibleName is not null) is { } host
-                && namesakes.FirstOrDefault(h => h.MachineId != host.MachineId) is { } other
+                sameName.FirstOrDefault(h => h.AnsibleName is not null) is { } host
+                && sameName.FirstOrDefault(h => h.MachineId != host.MachineId) is { } other
             )
                 _findings.Add(
                     "invalid-name",

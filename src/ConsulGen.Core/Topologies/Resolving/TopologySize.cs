@@ -12,7 +12,7 @@ namespace ConsulGen.Core.Topologies;
 public sealed class TopologySize
 {
     /// <summary>Characters around a setting, such as quotes and indentation.</summary>
-    private const int Around = 8;
+    private const int OverheadPerSetting = 8;
 
     /// <summary>Characters of a server's address in another host's file.</summary>
     private const int Address = 16;
@@ -50,7 +50,7 @@ public sealed class TopologySize
         {
             var joined = datacenter.Hosts.Count(h => h.Role == Role.Server);
             var networks = new Lazy<int>(() => Network.Aggregate(AddressesOf(datacenter)).Count());
-            // Each has two addresses.
+            // Each range has two addresses.
             var ranges = new Lazy<int>(() => Network.Ranges(AddressesOf(datacenter)).Count() * 2);
             foreach (var host in datacenter.Hosts)
                 Count(host, joined, level =>
@@ -165,9 +165,9 @@ public sealed class TopologySize
     private static long Characters(Value value) =>
         value switch
         {
-            ScalarValue scalar => scalar.Text.Length + Around,
-            ListValue list => list.Items.Sum(Characters) + Around,
-            MapValue map => map.Entries.Sum(e => e.Key.Length + Characters(e.Value)) + Around,
-            _ => Around,
+            ScalarValue scalar => scalar.Text.Length + OverheadPerSetting,
+            ListValue list => list.Items.Sum(Characters) + OverheadPerSetting,
+            MapValue map => map.Entries.Sum(e => e.Key.Length + Characters(e.Value)) + OverheadPerSetting,
+            _ => OverheadPerSetting,
         };
 }

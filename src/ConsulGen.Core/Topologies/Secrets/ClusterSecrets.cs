@@ -10,7 +10,7 @@ public sealed class ClusterSecrets
     private readonly List<RequiredValue> _shared = [];
     private readonly ILookup<string, LoadBalancer> _loadBalancers;
 
-    /// <summary>It has several objects for each host, and a plan needs none of them.</summary>
+    /// <summary>The distribution is lazy, because it has objects for each host, and a plan needs none.</summary>
     private readonly Lazy<SecretDistribution> _distribution;
 
     internal ClusterSecrets(

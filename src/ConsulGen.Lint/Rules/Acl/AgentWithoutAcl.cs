@@ -14,13 +14,14 @@ internal sealed class AgentWithoutAcl : DatacenterRule
             return;
         }
 
-        var bare = datacenter.Servers.Concat(datacenter.Clients).Where(a => LacksAcls(a) && !a.Acl.HasToken).ToList();
-        if (bare is not [var first, ..])
+        var agents = datacenter.Servers.Concat(datacenter.Clients);
+        var withoutAcls = agents.Where(a => LacksAcls(a) && !a.Acl.HasToken).ToList();
+        if (withoutAcls is not [var first, ..])
             return;
         report(
             first.Span,
-            $"Servers in {datacenter.Name} reject registrations from {HostList.Summarize(bare)}, because ACLs "
-                + $"are not configured on {(bare.Count == 1 ? "this host" : "these hosts")}.",
+            $"Servers in {datacenter.Name} reject registrations from {HostList.Summarize(withoutAcls)}, because ACLs "
+                + $"are not configured on {(withoutAcls.Count == 1 ? "this host" : "these hosts")}.",
             $"Set `{EnablingSetting(first, datacenter)}` and "
                 + $"`{first.Acl.KeyOf("agent")}: {{ secret: agent_token }}` in the datacenter's `agent` section. "
                 + $"Define `agent_token` in `secrets`."
@@ -42,13 +43,14 @@ internal sealed class AgentWithoutAcl : DatacenterRule
     {
         if (!datacenter.Servers.Any(s => s.Acl.IsOn))
             return;
-        var bare = datacenter.Clients.Where(LacksAcls).ToList();
-        if (bare is not [var first, ..])
+        var withoutAcls = datacenter.Clients.Where(LacksAcls).ToList();
+        if (withoutAcls is not [var first, ..])
             return;
         report(
             first.Span,
-            $"ACLs are on for the servers in {datacenter.Name}, but off for {HostList.Summarize(bare)}. "
-                + $"On {(bare.Count == 1 ? "this client" : "these clients")}, `consul acl` and the web UI answer "
+            $"ACLs are on for the servers in {datacenter.Name}, but off for {HostList.Summarize(withoutAcls)}. "
+                + $"On {(withoutAcls.Count == 1 ? "this client" : "these clients")}, "
+                + $"`consul acl` and the web UI answer "
                 + $"\"ACL support disabled\".",
             $"Set `{EnablingSetting(first, datacenter)}` in the datacenter's `agent` section. This turns on ACLs for "
                 + $"its clients too."

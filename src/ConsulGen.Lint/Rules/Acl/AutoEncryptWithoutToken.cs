@@ -13,12 +13,12 @@ internal sealed class AutoEncryptWithoutToken : DatacenterRule
     {
         if (!datacenter.Servers.Any(s => s.Acl.DeniesByDefault))
             return;
-        var bare = datacenter.Clients.Where(c => c.Automatic.RequestsCertificate && !c.Acl.HasToken).ToList();
-        if (bare is not [var client, ..])
+        var withoutToken = datacenter.Clients.Where(c => c.Automatic.RequestsCertificate && !c.Acl.HasToken).ToList();
+        if (withoutToken is not [var client, ..])
             return;
         report(
             client.SpanOf(client.Config.Map("auto_encrypt")["tls"]!),
-            $"No ACL token is set for {HostList.Summarize(bare)}, so servers in {datacenter.Name} don't issue "
+            $"No ACL token is set for {HostList.Summarize(withoutToken)}, so servers in {datacenter.Name} don't issue "
                 + $"`auto_encrypt` certificates. A new client hangs at its first start.",
             client.Acl.IsOn
                 ? "Set `acl.tokens.agent: { secret: agent_token }`, and define `agent_token` in `secrets`. Or "

@@ -17,9 +17,10 @@ internal sealed class PolicyWritesState : LintRule
         {
             var keys = policy.Written.Where(r => r.Kind == "key").ToList();
             // Of the prefixes that include all records, the longest applies.
-            var around = keys.Where(r => r.IsPrefix && Records.StartsWith(r.Label!, StringComparison.Ordinal));
+            var enclosing = keys.Where(r => r.IsPrefix && Records.StartsWith(r.Label!, StringComparison.Ordinal));
             var inside = keys.Where(r => r.Label!.StartsWith(Records, StringComparison.Ordinal));
-            if (inside.Append(around.MaxBy(r => r.Label!.Length)).FirstOrDefault(r => r?.Access == "write") is { } rule)
+            var closest = enclosing.MaxBy(r => r.Label!.Length);
+            if (inside.Append(closest).FirstOrDefault(r => r?.Access == "write") is { } rule)
                 report(
                     rule.Span,
                     $"The policy `{policy.Name.Truncate()}` can write below `{Records}`, where "

@@ -11,12 +11,12 @@ internal sealed class ReplicationTokenMissing : DatacenterRule
 {
     protected override void Check(Datacenter datacenter, Report report)
     {
-        var bare = datacenter
+        var withoutToken = datacenter
             .Servers.Where(s =>
                 s.Acl is { IsOn: true, IsInPrimary: false, PersistsTokens: false, HasReplicationToken: false }
             )
             .ToList();
-        if (bare is not [var first, ..])
+        if (withoutToken is not [var first, ..])
             return;
         report(
             (
@@ -24,7 +24,8 @@ internal sealed class ReplicationTokenMissing : DatacenterRule
                 ?? first.Config["enable_acl_replication"]
                 ?? first.Config.At("acl", "enabled")
             )?.Span.SpanOr(first) ?? first.Span,
-            $"{HostList.Summarize(bare)} {(bare.Count == 1 ? "has" : "have")} no token to copy ACLs from "
+            $"{HostList.Summarize(withoutToken)} {(withoutToken.Count == 1 ? "has" : "have")} "
+                + $"no token to copy ACLs from "
                 + $"{first.Acl.Primary}. If {first.Acl.Primary} is unreachable, {datacenter.Name} can't check tokens.",
             $"Create a token with `acl:write` and `operator:write` that can read all services and intentions. "
                 + $"Set `{first.Acl.KeyOf("replication")}: {{ secret: replication_token }}`, and add "

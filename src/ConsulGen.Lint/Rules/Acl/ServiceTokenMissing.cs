@@ -18,7 +18,7 @@ internal sealed class ServiceTokenMissing : LintRule
             if (!datacenter.Servers.Any(s => s.Acl.DeniesByDefault))
                 continue;
             CheckProxies(topology.Definitions.Where(d => d.Agent.Datacenter == datacenter.Name), report);
-            var bare = datacenter
+            var withoutToken = datacenter
                 .Servers.Concat(datacenter.Clients)
                 .Where(a =>
                     a.Acl is { HasServiceToken: false, GetsTokensFromApi: false } acl && (acl.IsOn || acl.HasToken)
@@ -33,7 +33,7 @@ internal sealed class ServiceTokenMissing : LintRule
                 )
                 .Where(a => a.Definitions.Count > 0)
                 .ToList();
-            if (bare is not [var (agent, definitions), ..])
+            if (withoutToken is not [var (agent, definitions), ..])
                 continue;
             var areServices = definitions[0].What == "services";
             var names =
@@ -41,7 +41,8 @@ internal sealed class ServiceTokenMissing : LintRule
             report(
                 definitions[0].Definition.Span.SpanOr(agent),
                 $"Servers in {datacenter.Name} reject the registration of {(areServices ? "" : "checks ")}{names} on "
-                    + $"{HostList.Summarize([.. bare.Select(b => b.Agent)])}, because the ACL token is missing.",
+                    + $"{HostList.Summarize([.. withoutToken.Select(b => b.Agent)])}, "
+                    + $"because the ACL token is missing.",
                 $"Create a token with `{(areServices ? "service" : "node")}:write`. Set "
                     + $"`{agent.Acl.KeyOf(TokenKey(agent))}: {{ secret: service_token }}`, and add "
                     + $"`service_token: {{ env: SERVICE_TOKEN }}` to `secrets`."

@@ -64,13 +64,13 @@ internal sealed class AddressNotUsable : LintRule
         text.StartsWith("Get", StringComparison.Ordinal) || text.Contains(" | ", StringComparison.Ordinal);
 
     /// <summary>Characters around a template of another program.</summary>
-    private static readonly char[] Wrapping = ['{', '}', '$', '%', '(', ')', '<', '>', ' '];
+    private static readonly char[] PlaceholderSyntax = ['{', '}', '$', '%', '(', ')', '<', '>', ' '];
 
     private static (string Message, string Help)? OfSingle(string text, bool advertised, Family family)
     {
         if (text.Length == 0)
             return ("is empty, so Consul refuses to start.", "Remove it. The default is the host's address.");
-        var inner = text.Trim(Wrapping);
+        var inner = text.Trim(PlaceholderSyntax);
         if (IsTemplate(inner))
             return (
                 "looks like a template, but has no `{{ }}` around it, so Consul refuses to start.",
@@ -103,7 +103,7 @@ internal sealed class AddressNotUsable : LintRule
 
     private static (string Message, string Help)? OfList(string text, bool sockets)
     {
-        // The usual case.
+        // Most values are a plain IPv4 address.
         if (Address.IsIPv4(text))
             return null;
         if (text.Contains(',', StringComparison.Ordinal))
@@ -121,8 +121,8 @@ internal sealed class AddressNotUsable : LintRule
             );
         // Consul opens each one, so the second fails (tried with 1.1.0 to 1.10.11).
         var opened = new HashSet<string>();
-        var twice = parts.Select(Address.Canonical).Where(part => !opened.Add(part)).ToHashSet();
-        return parts.FirstOrDefault(part => twice.Contains(Address.Canonical(part))) is { } repeated
+        var duplicates = parts.Select(Address.Canonical).Where(part => !opened.Add(part)).ToHashSet();
+        return parts.FirstOrDefault(part => duplicates.Contains(Address.Canonical(part))) is { } repeated
             ? ($"contains {repeated.Truncate()} twice, so Consul refuses to start.", "Remove one of them.")
             : null;
     }

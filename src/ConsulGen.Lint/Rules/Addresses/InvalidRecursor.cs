@@ -14,7 +14,7 @@ internal sealed class InvalidRecursor : ConfigRule
         foreach (var item in items.Where(i => !i.HasPlaceholders && !i.Text.Contains("{{", StringComparison.Ordinal)))
             // An entry can contain several addresses.
             foreach (var part in item.Text.Split(Blanks, StringSplitOptions.RemoveEmptyEntries))
-                if (Problem(part) is { } problem)
+                if (FindProblem(part) is { } problem)
                     report(
                         agent.SpanOf(item),
                         $"`recursors` contains {part.Truncate()}, which is {problem}. Consul refuses to start.",
@@ -23,7 +23,7 @@ internal sealed class InvalidRecursor : ConfigRule
     }
 
     /// <summary>Consul accepts everything else, even names (tried with 1.1.0 to 1.10.11).</summary>
-    private static string? Problem(string text) =>
+    private static string? FindProblem(string text) =>
         text switch
         {
             "0.0.0.0" or "::" or "[::]" => "not the address of a server",

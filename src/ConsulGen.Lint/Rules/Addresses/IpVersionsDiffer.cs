@@ -23,9 +23,9 @@ internal sealed class IpVersionsDiffer : LintRule
         // address-not-usable reports 0.0.0.0 and ::.
         var usable = members.Where(a => !Address.IsAny(advertised(a))).ToList();
         var old = usable.Where(a => Address.IsIPv4(advertised(a))).ToList();
-        var modern = usable.Where(a => Address.IsIPv6(advertised(a))).ToList();
+        var withIPv6 = usable.Where(a => Address.IsIPv6(advertised(a))).ToList();
         // The smaller group is probably the mistake.
-        var (few, many) = old.Count < modern.Count ? (old, modern) : (modern, old);
+        var (few, many) = old.Count < withIPv6.Count ? (old, withIPv6) : (withIPv6, old);
         if (few.Count == 0 || !few.Concat(many).Any(a => HasOneAddress(a, port)))
             return;
         report(

@@ -6,7 +6,7 @@ namespace ConsulGen.Lint;
 
 internal sealed class PortOutOfRange : LintRule
 {
-    private const int Highest = 65535;
+    private const int MaxPort = 65535;
 
     public override void Check(Topology topology, Report report)
     {
@@ -15,20 +15,20 @@ internal sealed class PortOutOfRange : LintRule
             var ports = agent.Config.Map("ports");
             if (ports.IsEmpty)
                 continue;
-            var beyond = ports
+            var outOfRange = ports
                 .Entries.Where(e => e.Value is ScalarValue { Kind: ScalarKind.Integer } port && !IsPort(port.Text))
                 .ToList();
-            if (beyond.Count > 0 && agent.PortOffsetSpan.Exists)
+            if (outOfRange.Count > 0 && agent.PortOffsetSpan.Exists)
                 report(
                     agent.PortOffsetSpan,
-                    $"`port_offset` moves ports out of range: {Moves(beyond)}. The highest port is {Highest}.",
+                    $"`port_offset` moves ports out of range: {Moves(outOfRange)}. The highest port is {MaxPort}.",
                     "Use a smaller `port_offset`."
                 );
             else
-                foreach (var entry in beyond)
+                foreach (var entry in outOfRange)
                     report(
                         agent.SpanOf(entry.Value),
-                        $"`ports.{entry.Key}` is {entry.Value}, but the highest port is {Highest}.",
+                        $"`ports.{entry.Key}` is {entry.Value}, but the highest port is {MaxPort}.",
                         entry.Key.EndsWith("_port", StringComparison.Ordinal)
                             ? "Use a lower port."
                             : "Use a lower port, or -1 to disable it."
@@ -60,11 +60,11 @@ internal sealed class PortOutOfRange : LintRule
         }
 
         foreach (var balancer in topology.LoadBalancers)
-            foreach (var listener in balancer.Listeners.Where(l => l.Port is < 1 or > Highest))
+            foreach (var listener in balancer.Listeners.Where(l => l.Port is < 1 or > MaxPort))
                 report(
                     listener.Span,
                     $"The `{listener.Name.Name}` listener of {balancer.Name} uses port {listener.Port} (with "
-                        + $"`port_offset` added), but the highest port is {Highest}.",
+                        + $"`port_offset` added), but the highest port is {MaxPort}.",
                     "Use a smaller `port_offset`."
                 );
     }
@@ -96,5 +96,5 @@ internal sealed class PortOutOfRange : LintRule
 
     private static bool IsPort(string text) =>
         int.TryParse(text, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out var port)
-        && port <= Highest;
+        && port <= MaxPort;
 }

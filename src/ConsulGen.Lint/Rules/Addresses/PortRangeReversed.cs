@@ -7,7 +7,7 @@ namespace ConsulGen.Lint;
 internal sealed class PortRangeReversed : AgentRule
 {
     /// <summary>port-out-of-range reports higher ports.</summary>
-    private const int Highest = 65535;
+    private const int MaxPort = 65535;
 
     protected override void Check(Agent agent, Report report)
     {
@@ -19,7 +19,7 @@ internal sealed class PortRangeReversed : AgentRule
             var last = range.LastKey;
             if (
                 from <= to
-                || from > Highest
+                || from > MaxPort
                 || AgentKeys.Instance.Find("ports.", first)?.IsKnownTo(agent.Version) is not true
             )
                 continue;

@@ -14,21 +14,21 @@ internal sealed class BootstrapExpectCount : LintRule
         )
         {
             var count = datacenter.ServerCount;
-            var awaited = BootstrapExpect.ExpectedCount(datacenter);
+            var expectedCount = BootstrapExpect.ExpectedCount(datacenter);
             foreach (var server in datacenter.Servers)
                 if (
                     server.Config[BootstrapExpect.Key] is { } value
                     && BootstrapExpect.ValueOf(server) is { } expect
-                    && expect > awaited
+                    && expect > expectedCount
                 )
                     report(
                         value.Span.Exists ? value.Span : datacenter.ServersSpan,
                         $"`bootstrap_expect` is {expect}, but {datacenter.Name} has "
-                            + $"{Quantity.Format(awaited, awaited == count ? "server" : "voter")}. "
+                            + $"{Quantity.Format(expectedCount, expectedCount == count ? "server" : "voter")}. "
                             + $"A new cluster never elects a leader.",
-                        awaited == count
+                        expectedCount == count
                             ? "Remove `bootstrap_expect`. ConsulGen then sets it to the number of servers."
-                            : $"Set `bootstrap_expect: {awaited}` on the servers."
+                            : $"Set `bootstrap_expect: {expectedCount}` on the servers."
                     );
         }
     }

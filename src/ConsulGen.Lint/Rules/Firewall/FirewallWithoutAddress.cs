@@ -7,12 +7,12 @@ internal sealed class FirewallWithoutAddress : LintRule
 {
     public override void Check(Topology topology, Report report)
     {
-        var guarded = topology.Hosts.Where(h => h.Firewall is not null).Select(h => h.Datacenter).ToHashSet();
-        if (guarded.Count == 0)
+        var withFirewall = topology.Hosts.Where(h => h.Firewall is not null).Select(h => h.Datacenter).ToHashSet();
+        if (withFirewall.Count == 0)
             return;
         var elsewhere = WanPool
             .Find(topology)
-            .Where(p => p.Members.Any(d => guarded.Contains(d.Name)))
+            .Where(p => p.Members.Any(d => withFirewall.Contains(d.Name)))
             .SelectMany(p => p.Members)
             .Select(d => d.Name)
             .ToHashSet();
@@ -24,7 +24,7 @@ internal sealed class FirewallWithoutAddress : LintRule
             if (host is Agent agent && Address.IsIP(agent.AdvertisedAddress))
                 continue;
             if (
-                guarded.Contains(host.Datacenter)
+                withFirewall.Contains(host.Datacenter)
                 || (host is Agent { IsServer: true } && elsewhere.Contains(host.Datacenter))
             )
                 report(

@@ -9,13 +9,13 @@ internal sealed class InvalidGossipKey : LintRule
         foreach (var agent in topology.Agents)
             if (
                 PlaintextSecret.Find(agent.GossipKey, agent, topology) is var (text, span)
-                && Problem(text) is { } problem
+                && FindProblem(text) is { } problem
             )
                 report(span, problem, "Remove the key, and set `gossip: true`. `consulgen secrets` then creates one.");
     }
 
     /// <summary>Shows only the length of the key.</summary>
-    private static string? Problem(string text)
+    private static string? FindProblem(string text)
     {
         // Like Go's decoder, ignores line breaks.
         var key = text.Replace("\n", "", StringComparison.Ordinal).Replace("\r", "", StringComparison.Ordinal);

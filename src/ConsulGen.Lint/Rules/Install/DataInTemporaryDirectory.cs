@@ -5,7 +5,7 @@ namespace ConsulGen.Lint;
 
 internal sealed class DataInTemporaryDirectory : LintRule
 {
-    /// <summary>These are in memory, or systemd-tmpfiles cleans them: /tmp after 10 days, /var/tmp after 30.</summary>
+    /// <summary>Directories in memory, or that systemd cleans: /tmp after 10 days, /var/tmp after 30.</summary>
     private static readonly ImmutableArray<string> Directories = ["/dev/shm", "/run", "/tmp", "/var/run", "/var/tmp"];
 
     public override void Check(Topology topology, Report report)

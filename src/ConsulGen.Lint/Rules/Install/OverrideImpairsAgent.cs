@@ -6,7 +6,7 @@ namespace ConsulGen.Lint;
 /// <remarks>Sources: systemd.service(5) and systemd.exec(5).</remarks>
 internal sealed class OverrideImpairsAgent : LintRule
 {
-    /// <summary>These can make /tmp writable, or set <c>TMPDIR</c>.</summary>
+    /// <summary>The directives that can make /tmp writable, or set <c>TMPDIR</c>.</summary>
     private static readonly ImmutableArray<string> TmpOverrides =
     [
         "BindPaths",

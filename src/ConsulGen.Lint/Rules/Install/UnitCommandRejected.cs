@@ -13,7 +13,7 @@ internal sealed class UnitCommandRejected : AgentRule
             service.IsEmpty
             || !agent.Install.Systemd
             || !(agent.Acl.DeniesByDefault || agent.Ports.Http.IsOff)
-            // They can contain the token and the address.
+            // The unit's variables can contain the token and the address.
             || service["Environment"] is not null
             || service["EnvironmentFile"] is not null
             || service["ExecReload"] is not ScalarValue { Text: var command } reload

@@ -64,7 +64,7 @@ internal sealed class RetryJoinPort : LintRule
                 foreach (var item in list.Items.Where(i => i.Span.Exists))
                     if (
                         JoinEntry.Parse(item) is { IsLoopback: false } entry
-                        && Problem(joining, entry, agent.Ports[joining.Port].Number, addresses, out var correct)
+                        && FindProblem(joining, entry, agent.Ports[joining.Port].Number, addresses, out var correct)
                             is { } problem
                         && reported.Add(item.Span)
                     )
@@ -77,7 +77,7 @@ internal sealed class RetryJoinPort : LintRule
     }
 
     /// <summary>Sets <c>correct</c> to the entry that works, or to null if that is unknown.</summary>
-    private static RuleMessage? Problem(
+    private static RuleMessage? FindProblem(
         JoinList joining,
         JoinEntry entry,
         int own,

@@ -23,20 +23,20 @@ internal sealed class PlaceholderInKey : LintRule
             if (visit.Key is not { } key)
                 return false;
             if (visit.Entry.Value is MapValue map && key.Type == "map<string,object>")
-                ReportKeys(map, Elsewhere, report);
+                ReportKeys(map, LiteralKeyHelp, report);
             else if (AgentKeys.Instance.In(key).IsEmpty)
                 ReportAllKeys(visit.Entry.Value, report);
             return true;
         });
     }
 
-    private const string Elsewhere =
+    private const string LiteralKeyHelp =
         "Write the key without `${…}`. If hosts need different keys, set the key on each host.";
 
     private static void ReportAllKeys(Value value, Report report)
     {
         if (value is MapValue map)
-            ReportKeys(map, Elsewhere, report);
+            ReportKeys(map, LiteralKeyHelp, report);
         foreach (var inner in (value as MapValue)?.Entries.Select(e => e.Value) ?? value.ListItems<Value>())
             ReportAllKeys(inner, report);
     }

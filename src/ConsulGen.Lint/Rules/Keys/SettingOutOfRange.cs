@@ -16,7 +16,7 @@ internal sealed class SettingOutOfRange : AgentKeyRule
     {
         if (visit is { Path: "dns_config.service_ttl", Entry.Value: MapValue times })
             CheckTimes(agent, times, report);
-        if (visit.Entry.Value is not ScalarValue value || Problem(agent, visit.Path, value) is not { } expected)
+        if (visit.Entry.Value is not ScalarValue value || FindProblem(agent, visit.Path, value) is not { } expected)
             return;
         report(
             agent.SpanOf(value),
@@ -41,7 +41,7 @@ internal sealed class SettingOutOfRange : AgentKeyRule
     }
 
     /// <summary>The supported range, or null if the value is in it or is not a number.</summary>
-    private static string? Problem(Agent agent, string path, ScalarValue value)
+    private static string? FindProblem(Agent agent, string path, ScalarValue value)
     {
         if (LeastTime(path) is var (seconds, words))
             return GoDuration.Seconds(value.Text) < seconds ? words + " or more" : null;

@@ -150,7 +150,7 @@ internal sealed class ConfigEntryKey : LintRule
         Report report
     )
     {
-        // Consul accepts it for all kinds.
+        // Consul accepts `kind` in all entries.
         if (string.Equals(entry.Key, "kind", StringComparison.OrdinalIgnoreCase))
             return;
         var kind = prefix[..prefix.IndexOf('.', StringComparison.Ordinal)];

@@ -7,7 +7,7 @@ namespace ConsulGen.Lint;
 
 internal sealed class ProxyDefinition : LintRule
 {
-    private const string Refuses = "The agent doesn't start";
+    private const string StartFailure = "The agent doesn't start";
 
     public override void Check(Topology topology, Report report)
     {
@@ -29,7 +29,7 @@ internal sealed class ProxyDefinition : LintRule
             && (service["port"] ?? service["ports"] ?? service["socket_path"] ?? service["kind"]) is null
             && agent.Version.Has(Feature.NativeServicesNeedPort)
         )
-            Tell(service["connect"], $"{Refuses}, because this service has `native`, but no port.", "Set `port`.");
+            Tell(service["connect"], $"{StartFailure}, because this service has `native`, but no port.", "Set `port`.");
         if (FindUncheckedAddress(service) is { } address)
             Tell(
                 address,
@@ -72,7 +72,7 @@ internal sealed class ProxyDefinition : LintRule
         if (connect.Flag("native") == true && connect["proxy"] is MapValue managed)
             reportProblem(
                 managed,
-                $"{Refuses}, because this service has both `native` and a managed proxy.",
+                $"{StartFailure}, because this service has both `native` and a managed proxy.",
                 "Remove one of them."
             );
         if (connect["sidecar_service"] is not MapValue sidecar)
@@ -80,13 +80,13 @@ internal sealed class ProxyDefinition : LintRule
         if (DefinitionKeys.IsSet(sidecar, "id"))
             reportProblem(
                 sidecar["id"],
-                $"{Refuses}, because this `sidecar_service` has an `id`.",
+                $"{StartFailure}, because this `sidecar_service` has an `id`.",
                 "Remove `id`. Consul generates it."
             );
         if (sidecar.At("connect", "sidecar_service") is MapValue nested)
             reportProblem(
                 nested,
-                $"{Refuses}, because this `sidecar_service` is inside another `sidecar_service`.",
+                $"{StartFailure}, because this `sidecar_service` is inside another `sidecar_service`.",
                 "Remove it."
             );
         // The agent accepts these, but servers reject the sidecar. Tested with 1.6.5 and 1.10.11.
@@ -101,25 +101,25 @@ internal sealed class ProxyDefinition : LintRule
         if (!DefinitionKeys.IsSet(proxy, "destination_service_name"))
             reportProblem(
                 service["kind"],
-                $"{Refuses}, because this proxy has no destination service.",
+                $"{StartFailure}, because this proxy has no destination service.",
                 "Set `proxy.destination_service_name`."
             );
         else if (agent.Version.Has(Feature.ProxyForAllRefused) && proxy.Text("destination_service_name") == "*")
             reportProblem(
                 proxy["destination_service_name"],
-                $"{Refuses}, because the destination of a proxy must be one service, not the wildcard `*`.",
+                $"{StartFailure}, because the destination of a proxy must be one service, not the wildcard `*`.",
                 "Set `proxy.destination_service_name` to the name of the service."
             );
         if (service["port"] is null or ScalarValue { Text: "0" } && !DefinitionKeys.IsSet(service, "socket_path"))
-            reportProblem(service["kind"], $"{Refuses}, because this proxy has no port.", "Set `port`.");
+            reportProblem(service["kind"], $"{StartFailure}, because this proxy has no port.", "Set `port`.");
         if (service.Map("connect").Flag("native") == true)
             reportProblem(
                 service["connect"],
-                $"{Refuses}, because a proxy can't have `connect.native`.",
+                $"{StartFailure}, because a proxy can't have `connect.native`.",
                 "Remove `connect.native`."
             );
-        CheckUpstreams(proxy, Refuses, reportProblem);
-        CheckPaths(agent, proxy, Refuses, reportProblem);
+        CheckUpstreams(proxy, StartFailure, reportProblem);
+        CheckPaths(agent, proxy, StartFailure, reportProblem);
     }
 
     private static void CheckUpstreams(MapValue proxy, string refusal, ReportProblem reportProblem)
@@ -187,7 +187,7 @@ internal sealed class ProxyDefinition : LintRule
             )
                 reportProblem(
                     upstream["local_bind_socket_mode"],
-                    $"{Refuses}, because {(mode.Length == 0 ? "an empty string" : $"`{mode.Truncate()}`")} in "
+                    $"{StartFailure}, because {(mode.Length == 0 ? "an empty string" : $"`{mode.Truncate()}`")} in "
                         + $"`local_bind_socket_mode` is not an octal file mode.",
                     "Write a mode such as `\"0700\"`."
                 );
@@ -242,9 +242,9 @@ internal sealed class ProxyDefinition : LintRule
     {
         var kind = service.Text("kind");
         if (kind != "ingress-gateway" && service["port"] is null or ScalarValue { Text: "0" })
-            reportProblem(service["kind"], $"{Refuses}, because this {kind} has no port.", "Set `port`.");
+            reportProblem(service["kind"], $"{StartFailure}, because this {kind} has no port.", "Set `port`.");
         if (service.At("connect", "sidecar_service") is { } sidecar)
-            reportProblem(sidecar, $"{Refuses}, because a {kind} can't have a `sidecar_service`.", "Remove it.");
+            reportProblem(sidecar, $"{StartFailure}, because a {kind} can't have a `sidecar_service`.", "Remove it.");
         foreach (
             var key in (ReadOnlySpan<string>)
                 [
@@ -259,6 +259,6 @@ internal sealed class ProxyDefinition : LintRule
                 DefinitionKeys.IsSet(service.Map("proxy"), key)
                 && service.Map("proxy")[key] is not ScalarValue { Text: "0" } and { } value
             )
-                reportProblem(value, $"{Refuses}, because a {kind} can't have `proxy.{key}`.", "Remove it.");
+                reportProblem(value, $"{StartFailure}, because a {kind} can't have `proxy.{key}`.", "Remove it.");
     }
 }

@@ -9,7 +9,7 @@ internal sealed class DatacenterConflict : LintRule
     public override void Check(Topology topology, Report report)
     {
         foreach (var agent in topology.Agents)
-            // Consul changes it to lower case.
+            // Consul converts the datacenter's name to lower case.
             if (
                 agent.Config["datacenter"] is ScalarValue { HasPlaceholders: false, Text: var name }
                 && !string.Equals(name, agent.Datacenter, StringComparison.OrdinalIgnoreCase)

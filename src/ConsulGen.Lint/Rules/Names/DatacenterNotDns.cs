@@ -10,13 +10,13 @@ internal sealed class DatacenterNotDns : LintRule
 
     public override void Check(Topology topology, Report report)
     {
-        // Consul warns about it since 1.21.2.
+        // Consul warns about such a name since 1.21.2.
         foreach (
             var datacenter in topology.Datacenters.Where(d =>
                 d.Agents.Any(a => a.Version.Has(Feature.DatacenterNameWarned))
             )
         )
-            if (Problem(datacenter.Name) is { } problem)
+            if (FindProblem(datacenter.Name) is { } problem)
                 report(
                     datacenter.Span,
                     $"Some DNS resolvers can't look up names in the datacenter "
@@ -27,7 +27,7 @@ internal sealed class DatacenterNotDns : LintRule
                 );
     }
 
-    private static string? Problem(string name)
+    private static string? FindProblem(string name)
     {
         if (name.Length > LongestLabel)
             return "is longer than 63 characters";

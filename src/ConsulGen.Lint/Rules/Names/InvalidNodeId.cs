@@ -8,7 +8,7 @@ internal sealed class InvalidNodeId : AgentRule
 {
     protected override void Check(Agent agent, Report report)
     {
-        // Consul ignores an empty one.
+        // Consul ignores an empty `node_id`.
         if (
             agent.Config["node_id"]
                 is ScalarValue { Kind: ScalarKind.String, Text.Length: > 0, HasPlaceholders: false } id

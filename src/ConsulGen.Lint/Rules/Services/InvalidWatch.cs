@@ -20,7 +20,7 @@ internal sealed class InvalidWatch : LintRule
         ("services", null, []),
     ];
 
-    private static readonly ImmutableArray<string> Common =
+    private static readonly ImmutableArray<string> CommonKeys =
     [
         "args",
         "datacenter",
@@ -33,7 +33,8 @@ internal sealed class InvalidWatch : LintRule
     ];
 
     /// <summary>Keys of Enterprise and of Consul 1.11 and later, which are accepted there for all types.</summary>
-    private static readonly ImmutableArray<string> Newer = ["filter", "namespace", "partition", "peer", "token_file"];
+    private static readonly ImmutableArray<string> NewerKeys =
+        ["filter", "namespace", "partition", "peer", "token_file"];
 
     public override void Check(Topology topology, Report report)
     {
@@ -83,7 +84,7 @@ internal sealed class InvalidWatch : LintRule
             Tell(
                 entry.Key,
                 $"has `{entry.Key.Truncate()}`, which doesn't work with the type `{word}`",
-                Suggestion.Ask(entry.Key, [.. Common, .. type.Takes]) ?? $"Remove `{entry.Key.Truncate()}`."
+                Suggestion.Ask(entry.Key, [.. CommonKeys, .. type.Takes]) ?? $"Remove `{entry.Key.Truncate()}`."
             );
         CheckHandler(agent, watch, Tell);
         CheckTypes(watch, Tell);
@@ -137,11 +138,11 @@ internal sealed class InvalidWatch : LintRule
         string key,
         (string Type, string? Needs, ImmutableArray<string> Takes) type
     ) =>
-        Common.Contains(key)
+        CommonKeys.Contains(key)
         || key == type.Needs
         || type.Takes.Contains(key)
         || KeyPlaceholder.IsIn(key)
-        || (Newer.Contains(key) && (agent.Version.IsEnterprise || agent.Version.Has(Feature.PartitionInWatches)));
+        || (NewerKeys.Contains(key) && (agent.Version.IsEnterprise || agent.Version.Has(Feature.PartitionInWatches)));
 
     private static void CheckHandler(Agent agent, MapValue watch, Action<string?, string, string> reportProblem)
     {

@@ -40,7 +40,7 @@ internal sealed class MetadataLimit : LintRule
             );
         foreach (var pair in meta.Entries)
         {
-            if (!KeyPlaceholder.IsIn(pair.Key) && pair.Key != own && Problem(pair.Key) is { } problem)
+            if (!KeyPlaceholder.IsIn(pair.Key) && pair.Key != own && FindProblem(pair.Key) is { } problem)
                 report(
                     pair.KeySpan.SpanOr(agent),
                     $"The agent doesn't start, because the key `{pair.Key.Truncate()}` in `{name}` {problem}.",
@@ -57,7 +57,7 @@ internal sealed class MetadataLimit : LintRule
         }
     }
 
-    private static string? Problem(string key) =>
+    private static string? FindProblem(string key) =>
         key switch
         {
             "" => "is empty",

@@ -15,7 +15,7 @@ internal sealed class AutoEncryptUnverified : LintRule
                 is not ScalarValue { Kind: ScalarKind.Boolean, Text: "true" } allow
             )
                 continue;
-            if (agent.Tls.VerifyIncoming(TlsSettings.Rpc) is null && !Refuses(agent))
+            if (agent.Tls.VerifyIncoming(TlsSettings.Rpc) is null && !RefusesToStart(agent))
                 report(
                     agent.SpanOf(allow),
                     "Servers issue certificates with `auto_encrypt.allow_tls`, but don't require clients to present "
@@ -26,5 +26,5 @@ internal sealed class AutoEncryptUnverified : LintRule
     }
 
     /// <summary><see cref="AutoEncryptRefused"/> reports these releases.</summary>
-    private static bool Refuses(Agent agent) => agent.Version.Has(Feature.AutoEncryptNeedsVerifyIncoming);
+    private static bool RefusesToStart(Agent agent) => agent.Version.Has(Feature.AutoEncryptNeedsVerifyIncoming);
 }

@@ -5,7 +5,7 @@ namespace ConsulGen.Lint;
 
 internal sealed class SystemTrustStore : LintRule
 {
-    /// <summary>Of Debian, Red Hat, SUSE and Alpine: src/crypto/x509/root_linux.go of Go, and its links.</summary>
+    /// <summary>The trust stores of Debian, Red Hat, SUSE and Alpine, with links (Go's x509/root_linux.go).</summary>
     private static readonly string[] Stores = (
         "/etc/pki/ca-trust/extracted /etc/pki/tls/cert.pem /etc/pki/tls/certs/ca-bundle.crt /etc/ssl/ca-bundle.pem "
         + "/etc/ssl/cert.pem /etc/ssl/certs/ca-bundle.crt /etc/ssl/certs/ca-certificates.crt /var/lib/ca-certificates"

@@ -36,12 +36,14 @@ internal sealed class TlsSettingsConflict : LintRule
     private static void Compare(List<RpcPeer> callers, List<RpcPeer> servers, Report report)
     {
         var strict = servers.Where(s => s.Strict is not null).Take(2).ToList();
-        var bare = servers.Where(s => !s.Calls.HasCertificate).Take(2).ToList();
+        var withoutCertificate = servers.Where(s => !s.Calls.HasCertificate).Take(2).ToList();
         var plain = FindCallers(callers, strict, c => !c.Calls.PrefersTls).ToList();
         var unknown = FindCallers(callers, strict, c => c.Calls is { PrefersTls: true, PresentsCertificate: false })
             .ToList();
         // Without TLS, connections fail in both directions. One finding is enough.
-        var demanding = plain.Count > 0 ? [] : FindCallers(callers, bare, c => c.VerifyOutgoing is not null).ToList();
+        var verifying = plain.Count > 0
+            ? []
+            : FindCallers(callers, withoutCertificate, c => c.VerifyOutgoing is not null).ToList();
         ReportConflict(
             plain,
             c => c.Agent.SpanOf(null),
@@ -65,10 +67,10 @@ internal sealed class TlsSettingsConflict : LintRule
             report
         );
         ReportConflict(
-            demanding,
+            verifying,
             c => c.Agent.SpanOf(c.VerifyOutgoing?.Value),
             "require TLS",
-            bare,
+            withoutCertificate,
             _ => null,
             "has no certificate",
             "Set `cert_file` and `key_file` on all servers.",

@@ -23,14 +23,14 @@ internal sealed class ZoneHoldsQuorum : DatacenterRule
         // no-zone-spread reports datacenters with all servers in one zone.
         if (largest.Count == count || largest.Count < quorum.FailuresToStop)
             return;
-        var most = quorum.Tolerance;
+        var tolerance = quorum.Tolerance;
         report(
             datacenter.ServersSpan,
             $"Zone `{largest.Name.Truncate()}` has {largest.Count} of the {count} "
                 + $"{quorum.VoterNoun(datacenter.ServerCount)}s in {datacenter.Name}. If this zone fails, the "
                 + $"remaining servers can't elect a leader.",
-            $"Spread the servers over {(count + most - 1) / most} zones, with at most "
-                + $"{Quantity.Format(most, "server")} in each."
+            $"Spread the servers over {(count + tolerance - 1) / tolerance} zones, with at most "
+                + $"{Quantity.Format(tolerance, "server")} in each."
         );
     }
 }

@@ -29,7 +29,7 @@ internal sealed class AclLoosened : DatacenterRisk
         {
             var implied = old.Config.Map("acl").Flag("enabled") is null;
             report(
-                // From deny to disabled skips a phase.
+                // Turning ACLs off while the default policy is deny skips a phase.
                 implied || old.Acl.DeniesByDefault ? Severity.Error : Severity.Warning,
                 first.SpanOf([.. Keys]),
                 $"{AgentCount.Describe(off, "server")} in {datacenter.Name} will disable ACLs. Anyone who can "

@@ -52,16 +52,16 @@ internal sealed class ClientCertificatesChanged : DatacenterRisk
                         + "`tls.https.verify_incoming: false`.",
                 begin.Select(a => a.Name)
             );
-        var cease = listening.Where(a => VerifiesIncoming(a.Old, side) && !VerifiesIncoming(a.New, side)).ToList();
-        if (cease is [var last, ..])
+        var relaxed = listening.Where(a => VerifiesIncoming(a.Old, side) && !VerifiesIncoming(a.New, side)).ToList();
+        if (relaxed is [var last, ..])
             report(
                 Severity.Warning,
                 last.SpanOf([.. Keys]),
-                $"{name} of {AgentCount.Describe(cease, "agent")} in {datacenter.Name} will no longer require client "
+                $"{name} of {AgentCount.Describe(relaxed, "agent")} in {datacenter.Name} will no longer require client "
                     + "certificates. Anyone who can reach the port can send requests.",
                 "Check that ACLs deny by default and that a firewall protects the port. Or keep "
                     + $"`tls.{side}.verify_incoming: true`.",
-                cease.Select(a => a.Name)
+                relaxed.Select(a => a.Name)
             );
     }
 

@@ -126,7 +126,7 @@ internal sealed class AgentTokens
             .Where(t => t.Secret is null && t.Name != registration)
             .Select(t => t.Name)
             .ToList();
-        // Also without services, so that the first service changes no other file.
+        // An agent without services gets the token too, so that the first service changes no other file.
         if (registers && agent.Version.Has(Feature.FileServiceToken))
             needed.Add(registration);
         var purposes = needed

@@ -130,7 +130,7 @@ internal sealed class SecurityKeys(MapValue block, AgentSecurity agent)
 /// <param name="Declared">The inventory's <c>agent</c> settings, which have priority.</param>
 /// <param name="Primary">The datacenter that manages ACLs.</param>
 /// <param name="HasAutoClients">Whether clients of its datacenter use <c>auto_encrypt</c>.</param>
-/// <param name="Fronts">Other addresses that callers use for the agent, for its certificate from
+/// <param name="BalancerAddresses">Other addresses that callers use for the agent, for its certificate from
 /// <c>auto_encrypt</c>.</param>
 public readonly record struct AgentSecurity(
     HostSecurity Host,
@@ -138,7 +138,7 @@ public readonly record struct AgentSecurity(
     string Datacenter,
     string Primary,
     bool HasAutoClients,
-    ImmutableArray<string> Fronts
+    ImmutableArray<string> BalancerAddresses
 )
 {
     public bool IsServer => Host.IsServer;

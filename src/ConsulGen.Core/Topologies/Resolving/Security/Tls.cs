@@ -14,7 +14,7 @@ public static class Tls
     /// <summary>Whether clients get their certificates from servers.</summary>
     internal static bool UsesAutoEncrypt(MapValue? block) => block?.Text("clients") == "auto_encrypt";
 
-    /// <summary>A pool of clients uses <c>auto_encrypt</c> by default, so that each machine has its local key.</summary>
+    /// <summary>A pool of clients uses <c>auto_encrypt</c> by default, so that each machine has its own key.</summary>
     internal static MapValue? AddPoolDefaults(MapValue? block) =>
         block is null || HasExternalCertificates(block)
             ? block
@@ -97,7 +97,7 @@ public static class Tls
         // Names that others use for the agent. A server only knows the node's name.
         ListValue? Names(bool areIPs)
         {
-            var names = agent.Fronts.Where(f => Address.IsIP(f) == areIPs).ToList();
+            var names = agent.BalancerAddresses.Where(f => Address.IsIP(f) == areIPs).ToList();
             if (agent.Host.HasIP == areIPs)
                 names.Insert(0, "${address}");
             if (names.Count == 0)

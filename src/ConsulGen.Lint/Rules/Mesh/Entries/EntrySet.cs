@@ -79,7 +79,7 @@ internal sealed class EntrySet(IReadOnlyList<EntryFields> entries, bool isComple
             + "entry.";
     }
 
-    /// <summary>Also true if the running cluster may have its resolver.</summary>
+    /// <summary>Whether the service has the subset, or the running cluster may have a resolver for it.</summary>
     public bool HasSubset(string service, string subset) =>
         Find("service-resolver", service) is { } resolver
             ? resolver.In("subsets").Map.Entries.Any(s => s.Key == subset)

@@ -14,7 +14,7 @@ internal static class TlsBody
         ?.Values
         ?? [];
 
-    /// <summary>Those of Envoy. Source: types/tls.go.</summary>
+    /// <summary>The cipher suites that Envoy supports. Source: types/tls.go.</summary>
     private static readonly ImmutableArray<string> CipherSuites =
     [
         "TLS_ECDHE_ECDSA_WITH_AES_128_CBC_SHA",
