@@ -187,6 +187,8 @@ inherited:
     description: >-
       Programs on these hosts that use the local agent, by name. Each gets a token, and files in /etc/consul-apps/NAME.
     $ref: "#/definitions/apps"
+  uses:
+    $ref: "#/definitions/uses"
   vars:
     description: Your own values. Strings can contain them as ${vars.x}.
     type: [object, "null"]
@@ -650,8 +652,69 @@ definitions:
           examples: [billing]
         policies: *policies
         roles: *roles
+        uses:
+          description: What the app reads with its token. `lint` and `plan` check it. It grants nothing.
+          type: [object, "null"]
+          properties:
+            services: &used_services
+              description: Services, each as `[TAG.]NAME[@DATACENTER]`.
+              type: [array, "null"]
+              items:
+                type: string
+                pattern: '^[^\s@]{0,254}[^\s@.](@[^\s@]+)?$'
+                x-expected: a name such as redis or primary.postgres@dc2
+              examples: [[redis, primary.postgres]]
+            queries: &used_queries
+              description: Prepared queries, each as `NAME[@DATACENTER]`.
+              type: [array, "null"]
+              items:
+                type: string
+                pattern: '^[^\s@]{1,255}(@[^\s@]+)?$'
+                x-expected: a name such as db-primary or db-primary@dc2
+              examples: [[db-primary]]
+            keys:
+              description: Keys of the app's datacenter. A name that ends with `/` stands for all keys below it.
+              type: [array, "null"]
+              items:
+                type: string
+                pattern: "^[^/]"
+                x-expected: a key without a slash at its start, such as shop/limit
+              examples: [[shop/limit, shop/hosts/]]
+          patternProperties: &additions { '\+$': { $ref: "#/definitions/addition" } }
+          additionalProperties: false
+          examples: [{ services: [web] }]
+        registers:
+          description: The services that the app registers itself, by name. They add to those of its preset.
+          type: [object, "null"]
+          additionalProperties:
+            description: A service. Write `{}` if it has no tags.
+            type: [object, "null"]
+            properties:
+              tags:
+                description: The tags of its instances.
+                type: [array, "null"]
+                items: { type: string }
+                examples: [[prod]]
+              meta:
+                description: The metadata that queries and subsets select it by.
+                type: [object, "null"]
+                additionalProperties: { type: [string, "null"] }
+                examples: [{ version: "2" }]
+            patternProperties: *additions
+            additionalProperties: false
+          examples: [{ rabbitmq: { tags: [prod] } }]
       additionalProperties: true
     examples: [{ vault: { storage: raft } }]
+
+  uses:
+    description: What programs on these hosts look up through DNS. `lint` and `plan` check that it has an answer.
+    type: [object, "null"]
+    properties:
+      services: *used_services
+      queries: *used_queries
+    patternProperties: *additions
+    additionalProperties: false
+    examples: [{ services: [redis] }]
 
   backup:
     description: >-

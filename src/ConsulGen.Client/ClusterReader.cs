@@ -96,7 +96,7 @@ public static class ClusterReader
             await RequireServers(client, settings);
             var problem = settings.Token is null
                 ? "There is no token."
-                : TokenRights.DescribeMissing(AclResource.Agent);
+                : TokenRights.DescribeMissing(RuleKind.Agent);
             throw new ApiException($"Can't read the agent's settings. {problem}{SuggestPolicy(settings)}");
         }
         catch (ApiException e) when (e.Status is not (HttpStatusCode.InternalServerError or HttpStatusCode.Forbidden))

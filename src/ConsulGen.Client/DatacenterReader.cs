@@ -56,9 +56,9 @@ internal sealed class DatacenterReader(ClusterReader.Entry entry, string name)
             return ObservedDatacenter.CreateUnknown(name, leader, unreachable);
         var rights = await Ask(() => TokenRights.Read(_client, _grants, _query));
         _rights = rights.Value ?? TokenRights.Without(rights.Problem!);
-        LacksRights = rights.Value?.FindProblem(AclResource.Node) is not null;
+        LacksRights = rights.Value?.FindProblem(RuleKind.Node) is not null;
 
-        var peers = (await Get<RaftConfiguration>("operator/raft/configuration", AclResource.Operator)).Select(c =>
+        var peers = (await Get<RaftConfiguration>("operator/raft/configuration", RuleKind.Operator)).Select(c =>
             c.Servers
         );
         var mixed = entry.Agents.Count > 1 ? AskedAgent.BehindLoadBalancer : null;
@@ -73,7 +73,7 @@ internal sealed class DatacenterReader(ClusterReader.Entry entry, string name)
             if (!_rights.HasAcls)
                 _aclProblem = await FindAclProblem(asked.Concat(await connecting), peers.Problem);
             // The comparisons with the catalog wait only for the nodes, and not for the other lists.
-            var readingNodes = GetList<IReadOnlyList<CatalogNode>>("catalog/nodes", AclResource.Node);
+            var readingNodes = GetList<IReadOnlyList<CatalogNode>>("catalog/nodes", RuleKind.Node);
             var lists = ReadLists(leader, peers);
             asked.AddRange((await connecting).OrderBy(r => r.Name, StringComparer.Ordinal));
             // A server sees members that clients don't, such as the second one with the same ID.
@@ -119,7 +119,7 @@ internal sealed class DatacenterReader(ClusterReader.Entry entry, string name)
         var problem =
             servers.Count < 2 ? "No second server answers over verified HTTPS."
             : !_hasLeader ? NoLeader
-            : FindListProblem(AclResource.Service, AclResource.Operator);
+            : FindListProblem(RuleKind.Service, RuleKind.Operator);
         try
         {
             var comparison = new ServerComparison([.. Kinds], entry.Context.Clock);
@@ -145,23 +145,23 @@ internal sealed class DatacenterReader(ClusterReader.Entry entry, string name)
         var tokens = AskAcl(() => _client.Get<IReadOnlyList<ObservedToken>>("acl/tokens" + _query));
         var critical = GetList<IReadOnlyList<ObservedCheck>>(
             "health/state/critical",
-            AclResource.Node,
-            AclResource.Service
+            RuleKind.Node,
+            RuleKind.Service
         );
-        var services = GetList<IReadOnlyDictionary<string, JsonElement>>("catalog/services", AclResource.Service);
+        var services = GetList<IReadOnlyDictionary<string, JsonElement>>("catalog/services", RuleKind.Service);
         var methods = AskAcl(ReadAuthMethods);
         var anonymous = AskAcl(_grants.ReadAnonymous);
         var replication = AskAcl(() => _client.Get<AclReplication>("acl/replication" + _query));
         var autopilot = _hasLeader
-            ? Get<AutopilotHealth>("operator/autopilot/health", AclResource.Operator)
+            ? Get<AutopilotHealth>("operator/autopilot/health", RuleKind.Operator)
             : Task.FromResult(new Answer<AutopilotHealth>(Problem: leader.Problem ?? NoLeader));
         var mesh = Ask(
             async () => ServedCertificates.DescribeMeshCa(await _client.Get<CaRoots>("connect/ca/roots" + _query))!,
             leader.Problem
         );
-        var intentions = GetList<IReadOnlyList<ObservedIntention>>("connect/intentions", AclResource.Service);
+        var intentions = GetList<IReadOnlyList<ObservedIntention>>("connect/intentions", RuleKind.Service);
         if (_isLocal)
-            ConfigEntries = await Ask(ReadConfigEntries, FindListProblem(AclResource.Service, AclResource.Operator));
+            ConfigEntries = await Ask(ReadConfigEntries, FindListProblem(RuleKind.Service, RuleKind.Operator));
         var isPrimary = (await replication).Value?.Enabled is not true;
         var own = (await tokens).Select(all => all.Where(t => isPrimary || t.Local));
         return ObservedDatacenter.CreateUnknown(name, leader, "It wasn't read.") with
@@ -188,7 +188,7 @@ internal sealed class DatacenterReader(ClusterReader.Entry entry, string name)
     {
         if (tokens.Value is not { } all || !entry.IsForAudit)
             return new(Problem: tokens.Problem);
-        var roles = await Get<IReadOnlyList<ObservedRole>>("acl/roles", AclResource.Acl);
+        var roles = await Get<IReadOnlyList<ObservedRole>>("acl/roles", RuleKind.Acl);
         var secrets = new SecretGuess(entry.Settings.Token is { } token ? [token] : []);
         return roles.Value is null
             ? new(Problem: roles.Problem)
@@ -256,7 +256,7 @@ internal sealed class DatacenterReader(ClusterReader.Entry entry, string name)
     private async Task<Answer<T>> Compare<T>(Func<Task<T>> compare, string? problem)
         where T : class
     {
-        problem ??= _hasLeader ? FindListProblem(AclResource.Node, AclResource.Service) : NoLeader;
+        problem ??= _hasLeader ? FindListProblem(RuleKind.Node, RuleKind.Service) : NoLeader;
         try
         {
             return problem is not null ? new(Problem: problem) : new(entry.IsForAudit ? await compare() : null);
@@ -317,10 +317,10 @@ internal sealed class DatacenterReader(ClusterReader.Entry entry, string name)
     private async Task<Answer<IReadOnlyList<Member>>> ReadMembers(AskedAgent? agent)
     {
         if (agent is not { Client: { } client, Self: { } self })
-            return new(Problem: _rights.FindProblem(AclResource.Operator) ?? AskedAgent.NoServerAnswers);
+            return new(Problem: _rights.FindProblem(RuleKind.Operator) ?? AskedAgent.NoServerAnswers);
         var members = await Ask(
             () => client.Get<IReadOnlyList<Member>>("agent/members"),
-            _rights.FindProblem(AclResource.Node),
+            _rights.FindProblem(RuleKind.Node),
             client
         );
         // The count is older than the list, so it decides only if the token's rules are unknown. Otherwise, the list
@@ -334,10 +334,10 @@ internal sealed class DatacenterReader(ClusterReader.Entry entry, string name)
     private async Task<Answer<IReadOnlyList<Peering>>> ReadPeerings(AskedAgent? agent)
     {
         if (agent is not { Client: { } client, Self: { } self })
-            return new(Problem: _rights.FindProblem(AclResource.Operator) ?? AskedAgent.NoServerAnswers);
+            return new(Problem: _rights.FindProblem(RuleKind.Operator) ?? AskedAgent.NoServerAnswers);
         if (self.Settings["peering.enabled"] is null)
             return new();
-        var problem = _rights.FindProblem(AclResource.Operator) ?? (_hasLeader ? null : NoLeader);
+        var problem = _rights.FindProblem(RuleKind.Operator) ?? (_hasLeader ? null : NoLeader);
         return await Ask<IReadOnlyList<Peering>>(
             async () => await Task.WhenAll((await client.Get<IReadOnlyList<Peering>>("peerings")).Select(CountImports)),
             problem,
@@ -351,7 +351,7 @@ internal sealed class DatacenterReader(ClusterReader.Entry entry, string name)
             var path = "internal/ui/services?peer=" + Uri.EscapeDataString(peering.Name);
             var imports = await Ask(
                 () => client.Get<IReadOnlyList<ServiceSummary>>(path),
-                FindListProblem(AclResource.Node, AclResource.Service)
+                FindListProblem(RuleKind.Node, RuleKind.Service)
             );
             return peering with
             {
@@ -392,7 +392,7 @@ internal sealed class DatacenterReader(ClusterReader.Entry entry, string name)
                 ? ServedCertificates.ReadRpcPort(address, entry.Settings)
             : Task.FromResult(
                 new Answer<IReadOnlyList<Certificate>>(
-                    Problem: _rights.FindProblem(AclResource.Operator) ?? "It is no Raft peer."
+                    Problem: _rights.FindProblem(RuleKind.Operator) ?? "It is no Raft peer."
                 )
             );
         var client = agent.Client!;
@@ -401,12 +401,12 @@ internal sealed class DatacenterReader(ClusterReader.Entry entry, string name)
                 ? Task.FromResult(new Answer<IReadOnlyList<Grant>>())
                 : Ask(
                     () => _grants.ReadDefault(client),
-                    agent.Problem ?? _aclProblem ?? _rights.FindProblem(AclResource.Acl),
+                    agent.Problem ?? _aclProblem ?? _rights.FindProblem(RuleKind.Acl),
                     client
                 );
-        var gauges = AskServer(() => ReadMetrics(client), AclResource.Agent);
+        var gauges = AskServer(() => ReadMetrics(client), RuleKind.Agent);
         var mismatches = Compare(() => _catalog.CompareAgent(client, agent.Name), agent.Problem);
-        var host = AskServer(() => client.Get<HostInfo>("agent/host"), AclResource.Operator);
+        var host = AskServer(() => client.Get<HostInfo>("agent/host"), RuleKind.Operator);
         var https = agent.Problem is not null ? [] : client.Certificates;
         var served = await rpc;
         return new ObservedAgent(agent.Name, agent.IsServer)
@@ -443,7 +443,7 @@ internal sealed class DatacenterReader(ClusterReader.Entry entry, string name)
 
     private async Task<Answer<T>> AskAcl<T>(Func<Task<T>> read)
         where T : class =>
-        _rights.HasAcls ? await Ask(read, _rights.FindProblem(AclResource.Acl)) : new(Problem: _aclProblem);
+        _rights.HasAcls ? await Ask(read, _rights.FindProblem(RuleKind.Acl)) : new(Problem: _aclProblem);
 
     /// <param name="problem">Why the answer would be missing or incomplete. Nothing is asked then.</param>
     /// <param name="client">The one that <paramref name="read"/> uses, if it isn't that of the given address.</param>

@@ -77,8 +77,8 @@ internal sealed class GrantReader(ApiClient client, string datacenter, string qu
         foreach (var identity in all.SelectMany(a => (a.ServiceIdentities ?? []).Concat(a.NodeIdentities ?? [])))
             grants.Add(
                 identity.ServiceName is { } service
-                    ? PolicyGrants.FromIdentity(AclResource.Service, service)
-                    : PolicyGrants.FromIdentity(AclResource.Node, identity.NodeName ?? "")
+                    ? PolicyGrants.FromIdentity(RuleKind.Service, service)
+                    : PolicyGrants.FromIdentity(RuleKind.Node, identity.NodeName ?? "")
             );
         // The policy for DNS only reads services, nodes and queries. The identity of a service reads the first two.
         var templates = all.SelectMany(a => a.TemplatedPolicies ?? []).Select(t => t.TemplateName).ToHashSet();

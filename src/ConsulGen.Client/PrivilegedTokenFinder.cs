@@ -36,7 +36,7 @@ internal sealed class PrivilegedTokenFinder(GrantReader reader, IEnumerable<Obse
             .ToList();
         var problems = await Task.WhenAll(chosen.Select(ReadRules));
         // Weighing the rules of each token would take a tenth of the audit.
-        var aboutAcls = _rules.Where(p => p.Value.Any(g => g.Kind == AclResource.Acl)).Select(p => p.Key).ToHashSet();
+        var aboutAcls = _rules.Where(p => p.Value.Any(g => g.Kind == RuleKind.Acl)).Select(p => p.Key).ToHashSet();
         var suspects = nonExpiring.Where(t =>
             t is { Roles: [_, ..] } or { TemplatedPolicies: [_, ..] } || (t.Policies ?? []).Any(aboutAcls.Contains)
         );
@@ -54,7 +54,7 @@ internal sealed class PrivilegedTokenFinder(GrantReader reader, IEnumerable<Obse
     {
         try
         {
-            _rules[policy] = [.. (await reader.ReadPolicy(policy)).Where(g => g.Kind is AclResource.Acl or "key")];
+            _rules[policy] = [.. (await reader.ReadPolicy(policy)).Where(g => g.Kind is RuleKind.Acl or "key")];
             return null;
         }
         catch (ApiException e)
@@ -71,7 +71,7 @@ internal sealed class PrivilegedTokenFinder(GrantReader reader, IEnumerable<Obse
         var writes = rules.Allowing().Where(g => g.Access == "write").ToList();
         var inherited = ListRoles(token).SelectMany(role => role.TemplatedPolicies ?? []);
         var templates = inherited.Concat(token.TemplatedPolicies ?? []);
-        if (!writes.Exists(g => g.Kind == AclResource.Acl) && templates.All(t => t.TemplateName != NomadServer))
+        if (!writes.Exists(g => g.Kind == RuleKind.Acl) && templates.All(t => t.TemplateName != NomadServer))
             return null;
         var description = token.Description is { } text && !secrets.IsInDescription(text) ? text : "";
         return new(token.AccessorId, description, writes.Exists(g => g is { Kind: "key", CoversAll: true }));

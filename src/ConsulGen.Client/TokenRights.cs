@@ -10,11 +10,11 @@ public sealed class TokenRights
 {
     private static readonly string[] Resources =
     [
-        AclResource.Acl,
-        AclResource.Operator,
-        AclResource.Agent,
-        AclResource.Node,
-        AclResource.Service,
+        RuleKind.Acl,
+        RuleKind.Operator,
+        RuleKind.Agent,
+        RuleKind.Node,
+        RuleKind.Service,
     ];
 
     private readonly Dictionary<string, string> _problems = [];
@@ -58,11 +58,11 @@ public sealed class TokenRights
 
         foreach (var resource in Resources.Except(answers.Where(a => a.Allow).Select(a => a.Resource)))
             rights._problems[resource] = DescribeMissing(resource);
-        var own = rights.FindProblem(AclResource.Acl) is { } problem ? new(Problem: problem) : await grants.ReadOwn();
+        var own = rights.FindProblem(RuleKind.Acl) is { } problem ? new(Problem: problem) : await grants.ReadOwn();
         rights.UnknownRules = own.Problem;
         foreach (var rule in own.Value ?? [])
             if (
-                rule.Kind is AclResource.Node or AclResource.Service
+                rule.Kind is RuleKind.Node or RuleKind.Service
                 && (rule.Access == "deny" || rule.Intentions == "deny")
             )
                 rights._problems.TryAdd(rule.Kind, $"The token's policy \"{rule.Source}\" hides some {rule.Kind}s.");
@@ -80,13 +80,13 @@ public sealed class TokenRights
         resources.Select(_problems.GetValueOrDefault).FirstOrDefault(problem => problem is not null);
 
     private static string RuleFor(string resource) =>
-        resource is AclResource.Acl or AclResource.Operator
+        resource is RuleKind.Acl or RuleKind.Operator
             ? $"{resource} = \"read\""
             : $"{resource}_prefix \"\" {{ policy = \"read\" }}";
 }
 
 /// <summary>The kinds of ACL rules that the reader needs.</summary>
-internal static class AclResource
+internal static class RuleKind
 {
     public const string Acl = "acl";
     public const string Agent = "agent";

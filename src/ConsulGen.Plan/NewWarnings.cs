@@ -7,9 +7,17 @@ namespace ConsulGen.Plan;
 internal static class NewWarnings
 {
     /// <param name="risks">A known bug that one of them reports isn't repeated.</param>
-    public static ImmutableArray<Finding> Find(Compilation? old, Compilation next, List<Risk> risks)
+    public static ImmutableArray<Finding> Find(
+        Compilation? old,
+        Compilation next,
+        List<Risk> risks,
+        TopologyChange change
+    )
     {
         var warnings = next.Findings.Where(f => f.Severity == Severity.Warning).ToList();
+        // The risks say more about a look-up that had an answer.
+        var broken = change.Lookups.Where(lookup => lookup.LosesAnswer).Select(lookup => lookup.New.Span).ToHashSet();
+        warnings.RemoveAll(f => f.Rule is "lookup-finds-nothing" or "lookup-denied" && broken.Contains(f.Span));
         var unseen = Subtract(warnings, old, next).ToHashSet();
         var added = ImmutableArray.CreateBuilder<Finding>();
         foreach (var warning in warnings)

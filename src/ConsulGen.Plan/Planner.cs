@@ -16,6 +16,11 @@ public static class Planner
         if (old is { Topology: null } || next.Topology is not { } topology)
             return null;
         settings ??= new PlanSettings();
+        // After such an error, the topology has substitutes for the values that couldn't be read.
+        var errors = next.Findings.RemoveAll(finding => finding.Severity != Severity.Error);
+        if (errors.Any(error => next.LintSettings.Rules[error.Rule] is not (LintRule or CustomRule)))
+            return new(new TopologyChange(old?.Topology ?? topology, topology, [], []), []) { Errors = errors };
+
         var canBuild = old?.HasErrors is not true && !next.HasErrors && !settings.Others.Values.Any(c => c.HasErrors);
         var change = TopologyDifference.Compare(old?.Topology ?? new(topology.Name, []), topology, canBuild) with
         {
@@ -24,6 +29,12 @@ public static class Planner
         foreach (var (name, running) in settings.Others)
             change = change.ReplaceDatacenter(name, TopologyDifference.Compare(running.Topology!, topology, canBuild));
         var objects = new ClusterObjects(change);
+        change = change with
+        {
+            Differences = [.. new HostDifferences(change).List(), .. new ClusterDifferences(change, objects).List()],
+            Lookups = [.. LookupChange.Find(change)],
+        };
+        var text = old is null ? new ValueText(next) : new ValueText(old, next);
         // The order of a takeover depends on what the hosts run today.
         var stages = next.HasErrors || change.IsTakeover ? [] : Schedule.Create(change, objects);
         ImmutableArray<RiskAcceptance> acceptances =
@@ -32,24 +43,23 @@ public static class Planner
             .. settings.AcceptedRisks.Select(risk => new RiskAcceptance(risk, [], "--accept", null)),
         ];
         var earlier = old?.Inventory?.Risks ?? [];
-        var found = FindRisks(settings, (rule, report) => rule.Check(change, report));
+        var found = FindRisks(settings, text, (rule, report) => rule.Check(change, report));
         var (risks, accepted) = AcceptedRisks.Split(found, acceptances, earlier, settings.Today);
         // The order of a blocked change would only repeat its errors.
         if (!next.HasErrors && !risks.Any(r => r.Severity == Severity.Error))
         {
-            found.AddRange(FindRisks(settings, (rule, report) => rule.Check(change, stages, report)));
+            found.AddRange(FindRisks(settings, text, (rule, report) => rule.Check(change, stages, report)));
             (risks, accepted) = AcceptedRisks.Split(found, acceptances, earlier, settings.Today);
         }
 
-        var text = old is null ? new ValueText(next) : new ValueText(old, next);
         var plan = new ChangePlan(change, risks)
         {
-            Errors = [.. next.Findings.Where(f => f.Severity == Severity.Error)],
+            Errors = errors,
             OldErrors = [.. old?.Findings.Where(f => f.Severity == Severity.Error) ?? []],
-            NewWarnings = NewWarnings.Find(old, next, found),
+            NewWarnings = NewWarnings.Find(old, next, found, change),
             Accepted = accepted,
             Changes = ChangeList.Create(change, objects, text, settings.Hosts),
-            Unchecked = next.HasErrors ? [] : new UncheckedChanges(old, next, change, text).Find(objects),
+            Unchecked = next.HasErrors ? [] : new UncheckedChanges(old, next, change, text).Find(),
         };
         if (plan.Verdict == Verdict.Blocked)
             return plan;
@@ -79,12 +89,18 @@ public static class Planner
                 After = ["Stop its agents, and delete their files and secrets. Nothing deploys or removes them now."],
             };
 
-    private static List<Risk> FindRisks(PlanSettings settings, Action<RiskRule, RiskRule.Report> check)
+    private static List<Risk> FindRisks(PlanSettings settings, ValueText text, Action<RiskRule, RiskRule.Report> check)
     {
         var risks = new List<Risk>();
         foreach (var rule in RiskCatalog.Rules.Where(rule => !settings.HarmlessRisks.Contains(rule.Name)))
-            check(rule, (level, span, message, help, hosts, issue) =>
-                risks.Add(new Risk(rule.Name, level, span, message, help, [.. hosts.Distinct()]) { Issue = issue })
+            check(rule, (level, span, message, help, hosts, issue, users) =>
+                risks.Add(
+                    new Risk(rule.Name, level, span, text.Format(message), help, [.. hosts.Distinct()])
+                    {
+                        Issue = issue,
+                        Users = [.. (users ?? []).Distinct().Select(one => one with { Name = text.Format(one.Name) })],
+                    }
+                )
             );
         return risks;
     }

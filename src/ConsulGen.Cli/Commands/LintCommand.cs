@@ -137,6 +137,10 @@ internal static class LintCommand
         if (input.Unread is [var reason, ..])
             throw new InputException(reason);
         var import = ImportResult.FromFiles(input.Files, release);
+        foreach (var (span, message) in SkippedInput.Find(import))
+            context.Note($"{span.Path}:{span.Line}:{span.Column}: Not checked. {message}");
+        if (input.Ignored.Count > 0)
+            context.Note($"Not checked, because Consul reads only .hcl and .json: {HostNames.Short(input.Ignored)}");
         var compilation = AgentLinter.Run(import, options.Profile)
             ?? throw new InputException(
                 File.Exists(path)

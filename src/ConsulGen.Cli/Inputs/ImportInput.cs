@@ -22,6 +22,7 @@ internal sealed class ImportInput
 
     private readonly List<SourceText> _files = [];
     private readonly List<string> _unread = [];
+    private readonly List<string> _ignored = [];
     private long _characters;
 
     private ImportInput() { }
@@ -31,6 +32,9 @@ internal sealed class ImportInput
 
     /// <summary>Files in directories that were skipped, with the reason.</summary>
     public IReadOnlyList<string> Unread => _unread;
+
+    /// <summary>Files such as <c>web.json.new</c>, which are beside configuration files, and were not read.</summary>
+    public IReadOnlyList<string> Ignored => _ignored;
 
     /// <exception cref="InputException">A path can't be read, or there is too much.</exception>
     public static ImportInput From(IEnumerable<string> paths)
@@ -88,6 +92,7 @@ internal sealed class ImportInput
         var isConfigDirectory =
             Path.GetExtension(Path.GetFullPath(directory)) == ".d"
             || directory.Contains("etc/consul", StringComparison.Ordinal);
+        var hasConfigFiles = Array.Exists(entries, e => AgentCommand.IsConfigFile(e.Name));
         var listed = entries.Where(e =>
             isCollected
             || (!e.Name.StartsWith('.') && !DesktopFile.Matches(e.Name))
@@ -104,6 +109,8 @@ internal sealed class ImportInput
                 AddFound(path);
             else if (entry is FileInfo file && IsAboutAgents(path, file))
                 AddFound(path);
+            else if (entry.Extension is not (".crt" or ".key" or ".md" or ".pem") && hasConfigFiles)
+                _ignored.Add(path);
         }
     }
 

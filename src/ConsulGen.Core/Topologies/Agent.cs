@@ -19,9 +19,9 @@ public sealed record Agent(string Name, string Datacenter, string Address, Sourc
 
     /// <summary>
     /// Whether the inventory determines its version. Without <c>consul.version</c>, a managed agent gets the default
-    /// one. Others can run any.
+    /// one. Others can run any, and a mistyped version says nothing.
     /// </summary>
-    public bool HasKnownVersion => Install.IsPinned || IsManaged;
+    public bool HasKnownVersion => Install.IsPinned || (IsManaged && Install.Source.Text("version") is null);
 
     /// <summary>The configuration that the agent reads, with derived keys. Secrets are references.</summary>
     public required MapValue Config { get; init; }

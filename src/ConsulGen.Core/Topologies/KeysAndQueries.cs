@@ -12,6 +12,9 @@ public sealed record KvPair(string Datacenter, string Key, SourceSpan Span, stri
 /// <param name="Definition">In the inventory's keys.</param>
 public sealed record PreparedQuery(string Datacenter, string Name, MapValue Definition)
 {
+    /// <summary>Whether it also answers for all names that start with its name.</summary>
+    public bool IsTemplate => Definition["template"] is MapValue;
+
     /// <summary>The body for <c>/v1/query</c>. Source: Consul's documentation "Prepared Query HTTP API".</summary>
     public MapValue ToApi() =>
         MapValue
@@ -21,7 +24,7 @@ public sealed record PreparedQuery(string Datacenter, string Name, MapValue Defi
                 ("Service", Rename(Definition.Without("dns", "template"))),
                 ("DNS", Rename(Definition.Map("dns")))
             )
-            .Without(Definition["template"] is MapValue ? "" : "Template");
+            .Without(IsTemplate ? "" : "Template");
 
     /// <summary>Consul has only this one.</summary>
     private static MapValue TemplateType => MapValue.Derived(("type", ScalarValue.From("name_prefix_match")));

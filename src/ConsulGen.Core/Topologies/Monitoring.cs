@@ -7,6 +7,9 @@ namespace ConsulGen.Core.Topologies;
 /// <summary>The inventory's <c>prometheus</c> block.</summary>
 public sealed record Monitoring
 {
+    /// <summary>The block as the inventory has it, after placeholders are expanded.</summary>
+    public MapValue Source { get; init; } = MapValue.Empty;
+
     public bool ScrapeAgents { get; init; }
 
     public bool Alerts { get; init; }

@@ -82,6 +82,8 @@ public sealed class Topology
 
     public AlikeAgents Alike => _alike.Value;
 
+    public Effects Effects => GetOrCreate(topology => new Effects(topology));
+
     public RequiredSecrets RequiredSecrets => _requiredSecrets.Value;
 
     /// <summary>

@@ -19,8 +19,10 @@ public sealed class AgentLinter
         "forbidden-character",
         "invalid-override",
         "invalid-path",
+        "lookup-finds-nothing",
         "plaintext-secret",
         "system-trust-store",
+        "undeclared-service",
         "unused-secret",
     ];
 
@@ -130,7 +132,7 @@ public sealed class AgentLinter
             );
 
     /// <summary>Import skips what doesn't look like an agent's file. Consul reads all in its directory.</summary>
-    private static IEnumerable<SourceText> FindSkippedFiles(ImportResult import)
+    internal static IEnumerable<SourceText> FindSkippedFiles(ImportResult import)
     {
         var read = import.Agents.SelectMany(h => h.Found.Files).Select(f => f.Path).ToHashSet(StringComparer.Ordinal);
         var directories = import.Agents.SelectMany(h => h.Found.Files.Select(f => f.DirectoryPath).Distinct());

@@ -5,7 +5,7 @@ namespace ConsulGen.Import;
 /// <summary>Finds units that systemd doesn't start, because the host lacks a configuration file.</summary>
 internal static class StartConditions
 {
-    private static readonly string[] Directives =
+    public static readonly string[] Directives =
         ["AssertFileNotEmpty", "AssertPathExists", "ConditionFileNotEmpty", "ConditionPathExists"];
 
     public static void Check(IEnumerable<ImportedHost> hosts, ImportResult import, FindingBag findings)

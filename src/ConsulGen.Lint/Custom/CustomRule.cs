@@ -15,14 +15,14 @@ public sealed partial class CustomRule : RuleDescriptor
         Definition = definition;
         Subject = definition.Text("for") ?? "";
         // The schema check reports another subject, and missing keys.
-        if (RuleVariables.ListNames(Subject) is not { } variables)
+        if (RuleVariables.DescribeShape(Subject) is not { } variables)
             return;
         When = Parse("when", RuleText.ParseCondition);
         Assert = Parse("assert", RuleText.ParseCondition);
         Message = Parse("message", RuleText.ParseMessage);
         IsValid = Assert is not null && Message is not null && (When is not null || definition["when"] is null);
 
-        RuleText? Parse(string key, Func<string, IReadOnlyDictionary<string, string[]>, RuleText> parse)
+        RuleText? Parse(string key, Func<string, VariableShape, RuleText> parse)
         {
             try
             {

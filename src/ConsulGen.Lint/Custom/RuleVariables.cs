@@ -1,5 +1,6 @@
 using ConsulGen.Core.Consul;
 using ConsulGen.Core.Formats;
+using ConsulGen.Core.Inventories;
 using ConsulGen.Core.Topologies;
 
 namespace ConsulGen.Lint;
@@ -30,26 +31,59 @@ internal static class RuleVariables
         ("zone", host => host.Sources.Zone ?? Nil),
     ];
 
-    private static readonly string[] ServiceKeys =
-    [
-        .. AgentKeys.Instance.All.Where(key => key.Path == "service." + key.Name).Select(key => key.Name),
-    ];
-
-    /// <summary>The variables of a rule for this subject, each with its keys. Null for an unknown subject.</summary>
-    public static Dictionary<string, string[]>? ListNames(string subject)
+    /// <summary>The variables of a rule for this subject, with their keys. Null for an unknown subject.</summary>
+    public static VariableShape? DescribeShape(string subject)
     {
-        if (subject is not ("datacenter" or "host" or "service"))
-            return null;
-        var names = new Dictionary<string, string[]>
+        string[]? names = subject switch
         {
-            ["name"] = ["size"],
-            ["datacenter"] = ["clients", "load_balancers", "name", "servers"],
+            "datacenter" => ["name", "datacenter"],
+            "host" => ["name", "datacenter", "host"],
+            "service" => ["name", "datacenter", "host", "service"],
+            _ => null,
         };
-        if (subject != "datacenter")
-            names["host"] = [.. HostKeys.Select(key => key.Key)];
-        if (subject == "service")
-            names["service"] = ServiceKeys;
-        return names;
+        return names is null ? null : new VariableShape(names, ShapeOfVariable);
+    }
+
+    private static VariableShape ShapeOfVariable(string name) =>
+        name switch
+        {
+            "datacenter" => new(["clients", "load_balancers", "name", "servers"], ShapeInDatacenter),
+            "host" => new([.. HostKeys.Select(key => key.Key)], ShapeInHost),
+            "service" => ShapeOfConsulObject("service."),
+            _ => new(["size"], _ => VariableShape.Any),
+        };
+
+    private static VariableShape ShapeInDatacenter(string key) =>
+        key == "name" ? VariableShape.Any : VariableShape.CreateList(ShapeOfVariable("host"));
+
+    private static VariableShape ShapeInHost(string key) =>
+        key switch
+        {
+            "agent" => ShapeOfConsulObject(""),
+            "role" => VariableShape.Any with { Values = [.. Role.All.Select(role => role.Name)] },
+            "services" => VariableShape.CreateList(ShapeOfVariable("service")),
+            "version" => new(["major", "minor", "patch"], _ => VariableShape.Any),
+            _ => VariableShape.Any,
+        };
+
+    /// <param name="prefix">As for <see cref="AgentKeys.GetChildren"/>.</param>
+    private static VariableShape ShapeOfConsulObject(string prefix)
+    {
+        var keys = AgentKeys.Instance.GetChildren(prefix);
+        return new([.. keys.Select(key => key.Name)], name => ShapeOfConsulKey(keys.First(key => key.Name == name)));
+    }
+
+    private static VariableShape ShapeOfConsulKey(AgentKey key)
+    {
+        if (AgentKeys.PrefixOf(key) is not { } prefix || key.Type.StartsWith("map", StringComparison.Ordinal))
+        {
+            // Consul takes the level in any case.
+            var inOtherCase = key.Values.SelectMany(word => new[] { word.ToLowerInvariant(), word.ToUpperInvariant() });
+            return VariableShape.Any with { Values = key.Path == "log_level" ? [.. inOtherCase] : key.Values };
+        }
+
+        var shape = ShapeOfConsulObject(prefix);
+        return key.Type.StartsWith("list", StringComparison.Ordinal) ? VariableShape.CreateList(shape) : shape;
     }
 
     public static MapValue DescribeHost(Host host) =>

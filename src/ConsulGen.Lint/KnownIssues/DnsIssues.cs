@@ -84,7 +84,7 @@ internal static class DnsIssues
             "1.18.0",
             "1.18.3, 1.19.1",
             "services with `tags`, where DNS is the one of 1.19.0",
-            (a, _) => HasNewDns(a) && ServicesOf(a).Any(s => DefinitionKeys.IsSet(s, "tags")),
+            (a, _) => HasNewDns(a) && (LooksUpTags(a) || ServicesOf(a).Any(s => DefinitionKeys.IsSet(s, "tags"))),
             "DNS ignores the tag in lookups such as `TAG.web.service.consul`.",
             "CHANGELOG 1.19.1 and 1.18.3 (21361)",
             workaround: OldDns

@@ -54,7 +54,14 @@ public static class IssueConditions
             all.Exists(p => p.In("http").Count("path_exact", "path_prefix", "path_regex", "header") > 0)
         );
 
-    public static ImmutableArray<MapValue> ServicesOf(Agent agent) => AgentDefinitions.FromAgent(agent).Services;
+    public static IEnumerable<MapValue> ServicesOf(Agent agent) => Catalog.ListDefinitions(agent);
+
+    /// <summary>Whether the host's <c>uses</c> has a service with a tag.</summary>
+    public static bool LooksUpTags(Agent agent) =>
+        agent
+            .Settings.At("uses", "services")
+            .ListItems<ScalarValue>()
+            .Any(name => LookupTarget.Parse(TargetKind.Service, name.Text, agent.Datacenter).Tag != "");
 
     public static IEnumerable<MapValue> UpstreamsOf(Agent agent) =>
         ServicesOf(agent).SelectMany(DefinitionKeys.UpstreamsOf);

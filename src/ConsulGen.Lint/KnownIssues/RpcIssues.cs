@@ -60,7 +60,7 @@ internal static class RpcIssues
             "a service of Vault or Nomad, without `limits.http_max_conns_per_client`",
             (a, _) =>
                 a.Config.At("limits", "http_max_conns_per_client") is null
-                && a.Services.Any(s => s.Name is "vault" or "nomad" or "nomad-client"),
+                && Catalog.ListDefinitions(a).Any(s => s.Text("name") is "vault" or "nomad" or "nomad-client"),
             "Agents accept only 100 HTTP connections from one address. Vault needs more and seals itself, and Nomad's "
                 + "templates fail.",
             GeneralIssues.Docs + "; issues 7284 and 7668",

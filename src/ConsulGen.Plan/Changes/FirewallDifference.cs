@@ -7,6 +7,11 @@ using ConsulGen.Core.Topologies;
 
 namespace ConsulGen.Plan;
 
+/// <summary>A source that can no longer connect to a listener.</summary>
+/// <param name="Port">Consul's name of the port.</param>
+/// <param name="Source">An address, a network, or <see cref="AllowedSources.Anyone"/>.</param>
+internal sealed record LockedOutCaller(string Port, string Source, bool IsPrometheus);
+
 /// <summary>Says which ports a host's firewall opens or closes, and for whom.</summary>
 internal sealed class FirewallDifference(Topology oldTopology, Topology newTopology)
 {
@@ -48,14 +53,35 @@ internal sealed class FirewallDifference(Topology oldTopology, Topology newTopol
         {
             Note = note.Length > 0 ? note : "the same ports stay open",
             OpenedToEveryone = was is null ? [] : [.. ListPublicPorts(after).Except(ListPublicPorts(before))],
+            LockedOut = was is null || becomes is null ? [] : [.. ListLockedOut(old, next)],
         };
+    }
+
+    /// <summary>The other callers are hosts of the inventory, whose addresses the firewall follows.</summary>
+    private IEnumerable<LockedOutCaller> ListLockedOut(Host old, Host next)
+    {
+        var remaining = newTopology.Effects.Reach.OpenPortsOf(next).ToLookup(port => port.Name);
+        foreach (var port in oldTopology.Effects.Reach.OpenPortsOf(old).Where(port => remaining.Contains(port.Name)))
+        {
+            var callers = remaining[port.Name].SelectMany(one => one.From).ToList();
+            if (callers.Exists(one => one.IsAnyone))
+                continue;
+            if (port.From.Any(one => one.IsAnyone))
+                yield return new LockedOutCaller(port.Name, AllowedSources.Anyone, IsPrometheus: false);
+            foreach (var outside in port.From.Where(one => one.IsPrometheus || one.IsFromAllowList))
+            {
+                var accepted = new AddressSet(callers.SelectMany(one => one.Networks));
+                foreach (var source in outside.Sources.Where(one => Network.IsValid(one) && !accepted.Contains(one)))
+                    yield return new LockedOutCaller(port.Name, source, outside.IsPrometheus);
+            }
+        }
     }
 
     private static IEnumerable<string> ListPublicPorts(ILookup<string, Callers> ports) =>
         ports.Where(port => port.Any(callers => callers.IncludesInternet)).Select(port => port.Key);
 
     private static ILookup<string, Callers> CallersByPort(Host host, Topology topology) =>
-        (host.Firewall is null ? [] : Connections.ForTopology(topology).OpenPortsOf(host))
+        (host.Firewall is null ? [] : topology.Effects.Reach.OpenPortsOf(host))
             .SelectMany(port => port.From, (port, callers) => (port.Ports, callers))
             .ToLookup(p => p.Ports, p => p.callers);
 

@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using ConsulGen.Core.Bundles;
+using ConsulGen.Core.Formats;
 using ConsulGen.Core.Inventories;
 using ConsulGen.Core.Topologies;
 
@@ -69,7 +70,7 @@ internal sealed class HostUpdates(Topology before, Topology after, bool withFile
         {
             FileEffect.Restart => HostUpdate.Restart,
             FileEffect.Reload => HostUpdate.Reload,
-            _ when decisive.Exists(k => !k.IsInNoFile) => HostUpdate.Reload,
+            _ when decisive.Exists(k => !k.IsInNoFile) || ChangesServiceWithSecret(old, next) => HostUpdate.Reload,
             FileEffect.None => HostUpdate.Files,
             _ => HostUpdate.None,
         };
@@ -81,6 +82,15 @@ internal sealed class HostUpdates(Topology before, Topology after, bool withFile
         || key.Path.StartsWith("consul.", StringComparison.Ordinal)
         || key.Old?.HoldsSecret is true
         || key.New?.HoldsSecret is true;
+
+    /// <summary>Such a service is in the file of secrets, which only the host has.</summary>
+    private static bool ChangesServiceWithSecret(Host old, Host next)
+    {
+        return !ValueComparison.AreEqual(ListServices(old), ListServices(next));
+
+        static ListValue ListServices(Host host) =>
+            new([.. ((host as Agent)?.Services ?? []).Select(s => s.Definition).Where(one => one.HoldsSecret)]);
+    }
 
     private FileEffect? CompareFiles(Host old, Host next, ImmutableArray<KeyChange> keys) =>
         before.Templates == TemplateSet.BuiltIn

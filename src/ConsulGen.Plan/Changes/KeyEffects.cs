@@ -71,6 +71,7 @@ public static class KeyEffects
         ("raft_logstore.backend", ChangeClass.Procedure, ChangeClass.NoEffect, "another format on disk"),
         ("server", ChangeClass.Procedure, ChangeClass.Procedure, "adds or removes a voter"),
         ("ssh", ChangeClass.NoEffect, ChangeClass.NoEffect, ForAnsible),
+        ("uses", ChangeClass.NoEffect, ChangeClass.NoEffect, "only `lint` and `plan` read it"),
         ("wan_address", ChangeClass.NoEffect, ChangeClass.NoEffect, "only Consul's own address keys matter"),
         ("zone", ChangeClass.NoEffect, ChangeClass.NoEffect, "agents don't read it"),
     ];

@@ -19,6 +19,12 @@ public sealed record TopologyChange(
     /// <summary>The changes of load balancers, in ordinal order of datacenters and names.</summary>
     public ImmutableArray<LoadBalancerChange> LoadBalancers { get; init; } = [];
 
+    /// <summary>All that the authors of the two inventories have written differently.</summary>
+    public ImmutableArray<Difference> Differences { get; init; } = [];
+
+    /// <summary>The look-ups of the new inventory, each with its old answer.</summary>
+    public ImmutableArray<LookupChange> Lookups { get; init; } = [];
+
     /// <summary>The name under which the cluster runs. Null if it isn't known.</summary>
     public string? OldName { get; init; }
 
@@ -60,6 +66,10 @@ public sealed record TopologyChange(
         Old.AreSeparate
         && Datacenter(datacenter) is { New: null }
         && !Datacenters.Any(d => d.KeptServers.Any(s => s is { Old.IsManaged: true, New.IsManaged: true }));
+
+    /// <summary>Whether the old inventory declares a service, and the new one doesn't.</summary>
+    public bool RemovesService(string name) =>
+        Old.Effects.Catalog.Declares(name) && !New.Effects.Catalog.Declares(name);
 
     public DatacenterChange? Datacenter(string name) => Datacenters.FirstOrDefault(d => d.Name == name);
 
@@ -222,7 +232,8 @@ public sealed record KeyChange(string Path, Value? Old, Value? New, ChangeClass 
     public bool IsInNoFile =>
         Class == ChangeClass.NoEffect
         && Path.Split('.')
-            is ["ansible_name" or "managed" or "optional" or "os_family" or "ssh" or "zone", ..]
+            is ["ansible_name" or "managed" or "optional" or "os_family" or "ssh" or "uses" or "zone", ..]
+                or ["apps", _, "registers" or "uses", ..]
                 or ["consul", "install" or "sha256" or "version", ..];
 
     /// <summary>
@@ -241,8 +252,8 @@ public sealed record KeyChange(string Path, Value? Old, Value? New, ChangeClass 
     /// <summary>The ports that a changed firewall newly opens to everyone.</summary>
     public ImmutableArray<string> OpenedToEveryone { get; init; } = [];
 
-    /// <summary>Whether ConsulGen derives the old and the new value, so that no line of an inventory has it.</summary>
-    internal bool IsDerived => Old?.Span.Exists is not true && New?.Span.Exists is not true;
+    /// <summary>The callers outside the cluster that a changed firewall no longer lets through.</summary>
+    internal ImmutableArray<LockedOutCaller> LockedOut { get; init; } = [];
 
     /// <summary>Why the change has this class, if it isn't obvious.</summary>
     public string? Note { get; init; }

@@ -127,7 +127,7 @@ internal static class TopologyDifference
             .Order(StringComparer.Ordinal)
             .Where(k => !ValueComparison.AreEqual(before[k], after[k]))
             .Select(k =>
-                k is "ansible_name" or "optional" or "os_family" or "ssh"
+                k is "ansible_name" or "optional" or "os_family" or "ssh" or "uses"
                     ? new KeyChange(k, before[k], after[k], ChangeClass.NoEffect) { Note = KeyEffects.Known(k)?.Note }
                     : new KeyChange(k, before[k], after[k], k == "software" ? ChangeClass.Restart : ChangeClass.Reload)
             );

@@ -15,17 +15,17 @@ internal static class FileDifference
     /// For each changed file, a line <c>@ HOST:PATH</c>, and then lines that start with <c>-</c> or <c>+</c>.
     /// </summary>
     /// <param name="keys">At least one, all of the same host.</param>
-    public static ImmutableArray<string> Describe(List<UncheckedKey> keys, TopologyChange change, ValueText text)
+    public static ImmutableArray<string> Describe(List<Difference> keys, TopologyChange change, ValueText text)
     {
-        var host = keys[0].New;
-        var oldFiles = ReadFiles(keys[0].Old, change.OldOf(host.Datacenter));
+        var host = keys[0].NewHost!;
+        var oldFiles = ReadFiles(keys[0].OldHost, change.OldOf(host.Datacenter));
         var newFiles = ReadFiles(host, change.New);
         var lines = new List<string>();
         foreach (var path in oldFiles.Keys.Union(newFiles.Keys))
         {
             var changed = Compare(oldFiles.GetValueOrDefault(path, []), newFiles.GetValueOrDefault(path, []));
             // All lines of a new host are new.
-            if (oldFiles.Count == 0 && !keys.Exists(key => key.Path == "files." + path))
+            if (oldFiles.Count == 0 && !keys.Exists(key => key.Name == "files." + path))
                 changed.RemoveAll(line => !keys.Exists(key => Mentions(line, key)));
             if (changed.Count > 0)
                 lines.AddRange([$"@ {host.Name}:{path}", .. changed]);
@@ -37,8 +37,8 @@ internal static class FileDifference
         return [.. shown];
     }
 
-    private static bool Mentions(string line, UncheckedKey key) =>
-        line.Split(' ', '=', '"', ';').Contains(key.Path.Split('.')[^1]);
+    private static bool Mentions(string line, Difference key) =>
+        line.Split(' ', '=', '"', ';').Contains(key.Name.Split('.')[^1]);
 
     private static Dictionary<string, string[]> ReadFiles(Host? host, Topology topology)
     {

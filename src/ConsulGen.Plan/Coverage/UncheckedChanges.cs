@@ -18,180 +18,120 @@ public sealed record UncheckedChange(string Subject, string Reason, SourceSpan S
 /// <param name="old">Null for a first start.</param>
 internal sealed class UncheckedChanges(Compilation? old, Compilation next, TopologyChange change, ValueText text)
 {
-    private const string UnknownSetting = "No rule judges all that this change can do.";
     private const string UnknownHosts =
         "No earlier inventory shows what runs today. Compare it with `consulgen apply --check --diff`.";
-    private const string OwnTemplate = "ConsulGen can't tell what your own template does.";
 
-    public ImmutableArray<UncheckedChange> Find(ClusterObjects objects)
+    private static readonly ILookup<string, RiskRule> Judges = RiskCatalog
+        .Rules.SelectMany(rule => rule.JudgedKeys, (rule, key) => (Key: key, Rule: rule))
+        .ToLookup(judge => judge.Key, judge => judge.Rule);
+
+    public ImmutableArray<UncheckedChange> Find()
     {
         if (change.IsTakeover)
             return [new UncheckedChange("the imported cluster", UnknownHosts, SourceSpan.None)];
+        var open = change.Differences.Where(difference => !IsJudged(difference, change)).ToList();
         return
         [
-            .. ForHosts(),
+            .. ForHosts(open.Where(difference => difference.Host is not null)),
+            .. ForCluster(open.Where(difference => difference.Host is null)),
+            .. ForUnknownAnswers(),
             .. ForNewInstances(),
-            .. ForPublicNetworks(),
-            .. ForOtherTemplates(),
-            .. ForObjects(objects),
-            .. ForPrometheus(),
             .. ForDeployment(),
             .. ForCustomRules(),
             .. ForFindings(),
         ];
     }
 
-    private IEnumerable<UncheckedChange> ForHosts()
+    /// <summary>Whether a difference is harmless tuning, or a rule says that it has judged it.</summary>
+    public static bool IsJudged(Difference difference, TopologyChange change) =>
+        TuningKey.Find(difference.Key)?.IsHarmless(difference.New) is true
+        || Difference
+            .ListWithParents(difference.Key)
+            .SelectMany(key => Judges[key])
+            .Any(r => r.Judges(difference, change));
+
+    /// <summary>Hosts with the same keys share an entry.</summary>
+    private IEnumerable<UncheckedChange> ForHosts(IEnumerable<Difference> differences)
     {
-        // Hosts with the same keys share an entry.
-        var groups = HostCoverage
-            .FindUnchecked(change)
-            .GroupBy(key => (key.New.BundlePath, Reason: ExplainKey(key.Path)))
-            .GroupBy(keys => string.Join('\n', keys.Select(key => key.Path)));
+        var groups = differences
+            .GroupBy(difference => (difference.Host!.BundlePath, Reason: Explain(difference)))
+            .GroupBy(keys => string.Join('\n', keys.Select(key => key.Name)));
         foreach (var hosts in groups)
         {
             var keys = hosts.First();
-            var paths = HostNames.Short(keys.Select(key => key.Path));
-            var names = PlanText.Describe(hosts.Select(host => host.First().New), change);
+            var paths = HostNames.Short(keys.Select(key => key.Name).Distinct());
+            var names = PlanText.Describe(hosts.Select(host => host.First().Host!), change);
+            var hasFiles = old?.HasErrors is not true && keys.First().NewHost is not null;
             yield return new UncheckedChange(text.Format($"{paths} on {names}"), keys.Key.Reason, keys.First().Span)
             {
-                Lines = old?.HasErrors is true ? [] : FileDifference.Describe([.. keys], change, text),
+                Lines = hasFiles ? FileDifference.Describe([.. keys], change, text) : [],
             };
         }
     }
 
-    private static string ExplainKey(string path) =>
-        path.Split('.') switch
+    private IEnumerable<UncheckedChange> ForCluster(IEnumerable<Difference> differences) =>
+        from difference in differences
+        group difference by (difference.Type, Reason: Explain(difference)) into same
+        let subject = $"{same.Key.Type} {HostNames.Short(same.Select(one => one.Name).Distinct())}".TrimStart()
+        select new UncheckedChange(text.Format(subject), same.Key.Reason, same.First().Span);
+
+    private static string Explain(Difference difference) =>
+        difference.Key.Split('.') switch
         {
-            ["files", ..] => "ConsulGen can't tell what your own file does.",
-            ["managed"] => UnknownHosts,
-            ["templates", ..] => OwnTemplate,
-            ["nginx" or "supervisor" or "systemd", ..] => "ConsulGen can't tell whether this override is harmless.",
+            ["acl", "auth_methods", ..] => "ConsulGen can't tell what this means for those who log in with it.",
+            ["acl" or "federation" or "prepared_queries", ..] => "The inventory may not show all that depends on it.",
+            ["agent", "primary_gateways" or "retry_join" or "retry_join_wan" or "start_join" or "start_join_wan"] =>
+                "It names something outside the inventory. A mistake shows only when an agent starts again.",
+            ["apps"] or ["clients"] => "The inventory doesn't show which jobs or data must move away first.",
+            ["config_entries", ..] =>
+                "ConsulGen checks that Consul accepts this entry, but not all that it does to your traffic.",
             ["consul", "version"] => $"ConsulGen knows no version after Consul {ConsulVersion.Newest}.",
-            _ => UnknownSetting,
+            ["files", ..] => "ConsulGen can't tell what your own file does.",
+            ["firewall" or "networks"] or ["prometheus", "address"] =>
+                "The firewalls let in a public or a wider network, and the inventory doesn't show who is in it.",
+            ["kv"] => "Only the applications that read it know which values work.",
+            ["managed"] => UnknownHosts,
+            ["nginx" or "supervisor" or "systemd", ..] => "ConsulGen can't tell whether this override is harmless.",
+            ["prometheus", ..] => "It can make Prometheus drop samples, or scrape other targets.",
+            ["services", "check", ..] => "Only the application knows whether this check passes.",
+            ["services", "tags"] => "A proxy takes its routes from these tags, and ConsulGen doesn't read them.",
+            ["templates", ..] => "ConsulGen can't tell what your own template does.",
+            _ => "No rule judges all that this change can do.",
         };
 
-    /// <summary>A new instance with a port that no running one has may be another program with the same name.</summary>
+    private IEnumerable<UncheckedChange> ForUnknownAnswers()
+    {
+        const string Reason = "The inventory doesn't show whether it finds anything after this change.";
+        var found = change.Lookups.Where(lookup => lookup.New.Answer.Outcome == Outcome.Found);
+        var answeredSomewhere = found.Select(lookup => lookup.New.Span).ToHashSet();
+        return from lookup in change.Lookups
+               where lookup.TouchesUnknownAnswer()
+               // All datacenters inherit a new query, key or job, although only some of them may need it.
+               let isInherited = lookup.Old is null && lookup.New.Hosts.Count == 0
+               where !isInherited || !answeredSomewhere.Contains(lookup.New.Span)
+               group lookup.New by lookup.New.Target.Describe(change.New) into same
+               let reason = text.Format(Reason + LookupRisk.DescribeUsers(same))
+               select new UncheckedChange(text.Format(same.Key), reason, same.First().Span);
+    }
+
+    /// <summary>A new instance that is unlike all running ones may be another program with the same name.</summary>
     private IEnumerable<UncheckedChange> ForNewInstances()
     {
-        const string Reason = "It gets requests for the running instances of this name, which have another port.";
-        foreach (var datacenter in change.Datacenters)
+        const string Reason = "It gets requests for the running instances, which have another port, or a health check.";
+        foreach (var (_, name, running, instances) in ServiceChange.Find(change))
         {
-            var instances = (
-                from agent in datacenter.Agents
-                from service in agent.New?.Services ?? []
-                let isNew = agent.Old?.Services.Any(one => one.Name == service.Name) is not true
-                select (service.Name, Port: service.Definition.Number("port"), service.Definition.Span, IsNew: isNew)
-            ).ToList();
-            var runningPorts = instances.Where(one => !one.IsNew).ToLookup(one => one.Name, one => one.Port);
-            foreach (var added in instances.Where(one => one.IsNew).DistinctBy(one => (one.Name, one.Port)))
-                if (runningPorts.Contains(added.Name) && !runningPorts[added.Name].Contains(added.Port))
-                    yield return new UncheckedChange(text.Format($"new instance of {added.Name}"), Reason, added.Span);
+            var hosts = running.Select(instance => instance.Agent.Name).ToHashSet();
+            var added = instances.FindAll(instance => !hosts.Contains(instance.Agent.Name));
+            if (added.Count == 0)
+                continue;
+            var known = running.Concat(instances.Where(instance => hosts.Contains(instance.Agent.Name))).ToList();
+            var ports = known.Select(instance => instance.Port).ToHashSet();
+            var allHaveChecks = known.TrueForAll(HasCheck);
+            if (added.Find(one => !ports.Contains(one.Port) || (allHaveChecks && !HasCheck(one))) is { } unlike)
+                yield return new UncheckedChange(text.Format($"new instance of {name}"), Reason, unlike.Span);
         }
-    }
 
-    private IEnumerable<UncheckedChange> ForPublicNetworks()
-    {
-        const string Reason = "The firewalls let it in, and the inventory doesn't show whose it is.";
-        if (!change.Old.Hosts.Any(host => host.Firewall is not null))
-            return [];
-        var known = new AddressSet(ListTrusted(change.Old));
-        return from network in ListTrusted(change.New).Distinct()
-               where Network.IsValid(network) && !Network.IsPrivate(network) && !known.Contains(network)
-               select new UncheckedChange($"the public source {network}", Reason, SourceSpan.None);
-
-        static IEnumerable<string> ListTrusted(Topology topology) =>
-            topology.Datacenters.SelectMany(one => one.Networks).Concat(topology.Monitoring?.Addresses ?? []);
-    }
-
-    /// <summary>The changed templates that no running host shows: those of new hosts, and of Prometheus.</summary>
-    private IEnumerable<UncheckedChange> ForOtherTemplates() =>
-        from key in TopologyDifference.CompareTemplates(change.Old, change.New)
-        where !KeyCoverage.IsJudged(key.Path, key.New)
-        where !change.Hosts.Any(host => host.Keys.Any(own => own.Path == key.Path))
-        select new UncheckedChange(key.Path, OwnTemplate, SourceSpan.None);
-
-    /// <summary>In a new cluster, nothing depends on an object yet.</summary>
-    private IEnumerable<UncheckedChange> ForObjects(ClusterObjects objects) =>
-        from pair in old is null ? [] : objects.Changes
-        let item = (pair.New ?? pair.Old)!
-        let reason = ExplainObject(pair.Old, pair.New)
-        where reason is not null
-        group item.Name by (item.Type, reason) into names
-        let subject = text.Format($"{names.Key.Type} {HostNames.Short(names)}")
-        select new UncheckedChange(subject, names.Key.reason, SourceSpan.None);
-
-    /// <returns>Null if the change is judged.</returns>
-    private string? ExplainObject(ClusterObject? before, ClusterObject? after)
-    {
-        const string UnknownUsers = "The inventory doesn't show which applications depend on it.";
-        var item = (after ?? before)!;
-        switch (item.Type)
-        {
-            case ClusterObjects.Entry:
-                return IsEntryJudged(before?.Body ?? MapValue.Empty, after?.Body ?? MapValue.Empty)
-                    ? null
-                    : "ConsulGen checks that Consul accepts this entry, but not what it does to your traffic.";
-            case ClusterObjects.AuthMethod:
-                return "ConsulGen can't tell what this means for those who log in with it.";
-            case ClusterObjects.Key:
-                if (before is { IsCreatedOnce: true })
-                    return "Without `once`, the deployment overwrites the value that the key has now.";
-                var losesValue = before is not null && string.IsNullOrEmpty(after?.Body.Text("value"));
-                return losesValue ? UnknownUsers : null;
-            case ClusterObjects.Token or ClusterObjects.Role or ClusterObjects.Policy:
-                var losesRights = before is not null && LosesRights(before.Rights, after?.Rights ?? []);
-                return losesRights && IsDefinedByAuthor(before!) ? UnknownUsers : null;
-            default:
-                return before is null ? null : UnknownUsers;
-        }
-    }
-
-    private static bool LosesRights(ImmutableArray<string> before, ImmutableArray<string> after) =>
-        before.Except(after).Any()
-        || after.Except(before).Any(right => right.Contains(": deny", StringComparison.Ordinal));
-
-    private bool IsDefinedByAuthor(ClusterObject item) =>
-        item.Type == ClusterObjects.Token
-            ? change.Old.AclDefinitions.ApiTokens.Any(token => token.Name == item.Name)
-            : !item.IsDerived;
-
-    private static bool IsEntryJudged(MapValue before, MapValue after)
-    {
-        var kind = new EntryFields(after.IsEmpty ? before : after).Kind;
-        // No rule reads which HTTP requests an intention allows.
-        if (!ValueComparison.AreEqual(ListHttpIntentions(before), ListHttpIntentions(after)))
-            return false;
-        return before
-            .Entries.Concat(after.Entries)
-            .Select(entry => entry.Key)
-            .Where(key => !ValueComparison.AreEqual(before[key], after[key]))
-            .Where(key => key.ToLowerInvariant() is not ("kind" or "name"))
-            .All(key => KeyCoverage.IsJudged($"config_entries.{kind}.{key.ToLowerInvariant()}", after[key]));
-
-        static ListValue ListHttpIntentions(MapValue entry) =>
-            new([.. new EntryFields(entry).Items("sources").Where(s => s.Has("permissions")).Select(s => s.Map)]);
-    }
-
-    /// <summary>The changed keys that Prometheus gets as they are.</summary>
-    private IEnumerable<UncheckedChange> ForPrometheus()
-    {
-        const string Reason = "It can make Prometheus drop samples, or scrape other targets.";
-        if (change.New.Monitoring is not { } monitoring)
-            return [];
-        var earlier = change.Old.Monitoring ?? new Monitoring();
-        var oldJobs = earlier.Jobs.ToLookup(job => job.Name, job => job.Settings);
-        var ofJobs = monitoring.Jobs.SelectMany(job =>
-            Compare("jobs", $"jobs.{job.Name}", oldJobs[job.Name].FirstOrDefault(MapValue.Empty), job.Settings)
-        );
-        return Compare("global", "global", earlier.Global, monitoring.Global).Concat(ofJobs);
-
-        IEnumerable<UncheckedChange> Compare(string row, string path, MapValue before, MapValue after) =>
-            from key in before.Entries.Concat(after.Entries).Select(entry => entry.Key).Distinct()
-            where !ValueComparison.AreEqual(before[key], after[key])
-            where !KeyCoverage.IsJudged($"prometheus.{row}.{key}", after[key])
-            let span = after.Find(key)?.KeySpan ?? SourceSpan.None
-            select new UncheckedChange(text.Format($"prometheus.{path}.{key}"), Reason, span);
+        static bool HasCheck(ServiceInstance instance) => !AgentDefinitions.ChecksOf(instance.Definition).IsEmpty;
     }
 
     /// <summary>The keys that decide which cluster a deployment changes, and with which secrets.</summary>
@@ -233,6 +173,7 @@ internal sealed class UncheckedChanges(Compilation? old, Compilation next, Topol
                 yield return new UncheckedChange($"the removed rule {before.Name}", Reason, SourceSpan.None);
             else if (
                 next.LintSettings.SeverityOf(after) < old.LintSettings.SeverityOf(before)
+                || (next.LintSettings.Ignores(after.Name) && !old.LintSettings.Ignores(before.Name))
                 || keys.Any(key => before.Definition.Text(key) != after.Definition.Text(key))
             )
                 yield return new UncheckedChange($"the changed rule {before.Name}", Reason, after.Span);

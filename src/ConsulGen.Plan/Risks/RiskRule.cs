@@ -17,6 +17,18 @@ public abstract class RiskRule : DocumentedRule
     /// <summary>Whether its warning is about something that users lose.</summary>
     public virtual bool InterruptsServices => false;
 
+    /// <summary>What its errors mean. Continues "this change would".</summary>
+    public virtual string BlockingEffect => "break the running cluster";
+
+    /// <summary>The keys whose harm it looks for, as in <see cref="Difference.Key"/>, with those below them.</summary>
+    public virtual ImmutableArray<string> JudgedKeys => [];
+
+    /// <summary>
+    /// Whether it has judged a difference in one of its <see cref="JudgedKeys"/>: if neither it nor a related rule
+    /// reports anything, the difference is safe.
+    /// </summary>
+    public virtual bool Judges(Difference difference, TopologyChange change) => true;
+
     /// <summary>Checks the difference between the inventories.</summary>
     public virtual void Check(TopologyChange change, Report report) { }
 
@@ -30,7 +42,8 @@ public abstract class RiskRule : DocumentedRule
         string message,
         string help,
         IEnumerable<string> hosts,
-        KnownIssue? issue = null
+        KnownIssue? issue = null,
+        IEnumerable<ConsulUser>? users = null
     );
 }
 
@@ -80,6 +93,9 @@ public sealed record Risk(
 {
     /// <summary>The bug of Consul that the risk is about, if any.</summary>
     public KnownIssue? Issue { get; init; }
+
+    /// <summary>Who is affected. Empty if it is about the cluster itself.</summary>
+    public ImmutableArray<ConsulUser> Users { get; init; } = [];
 
     /// <summary>Order of a report: the worst first, then by position, rule and message.</summary>
     public static int Compare(Risk a, Risk b)

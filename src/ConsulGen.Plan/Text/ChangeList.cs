@@ -51,10 +51,22 @@ internal sealed class ChangeList(TopologyChange change, ValueText text)
                 .. list.ForHosts(change.Hosts),
                 .. list.ForServices(),
                 .. list.ForObjects(objects),
+                .. list.ForPrometheus(),
                 .. list.ForHeader(),
             ];
         var hosts = change.Hosts.Where(h => selected.Contains($"{h.Host.Datacenter}/{h.Host.Name}"));
         return [.. list.ForHosts(hosts), .. list.ForObjects(objects).Where(c => c.Kind != DifferenceKind.Removed)];
+    }
+
+    private IEnumerable<Change> ForPrometheus()
+    {
+        var old = change.Old.Monitoring?.Source ?? MapValue.Empty;
+        var next = change.New.Monitoring?.Source ?? MapValue.Empty;
+        if (!change.Old.Datacenters.IsEmpty && MergeKeys(Compare("", old, next)) is [_, ..] details)
+            yield return new(DifferenceKind.Changed, "prometheus", ["prometheus"], "Prometheus", "")
+            {
+                Details = details,
+            };
     }
 
     private IEnumerable<Change> ForHeader()
@@ -133,26 +145,18 @@ internal sealed class ChangeList(TopologyChange change, ValueText text)
 
     /// <summary>Services that lose instances.</summary>
     private IEnumerable<Change> ForServices() =>
-        from datacenter in change.Datacenters
-        where datacenter is { Old: not null, New: not null }
-        let after = CountInstances(datacenter.New!)
-        from before in CountInstances(datacenter.Old!)
-        let left = after.GetValueOrDefault(before.Key)
-        where left < before.Value
-        let place = change.Datacenters.Length > 1 ? $" in {datacenter.Name}" : ""
-        group text.Format(before.Key) by (
-            left,
-            Effect: $"{before.Value} -> {Quantity.Format(left, "instance")}{place}"
-        ) into names
+        from service in ServiceChange.Find(change)
+        let left = service.New.Count
+        where left < service.Old.Count
+        let place = change.Datacenters.Length > 1 ? $" in {service.Datacenter}" : ""
+        let effect = $"{service.Old.Count} -> {Quantity.Format(left, "instance")}{place}"
+        group text.Format(service.Name) by (left, Effect: effect) into names
         select Create(
             names.Key.left == 0 ? DifferenceKind.Removed : DifferenceKind.Changed,
             "service",
             names,
             names.Key.Effect
         );
-
-    private static Dictionary<string, int> CountInstances(Datacenter datacenter) =>
-        datacenter.Agents.SelectMany(a => a.Services).CountBy(s => s.Name).ToDictionary();
 
     /// <summary>Derived policies show as the rights of their tokens.</summary>
     private IEnumerable<Change> ForObjects(ClusterObjects objects) =>
@@ -218,21 +222,42 @@ internal sealed class ChangeList(TopologyChange change, ValueText text)
         {
             var removed = Only(old, key.Ports.Old, now, key.Ports.New);
             var added = Only(now, key.Ports.New, old, key.Ports.Old);
-            return JoinLists(("+", added), ("-", removed)) is [_, ..] items ? items : "the same items";
+            if (removed.Count == added.Count)
+                for (var i = 0; i < added.Count; i++)
+                    (removed[i], added[i]) = SkipCommonStart(removed[i], added[i]);
+            var items = JoinLists(("+", ListItems(added)), ("-", ListItems(removed)));
+            return items == "" ? "the same items" : items;
         }
 
         var before = OrDefault(key.Old, key.Ports.Old);
         var after = OrDefault(key.New, key.Ports.New);
-        return before == after ? $"{after}, updated" : $"{before} -> {after}";
+        if (before == after)
+            return $"{after.Truncate(MaxValue)}, updated";
+        (before, after) = SkipCommonStart(before, after);
+        return $"{before.Truncate(MaxValue)} -> {after.Truncate(MaxValue)}";
+
+        static string ListItems(List<string> items) =>
+            HostNames.Short(items.Select(item => item.Truncate(MaxValue)), MaxVariants + 1);
 
         string OrDefault(Value? value, Port port) =>
             value is null && port.IsOpen && key.Ports.Old != key.Ports.New && (key.Old ?? key.New) is ScalarValue
                 ? $"{port.Number} (default)"
-                : Short(value);
+                : Format(value);
+    }
+
+    /// <summary>Shortens two long texts at the start, so that their difference survives the truncation.</summary>
+    private static (string Old, string New) SkipCommonStart(string old, string next)
+    {
+        const int Context = 30;
+        var common = old.AsSpan().CommonPrefixLength(next);
+        if (Math.Max(old.Length, next.Length) <= MaxValue || common <= MaxValue / 2)
+            return (old, next);
+        var start = TruncatedText.Border(old, common - Context);
+        return ("..." + old[start..], "..." + next[start..]);
     }
 
     /// <summary>The items that the other list lacks. In join lists, the default port is optional.</summary>
-    private string Only(ListValue list, Port port, ListValue other, Port otherPort)
+    private List<string> Only(ListValue list, Port port, ListValue other, Port otherPort)
     {
         var endpoints = other.Items.Select(i => Endpoint(i, otherPort)).OfType<string>().ToHashSet();
         var items = list.Items.Where(item =>
@@ -240,7 +265,7 @@ internal sealed class ChangeList(TopologyChange change, ValueText text)
                 ? !endpoints.Contains(endpoint)
                 : !other.Items.Any(o => ValueComparison.AreEqual(item, o))
         );
-        return HostNames.Short(items.Select(Short), MaxVariants + 1);
+        return [.. items.Select(Format)];
 
         static string? Endpoint(Value item, Port defaultPort) =>
             defaultPort.IsOpen && JoinEntry.Parse(item) is { } entry
@@ -260,11 +285,13 @@ internal sealed class ChangeList(TopologyChange change, ValueText text)
         return "(generated)";
     }
 
-    private string Short(Value? value)
+    private string Short(Value? value) => Format(value).Truncate(MaxValue);
+
+    private string Format(Value? value)
     {
         if (value is null)
             return "not set";
         var formatted = text.Format(value);
-        return (formatted.StartsWith('"') ? formatted[1..^1] : formatted).Truncate(MaxValue);
+        return formatted.StartsWith('"') ? formatted[1..^1] : formatted;
     }
 }

@@ -7,7 +7,11 @@ namespace ConsulGen.Plan;
 /// <summary>A risk or a finding of <c>lint</c>, as a plan shows it.</summary>
 /// <param name="Label">Such as <c>warning</c> or <c>accepted error</c>.</param>
 /// <param name="Note">What follows the message: <c>help</c>, or the reason of an acceptance. Null for nothing.</param>
-public sealed record PlanFinding(string Label, Finding Finding, (string Name, string Text)? Note);
+public sealed record PlanFinding(string Label, Finding Finding, (string Name, string Text)? Note)
+{
+    /// <summary>Whether it names who is affected. A plan leads with these findings.</summary>
+    public bool NamesUsers { get; init; }
+}
 
 /// <summary>The sentences of a plan, which all formats share.</summary>
 public static class PlanText
@@ -27,7 +31,7 @@ public static class PlanText
         var caution = DescribeCaution(plan);
         if (plan.Unchecked.IsEmpty)
             return caution ?? "Safe.";
-        return $"Not checked: you must review a part of this change yourself. {caution}".TrimEnd();
+        return $"{caution} Not checked: you must review a part of this change yourself.".TrimStart();
     }
 
     private static string? DescribeCaution(ChangePlan plan)
@@ -63,7 +67,7 @@ public static class PlanText
             Verdict.NoChange => plan.Base is null ? "Nothing changes." : $"No change since {plan.Base}.",
             Verdict.Blocked when !plan.Errors.IsEmpty =>
                 $"Blocked: the new inventory has {Quantity.Format(plan.Errors.Length, "error")}.",
-            Verdict.Blocked => "Blocked: this change would break the running cluster.",
+            Verdict.Blocked => $"Blocked: this change would {DescribeBlockingEffects(plan)}.",
             _ when plan.Deployment is null => judgment,
             _ when NeedsOwnTools(plan) =>
                 $"{judgment} Your tools install the hosts, and `consulgen apply` does the rest.",
@@ -73,6 +77,13 @@ public static class PlanText
         };
     }
 
+    private static string DescribeBlockingEffects(ChangePlan plan) =>
+        Sentences.List(
+            from risk in plan.Risks
+            where risk.Severity == Severity.Error
+            select RiskCatalog.All[risk.Rule].BlockingEffect
+        );
+
     /// <summary>Whether a reviewer has no warning and no accepted risk to read.</summary>
     public static bool IsRoutine(ChangePlan plan) =>
         plan.HighestSeverity is null or Severity.Info && plan.Accepted.All(a => a.Risk.Severity == Severity.Info);
@@ -80,8 +91,8 @@ public static class PlanText
     /// <summary>The size of each datacenter, and whether the old inventory can be trusted.</summary>
     public static IEnumerable<string> Summary(ChangePlan plan)
     {
-        foreach (var names in plan.Change.Datacenters.GroupBy(d => DescribeSize(d, plan.Change), d => d.Name))
-            yield return $"{HostNames.Short(names)}: {names.Key}";
+        foreach (var line in ListSizes(plan.Change.Datacenters, plan.Change))
+            yield return line;
         if (plan.NewerBranch is { } branch)
             yield return $"This branch is behind {branch}, which has changed the inventory since {plan.Base}. The plan "
                 + $"shows only your changes. Merge {branch} to check them together.";
@@ -90,22 +101,46 @@ public static class PlanText
                 + "so it may not describe the running cluster, and you can't build it for a rollback.";
     }
 
+    /// <summary>The lines of <see cref="Summary"/> for the datacenters that keep their size.</summary>
+    public static IEnumerable<string> UnchangedSizes(ChangePlan plan) =>
+        ListSizes(
+            from datacenter in plan.Change.Datacenters
+            where datacenter is { Old: not null, New: not null }
+            let unchanged = datacenter with { Old = datacenter.New }
+            where DescribeSize(datacenter, plan.Change) == DescribeSize(unchanged, plan.Change)
+            select datacenter,
+            plan.Change
+        );
+
+    private static IEnumerable<string> ListSizes(IEnumerable<DatacenterChange> datacenters, TopologyChange change) =>
+        from datacenter in datacenters
+        group datacenter.Name by DescribeSize(datacenter, change) into names
+        select $"{HostNames.Short(names)}: {names.Key}";
+
     /// <summary>Risks that are a task for a person are left out, unless they block the plan.</summary>
     public static IEnumerable<PlanFinding> Findings(ChangePlan plan)
     {
         var gist = new MessageGist(plan.Change.Old, plan.Change.New);
         var risks = plan
             .Risks.Where(r => RiskCatalog.All[r.Rule].ManualTask is null || plan.Verdict == Verdict.Blocked)
+            .ToList();
+        foreach (var risk in risks.Where(r => !r.Users.IsEmpty))
+            yield return WithHelp(ToFinding(risk, 0)) with { NamesUsers = true };
+        var others = risks
+            .Where(r => r.Users.IsEmpty)
             .GroupBy(r => (r.Rule, r.Severity, r.Span, gist.Extract(r.Message)))
             .Select(same => ToFinding(same.First(), same.Count() - 1));
-        foreach (var finding in plan.Errors.Concat(risks).Concat(plan.NewWarnings).OrderByDescending(f => f.Severity))
-            yield return new(Describe(finding.Severity), finding, finding.Help is null ? null : ("help", finding.Help));
+        foreach (var finding in plan.Errors.Concat(others).Concat(plan.NewWarnings).OrderByDescending(f => f.Severity))
+            yield return WithHelp(finding);
         foreach (var (risk, reason, until) in plan.Accepted)
-            yield return new(
-                "accepted " + Describe(risk.Severity),
-                ToFinding(risk, 0),
-                ("accepted because", until is null ? reason : $"{reason} (until {until})")
-            );
+        {
+            var note = ("accepted because", until is null ? reason : $"{reason} (until {until})");
+            var label = "accepted " + Describe(risk.Severity);
+            yield return new PlanFinding(label, ToFinding(risk, 0), note) { NamesUsers = !risk.Users.IsEmpty };
+        }
+
+        static PlanFinding WithHelp(Finding finding) =>
+            new(Describe(finding.Severity), finding, finding.Help is null ? null : ("help", finding.Help));
 
         static Finding ToFinding(Risk risk, int more) =>
             new(
@@ -130,7 +165,7 @@ public static class PlanText
         {
             var line = rest.TakeWhile((stage, i) => i == 0 || SharesLine(rest[0], stage)).ToList();
             var words = string.Join(", then ", line.Select(stage => Describe(stage, plan)));
-            yield return char.ToUpperInvariant(words[0]) + words[1..] + ".";
+            yield return words.Capitalize() + ".";
             rest = rest[line.Count..];
         }
 

@@ -27,6 +27,22 @@ public sealed class LintAgentFilesTests : IDisposable
         CurrentDirectory.Run(_scratch.Path, ["lint", "--consul-version", "2.1.0", .. arguments]);
 
     [Theory]
+    [InlineData("hosts/s1/web.conf", """{ "service": { "name": "web" } }""", "web.conf")]
+    [InlineData("hosts/s1/web.json.new", """{ "service": { "name": "web" } }""", "web.json.new")]
+    [InlineData("other/config.json", "\"{'server': True}\"", "config.json")]
+    [InlineData(
+        "hosts/s1/consul.service",
+        "[Unit]\nRestart=always\n[Service]\nExecStart=consul agent -config-dir=.",
+        "`Restart`"
+    )]
+    public void it_says_what_it_has_skipped(string path, string text, string named)
+    {
+        _scratch.Write(path, text);
+        var notes = Lint(path.Split('/')[0]).Error.Split('\n');
+        Assert.Contains(notes, note => note.Contains("Not checked") && note.Contains(named));
+    }
+
+    [Theory]
     [InlineData("hosts", "3 hosts")]
     [InlineData("hosts/s2", "1 host")]
     [InlineData("hosts/s2/consul.hcl", "1 host")]

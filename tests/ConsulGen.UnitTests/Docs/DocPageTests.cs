@@ -99,7 +99,7 @@ public sealed partial class DocPageTests
         var old = scratch.Write("old/staging.yml", inventory);
         var next = scratch.Write("staging.yml", inventory + "agent: { log_level: debug }\n");
         var comment = Tool.Run("plan", old, next, "--format", "markdown").Out;
-        var lines = comment.Split("\n\n**Apply**")[0].Split('\n');
+        var lines = comment.Split("\n\n<details>")[0].Split('\n');
         DocPage.CheckPart("README.md", "comment", string.Concat(lines.Select(line => $"> {line}".TrimEnd() + "\n")));
     }
 

@@ -29,6 +29,7 @@ internal static partial class InventoryReference
         "check",
         "port_set",
         "ssh",
+        "uses",
         "firewall",
         "backup",
         "supervisor",

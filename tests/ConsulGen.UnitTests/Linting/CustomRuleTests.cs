@@ -18,6 +18,24 @@ public sealed class CustomRuleTests
         """;
 
     [Theory]
+    [InlineData("host.role == 'servers'", "`server`")]
+    [InlineData("'clients' != host['role']", "`client`")]
+    [InlineData("host.agent.acl.defualt_policy", "`default_policy`")]
+    [InlineData("host.agent.acl.default_policy == 'denny'", "`deny`")]
+    [InlineData("host.services[0].checks.first.intervall", "`interval`")]
+    [InlineData("(datacenter.servers | map: 'zones' | size) > 1", "`zone`")]
+    [InlineData("(host.agent.ports.http | default: 8500) == 8500", null)]
+    [InlineData("host.agent.dns_config.allow_stale != false", null)]
+    [InlineData("host.vars.any.name == host.agent.node_meta.rack", null)]
+    public void nested_names_and_their_values_are_checked(string condition, string? suggestion)
+    {
+        var rule = $"{{ for: host, assert: \"{condition}\", message: wrong }}";
+        var findings = SecuredCluster.Compile($"lint: {{ custom: {{ own: {rule} }} }}").Findings;
+        var error = findings.SingleOrDefault(finding => finding.Severity == Severity.Error);
+        Assert.Equal(suggestion, error?.Message.Split("Did you mean ")[^1].TrimEnd('?'));
+    }
+
+    [Theory]
     [InlineData("service.meta.team", true)]
     [InlineData("service.meta.owner", false)]
     [InlineData("service.meta.owner == \"\"", true)]

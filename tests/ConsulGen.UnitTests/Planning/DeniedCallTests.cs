@@ -79,14 +79,13 @@ public class DeniedCallTests
             StringComparison.Ordinal
         );
 
-    /// <summary>The result depends on the request, on other entries, or on the running cluster.</summary>
+    /// <summary>The result depends on a pattern, or on the running cluster.</summary>
     [Theory]
     [InlineData(
         Deny,
         "{ kind: service-intentions, name: api, sources: [{ name: web, permissions: [{ action: deny, http: { "
-            + "path_prefix: / } }] }] }"
+            + "path_regex: /.* } }] }] }"
     )]
-    [InlineData(Deny, "{ kind: service-resolver, name: api, redirect: { service: db } }")]
     [InlineData(
         "config_entries: { bootstrap: [{ kind: service-intentions, name: api, sources: [{ name: web, action: allow }] "
             + "}] }, "

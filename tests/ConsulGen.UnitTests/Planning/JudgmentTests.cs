@@ -13,7 +13,7 @@ public sealed class JudgmentTests
     private const string Permissions =
         "config_entries:\n- { kind: service-defaults, name: web, protocol: http }\n"
         + "- kind: service-intentions\n  name: web\n  sources:\n  - name: api\n    permissions:\n"
-        + "    - action: deny\n      http:\n        path_prefix: ";
+        + "    - action: allow\n      http:\n        path_prefix: ";
 
     private static readonly Compilation Running = SecuredCluster.Compile();
 
@@ -27,7 +27,7 @@ public sealed class JudgmentTests
     [InlineData("agent: { log_level: debug, dns_config: { service_ttl: { '*': 5s } } }")]
     [InlineData("systemd: { Service: { LimitNOFILE: 131072 } }")]
     [InlineData("nginx: { proxy_connect_timeout: 3s }")]
-    [InlineData("prometheus: { jobs: { web: { tag: metrics } } }")]
+    [InlineData("prometheus: { jobs: { a: { tag: a } } }\nservices: { exporter: { port: 9100, tags: [a] } }")]
     [InlineData("prometheus: { global: { external_labels: { env: prod } } }")]
     [InlineData("header: Ours")]
     [InlineData("kv: { app/color: blue }")]
@@ -40,12 +40,16 @@ public sealed class JudgmentTests
 
     [Theory]
     [InlineData("systemd: { Service: { User: nobody } }", "- User=consul\n  + User=nobody")]
-    [InlineData("systemd: { Service: { RestartSec: 2h } }", "+ RestartSec=2h")]
+    [InlineData("systemd: { Service: { RestartSec: 2m } }", "+ RestartSec=2m")]
     [InlineData("templates: { consul.service: consul.service.liquid }", "+ # our line")]
     [InlineData("templates: { bind-address.socket: bind-address.socket.liquid }", "+ # our line")]
     [InlineData("templates: { alerts.yml: alerts.yml.liquid }", "? templates.alerts.yml")]
     [InlineData("prometheus: { global: { sample_limit: 1 } }", "? prometheus.global.sample_limit")]
-    [InlineData("prometheus: { jobs: { a: { tag: a, relabel_configs: [{ action: drop }] } } }", "a.relabel_configs")]
+    [InlineData(
+        "prometheus: { jobs: { a: { tag: a, relabel_configs: [{ action: drop }] } } }\nservices: { a: { tags: [a] } }",
+        "a.relabel_configs"
+    )]
+    [InlineData("consul: { binary: /opt/bin/consul }", "? consul.binary")]
     [InlineData("nginx: { deny: all }", "deny all;")]
     [InlineData("files: { x: { dest: /etc/cron.d/x, text: hello } }", ":/etc/cron.d/x\n  + hello")]
     [InlineData("agent: { gossip_lan: { probe_timeout: 1ms } }", "? gossip_lan.probe_timeout")]
@@ -58,7 +62,7 @@ public sealed class JudgmentTests
     public void what_no_rule_judges_is_not_checked(string edit, string shown)
     {
         var plan = Plan(edit);
-        Assert.StartsWith("Not checked", Print(plan), StringComparison.Ordinal);
+        Assert.Contains("Not checked", PlanText.Judgment(plan), StringComparison.Ordinal);
         Assert.Contains(shown, Print(plan), StringComparison.Ordinal);
         Assert.Equal("not-checked", $"{PlanJson.Create(plan)["verdict"]}");
 
@@ -76,7 +80,7 @@ public sealed class JudgmentTests
     [InlineData("acl: { down_policy: allow }", "protection-removed")]
     [InlineData("consul: { sandbox: false }", "protection-removed")]
     [InlineData("servers: { backup: false }", "protection-removed")]
-    [InlineData("prometheus: { alerts: false }", "protection-removed")]
+    [InlineData("prometheus: { alerts: false }", "monitoring-removed")]
     [InlineData("clients: { services: { web: { checks: null } } }", "protection-removed")]
     [InlineData("clients: { hosts: { db1: { address: 10.0.2.1, consul: { user: root } } } }", "protection-removed")]
     [InlineData("acl: { anonymous: { policies: [app] } }", "rights-widened")]
@@ -97,6 +101,7 @@ public sealed class JudgmentTests
     [InlineData("systemd: { Service: { ExecStart: sh -c 'consul agent --bind 10.0.0.1' } }", "`agent.bind_addr`")]
     [InlineData("systemd: { Service: { ExecStart: consul agent -config-file /srv/x.hcl } }", "`-config-file`")]
     [InlineData("systemd: { Service: { PrivateNetwork: yes } }", "error override-breaks-agent")]
+    [InlineData("datacenters: { dc1: { load_balancers: { listeners: { servers: [rpc] } } } }", "mean `server`?")]
     [InlineData("consul: { version: 2.1.1 }\nagent: { log_levle: debug }", "Did you mean `log_level`?")]
     [InlineData(OwnFile, "Move its settings to `agent`")]
     public void what_bypasses_the_rules_is_blocked(string edit, string shown)
@@ -114,10 +119,6 @@ public sealed class JudgmentTests
     [InlineData("kv: { counter: { value: 0, once: true } }", "kv: { counter: { once: false } }")]
     [InlineData("firewall: { allow: { dns: [10.8.0.0/24] } }", "firewall: { allow: null }")]
     [InlineData("clients: { apps: { shop: { user: shop } } }", "clients: { apps: null }")]
-    [InlineData(
-        "services: { db: { tags: [primary] } }\nprepared_queries: { db: { service: db, tags: [primary] } }",
-        "services: { db: { tags: [main] } }"
-    )]
     [InlineData(Upstreams + "[{ destination_name: web, local_bind_port: 9191 }]", Upstreams + "null")]
     [InlineData(
         Upstreams + "null",

@@ -17,6 +17,7 @@ internal static class PlanJson
             ["format"] = FormatVersion,
             ["verdict"] = PlanText.Describe(plan.Verdict),
             ["sentence"] = PlanText.Sentence(plan),
+            ["affected"] = List(ListAffected(plan)),
             ["summary"] = List(PlanText.Summary(plan)),
             ["errors"] = List(plan.Errors.Select(Describe)),
             ["old_errors"] = List(plan.OldErrors.Select(Describe)),
@@ -34,6 +35,18 @@ internal static class PlanJson
             ["approval"] = plan.Approval,
             ["after"] = List(plan.After),
             ["closing"] = PlanText.Closing(plan),
+        };
+
+    private static IEnumerable<JsonObject> ListAffected(ChangePlan plan) =>
+        from risk in plan.Risks.Concat(plan.Accepted.Select(accepted => accepted.Risk))
+        from user in risk.Users
+        select new JsonObject
+        {
+            ["kind"] = PlanText.Describe(user.Kind),
+            ["name"] = user.Name,
+            ["rule"] = risk.Rule,
+            ["severity"] = PlanText.Describe(risk.Severity),
+            ["message"] = risk.Message,
         };
 
     private static JsonObject Describe(Finding finding) =>

@@ -16,34 +16,60 @@ internal sealed class PlanMarkdownFormat(TextWriter output)
             _ when PlanText.IsRoutine(plan) => "✅ ",
             _ => "⚠️ ",
         };
-        output.Write($"## {icon}{PlanText.Sentence(plan)}\n\n");
-        foreach (var line in PlanText.Summary(plan))
-            output.WriteLine("- " + Markdown.Sentence(line));
-        foreach (var (label, (rule, _, span, message, _), note) in PlanText.Findings(plan))
-        {
-            var place = span.Exists ? " at " + Markdown.Code($"{span.Path}:{span.Line}:{span.Column}") : "";
-            output.WriteLine($"- **{label}** `{rule}`{place}: {Markdown.Sentence(message)}");
-            if (note is var (name, text))
-                output.WriteLine($"  - {name}: {Markdown.Sentence(text)}");
-        }
-
+        output.Write($"## {icon}{PlanText.Sentence(plan)}\n");
+        var findings = PlanText.Findings(plan).ToList();
+        var affected = findings.FindAll(finding => finding.NamesUsers);
+        var sizes = PlanText.UnchangedSizes(plan).ToList();
+        var news = PlanText.Summary(plan).Except(sizes).Select(Bullet);
+        var others = news.Concat(findings.Where(finding => !finding.NamesUsers).SelectMany(Describe));
+        WriteSection("**Who is affected**", affected.SelectMany(Describe));
+        WriteSection(affected.Count > 0 ? "**Also note**" : null, others);
         WriteSection("**Not checked**", Fence("diff", PlanTextFormat.Describe(plan.Unchecked)));
         WriteSection("**Changes**", Fence("diff", PlanTextFormat.Describe(plan.Changes)));
-        WriteSection("**Before**", plan.Before.Select(task => "- " + Markdown.Sentence(task)));
+        WriteSection("**Before**", plan.Before.Select(Bullet));
+        WriteSection("**After**", plan.After.Select(Bullet));
+
+        string[] closing = PlanText.Closing(plan) is { } sentence ? [Markdown.Sentence(sentence)] : [];
+        var hasUsualRollback = plan.Deployment is not null && PlanText.DescribeIrreversible(plan) is null;
+        WriteSection(null, hasUsualRollback ? [] : closing);
+        if (PlanTextFormat.ListCommands(plan).Any())
+            WriteRoutine(plan, sizes, hasUsualRollback ? closing : []);
+    }
+
+    /// <summary>Folds what most plans have in common. The order stays open if it shows an outage.</summary>
+    private void WriteRoutine(ChangePlan plan, List<string> sizes, string[] rollback)
+    {
+        var state = plan.Stages.Any(stage => stage.StopsWrites) ? " open" : "";
+        output.Write($"\n<details{state}><summary>How to deploy it</summary>\n");
+        WriteSection(null, sizes.Select(Bullet));
         WriteSection("**Order**", PlanText.Order(plan).Select((line, i) => $"{i + 1}. {Markdown.Sentence(line)}"));
         WriteSection("**Apply**", Fence("sh", PlanTextFormat.ListCommands(plan)));
-        WriteSection("**After**", plan.After.Select(task => "- " + Markdown.Sentence(task)));
-        if (PlanText.Closing(plan) is { } closing)
-            output.Write($"\n{Markdown.Sentence(closing)}\n");
+        WriteSection(null, rollback);
+        output.Write("\n</details>\n");
     }
+
+    private static IEnumerable<string> Describe(PlanFinding finding)
+    {
+        var (rule, _, span, message, _) = finding.Finding;
+        var place = span.Exists ? " at " + Markdown.Code($"{span.Path}:{span.Line}:{span.Column}") : "";
+        var source = $"**{finding.Label}** `{rule}`{place}";
+        yield return finding.NamesUsers ? $"{Bullet(message)} ({source})" : $"- {source}: {Markdown.Sentence(message)}";
+        if (finding.Note is var (name, text))
+            yield return $"  - {name}: {Markdown.Sentence(text)}";
+    }
+
+    private static string Bullet(string sentence) => "- " + Markdown.Sentence(sentence);
 
     /// <summary>No line can end the block: each starts with a sign, a program or four spaces.</summary>
     private static IEnumerable<string> Fence(string language, IEnumerable<string> lines) =>
         lines.Any() ? ["```" + language, .. lines.Select(line => SafeText.Sanitize(line)), "```"] : [];
 
-    private void WriteSection(string heading, IEnumerable<string> lines)
+    private void WriteSection(string? heading, IEnumerable<string> lines)
     {
-        if (lines.Any())
-            output.Write($"\n{heading}\n\n{string.Join('\n', lines)}\n");
+        if (!lines.Any())
+            return;
+        if (heading is not null)
+            output.Write($"\n{heading}\n");
+        output.Write($"\n{string.Join('\n', lines)}\n");
     }
 }

@@ -106,10 +106,18 @@ internal sealed class PlanTextFormat(bool color, TextWriter output)
 
     private void WriteFindings(ChangePlan plan)
     {
-        foreach (var (index, (label, finding, note)) in PlanText.Findings(plan).Index())
+        var findings = PlanText.Findings(plan).ToList();
+        var affected = findings.FindAll(finding => finding.NamesUsers);
+        WriteFindings("Who is affected", affected);
+        WriteFindings(affected.Count > 0 ? "Other findings" : null, findings.FindAll(finding => !finding.NamesUsers));
+    }
+
+    private void WriteFindings(string? heading, List<PlanFinding> findings)
+    {
+        if (findings.Count > 0)
+            output.Write(heading is null ? "\n" : $"\n{_text.Paint(heading, "1")}\n");
+        foreach (var (label, finding, note) in findings)
         {
-            if (index == 0)
-                output.WriteLine();
             var findingTone = TextFormat.AnsiColor(finding.Severity);
             _text.WriteHead(finding.Span, label, findingTone, finding.Rule, finding.Message, source: null, output);
             if (note is var (name, text))

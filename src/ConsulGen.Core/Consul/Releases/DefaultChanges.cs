@@ -3,7 +3,8 @@ namespace ConsulGen.Core.Consul;
 /// <summary>Defaults that changed, in the order of releases.</summary>
 public static class DefaultChanges
 {
-    private const string NoLimit = "no limit";
+    /// <summary>The default of a limit or a timeout in the versions that lack it.</summary>
+    public const string NoLimit = "no limit";
 
     public static readonly ImmutableArray<DefaultChange> All =
     [

@@ -2,6 +2,8 @@ using System.Diagnostics.CodeAnalysis;
 using ConsulGen.Core.Text;
 using Fluid;
 using Fluid.Ast;
+using Fluid.Ast.BinaryExpressions;
+using Fluid.Values;
 
 namespace ConsulGen.Core.Formats;
 
@@ -33,7 +35,7 @@ public sealed class RuleText
 
     /// <summary>Parses what can follow <c>if</c> in Liquid, such as <c>host.role == "client"</c>.</summary>
     /// <inheritdoc cref="ParseMessage"/>
-    public static RuleText ParseCondition(string text, IReadOnlyDictionary<string, string[]> variables)
+    public static RuleText ParseCondition(string text, VariableShape variables)
     {
         if (text.StartsWith('{') || text.Contains("%}", StringComparison.Ordinal))
             throw new FormatException("A condition has no braces around it.");
@@ -41,10 +43,10 @@ public sealed class RuleText
     }
 
     /// <summary>Parses a text such as <c>{{ service.name }} has no owner.</c></summary>
-    /// <param name="variables">The keys of each variable that it may use.</param>
+    /// <param name="variables">Its keys are the variables that the text may use.</param>
     /// <exception cref="FormatException">The syntax is wrong, or a name is unknown.</exception>
     [DynamicDependency(DynamicallyAccessedMemberTypes.PublicProperties, typeof(Parlot.Fluent.SkipWhiteSpace<>))]
-    public static RuleText ParseMessage(string text, IReadOnlyDictionary<string, string[]> variables)
+    public static RuleText ParseMessage(string text, VariableShape variables)
     {
         if (text.Length > MaxLength || text.Count(c => c is '(' or '[') > MaxBrackets)
             throw new FormatException($"The limit is {MaxLength} characters, and {MaxBrackets} pairs of brackets.");
@@ -61,7 +63,7 @@ public sealed class RuleText
     }
 
     /// <summary>Checks all names, also those in a part that no host of this inventory reaches.</summary>
-    private sealed class Validator(IReadOnlyDictionary<string, string[]> variables) : AstVisitor
+    private sealed class Validator(VariableShape variables) : AstVisitor
     {
         public override Statement Visit(Statement statement)
         {
@@ -80,22 +82,85 @@ public sealed class RuleText
             Visit(filterExpression.Input);
             foreach (var parameter in filterExpression.Parameters)
                 Visit(parameter.Expression);
+
+            // The first argument of these filters is a key of the list's items.
+            var arguments = filterExpression.Parameters.Select(parameter => parameter.Expression).ToList();
+            if (filterExpression.Name is "map" or "sort" or "where" && ReadText(arguments.FirstOrDefault()) is { } path)
+            {
+                var shape = FindShape(filterExpression.Input).Item ?? VariableShape.Any;
+                foreach (var key in path.Split('.'))
+                    shape = Enter(shape, key, "key of the list's items");
+                RequireValue(shape, arguments.ElementAtOrDefault(1));
+            }
+
             return filterExpression;
         }
 
         protected override Expression VisitMemberExpression(MemberExpression memberExpression)
         {
-            var segments = memberExpression.Segments;
-            var name = (segments[0] as IdentifierSegment)?.Identifier ?? "[]";
-            if (name is "nil" or "null" or "empty" or "blank")
-                return memberExpression;
-            Require("variable", name, variables.Keys);
-            if (segments.ElementAtOrDefault(1) is IdentifierSegment key)
-                Require($"key of `{name}`", key.Identifier, variables[name]);
-            foreach (var indexer in segments.OfType<IndexerSegment>())
+            FindShape(memberExpression);
+            foreach (var indexer in memberExpression.Segments.OfType<IndexerSegment>())
                 Visit(indexer.Expression);
             return memberExpression;
         }
+
+        protected override Expression VisitEqualBinaryExpression(EqualBinaryExpression equalBinaryExpression)
+        {
+            CheckComparison(equalBinaryExpression);
+            return base.VisitEqualBinaryExpression(equalBinaryExpression);
+        }
+
+        protected override Expression VisitNotEqualBinaryExpression(NotEqualBinaryExpression notEqualBinaryExpression)
+        {
+            CheckComparison(notEqualBinaryExpression);
+            return base.VisitNotEqualBinaryExpression(notEqualBinaryExpression);
+        }
+
+        private void CheckComparison(BinaryExpression comparison)
+        {
+            RequireValue(FindShape(comparison.Left), comparison.Right);
+            RequireValue(FindShape(comparison.Right), comparison.Left);
+        }
+
+        /// <summary>Follows the keys of an expression, and throws for one that can't exist.</summary>
+        private VariableShape FindShape(Expression expression)
+        {
+            if (expression is FilterExpression { Name: "where" or "sort" or "uniq" or "compact" } filter)
+                return FindShape(filter.Input);
+            if (expression is not MemberExpression { Segments: var segments })
+                return VariableShape.Any;
+            var path = (segments[0] as IdentifierSegment)?.Identifier ?? "[]";
+            if (path is "nil" or "null" or "empty" or "blank")
+                return VariableShape.Any;
+            Require("variable", path, variables.Keys);
+            var shape = variables.Child(path);
+            foreach (var segment in segments.Skip(1))
+            {
+                var key = (segment as IdentifierSegment)?.Identifier
+                    ?? ReadText((segment as IndexerSegment)?.Expression);
+                shape = key is null ? shape.Item ?? VariableShape.Any : Enter(shape, key, $"key of `{path}`");
+                path += key is null ? "[]" : "." + key;
+            }
+
+            return shape;
+        }
+
+        private static VariableShape Enter(VariableShape shape, string key, string kind)
+        {
+            if (shape.Keys.Count == 0 || key == "size")
+                return VariableShape.Any;
+            Require(kind, key, shape.Keys);
+            return shape.Child(key);
+        }
+
+        private static void RequireValue(VariableShape shape, Expression? expression)
+        {
+            if (shape.Values.Count > 0 && ReadText(expression) is { Length: > 0 } text)
+                Require("value there", text, shape.Values);
+        }
+
+        private static string? ReadText(Expression? expression) =>
+            expression is LiteralExpression { Value: StringValue text } ? text.ToStringValue(new()) : null;
 
         private static void Require(string kind, string name, IEnumerable<string> known)
         {

@@ -36,7 +36,8 @@ public static class Markdown
     }
 
     private static bool IsPlain(string words) =>
-        words.All(c => char.IsAsciiLetterOrDigit(c) || " .,:'\"()[]+-".Contains(c, StringComparison.Ordinal))
+        words.Replace(" -> ", " ", StringComparison.Ordinal)
+            .All(c => char.IsAsciiLetterOrDigit(c) || " .,:'\"()[]+-%".Contains(c, StringComparison.Ordinal))
         && !words.Contains("](", StringComparison.Ordinal)
         && !words.Contains("www.", StringComparison.OrdinalIgnoreCase);
 

@@ -29,6 +29,7 @@ public static class KeySynonyms
         ("vip", "virtual_ip virtual_address floating_ip keepalived"),
         ("software", "type engine"),
         ("listeners", "listen frontends expose"),
+        ("server", "rpc"),
         ("port_offset", "port_shift offset"),
         ("agent", "config configuration settings consul_config agent_config options"),
         ("consul", "version consul_version binary install"),

@@ -220,7 +220,7 @@ internal sealed class SchemaFindings(YamlJsonReader reader, FindingBag findings)
             .Enumeration.Where(v => v is not null)
             .Select(v => Convert.ToString(v, CultureInfo.InvariantCulture) ?? "")
             .ToList();
-        var close = node is YamlScalar scalar ? Suggestion.For(scalar.Text, allowed) : null;
+        var close = node is YamlScalar scalar ? KeySynonyms.Suggest(scalar.Text, allowed) : null;
         AddUnknownWord(
             node,
             close is not null

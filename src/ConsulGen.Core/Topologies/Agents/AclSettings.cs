@@ -76,6 +76,10 @@ public readonly struct AclSettings(Agent agent)
     /// <summary>Whether requests have a token even if none is set for their purpose.</summary>
     public bool HasDefaultToken => DefaultToken is not null;
 
+    /// <summary>Whether a server requires <c>list</c>, and not only <c>read</c>, to read a key prefix.</summary>
+    public bool ChecksKeyLists =>
+        (_acl.Flag("enable_key_list_policy") ?? agent.Config.Flag("acl_enable_key_list_policy")) is true;
+
     /// <summary>Whether tokens that were set over the API survive a restart.</summary>
     public bool PersistsTokens => _acl.Flag("enable_token_persistence") is true;
 

@@ -29,6 +29,7 @@ public sealed class AppPreset
         Policy = ParseTemplate(data, "policy");
         Acl = ParseTemplate(data, "acl");
         StatePrefix = ParseTemplate(State, "prefix");
+        Registers = [.. data["registers"].ListItems<MapValue>().Select(item => (ParseTemplate(item, "name")!, item))];
         Owned =
         [
             .. from item in data["owns"].ListItems<MapValue>()
@@ -49,6 +50,18 @@ public sealed class AppPreset
 
     /// <summary>Whether the program loses a lock when its agent leaves the cluster.</summary>
     public bool HoldsLock => _data.Flag("holds_lock") is true;
+
+    /// <summary>Whether the program runs jobs, whose services no inventory lists.</summary>
+    public bool RunsJobs => _data.Flag("runs_jobs") is true;
+
+    /// <summary>Whether its instances form a cluster of their own, which has data to lose.</summary>
+    public bool HasState => !State.IsEmpty;
+
+    /// <summary>The services that it registers. A name renders nothing if an option turns the service off.</summary>
+    internal ImmutableArray<(Template Name, MapValue Tags)> Registers { get; }
+
+    /// <summary>What it looks up: a <c>service</c>, or all services with a <c>tag</c>.</summary>
+    internal MapValue LooksUp => _data.Map("looks_up");
 
     /// <summary>The agent settings that it needs, by path. Each has a <c>value</c> and an <c>otherwise</c>.</summary>
     public MapValue Needs => _data.Map("needs");

@@ -9,6 +9,10 @@ files:
   consul.hcl: { template: nomad-client.hcl, action: restart }
   # Nomad asks its agent for these facts only once.
   agent.txt: { template: nomad-agent.txt, action: reload }
+runs_jobs: true
+registers:
+  - { name: nomad-client, tags: [http] }
+looks_up: { service: nomad }
 policy: |
   # Without it, Nomad registers nothing, and places no job that has a service.
   agent "{{ node_name }}" { policy = "read" }

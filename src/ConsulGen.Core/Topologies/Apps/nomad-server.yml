@@ -8,6 +8,9 @@ options:
   namespaces: { default: [default], pattern: "[a-z0-9-]{1,100}", expected: a list of Nomad's namespaces }
 files:
   consul.hcl: { template: nomad-server.hcl, action: restart }
+runs_jobs: true
+registers:
+  - { name: nomad, tags: [http, rpc, serf] }
 policy: |
   # Without it, the server registers nothing, so no other server or client finds it. Nomad logs nothing.
   agent "{{ node_name }}" { policy = "read" }

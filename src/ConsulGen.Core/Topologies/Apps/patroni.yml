@@ -15,6 +15,10 @@ files:
   consul.yml: { template: patroni.yml, action: reload }
   # A reload gives Patroni only a new `token` and `register_service`. This file has the other settings.
   connection.txt: { template: patroni-connection.txt, action: restart }
+registers:
+  - name: "{% if register_service == true %}{{ scope | downcase | replace: '_', '-' | replace: '.', '-' }}{% endif %}"
+    leader_tags: [master, primary, standby-leader]
+    follower_tags: [replica]
 policy: |
   # Without it, Patroni can't store its state, and no member becomes the primary.
   key_prefix "{{ namespace }}/{{ scope }}/" { policy = "write" }

@@ -5,6 +5,7 @@ options:
 files:
   consul.env: { template: traefik.env, action: restart }
   token: { template: app-token, action: restart }
+looks_up: { tag: traefik.enable=true }
 policy: |
   # Without it, Traefik finds no service, and answers 404.
   service_prefix "" { policy = "read" }

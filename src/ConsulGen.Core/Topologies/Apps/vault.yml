@@ -13,6 +13,8 @@ needs:
 files:
   # One file, because a second storage block would replace the first.
   consul.hcl: { template: vault.hcl, action: restart }
+registers:
+  - { name: "{{ service }}", tags: [initialized], leader_tags: [active], follower_tags: [standby] }
 policy: |
   {% if storage == "consul" %}
   # Without it, Vault can't store anything.

@@ -344,6 +344,11 @@ public sealed record Callers(string Id, string Name, ImmutableArray<string> Sour
 
     public bool IsAnyone => ReferenceEquals(this, Anyone);
 
+    public bool IsPrometheus => Id == "prometheus";
+
+    /// <summary>Whether its sources are those of <c>firewall.allow</c>.</summary>
+    public bool IsFromAllowList => Id.StartsWith("allowed_", StringComparison.Ordinal);
+
     /// <summary>Whether it is anyone, or has a network that is larger than each private one.</summary>
     public bool IncludesInternet => IsAnyone || _hasHugeNetwork.Value;
 

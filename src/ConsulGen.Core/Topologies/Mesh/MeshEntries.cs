@@ -7,6 +7,9 @@ namespace ConsulGen.Core.Topologies;
 /// <summary>The configuration entries that apply to the proxies of one datacenter. Thread-safe.</summary>
 internal sealed class MeshEntries
 {
+    /// <summary>Ends the search in entries that form a loop, which Consul rejects.</summary>
+    private const int MaxSteps = 100;
+
     private static readonly EntryFields None = new(MapValue.Empty);
 
     private readonly Dictionary<(string Kind, string Name), EntryFields> _entries = [];
@@ -34,6 +37,78 @@ internal sealed class MeshEntries
 
     /// <summary>Lists a target, and all that routers, splitters and resolvers can send its calls to.</summary>
     public IReadOnlySet<MeshTarget> Follow(MeshTarget target) => _reached.GetOrAdd(target, Search);
+
+    /// <summary>
+    /// The targets that get the calls for a destination while all instances are healthy, each with its part of a
+    /// route's calls, up to 1. As in Consul, only the router of the first service counts.
+    /// </summary>
+    /// <remarks>agent/consul/discoverychain/compile.go.</remarks>
+    public Dictionary<MeshTarget, double> Route(MeshTarget destination)
+    {
+        if (destination.IsQuery || destination.Peer.Length > 0)
+            return new() { [destination] = 1 };
+
+        var shares = new Dictionary<MeshTarget, double>();
+        foreach (var route in Find("service-router", destination.Name).Items("routes").Append(None))
+        {
+            foreach (var parts in Split(destination.Redirect(route.In("destination"))).GroupBy(part => part.Target))
+                shares[parts.Key] = Math.Max(shares.GetValueOrDefault(parts.Key), parts.Sum(part => part.Share));
+            if (MatchesAllRequests(route.In("match").In("http")))
+                break;
+        }
+
+        return shares;
+    }
+
+    /// <summary>The targets that get the calls if a result of <see cref="Route"/> has no healthy instance.</summary>
+    public IEnumerable<MeshTarget> ListFailovers(MeshTarget target)
+    {
+        var bySubset = Find("service-resolver", target.Name).In("failover").Map;
+        if (target.Peer.Length > 0 || (bySubset[target.Subset] ?? bySubset["*"]) is not MapValue failover)
+            return [];
+        return target.FailOver(new EntryFields(failover)).Select(ApplyResolvers);
+    }
+
+    private static bool MatchesAllRequests(EntryFields http) =>
+        http.Text("path_prefix") is "" or "/"
+        && http.Count("path_exact", "path_regex", "header", "query_param", "methods") == 0;
+
+    private IEnumerable<(MeshTarget Target, double Share)> Split(MeshTarget start)
+    {
+        var open = new Queue<(MeshTarget Target, double Share)>([(start, 1)]);
+        for (var step = 0; step < MaxSteps && open.TryDequeue(out var current); step++)
+        {
+            var splitter = current.Target.Subset == "" ? Find("service-splitter", current.Target.Name) : None;
+            if (!splitter.Has("splits"))
+                yield return (ApplyResolvers(current.Target), current.Share);
+            foreach (var split in splitter.Items("splits"))
+            {
+                if (!double.TryParse(split.Text("weight"), CultureInfo.InvariantCulture, out var weight) || weight <= 0)
+                    continue;
+                var next = current.Target.Redirect(split);
+                var share = current.Share * weight / 100;
+                if (next.Name == current.Target.Name)
+                    yield return (ApplyResolvers(next), share);
+                else
+                    open.Enqueue((next, share));
+            }
+        }
+    }
+
+    /// <summary>Follows redirects, and chooses the default subset.</summary>
+    private MeshTarget ApplyResolvers(MeshTarget target)
+    {
+        for (var step = 0; step < MaxSteps && target.Peer == ""; step++)
+        {
+            var resolver = Find("service-resolver", target.Name);
+            var next = target.Redirect(resolver.In("redirect"));
+            if (next == target)
+                return target.Subset == "" ? target with { Subset = resolver.Text("default_subset") } : target;
+            target = next;
+        }
+
+        return target;
+    }
 
     private HashSet<MeshTarget> Search(MeshTarget start)
     {

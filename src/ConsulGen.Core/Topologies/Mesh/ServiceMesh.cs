@@ -70,6 +70,8 @@ public sealed class ServiceMesh
 
     public bool HasMeshGateway(Agent agent) => ProxiesOf(agent).Any(proxy => proxy.IsMeshGateway);
 
+    internal MeshEntries EntriesIn(string datacenter) => _allEntries[datacenter];
+
     internal static IEnumerable<MeshProxy> ListProxies(Agent agent, MeshEntries entries) =>
         from service in AgentDefinitions.FromAgent(agent).Services
         where DefinitionKeys.HasProxy(service)

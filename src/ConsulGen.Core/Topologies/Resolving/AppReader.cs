@@ -9,7 +9,7 @@ internal sealed class AppReader(FindingBag findings)
 {
     private const int MaxNameLength = 31;
 
-    private static readonly ImmutableArray<string> CommonKeys = ["policies", "preset", "roles"];
+    private static readonly ImmutableArray<string> CommonKeys = ["policies", "preset", "registers", "roles", "uses"];
 
     /// <param name="declared">The host's block, after inheritance.</param>
     /// <returns>Without the apps that have errors.</returns>

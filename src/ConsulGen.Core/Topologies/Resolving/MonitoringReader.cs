@@ -34,6 +34,7 @@ internal static class MonitoringReader
             );
         return new Monitoring
         {
+            Source = Merge.Prune(prometheus),
             ScrapeAgents = prometheus.Flag("scrape_agents") ?? false,
             Alerts = prometheus.Flag("alerts") ?? false,
             AlertsSpan = prometheus["alerts"]?.Span ?? SourceSpan.None,

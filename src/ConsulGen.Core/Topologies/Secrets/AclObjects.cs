@@ -34,23 +34,6 @@ public sealed record AclObjects(string Primary, ImmutableArray<AclPolicy> Polici
             select For(domain, topology, GetsIssuedTokens) with { GivenTokens = given.RemoveAll(t => t.Users.IsEmpty) },
         ];
 
-    /// <summary>The rules of the anonymous token. Empty if the inventory leaves it alone.</summary>
-    public IEnumerable<Grant> AnonymousGrants =>
-        Definitions.Anonymous is { } anonymous ? GrantsOf(AclToken.FromGrant(anonymous.Name, anonymous)) : [];
-
-    /// <summary>The rules of a token's policies and roles. It skips names that aren't defined.</summary>
-    public IEnumerable<Grant> GrantsOf(AclToken token)
-    {
-        var roles = Definitions.Roles.Where(role => token.Roles.Contains(role.Name));
-        var names = token.Policies.Union(roles.SelectMany(role => role.Policies).Select(name => name.Text));
-        var grants = new List<Grant>();
-        foreach (var (name, access) in AclDefinitions.BuiltInPolicies.Where(policy => names.Contains(policy.Name)))
-            grants.AddRange(Grants.ForEverything(name, access));
-        foreach (var policy in Policies.Where(policy => names.Contains(policy.Name)))
-            grants.AddRange(Grants.Parse(policy.Name, policy.Rules) ?? Grants.FromRules(policy.Name, policy.Written));
-        return grants;
-    }
-
     /// <summary>Nobody would install the tokens of an unmanaged host, unless the inventory has their source.</summary>
     private static bool GetsIssuedTokens(Agent agent) =>
         agent.IssuesTokens

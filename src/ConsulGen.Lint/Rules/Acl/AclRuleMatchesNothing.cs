@@ -38,7 +38,7 @@ internal sealed class AclRuleMatchesNothing : LintRule
     {
         var names = rule.Resource switch
         {
-            "service" => topology.DistinctAgents.SelectMany(a => a.Services).Select(s => s.Name),
+            "service" => topology.Effects.Catalog.Names,
             "agent" or "node" or "session" => topology.Agents.Select(a => a.NodeName),
             _ => [],
         };

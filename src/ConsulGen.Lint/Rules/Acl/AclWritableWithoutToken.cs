@@ -17,7 +17,7 @@ internal sealed class AclWritableWithoutToken : LintRule
             return;
         foreach (var acl in topology.RequiredSecrets.Acl)
         {
-            if (acl.AnonymousGrants.FindAclWrite() is { } grant)
+            if (topology.Effects.Rights.FindAnonymous(acl.Primary)?.Rights.Grants.FindAclWrite() is { } grant)
                 report(
                     acl.Definitions.Anonymous!.Span,
                     $"The policy `{grant.Source.Truncate()}` lets the anonymous token write ACLs. {Effect}",
@@ -35,8 +35,9 @@ internal sealed class AclWritableWithoutToken : LintRule
             from user in token.Users
             where user.Agent.Acl.DefaultToken is { } own && topology.IsSameSecret(own, new SecretValue(user.Secret))
             select (token, user.Agent);
+        var resolver = new TokenResolver(acl, topology);
         foreach (var (token, agent) in uses.DistinctBy(use => string.Join(' ', use.token.Policies)))
-            if (acl.GrantsOf(token).FindAclWrite() is { } grant)
+            if (resolver.Resolve(token).Grants.FindAclWrite() is { } grant)
                 report(
                     agent.SpanOf(agent.Acl.DefaultToken),
                     $"The policy `{grant.Source}` lets the default token of {agent.Name} write ACLs. {Effect}",

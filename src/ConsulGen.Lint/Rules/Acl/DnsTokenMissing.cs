@@ -10,19 +10,15 @@ internal sealed class DnsTokenMissing : LintRule
 {
     public override void Check(Topology topology, Report report)
     {
-        var definitions = topology.AclDefinitions;
-        if (definitions.Anonymous is { } anonymous)
-        {
-            var names = definitions.PoliciesOf(anonymous).Select(name => name.Text);
-            // A built-in policy can read everything, and that of another owner may.
-            var hasOthers = names.Except(definitions.Policies.Select(policy => policy.Name)).Any();
-            if (hasOthers || topology.RequiredSecrets.Acl.Any(acl => acl.AnonymousGrants.AllowLookups()))
-                return;
-        }
+        if (topology.AclDefinitions.Anonymous is not null && topology.Effects.Rights.Holders.Any(AnswersDns))
+            return;
 
         foreach (var datacenter in topology.Datacenters)
             Check(datacenter, report);
     }
+
+    private static bool AnswersDns(TokenHolder holder) =>
+        holder.User == ConsulUser.Anonymous && (holder.HasUnknownRights || holder.Rights.Grants.AllowLookups());
 
     private static void Check(Datacenter datacenter, Report report)
     {

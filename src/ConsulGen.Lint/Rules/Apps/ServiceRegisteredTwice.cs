@@ -1,25 +1,22 @@
+using ConsulGen.Core.Text;
 using ConsulGen.Core.Topologies;
 
 namespace ConsulGen.Lint;
 
-/// <remarks>patroni/dcs/consul.py of Patroni 3.0.2, <c>service_name_from_scope_name</c>.</remarks>
-internal sealed class ServiceRegisteredTwice : DatacenterRule
+internal sealed class ServiceRegisteredTwice : LintRule
 {
-    protected override void Check(Datacenter datacenter, Report report)
+    public override void Check(Topology topology, Report report)
     {
-        var apps = datacenter
-            .Agents.SelectMany(a => a.Apps)
-            .Where(app => app.Preset.Name == "patroni" && app.Settings.Text("register_service") == "true");
-        foreach (var app in apps.DistinctBy(app => (app.Span, app.Settings.Text("scope"))))
-        {
-            var name = app.Settings.Text("scope")!.ToLowerInvariant().Replace('_', '-').Replace('.', '-');
-            if (datacenter.Agents.Any(a => a.Services.Any(s => s.Name == name)))
+        var services = topology.Datacenters.SelectMany(one => topology.Effects.Catalog.ListServices(one.Name));
+        foreach (var instances in services.Where(instances => instances.Any(instance => instance.App is null)))
+            foreach (var app in instances.Select(instance => instance.App).OfType<App>().DistinctBy(app => app.Span))
                 report(
                     app.Span,
-                    $"Patroni registers the service `{name}` with PostgreSQL's own port, and the inventory has a "
-                        + $"service with that name too. Callers get both ports.",
-                    $"Set `register_service: false` for {app.Name}, or rename the service."
+                    $"The app {app.Name} registers the service `{instances.Key.Truncate()}` itself, and the inventory "
+                        + $"has a service with that name too. Callers get the instances of both.",
+                    app.Settings["register_service"] is null
+                        ? "Remove the service from `services`, or rename it."
+                        : $"Set `register_service: false` for {app.Name}, or rename the service."
                 );
-        }
     }
 }

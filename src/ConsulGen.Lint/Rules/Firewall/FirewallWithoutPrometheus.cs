@@ -9,7 +9,7 @@ internal sealed class FirewallWithoutPrometheus : LintRule
     {
         if (topology.Monitoring is not { Addresses.IsEmpty: true })
             return;
-        var connections = Connections.ForTopology(topology);
+        var connections = topology.Effects.Reach;
         var reported = new HashSet<SourceSpan>();
         // Load balancers are open to everyone, or to the addresses in `firewall.allow`.
         foreach (var agent in topology.Agents)

@@ -16,53 +16,40 @@ internal sealed class UpstreamDenied : MeshRule
             return;
         foreach (var datacenter in topology.Datacenters)
         {
-            var intentions = new Intentions(topology, datacenter);
-            var mesh = MeshServices.Find(topology, datacenter.Name);
-            foreach (var call in mesh.Calls.DistinctBy(c => c.Upstream.Span))
-            {
-                var targets = FindTargets(call.Destination);
-                var denied = targets.FindAll(t => intentions.For(call.Caller, t).Allows is false);
-                // A router can have routes that only some callers may use.
-                var isRouted = set.Find("service-router", call.Destination) is not null;
-                if (denied.Count > 0 && (!isRouted || denied.Count == targets.Count))
-                    Deny(
-                        (call.Upstream["destination_name"]?.Span ?? call.Upstream.Span).SpanOr(call.Agent),
-                        call.Caller,
-                        denied[0],
-                        denied[0] == call.Destination ? " Or remove the upstream." : RouteHint(call.Destination)
-                    );
-            }
-
-            foreach (var link in GatewayLink.In(set))
-                if (
-                    mesh.FindGateway(link.Gateway) is { } agent
-                    && FindTargets(link.Name).Find(t => intentions.For(link.Gateway, t).Allows is false) is { } target
-                )
-                    Deny(
-                        agent.SpanOf(link.Service["name"]),
-                        link.Gateway,
-                        target,
-                        target == link.Name ? "" : RouteHint(link.Name)
-                    );
-
-            // The name of a router can be a name without instances.
-            List<string> FindTargets(string service) =>
-                [.. DiscoveryChain.FindTargets(set, service).Where(t => !mesh.IsRouted(t) || mesh.IsInside(t))];
-
-            void Deny(SourceSpan place, string source, string destination, string hint)
-            {
-                var caller = source.Truncate();
-                var called = destination.Truncate();
-                var reason = intentions.For(source, destination).Source is null
-                    ? "no intention allows them"
-                    : "an intention denies them";
-                report(
-                    place,
-                    $"{called} rejects connections from {caller}, because {reason}.",
-                    SuggestIntention(caller, called) + hint
-                );
-            }
+            var calls = topology.Effects.Calls.Where(call => call.Target.Datacenter == datacenter.Name);
+            foreach (var upstream in calls.GroupBy(call => (call.Span, call.User, call.Destination)))
+                CheckUpstream([.. upstream], topology.Effects.IntentionsIn(datacenter), set, report);
         }
+    }
+
+    /// <param name="calls">One for each target that the entries lead the upstream to.</param>
+    private static void CheckUpstream(List<Lookup> calls, Intentions intentions, EntrySet set, Report report)
+    {
+        var caller = calls[0].User.Name;
+        var destination = calls[0].Destination!;
+        var isRouted = set.Find("service-router", destination) is not null;
+        // The name of a router can be a name without instances.
+        if (isRouted)
+            calls.RemoveAll(call => call.Target.Name == destination && call.Answer.Outcome != Outcome.Found);
+        var denied = calls.FindAll(call => intentions.For(caller, call.Target.Name).Allows is false);
+        // A router can have routes that only some callers may use. A gateway offers all routes.
+        var isGateway = set.Find("ingress-gateway", caller) is not null || set.Find("api-gateway", caller) is not null;
+        if (denied.Count == 0 || (isRouted && !isGateway && denied.Count < calls.Count))
+            return;
+
+        var called = denied[0].Target.Name;
+        var hasIntention = intentions.For(caller, called).Source is not null;
+        var reason = hasIntention ? "an intention denies them" : "no intention allows them";
+        var help = SuggestIntention(caller.Truncate(), called.Truncate());
+        if (called != destination)
+            help += RouteHint(destination);
+        else if (!isGateway)
+            help += " Or remove the upstream.";
+        report(
+            denied[0].Span,
+            $"{called.Truncate()} rejects connections from {caller.Truncate()}, because {reason}.",
+            help
+        );
     }
 
     /// <summary>Traefik calls a service with this tag through the mesh, under the name <c>traefik</c>.</summary>
@@ -81,7 +68,7 @@ internal sealed class UpstreamDenied : MeshRule
             var start = "Traefik can't call this service through the mesh";
             if (!apps.Exists(app => app.Settings.Flag("mesh") is true))
                 report(span, $"{start}, because it gets no certificate.", "Set `mesh: true` for the app `traefik`.");
-            var intention = new Intentions(topology, datacenter).For("traefik", name);
+            var intention = topology.Effects.IntentionsIn(datacenter).For("traefik", name);
             if (intention.Allows is false && InventoryScope.ShowsAllObjects(topology))
                 report(span, $"{start}, because no intention lets it in.", SuggestIntention("traefik", called));
         }

@@ -11,11 +11,11 @@ internal sealed class DiscoveryExceedsConnections : LintRule
             return;
         foreach (var datacenter in topology.Datacenters)
         {
-            var services = datacenter.Agents.SelectMany(a => a.Services).ToList();
-            // One blocking query for each service, and one for the list.
-            var needed = monitoring.Jobs.Sum(job =>
-                1 + services.Where(s => DefinitionKeys.HasTag(s.Definition, job.Tag)).DistinctBy(s => s.Name).Count()
+            var jobs = topology.Effects.Lookups.Where(lookup =>
+                lookup.Kind == LookupKind.ScrapeJob && lookup.Datacenter == datacenter.Name
             );
+            // One blocking query for each service, and one for the list.
+            var needed = jobs.Sum(job => 1 + job.Answer.Instances.DistinctBy(instance => instance.Name).Count());
             // With HTTPS, requests share a connection. A load balancer spreads connections over its agents.
             var exceeded = Connections
                 .Find(datacenter, monitoring, ConnectionPurpose.Discovery)

@@ -21,6 +21,9 @@ internal sealed class AclEnforced : RiskRule
 
     public override bool InterruptsServices => true;
 
+    public override ImmutableArray<string> JudgedKeys =>
+        ["agent.acl.default_policy", "agent.acl.enabled", "agent.acl_default_policy"];
+
     public override void Check(TopologyChange change, Report report)
     {
         foreach (var datacenter in change.Datacenters)

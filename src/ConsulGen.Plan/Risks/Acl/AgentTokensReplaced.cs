@@ -31,8 +31,8 @@ internal sealed class AgentTokensReplaced : DatacenterRisk
             $"{AgentCount.Describe(agents, "agent")} in {datacenter.Name} will get new tokens "
                 + $"({string.Join(", ", tokens)}), in place of those that were set over the API, or of the anonymous "
                 + $"token. {string.Join(' ', losses)}",
-            "Give each program that needs more its own token first. To keep the agents' tokens, set "
-                + "`acl.tokens: null`.",
+            "Give each program that needs more its own token, and then accept this risk. To keep the agents' tokens, "
+                + "set `acl.tokens: null`.",
             agents.Select(a => a.Name)
         );
     }

@@ -13,6 +13,9 @@ internal sealed class ManagementTokenChanged : DatacenterRisk
 
     public override Timing? ManualTask => Timing.After;
 
+    public override ImmutableArray<string> JudgedKeys =>
+        ["agent.acl.tokens.initial_management", "agent.acl.tokens.master", "agent.acl_master_token"];
+
     protected override void Check(DatacenterChange datacenter, Report report)
     {
         var servers = datacenter.KeptServers.Where(s => Keys.Any(k => s.Key(k) is { Old: not null })).ToList();

@@ -11,6 +11,14 @@ internal sealed class TokenReplicationEnabled : DatacenterRisk
 {
     private static readonly ImmutableArray<string> Keys = ["acl.enable_token_replication", "enable_acl_replication"];
 
+    public override ImmutableArray<string> JudgedKeys =>
+        [
+            "agent.acl.enable_token_replication",
+            "agent.acl.tokens.replication",
+            "agent.acl_replication_token",
+            "agent.enable_acl_replication",
+        ];
+
     protected override void Check(DatacenterChange datacenter, Report report)
     {
         var servers = datacenter.KeptServers.FindKept((old, next) =>
@@ -26,7 +34,7 @@ internal sealed class TokenReplicationEnabled : DatacenterRisk
             $"{AgentCount.Describe(servers, "server")} in {datacenter.Name} will replicate ACL tokens from the "
                 + $"primary datacenter. Replication deletes every global token that exists only in {datacenter.Name}.",
             $"Run `consul acl token list` in {datacenter.Name}. Create the tokens that you still need in the "
-                + "primary datacenter first.",
+                + "primary datacenter. Then accept this risk.",
             servers.Select(a => a.Name)
         );
     }

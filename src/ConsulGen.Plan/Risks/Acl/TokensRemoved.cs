@@ -18,6 +18,15 @@ internal sealed class TokensRemoved : DatacenterRisk
         "acl",
     ];
 
+    public override ImmutableArray<string> JudgedKeys =>
+        [
+            "agent.acl.tokens.agent",
+            "agent.acl.tokens.config_file_service_registration",
+            "agent.acl_agent_token",
+            "services.check.token",
+            "services.token",
+        ];
+
     protected override void Check(DatacenterChange datacenter, Report report)
     {
         if (!datacenter.KeptServers.Any(s => s is { Old.Acl.DeniesByDefault: true, New.Acl.DeniesByDefault: true }))

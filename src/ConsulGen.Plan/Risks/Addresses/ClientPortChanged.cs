@@ -11,6 +11,17 @@ internal sealed class ClientPortChanged : RiskRule
 
     public override bool InterruptsServices => true;
 
+    public override ImmutableArray<string> JudgedKeys =>
+        [
+            "agent.addresses",
+            "agent.client_addr",
+            "agent.ports.dns",
+            "agent.ports.grpc",
+            "agent.ports.grpc_tls",
+            "agent.ports.http",
+            "agent.ports.https",
+        ];
+
     public override void Check(TopologyChange change, Report report)
     {
         foreach (var datacenter in change.Datacenters)

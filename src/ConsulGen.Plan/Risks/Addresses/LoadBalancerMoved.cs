@@ -8,8 +8,12 @@ internal sealed class LoadBalancerMoved : RiskRule
 {
     public override bool InterruptsServices => true;
 
+    public override ImmutableArray<string> JudgedKeys =>
+        ["listeners", "load_balancers", "shares_machine_with", "software", "vip"];
+
     public override void Check(TopologyChange change, Report report)
     {
+        ReportLastSpare(change, report);
         var offered = change.New.LoadBalancers.SelectMany(Endpoints).ToHashSet();
         // Several load balancers can share a virtual IP.
         var reported = new HashSet<Endpoint>();
@@ -40,6 +44,25 @@ internal sealed class LoadBalancerMoved : RiskRule
                     + "when hosts change, give the load balancers a virtual IP with `vip`.",
                 [old.Name]
             );
+        }
+    }
+
+    private static void ReportLastSpare(TopologyChange change, Report report)
+    {
+        foreach (var last in change.New.LoadBalancers.Where(balancer => change.New.SharingVip(balancer).Length == 1))
+        {
+            var running = change.OldOf(last.Datacenter);
+            var sharing = running.LoadBalancers.Where(balancer =>
+                balancer.Datacenter == last.Datacenter && balancer.Vip?.Text == last.Vip!.Text
+            );
+            if (sharing.Any(balancer => running.SharingVip(balancer).Length > 1))
+                report(
+                    Severity.Warning,
+                    last.Span,
+                    $"Only {last.Name} will answer at {last.Vip}. If it fails, no other load balancer takes over.",
+                    "Keep two load balancers with this `vip`.",
+                    [last.Name]
+                );
         }
     }
 

@@ -9,6 +9,8 @@ namespace ConsulGen.Plan;
 /// </summary>
 internal sealed class ServerAddressChanged : DatacenterRisk
 {
+    public override ImmutableArray<string> JudgedKeys => ["address", "agent.advertise_addr", "agent.bind_addr"];
+
     protected override void Check(DatacenterChange datacenter, Report report)
     {
         var servers = datacenter.KeptServers.FindKept((old, next) => old.AdvertisedAddress != next.AdvertisedAddress);
@@ -19,8 +21,8 @@ internal sealed class ServerAddressChanged : DatacenterRisk
                 $"{AgentCount.Voters(datacenter.VotersOf(servers).Count, datacenter)} will change their "
                     + $"addresses, but the cluster tolerates the loss of only {datacenter.Tolerance} at a time. If "
                     + "the machines change together, they can't find each other or elect a leader.",
-                "Move one server per change, or add new servers and then remove the old ones. `consulgen "
-                    + "transition address old.yml new.yml -o phases` writes an inventory for each change.",
+                "Move one server per change. `consulgen transition address old.yml new.yml -o phases` writes an "
+                    + "inventory for each change.",
                 servers.Select(s => s.Name)
             );
     }

@@ -10,6 +10,8 @@ internal sealed class ServerPortChanged : DatacenterRisk
 {
     private static readonly ImmutableArray<string> Ports = ["server", "serf_lan", "serf_wan"];
 
+    public override ImmutableArray<string> JudgedKeys => ["agent.ports.serf_lan", "agent.ports.server"];
+
     protected override void Check(DatacenterChange datacenter, Report report)
     {
         var servers = datacenter.KeptServers.Where(s => Moved(s).Any()).ToList();

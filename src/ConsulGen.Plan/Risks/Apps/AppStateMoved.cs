@@ -6,6 +6,8 @@ namespace ConsulGen.Plan;
 /// <summary>Compares the apps of a host by their preset, because an app can get a new name at the same time.</summary>
 internal sealed class AppStateMoved : RiskRule
 {
+    public override string BlockingEffect => "cut an application off from its data";
+
     public override void Check(TopologyChange change, Report report)
     {
         var moves =
@@ -21,7 +23,8 @@ internal sealed class AppStateMoved : RiskRule
             var (app, state, old, next) = hosts.Key;
             var names = hosts.Select(host => host.Name);
             var message = $"{app} on {HostNames.Short(names)} moves from {old} to {next}. {state.Loss}";
-            report(Severity.Error, hosts.First().Span, message, state.Move, names);
+            var help = $"Keep the old value. Or accept this risk, and move it: {state.Move}";
+            report(Severity.Error, hosts.First().Span, message, help, names, users: [new(UserKind.App, app)]);
         }
     }
 

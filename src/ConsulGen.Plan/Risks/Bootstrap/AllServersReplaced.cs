@@ -20,12 +20,23 @@ internal sealed class AllServersReplaced : RiskRule
                 datacenter.ServersSpan,
                 $"{AgentCount.Servers(old.Sum(s => s.Size), datacenter)} will be removed or replaced. The new servers "
                     + "would start without the data, so the deployment refuses this.",
-                (datacenter.Old.ServerPool ?? datacenter.New!.ServerPool) is null
-                    ? "Use two changes. First add new servers, and keep the old ones as they are. Then remove the old "
-                        + "ones."
-                    : "Keep the pool's name and ports. To move to or from a pool, restore a snapshot on new servers.",
+                SuggestSteps(datacenter),
                 old.Select(s => s.Name)
             );
         }
+    }
+
+    /// <summary>Each step keeps an odd number of servers, and removes no more than one.</summary>
+    private static string SuggestSteps(DatacenterChange datacenter)
+    {
+        if ((datacenter.Old!.ServerPool ?? datacenter.New!.ServerPool) is not null)
+            return "Keep the servers as they are, and a pool with its name and ports. To move to or from a pool, "
+                + "start a second cluster from another inventory, and restore a snapshot there.";
+        if (datacenter.Old.ServerCount > 2)
+            return "Replace one server per change: add a new one, and remove an old one.";
+        var last = datacenter.New!.ServerCount < 3
+            ? "Then remove those that you don't need, and accept `failure-tolerance-lowered`."
+            : "Then replace one old server per change.";
+        return $"First add new servers until there are three, and keep the old ones as they are. {last}";
     }
 }

@@ -8,6 +8,8 @@ namespace ConsulGen.Plan;
 /// </summary>
 internal sealed class BootstrapExpectChanged : DatacenterRisk
 {
+    public override ImmutableArray<string> JudgedKeys => ["agent.bootstrap_expect"];
+
     protected override void Check(DatacenterChange datacenter, Report report)
     {
         // A derived value follows the number of servers, and needs no warning.

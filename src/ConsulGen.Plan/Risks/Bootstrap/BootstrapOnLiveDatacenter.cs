@@ -9,6 +9,8 @@ namespace ConsulGen.Plan;
 /// </summary>
 internal sealed class BootstrapOnLiveDatacenter : RiskRule
 {
+    public override ImmutableArray<string> JudgedKeys => ["agent.bootstrap"];
+
     public override void Check(TopologyChange change, Report report)
     {
         foreach (var datacenter in change.Datacenters.Where(d => d.IsLive))

@@ -9,6 +9,8 @@ namespace ConsulGen.Plan;
 /// </summary>
 internal sealed class RaftProtocolRaised : DatacenterRisk
 {
+    public override ImmutableArray<string> JudgedKeys => ["agent.raft_protocol"];
+
     protected override void Check(DatacenterChange datacenter, Report report)
     {
         if (FindSkipping(datacenter) is [var skipping, ..] all)
@@ -36,8 +38,8 @@ internal sealed class RaftProtocolRaised : DatacenterRisk
                 first.SpanOf("raft_protocol"),
                 $"The only server in {datacenter.Name} will restart with `raft_protocol: 3`. It would not become "
                     + $"leader again, because this protocol needs server IDs, which its old Raft data doesn't contain.",
-                "First add a second server with `raft_protocol: 3`. When it is a voter, restart the old server. "
-                    + "`consulgen explain raft-protocol-raised` shows a way without a second server.",
+                "First add two servers with `raft_protocol: 3`. Switch the old server in a second change. "
+                    + "`consulgen explain raft-protocol-raised` shows a way without more servers.",
                 raised.Select(s => s.Name)
             );
         else

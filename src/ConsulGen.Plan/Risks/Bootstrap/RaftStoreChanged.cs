@@ -12,6 +12,8 @@ internal sealed class RaftStoreChanged : DatacenterRisk
 {
     public override Timing? ManualTask => Timing.After;
 
+    public override ImmutableArray<string> JudgedKeys => ["agent.raft_logstore.backend"];
+
     protected override void Check(DatacenterChange datacenter, Report report)
     {
         var servers = datacenter.KeptServers.FindKept((old, next) =>

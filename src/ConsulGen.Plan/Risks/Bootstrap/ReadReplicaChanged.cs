@@ -9,6 +9,8 @@ namespace ConsulGen.Plan;
 /// </summary>
 internal sealed class ReadReplicaChanged : DatacenterRisk
 {
+    public override ImmutableArray<string> JudgedKeys => ["agent.non_voting_server", "agent.read_replica"];
+
     protected override void Check(DatacenterChange datacenter, Report report)
     {
         var servers = datacenter
@@ -29,7 +31,8 @@ internal sealed class ReadReplicaChanged : DatacenterRisk
                     + $"read replicas, but the cluster tolerates the loss of only {quorum.Tolerance} at a time."
                 : $"{AgentCount.Servers(servers.Count, datacenter)} will gain or lose a vote. This can change the "
                     + "quorum.",
-            "Change one server per deployment, and check its new state with `consul operator raft list-peers`.",
+            "Change one server per deployment, and add a new voter for each one that you lose. Check the result with "
+                + "`consul operator raft list-peers`.",
             servers.Select(s => s.Name)
         );
     }

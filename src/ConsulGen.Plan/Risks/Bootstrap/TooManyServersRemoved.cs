@@ -25,7 +25,7 @@ internal sealed class TooManyServersRemoved : DatacenterRisk
                 $"{AgentCount.Voters(gone.Count, datacenter)} will be removed, but the cluster tolerates the loss "
                     + $"of only {quorum.Tolerance} at a time. If they stop before the deployment has removed them, "
                     + "writes fail until you run `consulgen recover`.",
-                $"Use {Quantity.Format(gone.Count, "separate change")} that remove one server each.",
+                "Replace one server per change, so that the number of voters stays the same. Change that number last.",
                 gone.Select(g => g.Name)
             );
     }

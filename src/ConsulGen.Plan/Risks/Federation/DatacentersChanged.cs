@@ -6,6 +6,11 @@ namespace ConsulGen.Plan;
 
 internal sealed class DatacentersChanged : RiskRule
 {
+    public override ImmutableArray<string> JudgedKeys => ["federation"];
+
+    /// <summary>The inventory doesn't show all that uses a removed peering.</summary>
+    public override bool Judges(Difference difference, TopologyChange change) => difference.Old is null;
+
     public override void Check(TopologyChange change, Report report)
     {
         if (!change.Datacenters.Any(d => d.StaysLive))

@@ -19,6 +19,9 @@ internal sealed class FederationChanged : RiskRule
 
     public override bool InterruptsServices => true;
 
+    public override ImmutableArray<string> JudgedKeys =>
+        ["agent.connect.enable_mesh_gateway_wan_federation", "agent.peering.enabled"];
+
     public override void Check(TopologyChange change, Report report)
     {
         if (change.Datacenters.Count(d => d.StaysLive) < 2)

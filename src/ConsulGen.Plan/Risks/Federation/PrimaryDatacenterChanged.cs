@@ -9,6 +9,8 @@ namespace ConsulGen.Plan;
 /// </summary>
 internal sealed class PrimaryDatacenterChanged : RiskRule
 {
+    public override ImmutableArray<string> JudgedKeys => ["agent.acl_datacenter", "agent.primary_datacenter"];
+
     public override void Check(TopologyChange change, Report report)
     {
         CheckRemoved(change, report);
@@ -35,7 +37,8 @@ internal sealed class PrimaryDatacenterChanged : RiskRule
                 ? $"Set `agent.primary_datacenter: {from}` at the top of the inventory."
                 : $"Keep {from} as the primary datacenter.";
             var export =
-                $"export policies, roles, tokens and configuration entries from {from}, and create them in {to}.";
+                $"export policies, roles, tokens and configuration entries from {from}, and create them in {to}. "
+                + "Then accept this risk.";
             var (message, help) = isPromotion
                 ? (
                     $"{to}{(derived ? reason + "," : "")} will become the primary datacenter in place of {from}. It "
@@ -83,7 +86,8 @@ internal sealed class PrimaryDatacenterChanged : RiskRule
                 $"{datacenter.Name} will be removed, but it is still the primary datacenter of "
                     + $"{AgentCount.Describe(orphans, "server")}. ACLs and configuration entries can't be changed any "
                     + "more, and mesh certificates expire.",
-                $"Keep {datacenter.Name}. Or promote another datacenter: set `agent.primary_datacenter` to its name.",
+                $"Keep {datacenter.Name}. Or promote another datacenter: set `agent.primary_datacenter` to its name, "
+                    + "and accept this risk.",
                 orphans.Select(o => o.Name)
             );
         }

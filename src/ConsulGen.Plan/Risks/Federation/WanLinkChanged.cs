@@ -10,6 +10,9 @@ internal sealed class WanLinkChanged : RiskRule
 {
     private static readonly ImmutableArray<string> Addresses = ["advertise_addr_wan", "serf_wan"];
 
+    public override ImmutableArray<string> JudgedKeys =>
+        ["agent.advertise_addr_wan", "agent.ports.serf_wan", "wan_address"];
+
     public override void Check(TopologyChange change, Report report)
     {
         var live = change.Datacenters.Where(d => d.StaysLive).ToList();

@@ -16,6 +16,9 @@ internal sealed class GossipEncryptionChanged : RiskRule
         "encrypt",
     ];
 
+    public override ImmutableArray<string> JudgedKeys =>
+        ["agent.encrypt", "agent.encrypt_verify_incoming", "agent.encrypt_verify_outgoing"];
+
     public override void Check(TopologyChange change, Report report)
     {
         var isSplit = false;

@@ -13,6 +13,26 @@ internal sealed class RetryJoinServersRemoved : DatacenterRisk
 {
     private const string Key = "retry_join";
 
+    public override ImmutableArray<string> JudgedKeys =>
+        [
+            "agent.primary_gateways",
+            "agent.retry_join",
+            "agent.retry_join_wan",
+            "agent.start_join",
+            "agent.start_join_wan",
+        ];
+
+    /// <summary>A running agent tries a new name only at its next start, so nothing would show a typo.</summary>
+    public override bool Judges(Difference difference, TopologyChange change)
+    {
+        var added = difference.OldHost is null ? [] : difference.AddedTexts;
+        var datacenters = change.New.Datacenters;
+        return added.All(entry => JoinEntry.Parse(entry) is { } join && datacenters.Any(one => Has(one, join.Host)));
+
+        static bool Has(Datacenter datacenter, string address) =>
+            datacenter.Addresses.ContainsKey(address) || datacenter.Servers.Any(server => server.WanAddress == address);
+    }
+
     protected override void Check(DatacenterChange datacenter, Report report)
     {
         if (datacenter is not { Old: { } old, New: { } next })

@@ -10,6 +10,8 @@ internal sealed class BootstrapEntriesChanged : DatacenterRisk
 {
     public override Timing? ManualTask => Timing.After;
 
+    public override ImmutableArray<string> JudgedKeys => ["agent.config_entries.bootstrap"];
+
     protected override void Check(DatacenterChange datacenter, Report report)
     {
         var servers = datacenter

@@ -20,6 +20,8 @@ internal sealed class MeshCaSetOnLiveDatacenter : DatacenterRisk
 
     public override Timing? ManualTask => Timing.After;
 
+    public override ImmutableArray<string> JudgedKeys => ["agent.connect.ca_config", "agent.connect.ca_provider"];
+
     protected override void Check(DatacenterChange datacenter, Report report)
     {
         var servers = datacenter

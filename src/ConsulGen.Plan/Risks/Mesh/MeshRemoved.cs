@@ -3,10 +3,16 @@ using ConsulGen.Core.Topologies;
 
 namespace ConsulGen.Plan;
 
-/// <summary>See <see cref="MeshSettings"/> and <see cref="MeshServices"/>.</summary>
+/// <summary>See <see cref="MeshSettings"/>.</summary>
 internal sealed class MeshRemoved : RiskRule
 {
     public override bool InterruptsServices => true;
+
+    public override ImmutableArray<string> JudgedKeys => ["agent.connect.enabled", "envoy"];
+
+    /// <summary>Without <c>envoy</c>, something else must start the proxies.</summary>
+    public override bool Judges(Difference difference, TopologyChange change) =>
+        difference.Key != "envoy" || difference.OldHost is not Agent { HasEnvoy: true, Mesh.HasServices: true };
 
     public override void Check(TopologyChange change, Report report)
     {
@@ -16,8 +22,6 @@ internal sealed class MeshRemoved : RiskRule
                 continue;
             if (old.Servers.Any(s => s.Mesh.IsOn) && !next.Servers.Any(s => s.Mesh.IsOn))
                 Off(datacenter, report);
-            else
-                ReportLostServices(change, datacenter, report);
         }
     }
 
@@ -37,34 +41,5 @@ internal sealed class MeshRemoved : RiskRule
                 + "a later change.",
             left.Select(a => a.Name)
         );
-    }
-
-    private static void ReportLostServices(TopologyChange change, DatacenterChange datacenter, Report report)
-    {
-        var before = MeshServices.Find(change.OldOf(datacenter.Name), datacenter.Name);
-        var after = MeshServices.Find(change.New, datacenter.Name);
-        foreach (var calls in after.Calls.GroupBy(c => c.Destination, StringComparer.OrdinalIgnoreCase))
-        {
-            if (
-                !after.IsUnreachable(calls.Key)
-                || before.IsUnreachable(calls.Key)
-                || !before.Calls.Any(c => c.Destination == calls.Key)
-            )
-                continue;
-            var callers = calls.Select(c => c.Caller).Distinct().ToList();
-            report(
-                Severity.Warning,
-                datacenter
-                    .Agents.FirstOrDefault(a => a.Old?.Services.Any(s => s.Name == calls.Key) is true)
-                    ?.SpanOf("services." + calls.Key)
-                    ?? calls.First().Agent.Span,
-                $"{calls.Key} in {datacenter.Name} will lose its last mesh proxy. Calls from {callers[0]}"
-                    + (callers.Count == 1 ? "" : $" and {Quantity.Format(callers.Count - 1, "other service")}")
-                    + " will fail.",
-                $"Keep the proxy for now. First change the callers to connect to {calls.Key} directly, and remove "
-                    + "their upstreams for it.",
-                calls.Select(c => c.Agent.Name)
-            );
-        }
     }
 }

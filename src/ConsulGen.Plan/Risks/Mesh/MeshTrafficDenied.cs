@@ -10,81 +10,150 @@ internal sealed class MeshTrafficDenied : RiskRule
 {
     public override bool InterruptsServices => true;
 
+    public override ImmutableArray<string> JudgedKeys =>
+        ["agent.default_intention_policy", "config_entries.service-intentions.sources"];
+
+    /// <summary>Together with mesh-traffic-allowed, it judges the sources that decide by path and method.</summary>
+    public override bool Judges(Difference difference, TopologyChange change)
+    {
+        var old = difference.Old.ListItems<MapValue>().ToList();
+        var next = difference.New.ListItems<MapValue>().ToList();
+        var changed = old.Where(source => !Contains(next, source)).Concat(next.Where(source => !Contains(old, source)));
+        var entry = new EntryFields(difference.NewOwner ?? difference.OldOwner ?? MapValue.Empty);
+        return !entry.Has("jwt") && Tenancy.IsDefault(entry.Map) && changed.All(source => IsSimple(new(source)));
+
+        static bool Contains(List<MapValue> sources, MapValue one) =>
+            sources.Exists(s => ValueComparison.AreEqual(s, one));
+
+        static bool IsSimple(EntryFields source) =>
+            source.Count("peer", "sameness_group", "namespace", "partition") == 0
+            && source.Items("permissions").All(p => !p.Has("jwt") && p.In("http").Count("header", "path_regex") == 0);
+    }
+
     public override void Check(TopologyChange change, Report report)
     {
-        foreach (var datacenter in change.Datacenters)
+        var denials =
+            from datacenter in change.Datacenters
+            where datacenter is { IsLive: true, New: not null } && change.OldOf(datacenter.Name).UsesMesh
+            from denial in FindDenials(datacenter, change)
+            group denial by (denial.Call.Called, denial.Requests, denial.Reason);
+        foreach (var same in denials)
         {
-            var running = change.OldOf(datacenter.Name);
-            if (!running.UsesMesh || datacenter is not { IsLive: true, Old: { } old, New: { } next })
-                continue;
-            var were = new Intentions(running, old);
-            var are = new Intentions(change.New, next);
-            // Configuration entries are written after the agents have restarted.
-            var meanwhile = new Intentions(running, next);
-            var mesh = MeshServices.Find(change.New, datacenter.Name);
-            var before = MeshServices
-                .Find(running, datacenter.Name)
-                .Calls.Where(c => were.For(c).Allows is true)
-                .ToLookup(Pair);
-            var denied = mesh
-                .Calls.Where(c => before.Contains(Pair(c)) && !mesh.IsRouted(c.Destination))
-                .Select(c =>
-                    (Call: c, Now: are.For(c), IsLate: are.For(c).Allows is true && meanwhile.For(c).Allows is false)
-                )
-                .Where(c => c.Now.Allows is false || c.IsLate)
-                .GroupBy(c => (c.Call.Destination, c.Now.Source, c.IsLate));
-            foreach (var calls in denied)
-                ReportCalls(
-                    datacenter,
-                    [.. calls.Select(c => c.Call)],
-                    calls.Key.IsLate ? null : calls.Key.Source,
-                    were.For(before[Pair(calls.First().Call)].First()).Source,
-                    calls.Key.IsLate,
-                    report
-                );
+            var first = same.First();
+            var users = same.Select(denial => new ConsulUser(UserKind.Service, denial.Call.Caller)).Distinct().ToList();
+            var callers = users.Select(u => u.Name == MeshTarget.AnyService ? "services without an upstream" : $"{u}");
+            report(
+                Severity.Warning,
+                first.Span,
+                $"{Sentences.List(callers).Capitalize()} will lose access to "
+                    + $"{first.Requests}`{first.Call.Called.Truncate()}` "
+                    + $"in {Sentences.List(same.Select(denial => denial.Datacenter))}{first.Reason}.",
+                first.Help + (users.Count == 1 ? "" : " Do the same for each caller."),
+                same.SelectMany(one => one.Call.Hosts.Select(host => host.Name).DefaultIfEmpty(one.Datacenter)),
+                users: users
+            );
         }
     }
 
-    private static (string Caller, string Destination) Pair(MeshCall call) => (call.Caller, call.Destination);
-
-    /// <param name="denying">The intention that denies the calls. Null for the default policy.</param>
-    /// <param name="allowing">The intention that allowed them before.</param>
-    private static void ReportCalls(
-        DatacenterChange datacenter,
-        List<MeshCall> calls,
-        MapValue? denying,
-        MapValue? allowing,
-        bool isLate,
-        Report report
-    )
+    private static IEnumerable<Denial> FindDenials(DatacenterChange datacenter, TopologyChange change)
     {
-        var called = calls[0].Destination;
-        var callers = calls.Select(c => c.Caller).Distinct().ToList();
-        var place = (denying ?? allowing)?.Span is { Exists: true } span
-            ? span
-            : datacenter.KeptServers.FirstOrDefault()?.SpanOf("default_intention_policy", "acl", "acl_default_policy")
-                ?? calls[0].Upstream.Span;
-        var reason = ", because no intention allows these calls.";
-        if (denying is not null)
-            reason = ", because an intention denies these calls.";
-        else if (isLate)
-            reason = " for a while, because agents restart before the new intention is written.";
-        report(
-            Severity.Warning,
-            place,
-            $"{string.Join(", ", callers)} will lose access to {called} in {datacenter.Name}{reason}",
-            denying is not null
-                ? "If the calls are still needed, allow them in the intention. Otherwise, remove the upstream first."
-                : (allowing is null ? "First add the intention in a separate change: " : "Keep the intention: ")
-                    + $"`{SuggestIntention(callers[0], called, calls[0].Agent.Version)}`."
-                    + (callers.Count == 1 ? "" : " Do the same for each caller."),
-            calls.Select(c => c.Agent.Name)
-        );
+        var running = change.OldOf(datacenter.Name);
+        var were = running.Effects.IntentionsIn(datacenter.Old!);
+        var are = change.New.Effects.IntentionsIn(datacenter.New!);
+        // Configuration entries are written after the agents have restarted.
+        var meanwhile = new Intentions(running, datacenter.New!);
+        foreach (var call in ListCalls(datacenter, change, were.Pairs.Union(are.Pairs)))
+        {
+            var before = were.For(call.Caller, call.WasCalled);
+            var after = are.For(call.Caller, call.Called);
+            var allowed = SampleRequest.ListFor(before, after).FindAll(request => before.Decide(request) is true);
+            var lost = allowed.FindAll(request => after.Decide(request) is false);
+            var isLate = after.Allows is true && meanwhile.For(call.Caller, call.WasCalled).Allows is false;
+            if (lost.Count == 0 && !(isLate && allowed.Count > 0))
+                continue;
+
+            var intention = SuggestIntention(call, datacenter.Old!.Servers[0].Version);
+            var reason = ", because no intention allows these calls";
+            var help = before.Source is null || call.Called != call.WasCalled
+                ? $"First add the intention in a separate change: `{intention}`."
+                : $"Keep the intention: `{intention}`.";
+            if (isLate)
+                reason = " for a while, because agents restart before the new intention is written";
+            else if (after.Source is not null)
+            {
+                reason = after.Permissions.IsEmpty ? ", because an intention denies these calls" : "";
+                help = "If the calls are still needed, allow them in the intention. Otherwise, remove the "
+                    + "upstream first.";
+            }
+
+            var span = (isLate ? before.Source : after.Source ?? before.Source)?.Span ?? LocateDefault(datacenter);
+            var requests = after.Permissions.IsEmpty ? "" : $"{SampleRequest.Describe(lost)} of ";
+            yield return new Denial(call, datacenter.Name, requests, reason, help, span);
+        }
     }
 
-    private static string SuggestIntention(string caller, string called, ConsulVersion version) =>
-        AllowedValues.ConfigEntryKinds.KnownTo(version).Contains("service-intentions")
+    /// <summary>The calls of the upstreams that stay, and of the services that need no upstream.</summary>
+    private static IEnumerable<Call> ListCalls(
+        DatacenterChange datacenter,
+        TopologyChange change,
+        IEnumerable<(string Called, string Caller)> intentions
+    )
+    {
+        foreach (var (old, next) in change.Lookups.Where(lookup => lookup.New.Kind == LookupKind.Upstream))
+            if (old is not null && next.Target.Peer == "" && next.Target.Datacenter == datacenter.Name)
+                yield return new Call(next.User.Name, NameService(next), NameService(old), next.Hosts);
+
+        var directCallers = FindDirectCallers(datacenter.New!, change.New);
+        var catalog = change.New.Effects.Catalog;
+        foreach (var (called, caller) in intentions)
+        {
+            var needsNoUpstream = caller == MeshTarget.AnyService
+                ? directCallers.Count > 0 || datacenter.New!.Agents.Any(Catalog.CanRunAnyService)
+                : directCallers.Contains(caller) || !catalog.Declares(caller);
+            if (needsNoUpstream && !change.RemovesService(caller) && !change.RemovesService(called))
+                yield return new Call(caller, called, called, []);
+        }
+
+        static string NameService(Lookup lookup) =>
+            lookup.Target.Kind == TargetKind.Query ? lookup.Answer.Service : lookup.Target.Name;
+    }
+
+    /// <summary>Native services and transparent proxies can call any service, and so can a gateway with `*`.</summary>
+    private static HashSet<string> FindDirectCallers(Datacenter datacenter, Topology topology)
+    {
+        var mesh = ServiceMesh.ForTopology(topology);
+        var services = topology.Effects.Catalog.ListServices(datacenter.Name).Select(all => all.First()).ToList();
+        var native = services.Where(one => one.App is not null || one.Definition.Map("connect").Flag("native") is true);
+        var proxies = services.Select(one => one.Agent).DistinctBy(agent => agent.Name).SelectMany(mesh.ProxiesOf);
+        var transparent = proxies.Where(proxy => proxy.Targets.Any(target => target.Name == MeshTarget.AnyService));
+        return [.. native.Select(one => one.Name), .. transparent.Select(proxy => proxy.ServiceName)];
+    }
+
+    private static SourceSpan LocateDefault(DatacenterChange datacenter) =>
+        datacenter.KeptServers.FirstOrDefault()?.SpanOf("default_intention_policy", "acl", "acl_default_policy")
+        ?? datacenter.ServersSpan;
+
+    private static string SuggestIntention(Call call, ConsulVersion version)
+    {
+        var caller = call.Caller == MeshTarget.AnyService ? "'*'" : call.Caller.Truncate();
+        var called = call.Called == MeshTarget.AnyService ? "'*'" : call.Called.Truncate();
+        return AllowedValues.ConfigEntryKinds.KnownTo(version).Contains("service-intentions")
             ? $"config_entries: [{{ kind: service-intentions, name: {called}, sources: [{{ name: {caller}, action: "
                 + "allow }] }]"
             : $"consul intention create {caller} {called}";
+    }
+
+    /// <param name="WasCalled">The service that got the calls before. It differs if a route changes.</param>
+    private sealed record Call(string Caller, string Called, string WasCalled, IReadOnlyList<Host> Hosts);
+
+    /// <param name="Requests">Such as "`POST /v1/*` of ". Empty for all requests.</param>
+    /// <param name="Reason">The end of the sentence. Can be empty.</param>
+    private sealed record Denial(
+        Call Call,
+        string Datacenter,
+        string Requests,
+        string Reason,
+        string Help,
+        SourceSpan Span
+    );
 }

@@ -8,6 +8,9 @@ namespace ConsulGen.Plan;
 /// <remarks>github.com/hashicorp/consul issue 11630; run with 1.10.11 and 1.21.4.</remarks>
 internal sealed class SidecarPortsMove : RiskRule
 {
+    public override ImmutableArray<string> JudgedKeys =>
+        ["agent.ports.sidecar_max_port", "agent.ports.sidecar_min_port"];
+
     public override void Check(TopologyChange change, Report report)
     {
         if (!change.Old.UsesMesh)

@@ -10,6 +10,14 @@ namespace ConsulGen.Plan;
 /// </summary>
 internal sealed class DnsDomainChanged : DatacenterRisk
 {
+    public override ImmutableArray<string> JudgedKeys => ["agent.alt_domain", "agent.domain"];
+
+    /// <summary>Agents stop forwarding the names below a new domain, and others may use those names.</summary>
+    public override bool Judges(Difference difference, TopologyChange change) =>
+        difference.Key == "agent.domain"
+        || difference.OldHost is null
+        || difference.AddedTexts.All(domain => domain.Contains("consul", StringComparison.OrdinalIgnoreCase));
+
     protected override void Check(DatacenterChange datacenter, Report report)
     {
         var agents = datacenter.Agents.FindKept((was, becomes) =>
@@ -33,7 +41,8 @@ internal sealed class DnsDomainChanged : DatacenterRisk
                 ),
             (isVerified ? "First give the servers certificates for both domains. " : "")
                 + $"Set `alt_domain: {next}` (Consul {Feature.AltDomain.Since} and later), and move all programs "
-                + "to the new names. Change `domain` last.",
+                + "to the new names. Change `domain` last, in place of `alt_domain`"
+                + (isVerified ? ", and accept this risk." : "."),
             agents.Select(a => a.Name)
         );
     }

@@ -11,6 +11,27 @@ internal sealed class NodeIdChanged : DatacenterRisk
 {
     public override Timing? ManualTask => Timing.Before;
 
+    public override ImmutableArray<string> JudgedKeys =>
+        [
+            "agent.data_dir",
+            "agent.disable_host_node_id",
+            "agent.node_id",
+            "agent.node_name",
+            "ansible_name",
+            "host",
+            "managed",
+            "pool.node_prefix",
+        ];
+
+    /// <summary>The inventory doesn't show which agent runs on an unmanaged host, or behind another name.</summary>
+    public override bool Judges(Difference difference, TopologyChange change) =>
+        difference.Key switch
+        {
+            "ansible_name" => difference.OldHost is null,
+            "managed" => difference.NewHost is { IsManaged: false },
+            _ => true,
+        };
+
     protected override void Check(DatacenterChange datacenter, Report report)
     {
         foreach (var isServer in new[] { true, false })
@@ -33,7 +54,7 @@ internal sealed class NodeIdChanged : DatacenterRisk
                         + $"{datacenter.Name} changes. An agent can't join with a new ID while the cluster knows "
                         + $"its name under the old ID."
                         + (isServer ? " The old ID also still counts for the quorum." : ""),
-                    "Keep the old `node_id`. Or deploy to one agent at a time with `--limit`, and first run "
+                    "Keep the old `node_id`. Or change the ID of one agent per deployment, and first run "
                         + "`consul leave` there and clear its `data_dir`.",
                     changed.Select(a => a.Name)
                 );

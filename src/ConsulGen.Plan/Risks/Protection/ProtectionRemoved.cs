@@ -102,20 +102,42 @@ internal sealed class ProtectionRemoved : RiskRule
         ),
         new(["services"], LosesHealthCheck, "lose a health check. A failed instance can then count as healthy."),
         new(["backup"], (old, next) => next.IsServer && LosesBackups(old, next), "save or keep fewer snapshots."),
+        new(
+            ["backup"],
+            (old, next) => old.ActiveBackup is { After.IsEmpty: false } && next.ActiveBackup is { After.IsEmpty: true },
+            "no longer run `backup.after`. Snapshots then stay only on the servers."
+        ),
     ];
+
+    public override ImmutableArray<string> JudgedKeys =>
+        [
+            "agent.acl.down_policy",
+            "agent.acl_down_policy",
+            "agent.disable_http_unprintable_char_filter",
+            "agent.disable_kv_key_validation",
+            "agent.disable_remote_exec",
+            "agent.enable_debug",
+            "agent.enable_script_checks",
+            "backup",
+            "consul.group",
+            "consul.sandbox",
+            "consul.user",
+        ];
+
+    /// <summary>Only the host knows what is behind another path, and what a command does.</summary>
+    public override bool Judges(Difference difference, TopologyChange change)
+    {
+        if (difference.Key == "backup.after")
+            return difference.New is null;
+        if (difference is { Key: "backup", OldHost: Agent { Backup: { } old }, NewHost: Agent { Backup: { } next } })
+            return old.Dir == next.Dir && (old.TokenFile ?? next.TokenFile) == next.TokenFile;
+        return true;
+    }
 
     public override void Check(TopologyChange change, Report report)
     {
         foreach (var datacenter in change.Datacenters.Where(d => d.Old is not null))
             CheckAgents(datacenter, report);
-        if (change.Old.Monitoring is { Alerts: true } old && change.New.Monitoring is not { Alerts: true })
-            report(
-                Severity.Warning,
-                old.AlertsSpan,
-                "Prometheus will no longer alert you if this cluster fails.",
-                Help,
-                change.Datacenters.Select(d => d.Name)
-            );
     }
 
     private static void CheckAgents(DatacenterChange datacenter, Report report)

@@ -1,4 +1,5 @@
 using ConsulGen.Core.Consul;
+using ConsulGen.Core.Formats;
 using ConsulGen.Core.Text;
 using ConsulGen.Core.Topologies;
 
@@ -6,132 +7,116 @@ namespace ConsulGen.Plan;
 
 internal sealed class RightsWidened : RiskRule
 {
-    private const string OwnToken = "Give each user a token in `acl.api_tokens`, with only the rights that it needs.";
-
     public override void Check(TopologyChange change, Report report)
     {
-        var datacenters = change.New.Datacenters.Select(datacenter => datacenter.Name);
-        foreach (var (span, message) in FindAclChanges(change).Distinct())
-            report(Severity.Warning, span, message, OwnToken, datacenters);
-        foreach (var (span, message) in FindIntentionChanges(change).Distinct())
-            report(Severity.Warning, span, message, "Allow only the services that need these calls.", datacenters);
+        ReportHolders(change, report);
+        foreach (var selector in change.Differences.Where(IsRemovedSelector).DistinctBy(one => one.Span))
+            report(
+                Severity.Warning,
+                selector.Span,
+                $"A binding rule of the auth method {selector.Name} has no selector. Everyone who can log in "
+                    + "gets its rights.",
+                "Give the rule a `selector` that matches only those who need these rights.",
+                change.New.Datacenters.Select(datacenter => datacenter.Name)
+            );
     }
 
-    private static IEnumerable<(SourceSpan, string)> FindAclChanges(TopologyChange change)
+    /// <summary>Whether a binding rule loses its selector, or a running method gets a rule without one.</summary>
+    private static bool IsRemovedSelector(Difference difference)
     {
-        foreach (var next in change.New.RequiredSecrets.Acl)
-        {
-            var earlier = change.Old.RequiredSecrets.Acl;
-            if ((earlier.FirstOrDefault(acl => acl.Primary == next.Primary) ?? earlier.FirstOrDefault()) is not { } old)
-                continue;
-            var gained = FindGained(old.AnonymousGrants, next.AnonymousGrants);
-            if (gained.Count > 0 && (next.Definitions.Anonymous ?? old.Definitions.Anonymous) is { } anonymous)
-                yield return (anonymous.Span, $"Requests without a token get more rights: {Describe(gained)}.");
+        if (difference.Key.Split('.') is not ["acl", "auth_methods", "binding_rules", var name, var field])
+            return false;
+        var isNewRule =
+            field == "bind_name" && difference is { OldOwner: not null, Old: null, New.HasPlaceholders: false };
+        return (field == "selector" || isNewRule)
+            && difference.NewOwner?.At("binding_rules", name) is MapValue rule
+            && string.IsNullOrWhiteSpace(rule.Text("selector"));
+    }
 
-            var holders = old.Definitions.GrantsIn(change.Old).ToLookup(holder => holder.Name);
-            foreach (var holder in next.Definitions.GrantsIn(change.New).Where(h => h != next.Definitions.Anonymous))
+    private static void ReportHolders(TopologyChange change, Report report)
+    {
+        var changed = RightsChange.Find(change).ToList();
+        if (changed.Count == 0)
+            return;
+        var data = OwnedData.Find(change);
+        var running = change.Old.Effects.Rights.Holders.ToLookup(GroupWithPeers, holder => holder.Rights);
+        var gains =
+            from holder in changed
+            let gained = Sentences.List(ListNotable(holder, running[GroupWithPeers(holder.New)], data))
+            where gained != ""
+            group holder by gained;
+        foreach (var holders in gains)
+        {
+            var users = holders.Select(holder => holder.New.User);
+            var (old, next) = holders.First();
+            report(
+                Severity.Warning,
+                next.Span.Exists ? next.Span : old!.Span,
+                $"{Sentences.List(users).Capitalize()} will get {holders.Key}.",
+                "Give each user its own token, with only the rights that it needs.",
+                holders.Select(holder => holder.Place),
+                users: users
+            );
+        }
+    }
+
+    /// <summary>An app is like the same app on other hosts. A token or a role is like all others.</summary>
+    private static string GroupWithPeers(TokenHolder holder) => holder.App?.Name ?? "";
+
+    /// <param name="peers">The old rights of similar holders.</param>
+    private static IEnumerable<string> ListNotable(
+        RightsChange holder,
+        IEnumerable<Authorizer> peers,
+        List<OwnedData> data
+    )
+    {
+        var next = holder.New;
+        var before = holder.Old?.Rights;
+        // One more person in a role, or one more host of an app, is routine.
+        var isRoutine = before is null && peers.Any(peer => ListGains(peer, next, []).Count == 0);
+        var foreign = data.FindAll(one => one.IsForeignTo(next));
+        var broad = new List<AclResource>();
+        foreach (var (resource, access) in ListGains(before, next, foreign.Select(one => one.Resource)))
+        {
+            var createsTokens = resource.Kind == "acl" && access == Access.Write;
+            if ((isRoutine && !createsTokens) || broad.Exists(wider => wider.Includes(resource)))
+                continue;
+            var right = holder.Describe(resource, access);
+            if (IsBroad(resource, access))
             {
-                var before = holders[holder.Name].SelectMany(one => ListGrants(old, one)).ToList();
-                var after = ListGrants(next, holder);
-                if (!holders.Contains(holder.Name))
-                {
-                    if (after.FindAclWrite() is not null)
-                        yield return (holder.Span, $"`{holder.Name.Truncate()}` can create tokens with all rights.");
-                    continue;
-                }
-
-                var notable = FindGained(before, after).FindAll(grant => IsBroad(grant) || WasDenied(grant, before));
-                if (notable.Count > 0)
-                    yield return (holder.Span, $"`{holder.Name.Truncate()}` gets more rights: {Describe(notable)}.");
+                broad.Add(resource);
+                yield return createsTokens ? $"{right} (it can create tokens with all rights)" : right;
             }
+            else if (foreign.Find(one => one.Resource.Includes(resource) && access >= one.Harmful) is { } owned)
+                yield return $"{right} (which belongs to {owned.Owner})";
+            else if (next.User == ConsulUser.Anonymous || before?.FindRule(resource) == Access.Deny)
+                yield return right;
         }
     }
 
-    private static IEnumerable<Grant> ListGrants(AclObjects acl, AclGrant holder) =>
-        acl.GrantsOf(AclToken.FromGrant(holder.Name, holder));
-
-    private static bool WasDenied(Grant grant, List<Grant> before) => FindDeciding(before, grant)?.Access == "deny";
-
-    private static bool IsBroad(Grant grant) =>
-        grant.Intentions == "write"
-        || (grant.CoversAll && (grant.Access == "write" || grant.Kind is "acl" or "keyring"));
-
-    /// <summary>The rules that allow more than before, also because a narrower rule is gone.</summary>
-    private static List<Grant> FindGained(IEnumerable<Grant> old, IEnumerable<Grant> next)
-    {
-        var before = old.ToList();
-        var after = next.ToList();
-        var gained = new List<Grant>();
-        foreach (var subject in after.Concat(before))
-        {
-            if (FindDeciding(after, subject) is not { } now)
-                continue;
-            var then = FindDeciding(before, subject);
-            if (Rank(now.Access) > Rank(then?.Access) || Rank(now.Intentions) > Rank(then?.Intentions))
-                gained.Add(now with { Label = subject.Label, IsPrefix = subject.IsPrefix });
-        }
-
-        return gained;
-    }
-
-    /// <summary>An exact name wins over a prefix, a longer prefix over a shorter, and then <c>deny</c>.</summary>
-    private static Grant? FindDeciding(List<Grant> grants, Grant subject) =>
-        grants
-            .Where(grant => grant.Kind == subject.Kind && Includes(grant, subject))
-            .OrderBy(grant => grant.IsPrefix)
-            .ThenByDescending(grant => grant.Label?.Length)
-            .ThenByDescending(grant => grant.Access == "deny")
-            .ThenByDescending(grant => Rank(grant.Access))
-            .ThenByDescending(grant => Rank(grant.Intentions))
-            .FirstOrDefault();
-
-    private static bool Includes(Grant grant, Grant subject) =>
-        grant.IsPrefix
-            ? subject.Label?.StartsWith(grant.Label ?? "", StringComparison.Ordinal) is true
-            : !subject.IsPrefix && grant.Label == subject.Label;
-
-    private static int Rank(string? access) =>
-        access switch
-        {
-            "write" => 3,
-            "list" => 2,
-            "read" => 1,
-            _ => 0,
-        };
-
-    private static string Describe(List<Grant> grants) => HostNames.Short(grants.Select(Describe).Distinct());
-
-    private static string Describe(Grant grant)
-    {
-        var resource = grant.IsPrefix ? grant.Kind + "_prefix" : grant.Kind;
-        var label = grant.Label is null ? "" : $" \"{grant.Label.Truncate()}\"";
-        return $"`{resource}{label}: {grant.Access}`";
-    }
-
-    private static IEnumerable<(SourceSpan, string)> FindIntentionChanges(TopologyChange change)
-    {
-        if (change.Old.Datacenters.IsEmpty)
-            yield break;
-        var old = ListIntentions(change.Old);
-        var next = ListIntentions(change.New);
-        foreach (var (call, span) in next.ExceptBy(old.Select(one => one.Call), one => one.Call))
-            if (!call.IsDenied && (call.From == "*" || call.To == "*"))
-                yield return (span, $"A new intention allows {call.Description}.");
-        foreach (var (call, span) in old.ExceptBy(next.Select(one => one.Call), one => one.Call))
-            if (call.IsDenied)
-                yield return (span, $"The intention that denies {call.Description} is removed.");
-    }
-
-    private static List<(Call Call, SourceSpan Span)> ListIntentions(Topology topology) =>
+    /// <summary>The rights that are higher than before, without those that the holder needs to run at all.</summary>
+    /// <param name="probes">More resources to compare, besides those that have a rule.</param>
+    private static List<(AclResource Resource, Access Access)> ListGains(
+        Authorizer? before,
+        TokenHolder next,
+        IEnumerable<AclResource> probes
+    ) =>
         [
-            .. from entry in topology.AllConfigEntries
-            where entry.Kind == "service-intentions"
-            from source in new EntryFields(entry.Body).Items("sources")
-            select (new Call(source.Text("name"), entry.Name, source.Text("action") == "deny"), source.Map.Span),
+            .. from resource in next.Rights.Resources.Union(before?.Resources ?? []).Union(probes)
+            let was = before?.FindRule(resource)
+            let access = was == Access.Deny ? next.Rights.GetAccess(resource) : next.Rights.FindRule(resource)
+            where access > (was ?? Access.Deny) && !RightsChange.IsOwnNode(resource, next)
+            where resource.Kind != "intention" || access == Access.Write
+            where resource.Kind != "service" || next.App?.Preset.RunsJobs is not true
+            select (resource, access.Value),
         ];
 
-    private sealed record Call(string From, string To, bool IsDenied)
-    {
-        public string Description => $"calls from `{From.Truncate()}` to `{To.Truncate()}`";
-    }
+    /// <summary>Each program that takes a lock needs to write sessions.</summary>
+    private static bool IsBroad(AclResource resource, Access access) =>
+        resource.Kind switch
+        {
+            "acl" or "intention" or "keyring" => true,
+            "session" => false,
+            _ => resource.CoversAll && access == Access.Write,
+        };
 }

@@ -35,6 +35,12 @@ internal sealed class BehaviorChanged : RiskRule
             "First set up another way to forward these names."
         ),
         new(
+            ["watches"],
+            (old, next) => CountWatches(next) < CountWatches(old),
+            "lose a watch, whose handler then no longer runs.",
+            "Check that nothing depends on the handler. A list of watches replaces an inherited one."
+        ),
+        new(
             ["dns_config.only_passing"],
             (_, next) => next.Config.Map("dns_config").Flag("only_passing") is true,
             "leave instances with a warning out of DNS answers. A warning of a node check hides all its services.",
@@ -134,7 +140,7 @@ internal sealed class BehaviorChanged : RiskRule
         ),
         new(
             ["acl.enable_key_list_policy", "acl_enable_key_list_policy"],
-            (old, next) => next.IsServer && old.Acl.IsOn && !ChecksKeyLists(old) && ChecksKeyLists(next),
+            (old, next) => next.IsServer && old.Acl.IsOn && !old.Acl.ChecksKeyLists && next.Acl.ChecksKeyLists,
             "deny recursive KV reads to tokens that have only `read`.",
             "First change `read` to `list` in the `key_prefix` rules of these tokens."
         ),
@@ -147,6 +153,26 @@ internal sealed class BehaviorChanged : RiskRule
     ];
 
     public override bool InterruptsServices => true;
+
+    public override ImmutableArray<string> JudgedKeys =>
+        [
+            "agent.acl.enable_key_list_policy",
+            "agent.acl.tokens.dns",
+            "agent.acl_enable_key_list_policy",
+            "agent.dns_config.allow_stale",
+            "agent.dns_config.only_passing",
+            "agent.http_config.block_endpoints",
+            "agent.recursors",
+            "agent.session_ttl_min",
+            "agent.telemetry.disable_hostname",
+            "agent.telemetry.metrics_prefix",
+            "agent.translate_wan_addrs",
+            "dns_forward",
+        ];
+
+    /// <summary>The inventory doesn't show whether another recursor answers.</summary>
+    public override bool Judges(Difference difference, TopologyChange change) =>
+        difference.Key != "agent.recursors" || !difference.RemovedTexts.Any();
 
     public override void Check(TopologyChange change, Report report)
     {
@@ -177,6 +203,8 @@ internal sealed class BehaviorChanged : RiskRule
     private static IEnumerable<string> Texts(Agent agent, params ReadOnlySpan<string> path) =>
         agent.Config.At(path) is ListValue list ? list.Items.OfType<ScalarValue>().Select(i => i.Text) : [];
 
+    private static int CountWatches(Agent agent) => agent.Config["watches"].ListItems<MapValue>().Count();
+
     /// <summary>0 turns a limit off.</summary>
     private static bool IsLowered(string path, Agent old, Agent next)
     {
@@ -186,8 +214,4 @@ internal sealed class BehaviorChanged : RiskRule
     }
 
     private static bool RequiresTls13(Agent agent) => agent.Tls.RequiresTls13(TlsSettings.Https) is not null;
-
-    private static bool ChecksKeyLists(Agent agent) =>
-        (agent.Config.Map("acl").Flag("enable_key_list_policy") ?? agent.Config.Flag("acl_enable_key_list_policy"))
-            is true;
 }

@@ -8,6 +8,12 @@ namespace ConsulGen.Plan;
 /// </summary>
 internal sealed class ChangedTagsReset : RiskRule
 {
+    public override ImmutableArray<string> JudgedKeys => ["services.enable_tag_override"];
+
+    /// <summary>The inventory doesn't show which program has set the tags so far.</summary>
+    public override bool Judges(Difference difference, TopologyChange change) =>
+        difference.OldOwner?.Flag("enable_tag_override") is not true;
+
     public override void Check(TopologyChange change, Report report)
     {
         var services =

@@ -7,6 +7,8 @@ namespace ConsulGen.Plan;
 /// <summary>See <see cref="AddedCheck"/>. The deployment reloads all clients at once.</summary>
 internal sealed class ChecksStartCritical : RiskRule
 {
+    public override ImmutableArray<string> JudgedKeys => ["services.check.id", "services.check.status"];
+
     public override void Check(TopologyChange change, Report report)
     {
         CheckSidecars(change, report);

@@ -3,34 +3,31 @@ using ConsulGen.Core.Topologies;
 
 namespace ConsulGen.Plan;
 
-internal sealed class ServiceCapacityLost : DatacenterRisk
+internal sealed class ServiceCapacityLost : RiskRule
 {
     public override bool InterruptsServices => true;
 
-    protected override void Check(DatacenterChange datacenter, Report report)
+    public override ImmutableArray<string> JudgedKeys => ["clients"];
+
+    /// <summary>The catalog shows what a client adds or takes away, unless it can run any service.</summary>
+    public override bool Judges(Difference difference, TopologyChange change) =>
+        difference.OldHost is not Agent removed || !Catalog.CanRunAnyService(removed);
+
+    public override void Check(TopologyChange change, Report report)
     {
-        if (datacenter.Old is not { } old || datacenter.New is not { } next)
-            return;
-        var remaining = ListInstances(next);
-        foreach (var before in ListInstances(old))
+        foreach (var (datacenter, name, old, next) in ServiceChange.Find(change))
         {
-            var after = remaining[before.Key].ToList();
             // service-removed reports a service without instances.
-            if (after.Count == 0 || 2 * after.Count >= before.Count() || after.Exists(agent => agent.Pool is not null))
+            if (next.Count == 0 || 2 * next.Count >= old.Count || next.Exists(one => one.Agent.Pool is not null))
                 continue;
             report(
                 Severity.Warning,
-                after[0].Span,
-                $"The service {before.Key} will go from {before.Count()} instances to {after.Count} in "
-                    + $"{datacenter.Name}.",
+                next[0].Agent.Span,
+                $"The service {name} will go from {old.Count} instances to {next.Count} in {datacenter}.",
                 "Check that the remaining instances can handle all requests.",
-                before.Select(agent => agent.Name)
+                old.Select(instance => instance.Agent.Name),
+                users: [new(UserKind.Service, name)]
             );
         }
     }
-
-    private static ILookup<string, Agent> ListInstances(Datacenter datacenter) =>
-        datacenter
-            .Agents.SelectMany(agent => agent.Services, (agent, service) => (service.Name, Agent: agent))
-            .ToLookup(instance => instance.Name, instance => instance.Agent);
 }

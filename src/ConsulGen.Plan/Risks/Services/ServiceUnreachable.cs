@@ -26,7 +26,8 @@ internal sealed class ServiceUnreachable : RiskRule
                         + $"{service.Definition.Text("address")} on {AgentCount.Describe(agents, "agent")}. Callers "
                         + "on other hosts would connect to themselves.",
                     "Remove `address` from the service. The default is the agent's address.",
-                    agents.Select(a => a.Name)
+                    agents.Select(a => a.Name),
+                    users: [new(UserKind.Service, service.Name)]
                 );
             }
     }

@@ -9,6 +9,8 @@ namespace ConsulGen.Plan;
 /// </summary>
 internal sealed class AutoEncryptRemoved : DatacenterRisk
 {
+    public override ImmutableArray<string> JudgedKeys => ["agent.auto_encrypt"];
+
     protected override void Check(DatacenterChange datacenter, Report report)
     {
         var servers = datacenter

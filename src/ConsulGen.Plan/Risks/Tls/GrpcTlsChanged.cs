@@ -7,6 +7,8 @@ namespace ConsulGen.Plan;
 /// <inheritdoc cref="GrpcPorts"/>
 internal sealed class GrpcTlsChanged : DatacenterRisk
 {
+    public override ImmutableArray<string> JudgedKeys => ["agent.tls.grpc.use_auto_cert"];
+
     protected override void Check(DatacenterChange datacenter, Report report)
     {
         var agents = datacenter.Agents.Where(a => Crossed(a) is not null).ToList();

@@ -38,6 +38,28 @@ internal sealed class TlsChanged : RiskRule
         "TLS with `verify_incoming`",
     ];
 
+    public override ImmutableArray<string> JudgedKeys =>
+        [
+            "agent.ca_file",
+            "agent.ca_path",
+            "agent.cert_file",
+            "agent.key_file",
+            "agent.tls",
+            "agent.tls_min_version",
+            "agent.verify_incoming",
+            "agent.verify_incoming_https",
+            "agent.verify_incoming_rpc",
+            "agent.verify_outgoing",
+            "agent.verify_server_hostname",
+            "certificate",
+        ];
+
+    /// <summary>The inventory doesn't show which ciphers and curves the clients support.</summary>
+    public override bool Judges(Difference difference, TopologyChange change) =>
+        difference.Key.Split('.') is not [_, "tls", .., var name]
+        || name is "ca_file" or "ca_path" or "cert_file" or "key_file" or "tls_min_version"
+        || name.StartsWith("verify_", StringComparison.Ordinal);
+
     public override void Check(TopologyChange change, Report report)
     {
         var remote = change.Agents.Where(a => a.Agent.IsServer && WanJoins.IsJoined(a.Agent)).ToList();

@@ -16,7 +16,7 @@ internal sealed class DefaultChanged : DatacenterRisk
         var serversStream = datacenter.KeptServers.All(s => s.Old!.Version.Has(Feature.StreamingByDefault));
         foreach (var row in DefaultChanges.All.Where(r => !serversStream || r.Key != "use_streaming_backend"))
         {
-            var agents = upgraded.FindKept((old, next) => row.Affects(old, next));
+            var agents = upgraded.FindKept((old, next) => row.Affects(old, next) && !RaisesLimit(row, old, next));
             if (agents is not [{ Old: { } before, New: { } after } first, ..])
                 continue;
             // A downgrade can restore the first default, and then the change has no new effect.
@@ -31,6 +31,14 @@ internal sealed class DefaultChanged : DatacenterRisk
                 agents.Select(a => a.Name)
             );
         }
+    }
+
+    /// <summary>A higher limit or a longer timeout rejects nothing that worked before.</summary>
+    private static bool RaisesLimit(DefaultChange row, Agent old, Agent next)
+    {
+        return row.First == DefaultChanges.NoLimit && LimitOf(next) > LimitOf(old);
+
+        double LimitOf(Agent agent) => TuningKey.ParseNumber(row.In(agent.Version)) ?? double.PositiveInfinity;
     }
 
     private static string KeepValue(DefaultChange row, Agent before, Agent after) =>

@@ -1,5 +1,6 @@
 using ConsulGen.Core.Consul;
 using ConsulGen.Core.Text;
+using ConsulGen.Core.Topologies;
 
 namespace ConsulGen.Plan;
 
@@ -9,6 +10,11 @@ namespace ConsulGen.Plan;
 /// </summary>
 internal sealed class UpgradeSkipsVersions : RiskRule
 {
+    public override ImmutableArray<string> JudgedKeys => ["consul.version"];
+
+    public override bool Judges(Difference difference, TopologyChange change) =>
+        difference.NewHost is Agent { Version.IsNewerThanKnown: false };
+
     public override void Check(TopologyChange change, Report report)
     {
         foreach (var datacenter in change.Datacenters)

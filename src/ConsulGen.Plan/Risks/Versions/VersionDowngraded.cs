@@ -31,8 +31,8 @@ internal sealed class VersionDowngraded : DatacenterRisk
                     ),
                 isPatch
                     ? "If a later patch release exists, upgrade to it instead."
-                    : "Avoid the downgrade. If you need it, start with empty data directories, and restore a "
-                        + "snapshot from the older release. Changes after that snapshot are lost.",
+                    : "Avoid the downgrade. If you need it, accept this risk, start with empty data directories, and "
+                        + "restore a snapshot from the older release. Changes after that snapshot are lost.",
                 servers.Select(s => s.Name)
             );
         }

@@ -11,3 +11,4 @@ datacenters:
   west:
     servers: { hosts: { "w[1:3]": { address: "198.51.100.[1:3]", zone: "z[1:3]" } } }
 prometheus: { token_file: "/etc/prometheus/${datacenter}.token", jobs: { node: { tag: metrics } }, scrape_agents: true, alerts: true }
+lint: { ignore: { lookup-finds-nothing: no instance is needed here } }

@@ -1,7 +1,7 @@
 # A datacenter inherits, changes and removes keys and queries. Values keep their spelling.
 # snapshot: cluster/*
 consul: { version: 1.21.4 }
-lint: { ignore: { single-server: a short snapshot } }
+lint: { ignore: { lookup-finds-nothing: no instance is needed here, single-server: a short snapshot } }
 agent: { primary_datacenter: dc1 }
 vars: { zone: first }
 kv:

@@ -21,3 +21,4 @@ datacenters:
   dc1:
     servers:
       hosts: { "s[1:3]": { address: "10.0.0.[1:3]" } }
+lint: { ignore: { lookup-finds-nothing: no instance is needed here } }

@@ -47,51 +47,6 @@ internal sealed class DiscoveryChain
         return chain;
     }
 
-    /// <summary>
-    /// The services of this datacenter that get the requests for a service, without those for failover. As in Consul,
-    /// only the first service's router counts.
-    /// </summary>
-    public static IEnumerable<string> FindTargets(EntrySet entries, string service)
-    {
-        var routes = entries.Find("service-router", service)?.Items("routes").ToList() ?? [];
-        var routed = routes.Select(r => r.In("destination"));
-        if (!routes.Exists(r => HttpMatch.MatchesAll(r.In("match").In("http"))))
-            routed = routed.Append(new EntryFields(MapValue.Empty));
-        return routed
-            .Where(d => !EntrySet.IsElsewhere(d))
-            .SelectMany(d => d.Has("service_subset") ? [NameIn(d, service)] : Split(NameIn(d, service)))
-            .Select(Redirect)
-            .OfType<string>()
-            .Distinct();
-
-        IEnumerable<string> Split(string name) =>
-            entries
-                .Find("service-splitter", name)
-                ?.Items("splits")
-                .Where(s => s.Has("weight") && !EntrySet.IsElsewhere(s))
-                .Select(s => NameIn(s, name))
-            ?? [name];
-
-        string? Redirect(string name)
-        {
-            for (var i = 0; i < Longest; i++)
-            {
-                if (entries.Find("service-resolver", name)?.In("redirect") is not { } redirect)
-                    return name;
-                if (EntrySet.IsElsewhere(redirect) || redirect.Has("datacenter"))
-                    return null;
-                if (NameIn(redirect, name) == name)
-                    return name;
-                name = NameIn(redirect, name);
-            }
-
-            return null;
-        }
-
-        static string NameIn(EntryFields target, string fallback) =>
-            target.Has("service") ? target.Text("service") : fallback;
-    }
-
     public static bool IsHttp(string protocol) => protocol is "http" or "http2" or "grpc";
 
     private void Route()

@@ -32,8 +32,6 @@ internal static class HttpMatch
         return "/";
     }
 
-    public static bool MatchesAll(EntryFields http) => FindOnlyPrefix(http) == "/";
-
     public static void Check(EntryFields http, ConsulVersion version, EntryBody.ReportProblem reportProblem)
     {
         foreach (var key in (ReadOnlySpan<string>)["path_exact", "path_prefix"])

@@ -1,10 +1,9 @@
 using ConsulGen.Core.Formats;
-using ConsulGen.Core.Topologies;
 
-namespace ConsulGen.Lint;
+namespace ConsulGen.Core.Topologies;
 
 /// <summary>What an inventory shows of its cluster. No finding may rest on a part that it doesn't show.</summary>
-internal static class InventoryScope
+public static class InventoryScope
 {
     /// <summary>
     /// Whether the inventory has all datacenters. False if servers can be joined to a datacenter outside the inventory.
@@ -21,13 +20,9 @@ internal static class InventoryScope
                 .All(item => JoinEntry.Parse(item) is { } entry && known.ContainsKey(entry.Host));
     }
 
-    /// <summary>
-    /// Whether the inventory has all services. False if an app, or a host that something else configures, can register
-    /// other services.
-    /// </summary>
-    public static bool ShowsAllServices(Topology topology) =>
-        ShowsAllDatacenters(topology)
-        && topology.Agents.All(a => a.IsManaged && a.Apps.All(app => app.Preset == AppPreset.Envoy));
+    /// <summary>Whether ACLs keep a program without a token from registering a service.</summary>
+    public static bool RestrictsRegistration(Topology topology) =>
+        topology.Datacenters.All(datacenter => datacenter.Servers.All(server => server.Acl.DeniesByDefault));
 
     /// <summary>
     /// Whether the inventory has all objects in Consul. False for an imported cluster, which keeps the objects that you

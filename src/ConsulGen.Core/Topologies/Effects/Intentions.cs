@@ -1,8 +1,7 @@
 using ConsulGen.Core.Consul;
 using ConsulGen.Core.Formats;
-using ConsulGen.Core.Topologies;
 
-namespace ConsulGen.Lint;
+namespace ConsulGen.Core.Topologies;
 
 /// <summary>
 /// Which services can call each other in the mesh. The intention with the most precise names applies, the called
@@ -33,7 +32,11 @@ public sealed class Intentions
                     Add(new EntryFields(entry), isWritten: false);
     }
 
-    public Intention For(MeshCall call) => For(call.Caller, call.Destination);
+    /// <summary>The services that have an intention between them. A name can be <c>*</c>.</summary>
+    public IEnumerable<(string Called, string Caller)> Pairs => _written.Keys;
+
+    /// <summary>The intention with exactly these names, or null if there is none.</summary>
+    public Intention? FindExact(string source, string destination) => _written.GetValueOrDefault((destination, source));
 
     public Intention For(string source, string destination)
     {
@@ -58,25 +61,15 @@ public sealed class Intentions
                 isWritten
                 && !_written.ContainsKey(key)
                 && !entry.Has("jwt")
-                && source.Count("permissions", "sameness_group") == 0
+                && !source.Has("sameness_group")
                 && Tenancy.IsDefault(entry.Map)
                 && Tenancy.IsDefault(source.Map);
-            _written[key] = new Intention(
-                isClear
-                    ? source.Text("action") switch
-                    {
-                        "allow" => true,
-                        "deny" => false,
-                        _ => null,
-                    }
-                    : null,
-                source.Map
-            );
+            bool? allows = isClear && source.Has("action") ? source.Text("action") == "allow" : null;
+            _written[key] = new Intention(allows, source.Map)
+            {
+                Permissions = isClear ? [.. source.Items("permissions")] : [],
+                AllowsUnmatched = _default.Allows,
+            };
         }
     }
 }
-
-/// <summary>What the intentions decide about a call, and the source that decides it.</summary>
-/// <param name="Allows">Null if it depends on the request, or on something that isn't in the inventory.</param>
-/// <param name="Source">The intention in the inventory. Null for the default.</param>
-public readonly record struct Intention(bool? Allows, MapValue? Source);

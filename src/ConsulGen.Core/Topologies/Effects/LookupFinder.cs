@@ -1,0 +1,275 @@
+using ConsulGen.Core.Consul;
+using ConsulGen.Core.Formats;
+using ConsulGen.Core.Text;
+
+namespace ConsulGen.Core.Topologies;
+
+/// <summary>Lists the look-ups of one datacenter. Hosts that share a line of the inventory share a look-up.</summary>
+internal sealed partial class LookupFinder(Topology topology, Datacenter datacenter, LookupResolver resolver)
+{
+    /// <summary>The limit of RFC 1035, in characters.</summary>
+    private const int MaxDnsName = 253;
+
+    private static readonly (string Key, TargetKind Kind)[] UsesKeys =
+    [
+        ("services", TargetKind.Service),
+        ("queries", TargetKind.Query),
+        ("keys", TargetKind.Key),
+    ];
+
+    private readonly List<Lookup> _lookups = [];
+    private readonly MeshEntries _entries = ServiceMesh.ForTopology(topology).EntriesIn(datacenter.Name);
+    private readonly Dictionary<string, Authorizer> _readRights = [];
+
+    public static ImmutableArray<Lookup> Find(Topology topology)
+    {
+        var resolver = new LookupResolver(topology);
+        return [.. topology.Datacenters.SelectMany(one => new LookupFinder(topology, one, resolver).Find())];
+    }
+
+    private List<Lookup> Find()
+    {
+        AddQueries();
+        AddUpstreams();
+        AddGateways();
+        AddSubsets();
+        AddUsesOfHosts();
+        AddUsesOfApps();
+        AddPresets();
+        AddScrapeJobs();
+        AddNamesInKeys();
+        AddWatches();
+        return _lookups;
+    }
+
+    /// <summary>A template with variables has an answer only for the names that its users ask for.</summary>
+    private void AddQueries()
+    {
+        foreach (var query in topology.PreparedQueries.Where(query => query.Datacenter == datacenter.Name))
+        {
+            var user = new ConsulUser(UserKind.Query, query.Name);
+            if (!query.Definition.HasPlaceholders && query.Definition["service"] is { } service)
+                Add(Create(LookupKind.Query, user, TargetKind.Query, query.Name, service.Span));
+        }
+    }
+
+    private void AddUpstreams()
+    {
+        var upstreams =
+            from defined in topology.UsesMesh ? AgentDefinitions.FromAgent(datacenter.Agents) : []
+            from service in defined.Services
+            from upstream in DefinitionKeys.UpstreamsOf(service)
+            where Tenancy.IsDefault(service)
+            let caller = DefinitionKeys.SidecarOf(service)?.Service ?? "a proxy"
+            let target = MeshTarget.FromUpstream(new EntryFields(upstream))
+            let span = (upstream["destination_name"] ?? upstream).Span
+            group (Host)defined.Agent by (caller, target, upstream.Number("local_bind_port"), span);
+        foreach (var hosts in upstreams)
+        {
+            var (caller, target, port, span) = hosts.Key;
+            AddCalls(caller, target, port, span, [.. hosts]);
+        }
+    }
+
+    private void AddGateways()
+    {
+        foreach (var entry in _entries.FindAll("ingress-gateway"))
+            foreach (var listener in entry.Items("listeners"))
+                AddServices(entry.Text("name"), listener.Items("services"));
+        foreach (var route in _entries.FindAll("http-route").Concat(_entries.FindAll("tcp-route")))
+            foreach (var parent in route.Items("parents"))
+                foreach (var rule in route.Items("rules").Append(route))
+                    AddServices(parent.Text("name"), rule.Items("services"));
+
+        void AddServices(string gateway, IEnumerable<EntryFields> services)
+        {
+            List<Host> hosts = [.. topology.Effects.Catalog.Find(datacenter.Name, gateway).Select(one => one.Agent)];
+            if (hosts.Count == 0)
+                return;
+            foreach (var service in services.Where(service => Tenancy.IsDefault(service.Map)))
+                if (service["name"] is ScalarValue name)
+                    AddCalls(gateway, new MeshTarget(name.Text), port: null, name.Span, hosts);
+        }
+    }
+
+    private void AddCalls(string caller, MeshTarget destination, int? port, SourceSpan span, List<Host> hosts)
+    {
+        if (destination.Name is "" or MeshTarget.AnyService)
+            return;
+        var user = new ConsulUser(UserKind.Service, caller);
+        foreach (var lookup in ListRouted(LookupKind.Upstream, user, destination, span.Exists ? span : hosts[0].Span))
+            Add(lookup with { Hosts = hosts, Port = port });
+    }
+
+    /// <summary>Callers without an upstream get these subsets too, in each datacenter that has the service.</summary>
+    private void AddSubsets()
+    {
+        string[] kinds = ["service-router", "service-splitter", "service-resolver"];
+        foreach (var name in kinds.SelectMany(_entries.FindAll).Select(entry => entry.Text("name")).Distinct())
+            foreach (var lookup in ListRouted(LookupKind.Subset, new(UserKind.Entry, name), new(name), default))
+            {
+                var target = lookup.Target;
+                var subset = _entries.Find("service-resolver", target.Name).In("subsets").Map.Find(target.Subset);
+                if (subset is not null && topology.Effects.Catalog.FindInMesh(target.Datacenter, target.Name).Any())
+                    Add(lookup with { Span = subset.KeySpan });
+            }
+    }
+
+    private IEnumerable<Lookup> ListRouted(LookupKind kind, ConsulUser user, MeshTarget destination, SourceSpan span)
+    {
+        if (destination.Datacenter == "")
+            destination = destination with { Datacenter = datacenter.Name };
+        foreach (var (end, share) in _entries.Route(destination).Where(route => !route.Key.IsInOtherTenancy))
+        {
+            var target = end.IsQuery
+                ? new LookupTarget(TargetKind.Query, end.Name, end.Datacenter) { IsForProxy = true }
+                : new LookupTarget(TargetKind.Mesh, end.Name, end.Datacenter) { Subset = end.Subset, Peer = end.Peer };
+            yield return new(kind, user, datacenter.Name, target, span)
+            {
+                Destination = destination.Name,
+                Share = share,
+            };
+        }
+    }
+
+    private void AddUsesOfHosts()
+    {
+        var hosts =
+            from host in datacenter.Hosts
+            where host.Settings["uses"] is MapValue
+            let agent = host as Agent
+            let holder = agent is { Acl.HasDnsToken: false } ? topology.Effects.Rights.FindForDns(agent) : null
+            select (host, host.Settings.Map("uses"), holder);
+        AddUses(hosts, app: null);
+    }
+
+    private void AddUsesOfApps()
+    {
+        var apps =
+            from agent in datacenter.Agents
+            from app in agent.Apps
+            where app.Settings["uses"] is MapValue
+            group ((Host)agent, app.Settings.Map("uses"), topology.Effects.Rights.FindForApp(agent, app)) by app.Name;
+        foreach (var hosts in apps)
+            AddUses(hosts, hosts.Key);
+    }
+
+    private void AddUses(IEnumerable<(Host Host, MapValue Uses, TokenHolder? Holder)> users, string? app)
+    {
+        var lists =
+            from user in users
+            let rights = ShareReadRights(user.Holder)
+            from key in UsesKeys
+            where user.Uses[key.Key] is ListValue
+            group user.Host by (key.Kind, Names: user.Uses[key.Key], rights);
+        // With a placeholder, each host has a list of its own.
+        foreach (var same in lists.GroupBy(list => (list.Key.Kind, Identify(list.Key.Names!), list.Key.rights)))
+        {
+            var (kind, names, rights) = same.First().Key;
+            List<Host> hosts = [.. same.SelectMany(list => list)];
+            var user = app is null ? NameAfterHosts(UserKind.Hosts, hosts) : new ConsulUser(UserKind.App, app);
+            foreach (var name in names.ListItems<ScalarValue>().Where(name => !name.HasPlaceholders))
+            {
+                if (hosts[0].Pool?.HasStandIns(name.Text) is true)
+                    continue;
+                var target = LookupTarget.Parse(kind, name.Text, datacenter.Name);
+                Add(new Lookup(LookupKind.Use, user, datacenter.Name, target, name.Span) { Hosts = hosts }, rights);
+            }
+        }
+
+        static (SourceSpan, string) Identify(Value list) => (list.Span, string.Join('\n', list.Texts()));
+    }
+
+    /// <summary>
+    /// One object for all tokens with the same rules for services, nodes and keys. Many tokens differ only in the rule
+    /// for their own agent. Null if the rights are unknown.
+    /// </summary>
+    private Authorizer? ShareReadRights(TokenHolder? holder)
+    {
+        if (holder is not { HasUnknownRights: false, Rights: var rights })
+            return null;
+        var resources = rights.Resources.Where(resource => resource.Kind is "service" or "node" or "key");
+        var rules = string.Join('\n', resources.Select(resource => $"{resource} {rights.GetAccess(resource)}"));
+        return _readRights.GetOrAdd(rules, _ => rights);
+    }
+
+    private void AddPresets()
+    {
+        var items =
+            from agent in datacenter.Agents
+            from app in agent.Apps
+            from item in app.Preset.LooksUp.Entries
+            group (Host)agent by (app.Name, app.Span, item);
+        foreach (var hosts in items)
+        {
+            var (app, span, item) = hosts.Key;
+            var kind = item.Key == "tag" ? TargetKind.Tag : TargetKind.Service;
+            var lookup = Create(LookupKind.Preset, new(UserKind.App, app), kind, $"{item.Value}", span);
+            Add(lookup with { Hosts = [.. hosts] });
+        }
+    }
+
+    private void AddScrapeJobs()
+    {
+        foreach (var job in topology.Monitoring?.Jobs ?? [])
+            Add(Create(LookupKind.ScrapeJob, new(UserKind.ScrapeJob, job.Name), TargetKind.Tag, job.Tag, job.Span));
+    }
+
+    private void AddNamesInKeys()
+    {
+        var domains = datacenter.Agents.IsEmpty ? ["consul"] : DnsService.DomainsOf(datacenter.Agents[0]);
+        foreach (var pair in topology.KvPairs.Where(pair => pair.Datacenter == datacenter.Name))
+        {
+            var user = new ConsulUser(UserKind.Key, pair.Key);
+            foreach (var (target, port) in domains.SelectMany(domain => FindNames(pair.Value, "." + domain)).Distinct())
+                Add(new Lookup(LookupKind.KeyValue, user, datacenter.Name, target, pair.Span) { Port = port });
+        }
+    }
+
+    private IEnumerable<(LookupTarget Target, int? Port)> FindNames(string text, string suffix)
+    {
+        if (!text.Contains(suffix, StringComparison.OrdinalIgnoreCase))
+            yield break;
+        foreach (Match match in HostAndPort().Matches(text))
+        {
+            var name = match.Groups["host"].Value.TrimEnd('.');
+            if (name.Length > MaxDnsName || !name.EndsWith(suffix, StringComparison.OrdinalIgnoreCase))
+                continue;
+            int? port = int.TryParse(match.Groups["port"].Value, CultureInfo.InvariantCulture, out var n) ? n : null;
+            if (LookupTarget.ParseDnsName(name[..^suffix.Length], datacenter.Name) is { } target)
+                yield return (target, port);
+        }
+    }
+
+    private void AddWatches()
+    {
+        var watches =
+            from agent in datacenter.Agents
+            from watch in agent.Config["watches"].ListItems<MapValue>()
+            let name = (watch["service"] ?? watch["key"] ?? watch["prefix"]) as ScalarValue
+            where name is not null && watch["peer"] is null
+            let kind = watch["service"] is null ? TargetKind.Key : TargetKind.Service
+            from tag in watch["tag"]?.Texts().DefaultIfEmpty("") ?? [""]
+            let target = new LookupTarget(kind, name.Text, watch.Text("datacenter") ?? datacenter.Name) { Tag = tag }
+            group (Host)agent by (target, name.Span);
+        foreach (var hosts in watches)
+        {
+            var (target, span) = hosts.Key;
+            var user = NameAfterHosts(UserKind.Watch, hosts);
+            Add(new Lookup(LookupKind.Watch, user, datacenter.Name, target, span) { Hosts = [.. hosts] });
+        }
+    }
+
+    private static ConsulUser NameAfterHosts(UserKind kind, IEnumerable<Host> hosts) =>
+        new(kind, HostNames.Short(hosts.Select(host => host.Name), maxNames: 3));
+
+    private Lookup Create(LookupKind kind, ConsulUser user, TargetKind targetKind, string name, SourceSpan span) =>
+        new(kind, user, datacenter.Name, new LookupTarget(targetKind, name, datacenter.Name), span);
+
+    private void Add(Lookup lookup, Authorizer? rights = null) =>
+        _lookups.Add(lookup with { Answer = resolver.Resolve(lookup.Target, datacenter.Name, rights) });
+
+    /// <summary>A whole name. After one of the excluded signs, it is only the end of a template or a pattern.</summary>
+    [GeneratedRegex(@"(?<![\w.}>*%$\\-])(?<host>\w[\w.-]*)(:(?<port>[0-9]{1,5})\b)?")]
+    private static partial Regex HostAndPort();
+}

@@ -1,0 +1,56 @@
+using ConsulGen.Core.Formats;
+using ConsulGen.Core.Text;
+
+namespace ConsulGen.Core.Topologies;
+
+/// <summary>One instance of a service in the <see cref="Catalog"/>. In a pool, it stands for all machines.</summary>
+/// <param name="Definition">In Consul's keys. For an app's service, only what the inventory declares.</param>
+public sealed record ServiceInstance(string Name, Agent Agent, MapValue Definition)
+{
+    /// <summary>The app that registers it. Null if the agent does.</summary>
+    public App? App { get; init; }
+
+    /// <summary>The service for which it is a sidecar. Null if it is no sidecar.</summary>
+    public string? SidecarFor { get; init; }
+
+    /// <summary>Identifies it in its datacenter, also across two inventories.</summary>
+    public (string Host, string Service) Id => (Agent.Name, Definition.Text("id") ?? Name);
+
+    public int? Port => Definition.Number("port");
+
+    public IEnumerable<string> Tags => Definition["tags"].ListItems<ScalarValue>().Select(tag => tag.Text);
+
+    /// <summary>The position of its app or definition, or else of its host.</summary>
+    public SourceSpan Span => App?.Span ?? (Definition.Span.Exists ? Definition.Span : Agent.Span);
+
+    /// <summary>Whether it has a tag. Null if a program, or a machine of a pool, can add the tag.</summary>
+    /// <param name="comparer">DNS and queries ignore case, but filters don't.</param>
+    public bool? HasTag(string tag, StringComparer comparer)
+    {
+        if (Tags.Contains(tag, comparer))
+            return true;
+        var hasUnknownTags = Definition.Flag("enable_tag_override") is true || IsSetOnHost(Definition["tags"]);
+        return hasUnknownTags ? null : false;
+    }
+
+    /// <summary>Whether its <c>meta</c> has a value. Null if only the app or the host knows.</summary>
+    public bool? HasMeta(string key, string value)
+    {
+        var actual = Definition.Map("meta")[key];
+        return actual is null && App is not null ? null : Compare(actual, value);
+    }
+
+    /// <summary>Whether its <c>node_meta</c> has a value. Null if only the host knows.</summary>
+    public bool? HasNodeMeta(string key, string value)
+    {
+        var actual = Agent.Config.Map("node_meta")[key];
+        var isAddedByConsul = key.StartsWith("consul-", StringComparison.Ordinal);
+        return actual is null && (isAddedByConsul || !Agent.IsManaged) ? null : Compare(actual, value);
+    }
+
+    private bool? Compare(Value? actual, string expected) =>
+        IsSetOnHost(actual) ? null : (actual as ScalarValue)?.Text == expected;
+
+    private bool IsSetOnHost(Value? value) =>
+        value is not null && (value.HoldsSecret || Agent.Pool?.FindStandIn(value) is not null);
+}

@@ -1,0 +1,38 @@
+using ConsulGen.Core.Text;
+
+namespace ConsulGen.Import;
+
+/// <summary>Finds what <see cref="AgentLinter"/> doesn't judge, so that "no problems" promises no more.</summary>
+public static class SkippedInput
+{
+    /// <summary>The directives outside of <c>[Service]</c> that each unit has.</summary>
+    private static readonly string[] Routine = ["After", "Description", "Documentation", "WantedBy", "Wants"];
+
+    /// <summary>The files that no agent reads, and the directives that no rule reads, each with a sentence.</summary>
+    public static IEnumerable<(SourceSpan Span, string Reason)> Find(ImportResult import)
+    {
+        var launches = import.Agents.Select(host => host.Found.Launch).OfType<Launch>().ToList();
+        var units = launches.SelectMany(launch => launch.UnitFiles).Distinct().ToList();
+        var judged = import.Agents.SelectMany(host => host.Found.Files, (_, file) => file.Path).ToHashSet();
+        judged.UnionWith(units.Concat(launches.Select(launch => launch.Source)).Select(file => file.Path));
+        judged.UnionWith(AgentLinter.FindSkippedFiles(import).Select(file => file.Path));
+
+        var notes = import.Findings.Where(note => note.Rule is ImportRules.OtherFile or ImportRules.NotCarriedOver);
+        foreach (var note in notes.Where(note => note.Span is { Line: 1, Column: 1 } && judged.Add(note.Span.Path)))
+            yield return AgentCommand.IsConfigFile(note.Span.Path) || note.Rule != ImportRules.OtherFile
+                ? (note.Span, note.Message)
+                : (note.Span, "Consul reads only files that end with .hcl or .json, and this one starts no agent.");
+
+        var directives = units.SelectMany(unit => IniText.Lines(unit)).Where(IsSkipped);
+        foreach (var line in directives.DistinctBy(line => line.Setting!.Value.Key))
+            yield return (line.Span, $"No rule reads `{line.Setting!.Value.Key.Truncate()}` in this section.");
+        if (launches.Find(launch => !launch.Supervisor.IsEmpty) is { } program)
+            yield return (program.Span, "Of a supervisor program, rules read only `command` and `user`.");
+    }
+
+    private static bool IsSkipped(IniText.Line line) =>
+        line is { Section: not "Service", Setting: var (key, value) }
+        && !Routine.Contains(key)
+        && value != "network-online.target"
+        && !(StartConditions.Directives.Contains(key) && value.StartsWith("/etc/consul", StringComparison.Ordinal));
+}

@@ -1,0 +1,92 @@
+using ConsulGen.Core.Consul;
+using ConsulGen.Core.Formats;
+using ConsulGen.Core.Topologies;
+
+namespace ConsulGen.Plan;
+
+/// <summary>Lists the differences that belong to no host: objects in Consul, networks, and Prometheus.</summary>
+internal sealed class ClusterDifferences(TopologyChange change, ClusterObjects objects)
+{
+    public IEnumerable<Difference> List() => [.. ForObjects(), .. ForNetworks(), .. ForTemplates(), .. ForPrometheus()];
+
+    /// <summary>In a new cluster, nothing depends on an object yet.</summary>
+    private IEnumerable<Difference> ForObjects() =>
+        from pair in change.Old.Datacenters.IsEmpty ? [] : objects.Changes
+        let item = (pair.New ?? pair.Old)!
+        from difference in Compare(item, pair.Old?.Body, pair.New?.Body)
+        select difference with
+        {
+            Type = item.Type,
+            Name = item.Name,
+            OldOwner = pair.Old?.Body,
+            NewOwner = pair.New?.Body,
+        };
+
+    private IEnumerable<Difference> Compare(ClusterObject item, MapValue? old, MapValue? next)
+    {
+        return item.Type switch
+        {
+            ClusterObjects.Entry =>
+                from field in Difference.CompareFields(Respell(old), Respell(next))
+                select Create($"config_entries.{new EntryFields(item.Body).Kind}.{field.Key}", field.Old, field.New),
+            ClusterObjects.ExternalService => HostDifferences.ForService(item.Name, old, next),
+            ClusterObjects.Query => Split("prepared_queries"),
+            ClusterObjects.AuthMethod => Split("acl.auth_methods"),
+            ClusterObjects.Key => [Create("kv", old?["value"], next?["value"])],
+            ClusterObjects.Peer => [Create("federation", old, next)],
+            ClusterObjects.Role => [Create("acl.roles", old, next)],
+            ClusterObjects.Policy when !item.IsDerived => [Create("acl.policies", old, next)],
+            ClusterObjects.Token when IsApiToken(item.Name) => [Create("acl.api_tokens", old, next)],
+            // The other tokens and policies follow from hosts, services and apps.
+            ClusterObjects.Policy or ClusterObjects.Token => [],
+            _ => [Create(item.Type, old, next)],
+        };
+
+        IEnumerable<Difference> Split(string key) =>
+            Difference.Split(key, old, next).Select(value => Create(value.Path, value.Old, value.New));
+    }
+
+    private bool IsApiToken(string name) =>
+        change.Old.AclDefinitions.ApiTokens.Concat(change.New.AclDefinitions.ApiTokens).Any(one => one.Name == name);
+
+    /// <summary>The fields of an entry in snake case, without its kind and name.</summary>
+    private static MapValue Respell(MapValue? entry)
+    {
+        var naming = JsonNamingPolicy.SnakeCaseLower;
+        var fields = (entry?.Entries ?? []).Select(one => one with { Key = naming.ConvertName(one.Key) });
+        return MapValue.Sorted(fields).Without("kind", "name");
+    }
+
+    private IEnumerable<Difference> ForNetworks()
+    {
+        var old = ListValue.From(change.Old.Datacenters.SelectMany(datacenter => datacenter.Networks));
+        var next = ListValue.From(change.New.Datacenters.SelectMany(datacenter => datacenter.Networks));
+        if (!ValueComparison.AreEqual(old, next))
+            yield return Create("networks", old, next);
+    }
+
+    /// <summary>The changed templates that no running host shows: those of new hosts, and of Prometheus.</summary>
+    private IEnumerable<Difference> ForTemplates() =>
+        from key in TopologyDifference.CompareTemplates(change.Old, change.New)
+        where !change.Hosts.Any(host => host.Keys.Any(own => own.Path == key.Path))
+        select Create(key.Path, key.Old, key.New);
+
+    private IEnumerable<Difference> ForPrometheus()
+    {
+        var old = change.Old.Monitoring?.Source;
+        var next = change.New.Monitoring?.Source;
+        var settings = Difference.Split("prometheus", old?.Without("jobs"), next?.Without("jobs"));
+        foreach (var (path, before, after) in settings)
+            yield return Create(path, before, after) with { OldOwner = old, NewOwner = next };
+
+        foreach (var job in Difference.CompareFields(old?.Map("jobs"), next?.Map("jobs")))
+            foreach (var (key, before, after) in Difference.CompareFields(job.Old as MapValue, job.New as MapValue))
+                yield return new Difference($"prometheus.jobs.{key}", $"prometheus.jobs.{job.Key}.{key}", before, after)
+                {
+                    OldOwner = job.Old as MapValue,
+                    NewOwner = job.New as MapValue,
+                };
+    }
+
+    private static Difference Create(string key, Value? old, Value? next) => new(key, key, old, next);
+}

@@ -1,0 +1,117 @@
+using ConsulGen.Core.Consul;
+using ConsulGen.Core.Text;
+using ConsulGen.Core.Topologies;
+
+namespace ConsulGen.Plan;
+
+/// <summary>Compares which callers the generated firewalls let through. See <see cref="Connections"/>.</summary>
+internal sealed class CallerLockedOut : RiskRule
+{
+    private static readonly string[] ClientPorts = ["http", "https", "grpc", "grpc_tls", "dns"];
+
+    public override bool InterruptsServices => true;
+
+    public override ImmutableArray<string> JudgedKeys => ["firewall", "networks", "prometheus.address"];
+
+    /// <summary>The inventory doesn't show who is in a public network, or in the rest of a widened one.</summary>
+    public override bool Judges(Difference difference, TopologyChange change)
+    {
+        if (difference.Key != "firewall")
+            return change.Old.Hosts.All(host => host.Firewall is null) || !difference.AddedTexts.Any(IsPublic);
+        if (difference is not { OldHost.Firewall: { } old, NewHost.Firewall: { } next })
+            return true;
+        foreach (var allowed in next.Allowed)
+        {
+            var sources = old.Allowed.Where(one => one.Port == allowed.Port).SelectMany(one => one.Sources).ToList();
+            foreach (var added in allowed.Sources.Except(sources).Where(Network.IsValid))
+                if (IsPublic(added) || sources.Where(Network.IsValid).Any(new AddressSet([added]).Contains))
+                    return false;
+        }
+
+        return true;
+
+        static bool IsPublic(string source) => Network.IsValid(source) && !Network.IsPrivate(source);
+    }
+
+    public override void Check(TopologyChange change, Report report)
+    {
+        var addresses = change.New.Hosts.Select(host => host.Address).ToHashSet();
+        var vacated = change.Old.Hosts.Where(host => !addresses.Contains(host.Address)).ToLookup(host => host.Address);
+        ReportClosedPorts(change, vacated, report);
+        ReportNewListeners(change, report);
+        foreach (var host in (change.New.Monitoring?.Addresses ?? []).SelectMany(address => vacated[address]))
+            report(
+                Severity.Warning,
+                change.New.Monitoring!.Source["address"]!.Span,
+                $"Prometheus runs on {host.Name}, but no host will have its address {host.Address}.",
+                "Keep the host, or set `prometheus.address` to the new address of Prometheus.",
+                [host.Name],
+                users: [new(UserKind.Network, host.Address)]
+            );
+    }
+
+    /// <param name="vacated">The old hosts whose address no host has afterwards.</param>
+    private static void ReportClosedPorts(TopologyChange change, ILookup<string, Host> vacated, Report report)
+    {
+        var closed =
+            from host in change.Hosts
+            from caller in host.Keys.SelectMany(key => key.LockedOut)
+            where !vacated.Contains(caller.Source)
+            group (host.Host, caller.Port) by (caller.Source, caller.IsPrometheus);
+        foreach (var ports in closed)
+        {
+            var (source, isPrometheus) = ports.Key;
+            // If Prometheus keeps its address, it no longer connects to these ports.
+            if (isPrometheus && change.New.Monitoring?.Addresses.Contains(source) is not false)
+                continue;
+            var hosts = ports.Select(port => port.Host).DistinctBy(host => host.BundlePath).ToList();
+            var caller = isPrometheus ? $"Prometheus at {source}" : $"Callers from `{source}`";
+            if (source == AllowedSources.Anyone)
+                caller = "Callers outside of `firewall.allow`";
+            var setting = isPrometheus ? change.New.Monitoring!.Source["address"] : hosts[0].Firewall!.Source["allow"];
+            report(
+                Severity.Warning,
+                setting is { Span.Exists: true } ? setting.Span : hosts[0].Firewall!.Span,
+                $"{caller} can no longer reach the port {Sentences.List(ports.Select(port => $"`{port.Port}`"))} of "
+                    + $"{PlanText.Describe(hosts, change)}, because the firewall drops these connections.",
+                isPrometheus
+                    ? "Check `prometheus.address`. While Prometheus moves, list both addresses."
+                    : "Keep these callers in `firewall.allow` or `ui.allow`, until they no longer connect.",
+                hosts.Select(host => host.Name),
+                users: [new(UserKind.Network, source)]
+            );
+        }
+    }
+
+    private static void ReportNewListeners(TopologyChange change, Report report)
+    {
+        var agents = change.Agents.Where(agent => agent is { IsSame: false, Old: not null, New.Firewall: not null });
+        foreach (var same in agents.GroupBy(agent => Sentences.List(ListUselessListeners(agent, change.New))))
+            if (same.Key != "")
+                report(
+                    Severity.Warning,
+                    same.First().SpanOf("addresses", "client_addr", "ports"),
+                    $"{PlanText.Describe(same.Select(agent => agent.Agent), change)} will offer {same.Key} on the "
+                        + "network, but the firewall lets no other machine or container connect.",
+                    "Add the networks of the callers to `firewall.allow`. For local callers, listen on 127.0.0.1.",
+                    same.Select(agent => agent.Name)
+                );
+    }
+
+    /// <summary>One setting can open several listeners, so it has a purpose if one of them has a caller.</summary>
+    private static IEnumerable<string> ListUselessListeners(AgentChange change, Topology topology)
+    {
+        var agent = change.Agent;
+        var opened = ClientPorts
+            .Where(p => Listening.IsOpen(agent, p) && !Listening.IsOpen(change.Old!, p) && IsSet(p))
+            .ToList();
+        var reached = topology.Effects.Reach.OpenPortsOf(agent).Where(port => !port.From.IsEmpty);
+        if (opened.Count == 0 || reached.Any(port => opened.Contains(port.Name)))
+            return [];
+        return opened.Select(port => $"`{port}`");
+
+        // A new version can open a port by default.
+        bool IsSet(string port) =>
+            (change.Key("addresses." + port) ?? change.Key("client_addr") ?? change.Key("ports." + port)) is not null;
+    }
+}

@@ -1,0 +1,78 @@
+using ConsulGen.Core.Text;
+using ConsulGen.Core.Topologies;
+
+namespace ConsulGen.Plan;
+
+/// <summary>For an app that registers a service, service-removed and service-capacity-lost report the same.</summary>
+internal sealed class AppRemoved : RiskRule
+{
+    /// <summary>With fewer members, a cluster of Vault, Nomad or Patroni may not survive the next failure.</summary>
+    private const int MinMembers = 3;
+
+    public override bool InterruptsServices => true;
+
+    public override ImmutableArray<string> JudgedKeys => ["apps"];
+
+    public override bool Judges(Difference difference, TopologyChange change)
+    {
+        if (difference.Key != "apps")
+            return false;
+        if (difference.Old is null)
+            return true;
+        var agent = (Agent)difference.OldHost!;
+        var app = agent.Apps.First(one => $"apps.{one.Name}" == difference.Name);
+        if (!app.Preset.HasState)
+            return !app.Preset.RunsJobs;
+        var datacenter = change.Datacenter(agent.Datacenter)!;
+        var members = CountMembers(datacenter.New);
+        return members == 0 || members >= Math.Min(MinMembers, CountMembers(datacenter.Old));
+
+        int CountMembers(Datacenter? one) =>
+            (one?.Agents ?? []).SelectMany(host => host.Apps).Count(other => other.Groups.SequenceEqual(app.Groups));
+    }
+
+    public override void Check(TopologyChange change, Report report)
+    {
+        foreach (var datacenter in change.Datacenters.Where(d => d is { Old: not null, New: not null }))
+        {
+            var services = change.OldOf(datacenter.Name).Effects.Catalog.ListServices(datacenter.Name);
+            var registering = services.SelectMany(all => all, (_, instance) => instance.App?.Name).ToHashSet();
+            var remaining = ListApps(datacenter.New!);
+            var keptHosts = datacenter.New!.Agents.Select(agent => agent.Name).ToHashSet();
+            foreach (var hosts in ListApps(datacenter.Old!).Where(app => !registering.Contains(app.Key)))
+            {
+                var left = remaining[hosts.Key].Select(one => one.Agent).ToList();
+                var gone = hosts.Select(one => one.Agent.Name).Except(left.Select(agent => agent.Name)).ToList();
+                var losesMost = 2 * left.Count < hosts.Count() && left.TrueForAll(agent => agent.Pool is null);
+                // On a host that stays, the program can still be running.
+                var mayStillRun = left.Count < hosts.Count() && gone.Exists(keptHosts.Contains);
+                var app = hosts.First().App;
+                if (!(losesMost || mayStillRun) || IsRetired(app, change))
+                    continue;
+                var user = new ConsulUser(UserKind.App, app.Name);
+                report(
+                    Severity.Warning,
+                    app.Span,
+                    $"{user.ToString().Capitalize()} loses its access to Consul on {HostNames.Short(gone)} "
+                        + $"({hosts.Count()} -> {Quantity.Format(left.Count, "host")} in {datacenter.Name}).",
+                    "Check that the application no longer needs to run there, and stop it first.",
+                    gone,
+                    users: [user]
+                );
+            }
+        }
+    }
+
+    /// <summary>Whoever removes an app together with its policy means to.</summary>
+    private static bool IsRetired(App app, TopologyChange change) =>
+        app.Grant.Policies.Any(policy => Defines(change.Old, policy.Text) && !Defines(change.New, policy.Text));
+
+    private static bool Defines(Topology topology, string policy) =>
+        topology.AclDefinitions.Policies.Any(one => one.Name == policy);
+
+    private static ILookup<string, (Agent Agent, App App)> ListApps(Datacenter datacenter) =>
+        datacenter
+            .Agents.SelectMany(agent => agent.Apps, (agent, app) => (Agent: agent, App: app))
+            .Where(one => one.App.Preset != AppPreset.Envoy)
+            .ToLookup(one => one.App.Name);
+}

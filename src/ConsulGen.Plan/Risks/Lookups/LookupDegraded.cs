@@ -1,0 +1,184 @@
+using ConsulGen.Core.Consul;
+using ConsulGen.Core.Formats;
+using ConsulGen.Core.Text;
+using ConsulGen.Core.Topologies;
+
+namespace ConsulGen.Plan;
+
+internal sealed class LookupDegraded : LookupRisk
+{
+    /// <summary>The tags with which databases mark the one instance that takes writes.</summary>
+    private static readonly string[] LeaderTags = ["leader", "master", "primary"];
+
+    public override ImmutableArray<string> JudgedKeys =>
+        [
+            "agent.node_meta",
+            "config_entries.service-resolver.default_subset",
+            "config_entries.service-resolver.failover",
+            "config_entries.service-resolver.subsets",
+            "config_entries.service-splitter.splits",
+            "prepared_queries.failover",
+            "prepared_queries.node_meta",
+            "prepared_queries.service",
+            "prepared_queries.service_meta",
+            "prepared_queries.tags",
+            "prometheus.jobs.tag",
+            "services.meta",
+            "services.tags",
+        ];
+
+    public override bool Judges(Difference difference, TopologyChange change) =>
+        difference.Key.Split('.') switch
+        {
+            ["services", "tags"] => !difference.AddedTexts.Concat(difference.RemovedTexts).Any(ConfiguresProxy),
+            ["prepared_queries", ..] =>
+                difference.NewOwner is { HasPlaceholders: false } query && IsDeclared(query.Text("service"), change),
+            ["config_entries", _, var field] => IsRoutingJudged(field, difference, change),
+            _ => true,
+        };
+
+    protected override Loss? FindLoss(LookupChange lookup, TopologyChange change)
+    {
+        var old = lookup.Old!.Answer;
+        var next = lookup.New.Answer;
+        if (old.Outcome != Outcome.Found || next.IsEmpty)
+            return null;
+        if (lookup.New.Target.Kind == TargetKind.Tag)
+            return FindLostServices(lookup, change);
+        if (next.Outcome != Outcome.Found)
+            return null;
+        return FindFailover(old, next)
+            ?? FindOtherSelection(lookup, change)
+            ?? FindSecondLeader(old, next)
+            ?? FindOverload(lookup)
+            ?? FindClosedPort(lookup);
+    }
+
+    /// <summary>Traefik and Fabio take their routes from such tags.</summary>
+    private static bool ConfiguresProxy(string tag) =>
+        tag.StartsWith("traefik.", StringComparison.Ordinal) || tag.StartsWith("urlprefix-", StringComparison.Ordinal);
+
+    private static bool IsDeclared(string? service, TopologyChange change) =>
+        change.New.Effects.Catalog.Declares(service ?? "");
+
+    /// <summary>The inventory doesn't show whether another service can take the calls.</summary>
+    private static bool IsRoutingJudged(string field, Difference difference, TopologyChange change)
+    {
+        var entry = new EntryFields((difference.NewOwner ?? difference.OldOwner)!);
+        var name = entry.Text("name");
+        if (!IsDeclared(name, change))
+            return false;
+        var items = entry.In(field).Map.Entries.Select(e => new EntryFields(e.Value as MapValue ?? MapValue.Empty));
+        return field switch
+        {
+            "default_subset" => difference.New is not null,
+            "failover" => difference.Old is null && items.All(f => f.Items("targets").Append(f).All(KeepsService)),
+            "subsets" => items.All(subset => ServiceFilter.Parse(subset.Text("filter")) is not null),
+            _ => difference.Old.ListItems<MapValue>().Concat(difference.New.ListItems<MapValue>()).All(IsPlainSplit),
+        };
+
+        bool KeepsService(EntryFields target) => !target.Has("service") || target.Text("service") == name;
+
+        bool IsPlainSplit(MapValue split) =>
+            KeepsService(new EntryFields(split)) && split.Entries.All(value => value.Value is ScalarValue);
+    }
+
+    private static Loss? FindLostServices(LookupChange lookup, TopologyChange change)
+    {
+        var remaining = lookup.New.Answer.Instances.ToLookup(instance => instance.Name, instance => instance.Id);
+        var lost = new List<string>();
+        foreach (var service in lookup.Old!.Answer.Instances.GroupBy(one => one.Name, one => one.Id))
+        {
+            var running = change.New.Effects.Catalog.Find(lookup.New.Target.Datacenter, service.Key).Select(i => i.Id);
+            var untagged = service.Except(remaining[service.Key]).Intersect(running).Select(id => id.Host).ToList();
+            if (!remaining.Contains(service.Key))
+                lost.Add($"`{service.Key.Truncate()}`");
+            else if (untagged.Count > 0)
+                lost.Add($"`{service.Key.Truncate()}` on {HostNames.Short(untagged)}");
+        }
+
+        const string Help = "Keep the tag on each service that stays. A list of tags replaces an inherited one.";
+        return lost.Count == 0 ? null : new Loss($"no longer finds {Sentences.List(lost)}", Help);
+    }
+
+    private static Loss? FindFailover(Answer old, Answer next)
+    {
+        if (next.HasFailedOver && !old.HasFailedOver)
+            return new Loss(
+                $"loses its own instances, and fails over to {DescribeHosts(next.Instances)}",
+                "Check that these instances can take the requests. Or keep a local one."
+            );
+        if (!next.HasFailedOver && !old.HasFailedOver && CanFailOver(old) && !CanFailOver(next))
+            return new Loss("can no longer fail over", "Keep `failover`, and an instance in one of its targets.");
+        return null;
+
+        // A list that all datacenters inherit can name the datacenter itself.
+        static bool CanFailOver(Answer answer) =>
+            answer.Failovers.Any(other => !other.IsEmpty && !other.Instances.SequenceEqual(answer.Instances));
+    }
+
+    /// <summary>Finds instances that enter or leave the answer, although they stay as they are.</summary>
+    private static Loss? FindOtherSelection(LookupChange lookup, TopologyChange change)
+    {
+        const string Help = "Check that its users expect these instances. Or keep its tags, its filter and its rights.";
+        var old = lookup.Old!.Answer;
+        var next = lookup.New.Answer;
+        if (lookup.Old.Target != lookup.New.Target || old.HasFailedOver || next.HasFailedOver)
+            return null;
+        if (FindUnchanged(next, old, change.OldOf(lookup.New.Datacenter)) is [_, ..] entered)
+            return new Loss($"will return {DescribeHosts(entered)}, which it didn't select before", Help);
+        if (FindUnchanged(old, next, change.New) is [_, ..] left)
+            return new Loss($"no longer selects {DescribeHosts(left)}", Help);
+        return null;
+    }
+
+    /// <summary>The instances of one answer that the other lacks, although the other's catalog has them.</summary>
+    private static List<ServiceInstance> FindUnchanged(Answer one, Answer other, Topology otherTopology)
+    {
+        var missing = one.Instances.ExceptBy(other.Instances.Select(i => i.Id), instance => instance.Id).ToList();
+        if (missing.Count == 0)
+            return [];
+        var all = otherTopology.Effects.Catalog.Find(missing[0].Agent.Datacenter, missing[0].Name).ToLookup(i => i.Id);
+        return missing.FindAll(instance => all[instance.Id].Any(twin => LookupChange.HaveSameLabels(twin, instance)));
+    }
+
+    private static Loss? FindSecondLeader(Answer old, Answer next)
+    {
+        if (old.Instances is not [var leader] || next.Instances.Count < 2)
+            return null;
+        var shared = leader.Tags.Where(one => next.Instances.All(instance => instance.Tags.Contains(one)));
+        if (shared.Intersect(LeaderTags).FirstOrDefault() is not { } tag)
+            return null;
+        return new Loss(
+            $"finds more than one `{tag}`: {DescribeHosts(next.Instances)}",
+            "Give this tag to only one instance, unless all of them can take writes."
+        );
+    }
+
+    /// <summary>A canary that gets up to half of the calls is an ordinary step of a rollout.</summary>
+    private static Loss? FindOverload(LookupChange lookup)
+    {
+        const double RoundingError = 1e-9;
+        var next = lookup.New;
+        var isDoubled = LookupChange.ComputeLoad(next) > (2 * lookup.OldLoad) + RoundingError;
+        if (lookup.OldLoad == 0 || !isDoubled || next.Answer.Instances.Any(instance => instance.Agent.Pool is not null))
+            return null;
+        const string Help = "Check that these instances can handle the requests.";
+        var instances = Quantity.Format(next.Answer.Instances.Count, "instance");
+        if (lookup.Old!.Target == next.Target && lookup.Old.Share == next.Share)
+            return new Loss($"loses most of its instances ({lookup.Old.Answer.Instances.Count} -> {instances})", Help);
+        var percent = (int)Math.Round(next.Share * 100);
+        return percent > 50 ? new Loss($"gets {percent}% of the calls with {instances}", Help) : null;
+    }
+
+    private static Loss? FindClosedPort(LookupChange lookup) =>
+        lookup.New is { Kind: LookupKind.KeyValue, Port: { } port } next
+        && lookup.Old!.Answer.Instances.All(instance => instance.Port == lookup.Old.Port)
+        && next.Answer.Instances.Any(instance => instance.Port is { } own && own != port)
+            ? new Loss($"has instances that don't listen on port {port}", "Use the service's port in the key's value.")
+            : null;
+
+    private static string DescribeHosts(IReadOnlyList<ServiceInstance> instances) =>
+        $"`{(instances[0].SidecarFor ?? instances[0].Name).Truncate()}` on "
+        + HostNames.Short(instances.Select(instance => instance.Agent.Name).Distinct(), maxNames: 3);
+}

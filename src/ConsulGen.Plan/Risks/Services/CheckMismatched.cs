@@ -1,0 +1,111 @@
+using ConsulGen.Core.Consul;
+using ConsulGen.Core.Formats;
+using ConsulGen.Core.Text;
+using ConsulGen.Core.Topologies;
+
+namespace ConsulGen.Plan;
+
+internal sealed partial class CheckMismatched : RiskRule
+{
+    private static readonly string[] TargetKeys = ["http", "tcp", "udp", "grpc", "h2ping"];
+
+    public override bool InterruptsServices => true;
+
+    public override ImmutableArray<string> JudgedKeys => ["services.check", "services.port"];
+
+    public override bool Judges(Difference difference, TopologyChange change)
+    {
+        if (difference is not { OldOwner: { } old, NewOwner: { } next })
+            return false;
+        var checks = AgentDefinitions.ChecksOf(next);
+        // The deployment waits for the checks, so it notices a port on which nothing listens.
+        if (difference.Key == "services.port")
+            return checks.Any(ChecksOwnPort);
+
+        var oldChecks = AgentDefinitions.ChecksOf(old).Select(MoveToNewPort).ToList();
+        var added = checks.Where(check => !oldChecks.Exists(one => ValueComparison.AreEqual(one, check))).ToList();
+        if (added.Count > 0 && checks.Length == oldChecks.Count + added.Count)
+            return added.TrueForAll(ChecksOwnPort);
+        return difference.Old is not null && ValueComparison.AreEqual(MoveToNewPort(difference.Old), difference.New);
+
+        bool ChecksOwnPort(MapValue check) => ParseTarget(check) is { } target && target.Port == next.Number("port");
+
+        Value MoveToNewPort(Value value) =>
+            old.Number("port") is { } port
+                ? value.ReplaceStrings(text => Regex.Replace(text, $@":{port}\b", $":{next.Number("port")}"))
+                : value;
+    }
+
+    public override void Check(TopologyChange change, Report report)
+    {
+        var mismatches =
+            from difference in change.Differences
+            where difference.Key.Split('.') is ["services", "address" or "check" or "port", ..]
+            where difference.NewOwner is not null
+            let effect = DescribeMismatch(difference)
+            where effect is not null
+            let user = new ConsulUser(UserKind.Service, difference.NewOwner!.Text("name") ?? "")
+            group difference by (User: user, Effect: effect);
+        foreach (var same in mismatches)
+            report(
+                Severity.Warning,
+                same.First().Span,
+                $"{same.Key.User.ToString().Capitalize()} {same.Key.Effect}. Either its instances fail the check, or "
+                    + "callers get instances that don't answer.",
+                "Let the check connect to the address and the port of its own instance.",
+                same.Select(difference => difference.NewHost?.Name ?? difference.Name),
+                users: [same.Key.User]
+            );
+    }
+
+    private static string? DescribeMismatch(Difference difference)
+    {
+        var old = difference.OldOwner;
+        var next = difference.NewOwner!;
+        var agent = difference.NewHost as Agent;
+        var before = ListTargets(old ?? MapValue.Empty);
+        var after = ListTargets(next);
+        if (next.Number("port") is not { } port)
+            return null;
+
+        // A service can offer its health on a port of its own, so only a check that has left the service counts.
+        var oldPort = old?.Number("port");
+        var hasLeft = before.Exists(target => target.Port == oldPort) && !after.Exists(target => target.Port == port);
+        var neighbors = (agent?.Services ?? []).Select(service => service.Definition.Number("port"));
+        foreach (var target in after.Where(target => target.Port != port))
+            if (hasLeft || target.Port == oldPort || IsCopied(target))
+                return $"has the port {port}, but its check connects to port {target.Port}";
+
+        var elsewhere = after.Find(target => IsElsewhere(target, next, agent));
+        var wasElsewhere = old is null || before.Exists(target => IsElsewhere(target, old, difference.OldHost));
+        if (elsewhere is not null && !wasElsewhere)
+            return $"has a check that connects to another address, {elsewhere.Host}";
+        return null;
+
+        bool IsCopied(Target target) => old is null && after.Count == 1 && neighbors.Contains(target.Port);
+
+        static bool IsElsewhere(Target target, MapValue service, Host? host) =>
+            Address.IsIP(target.Host)
+            && !Address.IsLoopback(target.Host)
+            && target.Host != (service.Text("address") ?? host?.Address);
+    }
+
+    private static List<Target> ListTargets(MapValue service) =>
+        [.. AgentDefinitions.ChecksOf(service).Select(ParseTarget).OfType<Target>()];
+
+    /// <summary>Null for a check that doesn't connect to anything.</summary>
+    private static Target? ParseTarget(MapValue check)
+    {
+        if (TargetKeys.Select(check.Text).FirstOrDefault(text => text is not null) is not { } text)
+            return null;
+        var groups = Endpoint().Match(text).Groups;
+        if (!int.TryParse(groups["port"].Value, CultureInfo.InvariantCulture, out var port))
+            port = text.StartsWith("https:", StringComparison.Ordinal) ? 443 : 80;
+        return new Target(Address.Canonical(groups["host"].Value), port);
+    }
+
+    [GeneratedRegex(@"^(\w+://)?([^/@]*@)?(\[(?<host>[^\]]*)\]|(?<host>[^:/]*))(:(?<port>[0-9]+))?")]
+    private static partial Regex Endpoint();
+
+    private sealed record Target(string Host, int Port);
+}

@@ -1,0 +1,112 @@
+namespace ConsulGen.Tests.Consumers;
+
+/// <summary>Two real datacenters that hold the services and objects of one inventory at a time.</summary>
+internal sealed class LoadedCluster : IDisposable
+{
+    /// <summary>An agent without servers, which turns definitions into instances and their sidecars.</summary>
+    private const string Registrar = "registrar";
+
+    private const string AnonymousToken = "acl/token/00000000-0000-0000-0000-000000000002";
+
+    private readonly Stack<Action> _undo = [];
+
+    public LoadedCluster(string version)
+    {
+        Agents = new LoopbackAgents(version);
+        // dc2 replicates and caches nothing, so it sees each new token and policy at once.
+        var server = LoopbackAgents.Acl() + """
+            server = true, bootstrap = true, primary_datacenter = "dc1"
+            acl { token_ttl = "1ns", policy_ttl = "1ns", role_ttl = "1ns" }
+
+            """;
+        Agents.Start("dc1", server + "connect { enabled = true }");
+        var join = $"retry_join_wan = [\"{Agents.AddressOf("dc1")}\"], retry_interval_wan = \"1s\"";
+        Agents.Start("dc2", server + $"datacenter = \"dc2\", connect {{ enabled = false }}, {join}");
+        Agents.Start(Registrar, "enable_central_service_config = false");
+        Agents.Call("dc1", "kv/ready?dc=dc2", "yes");
+    }
+
+    public LoopbackAgents Agents { get; }
+
+    /// <summary>The secret of each token, by its name.</summary>
+    public Dictionary<string, string> Secrets { get; } = [];
+
+    /// <summary>Replaces all that the inventory before has loaded.</summary>
+    public void Load(Topology topology)
+    {
+        while (_undo.TryPop(out var undo))
+            undo();
+        foreach (var client in topology.Agents.Where(agent => !agent.IsServer))
+            Register(client);
+        foreach (var pair in topology.KvPairs.Where(pair => pair.Datacenter == "dc1"))
+            Agents.Call("dc1", "kv/" + pair.Key, pair.Value);
+        foreach (var query in topology.PreparedQueries)
+            Create(query.Datacenter, "POST", "query", JsonWriter.Write(query.ToApi()));
+        foreach (var entry in topology.ConfigEntries)
+            WriteEntry(entry);
+        WriteAcl(topology.RequiredSecrets.Acl.Single());
+    }
+
+    public void Dispose() => Agents.Dispose();
+
+    private void Register(Agent client)
+    {
+        var node = JsonSerializer.SerializeToNode(new { Node = client.Name, client.Address })!;
+        node["NodeMeta"] = JsonNode.Parse(JsonWriter.Write(client.Config.Map("node_meta")));
+        foreach (var body in client.Services.Select(service => RegistrationKeys.Rename(service.Definition)))
+            Agents.Call(Registrar, "agent/service/register", JsonWriter.Write(body));
+        foreach (var (_, instance) in Agents.Call(Registrar, "agent/services")!.AsObject())
+        {
+            node["Service"] = instance!.DeepClone();
+            Agents.Call(client.Datacenter, "catalog/register", node.ToJsonString());
+        }
+
+        foreach (var service in client.Services)
+            Agents.Call(Registrar, "agent/service/deregister/" + service.Id, "");
+        _undo.Push(() => Agents.Call(client.Datacenter, "catalog/deregister", Json(new { Node = client.Name })));
+    }
+
+    private void WriteEntry(ConfigEntry entry)
+    {
+        if (AllowedValues.ConfigEntryKinds.KnownTo(Agents.Version).Contains(entry.Kind))
+        {
+            Agents.Call("dc1", "config", JsonWriter.Write(entry.Body));
+            _undo.Push(() => Agents.Call("dc1", $"config/{entry.Kind}/{entry.Name}", method: "DELETE"));
+            return;
+        }
+
+        // Before Consul 1.9, intentions have an API of their own.
+        foreach (var source in new EntryFields(entry.Body).Items("sources"))
+        {
+            var action = source.Text("action");
+            var intention = new { SourceName = source.Text("name"), DestinationName = entry.Name, Action = action };
+            Create("dc1", "POST", "connect/intentions", Json(intention));
+        }
+    }
+
+    private void WriteAcl(AclObjects acl)
+    {
+        foreach (var policy in acl.Policies)
+            Create("dc1", "PUT", "acl/policy", Json(new { policy.Name, policy.Rules }));
+        foreach (var role in acl.Definitions.Roles)
+            Create("dc1", "PUT", "acl/role", Json(new { role.Name, Policies = Link(role.Policies) }));
+        foreach (var token in acl.Tokens)
+        {
+            var links = Json(new { Policies = Link(token.Policies), Roles = Link(token.Roles) });
+            Secrets[token.Name] = $"{Create("dc1", "PUT", "acl/token", links)["SecretID"]}";
+        }
+
+        Agents.Call("dc1", AnonymousToken, Json(new { Policies = Link(acl.Definitions.Anonymous!.Policies) }));
+
+        static object Link(IEnumerable<object> names) => names.Select(name => new { Name = $"{name}" });
+    }
+
+    private JsonNode Create(string datacenter, string method, string path, string body)
+    {
+        var created = Agents.Call(datacenter, path, body, method)!;
+        _undo.Push(() => Agents.Call(datacenter, $"{path}/{created["AccessorID"] ?? created["ID"]}", method: "DELETE"));
+        return created;
+    }
+
+    private static string Json(object value) => JsonSerializer.Serialize(value);
+}
