@@ -14,9 +14,12 @@ internal sealed class LoadedCluster : IDisposable
     {
         Agents = new LoopbackAgents(version);
         // dc2 replicates and caches nothing, so it sees each new token and policy at once.
-        var server = LoopbackAgents.Acl() + """
+        var server = $$"""
             server = true, bootstrap = true, primary_datacenter = "dc1"
-            acl { token_ttl = "1ns", policy_ttl = "1ns", role_ttl = "1ns" }
+            acl {
+              enabled = true, default_policy = "deny", token_ttl = "1ns", policy_ttl = "1ns", role_ttl = "1ns"
+              tokens { master = "{{LoopbackAgents.Root}}", agent = "{{LoopbackAgents.Root}}" }
+            }
 
             """;
         Agents.Start("dc1", server + "connect { enabled = true }");

@@ -34,11 +34,11 @@ internal sealed class RandomEffects(int seed)
           q1: {{{WriteQuery()}}}
           q2: {{{WriteQuery()}}}
           q3: {{{WriteQuery()}}}
-          any-: { template: {}, service: "${name.suffix}" }
+          any-: { template: {}, service: "$${name.suffix}" }
           tag-:
             template: { regexp: "^tag-([a-z]*)-(.+)$", remove_empty_tags: {{{Pick("true", "false")}}} }
-            service: "${match(2)}"
-            tags: ["${match(1)}"]
+            service: "$${match(2)}"
+            tags: ["$${match(1)}"]
         config_entries: [{{{string.Join(", ", ListEntries())}}}]
         datacenters:
           dc1:
