@@ -5,8 +5,8 @@ import sys
 from collections import Counter
 from xml.etree import ElementTree
 
-# For each thing that Wine lacks, what the message or the stack trace of a test then contains.
-GAPS = {"ECDSA keys": r"ECDsa|CngKey", "links": r"CreateSymbolicLink"}
+# Wine can't create ECDSA keys. A test that needs one has this in its message or its stack trace.
+NEEDS_ECDSA = re.compile(r"at System\.Security\.Cryptography\.ECDsa")
 
 
 def classify(result: ElementTree.Element) -> str:
@@ -16,9 +16,8 @@ def classify(result: ElementTree.Element) -> str:
     if result.get("outcome") == "NotExecuted":
         return "skipped"
     text = "".join(result.itertext()).strip()
-    for gap, pattern in GAPS.items():
-        if re.search(pattern, text):
-            return f"need {gap}"
+    if NEEDS_ECDSA.search(text):
+        return "need ECDSA keys"
     print(f"Failed {result.get('testName')}\n{text}\n")
     return "failed"
 

@@ -5,7 +5,7 @@ internal enum Needs
 {
     None,
 
-    /// <summary>File modes, links and pipes.</summary>
+    /// <summary>File modes, inodes, links and pipes.</summary>
     Unix,
     Linux,
 

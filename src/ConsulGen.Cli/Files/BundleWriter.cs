@@ -83,7 +83,7 @@ internal sealed class BundleWriter(string outputDirectory, Action? onFile = null
             target.DeleteIfEmpty(path);
         // If WEB1 becomes web1, a desktop's file can have kept the old directory.
         foreach (var path in comparison.ListRespelledDirectories())
-            target.Respell(path);
+            target.Respell(path, Path.Join(staging, "respelled"));
         if (stagedPaths.Remove(Manifest.FileName, out var manifest))
             File.Move(Path.Join(staging, manifest), Path.Join(directory, Manifest.FileName), overwrite: true);
         ParallelWork.ForEach(stagedPaths.ToList(), file => target.MoveIn(Path.Join(staging, file.Value), file.Key));

@@ -44,11 +44,14 @@ internal sealed class FileTree(string root)
     }
 
     /// <summary>Renames a directory to this spelling, if the disk ignores case and has it in another one.</summary>
-    public void Respell(string directory)
+    /// <param name="detour">A free path on the disk. Some file systems skip a rename that changes only case.</param>
+    public void Respell(string directory, string detour)
     {
         var path = Path.Join(root, directory);
-        if (new DiskSpelling().FindOtherName(path) is { } name)
-            Directory.Move(Path.Join(Path.GetDirectoryName(path), name), path);
+        if (new DiskSpelling().FindOtherName(path) is null)
+            return;
+        Directory.Move(path, detour);
+        Directory.Move(detour, path);
     }
 
     private void CreateDirectory(string directory)

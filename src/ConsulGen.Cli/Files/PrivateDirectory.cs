@@ -8,9 +8,9 @@ namespace ConsulGen.Cli;
 [SupportedOSPlatform("windows")]
 internal static class PrivateDirectory
 {
-    /// <summary>Replaces a directory's access list by one with only the current user. Its files inherit it.</summary>
+    /// <summary>Gives a new or existing directory an access list with only this user. Its files inherit it.</summary>
     /// <exception cref="IOException">The user may not change the list, or the file system has none.</exception>
-    public static void SetAccessList(string path)
+    public static void CreateOrRestrict(string path)
     {
         using var identity = WindowsIdentity.GetCurrent();
         var list = new DirectorySecurity();
@@ -26,7 +26,11 @@ internal static class PrivateDirectory
         );
         try
         {
-            new DirectoryInfo(path).SetAccessControl(list);
+            var directory = new DirectoryInfo(path);
+            if (directory.Exists)
+                directory.SetAccessControl(list);
+            else
+                directory.Create(list);
         }
         catch (Exception e)
             when (e is UnauthorizedAccessException or NotSupportedException or InvalidOperationException)

@@ -33,9 +33,9 @@ internal sealed class SecretsDirectory : IDisposable
         if (FindEnclosingBundle(_path) is { } bundle)
             throw new SecretsException($"{path} is in the bundle {bundle}, which must not contain secrets.");
         _isNewAndEmpty = !Directory.Exists(_path);
-        CreateDirectory(_path);
         if (!isEncrypted && OperatingSystem.IsWindows())
-            PrivateDirectory.SetAccessList(path);
+            PrivateDirectory.CreateOrRestrict(path);
+        CreateDirectory(_path);
         if (!isEncrypted && !OperatingSystem.IsWindows() && (File.GetUnixFileMode(_path) & GroupAndOthers) != 0)
             throw new SecretsException(
                 $"Other users can open {path}. Add --vault-password-file, or run: {Shell.Line("chmod", "700", path)}"

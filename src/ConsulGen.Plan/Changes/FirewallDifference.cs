@@ -43,7 +43,7 @@ internal sealed class FirewallDifference(Topology oldTopology, Topology newTopol
         var after = CallersByPort(next, newTopology);
         var effects =
             from port in before.Concat(after).Select(p => p.Key).Distinct()
-            let change = Compare([.. before[port]], [.. after[port]], old.Datacenter)
+            let change = Compare([.. before[port]], [.. after[port]], $"{old.Datacenter} {next.Datacenter}")
             from effect in new[] { (Verb: "opens", For: change.Opened), (Verb: "closes", For: change.Closed) }
             where effect.For.Length > 0
             group port by effect into ports
@@ -85,11 +85,12 @@ internal sealed class FirewallDifference(Topology oldTopology, Topology newTopol
             .SelectMany(port => port.From, (port, callers) => (port.Ports, callers))
             .ToLookup(p => p.Ports, p => p.callers);
 
-    private (string Opened, string Closed) Compare(List<Callers> old, List<Callers> next, string datacenter)
+    private (string Opened, string Closed) Compare(List<Callers> old, List<Callers> next, string datacenters)
     {
         if (old.Count == 0 || next.Count == 0 || old.Exists(c => c.IsAnyone) != next.Exists(c => c.IsAnyone))
             return (next.Exists(c => c.IsAnyone) || old.Count == 0 ? Names(next) : "", DescribeClosed(old, next));
-        return _known.GetOrAdd($"{datacenter} {Names(old)} -> {Names(next)}", _ => (Only(next, old), Only(old, next)));
+        var key = $"{datacenters} {Names(old)} -> {Names(next)}";
+        return _known.GetOrAdd(key, _ => (Only(next, old), Only(old, next)));
     }
 
     private static string DescribeClosed(List<Callers> old, List<Callers> next)

@@ -88,7 +88,7 @@ public sealed class ExportTests : IDisposable
         Assert.False(Directory.Exists(_directory["export/s1"]));
     }
 
-    [Fact]
+    [ConditionalFact(Needs.Unix)]
     public void nothing_is_written_through_a_link_or_beside_other_files()
     {
         CreateSecrets();
@@ -117,7 +117,7 @@ public sealed class ExportTests : IDisposable
         Assert.False(Directory.Exists(_directory["export"]));
     }
 
-    [Theory]
+    [ConditionalTheory(Needs.Engine)]
     [InlineData("restart")]
     [InlineData("recover")]
     [InlineData("destroy")]
@@ -172,12 +172,11 @@ public sealed class ExportTests : IDisposable
             _directory["secrets"],
         ]);
 
-    private void CreateSecrets(params string[] more) =>
-        Assert.Equal(
-            0,
-            Tool.Run(["secrets", _directory["prod.yml"], "-o", _directory["secrets"], "--new-cluster", .. more])
-                .ExitCode
-        );
+    private void CreateSecrets(params string[] more)
+    {
+        var ran = Tool.Run(["secrets", _directory["prod.yml"], "-o", _directory["secrets"], "--new-cluster", .. more]);
+        Assert.True(ran.ExitCode == 0, ran.Error);
+    }
 
     private string Show(string name)
     {

@@ -413,7 +413,8 @@ public sealed class LauncherTests : IDisposable
         Assert.Equal((options.Binaries, options.Mirror), (variables["binaries"], variables["mirror"]));
     }
 
-    [Fact]
+    /// <summary>Only on Linux does a test get a <c>PATH</c> without the machine's Ansible.</summary>
+    [ConditionalFact(Needs.Linux)]
     public void says_that_ansible_is_missing()
     {
         var ran = Execute([.. Tool.Program, "apply", "prod.yml", "--yes", "--new-cluster"], []);
@@ -421,7 +422,7 @@ public sealed class LauncherTests : IDisposable
         Assert.Contains("ansible-playbook is not in the PATH. Install", ran.Error, StringComparison.Ordinal);
     }
 
-    [Fact]
+    [ConditionalFact(Needs.Engine)]
     public void the_examples_of_help_get_as_far_as_their_inventory()
     {
         var launchers = AllCommands.Options.Where(options => options.IsAssignableTo(typeof(LauncherOptions)));

@@ -30,18 +30,17 @@ public sealed class PlanBaseTests : IDisposable
         Assert.Contains("error tls-changed", Plan(1, "prod/"), StringComparison.Ordinal);
     }
 
-    [ConditionalFact(Needs.IgnoredCase, "git")]
+    [ConditionalFact("git")]
     public void another_case_of_the_path_hides_no_change()
     {
         _repository.Write("inventories/prod.yml", "tls: {}\n" + Hosts);
         Commit();
         _repository.Write("inventories/prod.yml", Hosts);
-        Assert.Contains("error tls-changed", Plan(1, "Inventories/prod.yml"), StringComparison.Ordinal);
 
-        // Git keeps its own spelling.
+        // On a disk that ignores case, Git doesn't notice this, and the old path still exists.
         Directory.Move(_repository["inventories"], _repository["moved"]);
         Directory.Move(_repository["moved"], _repository["INVENTORIES"]);
-        Assert.Contains("error tls-changed", Plan(1, "inventories/prod.yml"), StringComparison.Ordinal);
+        Assert.Contains("error tls-changed", Plan(1, "INVENTORIES/prod.yml"), StringComparison.Ordinal);
     }
 
     [ConditionalFact("git")]

@@ -50,7 +50,8 @@ public sealed class SecretsTests : SecretsFixture
     public void each_value_exists_once_and_each_host_finds_its_own(string example)
     {
         var path = Repository.PathOf($"inventories/{example}.yml");
-        Assert.Equal(0, Tool.Run("secrets", path, "-o", Keys, "--new-cluster").ExitCode);
+        var ran = Tool.Run("secrets", path, "-o", Keys, "--new-cluster");
+        Assert.True(ran.ExitCode == 0, ran.Error);
         var values = Files().Values.SelectMany(text => SecretValue().Matches(text)).Select(m => m.Value).ToList();
         Assert.Equal(values.Distinct(), values);
         var topology = Inputs.CompileFile(path).Topology!;
@@ -242,7 +243,7 @@ public sealed class SecretsTests : SecretsFixture
         Assert.Equal(Uuid, (string)tokens["AGENT"]!);
     }
 
-    [Fact]
+    [ConditionalFact(Needs.Unix)]
     public void only_secrets_runs_the_command_of_a_secret()
     {
         const string Inventory = "secrets: { gossip_key: { command: [./print, key] } }\n" + Secured;
@@ -312,7 +313,7 @@ public sealed class SecretsTests : SecretsFixture
         );
     }
 
-    [Fact]
+    [ConditionalFact(Needs.Unix)]
     public void secrets_are_for_their_owner_only()
     {
         Succeed(Secured, "--new-cluster");
@@ -379,7 +380,7 @@ public sealed class SecretsTests : SecretsFixture
         var inventory = Scratch.Write("prod.yml", Secured);
         Assert.Equal(0, Tool.Run("build", inventory, "-o", Scratch["output"]).ExitCode);
         var refused = Tool.Run("secrets", inventory, "-o", Scratch["output/prod/deep/keys"], "--new-cluster");
-        Assert.Equal(1, refused.ExitCode);
+        Assert.True(refused.ExitCode == 1, refused.Error);
         Says("must not contain secrets", refused.Error);
         Assert.False(Directory.Exists(Scratch["output/prod/deep"]));
     }
@@ -406,7 +407,8 @@ public sealed class SecretsTests : SecretsFixture
     [Fact]
     public void a_directory_that_already_exists_is_hidden_from_git_too()
     {
-        Directory.CreateDirectory(Keys, (UnixFileMode)0b111_000_000);
+        Write("notes.txt", "");
+        Delete("notes.txt");
         Succeed(Secured, "--new-cluster");
         Assert.Contains("*", File.ReadAllLines(Keys + "/.gitignore"));
 

@@ -10,8 +10,6 @@ public sealed class SecretsVaultTests : SecretsFixture
     {
         Scratch.Write("password", " pässword \r\n");
         Scratch.Write("other", "other\n");
-        WriteScript("script", "echo ' from a script '");
-        WriteScript("keyring-client.sh", "[ \"$1\" = --vault-id ] && echo \"password of $2\"");
         (Variables["HOME"], Variables["ANSIBLE_CONFIG"]) = (Scratch.Path, Scratch.Path);
     }
 
@@ -22,6 +20,8 @@ public sealed class SecretsVaultTests : SecretsFixture
     [InlineData("vault_identity_list = a@~/other,\n  b@$HOME/password\nvault_encrypt_identity=b", "1.2;AES256;b")]
     public void both_programs_read_the_files_of_the_other(string settings, string header)
     {
+        WriteScript("script", "echo ' from a script '");
+        WriteScript("keyring-client.sh", "[ \"$1\" = --vault-id ] && echo \"password of $2\"");
         Configure(settings);
         Succeed(Secured, "--new-cluster");
         Assert.StartsWith($"$ANSIBLE_VAULT;{header}\n", Read("gossip.key"), StringComparison.Ordinal);
@@ -35,7 +35,7 @@ public sealed class SecretsVaultTests : SecretsFixture
         Assert.Equal("", Succeed(Secured).Out);
     }
 
-    [Fact]
+    [ConditionalFact(Needs.Unix)]
     public void a_script_runs_once_and_a_password_that_is_missing_is_skipped()
     {
         WriteScript("counting", "echo run >>\"$0.log\"; echo password");
@@ -49,13 +49,19 @@ public sealed class SecretsVaultTests : SecretsFixture
     [InlineData("vault_identity_list = a@~/other, b@~/password", "Choose the vault ID for the secrets: a, b.")]
     [InlineData("vault_password_file = missing", "missing doesn't exist")]
     [InlineData("vault_password_file = empty", "is empty")]
-    [InlineData("vault_password_file = failing", "failed with exit code 3")]
     public void writes_nothing_without_a_password(string settings, string error)
     {
         Scratch.Write("empty", "\n");
-        WriteScript("failing", "echo password; exit 3");
         Configure(settings);
         Says(error, Fail(Secured, "--new-cluster"));
+    }
+
+    [ConditionalFact(Needs.Unix)]
+    public void writes_nothing_if_the_script_fails()
+    {
+        WriteScript("failing", "echo password; exit 3");
+        Configure("vault_password_file = failing");
+        Says("failed with exit code 3", Fail(Secured, "--new-cluster"));
     }
 
     [Theory]

@@ -104,7 +104,9 @@ public sealed class TerminalOutputTests : IDisposable
         var text = File.ReadAllText(manifest);
         foreach (var order in Orders)
         {
-            File.WriteAllText(_scratch["out/x/" + order.Replace('/', '-')], "edited");
+            // Windows allows no control characters in names.
+            if (!OperatingSystem.IsWindows())
+                File.WriteAllText(_scratch["out/x/" + order.Replace('/', '-')], "edited");
             text = text.Replace(
                 "\"files\": [",
                 $"\"files\": [{JsonSerializer.Serialize(order.Replace('/', '-'))},",

@@ -16,7 +16,7 @@ public class AgentConsumerTests
     {
         var host = BundleHost.Of(key);
 
-        var files = host.Files.Where(f => Path.GetDirectoryName(f) == host.Setting("config_dir")).ToList();
+        var files = host.Files.Where(f => LocalPath.GetDirectoryName(f) == host.Setting("config_dir")).ToList();
 
         Assert.NotEmpty(files);
         Assert.All(files, f => Assert.NotEmpty(Parse(f, host.Read(f))));

@@ -19,7 +19,7 @@ public class BackupConsumerTests
         Assert.True(ran.ExitCode == 0, ran.Out);
     }
 
-    [Fact]
+    [ConditionalFact(Needs.LinuxHost)]
     public void the_leader_saves_a_snapshot_and_keeps_the_configured_number()
     {
         using var host = new Host(keep: 2);
@@ -65,7 +65,7 @@ public class BackupConsumerTests
         );
     }
 
-    [Fact]
+    [ConditionalFact(Needs.LinuxHost)]
     public void the_command_after_a_snapshot_gets_its_path_without_a_shell_or_the_token()
     {
         const string After = """[consul, upload, "from=${file}", "$HOME; it's", "${node_name}"]""";
@@ -78,7 +78,7 @@ public class BackupConsumerTests
         Assert.DoesNotContain(Host.Token, host.Calls, StringComparison.Ordinal);
     }
 
-    [Fact]
+    [ConditionalFact(Needs.LinuxHost)]
     public void a_failed_command_after_a_snapshot_fails_the_backup()
     {
         using var host = new Host(keep: 1, after: "[sh, -c, exit 7]");
@@ -92,7 +92,7 @@ public class BackupConsumerTests
         Assert.Throws<FileNotFoundException>(() => host.Metric);
     }
 
-    [Fact]
+    [ConditionalFact(Needs.LinuxHost)]
     public void a_follower_saves_nothing_and_succeeds()
     {
         using var host = new Host(keep: 2);
@@ -104,7 +104,7 @@ public class BackupConsumerTests
         Assert.Equal(["not-ours.snap"], host.Snapshots);
     }
 
-    [Theory]
+    [ConditionalTheory(Needs.LinuxHost)]
     [InlineData("info=fail", "cannot ask the agent whether it is the leader")]
     [InlineData("info=", "the agent does not say whether it is the leader: its token may need agent:read")]
     [InlineData("save=fail", "the snapshot failed; the earlier ones are unchanged")]
@@ -125,7 +125,7 @@ public class BackupConsumerTests
     }
 
     /// <summary>The first error follows a change of servers. The others occur on followers with TLS.</summary>
-    [Theory]
+    [ConditionalTheory(Needs.LinuxHost)]
     [InlineData("cannot take snapshot now, wait until the configuration entry at 23 has been applied")]
     [InlineData("failed to read or write snapshot data: unexpected EOF")]
     [InlineData("failed to stream snapshot: read: connection reset by peer")]
@@ -142,7 +142,7 @@ public class BackupConsumerTests
     }
 
     /// <summary>For example, two agents on one machine, or servers with a network file system.</summary>
-    [Fact]
+    [ConditionalFact(Needs.LinuxHost)]
     public void agents_that_save_into_one_directory_leave_each_other_alone()
     {
         using var host = new Host(keep: 1);
@@ -158,7 +158,7 @@ public class BackupConsumerTests
         Assert.Equal([".dc1-server2.abcdef"], host.Unfinished);
     }
 
-    [Fact]
+    [ConditionalFact(Needs.LinuxHost)]
     public void the_token_is_passed_only_as_a_file()
     {
         using var host = new Host(keep: 1, tokens: true);

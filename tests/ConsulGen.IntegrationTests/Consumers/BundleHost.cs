@@ -74,7 +74,7 @@ internal sealed partial record BundleHost(string Bundle, string Datacenter, stri
     public IEnumerable<string> Files =>
         Directory
             .EnumerateFiles(RootFs, "*", new EnumerationOptions { RecurseSubdirectories = true, AttributesToSkip = 0 })
-            .Select(f => f[RootFs.Length..])
+            .Select(f => LocalPath.WithSlashes(f[RootFs.Length..]))
             .Order(StringComparer.Ordinal);
 
     /// <summary>The paths without names and numbers.</summary>

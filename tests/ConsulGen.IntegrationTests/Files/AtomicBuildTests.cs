@@ -45,7 +45,7 @@ public sealed class AtomicBuildTests : IDisposable
         _output.AssertHolds(_first);
     }
 
-    [Fact]
+    [ConditionalFact(Needs.Unix)]
     public void a_rebuild_touches_only_the_directories_with_a_change()
     {
         var same = new BundleFile("same/file", "1\n");

@@ -28,7 +28,7 @@ public sealed class BundleWriterTests : IDisposable
         Assert.Equal("ä€𝄞\n"u8.ToArray(), File.ReadAllBytes(_output["a"]));
     }
 
-    [ConditionalFact(Needs.Linux)]
+    [ConditionalFact(Needs.Unix)]
     public void touches_nothing_when_nothing_differs()
     {
         _output.Build(_two);
@@ -37,7 +37,7 @@ public sealed class BundleWriterTests : IDisposable
         Assert.Equal(before, _output.Inodes(OutputDirectory.Name));
     }
 
-    [Fact]
+    [ConditionalFact(Needs.Unix)]
     public void keeps_the_inode_of_what_stays_the_same()
     {
         _output.Build(_two);

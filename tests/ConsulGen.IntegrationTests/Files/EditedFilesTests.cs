@@ -28,7 +28,7 @@ public sealed class EditedFilesTests : IDisposable
         _output.AssertHolds(_withoutA);
     }
 
-    [Fact]
+    [ConditionalFact(Needs.Unix)]
     public void replaces_a_link_in_the_place_of_its_file_and_keeps_the_target()
     {
         File.Move(_output["a"], _output.Outside("moved"));

@@ -8,7 +8,7 @@ public sealed class ForeignFilesTests : IDisposable
 
     public void Dispose() => _output.Dispose();
 
-    [Fact]
+    [ConditionalFact(Needs.Unix)]
     public void keeps_foreign_files_links_and_directories()
     {
         _output.Build(_first);
@@ -35,10 +35,8 @@ public sealed class ForeignFilesTests : IDisposable
         Assert.Equal(victim.FullName, new FileInfo(_output["notes/link"]).LinkTarget);
         Assert.True(Directory.Exists(_output["empty/deeper"]));
         Assert.True(File.Exists(Path.Join(victim.FullName, "file")));
-        if (!OperatingSystem.IsWindows())
-            Assert.Equal("500", _output.Mode("empty"));
-        if (OperatingSystem.IsLinux())
-            Assert.Equal(inodes, kept.Select(_output.Inode));
+        Assert.Equal("500", _output.Mode("empty"));
+        Assert.Equal(inodes, kept.Select(_output.Inode));
     }
 
     [Theory]
@@ -76,7 +74,7 @@ public sealed class ForeignFilesTests : IDisposable
         _output.AssertHolds(_second);
     }
 
-    [Theory]
+    [ConditionalTheory(Needs.Unix)]
     [InlineData(false)]
     [InlineData(true)]
     public void never_writes_through_a_link_to_a_file(bool force)
@@ -94,7 +92,7 @@ public sealed class ForeignFilesTests : IDisposable
             Assert.Equal(victim, new FileInfo(_output["hosts/b"]).LinkTarget);
     }
 
-    [Theory]
+    [ConditionalTheory(Needs.Unix)]
     [InlineData(false)]
     [InlineData(true)]
     public void never_enters_a_link_to_a_directory(bool force)
@@ -134,7 +132,7 @@ public sealed class ForeignFilesTests : IDisposable
         _output.AssertHolds(_second);
     }
 
-    [Theory]
+    [ConditionalTheory(Needs.Unix)]
     [InlineData(false)]
     [InlineData(true)]
     public void refuses_a_bundle_directory_that_is_a_link(bool force)
@@ -160,7 +158,7 @@ public sealed class ForeignFilesTests : IDisposable
         Assert.Equal("mine\n", File.ReadAllText(_output[""].TrimEnd('/')));
     }
 
-    [Theory]
+    [ConditionalTheory(Needs.Unix)]
     [InlineData("new")]
     [InlineData("lock")]
     public void refuses_links_with_the_names_that_a_build_needs(string suffix)

@@ -45,9 +45,14 @@ internal sealed class OutputDirectory : IDisposable
         File.WriteAllText(this[path], text);
     }
 
-    /// <summary>Type, inode, time, mode and path of everything in the output directory.</summary>
-    public string Inodes(string under = "") =>
-        Run.Program("find", [System.IO.Path.Join(Path, under), "-printf", "%y %i %T@ %m %p\\n"]).Out;
+    /// <summary>The inode, path, time and mode of a directory and of everything in it.</summary>
+    public string Inodes(string under)
+    {
+        var directory = new DirectoryInfo(LocalPath.Join(Path, under));
+        FileSystemInfo[] entries = [directory, .. directory.GetFileSystemInfos("*", SearchOption.AllDirectories)];
+        var inodes = Run.Program("ls", ["-di", .. entries.Select(entry => entry.FullName)]).Out;
+        return inodes + string.Join('\n', entries.Select(entry => $"{entry.LastWriteTimeUtc:O} {entry.UnixFileMode}"));
+    }
 
     public string Inode(string path) => Run.Program("ls", ["-di", this[path]]).Out;
 

@@ -95,7 +95,8 @@ public sealed class RandomDirectoryTests
             case 0:
                 File.WriteAllText(info.FullName, $"{random.Next(4)}\n");
                 break;
-            case 1:
+            // On Windows, only administrators can create links.
+            case 1 when !OperatingSystem.IsWindows():
                 File.CreateSymbolicLink(info.FullName, random.Next(2) == 0 ? victim : Path.Join(victim, "a"));
                 break;
             case 2:

@@ -62,7 +62,6 @@ public sealed class ExtendsTests : IDisposable
     [InlineData("loop.yml", "loop: prod.yml -> loop.yml -> prod.yml")]
     [InlineData("none.yml", "There is no file none.yml")]
     [InlineData("../outside.yml", "outside of the repository")]
-    [InlineData("link.yml", "link.yml is a link to")]
     [InlineData("/etc/x.yml", "absolute")]
     [InlineData(".git/x.yml", "belongs to Git")]
     [InlineData(".env", "must be a `.yml`")]
@@ -73,11 +72,18 @@ public sealed class ExtendsTests : IDisposable
         _scratch.Write("repository/.git/x.yml", Cluster);
         _scratch.Write("repository/loop.yml", "extends: prod.yml");
         _scratch.Write("repository/prod.yml", $"extends: {name}");
-        File.CreateSymbolicLink(_scratch["repository/link.yml"], "../outside.yml");
 
         var ran = CurrentDirectory.Run(_scratch["repository"], "lint", "prod.yml");
         Assert.Equal((2, "1 error\n"), (ran.ExitCode, ran.Error));
         Assert.Contains(expected, ran.Out, StringComparison.Ordinal);
+    }
+
+    [ConditionalFact(Needs.Unix)]
+    public void no_base_comes_through_a_link_out_of_the_repository()
+    {
+        Directory.CreateDirectory(_scratch["repository"]);
+        File.CreateSymbolicLink(_scratch["repository/link.yml"], "../outside.yml");
+        a_base_that_cannot_be_used_is_the_only_finding("link.yml", "link.yml is a link to");
     }
 
     [Fact]

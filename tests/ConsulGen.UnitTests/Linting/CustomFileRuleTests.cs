@@ -27,17 +27,23 @@ public sealed class CustomFileRuleTests : IDisposable
         Assert.Equal("1 error\n", result.Error);
     }
 
+    [ConditionalTheory(Needs.Unix)]
+    [InlineData("link.liquid")]
+    [InlineData("folder/passwd")]
+    public void no_template_comes_through_a_link(string name)
+    {
+        File.CreateSymbolicLink(_directory["link.liquid"], "/etc/passwd");
+        Directory.CreateSymbolicLink(_directory["folder"], "/etc");
+        templates_come_from_the_inventorys_directory(name, " is a link to ");
+    }
+
     [Theory]
     [InlineData("/etc/passwd", "It is not in the inventory's directory.")]
     [InlineData("../other.liquid", "It is not in the inventory's directory.")]
-    [InlineData("link.liquid", " is a link to ")]
-    [InlineData("folder/passwd", " is a link to ")]
     [InlineData("none.liquid", "There is no file ")]
     [InlineData("", "can't be read")]
     public void templates_come_from_the_inventorys_directory(string name, string said)
     {
-        File.CreateSymbolicLink(_directory["link.liquid"], "/etc/passwd");
-        Directory.CreateSymbolicLink(_directory["folder"], "/etc");
         var result = Lint($"files: {{ motd: {{ template: \"{name}\", dest: /etc/motd }} }}");
         Assert.Equal(1, result.ExitCode);
         Assert.Contains("error invalid-custom-file: The file", result.Out, StringComparison.Ordinal);

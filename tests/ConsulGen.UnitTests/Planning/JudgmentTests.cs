@@ -66,7 +66,7 @@ public sealed class JudgmentTests
         Assert.Contains(shown, Print(plan), StringComparison.Ordinal);
         Assert.Equal("not-checked", $"{PlanJson.Create(plan)["verdict"]}");
 
-        using var preview = new StringWriter();
+        using var preview = new StringWriter { NewLine = "\n" };
         new PlanTextFormat(color: false, preview).WritePreview(plan, [], []);
         Assert.Contains(shown, preview.ToString(), StringComparison.Ordinal);
     }
@@ -243,7 +243,7 @@ public sealed class JudgmentTests
 
     private static string Print(ChangePlan plan)
     {
-        using var output = new StringWriter();
+        using var output = new StringWriter { NewLine = "\n" };
         new PlanTextFormat(color: false, output).Write(plan);
         return output.ToString();
     }

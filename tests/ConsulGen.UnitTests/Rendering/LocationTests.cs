@@ -11,13 +11,20 @@ public class LocationTests
     [InlineData("a b/c#d?e%20é.yml", "a b/c#d?e%20é.yml", "a%20b/c%23d%3Fe%2520%C3%A9.yml")]
     [InlineData("file:x/y.yml", "file:x/y.yml", "file%3Ax/y.yml")]
     [InlineData("/srv/a b.yml", "/srv/a b.yml", "file:///srv/a%20b.yml")]
-    [InlineData("//srv/./a.yml", "/srv/a.yml", "file:///srv/a.yml")]
+    [InlineData("/srv//./a.yml", "/srv/a.yml", "file:///srv/a.yml")]
     [InlineData("C:/a b/c.yml", "C:/a b/c.yml", "file:///C:/a%20b/c.yml")]
     public void a_path_has_one_form(string path, string plain, string uri)
     {
         Assert.Equal((plain, uri), (ReportPath.Plain(path), ReportPath.Uri(plain)));
         Assert.True(Uri.IsWellFormedUriString(uri, UriKind.RelativeOrAbsolute));
     }
+
+    [Fact]
+    public void two_slashes_start_a_share_only_on_windows() =>
+        Assert.Equal(
+            OperatingSystem.IsWindows() ? "file://srv/share/a.yml" : "file:///srv/share/a.yml",
+            ReportPath.Uri("//srv/share/./a.yml")
+        );
 
     /// <summary>Reports have relative paths even if a job uses absolute ones.</summary>
     [Fact]
