@@ -71,7 +71,11 @@ internal static class JwtBody
             keys.In("local")["jwks"] is ScalarValue { HasPlaceholders: false, Text.Length: > 0 } jwks
             && !IsBase64(jwks.Text)
         )
-            reportProblem(jwks, "has a `jwks` value that isn't in Base64", "Encode the value with `openssl base64 -A`.");
+            reportProblem(
+                jwks,
+                "has a `jwks` value that isn't in Base64",
+                "Encode the value with `openssl base64 -A`."
+            );
     }
 
     private static void CheckRemote(EntryFields remote, EntryBody.ReportProblem reportProblem)
