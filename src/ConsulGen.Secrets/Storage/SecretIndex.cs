@@ -54,7 +54,7 @@ public sealed record SecretIndex(string Cluster, Guid Id, IDictionary<SecretRefe
     /// </summary>
     private static int SectionOf(SecretReference reference)
     {
-        if (reference.IsToken && reference.Name.Contains('.'))
+        if (reference.IsToken && reference.Name.Contains('.', StringComparison.Ordinal))
             return 0;
         return reference == SecretReference.StateKey ? 2 : 1;
     }

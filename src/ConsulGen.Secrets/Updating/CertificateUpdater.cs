@@ -11,67 +11,39 @@ internal sealed class CertificateUpdater(UpdateContext context, UpdateLog log)
     /// <exception cref="SecretsException">A file is wrong, or only the CA's key could repair it.</exception>
     public void Update(RequiredCertificate required, CertificateAuthority ca)
     {
-        var file = required.Reference;
-        var keyFile = required.KeyReference;
-        var isRotated = context.Rotates(keyFile);
+        var isRotated = context.Rotates(required.KeyReference);
         if (!isRotated && IsUpToDate(required, ca))
             return;
-        var from = _store.HasFile(file) || _store.HasFile(keyFile) ? _store : context.Source ?? _store;
-        var pem = PemFile.Read(from, file, keyFile: null);
-        var isInIndex = _store.Matches(file, pem.Text);
-        // A renewal needs only the public key, so an unchanged private key isn't decrypted.
-        var skipsKey = isInIndex && !isRotated && _store.IsUnchanged(keyFile);
-        if (!skipsKey)
-            pem = PemFile.Read(from, file, keyFile);
-        var (certificates, key) = pem;
-        if (key is not null && certificates is [var own, ..] && !key.Matches(own))
-            throw new SecretsException(
-                $"{from.Describe(keyFile)} is not the key of {from.Describe(file)}. Delete both."
-            );
+        var existing = Read(required, isRotated);
         // Without the CA's key, the user renews certificates by replacing their files.
-        if (ca.CanIssue && !isRotated && !certificates.IsEmpty && _store.Differs(file, pem.Text))
-            throw context.CreateMismatchError(file, required.Holder);
-        if (ca.CanIssue && !isRotated && key is not null && _store.Differs(keyFile, key.Pem))
-            throw context.CreateMismatchError(keyFile, required.Holder);
+        if (ca.CanIssue && !isRotated)
+            CheckMatchesIndex(required, existing.Pem);
 
         // After the second step of a rotation of the CA, the error is that another CA has issued the certificate.
-        var error =
-            certificates.IsEmpty ? "it is missing"
-            : key is null && !skipsKey ? "its key is missing"
-            : ca.FindError(certificates, required, context.Now);
-        var expires = error is null ? CertificateAuthority.GetValidity(certificates).Expires : context.Now;
-        // A new certificate can't last longer than its CA.
-        var isDue = expires <= context.RenewalDeadline && expires < ca.Validity.Expires;
-        if (error is not null || isDue || isRotated)
+        var error = FindError(required, existing, ca);
+        var isDue = error is null && IsDue(existing.Pem, ca);
+        if (error is null && !isDue && !isRotated)
         {
-            if (!ca.CanIssue && certificates.IsEmpty && required.Agent is { IsManaged: false })
+            if (!_store.Matches(required.Reference, existing.Pem.Text))
+                log.AddChange(SecretAction.TakenOver, "certificate", required.Holder);
+            Store(required, existing.Pem, ca);
+        }
+        else if (ca.CanIssue)
+        {
+            var issued = isRotated ? Rotate(required, existing.Pem, ca) : Issue(required, existing, ca, error);
+            Store(required, issued, ca);
+        }
+        else
+        {
+            // An unmanaged host can get its certificate elsewhere.
+            if (existing.Pem.Certificates.IsEmpty && required.Agent is { IsManaged: false })
                 return;
-            if (!ca.CanIssue)
-                throw new SecretsException(
-                    $"Replace {from.Describe(file)}, because {error ?? (isDue ? "it expires soon" : "you rotate it")}. "
-                        + $"Without {SecretFiles.CaKey}, ConsulGen can't. If another program keeps the files on the "
-                        + "hosts, set `tls: { certificates: external }`."
-                );
-            if (isRotated && key is not null && _store.Matches(keyFile, key.Pem))
-                _store.KeepPrevious(keyFile, key.Pem);
-            if (isRotated || (key is null && !skipsKey))
-                key = PrivateKey.Create();
-            var (action, reason) =
-                isRotated ? (SecretAction.Rotated, null)
-                : !_store.Entries.ContainsKey(file) && certificates.IsEmpty ? (SecretAction.Created, null)
-                : (error is null ? SecretAction.Renewed : SecretAction.Replaced, error);
-            log.AddChange(action, "certificate", required.Holder, reason);
-            certificates = ca.Issue(required, key?.PublicKey ?? certificates[0].PublicKey, context.Now);
+            throw new SecretsException(
+                $"Replace {existing.Path}, because {error ?? (isDue ? "it expires soon" : "you rotate it")}. "
+                    + $"Without {SecretFiles.CaKey}, ConsulGen can't. If another program keeps the files on the "
+                    + "hosts, set `tls: { certificates: external }`."
+            );
         }
-        else if (!isInIndex)
-        {
-            log.AddChange(SecretAction.TakenOver, "certificate", required.Holder);
-        }
-
-        _store.Set(file, new PemFile(certificates, null).Text, CertificateAuthority.GetValidity(certificates));
-        if (key is not null)
-            _store.Set(keyFile, key.Pem);
-        _cache.MarkVerified(required, ca.Fingerprint);
     }
 
     private bool IsUpToDate(RequiredCertificate required, CertificateAuthority ca) =>
@@ -79,4 +51,82 @@ internal sealed class CertificateUpdater(UpdateContext context, UpdateLog log)
         && _cache.IsValidBetween(required, ca, context.Now, context.RenewalDeadline)
         && _store.IsIntact(required.Reference)
         && _store.IsIntact(required.KeyReference);
+
+    /// <summary>Reads the certificate and its key from the store, or else from <c>--from</c>.</summary>
+    private ExistingCertificate Read(RequiredCertificate required, bool isRotated)
+    {
+        var file = required.Reference;
+        var keyFile = required.KeyReference;
+        var source = _store.HasFile(file) || _store.HasFile(keyFile) ? _store : context.Source ?? _store;
+        var path = source.Describe(file);
+        var pem = PemFile.Read(source, file, keyFile: null);
+        // A renewal needs only the public key, so an unchanged private key isn't decrypted.
+        var skipsKey = !isRotated && _store.Matches(file, pem.Text) && _store.IsUnchanged(keyFile);
+        if (!skipsKey)
+            pem = PemFile.Read(source, file, keyFile);
+        if (pem is { Key: { } key, Certificates: [var leaf, ..] } && !key.Matches(leaf))
+            throw new SecretsException($"{source.Describe(keyFile)} is not the key of {path}. Delete both.");
+        return new ExistingCertificate(path, pem, HasKey: skipsKey || pem.Key is not null);
+    }
+
+    private void CheckMatchesIndex(RequiredCertificate required, PemFile pem)
+    {
+        if (!pem.Certificates.IsEmpty && _store.Differs(required.Reference, pem.Text))
+            throw context.CreateMismatchError(required.Reference, required.Holder);
+        if (pem.Key is { } key && _store.Differs(required.KeyReference, key.Pem))
+            throw context.CreateMismatchError(required.KeyReference, required.Holder);
+    }
+
+    /// <summary>Why the host can't use the certificate, as the end of a sentence. Null if it can.</summary>
+    private string? FindError(RequiredCertificate required, ExistingCertificate existing, CertificateAuthority ca)
+    {
+        if (existing.Pem.Certificates.IsEmpty)
+            return "it is missing";
+        if (!existing.HasKey)
+            return "its key is missing";
+        return ca.FindError(existing.Pem.Certificates, required, context.Now);
+    }
+
+    private bool IsDue(PemFile pem, CertificateAuthority ca)
+    {
+        var expires = CertificateAuthority.GetValidity(pem.Certificates).Expires;
+        // A new certificate can't last longer than its CA.
+        return expires <= context.RenewalDeadline && expires < ca.Validity.Expires;
+    }
+
+    /// <summary>Issues a certificate for a new key. The old key stays as the previous value.</summary>
+    private PemFile Rotate(RequiredCertificate required, PemFile old, CertificateAuthority ca)
+    {
+        if (old.Key is not null && _store.Matches(required.KeyReference, old.Key.Pem))
+            _store.KeepPrevious(required.KeyReference, old.Key.Pem);
+        log.AddChange(SecretAction.Rotated, "certificate", required.Holder);
+        var key = PrivateKey.Create();
+        return new PemFile(ca.Issue(required, key.PublicKey, context.Now), key);
+    }
+
+    /// <summary>Issues a certificate for the existing key, or for a new one if there is none.</summary>
+    private PemFile Issue(RequiredCertificate required, ExistingCertificate old, CertificateAuthority ca, string? error)
+    {
+        if (old.Pem.Certificates.IsEmpty && !_store.Entries.ContainsKey(required.Reference))
+            log.AddChange(SecretAction.Created, "certificate", required.Holder);
+        else if (error is null)
+            log.AddChange(SecretAction.Renewed, "certificate", required.Holder);
+        else
+            log.AddChange(SecretAction.Replaced, "certificate", required.Holder, reason: error);
+        var key = old.HasKey ? old.Pem.Key : PrivateKey.Create();
+        var publicKey = key?.PublicKey ?? old.Pem.Certificates[0].PublicKey;
+        return new PemFile(ca.Issue(required, publicKey, context.Now), key);
+    }
+
+    private void Store(RequiredCertificate required, PemFile pem, CertificateAuthority ca)
+    {
+        _store.Set(required.Reference, pem.Text, CertificateAuthority.GetValidity(pem.Certificates));
+        if (pem.Key is not null)
+            _store.Set(required.KeyReference, pem.Key.Pem);
+        _cache.MarkVerified(required, ca.Fingerprint);
+    }
+
+    /// <param name="Path">For messages.</param>
+    /// <param name="HasKey">Whether a key exists. <paramref name="Pem"/> lacks one that wasn't decrypted.</param>
+    private sealed record ExistingCertificate(string Path, PemFile Pem, bool HasKey);
 }

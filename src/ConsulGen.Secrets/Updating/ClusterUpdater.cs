@@ -86,10 +86,11 @@ internal sealed class ClusterUpdater(UpdateContext context, ProblemCollector col
         }
     }
 
-    /// <summary>Tokens that were added after the rotation of their group have no previous value.</summary>
+    /// <summary>Forgets the previous values that <c>--drop-previous</c> names.</summary>
     private void DropPrevious()
     {
         var dropped = context.Dropped;
+        // Tokens that were added after the rotation of their group have no previous value.
         var rotated = dropped.Where(key => _store.Entries.GetValueOrDefault(key)?.Previous is not null).ToList();
         if (dropped.Count > 0 && rotated.Count == 0)
             throw new SecretsException($"{_store.Describe(dropped.First())} has no previous value.");

@@ -168,8 +168,11 @@ internal sealed class ValueUpdater(UpdateContext context, UpdateLog log)
         };
 
     // Both parsers skip spaces, and Consul doesn't.
-    private static bool IsUuid(string value) => !value.Contains(' ') && Guid.TryParseExact(value, "D", out _);
+    private static bool IsUuid(string value) =>
+        !value.Contains(' ', StringComparison.Ordinal) && Guid.TryParseExact(value, "D", out _);
 
     private static bool IsGossipKey(string value) =>
-        !value.Contains(' ') && Base64.IsValid(value, out var length) && length is 16 or 24 or 32;
+        !value.Contains(' ', StringComparison.Ordinal)
+        && Base64.IsValid(value, out var length)
+        && length is 16 or 24 or 32;
 }

@@ -12,10 +12,10 @@ internal sealed class MemoryDirectory(Dictionary<string, string> files, string p
 
     public string? ReadText(string path) => files.GetValueOrDefault(prefix + path);
 
-    public IEnumerable<string> ListFiles() => ListBelow(prefix).Where(path => !path.Contains('/'));
+    public IEnumerable<string> ListFiles() => ListBelow(prefix).Where(path => path.Split('/').Length == 1);
 
     public IEnumerable<string> ListDirectories() =>
-        ListBelow(prefix).Where(path => path.Contains('/')).Select(path => path.Split('/')[0]).Distinct();
+        ListBelow(prefix).Except(ListFiles()).Select(path => path.Split('/')[0]).Distinct();
 
     public IReadOnlyDirectory OpenDirectory(string name) =>
         name.Length == 0 ? this : new MemoryDirectory(files, $"{prefix}{name}/");

@@ -29,7 +29,7 @@ public sealed record SecretReference(string Text)
         Comparer<SecretReference>.Create((a, b) => string.CompareOrdinal(a.Text, b.Text));
 
     /// <summary>False if the secret has its own file.</summary>
-    public bool IsInGroup => Text.Contains(Separator);
+    public bool IsInGroup => Text.Contains(Separator, StringComparison.Ordinal);
 
     /// <summary>The group, such as <c>tokens.json</c>, or the path of the secret's own file.</summary>
     public string GroupOrFile => Text.Split(Separator, 2)[0];

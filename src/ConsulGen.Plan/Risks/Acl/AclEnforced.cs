@@ -46,7 +46,7 @@ internal sealed class AclEnforced : RiskRule
                 ReportDenying(datacenter, first, report);
             else if (
                 enabled is [{ New: { } enabling }, ..]
-                && ShownTooEarly(datacenter, change, enabling) is [var early, ..] shown
+                && FindTokensSetBeforeBootstrap(datacenter, change, enabling) is [var early, ..] shown
             )
                 report(
                     Severity.Error,
@@ -74,7 +74,7 @@ internal sealed class AclEnforced : RiskRule
     /// <summary>
     /// Agents with a token that can't exist yet. Empty if another datacenter, the primary, creates tokens already.
     /// </summary>
-    private static List<(AgentChange Agent, string Path, SourceSpan Span)> ShownTooEarly(
+    private static List<(AgentChange Agent, string Path, SourceSpan Span)> FindTokensSetBeforeBootstrap(
         DatacenterChange datacenter,
         TopologyChange change,
         Agent enabling
@@ -103,14 +103,14 @@ internal sealed class AclEnforced : RiskRule
     private static void ReportDenying(DatacenterChange datacenter, AgentChange first, Report report)
     {
         // A token that is added in the same change does not exist yet when the first server denies.
-        var bare = datacenter
+        var withoutAgentToken = datacenter
             .Agents.Where(a =>
                 a.New is not null
                 && (a.Old ?? a.New) is { } agent
                 && agent.Acl is { HasToken: false, PersistsTokens: false }
             )
             .ToList();
-        var silent = datacenter
+        var withoutServiceToken = datacenter
             .Agents.Where(a =>
                 a.New is not null
                 && (a.Old ?? a.New) is { } agent
@@ -118,24 +118,24 @@ internal sealed class AclEnforced : RiskRule
             )
             .ToList();
         var denies = $"{datacenter.Name} will deny requests without a token";
-        if (bare.Count > 0)
+        if (withoutAgentToken.Count > 0)
             report(
                 Severity.Error,
                 first.SpanOf([.. Keys]),
-                $"{denies}, but no token is set for {AgentCount.Describe(bare, "agent")}. Nodes and services can't be "
-                    + "registered from these agents.",
+                $"{denies}, but no token is set for {AgentCount.Describe(withoutAgentToken, "agent")}. "
+                    + "Nodes and services can't be registered from these agents.",
                 Phases,
-                bare.Select(a => a.Name)
+                withoutAgentToken.Select(a => a.Name)
             );
-        else if (silent.Count > 0)
+        else if (withoutServiceToken.Count > 0)
             report(
                 Severity.Error,
                 first.SpanOf([.. Keys]),
-                $"{denies}, but no token is set for services on {AgentCount.Describe(silent, "agent")}. These "
-                    + "services will disappear from the catalog and DNS.",
-                $"First deploy `{silent[0].Agent.Acl.KeyOf("default")}`, or "
+                $"{denies}, but no token is set for services on {AgentCount.Describe(withoutServiceToken, "agent")}. "
+                    + "These services will disappear from the catalog and DNS.",
+                $"First deploy `{withoutServiceToken[0].Agent.Acl.KeyOf("default")}`, or "
                     + "`acl.tokens.config_file_service_registration` (Consul 1.15 and later), with `service:write`.",
-                silent.Select(a => a.Name)
+                withoutServiceToken.Select(a => a.Name)
             );
         else
             report(
