@@ -195,7 +195,7 @@ inherited:
     additionalProperties: true
     examples: [{ rack: r1 }]
   files:
-    description: Your own files on these hosts, each from a Liquid template. The keys are names of your choice.
+    description: Your own files on these hosts, copied or from Liquid templates. The keys are names of your choice.
     $ref: "#/definitions/files"
   managed:
     description: >-
@@ -642,14 +642,37 @@ definitions:
       properties:
         preset:
           description: >-
-            nomad-server, nomad-client, vault, patroni, traefik or generic. Default: the app's name if that is a preset,
-            or else generic.
+            consul-template, nomad-server, nomad-client, vault, patroni, traefik or generic. Default: the app's name if
+            that is a preset, or else generic.
           type: [string, "null"]
           examples: [vault]
         user:
           description: The only user who can read the token. Presets have a default.
           type: [string, "null"]
           examples: [billing]
+        policy:
+          description: ACL rules for its token, as a Liquid template of HCL. They are added to those of its preset.
+          type: [string, "null"]
+          examples: ['session "{{ node_name }}" { policy = "write" }']
+        files:
+          description: Your own files in the app's directory, by name. Only its user can read them.
+          type: [object, "null"]
+          additionalProperties:
+            description: A file of the app. With the name of a preset's file, it changes that one.
+            type: [object, "null"]
+            properties:
+              text:
+                description: Its content, as a Liquid template. The host fills in {{ token }}.
+                type: [string, "null"]
+                examples: ["acl_token = {{ token }}"]
+              action:
+                description: What the app needs to read a change of the file. A deployment lists that as pending.
+                type: [string, "null"]
+                enum: [restart, reload, none, null]
+                examples: [reload]
+                default: restart
+            additionalProperties: false
+          examples: [{ consul.conf: { text: "acl_token = {{ token }}" } }]
         policies: *policies
         roles: *roles
         uses:
@@ -941,6 +964,10 @@ definitions:
         description: Path of the template, relative to this file.
         type: [string, "null"]
         examples: [motd.liquid]
+      source:
+        description: Path of a text file that is copied unchanged, instead of a template. It is relative to this file.
+        type: [string, "null"]
+        examples: [backends.ctmpl]
       text:
         description: The template itself, instead of a file.
         type: [string, "null"]
@@ -969,7 +996,7 @@ definitions:
     additionalProperties: false
 
   files:
-    description: Your own files on these hosts, each from a Liquid template. The keys are names of your choice.
+    description: Your own files on these hosts, copied or from Liquid templates. The keys are names of your choice.
     type: [object, "null"]
     additionalProperties: { $ref: "#/definitions/file" }
     examples: [{ motd: { template: motd.liquid, dest: /etc/motd } }]

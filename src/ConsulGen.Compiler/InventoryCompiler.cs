@@ -41,6 +41,7 @@ public static class InventoryCompiler
         ImmutableArray<SourceText> usedFiles = [.. parsed.YamlFiles, .. document.HostLists, .. files.Content];
 
         // 4. Check the deployment.
+        AppTemplates.Check(topology, findings);
         AnsibleHabits.Report(root, input.AnsibleDirectories, files, findings);
         TodoComments.Report(parsed.YamlFiles, findings);
         ReportUnusedFiles(input, options, usedFiles, findings);

@@ -243,6 +243,7 @@ public static class RuleCatalog
         new VipUnusable(),
         new WanAddressUnreachable(),
         new WanTimeoutCrash(),
+        new WatchInSandbox(),
         new WatchTokenMissing(),
         new WritesFromHostDenied(),
         new ZoneHoldsQuorum(),

@@ -34,6 +34,7 @@ internal static class ManualTasks
             .. ForPools(change),
             .. ForDatacenters(change).Select(text => (Timing.After, text)),
             .. (canBuild ? ForApps(change) : []).Select(text => (Timing.After, text)),
+            .. (canBuild ? ForPermissions(change) : []).Select(text => (Timing.After, text)),
             .. (canBuild ? ForPrometheus(change) : []).Select(text => (Timing.After, text)),
         ];
 
@@ -129,13 +130,19 @@ internal static class ManualTasks
         from agent in change.Agents
         where agent is { Old: not null, New: { IsDeployed: true, Apps.IsEmpty: false } }
         let old = change.OldOf(agent.Agent.Datacenter)
-        from files in AppFile.FindChanged(agent.Old!, old, agent.Agent, change.New).GroupBy(f => f.App.Name)
-        where files.First().App.Preset != AppPreset.Envoy
+        let changed = AppFile.FindChanged(agent.Old!, old, agent.Agent, change.New).Where(f => f.Action != "none")
+        from files in changed.GroupBy(f => f.App.Name)
         let action = files.Any(f => f.Action == "restart") ? "Restart" : "Reload"
         group agent.Name by (action, App: files.Key, Directory: files.First().App.DirectoryOn(agent.Agent)) into hosts
         select $"{hosts.Key.action} {hosts.Key.App} on {HostNames.Short(hosts)}"
             + (hosts.Count() > 1 ? ", one at a time" : "")
             + $". Its files in `{hosts.Key.Directory}` change.";
+
+    private static IEnumerable<string> ForPermissions(TopologyChange change) =>
+        from holder in RightsChange.Find(change)
+        where holder is { Old: not null, New.App.Preset.ReloadsForPermissions: true }
+        group holder.Place by holder.New.App!.Name into hosts
+        select $"Reload {hosts.Key} on {HostNames.Short(hosts)}. Its permissions change.";
 
     private static IEnumerable<string> ForPrometheus(TopologyChange change)
     {

@@ -2,7 +2,9 @@
 
 from __future__ import annotations
 
+import copy
 from dataclasses import replace
+from typing import Any
 from unittest import mock
 
 from simulator import commits
@@ -10,8 +12,11 @@ from simulator.world import Watcher
 from test_stories import Case
 
 from consulgen_deploy.model.apps import AppKind
+from consulgen_deploy.model.bundle import Bundle
+from consulgen_deploy.model.contract import Cluster, ServiceDefinition
 from consulgen_deploy.model.errors import ApiError
 from consulgen_deploy.phases import apps, restore
+from consulgen_deploy.policy.services import list_changed_fields
 
 DATABASE = AppKind(
     title="Base",
@@ -82,3 +87,45 @@ class Apps(Case):
         next(agent for agent in agents if agent.name == "web2").data.maintenance = "by hand"
         self.story.wait(5)
         self.fails(self.story.deploy(commits.RESTART, limit={"web1"}), "web has no other healthy instance", "outage")
+
+    def test_the_preview_of_a_restart_names_a_service_with_one_instance(self) -> None:
+        self.assertNotIn("only healthy instance", self.story.restart(is_check=True).text)
+        agent = next(agent for agent in self.story.world.datacenters["dc1"].agents if agent.name == "web2")
+        agent.data.external_services["cache"] = {"Service": "cache"}
+        self.story.wait(5)
+        self.succeeds(self.story.restart(is_check=True), "web2 has the only healthy instance of cache.")
+
+    def test_a_deployment_restores_a_service_that_an_application_has_replaced(self) -> None:
+        agent = next(agent for agent in self.story.world.datacenters["dc1"].agents if agent.name == "web2")
+        agent.data.external_services["web"] = {"Service": "web", "Port": 1, "Address": "10.9.9.9", "Tags": ["own"]}
+        self.story.wait(5)
+        text = self.story.deploy(is_check=True).text
+        self.assertIn("The service web on web2 differs from the inventory (port, address, tags", text)
+        self.succeeds(self.story.deploy(), "Reload web2")
+        self.succeeds(self.story.deploy(), "nothing to do")
+
+    def test_an_application_may_add_checks_and_override_tags_but_not_replace_a_check(self) -> None:
+        wanted = ServiceDefinition(checks={"ours": "tcp"})
+        found = ServiceDefinition(port=1, address="", tags=["primary"], checks={"own": "ttl", "ours": "tcp"})
+        self.assertEqual(list_changed_fields(wanted, found, {"own": "ttl", "ours": "tcp"}), [])
+        self.assertEqual(list_changed_fields(wanted, {**found, "checks": {}}, {}), ["check ours"])
+        with self.reporting("check", "registered_service web\nregistered_check ttl service:web"):
+            self.assertIn("(check service:web). An application uses this ID", self.story.deploy(is_check=True).text)
+
+    def test_an_app_that_keeps_its_old_permissions_needs_a_reload(self) -> None:
+        read_acl = Bundle.read_acl
+
+        def deploy(access: str) -> str:
+            def add_role(bundle: Bundle, cluster: Cluster) -> dict[str, Any]:
+                acl = copy.deepcopy(read_acl(bundle, cluster))  # All tests share the bundle.
+                acl["policies"]["keys"] = {"description": "", "rules": f'key "a" {{ policy = "{access}" }}'}
+                acl["roles"] = {"readers": {"policies": ["keys"]}}
+                acl["tokens"]["dc1.web1.agent"].update(roles=["readers"], reload={"app": "render", "host": "web1"})
+                return acl
+
+            with mock.patch.object(Bundle, "read_acl", add_role):
+                return self.story.deploy().text
+
+        for access, count in (("deny", 1), ("deny", 0), ("read", 1)):
+            text = deploy(access)
+            self.assertEqual(text.count("Reload render on web1, because its permissions have changed."), count, text)

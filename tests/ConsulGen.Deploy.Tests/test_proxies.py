@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 import socketserver
 import subprocess
 import threading
@@ -44,6 +45,12 @@ compare_proxies
 """
 
 
+def answer(moment: str, request: str) -> str:
+    path, _, pattern = request.partition("?filter=")
+    lines = ANSWERS[f"{moment}: {path}"].splitlines(keepends=True)
+    return "".join(line for line in lines if re.search(pattern, line))
+
+
 def compare(moment: str, ports: str = "5433", old_ports: str = "5433", head: str = OK, end: str = "0") -> Report:
     """Runs install.sh's comparison against an admin port that answers as at this moment of the recording."""
 
@@ -52,7 +59,7 @@ def compare(moment: str, ports: str = "5433", old_ports: str = "5433", head: str
             request = self.rfile.readline().decode().removesuffix(" HTTP/1.1\r\n")
             while self.rfile.readline().strip():
                 pass
-            body = ANSWERS[f"{moment}: {request}"]
+            body = answer(moment, request)
             lines = [*head.split("\n"), ""]
             for chunk in (body[start : start + 26] for start in range(0, len(body), 26)):
                 lines += [f"{len(chunk):x}", chunk]
@@ -87,11 +94,25 @@ class RecordedAnswers(unittest.TestCase):
         rejection = compare(MOVED, "8088").proxies["envoy"].describe_rejection(compare(HEALTHY).proxies["envoy"])
         self.assertIn("cannot bind '0.0.0.0:8088': Address already in use", rejection)
 
+    def test_rejected_routes_and_certificates_count(self) -> None:
+        for moment, text in (("a route sets Host", "a route"), ("a key is unreadable", "a certificate")):
+            stats = ANSWERS[f"{moment}: GET /stats"] + "control_plane.connected_state: 1\n"
+            with mock.patch.dict(ANSWERS, {f"{HEALTHY}: GET /stats": stats}):
+                proxy = compare(HEALTHY).proxies["envoy"]
+            self.assertEqual((proxy.describe_fault(), proxy.describe_rejection()), ("", f"envoy has rejected {text}"))
+
+    def test_a_counter_that_still_rises_is_a_fault(self) -> None:
+        stats = ANSWERS[f"{HEALTHY}: GET /stats"]
+        rising = [stats.replace("cds.update_rejected: 0", f"cds.update_rejected: {number}") for number in (9, 30)]
+        with mock.patch(f"{__name__}.answer", side_effect=[*rising, ANSWERS[f"{HEALTHY}: GET /listeners"]]):
+            self.assertIn("keeps rejecting", compare(HEALTHY).proxies["envoy"].describe_fault())
+
     def test_a_port_that_stays_closed_after_a_revert_needs_a_restart(self) -> None:
         for old_ports in ("5433", "8088"):
             report = compare(MOVED_BACK, "5433", old_ports)
             self.assertIn("doesn't listen on port 5433", report.proxies["envoy"].describe_fault())
             self.assertTrue(report.restarts_proxy)
+            self.assertEqual(report.interrupted_proxies, ["in"])
 
     def test_a_missing_port_needs_a_restart_unless_it_is_new(self) -> None:
         self.assertTrue(compare(HEALTHY, "433,5433", "433,5433").restarts_proxy)
@@ -129,10 +150,10 @@ class Gates(Case):
 
     def test_no_command_succeeds_with_a_proxy_that_does_not_work(self) -> None:
         faults = {
-            "connected a 0 0 5433": "doesn't listen on port 5433",
-            "disconnected a 0 0": "isn't connected",
-            "down a 0 0": "doesn't run",
-            "unknown a 0 0": "is unknown",
+            "connected a - 5433": "doesn't listen on port 5433",
+            "disconnected a -": "isn't connected",
+            "down a -": "doesn't run",
+            "unknown a -": "is unknown",
         }
         for status, text in faults.items():
             with self.after(status):
@@ -168,7 +189,7 @@ class Gates(Case):
 
     def test_a_new_server_needs_its_listeners_only_after_its_second_start(self) -> None:
         self.with_proxy = ("server4",)
-        stuck = Report("proxy envoy connected a 0 0 80").proxies["envoy"]
+        stuck = Report("proxy envoy connected a - 80").proxies["envoy"]
         with mock.patch.object(proxies, "ask_proxies", return_value=[stuck]):
             outcomes = self.story.deploy(commits.REPLACED_SERVER, asks=True)
         self.fails(outcomes, "port 80", "> Restart server4 for its proxies")
@@ -195,29 +216,55 @@ class Gates(Case):
             self.assertNotIn("Restart", story.deploy().text)
 
     def test_only_an_unknown_answer_can_be_accepted(self) -> None:
-        with self.after("unknown a 0 0"):
+        with self.after("unknown a -"):
             self.succeeds(self.story.deploy(accept={"unknown-health"}), "is unknown")
-        with self.after("down a 0 0"):
+        with self.after("down a -"):
             self.fails(self.story.deploy(accept={"unknown-health"}), "doesn't run")
 
     def test_only_a_rejection_during_the_run_fails_it(self) -> None:
-        with self.before("connected a 0 2"):
-            with self.after("connected a 0 2"):
+        with self.before("connected a cluster_manager.cds=2"):
+            with self.after("connected a cluster_manager.cds=2"):
                 self.succeeds(self.story.deploy(), "may still use older settings")
-            for status in ("connected a 0 3", "connected b 0 1"):
+            for status in ("connected a cluster_manager.cds=3", "connected b cluster_manager.cds=1"):
                 with self.after(status):
                     self.fails(self.story.deploy(), "has rejected")
 
+    def test_a_revert_succeeds_although_the_old_counter_rose_until_then(self) -> None:
+        with self.before("rejecting a cluster_manager.cds=9"), self.after("connected a cluster_manager.cds=30"):
+            self.succeeds(self.story.deploy(commits.RESTART))
+        with self.before("connected a http.db.rds.db=1"), self.after("connected a http.db.rds.db=2"):
+            self.succeeds(self.story.deploy(), "has rejected a route")
+            self.fails(self.story.deploy(), "has rejected a route")  # This run has changed nothing.
+
+    def test_an_old_rejection_hides_no_other_fault(self) -> None:
+        with self.before("rejecting a cluster_manager.cds=9"), self.after("rejecting a cluster_manager.cds=30"):
+            self.fails(self.story.deploy(command="status"), "keeps rejecting")
+            self.fails(self.story.deploy(commits.RESTART), "keeps rejecting")
+        with self.before("connected a http.db.rds.db=5"), self.after("connected a http.api.rds.api=1"):
+            self.fails(self.story.deploy(commits.RESTART), "has rejected a route")
+
+    def test_the_proxy_of_the_last_healthy_instance_does_not_restart(self) -> None:
+        agents = self.story.world.datacenters["dc1"].agents
+        next(agent for agent in agents if agent.name == "web2").data.maintenance = "by hand"
+        self.story.wait(5)
+        for unit in self.story.find_machine("web1").units.values():
+            path = next(path for path, effect in unit.installed.effects.items() if effect == "reload")
+            unit.installed = replace(unit.installed, files={**unit.installed.files, path: b""})
+        with self.reporting("check", "interrupts_proxy web"):
+            self.fails(self.story.deploy(), "web has no other healthy instance", "outage")
+        with self.reporting("check", "interrupts_proxy another-service"):
+            self.succeeds(self.story.deploy(), "Reload web1")
+
     def test_a_lost_port_stops_the_rollout_but_one_that_waits_for_an_entry_fails_only_its_end(self) -> None:
-        with mock.patch.object(proxies, "has_pending_objects", return_value=True), self.after("connected a 0 0 80"):
-            with self.before("connected a 0 0"):
+        with mock.patch.object(proxies, "has_pending_objects", return_value=True), self.after("connected a - 80"):
+            with self.before("connected a -"):
                 outcomes = self.story.deploy(commits.RESTART)
             self.fails(outcomes, "port 80", "rolled back")
             self.assertNotIn("> Restart web2", outcomes.text)
-            with self.before("connected a 0 0 80"):
+            with self.before("connected a - 80"):
                 self.fails(self.story.deploy(commits.RESTART), "port 80", "> Restart web2")
 
     def test_a_broken_proxy_does_not_block_the_entry_that_repairs_it(self) -> None:
         pending = mock.patch.object(proxies, "has_pending_objects", return_value=True)
-        with pending, self.before("down a 0 0"), self.after("down b 0 0"):
+        with pending, self.before("down a -"), self.after("down b -"):
             self.fails(self.story.deploy(commits.RESTART), "doesn't run", "> Restart web2")

@@ -86,6 +86,18 @@ public sealed class AclRuleReader
         return new AclRuleReader(findings, isYaml: false, scopes).Read(rules ?? MapValue.Empty);
     }
 
+    /// <summary>Reports each rule whose subject an earlier one of these distinct rules has too.</summary>
+    internal static void ReportContradictions(IEnumerable<AclRule> rules, FindingBag findings)
+    {
+        foreach (var repeated in rules.GroupBy(r => r.Subject).SelectMany(same => same.Skip(1)))
+            findings.Add(
+                Rule,
+                repeated.Span,
+                $"The policy has two different rules for `{repeated.Subject.Truncate()}`.",
+                "Remove one of them."
+            );
+    }
+
     private ImmutableArray<AclRule> Read(MapValue rules)
     {
         foreach (var (resource, span, value) in rules.Entries)

@@ -21,7 +21,7 @@ public static partial class AnsibleHabits
     {
         var variables = new List<YamlScalar>();
         var texts = files.Content.Select(file => file.Text).ToList();
-        Visit(root, key: "", isLiquid: false);
+        Visit(root, key: "", parent: "", isLiquid: false);
         ReportVariables(variables, texts, findings);
 
         // With an Ansible inventory of the team's own, these directories can be for Ansible.
@@ -34,7 +34,7 @@ public static partial class AnsibleHabits
                     "Write them below the group or host in the inventory. To share them, use `traits` or `extends`."
                 );
 
-        void Visit(YamlNode node, string key, bool isLiquid)
+        void Visit(YamlNode node, string key, string parent, bool isLiquid)
         {
             switch (node)
             {
@@ -42,11 +42,11 @@ public static partial class AnsibleHabits
                     if (key == "vars")
                         variables.AddRange(map.Entries.Select(entry => entry.Key));
                     foreach (var (name, value) in map.Entries)
-                        Visit(value, name.Text, isLiquid || name.Text is "lint" or "text");
+                        Visit(value, name.Text, key, isLiquid || HoldsLiquid(name.Text, parent));
                     break;
                 case YamlSequence list:
                     foreach (var item in list.Items)
-                        Visit(item, key, isLiquid);
+                        Visit(item, key, parent, isLiquid);
                     break;
                 case YamlScalar scalar when scalar.Text.Contains('{', StringComparison.Ordinal):
                     texts.Add(scalar.Text);
@@ -56,6 +56,9 @@ public static partial class AnsibleHabits
             }
         }
     }
+
+    private static bool HoldsLiquid(string key, string grandparent) =>
+        key is "lint" or "text" || (grandparent == "apps" && key == "policy");
 
     private static void ReportJinja(YamlScalar value, FindingBag findings) =>
         findings.Add(

@@ -32,7 +32,7 @@ public sealed record LevelKey(
     [
         new("acl", Rules: ValueRules.Secrets, IsPreset: true, IsSwitch: true),
         new("agent", Rules: ValueRules.Lines | ValueRules.Secrets),
-        new("apps", UsedBy: HostKinds.Agents),
+        new("apps", Rules: ValueRules.Lines, UsedBy: HostKinds.Agents),
         new("backup", IsSwitch: true),
         new("consul"),
         new("dns_forward", IsMap: false, UsedBy: HostKinds.Agents),

@@ -10,17 +10,22 @@ namespace ConsulGen.Core.Topologies;
 public sealed record ConfigEntry(string Kind, string Name, MapValue Body, string? Datacenter = null)
 {
     /// <summary>
-    /// The order in which entries must be written, because some need others: protocols before routes, and subsets
-    /// before splitters.
+    /// The order in which entries must be written, from 1 to 7. Each kind follows the kinds that it can name.
     /// </summary>
+    /// <remarks>
+    /// Consul accepts an API gateway whose certificate is missing, and then closes all of its listeners (1.22.7). It
+    /// rejects an entry that needs another one of the same kind, and the engine then repeats the write.
+    /// </remarks>
     public int Order =>
         Kind switch
         {
             "proxy-defaults" or "mesh" => 1,
+            "file-system-certificate" or "inline-certificate" or "jwt-provider" or "sameness-group" => 1,
             "service-defaults" => 2,
             "service-resolver" => 3,
             "service-splitter" => 4,
             "service-router" => 5,
+            "http-route" or "tcp-route" => 7,
             _ => 6,
         };
 

@@ -11,11 +11,14 @@ public sealed record CustomFile(string Name, string Path, SourceSpan Span)
     /// <summary>The inventory's block, after placeholders are expanded.</summary>
     public MapValue Block { get; init; } = MapValue.Empty;
 
-    /// <summary>The path of the template, or the template itself.</summary>
+    /// <summary>The path of the file or template, or the template itself.</summary>
     public required ScalarValue Source { get; init; }
 
     /// <summary>Whether <see cref="Source"/> is the template itself.</summary>
     public bool IsInline { get; init; }
+
+    /// <summary>Whether <see cref="Source"/> names a file that is copied unchanged.</summary>
+    public bool IsCopied { get; init; }
 
     /// <summary>Four octal digits.</summary>
     public string Mode { get; init; } = "0644";

@@ -254,8 +254,8 @@ report_differences() { # [would]
     while read -r name action path; do
         if [[ $action != none ]] && contains "$path" "${changed[@]}" && [[ ! ${new_headers[$path]-} ]]; then
             report app "$action $name" "$name needs a $action for $path"
-        elif [[ $action == restart ]] && contains "${path%/*}/ca.pem" "${changed[@]}"; then
-            report app "restart $name" "$name needs a restart for the CA in $path"
+        elif [[ $action != none ]] && contains "${path%/*}/ca.pem" "${changed[@]}"; then
+            report app "$action $name" "$name needs a $action for the CA in $path"
         fi
     done <<<"${conf[app_file]-}"
     for path in "${removed[@]}"; do report remove "$path" "${1:+would }remove $path"; done

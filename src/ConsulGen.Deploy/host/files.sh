@@ -92,17 +92,17 @@ fill_app_files() { # @token@ stands for the app's token, which is in secrets/app
     while read -r name _ path; do
         [[ $name ]] || continue
         kinds[$path]=generated # The installed file can have a token, also if the new one has none.
+        # Root keeps the file until the app's package has created its user.
+        if [[ ${attributes[$path]} == '400 0 0' && ${conf[file]} != *"0400 root root none $path"* ]]; then
+            report app_without_user "$name" "$node: the user of $name doesn't exist yet"
+        fi
         read_text "${sources[$path]}" text
         [[ $text == *@token@* ]] || continue
         read_text "$host_dir/secrets/app:$name" token
         [[ $token ]] || fail "$host_dir lacks the token of $name. $(advise_export)"
         secrets[app:$name]=${token%$'\n'}
-        sources[$path]=$work_dir/app-$name-${path##*/}
+        sources[$path]=$work_dir/app:$name:${path##*/}
         printf %s "${text//@token@/"${secrets[app:$name]}"}" >"${sources[$path]}"
-        # Root keeps the token until the app's package has created its user.
-        if [[ ${attributes[$path]} == '400 0 0' && ${conf[file]} != *"0400 root root none $path"* ]]; then
-            report app_without_user "$name" "$node: the user of $name doesn't exist yet"
-        fi
     done <<<"${conf[app_file]-}"
 }
 

@@ -69,6 +69,17 @@ list_registered_services() { # the names of those that applications have registe
     done
 }
 
+list_registered_checks() { # "TYPE ID" of each check that an application has registered. Old versions save no type.
+    local path text
+    [[ $old_data_dir ]] || return 0
+    for path in "$root$old_data_dir"/checks/*; do
+        read_text "$path" text
+        if [[ $text =~ \"CheckID\":\"([[:alnum:]:._@ -]+)\".*\"Type\":\"([a-z2_]+)\" ]]; then
+            echo "${BASH_REMATCH[2]} ${BASH_REMATCH[1]}"
+        fi
+    done
+}
+
 agent_resolves() { # NAME ADDRESS PORT: asks the agent itself, with a DNS query as in RFC 1035, 4.1
     local label query='\x00\x01\x01\x00\x00\x01\x00\x00\x00\x00\x00\x00' header
     for label in ${1//./ }; do printf -v query '%s\\x%02x%s' "$query" "${#label}" "$label"; done

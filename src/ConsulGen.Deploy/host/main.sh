@@ -53,6 +53,7 @@ run_apply() { # [preview]
         if [[ ${option[porcelain]-} ]]; then
             report_each registered "$(list_registrations)"
             report_each registered_service "$(list_registered_services)"
+            report_each registered_check "$(list_registered_checks)"
         fi
         report_each fence "$(list_fences)" 'fenced off from '
     fi

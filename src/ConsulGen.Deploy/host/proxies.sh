@@ -3,11 +3,11 @@
 # rejected its listeners, so this asks for them and for its counters.
 
 readonly DRAIN_REASON='consulgen restarts the proxy'
-readonly DRAIN_SECONDS=2 PROXY_START_SECONDS=20 PROXY_UPDATE_SECONDS=3
+readonly DRAIN_SECONDS=10 PROXY_START_SECONDS=20 PROXY_UPDATE_SECONDS=3
 readonly PROXY_RECONNECT_SECONDS=45 # Envoy waits up to 30 seconds between its attempts to reach the agent.
 
-# What inspect_proxy has found last. state is down, unknown, disconnected or connected. missing has the ports without a
-# listener. lds and cds count the rejected updates of listeners and clusters.
+# What inspect_proxy has found last. state is down, unknown, disconnected, rejecting or connected. missing has the ports
+# without a listener. rejected has the result of list_rejections.
 declare -A envoy=()
 interrupts_proxy=''           # whether the change restarts one that runs
 declare -A working_proxies=() # 1 for each unit that had its agent and its listeners before the change
@@ -46,16 +46,29 @@ unit_listens() { # NAME PORT
     return 1
 }
 
+list_rejections() { # STATS: prints "NAME=COUNT," for each counter of rejected updates that isn't 0
+    local line
+    while read -r line; do
+        [[ $line =~ ^(.+)\.update_rejected:\ ([1-9][0-9]*)$ ]] || continue
+        printf '%s=%s,' "${BASH_REMATCH[1]//[![:alnum:].-]/_}" "${BASH_REMATCH[2]}"
+    done <<<"$1"
+}
+
+has_rejected_listener() { [[ ${envoy[rejected]} == *listener_manager.lds=* ]]; }
+
 inspect_proxy() { # UNIT ADMIN-PORT PORTS: sets envoy
-    local stats listeners name port closed=()
-    envoy=([state]=down [missing]='' [lds]=0 [cds]=0)
+    local query='/stats?filter=update_rejected|connected_state' stats earlier listeners port closed=()
+    envoy=([state]=down [missing]='' [rejected]='')
     unit_listens "$1" "$2" || return 0
     envoy[state]=unknown
-    stats=$(ask_envoy "$2" '/stats?filter=ds.update_(rejected|success)|connected_state') || return 0
-    for name in lds cds; do
-        [[ $stats =~ _manager\.$name\.update_rejected:\ ([0-9]+) ]] || return 0
-        envoy[$name]=${BASH_REMATCH[1]}
-    done
+    stats=$(ask_envoy "$2" "$query") || return 0
+    [[ $stats == *listener_manager.lds.update_rejected:* ]] || return 0
+    earlier=$(list_rejections "$stats")
+    if [[ $earlier ]]; then # Consul sends a rejected cluster again and again, until its cause is gone.
+        sleep 1
+        stats=$(ask_envoy "$2" "$query") || return 0
+        envoy[rejected]=$(list_rejections "$stats")
+    fi
     listeners=$(ask_envoy "$2" /listeners) || return 0 # a line NAME::ADDRESS:PORT for each
     [[ ! $listeners || $listeners == *::* ]] || return 0
     case $stats in
@@ -63,6 +76,7 @@ inspect_proxy() { # UNIT ADMIN-PORT PORTS: sets envoy
         *'control_plane.connected_state: 0'*) envoy[state]=disconnected ;;
         *) return 0 ;;
     esac
+    if [[ ${envoy[rejected]} != "$earlier" ]]; then envoy[state]=rejecting; fi
     for port in ${3//[^0-9]/ }; do
         if [[ $listeners$'\n' != *":$port"$'\n'* ]]; then closed+=("$port"); fi
     done
@@ -73,7 +87,7 @@ proxy_works() { [[ ${envoy[state]} == connected && ! ${envoy[missing]} ]]; }
 
 await_proxy() { # UNIT ADMIN-PORT PORTS, after its start: until it is ready, or waiting doesn't help
     local deadline=$((SECONDS + PROXY_START_SECONDS))
-    while inspect_proxy "$@" && ((SECONDS < deadline)) && [[ ${envoy[lds]} == 0 ]]; do
+    while inspect_proxy "$@" && ((SECONDS < deadline)) && ! has_rejected_listener; do
         if proxy_works && [[ $(ask_envoy "$2" /ready) == LIVE ]]; then return; fi
         sleep 0.5
     done
@@ -85,19 +99,19 @@ find_listener_error() { # ADMIN-PORT: why Envoy has last rejected a listener. Th
         sed -n 's/^ *"details": "\(.*\)",\?$/\1/p' | tail -n 1
 }
 
-find_proxy_log_line() { # UNIT. Only the log says why Envoy has rejected a cluster.
+find_proxy_log_line() { # UNIT. Only the log says why Envoy has rejected a cluster, a route or a certificate.
     local log
     log=$(journalctl -n 200 -o cat --no-pager "_SYSTEMD_UNIT=$1")
-    if [[ ${envoy[lds]}${envoy[cds]} != 00 && $log == *rejected* ]]; then log=$(grep rejected <<<"$log"); fi
+    if [[ ${envoy[rejected]} && $log == *rejected* ]]; then log=$(grep rejected <<<"$log"); fi
     hide_secrets "${log##*$'\n'}"
 }
 
 report_proxy() { # UNIT ADMIN-PORT, after inspect_proxy. The engine's hosts/proxy_status.py reads it.
     local invocation
     invocation=$(systemctl show -p InvocationID -- "$1")
-    report proxy "$1 ${envoy[state]} $invocation ${envoy[lds]} ${envoy[cds]} ${envoy[missing]}"
-    if [[ ${envoy[lds]} != 0 ]]; then report proxy_error "$1 $(find_listener_error "$2")"; fi
-    if ! proxy_works || [[ ${envoy[lds]}${envoy[cds]} != 00 ]]; then
+    report proxy "$1 ${envoy[state]} $invocation ${envoy[rejected]:--} ${envoy[missing]}"
+    if has_rejected_listener; then report proxy_error "$1 $(find_listener_error "$2")"; fi
+    if ! proxy_works || [[ ${envoy[rejected]} ]]; then
         report proxy_log "$1 $(find_proxy_log_line "$1")"
     fi
 }
@@ -127,7 +141,7 @@ compare_listeners() { # UNIT PORTS, after inspect_proxy
             add_drift "$1 doesn't listen on port $port"
             working_proxies[$1]=''
             stale_units[$1]=1
-        elif [[ ${envoy[lds]} != 0 ]]; then
+        elif has_rejected_listener; then
             stale_units[$1]=1
         fi
     done
@@ -148,7 +162,10 @@ compare_proxies() {
         if [[ $(read_maintenance "$id") == *"$DRAIN_REASON"* ]]; then add_drift "$id is still in maintenance"; fi
         if [[ ${stale_units[$name]-} ]]; then
             report restarts_proxy "$name"
-            if [[ ${envoy[state]} != down ]]; then interrupts_proxy=1; fi
+            if [[ ${envoy[state]} != down ]]; then
+                interrupts_proxy=1
+                report interrupts_proxy "$id"
+            fi
         fi
     done <<<"${conf[proxy]-}"
 }
@@ -195,7 +212,9 @@ reopen_listeners() {
     done <<<"${conf[proxy]-}"
 }
 
-describe_proxy() { echo "$1 is ${envoy[state]}${envoy[missing]:+, and lacks port ${envoy[missing]}}."; } # UNIT
+describe_proxy() { # UNIT
+    echo "$1 is ${envoy[state]/rejecting/rejecting its updates}${envoy[missing]:+, and lacks port ${envoy[missing]}}."
+}
 
 check_proxy() { inspect_proxy "$@" && proxy_works; } # UNIT ADMIN-PORT PORTS
 

@@ -154,7 +154,7 @@ internal sealed class AgentDifference(Topology oldTopology, Topology newTopology
             MapValue.Derived(agent.Apps.Select(app => (app.Name, DescribeApp(app))));
 
         static Value DescribeApp(App app) =>
-            app.Preset == AppPreset.Envoy ? DescribeUnit(app) : app.Settings.Without("policies", "roles");
+            app.Preset == AppPreset.Envoy ? DescribeUnit(app) : app.HideTexts().Without("policies", "policy", "roles");
 
         static ScalarValue DescribeUnit(App envoy) =>
             ScalarValue.From(

@@ -44,8 +44,10 @@ internal static class FileDifference
     {
         if (host is not { IsManaged: true })
             return [];
+        var ofApps = host is Agent agent ? AppFile.ListFor(agent, topology).Where(file => file.IsOwn) : [];
         return BundleBuilder
             .PlacedFiles(host, topology)
+            .ExceptBy(ofApps.Select(own => own.File.Path), file => file.Path)
             .Where(file => !host.CustomFiles.Any(own => own.IsPrivate && own.Path == file.Path))
             .ToDictionary(file => file.Path, file => file.Content.Text.Split('\n').Where(line => line != "").ToArray());
     }

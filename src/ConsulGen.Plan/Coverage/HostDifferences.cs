@@ -134,7 +134,7 @@ internal sealed class HostDifferences(TopologyChange change)
             : MapValue.Derived(
                 from app in agent.Apps
                 where app.Preset != AppPreset.Envoy
-                select (app.Name, (Value)app.Settings)
+                select (app.Name, (Value)app.HideTexts())
             );
 
     private HashSet<SourceSpan> FindSharedLines()

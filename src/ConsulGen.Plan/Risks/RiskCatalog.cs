@@ -92,6 +92,7 @@ public static class RiskCatalog
         new UpstreamChanged(),
         new VersionDowngraded(),
         new WanLinkChanged(),
+        new WatchesRunAgain(),
     ];
 
     public static readonly ImmutableSortedDictionary<string, RiskRule> All =

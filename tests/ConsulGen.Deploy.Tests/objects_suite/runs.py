@@ -125,7 +125,7 @@ class KillingTransport:
 def survey(deployment: Deployment) -> None:
     for name in deployment.apis:
         changes = objects.compare_objects(deployment, name)
-        deployment.statuses[name] = DatacenterStatus({}, {}, [], {}, set(), changes, Keyring(), [], None, {})
+        deployment.statuses[name] = DatacenterStatus({}, {}, [], {}, {}, changes, Keyring(), [], None, {})
 
 
 def refuse(deployment: Deployment) -> None:

@@ -252,6 +252,7 @@ class Datacenter:
             if node["ID"] == member.node_id and agent.can_replicate(leader) and self.may_register(agent):
                 names = [*agent.loaded.host.services, *(["consul"] if agent.host.is_server else [])]
                 node["Services"] = {name: {"Service": name} for name in names}
+                node["Definitions"] = agent.loaded.host.definitions
                 node["Services"].update(agent.data.external_services)
                 node["Meta"] = agent.loaded.meta
                 node["TaggedAddresses"] = {"lan": agent.host.address}

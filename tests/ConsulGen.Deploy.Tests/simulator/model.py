@@ -171,6 +171,8 @@ class Agent:
 
     def reload(self, loaded: Installation) -> None:
         self.loaded = loaded
+        for service_id in loaded.host.definitions:  # A file wins over a registration with the same ID.
+            self.data.external_services.pop(service_id, None)
         old = self.checks
         self.checks = {}
         for service, checks in loaded.host.checks.items():

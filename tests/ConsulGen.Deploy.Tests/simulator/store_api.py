@@ -51,11 +51,23 @@ class StoreCall(Call):
             return 200, self.list_checks(name, nodes[name.lower()]) if name.lower() in nodes else []
         if what == "service":
             keys = [key for key, node in nodes.items() if name in node["Services"]]
-            checks = {key: self.list_checks(key, nodes[key]) for key in keys}
-            own = {key: [check for check in checks[key] if check["ServiceName"] in ("", name)] for key in keys}
-            return 200, [{"Node": {"Node": key}, "Checks": own[key]} for key in keys]
+            return 200, [instance for key in keys for instance in self.list_instances(key, nodes[key], name)]
         checks = [check for key, node in nodes.items() for check in self.list_checks(key, node)]
         return 200, [check for check in checks if check["Status"] == name]
+
+    def list_instances(self, name: str, node: dict[str, Any], service: str) -> list[dict[str, Any]]:
+        """The model has one status for all checks of a service, so this repeats it for each of their IDs."""
+        checks = self.list_checks(name, node)
+        of_node = [check for check in checks if not check["ServiceName"]]
+        of_service = [check for check in checks if check["ServiceName"] == service]
+        definitions = {key: one for key, one in node.get("Definitions", {}).items() if one["name"] == service}
+        instances = []
+        for service_id, definition in (definitions or {service: {}}).items():
+            fields = {key.title(): definition.get(key) for key in ("port", "address", "tags")}
+            own = [{**check, "CheckID": key} for check in of_service for key in definition.get("checks", {})]
+            listed = {"ID": service_id, **fields, **node["Services"][service]}
+            instances.append({"Node": {"Node": name}, "Service": listed, "Checks": of_node + (own or of_service)})
+        return instances
 
     def list_checks(self, name: str, node: dict[str, Any]) -> list[dict[str, Any]]:
         member = self.datacenter.members.get(name.lower())

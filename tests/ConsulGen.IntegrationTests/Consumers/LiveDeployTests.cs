@@ -169,16 +169,24 @@ public sealed class LiveDeployTests(ITestOutputHelper log)
     public void a_team_merges_and_deploys_its_pull_requests(string version) =>
         Run("pull-requests", version, inventoryName: "pull-requests");
 
-    [ConditionalTheory(Needs.Lab, "nomad", "vault", "traefik", "patroni", "psql")]
+    [ConditionalTheory(Needs.Lab, "nomad", "vault", "traefik", "patroni", "psql", "jq")]
     [ConsulSince("1.21.4", "apps")]
     [ConsulSince("1.21.4", "rights")]
     [ConsulSince("1.21.4", "restore-apps")]
     public void apps_work_with_their_presets(string version, string scenario) =>
         Run(scenario, version, inventoryName: "apps");
 
-    [ConditionalTheory(Needs.Lab, "patroni", "psql")]
+    [ConditionalTheory(Needs.Lab, "patroni", "psql", "jq")]
     [ConsulSince("1.21.4")]
     public void patroni_loses_no_committed_row(string version) => Run("patroni", version, inventoryName: "patroni");
+
+    [ConditionalTheory(Needs.Lab, "consul-template", "unbound")]
+    [ConsulSince("1.21.4")]
+    public void nginx_keeps_its_backends_from_consul_template(string version)
+    {
+        var scenario = Shell.Word(Repository.PathOf("tests/lab/scenarios/web-shop.sh"));
+        log.WriteLine(Lab.Run("web-shop", Lab.Example("web-shop", version), $"bash {scenario}"));
+    }
 
     [ConditionalTheory(Needs.Lab, "node", "npm", "traefik", "jq")]
     [ConsulSince("1.21.4", "mesh")]

@@ -24,7 +24,9 @@ control() { on db1 patronictl -c /etc/patroni.d "$@"; }
 
 make_primary() { get "$1:8008/primary" || { control switchover --force --candidate "$1" && false; }; } # HOST
 
-streams() { [[ $(on_primary 'select state from pg_stat_replication') == streaming ]]; }
+streams() { # [COUNT] of the primary's followers, by default 1
+    [[ $(on_primary "select count(*) from pg_stat_replication where state = 'streaming'") == "${1:-1}" ]]
+}
 
 install_programs db1 10.0.1.1
 install_programs db2 10.0.1.2
@@ -47,14 +49,22 @@ for reboot in '' --reboot; do
     done
 done
 
-title "the primary doesn't stop while its replica is cut off"
+title "the primary doesn't stop while its replica is cut off, although a logical subscriber follows it"
 eventually make_primary db1
 eventually streams
+on_primary 'create publication reports for all tables'
+bin=$(echo /usr/lib/postgresql/*/bin)
+on server1 "install -d -o postgres /srv/reports && cd / && runuser -u postgres -- $bin/initdb -N /srv/reports &&
+    runuser -u postgres -- $bin/pg_ctl -D /srv/reports -l /srv/reports/log -o '-k /tmp' start" &>"$output"
+on server1 'psql -q -h /tmp -U postgres' <<<"create table writes (n bigint);
+    create subscription reports connection 'host=10.0.1.1 user=postgres' publication reports;"
+eventually streams 2
 rule='ip daddr 10.0.1.1 tcp dport 5432 drop' # The replica still reaches its own database, and passes its check.
 on db2 nft -f - <<<"table ip cut { chain out { type filter hook output priority -10; $rule; }; }"
 fails 'PostgreSQL does not replicate' restart_with Patroni db1
 get db1:8008/primary >/dev/null
 on db2 nft delete table ip cut
+on server1 'psql -q -h /tmp -U postgres' <<<'drop subscription reports;'
 check_rows
 
 title "the agent's address changes"

@@ -50,7 +50,7 @@ END
 name: $1
 restapi: { listen: "$2:8008", connect_address: "$2:8008" }
 bootstrap:
-  dcs: { loop_wait: 2 }
+  dcs: { loop_wait: 2, ignore_slots: [{ type: logical }], postgresql: { parameters: { wal_level: logical } } }
   initdb: [no-sync]
   pg_hba: [host all all all trust, host replication all all trust]
 postgresql:

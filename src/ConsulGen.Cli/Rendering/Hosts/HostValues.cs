@@ -56,7 +56,7 @@ internal sealed class HostValues
         foreach (var service in agent.Services)
             AddMap("services." + service.Id, service.Definition);
         foreach (var app in agent.Apps)
-            AddMap("apps." + app.Name, app.Settings);
+            AddMap("apps." + app.Name, app.HideTexts());
     }
 
     private void AddBackup(Backup backup)

@@ -1,5 +1,4 @@
 using ConsulGen.Core.Formats;
-using ConsulGen.Core.Text;
 using ConsulGen.Core.Topologies;
 
 namespace ConsulGen.Core.Bundles;
@@ -13,9 +12,12 @@ internal sealed class AppEmitter : IHostEmitter
 
 /// <summary>A file that an app reads, with the action that loads it.</summary>
 /// <param name="Action"><c>reload</c> or <c>restart</c>: what the app needs to read a change of the file.
-/// <c>none</c> if a deployment restarts it.</param>
+/// <c>none</c> if the app notices it, or if a deployment restarts the app.</param>
 public sealed record AppFile(App App, HostFile File, string Action)
 {
+    /// <summary>Whether the inventory has its text. That may contain a secret, so plans don't show it.</summary>
+    public bool IsOwn { get; private init; }
+
     /// <summary>The files that are new or differ after a change.</summary>
     public static IEnumerable<AppFile> FindChanged(Agent old, Topology before, Agent next, Topology after) =>
         ListFor(next, after).ExceptBy(ListFor(old, before).Select(f => f.File), f => f.File);
@@ -24,21 +26,20 @@ public sealed record AppFile(App App, HostFile File, string Action)
     {
         foreach (var app in agent.Apps)
         {
-            var hasToken = topology.RequiredSecrets.For(agent).Any(c => c.Name == app.SecretName);
-            var variables = app.Variables(agent, hasToken);
-            foreach (var (name, _, value) in app.Preset.Files.Entries)
+            var variables = AppTemplates.ListVariables(app, agent, topology);
+            foreach (var (name, _, value) in app.Files.Entries)
             {
-                var file = (MapValue)value;
                 var path = $"{app.DirectoryOn(agent)}/{name}";
-                var templates = topology.TemplatesFor(agent);
-                var text = templates.Render(file.Text("template")!, Escapes.ForPath(path), variables);
-                var placed =
-                    ExtraUnit.ForApp(app, agent) is { } unit ? new HostFile(path, text, "0600") { ExtraUnit = unit }
-                    : text.Contains(App.TokenMark, StringComparison.Ordinal)
-                        ? new HostFile(path, new Content(text), "0400", app.User, "root")
-                    : new HostFile(path, text);
+                var text = AppTemplates.RenderFile(app, name, variables, topology.TemplatesFor(agent));
+                var isOwn = app.OwnFiles.ContainsKey(name);
+                var file = new HostFile(path, text);
+                if (ExtraUnit.ForApp(app, agent) is { } unit)
+                    file = file with { Mode = "0600", ExtraUnit = unit };
+                else if (isOwn || text.Contains(App.TokenMark, StringComparison.Ordinal))
+                    file = file with { Mode = "0400", Owner = app.User };
+                var action = (value as MapValue)?.Text("action") ?? "restart";
                 if (text.Length > 0)
-                    yield return new AppFile(app, placed, file.Text("action")!);
+                    yield return new AppFile(app, file, action) { IsOwn = isOwn };
             }
         }
     }

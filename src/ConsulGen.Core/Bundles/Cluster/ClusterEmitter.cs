@@ -83,6 +83,8 @@ internal sealed class ClusterEmitter : ITopologyEmitter
         description["policies"] = JsonLines.List(token.Policies);
         if (!token.Roles.IsEmpty)
             description["roles"] = JsonLines.List(token.Roles);
+        if (token is { App: { Preset.ReloadsForPermissions: true } app, Users: [var (agent, _)] })
+            description["reload"] = JsonLines.Map(("app", app.Name), ("host", agent.Name));
         if (!token.NodeIdentities.IsEmpty)
             description["node_identities"] = JsonLines.List(
                 token.NodeIdentities.Select(n => JsonLines.Map(("NodeName", n.NodeName), ("Datacenter", n.Datacenter)))

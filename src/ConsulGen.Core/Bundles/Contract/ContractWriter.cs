@@ -178,6 +178,7 @@ internal static class ContractWriter
             ("rejoin_seconds", server is null ? null : FindRejoinSeconds(server)),
             ("skips_entries", server is not null && RaftReplay.CanSkipEntries(server) ? true : null),
             ("checks", agent is null || !isListed ? null : DescribeChecks(agent)),
+            ("definitions", agent is null || !isListed ? null : ServiceDefinitions.Describe(agent)),
             ("services", isListed && services?.Any() is true ? JsonLines.List(services.Select(s => (JsonNode)s)) : null)
         );
     }

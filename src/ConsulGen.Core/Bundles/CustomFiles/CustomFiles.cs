@@ -10,6 +10,9 @@ public sealed class CustomFiles
 {
     public const string Rule = "invalid-custom-file";
 
+    private const string SyntaxHelp =
+        "Correct the Liquid. To copy a file unchanged, such as a Go template, name it in `source` instead.";
+
     private const int MaxCharacters = 1024 * 1024;
 
     /// <summary>Each file gets at least this many of <see cref="TemplateLimits.TotalSteps"/>.</summary>
@@ -24,6 +27,7 @@ public sealed class CustomFiles
 
     /// <summary>By name and position. Null for a template that can't be used.</summary>
     private readonly Dictionary<(string Name, SourceSpan Span), (SourceText? Text, Template Template)?> _templates = [];
+    private readonly Dictionary<(string Name, SourceSpan Span), string?> _copies = [];
     private long _characters;
 
     private CustomFiles(Topology topology, int files, ReferencedFiles read, FindingBag findings)
@@ -54,11 +58,10 @@ public sealed class CustomFiles
 
     private ExpandedFile? Expand(CustomFile file, Host host)
     {
-        if (_characters > Limits.OwnFilesText || TemplateOf(file) is not var (source, template))
+        if (_characters > Limits.OwnFilesText)
             return null;
-        var (text, problems) = template.Render(Variables(file, host), Escapes.ForPath(file.Path), _limits);
-        foreach (var problem in problems)
-            Report(file, source, problem, host);
+        if ((file.IsCopied ? Copy(file.Source) : Render(file, host)) is not { } text)
+            return null;
         _characters += text.Length;
         if (_characters > Limits.OwnFilesText)
             Limits.Report(
@@ -67,7 +70,20 @@ public sealed class CustomFiles
                 $"{Limits.Count(Limits.OwnFilesText)} characters in custom files",
                 "Use shorter files, or write them on fewer hosts."
             );
-        return new ExpandedFile(file, text.EndsWith('\n') || text.Length == 0 ? text : text + "\n");
+        return new ExpandedFile(file, text);
+    }
+
+    private string? Copy(ScalarValue name) =>
+        _copies.GetOrAdd((name.Text, name.Span), _ => _read.ReadContent(name, Rule, _findings)?.Text);
+
+    private string? Render(CustomFile file, Host host)
+    {
+        if (TemplateOf(file) is not var (source, template))
+            return null;
+        var (text, problems) = template.Render(Variables(file, host), Escapes.ForPath(file.Path), _limits);
+        foreach (var problem in problems)
+            Report(file, source, problem, host);
+        return text.EndsWith('\n') || text.Length == 0 ? text : text + "\n";
     }
 
     private (SourceText? Text, Template Template)? TemplateOf(CustomFile file)
@@ -83,7 +99,7 @@ public sealed class CustomFiles
             return null;
         var (template, problem) = Template.Parse(source?.Text ?? file.Source.Text, dropsTagLines: false);
         if (problem is not null)
-            Report(file, source, problem, null);
+            Report(file, source, problem with { Help = SyntaxHelp }, null);
         return template is null ? null : (source, template);
     }
 

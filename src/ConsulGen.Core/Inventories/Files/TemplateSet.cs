@@ -126,12 +126,14 @@ public sealed class TemplateSet
     }
 
     /// <summary>Reports that the text from a template isn't what its emitter needs.</summary>
-    internal void Reject(string name, string message)
+    internal void Reject(string name, string message) => Reject(name, new TemplateProblem(message, 0, 1));
+
+    internal void Reject(string name, TemplateProblem problem)
     {
         if (_findings is null || !_replacements.TryGetValue(name, out var replacement))
-            throw new InvalidOperationException($"{name}: {message}");
+            throw new InvalidOperationException($"{name}: {problem.Message}");
         if (!replacement.HasFailed)
-            Report(name, replacement.Source, new TemplateProblem(message, 0, 1), _findings);
+            Report(name, replacement.Source, problem, _findings);
         replacement.HasFailed = true;
     }
 

@@ -76,13 +76,7 @@ public sealed partial class AclDefinitionReader
         )
             rules = rules.AddRange(AclRuleReader.ReadFile(hcl, _findings, isEnterprise));
         rules = [.. rules.DistinctBy(rule => rule.ToHcl())];
-        foreach (var repeated in rules.GroupBy(r => r.Subject).SelectMany(same => same.Skip(1)))
-            _findings.Add(
-                AclRuleReader.Rule,
-                repeated.Span,
-                $"The policy has two different rules for `{repeated.Subject.Truncate()}`.",
-                "Remove one of them."
-            );
+        AclRuleReader.ReportContradictions(rules, _findings);
         return new AclPolicy(policy.Name, policy.Description, string.Concat(rules.Select(r => r.ToHcl())))
         {
             Span = policy.Span,

@@ -11,8 +11,22 @@ public sealed record App(string Name, SourceSpan Span, AppPreset Preset, MapValu
     /// <summary>Stands for the app's token in its files. <c>install.sh</c> replaces it.</summary>
     public const string TokenMark = "@token@";
 
+    internal const string CaFileName = "ca.pem";
+
     /// <summary>The only user who can read its token.</summary>
     public string User => Settings.Text("user") ?? "root";
+
+    /// <summary>
+    /// The files of its preset, merged with its own, by name. Each has a built-in <c>template</c> or a <c>text</c>, and
+    /// maybe an <c>action</c>.
+    /// </summary>
+    internal MapValue Files => Merge.Maps(Preset.Files, Settings.Map("files"));
+
+    /// <summary>The <c>text</c> of its own files, by their names.</summary>
+    internal ImmutableDictionary<string, AppTemplate> OwnFiles { get; init; } =
+        ImmutableDictionary<string, AppTemplate>.Empty;
+
+    internal AppTemplate? OwnPolicy { get; init; }
 
     public AclGrant Grant => new(Name, Span, Settings);
 
@@ -23,6 +37,20 @@ public sealed record App(string Name, SourceSpan Span, AppPreset Preset, MapValu
     public IEnumerable<string> Groups =>
         Preset.GroupBy is { } key ? [$"app:{Name}", $"app:{Name}:{Settings.Text(key)}"] : [$"app:{Name}"];
 
+    /// <summary>Its settings, with a checksum in place of the text of each file, which may contain a secret.</summary>
+    public MapValue HideTexts()
+    {
+        var settings = Settings;
+        foreach (var (name, file) in OwnFiles)
+        {
+            var text = $"checksum {new Content(file.Source.Text).Hash[..16]}";
+            var checksum = new ScalarValue(ScalarKind.String, text) { Origin = file.Source.Origin };
+            settings = Merge.Maps(settings, MapValue.Nest(["files", name, "text"], checksum));
+        }
+
+        return settings;
+    }
+
     public string DirectoryOn(Agent agent) => $"/etc/{agent.Install.Unit}-apps/{Name}";
 
     /// <summary>
@@ -31,11 +59,40 @@ public sealed record App(string Name, SourceSpan Span, AppPreset Preset, MapValu
     /// </summary>
     public string? CaCopyOn(Agent agent) =>
         HttpApi.FromAgent(agent) is { Ca: not null, CaIsDirectory: false } && !agent.HasExternalCertificates
-            ? DirectoryOn(agent) + "/ca.pem"
+            ? $"{DirectoryOn(agent)}/{CaFileName}"
             : null;
 
-    /// <summary>The rules of its preset, as HCL. Empty if it has none.</summary>
+    /// <summary>The rules of its preset, and then its own valid ones, as HCL. Empty if it has none.</summary>
     public string RenderPolicy(Agent agent) =>
+        RenderPresetPolicy(agent) + string.Concat(ReadOwnRules(agent, new FindingBag()).Select(rule => rule.ToHcl()));
+
+    /// <summary>Renders its own <c>policy</c>, and reports mistakes at their positions in the inventory.</summary>
+    /// <returns>Without the rules that its preset has too.</returns>
+    internal List<AclRule> ReadOwnRules(Agent agent, FindingBag findings)
+    {
+        if (OwnPolicy is not { } policy)
+            return [];
+        var variables = Variables(agent, hasToken: false).Without("token");
+        var (text, problems) = policy.Render(variables, Escapes.ForPath(".hcl"));
+        foreach (var problem in problems)
+            AppTemplate.Report(policy.Source, problem, findings);
+        if (string.IsNullOrWhiteSpace(text))
+            return [];
+
+        var rendered = new SourceText("policy.hcl", text);
+        var mistakes = new FindingBag();
+        var inherited = AclRuleReader.ReadFile(new SourceText("preset", RenderPresetPolicy(agent)), new FindingBag());
+        var rules = AclRuleReader
+            .ReadFile(rendered, mistakes, agent.Version.IsEnterprise)
+            .ExceptBy(inherited.Select(rule => rule.ToHcl()), rule => rule.ToHcl())
+            .ToList();
+        AclRuleReader.ReportContradictions([.. inherited.Where(rule => rule.Label is null), .. rules], mistakes);
+        foreach (var mistake in mistakes.Findings)
+            findings.Add(mistake with { Span = policy.Locate(mistake.Span.Text) });
+        return rules;
+    }
+
+    private string RenderPresetPolicy(Agent agent) =>
         Preset.Policy?.Render(Variables(agent, hasToken: true), Escapes.ForPath(".hcl"), null).Text ?? "";
 
     /// <summary>The ACL objects of its preset, in the keys of the inventory's <c>acl</c>.</summary>
@@ -44,7 +101,7 @@ public sealed record App(string Name, SourceSpan Span, AppPreset Preset, MapValu
             ? (MapValue)AppPreset.MoveTo(AppPreset.ReadYaml(text), new Origin(Span, "app " + Name))
             : MapValue.Empty;
 
-    /// <summary>What the preset's templates can use: the app's settings, and facts about its agent.</summary>
+    /// <summary>What its templates can use: the app's settings, and facts about its agent.</summary>
     internal MapValue Variables(Agent agent, bool hasToken)
     {
         var api = HttpApi.FromAgent(agent);
@@ -66,6 +123,6 @@ public sealed record App(string Name, SourceSpan Span, AppPreset Preset, MapValu
         var values = facts.Select(f =>
             (f.Name, (Value)(f.Text is null ? new ScalarValue(ScalarKind.Null, "null") : ScalarValue.From(f.Text)))
         );
-        return Merge.Maps(Settings, MapValue.Derived(values));
+        return Merge.Maps(Settings.Without("files", "policy"), MapValue.Derived(values));
     }
 }

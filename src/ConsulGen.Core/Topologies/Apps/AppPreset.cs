@@ -63,6 +63,9 @@ public sealed class AppPreset
     /// <summary>What it looks up: a <c>service</c>, or all services with a <c>tag</c>.</summary>
     internal MapValue LooksUp => _data.Map("looks_up");
 
+    /// <summary>Whether the application notices a change of its token's permissions only at a reload.</summary>
+    public bool ReloadsForPermissions => _data.Flag("reloads_for_permissions") is true;
+
     /// <summary>The agent settings that it needs, by path. Each has a <c>value</c> and an <c>otherwise</c>.</summary>
     public MapValue Needs => _data.Map("needs");
 

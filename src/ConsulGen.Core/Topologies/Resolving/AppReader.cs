@@ -9,12 +9,20 @@ internal sealed class AppReader(FindingBag findings)
 {
     private const int MaxNameLength = 31;
 
-    private static readonly ImmutableArray<string> CommonKeys = ["policies", "preset", "registers", "roles", "uses"];
+    private static readonly ImmutableArray<string> CommonKeys =
+    ["files", "policies", "policy", "preset", "registers", "roles", "uses"];
+
+    private readonly AppTemplateReader _templates = new(findings);
 
     /// <param name="declared">The host's block, after inheritance.</param>
     /// <returns>Without the apps that have errors.</returns>
-    public ImmutableArray<App> Read(MapValue declared, Placeholders placeholders) =>
-        declared.IsEmpty ? [] : [.. Merge.Prune(placeholders.Expand(declared)).Entries.Select(Read).OfType<App>()];
+    public ImmutableArray<App> Read(MapValue declared, Placeholders placeholders)
+    {
+        if (declared.IsEmpty)
+            return [];
+        var apps = Merge.Prune(placeholders.Expand(declared)).Entries.Select(Read).OfType<App>();
+        return [.. apps.Select(app => _templates.AddTo(app, placeholders))];
+    }
 
     private App? Read(Entry entry)
     {

@@ -7,6 +7,8 @@ namespace ConsulGen.Core.Topologies;
 /// <summary>Reads the inventory's <c>files</c>.</summary>
 internal sealed class CustomFileReader(FindingBag findings)
 {
+    private static readonly ImmutableArray<string> ContentKeys = ["source", "template", "text"];
+
     /// <param name="declared">The host's block, after inheritance.</param>
     public ImmutableArray<CustomFile> ReadHostFiles(MapValue declared, Placeholders placeholders)
     {
@@ -24,11 +26,16 @@ internal sealed class CustomFileReader(FindingBag findings)
             return null;
         if (map["dest"] is not ScalarValue { Kind: ScalarKind.String } dest)
             return Lacks("dest", "Add the path on the host, such as `dest: /etc/motd`.");
-        if (
-            map["template"] is not ScalarValue { Kind: ScalarKind.String }
-            && map["text"] is not ScalarValue { Kind: ScalarKind.String }
-        )
-            return Lacks("template", "Add `template: FILE`, or write the content as `text`.");
+        var keys = ContentKeys.Where(key => map[key] is ScalarValue { Kind: ScalarKind.String }).ToList();
+        if (keys.Count == 0)
+            return Lacks("template", "Add `template: FILE` or `source: FILE`, or write the content as `text`.");
+        if (keys.Count > 1)
+            findings.Add(
+                "value-not-allowed",
+                map[keys[1]]!.Span,
+                $"The file `{entry.Key.Truncate()}` has both `{keys[0]}` and `{keys[1]}`.",
+                "Remove one of them. If it is inherited, set it to `null`."
+            );
         if (!NamePatterns.IsAbsolutePath(dest.Text) || dest.Text.EndsWith('/'))
         {
             findings.Add(
@@ -41,12 +48,12 @@ internal sealed class CustomFileReader(FindingBag findings)
         }
 
         NamePatterns.CheckPortable(dest.Text, dest.Span, findings);
-        var isWritten = map["template"] is not ScalarValue;
         return new CustomFile(entry.Key, dest.Text, dest.Span)
         {
             Block = map,
-            Source = (ScalarValue)(isWritten ? map["text"] : map["template"])!,
-            IsInline = isWritten,
+            Source = (ScalarValue)map[keys[0]]!,
+            IsInline = keys[0] == "text",
+            IsCopied = keys[0] == "source",
             Mode = map.Text("mode") ?? "0644",
             Owner = User("owner"),
             Group = User("group"),

@@ -15,6 +15,7 @@ internal sealed class HostResolver
     private readonly InstallReader _installs;
     private readonly ExpandedTypes _types;
     private readonly HostTasksReader _hostTasks;
+    private readonly AppReader _apps;
     private readonly CustomFileReader _files;
     private readonly HostSecrets _secrets;
     private readonly SecurityResolver _security;
@@ -40,6 +41,7 @@ internal sealed class HostResolver
         _installs = new InstallReader(Findings);
         _types = new ExpandedTypes(Findings);
         _hostTasks = new HostTasksReader(Findings);
+        _apps = new AppReader(Findings);
         _files = new CustomFileReader(Findings);
         _secrets = new HostSecrets(inventory.Secrets, Findings);
         WanMembers = new WanMembers(inventory, (datacenter, host, index) =>
@@ -294,7 +296,7 @@ internal sealed class HostResolver
             DeclaredConfig = draft.Declared,
             DeclaredServices = draft.DeclaredServices,
             Services = draft.Services,
-            Apps = new AppReader(Findings).Read(draft.Level.Apps, draft.Placeholders),
+            Apps = _apps.Read(draft.Level.Apps, draft.Placeholders),
             Security = draft.Security,
             IsManaged = draft.Level.IsManaged,
             Pool = draft.Pool,

@@ -31,6 +31,7 @@ from ..phases.host_changes import (
     require_all,
 )
 from ..phases.installing import check_host, describe_log, run_without_files
+from ..phases.instances import describe_only_instances
 from ..phases.maintenance import drain, end_maintenance, start_maintenance
 from ..phases.replicas import repair_replicas
 from ..phases.servers import find_rank
@@ -254,6 +255,7 @@ def confirm(deployment: Deployment, phases: list[Phase]) -> bool:
     text = "\n".join(f"  {number}. {title}" for number, title in enumerate(titles, start=1))
     text += "".join(f"\n{line}" for line in describe_handovers(deployment, deployment.hosts))
     text += "".join(f"\n{line}" for line in describe_ending_sessions(deployment, deployment.hosts))
+    text += "".join(f"\n{line}" for line in describe_only_instances(deployment))
     deployment.result.pending += describe_pools(deployment)
     return not titles or ask_operator(deployment, {"text": f"Order\n{text}", "is_check": deployment.options.is_check})
 
@@ -276,7 +278,7 @@ def restart_hosts(deployment: Deployment, hosts: list[Host]) -> None:
     require_all(run_subcommand(deployment, stopped, "start"))
     await_agents(deployment, stopped)
     await_quorum(deployment, stopping)
-    keep_services_up(deployment, agents)
+    keep_services_up(deployment, agents, restarting=agents)
     for datacenter, own in group_by_datacenter(agents).items():
         record_attempts(deployment, datacenter, own)
     run_hook(deployment, stopping, "--handover", deployment.options.handover)

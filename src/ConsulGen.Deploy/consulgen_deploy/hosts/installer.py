@@ -98,6 +98,10 @@ class Report:
             accessor, _, name = line.partition(" ")
             self.registrations.setdefault(accessor, []).append(name)
         self.registered_services = values.get("registered_service", [])  # through the agent's API, by name
+        self.registered_checks: dict[str, str] = {}  # through the agent's API: the type of each, by its ID
+        for line in values.get("registered_check", []):
+            check_type, _, check_id = line.partition(" ")
+            self.registered_checks[check_id] = check_type
         self.has_backup = "has_backup" in values
         self.is_backup_unproven = "backup" in values
         self.foreign_files = values.get("foreign", [])
@@ -114,6 +118,7 @@ class Report:
         self.changes_only_firewall = "only" in values.get("firewall", [])
         self.has_stale_firewall = "stale_firewall" in values  # It has loaded other rules than its files have.
         self.restarts_proxy = "restarts_proxy" in values  # an Envoy that is installed
+        self.interrupted_proxies = values.get("interrupts_proxy", [])  # the service IDs of those of them that run
         self.proxies = parse_proxies(values)  # before any change
         # The answers of other subcommands:
         self.is_rolled_back = "rolled_back" in values

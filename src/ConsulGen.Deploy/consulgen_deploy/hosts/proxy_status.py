@@ -3,13 +3,17 @@
 from __future__ import annotations
 
 import enum
+import re
 from dataclasses import dataclass
+
+LISTENER_COUNTER = "listener_manager.lds"
 
 
 class ProxyState(enum.Enum):
     DOWN = "down"
     UNKNOWN = "unknown"  # Its admin port is open, but gives no answer that install.sh can read.
     DISCONNECTED = "disconnected"  # from its agent
+    REJECTING = "rejecting"  # Its counters of rejected updates are rising.
     CONNECTED = "connected"
 
 
@@ -18,8 +22,7 @@ class ProxyStatus:
     unit: str
     state: ProxyState
     invocation: str  # It changes when the unit starts, and then the counters start at 0.
-    rejected_listeners: int  # the number of such updates
-    rejected_clusters: int
+    rejected: dict[str, int]  # the number of rejected updates, by the name of Envoy's counter.
     missing_ports: list[str]
     listener_error: str  # It can outlast its cause.
     log_line: str
@@ -33,22 +36,48 @@ class ProxyStatus:
         if self.missing_ports:
             ports = ", ".join(self.missing_ports)
             return self._describe(f"doesn't listen on port {ports}", self.listener_error or self.log_line)
+        if self.state is ProxyState.REJECTING:
+            return self._describe("keeps rejecting its updates", self.log_line)
         if self.state is ProxyState.DISCONNECTED:
             return self._describe("isn't connected to its agent", self.log_line)
         return ""
 
     def describe_rejection(self, before: ProxyStatus | None = None) -> str:
         """Returns what the proxy has rejected since an earlier status, or since its start. Empty if nothing."""
-        if before and before.invocation != self.invocation:
-            before = None
-        if self.rejected_listeners > (before.rejected_listeners if before else 0):
+        counters = self._list_risen_counters(before)
+        if LISTENER_COUNTER in counters:
             return self._describe("has rejected a listener", self.listener_error or self.log_line)
-        if self.rejected_clusters > (before.rejected_clusters if before else 0):
-            return self._describe("has rejected the settings for an upstream", self.log_line)
+        if counters:
+            return self._describe(f"has rejected {describe_counter(counters[0])}", self.log_line)
         return ""
+
+    def only_repeats_rejections(self, before: ProxyStatus | None) -> bool:
+        """Whether each rejection since an earlier status can have a cause that is older than that status.
+
+        Consul sends a rejected cluster again at once, and a rejected route after any other change. So these counters
+        also rise in the run that removes the cause.
+        """
+        if before is None or before.invocation != self.invocation:
+            return False
+        repeated = [name for name in before.rejected if before.state is ProxyState.REJECTING or is_route_counter(name)]
+        return all(name in repeated for name in self._list_risen_counters(before))
+
+    def _list_risen_counters(self, before: ProxyStatus | None) -> list[str]:
+        baseline = before.rejected if before and before.invocation == self.invocation else {}
+        return [name for name, number in self.rejected.items() if number > baseline.get(name, 0)]
 
     def _describe(self, problem: str, message: str) -> str:
         return f"{self.unit} {problem}" + (f". It says: {message[:400].rstrip('.')}" if message else "")
+
+
+def is_route_counter(name: str) -> bool:
+    return name.startswith("http.") and ".rds." in name
+
+
+def describe_counter(name: str) -> str:
+    if is_route_counter(name):
+        return "a route"
+    return "a certificate" if name.startswith("sds.") else "the settings for an upstream"
 
 
 def parse_proxies(values: dict[str, list[str]]) -> dict[str, ProxyStatus]:
@@ -59,13 +88,12 @@ def parse_proxies(values: dict[str, list[str]]) -> dict[str, ProxyStatus]:
 
     proxies = {}
     for line in values.get("proxy", []):
-        unit, state, invocation, listeners, clusters, *missing = line.split()
+        unit, state, invocation, rejected, *missing = line.split()
         proxies[unit] = ProxyStatus(
             unit=unit,
             state=ProxyState(state),
             invocation=invocation,
-            rejected_listeners=int(listeners),
-            rejected_clusters=int(clusters),
+            rejected={name: int(number) for name, number in re.findall(r"([^=,]+)=(\d+)", rejected)},
             missing_ports=missing,
             listener_error=find_text("proxy_error", unit),
             log_line=find_text("proxy_log", unit),

@@ -33,6 +33,16 @@ class ServiceChecks(TypedDict):
     seconds: int  # after which each has run, and has reported a failure
 
 
+class ServiceDefinition(TypedDict, total=False):
+    """A service on one host. It lacks the fields that only the host knows, or that applications may change."""
+
+    name: str
+    port: int
+    address: str  # empty for that of its node
+    tags: list[str]
+    checks: dict[str, str]  # the type of each, by its ID
+
+
 @dataclass(eq=False)
 class NamedHost:
     """What the contract and the deployment state both say about a host."""
@@ -75,6 +85,7 @@ class Host(NamedHost):
     rejoin_seconds: int = 0  # After a longer stop, a server refuses to start. 0 if its version has no such limit.
     skips_entries: bool = False  # A start of this server can skip entries of its Raft log: see RaftReplay.cs.
     services: list[str] = field(default_factory=list)
+    definitions: dict[str, ServiceDefinition] = field(default_factory=dict)  # of these services, by their IDs
     checks: dict[str, ServiceChecks] = field(default_factory=dict)  # by service, or "" for the node's own
 
 

@@ -165,7 +165,27 @@ def list_pending_on_hosts(facts: Facts) -> list[str]:
                 sentences.append((host.name, f"Start or restart {app} on HOSTS, because its files have changed."))
             elif f"restart {app}" not in report.apps:
                 sentences.append((host.name, f"Reload {app} on HOSTS, because its files have changed."))
-    return group_hosts(sentences)
+    return group_hosts([*sentences, *list_reloads_for_permissions(facts)])
+
+
+def list_reloads_for_permissions(facts: Facts) -> Iterator[tuple[str, str]]:
+    """Yields a host's name and a sentence for each app that notices its changed permissions only at a reload."""
+    if not facts.progress.written_objects:
+        return
+    listed = {(host.key, line.partition(" ")[2]) for host, report in facts.progress.reports for line in report.apps}
+    for cluster in facts.clusters:
+        acl = facts.bundle.read_acl(cluster)
+        written = {name for datacenter, name in facts.progress.written_objects if datacenter in cluster.datacenters}
+        for name, token in acl.get("tokens", {}).items():
+            reload = token.get("reload")
+            if not reload or (token.get("owner"), reload["app"]) in listed:
+                continue
+            used = {f"token:{name}", *(f"policy:{policy}" for policy in token["policies"])}
+            for role in token.get("roles", []):
+                policies = acl.get("roles", {}).get(role, {}).get("policies", [])
+                used |= {f"role:{role}", *(f"policy:{policy}" for policy in policies)}
+            if used & written:
+                yield reload["host"], f"Reload {reload['app']} on HOSTS, because its permissions have changed."
 
 
 def list_pending_in_omitted(facts: Facts) -> Iterator[str]:

@@ -127,7 +127,8 @@ def change_batch(deployment: Deployment, hosts: list[Host]) -> None:
     canaries = find_missing_canaries(deployment, hosts) if len(hosts) > 1 else []
     others = [host for host in hosts if host not in canaries]
     for group in filter(None, [canaries, others]):
-        keep_services_up(deployment, [host for host in group if find_action(deployment, host) is Action.RESTART])
+        restarting = [host for host in group if find_action(deployment, host) is Action.RESTART]
+        keep_services_up(deployment, group, restarting)
         # Without the option, install.sh restarts no server, even if one turns out to need it.
         change_hosts(deployment, {host: create_options(deployment, host, may_restart=False) for host in group})
 

@@ -91,10 +91,31 @@ def has_new_result(check: Check, attempt: Attempt) -> bool:
     return bool(has_run and check["Status"] == "passing")  # A warning can be the first of several failures.
 
 
-def await_other_instances(deployment: Deployment, datacenter: str, agents: list[Host]) -> None:
-    """Returns once no service would lose its last healthy instance, unless it has no others. Raises DeployError."""
+def list_working_services(deployment: Deployment, datacenter: str, agents: list[Host]) -> set[str]:
+    """Returns the names of the agents' healthy services, without Consul's own. Raises TimedOut."""
     attempts = note_health(deployment, datacenter, agents).values()
-    names = sorted({name for attempt in attempts for name in attempt.healthy_services} - {"", "consul"})
+    return {name for attempt in attempts for name in attempt.healthy_services} - {"", "consul"}
+
+
+def list_proxied_services(deployment: Deployment, host: Host) -> set[str]:
+    """Returns the names of the running proxies that the host restarts, and of their services. Raises TimedOut."""
+    api, request = deployment.apis[host.datacenter], call("GET", "catalog/node/{}", host.node)
+    [node] = deployment.retry(f"{host.datacenter} to answer", lambda: api.read(request))
+    services = (node or {}).get("Services") or {}
+    names = set()
+    for proxy_id in services.keys() & deployment.reports[host.key].interrupted_proxies:
+        proxy = services[proxy_id]
+        names.add(proxy["Service"])
+        if destination := (proxy.get("Proxy") or {}).get("DestinationServiceName"):
+            names.add(destination)
+    return names
+
+
+def await_other_instances(deployment: Deployment, datacenter: str, agents: list[Host], names: list[str]) -> None:
+    """Waits until none of these services would lose its last healthy instance, unless it has no others.
+
+    Raises DeployError.
+    """
     nodes = {host.node.lower() for host in agents}
     others = [host for host in deployment.contract.all_hosts if host.datacenter == datacenter and host not in agents]
 

@@ -28,7 +28,14 @@ from ..policy.host_actions import (
 )
 from ..policy.trust import find_issuer, list_trusted
 from ..run.deployment import Deployment
-from .health import HealthGate, await_other_instances, list_tested_checks, note_health
+from .health import (
+    HealthGate,
+    await_other_instances,
+    list_proxied_services,
+    list_tested_checks,
+    list_working_services,
+    note_health,
+)
 from .installing import describe_log, run_on_host
 from .instances import await_instances, count_instances
 from .proxies import await_proxies
@@ -49,14 +56,22 @@ def create_options(
     )
 
 
-def keep_services_up(deployment: Deployment, hosts: list[Host]) -> None:
-    """Returns once these hosts can restart without an outage of a service. Raises DeployError.
+def keep_services_up(deployment: Deployment, hosts: list[Host], restarting: list[Host]) -> None:
+    """Returns once these hosts can change without an outage of a service. Raises DeployError.
 
-    A restore needs its restarts, and the catalog is out of date until they are done.
+    restarting: those of them whose agent restarts. The others interrupt only the services whose proxy restarts.
     """
-    agents = [host for host in hosts if host.is_agent and host.datacenter in deployment.statuses]
-    for datacenter, own in group_by_datacenter(agents).items() if deployment.options.command != "restore" else ():
-        await_other_instances(deployment, datacenter, own)
+    if deployment.options.command == "restore":  # The catalog is out of date until its restarts are done.
+        return
+    affected = [host for host in hosts if host in restarting or deployment.reports[host.key].interrupted_proxies]
+    agents = [host for host in affected if host.is_agent and host.datacenter in deployment.statuses]
+    for datacenter, own in group_by_datacenter(agents).items():
+        stopping = [host for host in own if host in restarting]
+        names = list_working_services(deployment, datacenter, stopping) if stopping else set()
+        for host in own:
+            if host not in stopping:
+                names |= list_proxied_services(deployment, host)
+        await_other_instances(deployment, datacenter, own, sorted(names))
 
 
 def change_hosts(deployment: Deployment, options: dict[Host, InstallOptions]) -> None:

@@ -7,10 +7,12 @@ job of a scheduler does.
 from __future__ import annotations
 
 import contextlib
+from collections.abc import Iterator
+from functools import partial
 
 from ..consul.api import Api, call
-from ..model.contract import Host
-from ..model.errors import Problem, ProblemKind, TimedOut, count
+from ..model.contract import Host, group_by_datacenter
+from ..model.errors import Problem, ProblemKind, TimedOut, count, list_names
 from ..model.options import FAILING_CHECKS
 from ..model.state import Attempt
 from ..run.deployment import Deployment
@@ -27,6 +29,25 @@ def read_instances(api: Api, services: list[str]) -> dict[str, list[str]]:
         name: [instance["Node"]["Node"].lower() for instance in body or [] if not list_critical(instance["Checks"])]
         for name, body in zip(services, bodies)
     }
+
+
+def describe_only_instances(deployment: Deployment) -> Iterator[str]:
+    """Yields a warning for each selected host that has all healthy instances of a service. Raises TimedOut."""
+    for datacenter, hosts in group_by_datacenter(host for host in deployment.hosts if host.is_agent).items():
+        names = {name for host in hosts for name in [*host.services, *deployment.reports[host.key].registered_services]}
+        if not names:
+            continue
+        read = partial(read_instances, deployment.apis[datacenter], sorted(names))
+        by_node: dict[str, list[str]] = {}
+        for name, nodes in deployment.retry(f"{datacenter} to answer", read).items():
+            if len(set(nodes)) == 1:
+                by_node.setdefault(nodes[0], []).append(name)
+        for host in hosts:
+            if services := by_node.get(host.node.lower()):
+                yield (
+                    f"Warning: {host.name} has the only healthy instance of {list_names(services)}. Lookups return an "
+                    "empty list while it restarts."
+                )
 
 
 def count_instances(deployment: Deployment, datacenter: str, attempts: dict[Host, Attempt]) -> None:

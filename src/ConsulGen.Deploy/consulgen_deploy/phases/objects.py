@@ -181,6 +181,9 @@ def record_writes(deployment: Deployment, scope: Scope, kind: ObjectKind, result
     for name, task in result.pending.items():
         deployment.progress.waiting_objects[datacenter, name] = task
     deployment.progress.revoked_tokens += [change.name for change in result.made if change.accessor]
+    deployment.progress.written_objects.update(
+        (datacenter, change.prune_name) for change in result.made if change.request and not change.is_removal
+    )
     records.record_result(scope.state, result)
     if result.made:
         written = {change.item.key for change in result.made if change.request}

@@ -78,7 +78,8 @@ def find_problem(deployment: Deployment, host: Host, is_early: bool) -> Problem 
             baseline[proxy.unit] = proxy
             continue
         rejection = proxy.describe_rejection(before)
-        if rejection:
+        may_be_repaired = deployment.progress.has_started and proxy.only_repeats_rejections(before)
+        if rejection and not may_be_repaired:
             return Problem(f"{host.name}: {rejection}.", ProblemKind.REJECTED_UPDATE, host.key)
         fault = (ignore_new_ports(proxy, before) if is_early else proxy).describe_fault()
         if not fault:

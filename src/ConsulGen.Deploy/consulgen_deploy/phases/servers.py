@@ -195,9 +195,9 @@ def change_server(
     if action not in (Action.START, Action.RESTART):  # The management token can need a restart.
         action = run_on_host(deployment, server, ["check", *options.to_arguments()], options.with_initial_token).action
     deployment.apis[server.datacenter].avoid(deployment.relays[server.key])
+    if keeps_services:
+        keep_services_up(deployment, [server], restarting=[server] if action is Action.RESTART else [])
     if action is Action.RESTART:
-        if keeps_services:
-            keep_services_up(deployment, [server])
         shorten_replay(deployment, server)
         prepare_stop(deployment, [server], needs_quorum)
     else:

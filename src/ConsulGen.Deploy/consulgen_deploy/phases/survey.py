@@ -4,6 +4,7 @@ import contextlib
 
 from ..consul import settings
 from ..consul.api import ANONYMOUS, Api, call
+from ..consul.catalog import call_instances, parse_instances
 from ..consul.federation import BUILT_IN_CA
 from ..consul.keyring import Keyring, read_keyring
 from ..consul.members import call_members, parse_members, parse_node_meta, read_catalog_members
@@ -187,7 +188,7 @@ def ask_datacenter(deployment: Deployment, datacenter: str) -> None:
         call_members(),
         call_members(wan=has_servers),
         call("GET", "catalog/nodes", fields=("Node", "ID", "Meta")),
-        *(call("GET", "catalog/service/{}", name, fields=("Node",)) for name in names),
+        *map(call_instances, names),
     ]
     if api.login.is_given:  # Only the team that runs the servers needs the right to see the Raft peers.
         members, wan_members, nodes, *instances = api.read(*requests)
@@ -207,7 +208,7 @@ def ask_datacenter(deployment: Deployment, datacenter: str) -> None:
         wan_members=parse_members(wan_members) if has_servers else {},
         peers=peers,
         node_ids={node["Node"].lower(): node["ID"] for node in nodes},
-        services={(item["Node"].lower(), name) for name, items in zip(names, instances) for item in items or []},
+        services=parse_instances(names, instances),
         changes=compare_objects(deployment, datacenter),
         keyring=keyring,
         ignored_ca_keys=compare_mesh_ca_settings(deployment, datacenter) if has_servers and is_primary else [],

@@ -9,9 +9,10 @@ from ..model.contract import Host
 from ..model.errors import list_names
 from .facts import Facts
 from .federation import list_cut_off
-from .host_actions import covers_keyring
+from .host_actions import compute_hash, covers_keyring
 from .observations import DatacenterStatus, Difference, DifferenceKind, describe_change
 from .pools import KeyStep, find_last_key_step
+from .services import describe_replaced_services
 
 
 def list_differences(facts: Facts, datacenter: str) -> list[Difference]:
@@ -51,6 +52,9 @@ def list_agent_differences(facts: Facts, host: Host, status: DatacenterStatus) -
     for name in status.list_missing_services(host):
         had_service = record is not None and name in record.services
         differences.append(describe(f"The catalog lacks {name} on {host.name}", had_service))
+    replaced = list(describe_replaced_services(facts, host))
+    if replaced and record and record.hash == compute_hash(facts, host):  # Otherwise, its new files can explain them.
+        differences += map(describe, replaced)
     if status.has_other_node_id(host):
         differences.append(
             describe(f"{host.name} has a different node ID in the catalog, so Consul rejects its services and checks")

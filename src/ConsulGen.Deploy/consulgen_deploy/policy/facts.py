@@ -39,6 +39,7 @@ class Progress:
     restored_apps: list[App] = field(default_factory=list)  # those that get older data
     repaired: set[str] = field(default_factory=set)  # datacenters that had no leader, and have one now
     switched_keyrings: set[str] = field(default_factory=set)  # primaries whose members were told to use the gossip key
+    written_objects: set[tuple[str, str]] = field(default_factory=set)  # the datacenter and the prune name of each
     revoked_tokens: list[str] = field(default_factory=list)  # their names
     snapshots: dict[str, str] = field(default_factory=dict)  # "PATH on HOST", by datacenter
     saved_values: set[tuple[str, str, str]] = field(default_factory=set)  # see phases/objects.py

@@ -15,6 +15,7 @@ from .facts import Facts
 from .leftovers import list_replaced
 from .observations import AgentStatus, TokenStatus
 from .pools import fingerprint_key
+from .services import describe_replaced_services
 
 
 def find_action(facts: Facts, host: Host) -> Action:
@@ -46,6 +47,8 @@ def find_repair(facts: Facts, host: Host) -> Action:
     if runs_with_revoked_token(facts, host) or describe_membership(host, status.members):
         return Action.RESTART
     if status.list_missing_services(host) or status.has_other_node_id(host):
+        return Action.RELOAD
+    if any(describe_replaced_services(facts, host)):
         return Action.RELOAD
     return Action.NONE
 

@@ -5,6 +5,7 @@ from __future__ import annotations
 import enum
 from dataclasses import dataclass, field
 
+from ..consul.catalog import Instances
 from ..consul.federation import MeshRoot
 from ..consul.keyring import Keyring
 from ..consul.members import Members
@@ -52,7 +53,7 @@ class DatacenterStatus:
     wan_members: Members
     peers: list[Peer]
     node_ids: dict[str, str]  # of the catalog, by node name in lower case
-    services: set[tuple[str, str]]  # of the catalog: the node name in lower case, and the service
+    services: Instances
     changes: list[Change]
     keyring: Keyring  # empty in a secondary datacenter, unless the primary one had no status
     ignored_ca_keys: list[str]  # of `connect`, which Consul reads only at its first start

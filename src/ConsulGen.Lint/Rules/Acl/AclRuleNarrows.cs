@@ -30,7 +30,7 @@ internal sealed class AclRuleNarrows : LintRule
                 rules.AddRange(
                     AclRuleReader
                         .ReadFile(new SourceText("preset", app.App.RenderPolicy(app.Agent)), new FindingBag())
-                        .Select(rule => ("its preset", rule with { Span = grant.Span }))
+                        .Select(rule => ("the app's policy", rule with { Span = grant.Span }))
                 );
             Check(grant, rules, report);
         }

@@ -19,9 +19,13 @@ internal sealed class WatchTokenMissing : DatacenterRule
                         report(
                             watch.Definition.Span.SpanOr(agent),
                             $"This `{(watch.Type ?? "").Truncate()}` watch has no ACL token. "
-                                + $"Its handler never runs, unless the anonymous token can read the data.",
+                                + $"Its handler {DescribeEffect(watch)}, unless the anonymous token can read the data.",
                             "Create a token that can read the watched data. Add `token: { secret: watch_token }` "
                                 + "to the watch, and `watch_token: { env: WATCH_TOKEN }` to `secrets`."
                         );
     }
+
+    /// <summary>Consul removes from a list what the token can't read, but denies a request for one item.</summary>
+    private static string DescribeEffect(Watch watch) =>
+        watch.Type is "key" or "connect_leaf" or "agent_service" ? "never runs" : "runs with an empty list";
 }

@@ -35,6 +35,32 @@ internal sealed class ServiceAddressUnusable : LintRule
                         "Set `recursors` on the agents to your DNS servers. Or give the service an IP address."
                     );
             }
+
+        foreach (var datacenter in topology.Datacenters)
+            if (datacenter.Agents.Any(agent => agent.DnsForward?.Resolver == DnsResolver.Unbound))
+                CheckHiddenInstances(datacenter, report);
+    }
+
+    /// <remarks>Run with unbound 1.17.1 and Consul 1.22.7.</remarks>
+    private static void CheckHiddenInstances(Datacenter datacenter, Report report)
+    {
+        var instances = AgentDefinitions
+            .FromAgent([.. datacenter.Agents])
+            .SelectMany(defined => defined.Services, (defined, service) => (defined.Agent, Service: service))
+            .Concat(datacenter.External.Select(external => (external.Agent, Service: external.Service.Definition)));
+        foreach (var same in instances.GroupBy(one => one.Service.Text("name") ?? "", StringComparer.OrdinalIgnoreCase))
+        {
+            if (same.DistinctBy(one => one.Service.Text("address")).Count() == 1)
+                continue;
+            foreach (var (agent, service) in same)
+                if (service["address"] is ScalarValue address && IssueConditions.IsHostName(address.Text))
+                    report(
+                        agent.SpanOf(address),
+                        $"Hosts with unbound can miss the other instances of `{same.Key.Truncate()}`, because this "
+                            + $"address is a DNS name. Consul answers with a CNAME record, which then hides them.",
+                        "Give each instance an IP address."
+                    );
+        }
     }
 
     /// <remarks>Run with 1.7.3 and 1.21.4. unbound and systemd-resolved look up the name themselves.</remarks>

@@ -9,7 +9,7 @@ internal sealed class RightsLost : RiskRule
     public override bool InterruptsServices => true;
 
     public override ImmutableArray<string> JudgedKeys =>
-        ["acl.api_tokens", "acl.policies", "acl.roles", "apps.policies", "apps.roles"];
+        ["acl.api_tokens", "acl.policies", "acl.roles", "apps.policies", "apps.policy", "apps.roles"];
 
     public override bool Judges(Difference difference, TopologyChange change)
     {
