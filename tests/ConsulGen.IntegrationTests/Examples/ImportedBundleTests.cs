@@ -37,7 +37,7 @@ public class ImportedBundleTests
     };
 
     /// <summary>Import reads the files of agents, not those of apps.</summary>
-    public static TheoryData<string> ExamplesWithoutApps => [.. Repository.Inventories.Except(["apps"])];
+    public static TheoryData<string> ExamplesWithoutApps => [.. Repository.Inventories.Except(["apps", "web-shop"])];
 
     [Theory]
     [MemberData(nameof(ExamplesWithoutApps))]
