@@ -1,6 +1,9 @@
 name: ConsulGen
 description: Checks Consul inventories and their bundles, and shows what a pull request does to the running clusters
 inputs:
+  working-directory:
+    description: In a monorepo, the directory in which you run ConsulGen. The other paths start there
+    default: ''
   inventories:
     description: Inventories, one file, directory or pattern per line
     default: inventories/*.yml
@@ -68,12 +71,15 @@ runs:
     - name: Check the inventories
       shell: bash
       env:
+        DIRECTORY: ${{ inputs.working-directory }}
         INVENTORIES: ${{ inputs.inventories }}
         PROFILE: ${{ inputs.profile }}
       run: |
         IFS=$'\n'
-        consulgen lint --profile "$PROFILE" --format sarif --quiet $INVENTORIES >"$RUNNER_TEMP/consulgen.sarif" || true
-        consulgen lint --profile "$PROFILE" --format github $INVENTORIES
+        # GitHub needs the paths of findings from the root of the repository.
+        paths=$(set -f && for pattern in $INVENTORIES; do echo "${DIRECTORY:+$DIRECTORY/}$pattern"; done)
+        consulgen lint --profile "$PROFILE" --format sarif --quiet $paths >"$RUNNER_TEMP/consulgen.sarif" || true
+        consulgen lint --profile "$PROFILE" --format github $paths
     - name: Send findings to code scanning
       if: ${{ !cancelled() && inputs.sarif == 'true' }}
       uses: github/codeql-action/upload-sarif@v3
@@ -84,25 +90,30 @@ runs:
       if: ${{ !cancelled() && inputs.bundles != '' }}
       shell: bash
       env:
+        DIRECTORY: ${{ inputs.working-directory }}
         INVENTORIES: ${{ inputs.inventories }}
         BUNDLES: ${{ inputs.bundles }}
       run: |
         IFS=$'\n'
+        cd "./$DIRECTORY" || exit
         consulgen build --check -o "$BUNDLES" $INVENTORIES
     - name: Show what the change does
       if: ${{ !cancelled() && (github.event_name == 'pull_request' || github.event_name == 'merge_group') }}
       shell: bash
       env:
+        DIRECTORY: ${{ inputs.working-directory }}
         INVENTORIES: ${{ inputs.inventories }}
+        BUNDLES: ${{ inputs.bundles }}
         FAIL_ON: ${{ inputs.fail-on }}
         WANTS_COMMENT: ${{ inputs.comment }}
         PULL: ${{ github.event.pull_request.number }}
         QUEUE_BASE: ${{ github.event.merge_group.base_sha }}
         GH_TOKEN: ${{ inputs.token }}
       run: |
+        cd "./$DIRECTORY" || exit
         plan=$RUNNER_TEMP/plan.md ended=0
         # Each list of inventories has one comment. Its first line identifies it.
-        mark="<!-- consulgen $(cksum <<<"$INVENTORIES") -->"
+        mark="<!-- consulgen $(cksum <<<"$DIRECTORY$INVENTORIES") -->"
         echo "$mark" >"$plan"
         # GitHub merged both branches in this commit. Its first parent is the target branch.
         # A merge queue can rebase several commits instead, so it names the base.
@@ -111,7 +122,7 @@ runs:
         patterns=()
         while IFS= read -r pattern; do patterns+=("$pattern"); done < <(grep . <<<"$INVENTORIES")
         consulgen plan --format markdown --base "$base" --today "$(date -u +%F)" --fail-on "$FAIL_ON" \
-          -- "${patterns[@]}" >>"$plan" || ended=$?
+          -o "${BUNDLES:-output}" -- "${patterns[@]}" >>"$plan" || ended=$?
         ((ended < 2)) || echo "The plan failed. The job's log says why." >>"$plan"
         cat "$plan" >>"$GITHUB_STEP_SUMMARY"
         head -c 65000 "$plan" >"$plan.cut" && mv "$plan.cut" "$plan" # the limit of a comment

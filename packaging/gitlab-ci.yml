@@ -7,6 +7,8 @@ consulgen:
     CONSULGEN_IMAGE: mcr.microsoft.com/dotnet/sdk:10.0
     CONSULGEN_SOURCE: ''
     CONSULGEN_REVISION: main
+    # In a monorepo, the directory in which you run ConsulGen. The other paths start there.
+    WORKING_DIRECTORY: ''
     INVENTORIES: inventories/*.yml
     BUNDLES: output
     # With warning, the plan also fails for a warning, and for a change that it can't check.
@@ -39,14 +41,17 @@ consulgen:
   script:
     - |
       failed=0
-      consulgen lint --format gitlab --quiet $INVENTORIES >consulgen.json || true
+      # GitLab needs the paths of findings from the root of the repository.
+      paths=$(set -f && for pattern in $INVENTORIES; do echo "${WORKING_DIRECTORY:+$WORKING_DIRECTORY/}$pattern"; done)
+      consulgen lint --format gitlab --quiet $paths >consulgen.json || true
+      cd "./${WORKING_DIRECTORY:-}" || exit
       consulgen lint $INVENTORIES || failed=1
       consulgen build --check -o "$BUNDLES" $INVENTORIES || failed=1
       if [ -n "${CI_MERGE_REQUEST_IID:-}" ]; then
         git fetch --quiet --depth 1 origin "$CI_MERGE_REQUEST_DIFF_BASE_SHA"
         echo '**What this change does to Consul**' >plan.md
         (set -f && consulgen plan --format markdown --base "$CI_MERGE_REQUEST_DIFF_BASE_SHA" \
-          --today "$(date -u +%F)" --fail-on "$FAIL_ON" -- $INVENTORIES) >>plan.md || failed=1
+          --today "$(date -u +%F)" --fail-on "$FAIL_ON" -o "$BUNDLES" -- $INVENTORIES) >>plan.md || failed=1
         cat plan.md
       fi
     - |

@@ -81,7 +81,7 @@ public sealed record Compilation
     }
 
     /// <summary>The bases, and then the other sources.</summary>
-    internal ImmutableArray<SourceText> YamlFiles { get; }
+    public ImmutableArray<SourceText> YamlFiles { get; }
 
     internal SecretFinder? Secrets { get; init; }
 

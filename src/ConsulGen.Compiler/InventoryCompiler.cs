@@ -159,12 +159,14 @@ public static class InventoryCompiler
         // An export replaces its file, which then isn't read.
         if (options.ExportHosts is not null)
             return;
-        foreach (var file in input.JsonFiles.Where(file => !usedFiles.Any(file.IsSameFile)))
+        foreach (var file in input.UnmergedFiles.Where(file => !usedFiles.Any(file.IsSameFile)))
             findings.Add(
                 UnusedFileRule,
                 new SourceSpan(file, 1, 1, 1),
-                "Nothing reads this file. Only the `.yml` and `.yaml` files of a directory are merged.",
-                "Name it in `hosts_from`, or move it out of the directory."
+                "Nothing reads this file. Only the `.yml` and `.yaml` files directly in a directory are merged.",
+                file.Path.EndsWith(".json", StringComparison.Ordinal)
+                    ? "Name it in `hosts_from`, or move it out of the directory."
+                    : "Move it beside the inventory's other files, or out of the directory."
             );
     }
 

@@ -9,8 +9,11 @@ namespace ConsulGen.Compiler;
 /// <param name="Reader">Reads bases, lists of hosts, templates and policies. Without it, they are skipped.</param>
 public sealed record InventoryFiles(IReadOnlyList<SourceText> Sources, string DefaultName, FileReader? Reader = null)
 {
-    /// <summary>The JSON files of its directory. Each gets a finding if the inventory doesn't name it.</summary>
-    public IReadOnlyList<SourceText> JsonFiles { get; init; } = [];
+    /// <summary>
+    /// The JSON files of its directory, and the YAML files of subdirectories. Each gets a finding if the inventory
+    /// doesn't name it.
+    /// </summary>
+    public IReadOnlyList<SourceText> UnmergedFiles { get; init; } = [];
 
     /// <summary>The directories <c>group_vars</c> and <c>host_vars</c> in its directory, without a text.</summary>
     public IReadOnlyList<SourceText> AnsibleDirectories { get; init; } = [];

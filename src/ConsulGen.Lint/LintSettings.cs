@@ -45,8 +45,11 @@ public sealed class LintSettings(Profile profile)
         _ignored.Where(i => !_used.Contains(i.Key)).Select(i => (i.Value, i.Key));
 
     /// <summary>The rule's severity for this inventory, or null if the rule is off.</summary>
-    public Severity? SeverityOf(RuleDescriptor rule) =>
-        _severities.TryGetValue(rule.Name, out var own) ? own : ProfileCatalog.SeverityOf(rule, profile);
+    /// <param name="otherProfile">Null for the profile of the compilation.</param>
+    public Severity? SeverityOf(RuleDescriptor rule, Profile? otherProfile = null) =>
+        _severities.TryGetValue(rule.Name, out var own)
+            ? own
+            : ProfileCatalog.SeverityOf(rule, otherProfile ?? profile);
 
     /// <summary>Finds a rule by its name.</summary>
     /// <returns>Null, with a finding, if there is no such rule or it can't be changed.</returns>

@@ -50,7 +50,7 @@ public sealed record Deployment(ImmutableArray<string> Prune, bool StartsCluster
         var updates = change.Hosts.Where(h => h.Host.IsDeployed).Select(h => h.Update).ToHashSet();
         var adds = updates.Contains(HostUpdate.Add);
         var removes = updates.Contains(HostUpdate.Remove);
-        if (updates.IsSubsetOf([HostUpdate.None, HostUpdate.Remove]))
+        if (!change.ReplacesSecrets && updates.IsSubsetOf([HostUpdate.None, HostUpdate.Remove]))
         {
             if (removes)
                 yield return "# Run `install.sh remove` on the removed hosts, on one server at a time.";
@@ -77,7 +77,7 @@ public sealed record Deployment(ImmutableArray<string> Prune, bool StartsCluster
     private static bool LeavesMostHostsAlone(TopologyChange change)
     {
         var hosts = change.Hosts.Where(h => h.Host.IsDeployed).ToList();
-        return hosts.Count(h => h.Update == HostUpdate.None) > hosts.Count / 2;
+        return !change.ReplacesSecrets && hosts.Count(h => h.Update == HostUpdate.None) > hosts.Count / 2;
     }
 
     /// <summary>Unmanaged servers have secrets that only their owners can provide.</summary>

@@ -1,5 +1,6 @@
 using ConsulGen.Core.Inventories;
 using ConsulGen.Core.Text;
+using ConsulGen.Core.Topologies;
 
 namespace ConsulGen.Plan;
 
@@ -22,18 +23,11 @@ public static class Planner
             return new(new TopologyChange(old?.Topology ?? topology, topology, [], []), []) { Errors = errors };
 
         var canBuild = old?.HasErrors is not true && !next.HasErrors && !settings.Others.Values.Any(c => c.HasErrors);
-        var change = TopologyDifference.Compare(old?.Topology ?? new(topology.Name, []), topology, canBuild) with
-        {
-            OldName = old is { Inventory.HasName: true } || settings.IsSameFile ? old?.Topology?.Name : null,
-        };
-        foreach (var (name, running) in settings.Others)
-            change = change.ReplaceDatacenter(name, TopologyDifference.Compare(running.Topology!, topology, canBuild));
-        var objects = new ClusterObjects(change);
-        change = change with
-        {
-            Differences = [.. new HostDifferences(change).List(), .. new ClusterDifferences(change, objects).List()],
-            Lookups = [.. LookupChange.Find(change)],
-        };
+        var (change, objects) = Compare(old, topology, settings, canBuild);
+        var bundle = settings.CommittedBundle is { } committed && old is not null && !next.HasErrors
+            ? new BundleDifference(committed, old, next)
+            : null;
+        change = bundle?.AddTo(change) ?? change;
         var text = old is null ? new ValueText(next) : new ValueText(old, next);
         // The order of a takeover depends on what the hosts run today.
         var stages = next.HasErrors || change.IsTakeover ? [] : Schedule.Create(change, objects);
@@ -49,9 +43,13 @@ public static class Planner
         if (!next.HasErrors && !risks.Any(r => r.Severity == Severity.Error))
         {
             found.AddRange(FindRisks(settings, text, (rule, report) => rule.Check(change, stages, report)));
+            // A cluster can be several changes behind, so only a review knows which change an acceptance is for.
+            if (old is { IsDeployedSource: false })
+                found.AddRange(new AcceptanceUnused().Find(change, [.. found]));
             (risks, accepted) = AcceptedRisks.Split(found, acceptances, earlier, settings.Today);
         }
 
+        var unexplained = new UnexplainedChanges(change, text).Find(bundle, settings.DeployedBy).ToList();
         var plan = new ChangePlan(change, risks)
         {
             Errors = errors,
@@ -59,7 +57,7 @@ public static class Planner
             NewWarnings = NewWarnings.Find(old, next, found, change),
             Accepted = accepted,
             Changes = ChangeList.Create(change, objects, text, settings.Hosts),
-            Unchecked = next.HasErrors ? [] : new UncheckedChanges(old, next, change, text).Find(),
+            Unchecked = next.HasErrors ? [] : [.. unexplained, .. new UncheckedChanges(old, next, change, text).Find()],
         };
         if (plan.Verdict == Verdict.Blocked)
             return plan;
@@ -73,7 +71,7 @@ public static class Planner
             Before = [.. tasks[Timing.Before]],
             After = [.. tasks[Timing.After]],
             Deployment =
-                plan.Changes.IsEmpty && tasks.Count == 0
+                plan.Changes.IsEmpty && tasks.Count == 0 && unexplained.Count == 0
                     ? null
                     : Deployment.Create(change, objects, settings.InventoryPath),
         };
@@ -88,6 +86,30 @@ public static class Planner
                 IsDeletion = true,
                 After = ["Stop its agents, and delete their files and secrets. Nothing deploys or removes them now."],
             };
+
+    private static (TopologyChange Change, ClusterObjects Objects) Compare(
+        Compilation? old,
+        Topology next,
+        PlanSettings settings,
+        bool canBuild
+    )
+    {
+        var change = TopologyDifference.Compare(old?.Topology ?? new(next.Name, []), next, canBuild) with
+        {
+            OldName = old is { Inventory.HasName: true } || settings.IsSameFile ? old?.Topology?.Name : null,
+            Secrets = settings.Secrets,
+            Today = settings.Today is { } today ? DateTime.Parse(today, CultureInfo.InvariantCulture) : null,
+        };
+        foreach (var (name, running) in settings.Others)
+            change = change.ReplaceDatacenter(name, TopologyDifference.Compare(running.Topology!, next, canBuild));
+        var objects = new ClusterObjects(change);
+        change = change with
+        {
+            Differences = [.. new HostDifferences(change).List(), .. new ClusterDifferences(change, objects).List()],
+            Lookups = [.. LookupChange.Find(change)],
+        };
+        return (change, objects);
+    }
 
     private static List<Risk> FindRisks(PlanSettings settings, ValueText text, Action<RiskRule, RiskRule.Report> check)
     {
@@ -130,7 +152,16 @@ public sealed record PlanSettings
     /// <summary>What datacenters run instead of the old inventory, after runs with <c>--datacenter</c>.</summary>
     public Dictionary<string, Compilation> Others { get; init; } = [];
 
-    /// <summary>The date, such as <c>2027-01-31</c>, to find expired acceptances. Null skips this check.</summary>
+    /// <summary>Null if the old inventory has no bundle in Git.</summary>
+    public ICommittedBundle? CommittedBundle { get; init; }
+
+    /// <summary>The indexes of the clusters whose secrets are in Git.</summary>
+    public ImmutableArray<SecretsChange> Secrets { get; init; } = [];
+
+    /// <summary>The versions of ConsulGen that have deployed the running cluster, except for this one.</summary>
+    public ImmutableArray<string> DeployedBy { get; init; } = [];
+
+    /// <summary>Such as <c>2027-01-31</c>, to find expired acceptances and certificates. Null finds none.</summary>
     public string? Today { get; init; }
 }
 

@@ -5,11 +5,16 @@ namespace ConsulGen.Secrets;
 /// <param name="RepairCommand">The command that repairs all files after a Git merge, for messages.</param>
 public sealed record SecretsRequest(IExternalSecrets External, string SecretsCommand, string RepairCommand)
 {
+    /// <summary>The name for all secrets that ConsulGen has created.</summary>
+    public const string All = "all";
+
     /// <summary>How long a new certificate is valid, unless its CA expires earlier.</summary>
     public static TimeSpan CertificateLifetime => CertificateAuthority.CertificateLifetime;
 
+    public static TimeSpan DefaultRenewBefore => TimeSpan.FromDays(30);
+
     /// <summary>Renews certificates that expire within this time. Below <see cref="CertificateLifetime"/>.</summary>
-    public required TimeSpan RenewBefore { get; init; }
+    public TimeSpan RenewBefore { get; init; } = DefaultRenewBefore;
 
     /// <summary>Whether a cluster without an index may get a CA, a gossip key and a management token.</summary>
     public bool NewCluster { get; init; }
@@ -20,11 +25,11 @@ public sealed record SecretsRequest(IExternalSecrets External, string SecretsCom
     /// <summary>The secrets to take over: another directory of secrets, single files, or agents' files.</summary>
     public IReadOnlyDirectory? From { get; init; }
 
-    /// <summary>The secret to replace, as the user has typed it: <c>ca</c>, a host, a token or a group.</summary>
-    public string? Rotate { get; init; }
+    /// <summary>The secrets to replace: <c>ca</c>, hosts, tokens, groups, or <see cref="All"/>.</summary>
+    public ImmutableArray<string> Rotate { get; init; } = [];
 
-    /// <summary>The secret whose rotation ends, named as in <see cref="Rotate"/>.</summary>
-    public string? DropPrevious { get; init; }
+    /// <summary>The secrets whose rotation ends, named as in <see cref="Rotate"/>.</summary>
+    public ImmutableArray<string> DropPrevious { get; init; } = [];
 
     /// <summary>Whether to record <see cref="SecretIndex.Servers"/>, for an inventory with the default name.</summary>
     public bool RecordsServers { get; init; }

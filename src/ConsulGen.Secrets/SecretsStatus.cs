@@ -6,6 +6,12 @@ namespace ConsulGen.Secrets;
 /// <param name="FirstExpiry">When the first certificate expires, in UTC. Null without certificates.</param>
 public sealed record SecretsStatus(DateTime? FirstExpiry, IReadOnlyList<UnfinishedRotation> Rotations)
 {
+    /// <summary>The path of the certificate that expires first. Null without certificates.</summary>
+    public string? FirstToExpire { get; init; }
+
+    /// <summary>Whether the rotations are those of <c>--rotate all</c>, and so have one next step.</summary>
+    public bool RotatesAll { get; init; }
+
     internal static SecretsStatus FromClusters(List<StoredCluster> clusters)
     {
         var rotations =
@@ -15,8 +21,18 @@ public sealed record SecretsStatus(DateTime? FirstExpiry, IReadOnlyList<Unfinish
             where entries.GetValueOrDefault(secret.Reference)?.Previous is not null
             let hasNextCa = secret.Reference == SecretReference.Ca && entries.ContainsKey(SecretReference.NextCaKey)
             select new UnfinishedRotation(cluster.Required, secret.Reference, secret.Name, hasNextCa);
-        var firstExpiry = clusters.SelectMany(cluster => cluster.Store.Entries.Values).Min(entry => entry.Expires);
-        return new SecretsStatus(firstExpiry, [.. rotations]);
+        var expiries =
+            from cluster in clusters
+            from secret in cluster.Store.Entries
+            where secret.Value.Expires is not null
+            orderby secret.Value.Expires
+            select (secret.Value.Expires, Path: cluster.Store.Describe(secret.Key));
+        var first = expiries.FirstOrDefault();
+        return new SecretsStatus(first.Expires, [.. rotations])
+        {
+            FirstToExpire = first.Path,
+            RotatesAll = clusters.Exists(cluster => new FullRotation(cluster).HasStarted),
+        };
     }
 }
 

@@ -26,6 +26,9 @@ public sealed record SecretsUpdate
     /// <summary>The files that have unencrypted secrets after the update.</summary>
     public IReadOnlyList<string> PlainFiles { get; init; } = [];
 
+    /// <summary>For a step of <c>--rotate all</c>: what the user must replace by hand. Otherwise empty.</summary>
+    public IReadOnlyList<string> Kept { get; init; } = [];
+
     /// <summary>The state after the update.</summary>
     public SecretsStatus Status { get; init; } = new(FirstExpiry: null, Rotations: []);
 }

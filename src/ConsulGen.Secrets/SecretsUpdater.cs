@@ -56,8 +56,14 @@ public static class SecretsUpdater
 
         var readsAgentFiles = sources.Exists(source => source.Store.Index is null);
         var agentValues = readsAgentFiles ? request.External.ReadAgentFiles(request.From!).ToList() : null;
-        var rotated = SecretSelector.Select(clusters, request.Rotate);
-        var dropped = SecretSelector.Select(clusters, request.DropPrevious);
+        var rotated = SecretSelector.Select(clusters, request.Rotate, one => new FullRotation(one).ListToRotate());
+        var dropped = SecretSelector.Select(clusters, request.DropPrevious, one => new FullRotation(one).ListToDrop());
+        if (!request.Rotate.IsEmpty && rotated.Count == 0)
+            throw new SecretsException(
+                "Nothing is left to rotate. To end a rotation that is deployed, use --drop-previous all."
+            );
+        if (!request.DropPrevious.IsEmpty && dropped.Count == 0)
+            throw new SecretsException("No secret has a previous value.");
         return clusters.ConvertAll(cluster => new UpdateContext(cluster, request, now.UtcDateTime)
         {
             Source = sources.Find(source => source.Required == cluster.Required)?.Store,
@@ -87,6 +93,11 @@ public static class SecretsUpdater
     /// <summary>Turns the changed stores into the text of their files.</summary>
     private static SecretsUpdate CreateUpdate(Topology topology, List<UpdateContext> contexts, List<UpdateLog> logs)
     {
+        var kept = contexts
+            .Where(context => context.Request.Rotate.Concat(context.Request.DropPrevious).Contains(SecretsRequest.All))
+            .SelectMany(context => new FullRotation(context.Cluster).DescribeKept(topology))
+            .Distinct()
+            .ToList();
         List<SecretChange> changes = [.. logs.SelectMany(log => log.Changes), .. ListEncryptions(contexts)];
         var files = new Dictionary<string, string?>();
         foreach (var context in contexts)
@@ -95,6 +106,7 @@ public static class SecretsUpdater
 
         var localChanges = contexts.SelectMany(c => c.Dropped).Count(reference => !IsKeptInCluster(reference));
         var newClusters = contexts.Where(c => c.Store.Index is null).Select(c => c.Required);
+        var status = SecretsStatus.FromClusters(contexts.ConvertAll(c => c.Cluster));
         return new SecretsUpdate
         {
             Files = files,
@@ -102,7 +114,8 @@ public static class SecretsUpdater
             NeedsDeployment = changes.Count > localChanges,
             HasFirstSecrets = newClusters.Any(cluster => cluster.SharedValues.Count > 0 || cluster.NeedsCa),
             PlainFiles = [.. contexts.SelectMany(c => c.Store.PlainFiles.Select(c.Required.PathOf))],
-            Status = SecretsStatus.FromClusters(contexts.ConvertAll(c => c.Cluster)),
+            Kept = kept,
+            Status = status with { RotatesAll = contexts.Exists(RotatesAll) },
         };
     }
 
@@ -118,9 +131,19 @@ public static class SecretsUpdater
         var id = (context.Store.Index ?? context.Source?.Index)?.Id ?? ValueUpdater.CreateUuid();
         return new SecretIndex(topology.Name, id, context.Store.Entries)
         {
+            Format = SecretIndex.OwnFormat,
+            RotatesAll = RotatesAll(context) ? true : null,
             Datacenter = context.Required.Directory is "" ? null : context.Required.Directory,
             Servers = context.Request.RecordsServers ? [.. StoredSecrets.ListServers(context.Required)] : null,
         };
+    }
+
+    /// <summary>Whether <c>--rotate all</c> has steps left after this update.</summary>
+    private static bool RotatesAll(UpdateContext context)
+    {
+        var rotation = new FullRotation(context.Cluster);
+        var hasStarted = rotation.HasStarted || context.Request.Rotate.Contains(SecretsRequest.All);
+        return hasStarted && rotation.ListToDrop().Any();
     }
 
     /// <summary>Whether the cluster accepts a secret's previous value until it is dropped and deployed.</summary>

@@ -229,6 +229,9 @@ class LargeState(unittest.TestCase):
         self.assertEqual(DatacenterState.decode(store.load(store.read_head())["dc1"]), state["dc1"])
         with self.assertRaisesRegex(errors.DeployError, "wasn't written by ConsulGen with these secrets"):
             KvStore(api, "large", "another key", run.lock, Options()).load(store.read_head())
+        rotated = KvStore(api, "large", "another key", run.lock, Options())
+        rotated.previous_key = "key"
+        self.assertIn("dc1", rotated.load(store.read_head()))
         store.unlock()
 
         unsigned = KvStore(api, "unsigned", "", run.lock, Options())

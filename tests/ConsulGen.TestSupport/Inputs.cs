@@ -64,7 +64,7 @@ internal static class Inputs
             name,
             files.Length == 0 ? null : (path, _) => new(Array.Find(files, f => f.Path == path), "There is none.")
         );
-        var compilation = InventoryCompiler.Compile(input with { JsonFiles = files });
+        var compilation = InventoryCompiler.Compile(input with { UnmergedFiles = files });
         return AllowMissingVersion(compilation, yaml);
     }
 

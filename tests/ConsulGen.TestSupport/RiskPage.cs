@@ -27,9 +27,12 @@ internal sealed class RiskPage(string path) : ExamplePage(path)
 
     public static RiskPage Of(string rule) => new(Repository.PathOf(Paths[rule]));
 
-    public static ChangePlan Plan(string old, string next) =>
-        Planner.CreatePlan(Compile("old.yml", old), Compile("new.yml", next))
-        ?? throw new InvalidOperationException("an example cannot be read");
+    public static ChangePlan Plan(string old, string next)
+    {
+        var compiled = Compile("new.yml", next);
+        return Planner.CreatePlan(Compile("old.yml", old), compiled, ExampleSecrets.CreateSettings(old, compiled))
+            ?? throw new InvalidOperationException("an example cannot be read");
+    }
 
     /// <summary>The verdict and the risks of one rule as on the pages. Empty if there are none.</summary>
     public static string Render(ChangePlan plan, string rule)

@@ -56,6 +56,8 @@ internal sealed class ApplyOptions : InstallOptions
     /// <summary>Whether the preview includes removals and new datacenters that no option confirms.</summary>
     public bool PreviewsAll => Check || !Yes;
 
+    public override bool RenewsEarly => !Locked;
+
     public override IEnumerable<(string Name, JsonNode? Value)> ListVariables() =>
         [
             .. base.ListVariables(),
@@ -84,17 +86,29 @@ internal sealed class ApplyCommand(ApplyOptions options, Workspace workspace, Cl
         if (options.Limit is not null)
             workspace.RequireSsh("--limit", "Leave it out. Your own tools decide which hosts change.");
         workspace.CompareBundle();
-        if (options.Locked && workspace.ChangedPaths.Any())
-            throw new DeployException(
-                $"--locked doesn't allow changes to {string.Join(", ", workspace.ChangedPaths)}. Run "
-                    + $"`{Shell.Line("consulgen", "prepare", options.Inventory)}`, and commit the result."
-            );
+        if (options.Locked)
+            RequireNoChanges(options, workspace, context);
         return new ApplyCommand(options, workspace, context).Run();
 
         // They are saved only if the preview shows that the cluster has none, and the user confirms it.
         bool MayCreateSecrets(Topology topology) =>
             options.NewCluster
             || (options.PreviewsAll && !topology.IsImported && topology.SshHosts.Any(h => h.Role == Role.Server));
+    }
+
+    /// <summary>A renewal that is due gets only a note, because no commit is to blame for it.</summary>
+    private static void RequireNoChanges(ApplyOptions options, Workspace workspace, CliContext context)
+    {
+        var advice = $"Run `{workspace.Secrets.FormatPrepareCommand(options.Output)}`, and commit the result.";
+        var changes = SecretsReport.Describe(workspace.SecretsUpdate.Changes);
+        if (workspace.ChangedPaths.Any())
+            throw new DeployException(
+                $"--locked doesn't allow changes to {string.Join(", ", workspace.ChangedPaths)}. {advice}",
+                string.Join('\n', changes.Select(change => $"  to be {change.Action}: {change.Subject}"))
+            );
+        var status = workspace.SecretsUpdate.Status;
+        if (status.FirstExpiry <= context.Clock.GetUtcNow().UtcDateTime + SecretsRequest.DefaultRenewBefore)
+            context.Note($"Note: {status.FirstToExpire} expires on {status.FirstExpiry:yyyy-MM-dd}. {advice}");
     }
 
     private int Run()

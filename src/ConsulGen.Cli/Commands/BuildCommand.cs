@@ -26,6 +26,9 @@ internal sealed class BuildOptions : CommonOptions
 
     [Option("force", HelpText = "Delete files that no build wrote, if they are in the way or get deployed.")]
     public bool Force { get; set; }
+
+    [Option("allow-downgrade", HelpText = DowngradeHelp)]
+    public bool AllowDowngrade { get; set; }
 }
 
 internal static class BuildCommand
@@ -81,12 +84,14 @@ internal static class BuildCommand
             throw new InputException("--output is empty. To write to this directory, use --output .");
 
         LinkPolicy.Check(options.Output);
+        VersionPin.Check(Target(options, bundle), options.AllowDowngrade);
         context.Progress.Begin(options.Check ? "Comparing file" : "Building file");
         var writer = new BundleWriter(options.Output, context.Progress.Count);
         if (!options.Check)
             return Write(writer, bundle, options, context);
 
         var secrets = new SecretsArguments(compilation.Topology!, path);
+        SecretsInGit.NoteOtherDirectory(secrets, context);
         var checkingSecrets = Task.Run(() =>
             SecretsInGit.IsCommitted(secrets.Directory, path)
                 ? SecretsChecker.CheckAgainstInventory(secrets.Topology, new LocalDirectory(secrets.Directory))

@@ -6,19 +6,6 @@ namespace ConsulGen.Cli.Commands;
 /// <summary>Parses the command line and runs the command.</summary>
 internal static class CommandRunner
 {
-    /// <summary>The options whose value is a list with commas.</summary>
-    private static readonly string[] ListOptions =
-    [
-        "--accept",
-        "--adopt",
-        "--datacenter",
-        "--ignore",
-        "--limit",
-        "--lost",
-        "--prune",
-        "--release",
-    ];
-
     public static int Run(string[] args, CliContext streams)
     {
         var context = streams.WithSanitizedOutput();
@@ -67,30 +54,13 @@ internal static class CommandRunner
         var launchers = candidates.Where(type => type.IsAssignableTo(typeof(IStartsAnsible)));
         var hasRest = args.Contains("--") && launchers.Any(type => ProgramUsage.Verb(type).Name == args[0]);
         var end = hasRest ? Array.IndexOf(args, "--") : args.Length;
-        var result = parser.ParseArguments(JoinLists(args[..end]), candidates);
+        var result = parser.ParseArguments(RepeatedOptions.JoinLists(args[..end]), candidates);
         if (result.Value is IStartsAnsible launcher)
             launcher.Rest = [.. args.Skip(end + 1)];
-        return result.Value is CommandOptions options
-            ? Run(options, context)
-            : ShowHelpOrUsageError(args, [.. result.Errors], context);
-    }
-
-    /// <summary>Messages tell users to add such options. The parser would keep only the last value of each.</summary>
-    private static string[] JoinLists(string[] args)
-    {
-        string[] words = [.. args.SelectMany(a => ListOptions.Contains(a.Split('=')[0]) ? a.Split('=', 2) : [a])];
-        var lists = new Dictionary<string, string>();
-        for (var i = 1; i < words.Length; i++)
-        {
-            var option = words[i - 1];
-            if (!ListOptions.Contains(option))
-                continue;
-            if (lists.TryGetValue(option, out var earlier))
-                words[i] = $"{earlier},{words[i]}";
-            lists[option] = words[i];
-        }
-
-        return words;
+        if (result.Value is not CommandOptions options)
+            return ShowHelpOrUsageError(args, [.. result.Errors], context);
+        RepeatedOptions.RefuseConflicts(args, options);
+        return Run(options, context);
     }
 
     private static int Run(CommandOptions options, CliContext context)

@@ -29,6 +29,9 @@ internal sealed class ExportOptions : CommandOptions
 
     [Option("vault-password-file", MetaValue = "FILE", HelpText = "For Ansible Vault. Default: Ansible's own setting.")]
     public string? VaultPasswordFile { get; set; }
+
+    [Option("allow-downgrade", HelpText = DowngradeHelp)]
+    public bool AllowDowngrade { get; set; }
 }
 
 internal static class ExportCommand
@@ -45,6 +48,7 @@ internal static class ExportCommand
             return inventory.Topology is null ? ExitCode.Usage : ExitCode.GateFails;
         }
 
+        VersionPin.Check(LocalPath.Join(CommandOptions.DefaultOutput, topology.Name), options.AllowDowngrade);
         var export = new HostExport(topology);
         var hosts = SelectHosts(topology, options);
         // Each export takes the management token from all servers. Their lists of files change with it.

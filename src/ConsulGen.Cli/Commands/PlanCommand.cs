@@ -21,6 +21,9 @@ internal sealed class PlanOptions : CommandOptions
     [Option("base", MetaValue = "REV", HelpText = "Compare with this Git commit, or with a branch's merge base.")]
     public string? Base { get; set; }
 
+    [Option('o', "output", Default = DefaultOutput, MetaValue = "DIR", HelpText = "For --base: it has the bundles.")]
+    public string Output { get; set; } = DefaultOutput;
+
     [PlanFormatChoices]
     [Option("format", Default = "text", HelpText = "text, markdown or json.")]
     public string Format { get; set; } = "text";
@@ -34,7 +37,7 @@ internal sealed class PlanOptions : CommandOptions
     [Option(
         "today",
         MetaValue = "DATE",
-        HelpText = "Check on this date, such as 2027-01-31, whether risks are still accepted."
+        HelpText = "Check on this date, such as 2027-01-31, whether acceptances and certificates have expired."
     )]
     public string? Today { get; set; }
 
@@ -65,15 +68,28 @@ internal static class PlanCommand
         if (options.Today is { } today && !DateOnly.TryParseExact(today, "yyyy-MM-dd", out _))
             throw new InputException($"\"{today}\" is not a date such as 2027-01-31.");
         List<string> paths = [.. options.Inventories];
-        var pairs = options.Base is { } revision
-            ? InventoryChange.FromGit(revision, paths, context)
-            : ReadFiles(paths, context);
+        var git = options.Base is { } revision ? new GitRevision(revision, usesMergeBase: true) : null;
+        var pairs = git is null ? ReadFiles(paths, context) : InventoryChange.FromGit(git, paths, context);
         var isList = options.Base is not null && (paths.Count > 1 || paths.Exists(PathPattern.IsPattern));
         isList |= pairs.Count > 1;
         if (isList && options.Format == "json")
             throw new InputException("--format json needs a single inventory.");
-        var plans = pairs.ConvertAll(pair => Write(pair, isList, options, context));
-        return plans.Contains(null) ? ExitCode.Usage : ChooseExitCode([.. plans.OfType<ChangePlan>()], options);
+        var skipped = git is null ? [] : new SkippedClusters(pairs, options.Output).Find(paths);
+        foreach (var message in skipped.Values)
+            WriteSkippedCluster(message, options, context);
+        pairs.RemoveAll(pair => pair is { New: null, Old.Topology: { } old } && skipped.ContainsKey(old.Name));
+        var plans = new List<ChangePlan?>();
+        foreach (var pair in pairs)
+        {
+            if (git is not null && pair.New?.Topology is { } topology)
+                SecretsInGit.NoteOtherDirectory(new SecretsArguments(topology, pair.InventoryPath), context);
+            plans.Add(CreatePlan(pair, git, options));
+            Write(plans[^1], pair, isList, options, context);
+        }
+
+        if (plans.Contains(null))
+            return ExitCode.Usage;
+        return skipped.Count > 0 ? ExitCode.GateFails : ChooseExitCode([.. plans.OfType<ChangePlan>()], options);
     }
 
     private static int ChooseExitCode(List<ChangePlan> plans, PlanOptions options)
@@ -99,23 +115,48 @@ internal static class PlanCommand
         return [new InventoryChange(path, old, next)];
     }
 
-    /// <param name="isList">Prints the path first, and nothing for an inventory that changes nothing.</param>
+    /// <param name="git">Null if the old inventory is a file.</param>
     /// <returns>Null if an inventory can't be read.</returns>
-    private static ChangePlan? Write(InventoryChange pair, bool isList, PlanOptions options, CliContext context)
+    private static ChangePlan? CreatePlan(InventoryChange pair, GitRevision? git, PlanOptions options)
     {
-        var path = pair.InventoryPath;
+        if (pair.New is null)
+            return Planner.CreateForDeletion(pair.Old!);
+        var committed = git is null ? null : new CommittedFiles(git, options.Output);
         var settings = new PlanSettings
         {
-            InventoryPath = path == "-" ? "INVENTORY" : path,
-            IsSameFile = options.Base is not null,
+            InventoryPath = pair.InventoryPath == "-" ? "INVENTORY" : pair.InventoryPath,
+            IsSameFile = git is not null,
+            CommittedBundle = committed?.FindBundle(pair),
+            Secrets = [.. committed?.ReadSecrets(pair) ?? []],
             Today = options.Today,
         };
-        var plan = pair.New is null
-            ? Planner.CreateForDeletion(pair.Old!)
-            : Planner.CreatePlan(pair.Old, pair.New, settings);
-        plan = plan is null ? null : plan with { Base = pair.Commit, NewerBranch = pair.NewerBranch };
+        var plan = Planner.CreatePlan(pair.Old, pair.New, settings);
+        return plan is null ? null : plan with { Base = pair.Commit, NewerBranch = pair.NewerBranch };
+    }
+
+    private static void WriteSkippedCluster(string message, PlanOptions options, CliContext context)
+    {
+        const string Title = "Blocked: a cluster has left the gate.";
+        var text = SafeText.Sanitize(message);
+        if (options.Format == "markdown")
+            context.Out.Write($"\n## ⛔ {Title}\n\n{Markdown.Sentence(text)}\n");
+        else
+            (options.Format == "json" ? context.Error : context.Out).Write($"{Title}\n  {text}\n");
+    }
+
+    /// <param name="plan">Null if an inventory can't be read.</param>
+    /// <param name="isList">Prints the path first, and nothing for an inventory that changes nothing.</param>
+    private static void Write(
+        ChangePlan? plan,
+        InventoryChange pair,
+        bool isList,
+        PlanOptions options,
+        CliContext context
+    )
+    {
+        var path = pair.InventoryPath;
         if (isList && plan is { Verdict: Verdict.NoChange } && PlanText.IsRoutine(plan))
-            return plan;
+            return;
         var color = context.UseColor(options.Color);
         var output = context.Out;
         if (isList)
@@ -134,6 +175,5 @@ internal static class PlanCommand
             new PlanMarkdownFormat(output).Write(plan);
         else
             new PlanTextFormat(color, output).Write(plan);
-        return plan;
     }
 }

@@ -9,6 +9,9 @@ internal sealed class PrepareOptions : WorkspaceOptions
 {
     [Option("new-cluster", HelpText = "Create the first secrets of a cluster that never ran.")]
     public bool NewCluster { get; set; }
+
+    [Option("allow-downgrade", HelpText = DowngradeHelp)]
+    public override bool AllowDowngrade { get; set; }
 }
 
 internal static class PrepareCommand

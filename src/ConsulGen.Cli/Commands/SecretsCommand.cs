@@ -30,22 +30,17 @@ internal sealed class SecretsOptions : CommandOptions
     [Option("show", MetaValue = "NAME", HelpText = "Print one secret, such as management.token, or those of a pool.")]
     public string? Show { get; set; }
 
-    [Option("rotate", MetaValue = "NAME", HelpText = "Replace one secret: gossip.key, ca, a token or a host's key.")]
+    [Option("rotate", MetaValue = "NAME", HelpText = "Replace gossip.key, ca, a token, a host's key, or all.")]
     public string? Rotate { get; set; }
 
-    [Option("drop-previous", MetaValue = "NAME", HelpText = "Forget the value that this secret had before --rotate.")]
+    [Option("drop-previous", MetaValue = "NAME", HelpText = "Forget the value from before --rotate. NAME can be all.")]
     public string? DropPrevious { get; set; }
 
     [Option("vault-password-file", MetaValue = "FILE", HelpText = VaultHelp)]
     public string? VaultPasswordFile { get; set; }
 
-    [Option(
-        "renew-before",
-        Default = SecretsArguments.DefaultRenewal,
-        MetaValue = "TIME",
-        HelpText = "Renew certificates that expire within this time."
-    )]
-    public string RenewBefore { get; set; } = SecretsArguments.DefaultRenewal;
+    [Option("renew-before", MetaValue = "TIME", HelpText = "Renew certificates that expire this soon. Default: 30d.")]
+    public string RenewBefore { get; set; } = $"{SecretsRequest.DefaultRenewBefore.Days}d";
 }
 
 internal static class SecretsCommand
@@ -86,8 +81,8 @@ internal static class SecretsCommand
             NewCluster = options.NewCluster,
             RefusesExisting = options.NewCluster,
             From = options.From is null ? null : new LocalDirectory(options.From),
-            Rotate = options.Rotate,
-            DropPrevious = options.DropPrevious,
+            Rotate = [.. options.Rotate?.Split(',') ?? []],
+            DropPrevious = [.. options.DropPrevious?.Split(',') ?? []],
             RenewBefore = renewBefore,
         };
         return Update(arguments, request, context);
@@ -102,6 +97,9 @@ internal static class SecretsCommand
             return Fail(problems, context);
 
         SecretsReport.PrintChanges(update.Changes, context);
+        foreach (var kept in update.Kept)
+            context.Out.WriteLine($"not replaced: {kept}");
+        context.Out.Flush();
         PrintSummary(arguments, update.Status, isUpdated: update.Changes.Count > 0, context);
         if (update.Changes.Count > 0)
         {
@@ -225,6 +223,14 @@ internal static class SecretsCommand
 
     private static void PrintRotationSteps(SecretsArguments arguments, SecretsStatus status, CliContext context)
     {
+        if (status.RotatesAll)
+        {
+            var nextStep = status.Rotations.Any(one => one.NeedsSecondRotation) ? "--rotate" : "--drop-previous";
+            context.Note("The old secrets still work. When every host and app has this step, run and deploy the next:");
+            context.Note("  " + arguments.FormatCommand("secrets", nextStep, SecretsRequest.All));
+            return;
+        }
+
         var clusters = status.Rotations.GroupBy(rotation => rotation.Cluster);
         foreach (var rotation in clusters.SelectMany(rotations => rotations.Take(SecretsReport.MaxProblems)))
         {
@@ -244,6 +250,7 @@ internal static class SecretsCommand
             SecretFiles.GossipKey => "Hosts that are down need the old gossip key. When all have the new one, run:",
             SecretFiles.Tokens or SecretFiles.ManagementToken =>
                 "The old token still works. When everything uses the new one, run this and deploy again to delete it:",
+            SecretFiles.StateKey => "The next deployment signs its state with the new key. After that, run:",
             SecretFiles.Values => "When every host has the new value, run:",
             _ =>
                 "The old certificate stays valid, unless you rotate the CA too. After the deployment, run:",

@@ -23,6 +23,12 @@ internal abstract class WorkspaceOptions : CommandOptions
     [Option("color", Default = ColorMode.Auto, HelpText = ColorHelp)]
     public ColorMode Color { get; set; }
 
+    /// <summary>Only the commands that change something have this option.</summary>
+    public virtual bool AllowDowngrade { get; set; }
+
+    /// <summary>Whether certificates are renewed before they expire, and not only afterwards.</summary>
+    public virtual bool RenewsEarly => true;
+
     /// <summary>The inventory and the options for its secrets, as another command needs them in a shell.</summary>
     public string DescribeInventory()
     {
@@ -72,10 +78,13 @@ internal abstract class ChangeOptions : LauncherOptions
     [Option("timeout", MetaValue = "SECONDS", HelpText = "How long to wait for a changed host. Default: 120.")]
     public int? Timeout { get; set; }
 
+    [Option("allow-downgrade", HelpText = DowngradeHelp)]
+    public override bool AllowDowngrade { get; set; }
+
     public ImmutableArray<string> AcceptedRisks => SplitNames(Accept);
 
     public override IEnumerable<(string Name, JsonNode? Value)> ListVariables() =>
-        [("accept", Accept), ("take_lock", TakeLock), ("timeout", Timeout)];
+        [("accept", Accept), ("take_lock", TakeLock), ("timeout", Timeout), ("allow_downgrade", AllowDowngrade)];
 }
 
 /// <summary>Options of the commands that can install Consul on a host.</summary>

@@ -39,6 +39,9 @@ internal sealed class EngineMessage
     /// <summary>A preview has each <c>deploy/source.json</c> that hosts may have, the oldest first.</summary>
     public List<string> Sources { get; set; } = [];
 
+    /// <summary>The other versions of ConsulGen that last changed the datacenters of a preview.</summary>
+    public List<string> OtherVersions { get; set; } = [];
+
     /// <summary>For each datacenter, the positions in <see cref="Sources"/> of those that it may run.</summary>
     public Dictionary<string, List<int>> SourceIndexes { get; set; } = [];
 

@@ -21,6 +21,7 @@ internal sealed record PlanGate(ChangePlan? Plan, ImmutableArray<string>? Approv
             AcceptedRisks = options.AcceptedRisks,
             HarmlessRisks = [.. preview.HarmlessRisks],
             Hosts = preview.Selected,
+            DeployedBy = [.. preview.OtherVersions],
             Today = context.Clock.GetUtcNow().ToString("yyyy-MM-dd", CultureInfo.InvariantCulture),
         };
         var wanted = inventory.Source!.Text;
@@ -29,6 +30,8 @@ internal sealed record PlanGate(ChangePlan? Plan, ImmutableArray<string>? Approv
         var plans = sources.ConvertAll(source => CreatePlan(preview.Sources.IndexOf(source)));
         if (preview is { Sources: [], NewDatacenters: [_, ..] })
             plans.Add(Planner.CreatePlan(null, inventory, settings));
+        if (preview is { OtherVersions: [_, ..], Sources: [_, ..] } && plans.TrueForAll(plan => plan is null))
+            plans.Add(Planner.CreatePlan(inventory, inventory, settings));
         return plans.Find(plan => plan is { Verdict: Verdict.Blocked }) is { } blocked
             ? new PlanGate(blocked, null)
             : new PlanGate(

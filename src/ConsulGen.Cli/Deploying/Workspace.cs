@@ -72,6 +72,7 @@ internal sealed class Workspace : IDisposable
     public static Workspace Prepare(WorkspaceOptions options, Func<Topology, bool> mayCreateSecrets, CliContext context)
     {
         var workspace = Compile(options, path => ExportHosts(path, options, context), context);
+        VersionPin.Check(workspace.BundleDirectory, options.AllowDowngrade);
         try
         {
             workspace.UpdateSecrets(mayCreateSecrets(workspace.Topology));
@@ -221,6 +222,8 @@ internal sealed class Workspace : IDisposable
             NewCluster = mayCreate,
             RepairCommand = Secrets.FormatPrepareCommand(_options.Output),
         };
+        if (!_options.RenewsEarly)
+            request = request with { RenewBefore = TimeSpan.Zero };
         _transaction = new SecretsTransaction(Secrets, _context);
         SecretsUpdate = _transaction.Prepare(request);
         ThrowIfAny(SecretsUpdate.Problems);

@@ -43,7 +43,7 @@ internal sealed class BundleComparison
         _bundlePaths = [.. paths];
         _requiredDirectories = [.. _filesToWrite.Keys.SelectMany(RelativePath.ListParents)];
         var hasSameManifest = !_filesToWrite.ContainsKey(Manifest.FileName);
-        _earlierPaths = [.. hasSameManifest ? paths : EarlierBuilds.ReadManifest(directory)];
+        _earlierPaths = [.. hasSameManifest ? paths : EarlierBuilds.ReadManifests(directory).SelectMany(m => m.Paths)];
 
         Changes = ListChanges(force);
         if (Changes.ListForeignFiles().Count > 0)

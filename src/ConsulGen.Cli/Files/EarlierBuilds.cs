@@ -10,17 +10,20 @@ internal static class EarlierBuilds
     /// <summary>Git's names for the other side of an operation that has stopped at a conflict.</summary>
     private static readonly string[] OtherSides = ["MERGE_HEAD", "REBASE_HEAD", "CHERRY_PICK_HEAD", "REVERT_HEAD^"];
 
-    /// <summary>Returns the paths in the directory's manifest, from both sides of any conflict markers.</summary>
-    /// <returns>Nothing if the manifest is missing or damaged.</returns>
-    public static IEnumerable<string> ReadManifest(string directory)
+    /// <summary>Returns the directory's manifest, or both sides of one with conflict markers.</summary>
+    /// <returns>Nothing if the manifest is missing, damaged or behind a link.</returns>
+    public static List<Manifest> ReadManifests(string directory)
     {
         var path = Path.Join(directory, Manifest.FileName);
+        if (DiskEntry.Read(directory).Kind != EntryKind.Directory)
+            return [];
         if (DiskEntry.Read(path) is not { Kind: EntryKind.File, Length: > 0 })
             return [];
         var text = File.ReadAllText(path);
         if (Manifest.Parse(text) is { } manifest)
-            return manifest.Paths;
-        return ListPaths(ConflictMarkers.ReadOurs(text)).Concat(ListPaths(ConflictMarkers.ReadTheirs(text)));
+            return [manifest];
+        string[] sides = [ConflictMarkers.ReadOurs(text), ConflictMarkers.ReadTheirs(text)];
+        return [.. sides.Select(Manifest.Parse).OfType<Manifest>()];
     }
 
     /// <summary>Returns the paths in the manifests of the two commits that Git is merging, if it is.</summary>
@@ -39,9 +42,7 @@ internal static class EarlierBuilds
         IEnumerable<string> ReadCommit(string revision)
         {
             var git = new ProcessStartInfo("git", ["-C", repository, "cat-file", "blob", $"{revision}:{path}"]);
-            return ListPaths(ExternalProgram.Run(git, input: "").Output);
+            return Manifest.Parse(ExternalProgram.Run(git, input: "").Output)?.Paths ?? [];
         }
     }
-
-    private static IReadOnlyList<string> ListPaths(string json) => Manifest.Parse(json)?.Paths ?? [];
 }

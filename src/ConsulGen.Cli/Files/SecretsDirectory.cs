@@ -10,9 +10,10 @@ namespace ConsulGen.Cli;
 /// </summary>
 internal sealed class SecretsDirectory : IDisposable
 {
+    public const string Lock = ".lock";
+
     private const string Staging = ".new";
     private const string Committed = ".committed";
-    private const string Lock = ".lock";
     private const string Deletions = ".delete";
     private const int ManyFiles = 200;
     private const UnixFileMode OwnerOnly = UnixFileMode.UserRead | UnixFileMode.UserWrite;
@@ -221,7 +222,7 @@ internal sealed class SecretsDirectory : IDisposable
     {
         for (var directory = path; directory is not null; directory = Path.GetDirectoryName(directory))
         {
-            if (EarlierBuilds.ReadManifest(directory).Any())
+            if (EarlierBuilds.ReadManifests(LinkPolicy.NameOf(directory)).Count > 0)
                 return LocalPath.WithSlashes(directory);
         }
 

@@ -30,12 +30,24 @@ internal sealed class GitRevision(string revision, bool usesMergeBase = false)
         var name = isDirectory
             ? Path.GetFileName(Path.TrimEndingDirectorySeparator(Path.GetFullPath(path)))
             : Path.GetFileNameWithoutExtension(path);
+        var nested = isDirectory ? OpenDirectory(path, path)?.Paths ?? [] : [];
         var input = new InventoryFiles(sources, name, (file, _) => ReadReferenced(file, RootOf(path)))
         {
-            JsonFiles = InventoryInput.JsonFilesAmong(files),
+            ParentName = InventoryInput.FindParentName(path),
+            UnmergedFiles = InventoryInput.UnmergedFilesAmong(path, nested),
             AnsibleDirectories = InventoryInput.AnsibleDirectoriesAmong(files),
         };
         return InventoryCompiler.Compile(input);
+    }
+
+    /// <returns>Null if the directory isn't in the repository of the inventory.</returns>
+    public GitDirectory? OpenDirectory(string directory, string inventory)
+    {
+        var root = RootOf(inventory);
+        if (directory.Any(char.IsControl) || LinkPolicy.WorkTreeOf(directory) != root)
+            return null;
+        var relative = LocalPath.GetRelativePath(root, directory).TrimEnd('/');
+        return new GitDirectory(FindCommits(inventory).Read, relative, (input, words) => Git(inventory, input, words));
     }
 
     /// <summary>The start of the commit's hash, in the repository of a path that was compiled.</summary>
@@ -79,7 +91,9 @@ internal sealed class GitRevision(string revision, bool usesMergeBase = false)
         const string Head = "# branch.oid ";
         if (LinkPolicy.WorkTreeOf(path) is not { } root)
             return null;
-        string[] arguments = ["-C", root, "--no-optional-locks", "status", "--porcelain=v2", "--branch"];
+        // The run itself has put a lock into the directory of secrets.
+        const string WithoutLock = $":(exclude,glob)**/{SecretsDirectory.Lock}";
+        string[] arguments = ["-C", root, "--no-optional-locks", "status", "--porcelain=v2", "--branch", WithoutLock];
         var lines = ExternalProgram.Run(new ProcessStartInfo("git", arguments), "").Output.TrimEnd().Split('\n');
         if (!lines[0].StartsWith(Head, StringComparison.Ordinal) || lines[0] == Head + "(initial)")
             return null;

@@ -14,14 +14,12 @@ internal sealed record InventoryChange(string InventoryPath, Compilation? Old, C
     public string? NewerBranch { get; private init; }
 
     /// <summary>Pairs the inventories on disk with those of a revision, also if their files were renamed.</summary>
-    /// <param name="revision">For a branch, the old version is that of the merge base.</param>
     /// <param name="patterns">Paths, which can have <c>*</c> and <c>?</c>.</param>
     /// <exception cref="InputException">Git can't answer, or an inventory can't be read.</exception>
-    public static List<InventoryChange> FromGit(string revision, List<string> patterns, CliContext context)
+    public static List<InventoryChange> FromGit(GitRevision git, List<string> patterns, CliContext context)
     {
         if (patterns.Exists(pattern => pattern is "" or "-"))
             throw new InputException("--base needs the path of an inventory.");
-        var git = new GitRevision(revision, usesMergeBase: true);
         var paths = patterns
             .DefaultIfEmpty(DiskSpelling.Correct(InventoryInput.DefaultPath))
             .Select(Path.TrimEndingDirectorySeparator)

@@ -16,6 +16,13 @@ internal static class InventoryInput
     private const int MaxBytes = Limits.Bytes;
     private const int MaxTemplateBytes = 1024 * 1024;
 
+    private static readonly EnumerationOptions NestedFiles = new()
+    {
+        AttributesToSkip = FileAttributes.Hidden | FileAttributes.ReparsePoint,
+        MaxRecursionDepth = 3,
+        RecurseSubdirectories = true,
+    };
+
     /// <exception cref="InputException">It can't be read.</exception>
     public static InventoryFiles Read(string path, CliContext context)
     {
@@ -42,13 +49,29 @@ internal static class InventoryInput
     public static bool IsPartOfDirectory(string file) =>
         Path.GetExtension(file) is ".yml" or ".yaml" && !Path.GetFileName(file).StartsWith('.');
 
-    /// <summary>Without their text, which can contain secrets.</summary>
-    public static List<SourceText> JsonFilesAmong(IEnumerable<string> files) =>
+    /// <summary>
+    /// The JSON files of an inventory's directory, and the YAML files of its subdirectories, in ordinal order. They
+    /// have no text, because it can contain secrets.
+    /// </summary>
+    /// <param name="paths">All files below the directory, relative to it.</param>
+    public static List<SourceText> UnmergedFilesAmong(string directory, IEnumerable<string> paths)
+    {
+        var files = paths.Where(path => !path.Split('/').Any(IsForOtherTool)).ToList();
+        var bundles = files
+            .Where(path => Path.GetFileName(path) == Manifest.FileName)
+            .Select(LocalPath.GetDirectoryName)
+            .ToHashSet();
+        return
         [
             .. files
-                .Where(file => Path.GetExtension(file) == ".json" && !Path.GetFileName(file).StartsWith('.'))
-                .Select(file => new SourceText(file, "")),
+                .Where(path => path.Contains('/') ? IsPartOfDirectory(path) : Path.GetExtension(path) == ".json")
+                .Where(path => !RelativePath.ListParents(path).Any(bundles.Contains))
+                .Order(StringComparer.Ordinal)
+                .Select(path => new SourceText(LocalPath.Join(directory, path), "")),
         ];
+
+        static bool IsForOtherTool(string name) => name is ['.', ..] or "group_vars" or "host_vars";
+    }
 
     /// <summary>The directories in which Ansible would look for variables, in ordinal order.</summary>
     public static List<SourceText> AnsibleDirectoriesAmong(IEnumerable<string> paths) =>
@@ -59,7 +82,7 @@ internal static class InventoryInput
                 .Select(path => new SourceText(LocalPath.WithSlashes(path), "")),
         ];
 
-    private static string? FindParentName(string path) => new DirectoryInfo(path).Parent?.Name;
+    public static string? FindParentName(string path) => new DirectoryInfo(path).Parent?.Name;
 
     private static InventoryFiles FromDirectory(string path, CliContext context)
     {
@@ -95,10 +118,12 @@ internal static class InventoryInput
         }
 
         var name = Path.GetFileName(Path.TrimEndingDirectorySeparator(Path.GetFullPath(path)));
+        var nested = Directory.EnumerateFiles(path, "*", NestedFiles).Select(LocalPath.WithSlashes).Except(files);
+        var allFiles = visible.Concat(nested).Select(file => LocalPath.GetRelativePath(path, file));
         return new InventoryFiles(sources, name, Reader(path))
         {
             ParentName = FindParentName(path),
-            JsonFiles = JsonFilesAmong(visible),
+            UnmergedFiles = UnmergedFilesAmong(path, allFiles),
             AnsibleDirectories = AnsibleDirectoriesAmong(Directory.GetDirectories(path)),
         };
     }

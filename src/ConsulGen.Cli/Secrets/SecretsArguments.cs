@@ -13,8 +13,6 @@ internal sealed record SecretsArguments(
     string? VaultPasswordFile = null
 )
 {
-    public const string DefaultRenewal = "30d";
-
     /// <summary>The directory of the secrets, from the current directory.</summary>
     public string Directory => DirectoryOption ?? DefaultDirectory;
 
@@ -39,7 +37,6 @@ internal sealed record SecretsArguments(
     public SecretsRequest CreateRequest(CliContext context) =>
         new(new ExternalSecrets(Topology, context), FormatCommand("secrets"), RepairCommand: FormatCommand("secrets"))
         {
-            RenewBefore = Duration.Parse(DefaultRenewal)!.Value,
             RecordsServers = Topology.Name == Path.GetFileNameWithoutExtension(InventoryInput.DefaultPath),
         };
 

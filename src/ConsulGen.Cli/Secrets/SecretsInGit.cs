@@ -22,6 +22,22 @@ internal static class SecretsInGit
         return RunGit("-C", root, "ls-files", "--", $"{path}/*{SecretFiles.Index}").Length > 0;
     }
 
+    /// <summary>Warns if the secrets aren't below the current directory, but below a parent of the inventory.</summary>
+    public static void NoteOtherDirectory(SecretsArguments secrets, CliContext context)
+    {
+        if (secrets.Topology.Deploy.Secrets is not null || Directory.Exists(secrets.Directory))
+            return;
+        if (LinkPolicy.WorkTreeOf(secrets.Inventory) is not { } root)
+            return;
+        var parents = RelativePath.ListParents(LocalPath.GetRelativePath(root, secrets.Inventory)).Append("");
+        foreach (var parent in parents.Select(parent => LocalPath.GetRelativePath(".", Path.Join(root, parent))))
+        {
+            var directory = LocalPath.Join(parent, secrets.Directory);
+            if (IsCommitted(directory, secrets.Inventory))
+                context.Error.WriteLine($"warning: {directory} wasn't checked. Run this command in {parent}.");
+        }
+    }
+
     /// <summary>Returns the update with a .gitignore that hides plain secrets, until they are encrypted.</summary>
     public static SecretsUpdate UpdateIgnoreFile(SecretsUpdate update, string directory, bool isEncrypted)
     {

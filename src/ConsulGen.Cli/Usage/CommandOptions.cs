@@ -19,6 +19,8 @@ internal abstract class CommandOptions
 
     protected const string VaultHelp = "Encrypt the secrets with Ansible Vault. Default: Ansible's own setting.";
 
+    protected const string DowngradeHelp = "Go on although a newer ConsulGen has written the bundle or the cluster.";
+
     protected const string ColorHelp = "auto, always or never. NO_COLOR also disables colors.";
 
     [Option('q', "quiet", HelpText = "Hide progress and summaries.")]

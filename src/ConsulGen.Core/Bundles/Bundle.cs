@@ -20,6 +20,9 @@ public sealed class Bundle(string name, int parts, Func<int, IReadOnlyList<Bundl
 
     public int Parts { get; } = parts;
 
+    /// <inheritdoc cref="Manifest.Inventory"/>
+    public string? Inventory { get; init; }
+
     /// <summary>Whether the manifest has the hash of each file, which the engine requires.</summary>
     public bool HasHashes { get; init; }
 
@@ -37,7 +40,7 @@ public sealed class Bundle(string name, int parts, Func<int, IReadOnlyList<Bundl
         ParallelWork.For(Parts, RenderPart, portion: 1 + (Parts / MaxBatches));
         paths.Sort(StringComparer.Ordinal);
         CheckUnique(paths);
-        onFile(new BundleFile(Manifest.FileName, new Manifest(paths, hashes).Write()));
+        onFile(new BundleFile(Manifest.FileName, new Manifest(paths, hashes) { Inventory = Inventory }.Write()));
         return paths;
 
         void RenderPart(int number)

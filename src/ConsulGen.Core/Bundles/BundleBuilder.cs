@@ -28,7 +28,11 @@ public static class BundleBuilder
         CheckDistinct(hosts.Select(h => h.BundlePath));
         // Creating these few files takes as long as those of all hosts, so do it only once.
         var withoutHost = new Lazy<List<BundleFile>>(() => ListFilesWithoutHost(topology, source, vendor));
-        return new Bundle(topology.Name, hosts.Count + 1, CreatePart) { HasHashes = vendor };
+        return new Bundle(topology.Name, hosts.Count + 1, CreatePart)
+        {
+            HasHashes = vendor,
+            Inventory = topology.InventoryPath,
+        };
 
         List<BundleFile> CreatePart(int part) =>
             part == 0 ? withoutHost.Value : FilesOf(hosts[part - 1], topology, withHashes: vendor);

@@ -12,8 +12,14 @@ public sealed record Manifest(IReadOnlyList<string> Paths, IReadOnlyDictionary<s
 {
     public const string FileName = "manifest.json";
 
+    /// <summary>
+    /// Increase it when a field is added, is removed, or gets another meaning. All formats have the fields
+    /// <c>consulgen</c> and <c>format</c>.
+    /// </summary>
+    public const int OwnFormat = 1;
+
     /// <summary>Such as <c>0.1.0</c>. With a commit, each build of ConsulGen would change all bundles.</summary>
-    private static readonly string ProgramVersion = typeof(Manifest)
+    public static readonly string OwnVersion = typeof(Manifest)
         .Assembly.GetCustomAttribute<AssemblyInformationalVersionAttribute>()!
         .InformationalVersion;
 
@@ -24,7 +30,18 @@ public sealed record Manifest(IReadOnlyList<string> Paths, IReadOnlyDictionary<s
         NewLine = "\n",
     };
 
-    /// <summary>Reads a manifest from its JSON.</summary>
+    /// <summary>The version of the ConsulGen that has written it.</summary>
+    public string Version { get; private init; } = OwnVersion;
+
+    public int Format { get; private init; } = OwnFormat;
+
+    /// <summary>The <see cref="Inventories.Inventory.Path"/> of a bundle. Null for an export.</summary>
+    public string? Inventory { get; init; }
+
+    /// <summary>Only the numbers count, and no suffix such as <c>-rc.1</c>.</summary>
+    public bool IsFromNewerVersion => ParseRelease(Version) > ParseRelease(OwnVersion);
+
+    /// <summary>Reads a manifest from its JSON. One with a newer format has no paths.</summary>
     /// <returns>Null if the text is no manifest, or if one of its paths leads out of its directory.</returns>
     public static Manifest? Parse(string json)
     {
@@ -33,16 +50,23 @@ public sealed record Manifest(IReadOnlyList<string> Paths, IReadOnlyDictionary<s
             // Someone who resolves a conflict by hand easily leaves a comma.
             using var document = JsonDocument.Parse(json, new JsonDocumentOptions { AllowTrailingCommas = true });
             var root = document.RootElement;
-            if (!root.TryGetProperty("consulgen", out _) || !root.TryGetProperty("files", out var files))
-                return null;
-            var paths = files.EnumerateArray().Select(path => path.GetString() ?? "").ToList();
+            var head = new Manifest([], ImmutableDictionary<string, string>.Empty)
+            {
+                Version = $"{root.GetProperty("consulgen")}".Truncate(),
+                Format = root.TryGetProperty("format", out var format) ? format.GetInt32() : OwnFormat,
+                Inventory = root.TryGetProperty("inventory", out var inventory) ? $"{inventory}" : null,
+            };
+            if (head.Format > OwnFormat)
+                return head;
+            var paths = root.GetProperty("files").EnumerateArray().Select(path => path.GetString() ?? "").ToList();
             var hashes = new Dictionary<string, string>();
             if (root.TryGetProperty("sha256", out var listed))
                 foreach (var hash in listed.EnumerateObject())
                     hashes[hash.Name] = hash.Value.GetString() ?? "";
-            return paths.Concat(hashes.Keys).All(IsValidPath) ? new Manifest(paths, hashes) : null;
+            return paths.Concat(hashes.Keys).All(IsValidPath) ? head with { Paths = paths, Hashes = hashes } : null;
         }
-        catch (Exception e) when (e is JsonException or InvalidOperationException)
+        catch (Exception e)
+            when (e is JsonException or InvalidOperationException or KeyNotFoundException or FormatException)
         {
             return null;
         }
@@ -67,7 +91,10 @@ public sealed record Manifest(IReadOnlyList<string> Paths, IReadOnlyDictionary<s
         var bytes = new ArrayBufferWriter<byte>();
         using var json = new Utf8JsonWriter(bytes, JsonOptions);
         json.WriteStartObject();
-        json.WriteString("consulgen", ProgramVersion);
+        json.WriteString("consulgen", Version);
+        json.WriteNumber("format", Format);
+        if (Inventory is not null)
+            json.WriteString("inventory", Inventory);
         json.WriteStartArray("files");
         foreach (var path in Paths)
             json.WriteStringValue(path);
@@ -85,4 +112,7 @@ public sealed record Manifest(IReadOnlyList<string> Paths, IReadOnlyDictionary<s
         bytes.Write("\n"u8);
         return new Content(bytes.WrittenMemory);
     }
+
+    private static Version? ParseRelease(string text) =>
+        System.Version.TryParse(text.Split('-', '+')[0], out var release) ? release : null;
 }

@@ -9,6 +9,9 @@ namespace ConsulGen.Core.Inventories;
 /// end.</param>
 public sealed record RiskAcceptance(string Accept, ImmutableArray<string> Hosts, string Reason, string? Until)
 {
+    /// <summary>The position of <see cref="Accept"/>. None for an option of the command line.</summary>
+    public SourceSpan Span { get; init; } = SourceSpan.None;
+
     /// <summary>Whether both say the same. A record compares its array only by reference.</summary>
     public bool IsSameAs(RiskAcceptance other) =>
         Accept == other.Accept && Reason == other.Reason && Until == other.Until && Hosts.SequenceEqual(other.Hosts);
@@ -48,7 +51,7 @@ public sealed record RiskAcceptance(string Accept, ImmutableArray<string> Hosts,
             [.. HostsOf(map).SelectMany(h => Expand(h.Text))],
             reason.Text,
             Text(map["until"])?.Text
-        );
+        ) { Span = accept.Span };
     }
 
     private static YamlScalar? Text(YamlNode? node) =>

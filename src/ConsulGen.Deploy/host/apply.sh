@@ -101,6 +101,7 @@ write_record() { # [NAME=VALUE...]
         binary_checksum=$(checksum_of "$binary")
     fi
     {
+        echo "format=$RECORD_FORMAT"
         for name in cluster datacenter node identity role service_manager unit binary version data_dir restart_hash \
             unit_hash firewall firewall_name api ca cert key; do
             echo "$name=${conf[$name]-}"

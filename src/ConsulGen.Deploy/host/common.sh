@@ -1,6 +1,7 @@
 # --- Globals, messages and data ---
 
 readonly RESTART_PENDING=4 # the exit code
+readonly RECORD_FORMAT=1   # Increase it when a name in the record is added, is removed, or gets another meaning.
 
 # The command line. An option without a value is 1.
 declare -A option=()

@@ -60,12 +60,19 @@ find_lineage() { # LINES REFERENCE VARIABLE: empty if the lines lack the secret
     done <<<"$1"
 }
 
+# Two copies of the secrets can each have renewed it. Its key and its CA decide whether they belong together.
+is_host_certificate() { [[ $1 == hosts/*.pem && $1 != *-key.pem ]]; } # REFERENCE
+
 refuse_old_secrets() { # as SecretHistory.is_known_to does in the engine
     local new old reference outdated=''
     while read -r new reference; do
         find_lineage "${installed[lineage]-}" "$reference" old
         [[ ${new##*,} != "${old##*,}" ]] || continue
-        if [[ $new != *"${old##*,}"* || $old == "$new",* ]]; then outdated+=", $reference"; fi
+        if [[ $old == "$new",* ]]; then
+            outdated+=", $reference"
+        elif [[ $new != *"${old##*,}"* ]] && ! is_host_certificate "$reference"; then
+            outdated+=", $reference"
+        fi
     done <<<"${packed[lineage]-}"
     [[ ! $outdated ]] || fail "this export has older or unrelated values of ${outdated#, }. Nothing was changed.
 Fetch the latest secrets, and export again. If they are lost, or you go back on purpose, add --force."

@@ -209,6 +209,9 @@ read_record() {
         done
     fi
     read_settings "$old_record" installed
+    if is_older_version "$RECORD_FORMAT" "${installed[format]:-$RECORD_FORMAT}"; then
+        fail "$old_record has the format of a newer ConsulGen. Nothing was changed. Update ConsulGen."
+    fi
     id=${installed[cluster_id]-}
     [[ ! ${option[force]-} ]] || return 0
     if [[ ${installed[cluster]-${conf[cluster]}} != "${conf[cluster]}" ]]; then

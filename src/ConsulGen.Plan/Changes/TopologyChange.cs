@@ -25,6 +25,15 @@ public sealed record TopologyChange(
     /// <summary>The look-ups of the new inventory, each with its old answer.</summary>
     public ImmutableArray<LookupChange> Lookups { get; init; } = [];
 
+    /// <inheritdoc cref="PlanSettings.Secrets"/>
+    public ImmutableArray<SecretsChange> Secrets { get; init; } = [];
+
+    /// <summary>Whether it renews a certificate, or takes a step of a rotation.</summary>
+    public bool ReplacesSecrets => Secrets.Any(one => one.Entries.Exists(e => e.Kind == DifferenceKind.Changed));
+
+    /// <summary>The start of the day of the change, in UTC. Null if it isn't known.</summary>
+    public DateTime? Today { get; init; }
+
     /// <summary>The name under which the cluster runs. Null if it isn't known.</summary>
     public string? OldName { get; init; }
 

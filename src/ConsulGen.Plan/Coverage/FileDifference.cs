@@ -23,7 +23,7 @@ internal static class FileDifference
         var lines = new List<string>();
         foreach (var path in oldFiles.Keys.Union(newFiles.Keys))
         {
-            var changed = Compare(oldFiles.GetValueOrDefault(path, []), newFiles.GetValueOrDefault(path, []));
+            var changed = Compare(oldFiles.GetValueOrDefault(path, ""), newFiles.GetValueOrDefault(path, ""));
             // All lines of a new host are new.
             if (oldFiles.Count == 0 && !keys.Exists(key => key.Name == "files." + path))
                 changed.RemoveAll(line => !keys.Exists(key => Mentions(line, key)));
@@ -31,6 +31,12 @@ internal static class FileDifference
                 lines.AddRange([$"@ {host.Name}:{path}", .. changed]);
         }
 
+        return Shorten(lines, text);
+    }
+
+    /// <summary>The first lines, without secrets and control characters.</summary>
+    public static ImmutableArray<string> Shorten(List<string> lines, ValueText text)
+    {
         var shown = lines.Take(MaxLines).Select(line => text.FormatFileLine(line).Truncate(MaxLineLength));
         if (lines.Count > MaxLines)
             shown = shown.Append($"@ and {Quantity.Format(lines.Count - MaxLines, "more line")}");
@@ -40,7 +46,7 @@ internal static class FileDifference
     private static bool Mentions(string line, Difference key) =>
         line.Split(' ', '=', '"', ';').Contains(key.Name.Split('.')[^1]);
 
-    private static Dictionary<string, string[]> ReadFiles(Host? host, Topology topology)
+    private static Dictionary<string, string> ReadFiles(Host? host, Topology topology)
     {
         if (host is not { IsManaged: true })
             return [];
@@ -49,11 +55,14 @@ internal static class FileDifference
             .PlacedFiles(host, topology)
             .ExceptBy(ofApps.Select(own => own.File.Path), file => file.Path)
             .Where(file => !host.CustomFiles.Any(own => own.IsPrivate && own.Path == file.Path))
-            .ToDictionary(file => file.Path, file => file.Content.Text.Split('\n').Where(line => line != "").ToArray());
+            .ToDictionary(file => file.Path, file => file.Content.Text);
     }
 
-    private static List<string> Compare(string[] old, string[] next)
+    /// <summary>The lines that differ, each after <c>-</c> or <c>+</c>. Empty lines don't count.</summary>
+    public static List<string> Compare(string oldText, string newText)
     {
+        var old = oldText.Split('\n', StringSplitOptions.RemoveEmptyEntries);
+        var next = newText.Split('\n', StringSplitOptions.RemoveEmptyEntries);
         var start = old.AsSpan().CommonPrefixLength(next);
         var end = old.Skip(start).Reverse().Zip(next.Skip(start).Reverse()).TakeWhile(p => p.First == p.Second).Count();
         var before = old[start..^end];

@@ -30,6 +30,9 @@ internal sealed class UncheckedChanges(Compilation? old, Compilation next, Topol
         if (change.IsTakeover)
             return [new UncheckedChange("the imported cluster", UnknownHosts, SourceSpan.None)];
         var open = change.Differences.Where(difference => !IsJudged(difference, change)).ToList();
+        var findings = ForFindings().ToList();
+        // The gate is for the review, and does nothing to the cluster.
+        var gate = old is null || old.IsDeployedSource ? [] : new GateChanges(old, next).Find();
         return
         [
             .. ForHosts(open.Where(difference => difference.Host is not null)),
@@ -37,8 +40,8 @@ internal sealed class UncheckedChanges(Compilation? old, Compilation next, Topol
             .. ForUnknownAnswers(),
             .. ForNewInstances(),
             .. ForDeployment(),
-            .. ForCustomRules(),
-            .. ForFindings(),
+            .. findings,
+            .. gate.ExceptBy(findings.Select(finding => finding.Subject), setting => setting.Subject),
         ];
     }
 
@@ -158,27 +161,6 @@ internal sealed class UncheckedChanges(Compilation? old, Compilation next, Topol
             ("id", topology.Identity.Id),
             ("imported_from", string.Join(' ', topology.Identity.ImportedFrom)),
         ];
-
-    /// <summary>A change could otherwise pass by weakening the rule that it breaks.</summary>
-    private IEnumerable<UncheckedChange> ForCustomRules()
-    {
-        const string Reason = "The rule may no longer report what it did before.";
-        string[] keys = ["assert", "for", "when"];
-        // Rules are for the review, and do nothing to the cluster.
-        if (old is null || old.IsDeployedSource)
-            yield break;
-        foreach (var before in old.LintSettings.CustomRules)
-        {
-            if (next.LintSettings.Rules.GetValueOrDefault(before.Name) is not CustomRule after)
-                yield return new UncheckedChange($"the removed rule {before.Name}", Reason, SourceSpan.None);
-            else if (
-                next.LintSettings.SeverityOf(after) < old.LintSettings.SeverityOf(before)
-                || (next.LintSettings.Ignores(after.Name) && !old.LintSettings.Ignores(before.Name))
-                || keys.Any(key => before.Definition.Text(key) != after.Definition.Text(key))
-            )
-                yield return new UncheckedChange($"the changed rule {before.Name}", Reason, after.Span);
-        }
-    }
 
     /// <summary>The words of a newer Consul, and the findings that this change brings but the team ignores.</summary>
     private IEnumerable<UncheckedChange> ForFindings()

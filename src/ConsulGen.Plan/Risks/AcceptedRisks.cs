@@ -35,7 +35,7 @@ internal static class AcceptedRisks
         return ([.. remaining], [.. accepted]);
     }
 
-    private static bool Covers(RiskAcceptance acceptance, Risk risk) =>
+    public static bool Covers(RiskAcceptance acceptance, Risk risk) =>
         acceptance.Accept == risk.Rule
         && (risk.Severity < Severity.Error || RiskCatalog.All[risk.Rule].CanBeAccepted)
         && (acceptance.Hosts.IsEmpty || risk.Hosts.All(acceptance.Hosts.ToHashSet().Contains));

@@ -6,6 +6,7 @@ public static class RiskCatalog
     /// <summary>The risks, in ordinal order of names.</summary>
     public static readonly ImmutableArray<RiskRule> Rules =
     [
+        new AcceptanceUnused(),
         new AclEnforced(),
         new AclLoosened(),
         new AddressesSwapped(),
@@ -22,6 +23,7 @@ public static class RiskCatalog
         new BootstrapOnLiveDatacenter(),
         new CaChanged(),
         new CallerLockedOut(),
+        new CertificatesExpired(),
         new ChangedTagsReset(),
         new CheckMismatched(),
         new ChecksStartCritical(),
@@ -69,6 +71,8 @@ public static class RiskCatalog
         new RetryJoinServersRemoved(),
         new RightsLost(),
         new RightsWidened(),
+        new RotationStepSkipped(),
+        new SecretsReplaced(),
         new ServerAddressChanged(),
         new ServerCountWithoutGain(),
         new ServerPortChanged(),

@@ -51,11 +51,25 @@ internal sealed class ChangeList(TopologyChange change, ValueText text)
                 .. list.ForHosts(change.Hosts),
                 .. list.ForServices(),
                 .. list.ForObjects(objects),
+                .. list.ForSecrets(),
                 .. list.ForPrometheus(),
                 .. list.ForHeader(),
             ];
         var hosts = change.Hosts.Where(h => selected.Contains($"{h.Host.Datacenter}/{h.Host.Name}"));
         return [.. list.ForHosts(hosts), .. list.ForObjects(objects).Where(c => c.Kind != DifferenceKind.Removed)];
+    }
+
+    /// <summary>New and deleted tokens are listed as objects, and a host's key goes with its certificate.</summary>
+    private IEnumerable<Change> ForSecrets()
+    {
+        var changes =
+            from secrets in change.Secrets
+            from entry in secrets.Entries
+            where entry.Kind == DifferenceKind.Changed
+                || entry.Reference is not ({ IsToken: true } or { IsIssued: true, IsPrivateKey: true })
+            let type = entry.IsCertificate ? "certificate" : "secret"
+            group text.Format(secrets.NameOf(entry.Reference)) by (entry.Kind, Type: type, Effect: entry.Describe());
+        return changes.Select(names => Create(names.Key.Kind, names.Key.Type, names, names.Key.Effect));
     }
 
     private IEnumerable<Change> ForPrometheus()
@@ -203,8 +217,9 @@ internal sealed class ChangeList(TopologyChange change, ValueText text)
     /// <summary>Such as <c>3 -> 5 (used only to start a new cluster)</c>, or <c>+ 10.0.0.4</c> for a list.</summary>
     private string Describe(KeyChange key)
     {
-        if (key is { Path: "firewall", Note: { } ports } && ValueComparison.AreEqual(key.Old, key.New))
-            return ports;
+        var hasOnlyNote = key.Path is "firewall" or BundleDifference.Key && ValueComparison.AreEqual(key.Old, key.New);
+        if (hasOnlyNote && key.Note is not null)
+            return key.Note;
         if (key.Note is null)
             return DescribeValues(key);
         return $"{DescribeValues(key)} ({key.Note})";

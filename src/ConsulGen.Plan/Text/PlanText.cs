@@ -199,6 +199,8 @@ public static class PlanText
         if (upgrades.Where(u => UpgradePath.MinorsAhead(u.New, u.Old) > 0).ToList() is [var upgrade, ..])
             return "Reverting the commit can't roll this back, because servers can't be downgraded. Restore the "
                 + $"snapshot on empty servers with Consul {upgrade.Old}.";
+        if (plan.Change.ReplacesSecrets)
+            return "Don't revert the secrets, because deployments refuse older ones. Rotate them again instead.";
         return plan.Change.Datacenters.FirstOrDefault(d => d is { IsLive: true, New: null }) is { } removed
             ? $"Reverting the commit starts an empty {removed.Name}. To get its data back, save a snapshot first."
             : null;
@@ -267,7 +269,7 @@ public static class PlanText
             StageAction.RegisterServices => "register the external services",
             _ => "delete "
                 + HostNames.Short(
-                    plan.Changes.Where(c => c is { Kind: DifferenceKind.Removed, Type: not ("host" or "service") })
+                    plan.Changes.Where(c => c is { Kind: DifferenceKind.Removed, PruneNames.IsEmpty: false })
                         .Select(c => c.Title)
                         .DefaultIfEmpty("old policies"),
                     3

@@ -8,6 +8,9 @@ namespace ConsulGen.Secrets;
 /// <summary>The CA of a cluster's agents: one that ConsulGen created, or the user's own.</summary>
 internal sealed class CertificateAuthority
 {
+    /// <summary>The result of <see cref="FindError"/> for a certificate of another CA.</summary>
+    public const string OtherIssuerError = "another CA issued it";
+
     private const string Name = "Consul Agent CA";
     private const string ClientAuth = "1.3.6.1.5.5.7.3.2";
     private const string ServerAuth = "1.3.6.1.5.5.7.3.1";
@@ -150,7 +153,7 @@ internal sealed class CertificateAuthority
         var issuers = status.HasFlag(X509ChainStatusFlags.NotSignatureValid) ? [] : chain.Skip(1);
         // While a CA is replaced, hosts trust two. Only the one whose key is here stays.
         if (!(Files.Key is { } key ? issuers.Take(1).Any(key.Matches) : issuers.Any(Files.Certificates.Contains)))
-            return "another CA issued it";
+            return OtherIssuerError;
         if (!HasNames(certificates[0], required))
             return "it doesn't have the host's names";
         if (status != X509ChainStatusFlags.NoError)

@@ -8,19 +8,43 @@ namespace ConsulGen.Secrets;
 /// <param name="Cluster">The inventory's name.</param>
 public sealed record SecretIndex(string Cluster, Guid Id, IDictionary<SecretReference, IndexEntry> Secrets)
 {
+    /// <summary>Increase it when a field is added, is removed, or gets another meaning.</summary>
+    public const int OwnFormat = 1;
+
+    [JsonPropertyOrder(-1)]
+    public int Format { get; init; }
+
+    /// <summary>True between <c>--rotate all</c> and <c>--drop-previous all</c>. Otherwise null.</summary>
+    public bool? RotatesAll { get; init; }
+
     /// <summary>The primary datacenter of a separate cluster. Otherwise null.</summary>
     public string? Datacenter { get; init; }
 
     /// <summary>The addresses of the servers. They tell inventories apart that have the default name.</summary>
     public string[]? Servers { get; init; }
 
-    /// <returns>Null if the text is damaged, or names a file outside of the directory.</returns>
+    /// <summary>Whether a newer ConsulGen has written the text, in a format that this one doesn't know.</summary>
+    public static bool HasNewerFormat(string json)
+    {
+        try
+        {
+            return JsonElement.Parse(json).TryGetProperty("format", out var format) && format.GetDouble() > OwnFormat;
+        }
+        catch (Exception e) when (e is JsonException or InvalidOperationException)
+        {
+            return false;
+        }
+    }
+
+    /// <returns>Null if the text is damaged, has a newer format, or names a file outside of the directory.</returns>
     public static SecretIndex? TryParse(string json)
     {
         try
         {
             var index = JsonSerializer.Deserialize(json, SecretsJson.Strict.SecretIndex);
-            return index is not null && index.Secrets.All(secret => IsValid(secret.Key, secret.Value)) ? index : null;
+            if (index is not { Format: <= OwnFormat })
+                return null;
+            return index.Secrets.All(secret => IsValid(secret.Key, secret.Value)) ? index : null;
         }
         catch (JsonException)
         {
@@ -29,7 +53,7 @@ public sealed record SecretIndex(string Cluster, Guid Id, IDictionary<SecretRefe
     }
 
     /// <summary>Writes JSON with one line for each secret, so that Git never mixes the fields of two values.</summary>
-    internal string Format()
+    internal string Write()
     {
         var lines = Secrets
             .OrderBy(secret => SectionOf(secret.Key))
@@ -162,7 +186,7 @@ internal sealed record StoredValue(SecretReference Reference, string File, strin
     public bool HasOwnFile => File == Reference.Text;
 }
 
-/// <summary>Reads the index's keys as references. <see cref="SecretIndex.Format"/> writes them.</summary>
+/// <summary>Reads the index's keys as references. <see cref="SecretIndex.Write"/> writes them.</summary>
 internal sealed class SecretReferenceConverter : JsonConverter<SecretReference>
 {
     public override SecretReference Read(ref Utf8JsonReader reader, Type type, JsonSerializerOptions options) =>
@@ -194,6 +218,8 @@ internal sealed partial class SecretsJson : JsonSerializerContext
                 PropertyNamingPolicy = JsonNamingPolicy.SnakeCaseLower,
                 RespectNullableAnnotations = true,
                 RespectRequiredConstructorParameters = true,
+                // An update would delete a field that it doesn't know.
+                UnmappedMemberHandling = JsonUnmappedMemberHandling.Disallow,
                 WriteIndented = true,
             }
         );

@@ -274,7 +274,7 @@ internal sealed class SecretStore
         foreach (var file in _listedAtStart.Except(ListSecretFiles()).Where(file => !Entries.ContainsKey(new(file))))
             Files.Delete(file);
         var changes = Files.HasPassword ? TakeEncryptedChanges() : Files.TakeChanges(IsPublic);
-        var text = (index with { Secrets = Entries }).Format() + "\n";
+        var text = (index with { Secrets = Entries }).Write() + "\n";
         if (text != Files.ReadRaw(SecretFiles.Index))
             changes[SecretFiles.Index] = text;
         return changes;
@@ -345,8 +345,14 @@ internal sealed class SecretStore
         return file;
     }
 
-    private SecretIndex ParseIndex(string text) =>
-        SecretIndex.TryParse(text) ?? throw SecretsException.Damaged(IndexPath);
+    private SecretIndex ParseIndex(string text)
+    {
+        if (SecretIndex.TryParse(text) is { } index)
+            return index;
+        if (SecretIndex.HasNewerFormat(text))
+            throw new SecretsException($"{IndexPath} has the format of a newer ConsulGen. Update ConsulGen.");
+        throw SecretsException.Damaged(IndexPath);
+    }
 
     private bool IsPublic(string file) => Entries.GetValueOrDefault(new(file))?.Expires is not null;
 

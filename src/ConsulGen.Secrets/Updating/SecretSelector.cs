@@ -6,11 +6,18 @@ namespace ConsulGen.Secrets;
 /// <summary>Finds the secrets that the user names with <c>--rotate</c> or <c>--drop-previous</c>.</summary>
 internal static class SecretSelector
 {
-    /// <param name="name">A short name, a reference, or a group for all its secrets. Null selects nothing.</param>
-    /// <exception cref="SecretsException">The name is unknown or ambiguous.</exception>
-    public static ILookup<StoredCluster, SecretReference> Select(List<StoredCluster> clusters, string? name)
+    /// <param name="names">Each is a short name, a reference, a group for all its secrets, or <c>all</c>.</param>
+    /// <param name="listAll">Returns the secrets of a cluster that <c>all</c> stands for.</param>
+    /// <exception cref="SecretsException">A name is unknown or ambiguous.</exception>
+    public static ILookup<StoredCluster, SecretReference> Select(
+        List<StoredCluster> clusters,
+        ImmutableArray<string> names,
+        Func<StoredCluster, IEnumerable<SecretReference>> listAll
+    )
     {
-        var found = name is null ? [] : Find(clusters, name);
+        var found = names.Except([SecretsRequest.All]).SelectMany(name => Find(clusters, name)).ToList();
+        if (names.Contains(SecretsRequest.All))
+            found.AddRange(clusters.SelectMany(listAll, (cluster, reference) => (cluster, reference)));
         return found.ToLookup(secret => secret.Cluster, secret => secret.Reference);
     }
 

@@ -75,6 +75,12 @@ public sealed class LiveDeployTests(ITestOutputHelper log)
     [ConsulSince("1.7.3")]
     public void expired_certificates_are_replaced(string version) => Run("expired", version);
 
+    [ConditionalTheory(Needs.Lab, "faketime", "git", "jq", "openssl")]
+    [ConsulSince("1.21.4", "years-renewal")]
+    [ConsulSince("1.21.4", "years-leaver")]
+    public void the_jobs_of_the_guides_replace_secrets(string version, string scenario) =>
+        Run(scenario, version, inventoryName: "years");
+
     [ConditionalTheory(Needs.Lab, "puppet", "dig")]
     [ConsulSince("1.21.4")]
     public void hosts_that_pull_take_turns(string version) => Run("puppet", version, inventoryName: "puppet");

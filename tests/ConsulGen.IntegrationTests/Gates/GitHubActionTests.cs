@@ -49,6 +49,21 @@ public sealed partial class GitHubActionTests
         Assert.Equal(2, Id().Count(second));
     }
 
+    [ConditionalFact("git", "jq")]
+    public void the_steps_run_in_the_working_directory()
+    {
+        using var request = new PullRequest();
+        request.Build();
+        var infra = Directory.CreateDirectory(Path.Join(request.Job, "infra")).FullName;
+        foreach (var name in (string[])["inventories", "output"])
+            Directory.Move(Path.Join(request.Job, name), Path.Join(infra, name));
+
+        var lint = Step(request, "Check the inventories", directory: "infra");
+        Assert.Contains("::warning file=infra/inventories/lab.yml,", lint.Out, StringComparison.Ordinal);
+        Assert.Equal(0, Step(request, "Compare the bundles", directory: "infra").ExitCode);
+        Assert.Equal(0, Step(request, "Show what the change does", "false", directory: "infra").ExitCode);
+    }
+
     /// <summary>With and without comments.</summary>
     [ConditionalFact("git", "jq")]
     public void a_pull_request_may_add_servers_and_not_remove_them()
@@ -105,7 +120,13 @@ public sealed partial class GitHubActionTests
     public void scripts_contain_no_workflow_expressions() =>
         Assert.All(Steps(), step => Assert.DoesNotContain("${{", step.Script, StringComparison.Ordinal));
 
-    private static ProgramResult Step(PullRequest request, string name, string comment = "true", string queueBase = "")
+    private static ProgramResult Step(
+        PullRequest request,
+        string name,
+        string comment = "true",
+        string queueBase = "",
+        string directory = ""
+    )
     {
         var (_, script, environment) = Steps().First(s => s.Name == name);
         var head = Run.Program("git", ["rev-parse", "HEAD"], directory: request.Job).Out.Trim();
@@ -118,6 +139,7 @@ public sealed partial class GitHubActionTests
             values["WANTS_COMMENT"] = comment;
         if (values.ContainsKey("QUEUE_BASE"))
             values["QUEUE_BASE"] = queueBase;
+        values["DIRECTORY"] = directory;
         values["GITHUB_SHA"] = head;
         values["GITHUB_REPOSITORY"] = "me/it";
         values["GITHUB_ACTION_PATH"] = Repository.Root;

@@ -52,6 +52,21 @@ public sealed class InstallExportTests : SecretsFixture
     }
 
     [ConditionalFact(Needs.LinuxHost)]
+    public void a_certificate_that_another_copy_has_renewed_is_no_unrelated_secret()
+    {
+        Assert.Equal(0, Install("first").ExitCode);
+        var record = Scratch["image/var/lib/consulgen/consul.state"];
+        var text = File.ReadAllText(record);
+        var renewed = Regex.Replace(text, @"(?m)^lineage=\w+(?= hosts/.*1\.pem$)", "lineage=0123456789abcdef");
+        Assert.NotEqual(text, renewed);
+        File.WriteAllText(record, renewed);
+        Assert.Equal(0, Install("first").ExitCode);
+
+        File.WriteAllText(record, Regex.Replace(text, @"(?m)^lineage=\w+(?= hosts/)", "lineage=0123456789abcdef"));
+        AssertRefused("first", "values of hosts/dc1/server1-key.pem.");
+    }
+
+    [ConditionalFact(Needs.LinuxHost)]
     public void a_host_skips_rotations_but_never_goes_back()
     {
         Assert.Equal(0, Install("first").ExitCode);

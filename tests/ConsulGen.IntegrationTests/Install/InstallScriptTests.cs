@@ -26,6 +26,33 @@ public sealed class InstallScriptTests : IDisposable
         Assert.False(File.Exists(_host.Root + Config));
     }
 
+    [ConditionalFact(Needs.LinuxHost)]
+    public void reads_each_format_of_the_record_and_refuses_a_newer_one()
+    {
+        var path = _host.Root + "/var/lib/consulgen/consul.state";
+        Assert.Equal(0, _host.Install().ExitCode);
+        var written = File.ReadAllText(path);
+        var format = int.Parse(written.Split('=', '\n')[1], CultureInfo.InvariantCulture);
+        var samples = FormatSamples.Read("record", format, "txt");
+        Assert.Equal(ListNames(samples[^1]), ListNames(written));
+
+        // Only the record says that this file is ConsulGen's.
+        var obsolete = _host.Root + "/etc/consul.d/service-old.hcl";
+        foreach (var sample in samples)
+        {
+            File.WriteAllText(path, sample);
+            File.WriteAllText(obsolete, "");
+            var result = _host.Install();
+            Assert.True(result.ExitCode == 0, result.Error);
+            Assert.False(File.Exists(obsolete));
+        }
+
+        File.WriteAllText(path, $"format={format + 1}\n");
+        Assert.Contains("a newer ConsulGen", _host.Install().Error, StringComparison.Ordinal);
+
+        static SortedSet<string> ListNames(string record) => [.. record.Split('\n').Select(line => line.Split('=')[0])];
+    }
+
     /// <summary>The engine has no hashes for a host that the inventory no longer has.</summary>
     [ConditionalFact(Needs.LinuxHost)]
     public void removes_a_host_without_those_hashes()

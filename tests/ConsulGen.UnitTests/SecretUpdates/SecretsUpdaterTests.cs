@@ -10,10 +10,7 @@ public sealed class SecretsUpdaterTests
     private const string Key = "hosts/dc1/web1-key.pem";
     private const string GossipKey = "MDEyMzQ1Njc4OWFiY2RlZg==";
 
-    private static readonly SecretsRequest Request = new(new Variables(), "consulgen secrets", "consulgen prepare")
-    {
-        RenewBefore = TimeSpan.FromDays(30),
-    };
+    private static readonly SecretsRequest Request = new(new Variables(), "consulgen secrets", "consulgen prepare");
 
     private Dictionary<string, string> _files = [];
     private Topology _topology = Compile(clients: [1]);
@@ -54,22 +51,22 @@ public sealed class SecretsUpdaterTests
         Create();
         var oldCa = Assert.Single(ListTrustedCas());
 
-        var first = Apply(Request with { Rotate = "ca" });
+        var first = Apply(Request with { Rotate = ["ca"] });
         var newCa = Assert.Single(ListTrustedCas(), ca => ca != oldCa);
         Assert.Equal([oldCa, newCa], ListTrustedCas());
         Assert.Equal(oldCa, ReadIssuer());
         Assert.True(Assert.Single(first.Status.Rotations).NeedsSecondRotation);
         Assert.Equal(
             ["The old CA still issues the certificates. First use --rotate ca."],
-            Refuse(Request with { DropPrevious = "ca" })
+            Refuse(Request with { DropPrevious = ["ca"] })
         );
 
-        var second = Apply(Request with { Rotate = "ca" });
+        var second = Apply(Request with { Rotate = ["ca"] });
         Assert.Equal([newCa, oldCa], ListTrustedCas());
         Assert.Equal(newCa, ReadIssuer());
         Assert.False(Assert.Single(second.Status.Rotations).NeedsSecondRotation);
 
-        var third = Apply(Request with { DropPrevious = "ca" });
+        var third = Apply(Request with { DropPrevious = ["ca"] });
         Assert.Equal([newCa], ListTrustedCas());
         Assert.Empty(third.Status.Rotations);
         Assert.False(Stored.Directory.Has("previous"));
@@ -84,18 +81,76 @@ public sealed class SecretsUpdaterTests
     {
         Create();
         var before = Read(secret);
-        Assert.Equal(name, Assert.Single(Apply(Request with { Rotate = name }).Status.Rotations).Name);
+        Assert.Equal(name, Assert.Single(Apply(Request with { Rotate = [name] }).Status.Rotations).Name);
         Assert.NotEqual(before, Read(secret));
 
-        var problem = Assert.Single(Refuse(Request with { Rotate = name }));
+        var problem = Assert.Single(Refuse(Request with { Rotate = [name] }));
         Assert.Contains("isn't finished", problem, StringComparison.Ordinal);
-        Assert.Equal(endNeedsDeployment, Apply(Request with { DropPrevious = name }).NeedsDeployment);
+        Assert.Equal(endNeedsDeployment, Apply(Request with { DropPrevious = [name] }).NeedsDeployment);
+    }
+
+    [Fact]
+    public void rotating_all_leaves_no_value_of_an_old_copy()
+    {
+        Create();
+        var old = ListHashes();
+        var rotate = Request with { Rotate = ["all"] };
+        var drop = Request with { DropPrevious = ["all"] };
+
+        Assert.True(Apply(rotate).Status.RotatesAll);
+        var token = Read("management.token");
+        Assert.Single(Refuse(drop));
+        Apply(rotate);
+        Assert.Equal(token, Read("management.token"));
+        Assert.Contains("--drop-previous all", Assert.Single(Refuse(rotate)), StringComparison.Ordinal);
+        var end = Apply(drop);
+
+        Assert.Empty(end.Status.Rotations);
+        Assert.Empty(old.Intersect(ListHashes()));
+        Assert.Single(ListTrustedCas());
+        Apply(rotate);
+        Assert.NotEqual(token, Read("management.token"));
+
+        // The old management token is kept, so that a deployment can delete it.
+        List<string> ListHashes() =>
+            [
+                .. from secret in SecretIndex.TryParse(_files["index.json"])!.Secrets
+                where secret.Key.GroupOrFile != SecretFiles.Retired
+                select secret.Value.Hash,
+            ];
+    }
+
+    [Fact]
+    public void rotating_all_does_not_mistake_another_rotation_for_its_first_step()
+    {
+        Create();
+        Apply(Request with { Rotate = ["ca"] });
+        Assert.Contains("isn't finished", Refuse(Request with { Rotate = ["all"] })[0], StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void rotating_all_names_the_secrets_of_the_team()
+    {
+        _topology = Compile(clients: [1], gossip: "{ key: { secret: ours } }\nsecrets: { ours: { env: GOSSIP } }");
+        Create();
+        Assert.Contains("your own secrets: gossip.key", Apply(Request with { Rotate = ["all"] }).Kept);
+        Assert.Equal(GossipKey, Read("gossip.key"));
+    }
+
+    [Theory]
+    [InlineData("\"format\": 2", "a newer ConsulGen")]
+    [InlineData("\"format\": 1, \"other\": 1", "damaged")]
+    public void an_index_with_unknown_parts_is_not_rewritten(string fields, string problem)
+    {
+        Create();
+        _files["index.json"] = _files["index.json"].Replace("\"format\": 1", fields, StringComparison.Ordinal);
+        Assert.Contains(problem, Assert.Single(Refuse(Request)), StringComparison.Ordinal);
     }
 
     [Fact]
     public void an_unknown_name_is_a_usage_error()
     {
-        var update = SecretsUpdater.Update(_topology, Stored, Request with { Rotate = "gosip.key" }, _now);
+        var update = SecretsUpdater.Update(_topology, Stored, Request with { Rotate = ["gosip.key"] }, _now);
         Assert.True(Assert.Single(update.Problems).IsUsageError);
     }
 

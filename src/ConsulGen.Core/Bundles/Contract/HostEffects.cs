@@ -1,3 +1,5 @@
+using ConsulGen.Core.Formats;
+using ConsulGen.Core.Text;
 using ConsulGen.Core.Topologies;
 
 namespace ConsulGen.Core.Bundles;
@@ -12,6 +14,24 @@ public static class HostEffects
         BundleBuilder.InlinePlaintextSecrets(old, before) is Agent oldAgent
         && BundleBuilder.InlinePlaintextSecrets(next, after) is Agent newAgent
         && RestartHash.Compute(oldAgent, before) != RestartHash.Compute(newAgent, after);
+
+    /// <summary>The effect of another text in one file of a host. An empty text stands for a missing file.</summary>
+    /// <param name="path">The path on the host, or a name in the host's directory of the bundle.</param>
+    public static FileEffect CompareTexts(Host host, Topology topology, string path, string old, string next)
+    {
+        var file = BundleBuilder.PlacedFiles(host, topology).Find(file => file.Path == path);
+        if (file?.UnitHash is not null)
+            return HostFile.FindEffect(HostFile.CreateUnit(path, old), HostFile.CreateUnit(path, next));
+        if (host is not Agent agent || !IsConfiguration(agent, path))
+            return file?.Effect ?? FileEffect.None;
+        return ValueComparison.AreEqual(ReadSettings(old), ReadSettings(next)) ? FileEffect.Reload : FileEffect.Restart;
+
+        MapValue ReadSettings(string text)
+        {
+            var config = ConfigText.Read(new SourceText(path, text), new FindingBag());
+            return RestartSettings.Select(agent, config ?? MapValue.Empty);
+        }
+    }
 
     /// <summary>The largest effect of the files that are added, changed or removed. Null if there are none.</summary>
     public static FileEffect? CompareFiles(Host old, Topology before, Host next, Topology after)
@@ -28,5 +48,11 @@ public static class HostEffects
             BundleBuilder
                 .PlacedFiles(BundleBuilder.InlinePlaintextSecrets(host, topology), topology)
                 .ToDictionary(file => file.Path);
+    }
+
+    private static bool IsConfiguration(Agent agent, string path)
+    {
+        var isInDirectory = path == $"{agent.Install.ConfigDir}/{Path.GetFileName(path)}";
+        return path == "secrets.json" || (isInDirectory && Path.GetExtension(path) is ".hcl" or ".json");
     }
 }

@@ -107,9 +107,10 @@ public sealed class HostsFrom
             return null;
         }
 
+        var help = IsExported(options) ? "To export the hosts from Ansible, run `consulgen prepare`." : null;
         if (_remainingHosts < 0)
             Limits.Report(_findings, at, $"{Limits.Count(Limits.Hosts)} hosts", "Use several inventories.");
-        else if ((Export(name, options) ?? _files.ReadPart(name, Rule, _findings)) is { } file)
+        else if ((Export(name, options) ?? _files.ReadPart(name, Rule, _findings, help)) is { } file)
         {
             var list = _lists.GetOrAdd(file, _ => new HostList(file));
             if (list.Redaction is { } redaction)
@@ -141,14 +142,16 @@ public sealed class HostsFrom
     /// </summary>
     private SourceText? Export(YamlScalar file, Options options)
     {
-        if (_files.Export is null || _ansibleInventory is not { IsNull: false } || !options.ContainsKey("group"))
+        if (_files.Export is null || !IsExported(options))
             return null;
         var path = ReferencedFiles.Resolve(file.Text, file.Span);
         if (_exports.TryGetValue(path, out var known))
             return known;
-        var inventory = DeploySettings.Resolve(_ansibleInventory.Text, _ansibleInventory.Span);
+        var inventory = DeploySettings.Resolve(_ansibleInventory!.Text, _ansibleInventory.Span);
         return _exports[path] = new SourceText($"(export of {inventory})", _files.Export(inventory));
     }
+
+    private bool IsExported(Options options) => _ansibleInventory is { IsNull: false } && options.ContainsKey("group");
 
     /// <summary>Each host with its address or variables. Empty after a finding.</summary>
     private List<Entry> Select(HostList list, Options options, SourceSpan at)

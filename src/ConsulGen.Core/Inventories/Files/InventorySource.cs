@@ -13,6 +13,9 @@ public sealed partial class InventorySource
 {
     public const string FileName = "deploy/source.json";
 
+    /// <summary>Increase it when a field, or a key of inventories, is removed or gets another meaning.</summary>
+    public const int OwnFormat = 1;
+
     /// <summary>Keys that are merged already, or that say nothing new about the cluster that stores it.</summary>
     private static readonly ImmutableArray<string> SkippedKeys =
     [
@@ -60,7 +63,7 @@ public sealed partial class InventorySource
 
     /// <summary>
     /// Reads the source of an earlier deployment. Secrets that this inventory has too get their values back, so that
-    /// they don't look changed. Null if the text is no such file.
+    /// they don't look changed. Null if the text is no such file, or has a newer format.
     /// </summary>
     public (SourceText Inventory, FileReader Reader)? ParseEarlier(string json)
     {
@@ -69,6 +72,8 @@ public sealed partial class InventorySource
         {
             var root = JsonNode.Parse(json);
             if (root?["inventory"] is not JsonArray lines || root["files"] is not JsonObject files)
+                return null;
+            if ((double?)root["format"] > OwnFormat)
                 return null;
             var yaml = SecretHash().Replace(JoinLines(lines), m => _secrets.GetValueOrDefault(m.Value, m.Value));
             return (new SourceText("(deployed)", yaml), (path, _) =>
@@ -100,7 +105,12 @@ public sealed partial class InventorySource
             lines.Add($"deploy: {Format(deploy.With(deploy.Entries.Where(e => e.Key.Text is "api" or "allow_http")))}");
         var kept = root.With(root.Entries.Where(e => !SkippedKeys.Contains(e.Key.Text)));
         AddLines(new YamlOverride(new FindingBag()).Flatten(kept), "", lines);
-        var source = new JsonObject { ["inventory"] = JsonLines.List(lines), ["files"] = new JsonObject(files) };
+        var source = new JsonObject
+        {
+            ["format"] = OwnFormat,
+            ["inventory"] = JsonLines.List(lines),
+            ["files"] = new JsonObject(files),
+        };
         return source.ToJsonString(JsonOptions) + "\n";
     }
 

@@ -28,6 +28,9 @@ internal sealed record ContentRead(ScalarValue Name, string Directory, SourceTex
 /// <param name="read">Null if the inventory is only a text in memory.</param>
 public sealed class ReferencedFiles(FileReader? read)
 {
+    private const string PartHelp = "Use the path of a file in the repository, relative to this file.";
+    private const string ContentHelp = "Use a file in the directory of the inventory, or below it.";
+
     private readonly Dictionary<(string Path, string? Directory), FileResult> _results = [];
 
     /// <summary>Exports hosts from Ansible. Null if the files of <c>hosts_from</c> are read as they are.</summary>
@@ -41,8 +44,9 @@ public sealed class ReferencedFiles(FileReader? read)
         _results.Where(r => r.Key.Directory is not null).Select(r => r.Value.Text).OfType<SourceText>();
 
     /// <summary>Reads a part of the inventory, which can be anywhere in the repository. Null after a finding.</summary>
-    internal SourceText? ReadPart(YamlScalar name, string rule, FindingBag findings) =>
-        Read(name.Text, name.Span, null, rule, findings);
+    /// <param name="help">What to do if it can't be read. Null for the usual advice.</param>
+    internal SourceText? ReadPart(YamlScalar name, string rule, FindingBag findings, string? help = null) =>
+        Read(name.Text, name.Span, null, rule, findings, help ?? PartHelp);
 
     /// <summary>
     /// Reads a file whose text reaches the bundle, and which must therefore be next to the file that names it, or
@@ -52,7 +56,7 @@ public sealed class ReferencedFiles(FileReader? read)
     internal SourceText? ReadContent(ScalarValue name, string rule, FindingBag findings, bool verbatim = false)
     {
         var directory = Normalize(DirectoryOf(name.Span));
-        if (read is null || Read(name.Text, name.Span, directory, rule, findings) is not { } text)
+        if (read is null || Read(name.Text, name.Span, directory, rule, findings, ContentHelp) is not { } text)
             return null;
         if (!verbatim && text.Text.Contains("\r\n", StringComparison.Ordinal))
             text = text.WithText(text.Text.Replace("\r\n", "\n", StringComparison.Ordinal));
@@ -69,7 +73,14 @@ public sealed class ReferencedFiles(FileReader? read)
 
     private static string DirectoryOf(SourceSpan span) => Path.GetDirectoryName(span.Source?.Location) ?? "";
 
-    private SourceText? Read(string name, SourceSpan span, string? directory, string rule, FindingBag findings)
+    private SourceText? Read(
+        string name,
+        SourceSpan span,
+        string? directory,
+        string rule,
+        FindingBag findings,
+        string help
+    )
     {
         var parts = name.Split('/', '\\');
         var problem =
@@ -83,14 +94,7 @@ public sealed class ReferencedFiles(FileReader? read)
             ? new FileResult(null, problem ?? "Only the command line reads files.")
             : _results.GetOrAdd(key, _ => read(key.Path, directory));
         if (result.Text is null)
-            findings.Add(
-                rule,
-                span,
-                $"The file `{name.Truncate()}` can't be read. {result.Problem}",
-                directory is null
-                    ? "Use the path of a file in the repository, relative to this file."
-                    : "Use a file in the directory of the inventory, or below it."
-            );
+            findings.Add(rule, span, $"The file `{name.Truncate()}` can't be read. {result.Problem}", help);
         return result.Text;
     }
 }

@@ -15,6 +15,7 @@ from ..phases.contacts import unlock
 from ..phases.records import copy_state
 from ..phases.step import Phase, as_phase, list_titles
 from ..policy.approvals import require_approvals
+from ..policy.downgrades import refuse_downgrade
 from ..run.deployment import Deployment, Environment, apply_limit
 from ..run.operator import Result
 from ..workflows import Workflow, choose_workflow
@@ -56,7 +57,7 @@ def run_workflow(deployment: Deployment, workflow: Workflow) -> Result:
     run = None
     try:
         try:
-            run_phases(deployment, map(as_phase, workflow.inspect))
+            inspect_cluster(deployment, workflow)
             if workflow.confirm(deployment, workflow.change) and not deployment.options.is_check:
                 if workflow.deploys:
                     require_approvals(deployment)  # the one gate of all commands, with or without a launcher
@@ -78,6 +79,14 @@ def run_workflow(deployment: Deployment, workflow: Workflow) -> Result:
     finally:
         unlock(deployment)
     return finish_result(deployment, workflow.deploys, is_complete)
+
+
+def inspect_cluster(deployment: Deployment, workflow: Workflow) -> None:
+    """Stops a downgrade as soon as the state shows it. Which phase reads that depends on where it is stored."""
+    for inspect in workflow.inspect:
+        run_phases(deployment, [as_phase(inspect)])
+        if workflow.change:
+            refuse_downgrade(deployment)
 
 
 def run_phases(deployment: Deployment, phases: Iterable[Phase]) -> None:

@@ -65,6 +65,7 @@ class Options:
     approval: Set[str] = frozenset()  # from `consulgen plan`: see policy/approvals.py
     fail_on_drift: bool = False
     take_lock: bool = False
+    allow_downgrade: bool = False  # A newer ConsulGen may have deployed the cluster.
     timeout: int = 120  # seconds for each wait
     binaries: str = ""  # the directory for `consul.install: local`
     mirror: str = "https://releases.hashicorp.com/consul"

@@ -18,6 +18,7 @@ from .errors import DeployError
 
 VAULT_HEADER = b"$ANSIBLE_VAULT"
 FINGERPRINT_LENGTH = 16  # as in SecretIndex.cs
+INDEX_FORMAT = 1  # as in SecretIndex.cs
 
 # Returns the clear content of a file that Ansible Vault has encrypted. Raises DeployError.
 Decrypt = Callable[[Path, bytes], bytes]
@@ -69,6 +70,8 @@ class Secrets:
         if not self._unsaved and not self._directory.is_dir():
             raise DeployError(f"The secrets directory, {self._directory}, doesn't exist.")
         index = self._read_table("index.json")
+        if index.get("format", INDEX_FORMAT) > INDEX_FORMAT:
+            raise DeployError(f"{self._directory}/index.json has the format of a newer ConsulGen. Update ConsulGen.")
         if index.get("cluster") != bundle_name:
             raise DeployError(f"{self._directory} has the secrets of {index.get('cluster')}, not of {bundle_name}.")
         self.cluster_id = index["id"]
@@ -125,6 +128,10 @@ class Secrets:
     def find_expiry(self, reference: str) -> str:
         """Returns when the secret expires, in UTC, such as 2027-01-31T12:00:00Z. Empty if the secret doesn't expire."""
         return self._index.get(reference, {}).get("expires", "")
+
+    def is_issued_certificate(self, reference: str) -> bool:
+        """Whether it is a certificate, other than that of the CA."""
+        return reference != "ca.pem" and bool(self.find_expiry(reference))
 
     def find_next_expiry(self) -> tuple[str, str] | None:
         """Returns the time and the reference of the secret that expires first, or None."""

@@ -22,7 +22,10 @@ from .errors import DeployError
 # A copy of the state: "serial", "run" and "data" for each datacenter.
 Parts = dict[str, dict[str, Any]]
 
-FORMAT = 3  # Increase it when a field of the state is added, is removed, or gets another meaning.
+# Increase FORMAT when a field of the state is added, is removed, or gets another meaning. In an older state, a new
+# field has its default. DatacenterState.decode must convert all other differences.
+FORMAT = 3
+OLDEST_FORMAT = 3  # that of the first release
 MIXED_FILES = "mixed"  # in place of the hash of a host that has files of two bundles
 
 
@@ -191,7 +194,7 @@ class DatacenterState:
     def decode(cls, part: dict[str, Any]) -> DatacenterState | None:
         """Reads a part of a copy.
 
-        Returns None if the part is damaged. Raises DeployError if it is intact, but has another format.
+        Returns None if the part is damaged. Raises DeployError if it is intact, but has an unknown format.
         """
         try:
             data = json.loads(zlib.decompress(base64.b64decode(part["data"])))
@@ -201,10 +204,11 @@ class DatacenterState:
             f"ConsulGen {data.get('written_by') or 'of an unknown version'} has deployed this cluster, and this "
             "version can't read its deployment state. Use that version to build and deploy the bundle."
         )
-        if data.get("format") != FORMAT:
+        if data.get("format") not in range(OLDEST_FORMAT, FORMAT + 1):
             raise other_format
         try:
             state = cls(**data)
+            state.format = FORMAT
             state.hosts = {name: HostRecord(**item) for name, item in data["hosts"].items()}
             state.lost = {name: HostRecord(**item) for name, item in data["lost"].items()}
             state.attempts = {name: Attempt(**item) for name, item in data["attempts"].items()}

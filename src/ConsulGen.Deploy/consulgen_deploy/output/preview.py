@@ -13,6 +13,7 @@ from ..phases.step import Phase, list_titles
 from ..phases.survey import survey_datacenter
 from ..policy.approvals import is_takeover, list_deployed_sources, list_sources_by_datacenter
 from ..policy.differences import lacks_backup, list_differences
+from ..policy.downgrades import list_other_versions
 from ..policy.facts import Facts
 from ..policy.federation import describe_federation, describe_losses
 from ..policy.host_actions import compute_hash, find_action, is_new, is_unproven
@@ -70,6 +71,7 @@ def describe_for_planner(facts: Facts) -> dict[str, Any]:
         "sources": sources,
         "source_indexes": {name: [sources.index(source) for source in own] for name, own in own_sources.items()},
         "harmless_risks": list_harmless_risks(facts),
+        "other_versions": list_other_versions(facts),
     }
 
 

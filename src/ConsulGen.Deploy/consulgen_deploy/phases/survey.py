@@ -247,6 +247,7 @@ def create_kv_store(deployment: Deployment, datacenter: str) -> KvStore:
     secrets = deployment.secrets_of(datacenter)
     key = secrets.get(SIGNING_KEY) if secrets.has(SIGNING_KEY) else ""
     store = KvStore(deployment.apis[datacenter], deployment.contract.name, key, deployment.lock, deployment.options)
+    store.previous_key = secrets.find_previous({"secret": SIGNING_KEY})
     # `import --hosts` saves the secrets before their first run. No server has got them until the takeover.
     servers = [deployment.inspections[host.key] for host in deployment.list_reachable_servers(datacenter)]
     is_takeover = bool(servers) and all(server.has_data and not server.cluster for server in servers)

@@ -152,6 +152,9 @@ class Deployment(Facts):
         """
         # The run has locked no server of the other datacenters.
         names = [name for name in dict.fromkeys([*self.datacenters, *self.state.datacenters]) if self.covers(name)]
+        for name in names:
+            if self.state[name].serial:  # Another version alone is a change too.
+                self.state[name].written_by = self.bundle.version
         changed = [name for name in names if to_json(self.state[name]) != self._saved.get(name)]
         if not changed and not repairs_copies:
             return

@@ -81,6 +81,7 @@ class KvStore:
         self._parts: Parts = {}
         self._head: dict[str, Any] = {}  # as this run has read it
         self._head_index = 0  # its ModifyIndex at the last read
+        self.previous_key = ""  # It has signed the state before a rotation.
         self.accepts_unsigned = False  # Earlier runs had no secrets, and so no key.
         self._slot = 0  # The chunks of a new state never overwrite those of the current one.
 
@@ -113,7 +114,8 @@ class KvStore:
         chunks = [decode_value(item) for item in sorted(items or [], key=lambda item: str(item["Key"]))]
         text = "".join(chunk for chunk in chunks if isinstance(chunk, str))
         signature = str(head["signature"]).encode()
-        is_ours = hmac.compare_digest(sign(self._signing_key, text).encode(), signature)
+        keys = {self._signing_key, self.previous_key or self._signing_key}
+        is_ours = any(hmac.compare_digest(sign(key, text).encode(), signature) for key in keys)
         is_unsigned = sign("", text).encode() == signature
         if is_unsigned:
             is_accepted = self.accepts_unsigned or UNSIGNED_STATE in self._options.accept

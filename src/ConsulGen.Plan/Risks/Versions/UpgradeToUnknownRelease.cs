@@ -7,7 +7,9 @@ internal sealed class UpgradeToUnknownRelease : RiskRule
 {
     public override void Check(TopologyChange change, Report report)
     {
-        var changed = change.Agents.Where(a => a.New?.Version > ConsulVersion.Newest && a.Old is not null && !a.IsSame);
+        var changed = change.Agents.FindKept((old, next) =>
+            next.Version > ConsulVersion.Newest && next.Version != old.Version
+        );
         foreach (var agents in changed.GroupBy(a => a.Agent.Version))
             report(
                 Severity.Warning,

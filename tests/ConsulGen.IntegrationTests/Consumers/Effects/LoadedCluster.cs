@@ -6,6 +6,7 @@ internal sealed class LoadedCluster : IDisposable
     /// <summary>An agent without servers, which turns definitions into instances and their sidecars.</summary>
     private const string Registrar = "registrar";
 
+    private const string ManagementPolicy = "acl/policy/00000000-0000-0000-0000-000000000001";
     private const string AnonymousToken = "acl/token/00000000-0000-0000-0000-000000000002";
 
     private readonly Stack<Action> _undo = [];
@@ -60,7 +61,9 @@ internal sealed class LoadedCluster : IDisposable
             Agents.Call(Registrar, "agent/service/register", JsonWriter.Write(body));
         foreach (var (_, instance) in Agents.Call(Registrar, "agent/services")!.AsObject())
         {
-            node["Service"] = instance!.DeepClone();
+            // The catalog refuses this field of the agent's answer.
+            instance!.AsObject().Remove("Datacenter");
+            node["Service"] = instance.DeepClone();
             Agents.Call(client.Datacenter, "catalog/register", node.ToJsonString());
         }
 
@@ -87,21 +90,32 @@ internal sealed class LoadedCluster : IDisposable
         }
     }
 
+    /// <summary>Each token gets its own objects, so that the comparisons are independent.</summary>
     private void WriteAcl(AclObjects acl)
     {
-        foreach (var policy in acl.Policies)
-            Create("dc1", "PUT", "acl/policy", Json(new { policy.Name, policy.Rules }));
-        foreach (var role in acl.Definitions.Roles)
-            Create("dc1", "PUT", "acl/role", Json(new { role.Name, Policies = Link(role.Policies) }));
+        var rules = acl.Policies.ToDictionary(policy => policy.Name, policy => policy.Rules);
+        rules["global-management"] = $"{Agents.Call("dc1", ManagementPolicy)!["Rules"]}";
         foreach (var token in acl.Tokens)
         {
-            var links = Json(new { Policies = Link(token.Policies), Roles = Link(token.Roles) });
+            var roles = token.Roles.Select(name => CreateRole($"{name}")).ToList();
+            var links = Json(new { Policies = CreatePolicies(token.Policies), Roles = roles });
             Secrets[token.Name] = $"{Create("dc1", "PUT", "acl/token", links)["SecretID"]}";
         }
 
-        Agents.Call("dc1", AnonymousToken, Json(new { Policies = Link(acl.Definitions.Anonymous!.Policies) }));
+        var anonymous = CreatePolicies(acl.Definitions.Anonymous!.Policies);
+        Agents.Call("dc1", AnonymousToken, Json(new { Policies = anonymous }));
 
-        static object Link(IEnumerable<object> names) => names.Select(name => new { Name = $"{name}" });
+        List<object> CreatePolicies(IEnumerable<object> names) =>
+            [.. names.Select(name => CreateLink("policy", new { Name = Guid.NewGuid(), Rules = rules[$"{name}"] }))];
+
+        object CreateRole(string name)
+        {
+            var role = acl.Definitions.Roles.Single(one => one.Name == name);
+            return CreateLink("role", new { Name = Guid.NewGuid(), Policies = CreatePolicies(role.Policies) });
+        }
+
+        object CreateLink(string kind, object body) =>
+            new { ID = $"{Create("dc1", "PUT", "acl/" + kind, Json(body))["ID"]}" };
     }
 
     private JsonNode Create(string datacenter, string method, string path, string body)

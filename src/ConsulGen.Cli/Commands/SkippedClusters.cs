@@ -1,0 +1,77 @@
+using System.IO.Enumeration;
+using ConsulGen.Core.Inventories;
+
+namespace ConsulGen.Cli.Commands;
+
+/// <summary>Finds the clusters that have left the inventories of a CI job, although nobody has retired them.</summary>
+/// <param name="changes">The job's inventories, including the deleted ones.</param>
+/// <param name="output">The directory of the bundles. Other jobs can use it too.</param>
+internal sealed class SkippedClusters(List<InventoryChange> changes, string output)
+{
+    private readonly List<InventoryChange> _listed = changes.FindAll(change => change.New is not null);
+
+    /// <summary>Returns a message for each of these clusters, by the name of its bundle.</summary>
+    /// <param name="patterns">The job's paths and patterns.</param>
+    public SortedDictionary<string, string> Find(List<string> patterns)
+    {
+        var messages = new SortedDictionary<string, string>(StringComparer.Ordinal);
+        foreach (var bundle in Directory.Exists(output) ? Directory.GetDirectories(output) : [])
+        {
+            var name = Path.GetFileName(bundle);
+            foreach (var pattern in patterns.Where(PathPattern.IsPattern))
+                if (!IsListed(name) && FindInventory(name, pattern) is { } path && Explain(name, path) is { } message)
+                    messages[name] = message;
+        }
+
+        foreach (var deleted in changes.Where(change => change.New is null))
+            if (deleted.Old!.Topology?.Name is { } name && Explain(name, deleted.InventoryPath) is { } message)
+                messages[name] = message;
+        return messages;
+    }
+
+    /// <summary>An inventory keeps its name when it becomes a directory, or gets another extension.</summary>
+    private static string[] ListForms(string path)
+    {
+        var stem = InventoryInput.IsPartOfDirectory(path) ? Path.ChangeExtension(path, null) : path;
+        return [stem, stem + ".yml", stem + ".yaml"];
+    }
+
+    private static bool HasYaml(string path) =>
+        DiskEntry.Read(path).Kind == EntryKind.Directory
+            ? Directory.EnumerateFiles(path).Any(InventoryInput.IsPartOfDirectory)
+            : InventoryInput.IsPartOfDirectory(path) && File.Exists(path);
+
+    private bool IsListed(string name) => _listed.Exists(change => change.New!.Topology?.Name == name);
+
+    /// <summary>The manifest's inventory, if a form of it fits the pattern. Null for another job's.</summary>
+    private string? FindInventory(string name, string pattern)
+    {
+        if (EarlierBuilds.ReadManifests(LocalPath.Join(output, name)) is not [{ Inventory: { } inventory }, ..])
+            return null;
+        var fileName = inventory == "." ? name : Path.GetFileName(inventory);
+        if (fileName is "" or ['.', ..] or { Length: > 200 } || fileName.Any(char.IsControl))
+            return null;
+        var directory = LocalPath.GetDirectoryName(pattern);
+        var forms = ListForms(LocalPath.Join(directory, fileName));
+        // A manifest has the name of the inventory's parent only if that is the usual one.
+        var isHere = Path.GetFileName(Path.GetFullPath(InventoryInput.DirectoryOf(pattern))) == Inventory.UsualDirectory
+            ? LocalPath.GetDirectoryName(inventory) == Inventory.UsualDirectory
+            : forms.Any(HasYaml);
+        return isHere ? forms.FirstOrDefault(form => FileSystemName.MatchesSimpleExpression(pattern, form)) : null;
+    }
+
+    /// <returns>Null if the job checks the cluster, or if both its inventory and its bundle are gone.</returns>
+    private string? Explain(string name, string inventory)
+    {
+        var forms = ListForms(inventory);
+        if (IsListed(name) || _listed.Exists(change => forms.Contains(change.InventoryPath)))
+            return null;
+        if (forms.FirstOrDefault(HasYaml) is { } moved)
+            return $"The inventory of {name} is now `{moved}`, which this job doesn't check. Add it to the job's list.";
+        var bundle = LocalPath.Join(output, name);
+        if (EarlierBuilds.ReadManifests(bundle).Count == 0)
+            return null;
+        return $"`{inventory}` is gone, but its bundle stays. If it has moved, add its new path to the job's list. "
+            + $"If you have retired the cluster, delete `{bundle}` too.";
+    }
+}

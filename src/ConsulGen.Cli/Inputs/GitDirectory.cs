@@ -1,0 +1,86 @@
+using System.Diagnostics.CodeAnalysis;
+using System.Security.Cryptography;
+using ConsulGen.Core.Bundles;
+
+namespace ConsulGen.Cli;
+
+/// <summary>The files below a directory of a commit. It reads them by object names, and follows no link.</summary>
+internal sealed class GitDirectory : ICommittedBundle
+{
+    /// <summary>The most that one call of <see cref="Read"/> returns, in bytes.</summary>
+    private const long MaxBytes = 64 * 1024 * 1024;
+
+    /// <summary>The object name of each file by its path. Null for a link or a submodule.</summary>
+    private readonly Dictionary<string, string?> _objects = [];
+
+    private readonly Func<string, string[], ExternalProgram.Result> _runGit;
+
+    /// <param name="directory">From the root of the repository, which is <c>.</c>. It needn't exist.</param>
+    /// <param name="runGit">Gets the standard input and the arguments.</param>
+    public GitDirectory(string commit, string directory, Func<string, string[], ExternalProgram.Result> runGit)
+    {
+        _runGit = runGit;
+        var prefixLength = directory == "." ? 0 : directory.Length + 1;
+        var listing = runGit("", ["--literal-pathspecs", "ls-tree", "-r", "-z", commit, "--", directory + "/"]);
+        foreach (var line in listing.Output.Split('\0'))
+            if (line.Split('\t', 2) is [var head, var path] && path.Length > prefixLength)
+                _objects[path[prefixLength..]] = head.Split(' ') is ["100644" or "100755", _, var name] ? name : null;
+    }
+
+    public IEnumerable<string> Paths => _objects.Keys;
+
+    public bool Contains(BundleFile file) =>
+        _objects.GetValueOrDefault(file.Path) is { } name && name == ComputeObjectName(file.Content.Bytes, name.Length);
+
+    public Dictionary<string, string> Read(IEnumerable<string> paths)
+    {
+        var wanted = paths
+            .Where(path => _objects.GetValueOrDefault(path) is not null)
+            .ToLookup(path => _objects[path]!);
+        var texts = new Dictionary<string, string>();
+        if (wanted.Count == 0)
+            return texts;
+        var objects = SelectWithinLimit(wanted.Select(same => same.Key));
+        var answers = _runGit(JoinLines(objects.Select(one => one.Name)), ["cat-file", "--batch"]).Bytes;
+        var position = 0;
+        foreach (var (name, size) in objects)
+        {
+            // Each answer is a line that describes the object, its content, and a line feed.
+            position = Array.IndexOf(answers, (byte)'\n', position) + 1;
+            var text = Encoding.UTF8.GetString(answers, position, size);
+            position += size + 1;
+            foreach (var path in wanted[name])
+                texts[path] = text;
+        }
+
+        return texts;
+    }
+
+    private static string JoinLines(IEnumerable<string> lines) => string.Concat(lines.Select(line => line + "\n"));
+
+    /// <summary>As <c>git hash-object</c> does. A repository uses either SHA-1 or SHA-256.</summary>
+    [SuppressMessage("Security", "CA5350", Justification = "Git names its objects by this hash.")]
+    private static string ComputeObjectName(ReadOnlySpan<byte> content, int digits)
+    {
+        byte[] blob = [.. Encoding.ASCII.GetBytes($"blob {content.Length}\0"), .. content];
+        var hash = digits == 2 * SHA1.HashSizeInBytes ? SHA1.HashData(blob) : SHA256.HashData(blob);
+        return Convert.ToHexStringLower(hash);
+    }
+
+    private List<(string Name, int Size)> SelectWithinLimit(IEnumerable<string> names)
+    {
+        var selected = new List<(string Name, int Size)>();
+        var remaining = MaxBytes;
+        foreach (var line in _runGit(JoinLines(names), ["cat-file", "--batch-check"]).Output.Split('\n'))
+        {
+            if (line.Split(' ') is not [var name, "blob", var digits] || !int.TryParse(digits, out var size))
+                continue;
+            if (size > remaining)
+                continue;
+            selected.Add((name, size));
+            remaining -= size;
+        }
+
+        return selected;
+    }
+}

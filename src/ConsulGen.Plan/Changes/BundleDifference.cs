@@ -1,0 +1,136 @@
+using System.Collections.Concurrent;
+using ConsulGen.Core.Bundles;
+using ConsulGen.Core.Formats;
+using ConsulGen.Core.Text;
+using ConsulGen.Core.Topologies;
+
+namespace ConsulGen.Plan;
+
+/// <summary>The bundle that was committed with the old inventory. A stranger can have written it.</summary>
+public interface ICommittedBundle
+{
+    /// <summary>The paths of its files, relative to the bundle.</summary>
+    IEnumerable<string> Paths { get; }
+
+    /// <summary>Whether it has this file with the same content. Several threads can call it.</summary>
+    bool Contains(BundleFile file);
+
+    /// <summary>The text by path. It leaves out files that are missing or too large, and links.</summary>
+    Dictionary<string, string> Read(IEnumerable<string> paths);
+}
+
+/// <summary>A file that the committed bundle has otherwise than this ConsulGen writes it.</summary>
+/// <param name="Path">For a file on a host, its path there. Otherwise, its path in the bundle.</param>
+/// <param name="Host">Null if the file belongs to no host or pool.</param>
+/// <param name="Old">Empty if the file is new, or can't be read.</param>
+/// <param name="New">Empty if the file is removed.</param>
+internal sealed record UnexplainedFile(string Path, Host? Host, string Old, string New);
+
+/// <summary>
+/// What changes in a bundle without a cause in the inventory, as after an update of ConsulGen. It builds the old
+/// inventory again, and compares that with what was committed.
+/// </summary>
+internal sealed class BundleDifference
+{
+    /// <summary>The path of the <see cref="KeyChange"/> that stands for a host's unexplained files.</summary>
+    public const string Key = "generated files";
+
+    /// <summary>No deployment reads these.</summary>
+    private static readonly string[] SkippedPaths = [".gitattributes", "README.md", Manifest.FileName];
+
+    private readonly Topology _built;
+
+    /// <param name="next">Has no errors.</param>
+    public BundleDifference(ICommittedBundle committed, Compilation old, Compilation next)
+    {
+        var manifest = Manifest.Parse(committed.Read([Manifest.FileName]).GetValueOrDefault(Manifest.FileName, ""));
+        OldVersion = manifest?.Version ?? "of an unknown version";
+
+        // A new rule can keep the old inventory from building. Then nothing explains any difference.
+        var inventory = old.HasErrors ? next : old;
+        _built = inventory.Topology!;
+        var written = manifest is null ? committed.Paths : committed.Paths.Intersect(manifest.Paths);
+        var newTexts = Compare(inventory.Build()!, committed, written);
+        // The new inventory can make up for a difference, such as for a new default.
+        var remaining = newTexts.Count == 0 ? [] : Compare(next.Build()!, committed, written).Keys;
+        var paths = remaining.Where(newTexts.ContainsKey).Order(StringComparer.Ordinal).ToList();
+        var oldTexts = committed.Read(paths);
+        var hosts = _built.Hosts.ToLookup(host => host.BundlePath);
+        foreach (var path in paths)
+        {
+            var host = hosts[string.Join('/', path.Split('/').Take(3))].FirstOrDefault();
+            var name = host is null ? path : path[host.BundlePath.Length..].TrimStart('/');
+            if (name.StartsWith("rootfs/", StringComparison.Ordinal))
+                name = name["rootfs".Length..];
+            Files.Add(new UnexplainedFile(name, host, oldTexts.GetValueOrDefault(path, ""), newTexts[path]));
+        }
+    }
+
+    /// <summary>The version of the ConsulGen that has written the committed bundle.</summary>
+    public string OldVersion { get; }
+
+    /// <summary>In ordinal order of their paths in the bundle.</summary>
+    public List<UnexplainedFile> Files { get; } = [];
+
+    /// <summary>Returns the change with the restarts and reloads that these files cause.</summary>
+    public TopologyChange AddTo(TopologyChange change)
+    {
+        var updates = Files
+            .Where(file => file.Host is not null)
+            .GroupBy(file => file.Host!.BundlePath)
+            .ToDictionary(files => files.Key, files => files.Max(FindUpdate));
+        var key = new KeyChange(Key, MapValue.Empty, MapValue.Empty, ChangeClass.NoEffect)
+        {
+            Note = "differ from the committed bundle",
+        };
+        return change with
+        {
+            Agents = [.. change.Agents.Select(UpdateAgent)],
+            Datacenters = [.. change.Datacenters.Select(UpdateDatacenter)],
+            LoadBalancers = [.. change.LoadBalancers.Select(UpdateBalancer)],
+        };
+
+        DatacenterChange UpdateDatacenter(DatacenterChange one) =>
+            new(one.Name, one.Old, one.New, [.. one.Agents.Select(UpdateAgent)]);
+
+        AgentChange UpdateAgent(AgentChange agent) =>
+            updates.GetValueOrDefault(agent.Agent.BundlePath) is var update && update > agent.Update
+                ? agent with { Update = update, Keys = agent.Keys.Add(key) }
+                : agent;
+
+        LoadBalancerChange UpdateBalancer(LoadBalancerChange balancer) =>
+            updates.GetValueOrDefault(balancer.Balancer.BundlePath) is var update && update > balancer.Update
+                ? balancer with { Update = update, Keys = balancer.Keys.Add(key) }
+                : balancer;
+    }
+
+    /// <summary>The new text of each file that differs, by its path. It is empty for a removed file.</summary>
+    private static ConcurrentDictionary<string, string> Compare(
+        Bundle bundle,
+        ICommittedBundle committed,
+        IEnumerable<string> written
+    )
+    {
+        var texts = new ConcurrentDictionary<string, string>();
+        var paths = bundle.Render(file =>
+        {
+            if (!SkippedPaths.Contains(file.Path) && !committed.Contains(file))
+                texts[file.Path] = file.Text;
+        });
+        foreach (var removed in written.Except(paths))
+            texts[removed] = "";
+        return texts;
+    }
+
+    private HostUpdate FindUpdate(UnexplainedFile file)
+    {
+        if (file.Host!.Pool is not null)
+            return HostUpdate.Restart;
+        return HostEffects.CompareTexts(file.Host, _built, file.Path, file.Old, file.New) switch
+        {
+            FileEffect.Restart => HostUpdate.Restart,
+            FileEffect.Reload => HostUpdate.Reload,
+            _ => HostUpdate.Files,
+        };
+    }
+}

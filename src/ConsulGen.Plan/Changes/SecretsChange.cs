@@ -1,0 +1,82 @@
+using ConsulGen.Core.Text;
+using ConsulGen.Core.Topologies;
+using ConsulGen.Secrets;
+
+namespace ConsulGen.Plan;
+
+/// <summary>The public index of one cluster's secrets, before and after a change.</summary>
+/// <param name="Cluster">What the new inventory requires.</param>
+/// <param name="Path">That of the new <c>index.json</c>, for messages.</param>
+/// <param name="Old">Null if the old commit has none that can be read.</param>
+/// <param name="New">Null if it is missing, or can't be read.</param>
+public sealed record SecretsChange(ClusterSecrets Cluster, string Path, SecretIndex? Old, SecretIndex? New)
+{
+    internal SourceSpan Span => new(new SourceText(Path, ""), 1, 1, 1);
+
+    internal IEnumerable<string> Datacenters => Cluster.Datacenters.Select(datacenter => datacenter.Name);
+
+    /// <summary>The secrets with another value, or another previous value. Empty unless both indexes exist.</summary>
+    internal List<EntryChange> Entries => field ??= [.. CompareEntries()];
+
+    internal EntryChange Find(SecretReference reference) =>
+        new(reference, FindEntry(Old, reference), FindEntry(New, reference));
+
+    /// <summary>A few of the names. A stranger can have written them.</summary>
+    internal string Describe(IEnumerable<SecretReference> references) =>
+        HostNames.Short(references.Select(NameOf), 3);
+
+    internal string NameOf(SecretReference reference) => Cluster.PathOf(reference.Name).Truncate(100);
+
+    private static IndexEntry? FindEntry(SecretIndex? index, SecretReference reference) =>
+        index is not null && index.Secrets.TryGetValue(reference, out var entry) ? entry : null;
+
+    private IEnumerable<EntryChange> CompareEntries()
+    {
+        if (Old is null || New is null)
+            return [];
+        return Old
+            .Secrets.Keys.Union(New.Secrets.Keys)
+            .Where(reference => reference.GroupOrFile != SecretFiles.Retired)
+            .Select(Find)
+            .Where(entry => entry.Old?.Hash != entry.New?.Hash || entry.Old?.Previous != entry.New?.Previous)
+            .OrderBy(entry => entry.Reference, SecretReference.Order);
+    }
+}
+
+/// <summary>What two indexes say about one secret. Null if one lacks it.</summary>
+internal sealed record EntryChange(SecretReference Reference, IndexEntry? Old, IndexEntry? New)
+{
+    public bool ReplacesValue => Old is not null && New is not null && Old.Hash != New.Hash;
+
+    /// <summary>Whether the new value comes from a renewal or a rotation of the old one.</summary>
+    public bool GoesForward => ReplacesValue && New!.IsNewerThan(Old!);
+
+    public bool GoesBack => ReplacesValue && Old!.IsNewerThan(New!);
+
+    public bool IsCertificate => Reference.IsIssued && !Reference.IsPrivateKey;
+
+    public DifferenceKind Kind =>
+        (Old, New) switch
+        {
+            (null, _) => DifferenceKind.Added,
+            (_, null) => DifferenceKind.Removed,
+            _ => DifferenceKind.Changed,
+        };
+
+    public string Describe()
+    {
+        if (New is null)
+            return "deleted";
+        if (Old is null)
+            return "new";
+        if (Reference == SecretReference.Ca && New.Previous is not null)
+            return "hosts trust the old and the new CA";
+        if (Reference == SecretReference.Ca && Old.Previous is not null)
+            return "hosts trust only one CA";
+        if (!ReplacesValue)
+            return New.Previous is null ? "the previous value is dropped" : "the previous value comes back";
+        if (New.Previous == Old.Hash)
+            return "rotated, and the previous value is kept";
+        return New.Expires > Old.Expires ? "renewed" : "replaced";
+    }
+}

@@ -1,0 +1,75 @@
+using ConsulGen.Core.Inventories;
+using ConsulGen.Core.Text;
+
+namespace ConsulGen.Plan;
+
+/// <summary>Finds what weakens <c>lint</c> or <c>risks</c>, so that no change disables its own check.</summary>
+internal sealed class GateChanges(Compilation old, Compilation next)
+{
+    private const string RuleReason = "The rule may no longer report what it did before.";
+
+    public IEnumerable<UncheckedChange> Find() => [.. ForRules(), .. ForComments(), .. ForAcceptances()];
+
+    private IEnumerable<UncheckedChange> ForRules()
+    {
+        var before = old.LintSettings;
+        var after = next.LintSettings;
+        foreach (var (name, rule) in before.Rules)
+        {
+            if (after.Rules.GetValueOrDefault(name) is not { } kept)
+                yield return new UncheckedChange($"the removed rule {name}", RuleReason, SourceSpan.None);
+            else if (after.Ignores(name) && !before.Ignores(name))
+                yield return new UncheckedChange($"the ignored rule {name}", RuleReason, FindSetting("ignore", name));
+            else if (kept is CustomRule custom && (IsLowered(rule, kept) || ChangesCondition(rule, custom)))
+                yield return new UncheckedChange($"the changed rule {name}", RuleReason, custom.Span);
+            else if (IsLowered(rule, kept))
+                yield return new UncheckedChange($"the lowered rule {name}", RuleReason, FindSetting("severity", name));
+        }
+    }
+
+    private SourceSpan FindSetting(string key, string rule) =>
+        next.Inventory!.Lint.Map(key)[rule]?.Span ?? SourceSpan.None;
+
+    /// <summary>The plan doesn't know which profile the team's gate uses, so each of them counts.</summary>
+    private bool IsLowered(RuleDescriptor before, RuleDescriptor after) =>
+        Array.Exists(Enum.GetValues<Profile>(), profile =>
+            Nullable.Compare(next.LintSettings.SeverityOf(after, profile), old.LintSettings.SeverityOf(before, profile))
+            < 0
+        );
+
+    private static bool ChangesCondition(RuleDescriptor before, CustomRule after)
+    {
+        string[] keys = ["assert", "for", "when"];
+        return before is CustomRule custom
+            && keys.Any(key => custom.Definition.Text(key) != after.Definition.Text(key));
+    }
+
+    /// <summary>Lines move, so it compares how many comments ignore each rule.</summary>
+    private IEnumerable<UncheckedChange> ForComments()
+    {
+        var earlier = ReadComments(old);
+        return from comments in ReadComments(next)
+            where comments.Count() > earlier[comments.Key].Count()
+            select new UncheckedChange($"the ignored rule {comments.Key}", RuleReason, comments.Last());
+    }
+
+    private static ILookup<string, SourceSpan> ReadComments(Compilation inventory) =>
+        Suppressions
+            .FromYaml(inventory.YamlFiles, inventory.LintSettings, new FindingBag())
+            .Unused.ToLookup(comment => comment.Rule, comment => comment.Span);
+
+    /// <summary>An entry without <c>until</c> covers only this change, and the plan shows it with its risk.</summary>
+    private IEnumerable<UncheckedChange> ForAcceptances() =>
+        from acceptance in next.Inventory!.Risks
+        where acceptance.Until is not null && !old.Inventory!.Risks.Any(earlier => Includes(earlier, acceptance))
+        select new UncheckedChange(
+            $"the accepted risk {acceptance.Accept}",
+            $"Until {acceptance.Until}, it also lets later changes with this risk pass.",
+            acceptance.Span
+        );
+
+    private static bool Includes(RiskAcceptance wider, RiskAcceptance other) =>
+        wider.Accept == other.Accept
+        && string.CompareOrdinal(wider.Until, other.Until) >= 0
+        && (wider.Hosts.IsEmpty || (!other.Hosts.IsEmpty && !other.Hosts.Except(wider.Hosts).Any()));
+}

@@ -1,0 +1,86 @@
+using ConsulGen.Core.Bundles;
+using ConsulGen.Core.Text;
+using ConsulGen.Core.Topologies;
+
+namespace ConsulGen.Plan;
+
+/// <summary>Describes what a change does besides its inventory, and what no rule judges.</summary>
+internal sealed class UnexplainedChanges(TopologyChange change, ValueText text)
+{
+    /// <summary>How many different changes of files are shown with their lines.</summary>
+    private const int MaxFiles = 6;
+
+    /// <param name="deployedBy">As in <see cref="PlanSettings.DeployedBy"/>.</param>
+    public IEnumerable<UncheckedChange> Find(BundleDifference? bundle, ImmutableArray<string> deployedBy)
+    {
+        foreach (var version in deployedBy)
+            yield return ForVersion(version, "To see the lines that it changes, add --diff.");
+        if (bundle is not null && bundle.OldVersion != Manifest.OwnVersion)
+            yield return ForVersion(bundle.OldVersion, "Read its changelog.");
+        foreach (var files in ForFiles(bundle?.Files ?? []))
+            yield return files;
+        foreach (var secrets in change.Secrets.SelectMany(ForOwnSecrets))
+            yield return secrets;
+    }
+
+    private UncheckedChange ForVersion(string old, string advice) =>
+        new(
+            text.Format($"ConsulGen {old} -> {Manifest.OwnVersion}"),
+            $"Another version can deploy the same inventory in another way. {advice}",
+            SourceSpan.None
+        );
+
+    /// <summary>Each path is shown once before any is shown again with other lines.</summary>
+    private IEnumerable<UncheckedChange> ForFiles(List<UnexplainedFile> files)
+    {
+        const string Reason = "No change of the inventory explains this difference from the committed bundle.";
+        var variants = files
+            .GroupBy(file => file.Path)
+            .SelectMany(samePath => samePath.GroupBy(file => string.Join('\n', ListLines(file))).Index())
+            .OrderBy(variant => (IsEngine(variant.Item.First()), variant.Index))
+            .Select(variant => variant.Item.ToList())
+            .ToList();
+        foreach (var same in variants.Take(MaxFiles))
+        {
+            var hosts = same.Select(file => file.Host).OfType<Host>().ToList();
+            var place = hosts.Count == 0 ? "" : $" on {PlanText.Describe(hosts, change)}";
+            yield return new UncheckedChange(text.Format(same[0].Path.Truncate(200) + place), Reason, SourceSpan.None)
+            {
+                Lines = FileDifference.Shorten(ListLines(same[0]), text),
+            };
+        }
+
+        var others = variants.Skip(MaxFiles).SelectMany(same => same).ToList();
+        if (others.Count > 0)
+        {
+            var paths = HostNames.Short(others.Select(file => file.Path.Truncate(200)).Distinct());
+            var subject = text.Format($"{Quantity.Format(others.Count, "more file")}: {paths}");
+            yield return new UncheckedChange(subject, $"{Reason} Review them with `git diff`.", SourceSpan.None);
+        }
+    }
+
+    private static bool IsEngine(UnexplainedFile file) => file.Path.Split('/')[0] is "deploy" or "install.sh";
+
+    private static List<string> ListLines(UnexplainedFile file)
+    {
+        var isPrivate = file.Host?.CustomFiles.Any(own => own.IsPrivate && own.Path == file.Path) is true;
+        return isPrivate ? [] : FileDifference.Compare(file.Old, file.New);
+    }
+
+    /// <summary>The index shows neither what a team's value is for, nor the steps of a CA without its key.</summary>
+    private IEnumerable<UncheckedChange> ForOwnSecrets(SecretsChange secrets)
+    {
+        var hasCaKey = secrets.Find(SecretReference.CaKey).New is not null;
+        var replaced = secrets
+            .Entries.Where(entry => entry.ReplacesValue)
+            .Select(entry => entry.Reference)
+            .Where(one => one.GroupOrFile == SecretFiles.Values || (one == SecretReference.Ca && !hasCaKey))
+            .ToList();
+        if (replaced.Count > 0)
+            yield return new UncheckedChange(
+                text.Format($"secret {secrets.Describe(replaced)}"),
+                "ConsulGen can't tell whether the new value works. `consulgen apply --check` shows what restarts.",
+                secrets.Span
+            );
+    }
+}

@@ -1,0 +1,46 @@
+using ConsulGen.Core.Text;
+using ConsulGen.Core.Topologies;
+
+namespace ConsulGen.Plan;
+
+/// <summary>Reports what <c>policy/secrets.py</c> of the engine refuses.</summary>
+internal sealed class SecretsReplaced : RiskRule
+{
+    public override string BlockingEffect => "lose secrets that the cluster uses";
+
+    public override void Check(TopologyChange change, Report report)
+    {
+        const string Help = "Restore the directory from Git. To replace a secret, rotate it.";
+        foreach (var secrets in change.Secrets)
+            foreach (var message in ListProblems(secrets))
+                report(Severity.Error, secrets.Span, message, Help, secrets.Datacenters);
+    }
+
+    private static List<string> ListProblems(SecretsChange secrets)
+    {
+        if (secrets.New is null)
+            return ["The index of the secrets is missing, is damaged, or has the format of a newer ConsulGen."];
+        if (secrets.Old is { } old && old.Id != secrets.New.Id)
+            return ["The secrets are those of another cluster, or were created again."];
+
+        var problems = new List<string>();
+        Add("go back to an older value", entry => entry.GoesBack);
+        Add("get a value that no rotation has created", IsUnrelated);
+        Add("are deleted, although the cluster needs them", entry => entry.New is null && IsShared(entry.Reference));
+        return problems;
+
+        void Add(string effect, Predicate<EntryChange> matches)
+        {
+            if (secrets.Entries.FindAll(matches) is [_, ..] entries)
+                problems.Add($"These secrets {effect}: {secrets.Describe(entries.Select(entry => entry.Reference))}.");
+        }
+
+        bool IsShared(SecretReference reference) =>
+            secrets.Cluster.SharedValues.Any(value => value.Reference == reference)
+            || (reference == SecretReference.Ca && secrets.Cluster.NeedsCa);
+    }
+
+    /// <summary>Two branches can each renew a certificate. Its key and its CA decide whether it is known.</summary>
+    private static bool IsUnrelated(EntryChange entry) =>
+        entry is { ReplacesValue: true, GoesForward: false, GoesBack: false, IsCertificate: false };
+}

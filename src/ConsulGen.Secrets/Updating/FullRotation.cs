@@ -1,0 +1,75 @@
+using ConsulGen.Core.Inventories;
+using ConsulGen.Core.Topologies;
+
+namespace ConsulGen.Secrets;
+
+/// <summary>Decides what <c>all</c> means for <c>--rotate</c> and <c>--drop-previous</c> in one cluster.</summary>
+/// <remarks>
+/// The rotation has the three steps of <see cref="CaUpdater"/>. The first also replaces the gossip key, the tokens and
+/// <c>state.key</c>, and the hosts get new keys with the certificates of the second. Without a CA of ConsulGen's own,
+/// there is no second step, and the hosts get their keys in the first.
+/// </remarks>
+internal sealed class FullRotation(StoredCluster cluster)
+{
+    private readonly SecretStore _store = cluster.Store;
+
+    public bool HasStarted => _store.Index?.RotatesAll is true;
+
+    /// <summary>The secrets that the next step replaces. Empty if only <c>--drop-previous</c> is left.</summary>
+    /// <exception cref="SecretsException">The rotation of a single secret isn't finished.</exception>
+    public IEnumerable<SecretReference> ListToRotate()
+    {
+        var hasNextCa = _store.Entries.ContainsKey(SecretReference.NextCaKey);
+        if (HasStarted)
+            return hasNextCa ? [SecretReference.Ca] : [];
+        if (ListToDrop().FirstOrDefault() is { } unfinished)
+        {
+            var first = hasNextCa ? $"--rotate {cluster.Required.PathOf("ca")}, deploy again, and use " : "";
+            throw new SecretsException(
+                $"The last rotation of {_store.Describe(unfinished)} isn't finished. Deploy it, and then use "
+                    + $"{first}--drop-previous all."
+            );
+        }
+
+        var values = cluster.Required.Values.Where(IsGenerated).Select(value => value.Reference);
+        return ReadCa() switch
+        {
+            { IsGenerated: true } => values.Append(SecretReference.Ca),
+            { CanIssue: true } => values.Concat(cluster.Required.Certificates.Select(one => one.KeyReference)),
+            _ => values,
+        };
+    }
+
+    public IEnumerable<SecretReference> ListToDrop() =>
+        from secret in cluster.ListRotatable()
+        where _store.Entries.GetValueOrDefault(secret.Reference)?.Previous is not null
+        select secret.Reference;
+
+    /// <summary>What an old clone or a management token gives access to, and no step replaces.</summary>
+    public IEnumerable<string> DescribeKept(Topology topology)
+    {
+        if (ReadCa() is { IsGenerated: false })
+            yield return $"your own CA in {_store.Describe(SecretReference.Ca)}, and so its old certificates";
+        var given = cluster.Required.Values.Where(value => !IsGenerated(value)).Select(value => value.Name);
+        var literal = topology.Secrets.Where(one => one.Value.Source == SecretSource.Literal).Select(one => one.Key);
+        if (given.Union(literal).ToList() is [_, ..] names)
+            yield return $"your own secrets: {string.Join(", ", names)}";
+        yield return "secrets that are written in the inventory, or that other tools put on the hosts";
+        yield return "the CA of the service mesh, if you use one";
+        yield return "tokens that others have created. `consul acl token list` shows all tokens";
+        yield return "what old snapshots hold, such as secrets in the KV store";
+    }
+
+    private static bool IsGenerated(RequiredValue value) =>
+        value.Kind != SecretKind.Given
+        && value.Definition?.Source is not (SecretSource.Environment or SecretSource.Command);
+
+    /// <returns>Null if the cluster needs no CA, or has none yet.</returns>
+    private CertificateAuthority? ReadCa()
+    {
+        if (!cluster.Required.NeedsCa)
+            return null;
+        var files = PemFile.Read(_store, SecretReference.Ca, SecretReference.CaKey);
+        return files.Certificates.IsEmpty ? null : new CertificateAuthority(files, _store);
+    }
+}
