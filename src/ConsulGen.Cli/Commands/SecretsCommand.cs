@@ -64,7 +64,7 @@ internal static class SecretsCommand
             CheckInsideRepository(path, options.Inventory);
         if (topology.RequiredSecrets.IsEmpty && (options.Rotate ?? options.DropPrevious ?? options.Show) is null)
         {
-            context.Note("This inventory needs no secrets. The presets gossip, tls and acl would need some.");
+            context.Note("This inventory needs no secrets. The keys gossip, tls and acl would need some.");
             return ExitCode.Ok;
         }
 

@@ -98,7 +98,10 @@ internal sealed class HostDifferences(TopologyChange change)
             }
             else if (names is ["nginx", .., var directive])
                 yield return new Difference("nginx." + directive, path, was, becomes);
-            else if (names is not (["files" or "systemd", ..] or ["consul", "binary" or "unit_dir"]) || !IsDerived(was, becomes))
+            else if (
+                names is not (["files" or "systemd", ..] or ["consul", "binary" or "unit_dir"])
+                || !IsDerived(was, becomes)
+            )
                 yield return new Difference(path, path, was, becomes);
         }
     }

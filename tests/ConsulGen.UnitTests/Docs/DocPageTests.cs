@@ -4,10 +4,17 @@ namespace ConsulGen.Tests.Docs;
 [Collection(CurrentDirectory.Name)]
 public sealed partial class DocPageTests
 {
+    private const string Tutorial = "docs/tutorial.md";
+
     public static TheoryData<string> Pages => [.. DocPage.All];
 
+    public static TheoryData<string> PagesWithoutGit => [.. DocPage.All.Except([Tutorial])];
+
+    [ConditionalFact("git")]
+    public void the_tutorial_shows_what_its_commands_print() => shows_what_its_commands_print(Tutorial);
+
     [Theory]
-    [MemberData(nameof(Pages))]
+    [MemberData(nameof(PagesWithoutGit))]
     public void shows_what_its_commands_print(string page)
     {
         using var scratch = new ScratchDirectory();
@@ -20,7 +27,7 @@ public sealed partial class DocPageTests
                     block.Groups["text"].Value
                 );
                 if (name.Length > 0)
-                    scratch.Write(name, text);
+                    scratch.Write(name, kind == "diff" ? ApplyDiff(File.ReadAllText(scratch[name]), text) : text);
                 return kind == "console" ? $"```console\n{Run(text, scratch.Path)}```" : block.Value;
             });
         Golden.CheckFile(Repository.PathOf(page), shown);
@@ -96,11 +103,29 @@ public sealed partial class DocPageTests
     {
         using var scratch = new ScratchDirectory();
         var inventory = Block().Match(DocPage.Text("README.md")).Groups["text"].Value;
-        var old = scratch.Write("old/staging.yml", inventory);
-        var next = scratch.Write("staging.yml", inventory + "agent: { log_level: debug }\n");
-        var comment = Tool.Run("plan", old, next, "--format", "markdown").Out;
-        var lines = comment.Split("\n\n<details>")[0].Split('\n');
+        scratch.Write("old/staging.yml", inventory);
+        scratch.Write("staging.yml", inventory.Replace("{ web:", "{ www:", StringComparison.Ordinal));
+        var plan = CurrentDirectory.Run(scratch.Path, "plan", "old/staging.yml", "staging.yml", "--format", "markdown");
+        var lines = plan.Out.Split("\n\n**Changes**")[0].Split('\n');
         DocPage.CheckPart("README.md", "comment", string.Concat(lines.Select(line => $"> {line}".TrimEnd() + "\n")));
+    }
+
+    [Fact]
+    public void the_readme_shows_generated_lines_and_a_finding()
+    {
+        using var scratch = new ScratchDirectory();
+        var inventory = Block().Match(DocPage.Text("README.md")).Groups["text"].Value;
+        scratch.Write("staging.yml", inventory);
+        Assert.Equal(0, CurrentDirectory.Run(scratch.Path, "build", "staging.yml").ExitCode);
+        foreach (var file in (string[])["consul.d/consul.hcl", "systemd/system/consul.service"])
+        {
+            var path = "output/staging/hosts/dc1/consul1/rootfs/etc/" + file;
+            DocPage.CheckExcerpt("README.md", "cat " + path, File.ReadAllText(scratch[path]));
+        }
+
+        scratch.Write("staging.yml", inventory.Replace("10.1.1.1", "10.1.0.3", StringComparison.Ordinal));
+        var finding = CurrentDirectory.Run(scratch.Path, "lint", "staging.yml").Out;
+        DocPage.CheckPart("README.md", "finding", $"```text\n{finding.TrimEnd()}\n```\n");
     }
 
     /// <summary>The recording is from the lab. <c>LauncherTests</c> checks the output of <c>apply</c>.</summary>
@@ -134,6 +159,16 @@ public sealed partial class DocPageTests
         Assert.NotEmpty(Directory.GetFiles(scratch.Path, "manifest.json", SearchOption.AllDirectories));
     }
 
+    /// <summary>Replaces the lines with a minus by those with a plus.</summary>
+    private static string ApplyDiff(string text, string diff)
+    {
+        var lines = diff.TrimEnd('\n').Split('\n');
+        var old = string.Concat(lines.Where(line => line[0] != '+').Select(line => line[1..] + "\n"));
+        var next = string.Concat(lines.Where(line => line[0] != '-').Select(line => line[1..] + "\n"));
+        Assert.Contains(old, text, StringComparison.Ordinal);
+        return text.Replace(old, next, StringComparison.Ordinal);
+    }
+
     /// <summary>The commands of a block with their present output.</summary>
     private static string Run(string block, string directory)
     {
@@ -146,6 +181,12 @@ public sealed partial class DocPageTests
             {
                 var ran = CurrentDirectory.Run(directory, words[1..]);
                 text.Append(ran.Out).Append(ran.Error);
+            }
+            else if (words[0] == "git")
+            {
+                string[] author = ["-c", "user.name=test", "-c", "user.email=test@example.org"];
+                var ran = Support.Run.Program("git", [.. author, .. words[1..]], directory: directory);
+                Assert.True(ran.ExitCode == 0, ran.Error);
             }
             else
             {
