@@ -22,7 +22,9 @@ public static class SecretsUpdater
     {
         var collector = new ProblemCollector();
         var contexts = collector.Run(() => OpenClusters(topology, stored, request, now)) ?? [];
-        var logs = contexts.ConvertAll(context => new ClusterUpdater(context, collector, progress).Update());
+        var logs = new List<UpdateLog>();
+        foreach (var context in contexts)
+            logs.Add(new ClusterUpdater(context, collector, progress).Update());
         var update = collector.HasProblems ? null : collector.Run(() => CreateUpdate(topology, contexts, logs));
         return (update ?? new SecretsUpdate()) with
         {
@@ -56,20 +58,20 @@ public static class SecretsUpdater
 
         var readsAgentFiles = sources.Exists(source => source.Store.Index is null);
         var agentValues = readsAgentFiles ? request.External.ReadAgentFiles(request.From!).ToList() : null;
-        var rotated = SecretSelector.Select(clusters, request.Rotate, one => new FullRotation(one).ListToRotate());
-        var dropped = SecretSelector.Select(clusters, request.DropPrevious, one => new FullRotation(one).ListToDrop());
-        if (!request.Rotate.IsEmpty && rotated.Count == 0)
+        var toRotate = SecretSelector.Select(clusters, request.Rotate, one => new FullRotation(one).ListToRotate());
+        var toDrop = SecretSelector.Select(clusters, request.DropPrevious, one => new FullRotation(one).ListToDrop());
+        if (!request.Rotate.IsEmpty && toRotate.Count == 0)
             throw new SecretsException(
                 "Nothing is left to rotate. To end a rotation that is deployed, use --drop-previous all."
             );
-        if (!request.DropPrevious.IsEmpty && dropped.Count == 0)
+        if (!request.DropPrevious.IsEmpty && toDrop.Count == 0)
             throw new SecretsException("No secret has a previous value.");
         return clusters.ConvertAll(cluster => new UpdateContext(cluster, request, now.UtcDateTime)
         {
             Source = sources.Find(source => source.Required == cluster.Required)?.Store,
             AgentValues = agentValues is null ? null : GroupByReference(agentValues, topology, cluster.Required),
-            Rotated = rotated[cluster].ToHashSet(),
-            Dropped = dropped[cluster].ToHashSet(),
+            ToRotate = toRotate[cluster].ToHashSet(),
+            ToDrop = toDrop[cluster].ToHashSet(),
             RootDirectory = stored.Directory.Describe(),
             IsImported = topology.IsImported,
         });
@@ -104,7 +106,7 @@ public static class SecretsUpdater
             foreach (var (file, text) in context.Store.TakeChanges(CreateIndex(topology, context)))
                 files[context.Required.PathOf(file)] = text;
 
-        var localChanges = contexts.SelectMany(c => c.Dropped).Count(reference => !IsKeptInCluster(reference));
+        var localChanges = contexts.SelectMany(c => c.ToDrop).Count(reference => !IsKeptInCluster(reference));
         var newClusters = contexts.Where(c => c.Store.Index is null).Select(c => c.Required);
         var status = SecretsStatus.FromClusters(contexts.ConvertAll(c => c.Cluster));
         return new SecretsUpdate

@@ -23,7 +23,7 @@ internal sealed class SecretsDirectory : IDisposable
     private readonly LockFile _lock;
     private bool _isNewAndEmpty;
 
-    /// <summary>Opens or creates the directory.</summary>
+    /// <summary>Opens or creates the directory, locks it, and finishes the work of a killed run.</summary>
     /// <param name="isEncrypted">Other users may open the directory, as they can after a checkout.</param>
     /// <exception cref="SecretsException">Secrets are not safe there, or another run is using it.</exception>
     public SecretsDirectory(string path, bool isEncrypted)

@@ -17,7 +17,10 @@ internal sealed class SecretsTransaction(SecretsArguments arguments, CliContext 
 
     public bool IsEncrypted => Vault is not null;
 
-    /// <summary>Returns the files to save, or the problems. It creates no directory, and writes no secret.</summary>
+    /// <summary>
+    /// Returns the files to save, or the problems. It writes no new secret, but <see cref="SecretsDirectory"/> finishes
+    /// the work of a killed run when it takes the lock.
+    /// </summary>
     /// <exception cref="InputException">The request is wrong, for example because it names no secret.</exception>
     public SecretsUpdate Prepare(SecretsRequest request)
     {

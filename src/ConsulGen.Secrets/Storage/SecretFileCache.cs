@@ -101,14 +101,14 @@ internal sealed partial class SecretFileCache(IReadOnlyDirectory directory, Ansi
     public IReadOnlyDictionary<string, string> ReadTable(string file) => LoadTable(file);
 
     /// <summary>Changes nothing if the file was read with this text.</summary>
-    public void Write(string file, string text)
+    public void Stage(string file, string text)
     {
         if (_texts.GetValueOrDefault(file) != text)
             _changed.Add(file);
         _texts[file] = text;
     }
 
-    public void WriteInTable(string file, string name, string value)
+    public void StageInTable(string file, string name, string value)
     {
         LoadTable(file)[name] = value;
         _changed.Add(file);

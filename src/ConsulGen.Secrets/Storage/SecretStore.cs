@@ -171,7 +171,7 @@ internal sealed class SecretStore
     {
         var entry = Entries.GetValueOrDefault(reference);
         var created = Matches(reference, value) ? entry!.Created : _now!.Value;
-        var file = Write(reference, value);
+        var file = Stage(reference, value);
         var hash = Hash(reference, file, value);
         Entries[reference] = new IndexEntry(created)
         {
@@ -206,7 +206,7 @@ internal sealed class SecretStore
         if (!reference.IsInGroup)
         {
             file = Files.NameNewTable(SecretFiles.Previous);
-            Files.WriteInTable(file, reference.Text, value);
+            Files.StageInTable(file, reference.Text, value);
         }
 
         Entries[reference] = entry with { Previous = Hash(reference, file, value), PreviousFile = file };
@@ -325,11 +325,11 @@ internal sealed class SecretStore
         file == reference.Text ? Files.ReadText(file) : Files.ReadTable(file).GetValueOrDefault(reference.Name);
 
     /// <returns>The file that has the value now.</returns>
-    private string Write(SecretReference reference, string value)
+    private string Stage(SecretReference reference, string value)
     {
         if (!reference.IsInGroup)
         {
-            Files.Write(reference.Text, value);
+            Files.Stage(reference.Text, value);
             return reference.Text;
         }
 
@@ -337,11 +337,11 @@ internal sealed class SecretStore
         if (file is null || Read(reference, file) != value)
         {
             file = Files.NameNewTable(reference.GroupOrFile);
-            Files.WriteInTable(file, reference.Name, value);
+            Files.StageInTable(file, reference.Name, value);
         }
 
         if (IsSalted(reference) && !Files.ReadTable(file).ContainsKey(Salt))
-            Files.WriteInTable(file, Salt, RandomNumberGenerator.GetHexString(32, lowercase: true));
+            Files.StageInTable(file, Salt, RandomNumberGenerator.GetHexString(32, lowercase: true));
         return file;
     }
 

@@ -12,6 +12,8 @@ namespace ConsulGen.Secrets;
 /// <item><c>--rotate ca</c> again calls <see cref="SwitchToNextCa"/>. Hosts then get new certificates.</item>
 /// <item><c>--drop-previous ca</c> calls <see cref="DropPreviousCa"/>. Hosts then trust only the new CA.</item>
 /// </list>
+/// The constants <see cref="Ca"/>, <see cref="CaKey"/> and <see cref="NextCaKey"/> of <see cref="SecretReference"/> are
+/// the files <c>ca.pem</c>, <c>ca-key.pem</c> and <c>next-ca-key.pem</c>.
 /// </remarks>
 internal sealed class CaUpdater(UpdateContext context, UpdateLog log)
 {
@@ -22,19 +24,19 @@ internal sealed class CaUpdater(UpdateContext context, UpdateLog log)
 
     /// <summary>Puts the CA into the store, and returns it. Null if the CA of a running cluster is missing.</summary>
     /// <exception cref="SecretsException">The CA is wrong, lost or expired.</exception>
-    public CertificateAuthority? Update()
+    public CertificateAuthority? UpdateOrRotate()
     {
         var stored = PemFile.Read(_store, Ca, CaKey);
         var offered = ReadOffered();
         if (HasNextCa && !_store.Matches(NextCaKey, PemFile.ReadKey(_store, NextCaKey).Pem))
             throw _store.Damaged(NextCaKey, $"is not the key in {SecretFiles.Index}");
 
-        var isRotated = context.Rotates(Ca) && !stored.Certificates.IsEmpty;
-        var files = isRotated ? Rotate(stored, offered) : FindOrCreate(stored, offered);
+        var shouldRotate = context.ShouldRotate(Ca) && !stored.Certificates.IsEmpty;
+        var files = shouldRotate ? Rotate(stored, offered) : FindOrCreate(stored, offered);
         if (files is null)
             return null;
         var ca = new CertificateAuthority(files, _store);
-        if (context.Dropped.Contains(Ca))
+        if (context.ToDrop.Contains(Ca))
             ca = DropPreviousCa(ca);
         ca = RenewIfDue(ca);
         CheckValidity(ca);

@@ -11,18 +11,18 @@ internal sealed class CertificateUpdater(UpdateContext context, UpdateLog log)
     /// <exception cref="SecretsException">A file is wrong, or only the CA's key could repair it.</exception>
     public void Update(RequiredCertificate required, CertificateAuthority ca)
     {
-        var isRotated = context.Rotates(required.KeyReference);
-        if (!isRotated && IsUpToDate(required, ca))
+        var shouldRotate = context.ShouldRotate(required.KeyReference);
+        if (!shouldRotate && IsUpToDate(required, ca))
             return;
-        var existing = Read(required, isRotated);
+        var existing = Read(required, shouldRotate);
         // Without the CA's key, the user renews certificates by replacing their files.
-        if (ca.CanIssue && !isRotated)
+        if (ca.CanIssue && !shouldRotate)
             CheckMatchesIndex(required, existing.Pem);
 
         // After the second step of a rotation of the CA, the error is that another CA has issued the certificate.
         var error = FindError(required, existing, ca);
         var isDue = error is null && IsDue(existing.Pem, ca);
-        if (error is null && !isDue && !isRotated)
+        if (error is null && !isDue && !shouldRotate)
         {
             if (!_store.Matches(required.Reference, existing.Pem.Text))
                 log.AddChange(SecretAction.TakenOver, "certificate", required.Holder);
@@ -30,7 +30,7 @@ internal sealed class CertificateUpdater(UpdateContext context, UpdateLog log)
         }
         else if (ca.CanIssue)
         {
-            var issued = isRotated ? Rotate(required, existing.Pem, ca) : Issue(required, existing, ca, error);
+            var issued = shouldRotate ? Rotate(required, existing.Pem, ca) : Issue(required, existing, ca, error);
             Store(required, issued, ca);
         }
         else
@@ -53,7 +53,7 @@ internal sealed class CertificateUpdater(UpdateContext context, UpdateLog log)
         && _store.IsIntact(required.KeyReference);
 
     /// <summary>Reads the certificate and its key from the store, or else from <c>--from</c>.</summary>
-    private ExistingCertificate Read(RequiredCertificate required, bool isRotated)
+    private ExistingCertificate Read(RequiredCertificate required, bool shouldRotate)
     {
         var file = required.Reference;
         var keyFile = required.KeyReference;
@@ -61,7 +61,7 @@ internal sealed class CertificateUpdater(UpdateContext context, UpdateLog log)
         var path = source.Describe(file);
         var pem = PemFile.Read(source, file, keyFile: null);
         // A renewal needs only the public key, so an unchanged private key isn't decrypted.
-        var skipsKey = !isRotated && _store.Matches(file, pem.Text) && _store.IsUnchanged(keyFile);
+        var skipsKey = !shouldRotate && _store.Matches(file, pem.Text) && _store.IsUnchanged(keyFile);
         if (!skipsKey)
             pem = PemFile.Read(source, file, keyFile);
         if (pem is { Key: { } key, Certificates: [var leaf, ..] } && !key.Matches(leaf))
@@ -113,7 +113,9 @@ internal sealed class CertificateUpdater(UpdateContext context, UpdateLog log)
             log.AddChange(SecretAction.Renewed, "certificate", required.Holder);
         else
             log.AddChange(SecretAction.Replaced, "certificate", required.Holder, reason: error);
-        var key = old.HasKey ? old.Pem.Key : PrivateKey.Create();
+        // Whoever has a copy from the time of the old CA must not have the key of a new certificate.
+        var keepsKey = old.HasKey && error != CertificateAuthority.OtherIssuerError;
+        var key = keepsKey ? old.Pem.Key : PrivateKey.Create();
         var publicKey = key?.PublicKey ?? old.Pem.Certificates[0].PublicKey;
         return new PemFile(ca.Issue(required, publicKey, context.Now), key);
     }

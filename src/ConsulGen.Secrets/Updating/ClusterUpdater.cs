@@ -28,7 +28,8 @@ internal sealed class ClusterUpdater(UpdateContext context, ProblemCollector col
         var missing = UpdateValues();
         if (context.Required.NeedsCa)
         {
-            if (new CaUpdater(context, _log).Update() is { } ca)
+            var ca = new CaUpdater(context, _log).UpdateOrRotate();
+            if (ca is not null)
                 UpdateCertificates(ca);
             else
                 missing.Add(SecretReference.Ca);
@@ -89,7 +90,7 @@ internal sealed class ClusterUpdater(UpdateContext context, ProblemCollector col
     /// <summary>Forgets the previous values that <c>--drop-previous</c> names.</summary>
     private void DropPrevious()
     {
-        var dropped = context.Dropped;
+        var dropped = context.ToDrop;
         // Tokens that were added after the rotation of their group have no previous value.
         var rotated = dropped.Where(key => _store.Entries.GetValueOrDefault(key)?.Previous is not null).ToList();
         if (dropped.Count > 0 && rotated.Count == 0)

@@ -18,10 +18,10 @@ internal sealed record UpdateContext(StoredCluster Cluster, SecretsRequest Reque
     public required ILookup<SecretReference, string>? AgentValues { get; init; }
 
     /// <summary>The secrets that <c>--rotate</c> names.</summary>
-    public required IReadOnlySet<SecretReference> Rotated { get; init; }
+    public required IReadOnlySet<SecretReference> ToRotate { get; init; }
 
     /// <summary>The secrets that <c>--drop-previous</c> names.</summary>
-    public required IReadOnlySet<SecretReference> Dropped { get; init; }
+    public required IReadOnlySet<SecretReference> ToDrop { get; init; }
 
     /// <summary>The directory of all clusters, for messages.</summary>
     public required string RootDirectory { get; init; }
@@ -38,7 +38,7 @@ internal sealed record UpdateContext(StoredCluster Cluster, SecretsRequest Reque
     /// </summary>
     public bool MayCreateSharedSecrets => Store.Index is null ? Request.NewCluster : Source is null;
 
-    public bool Rotates(SecretReference reference) => Rotated.Contains(reference);
+    public bool ShouldRotate(SecretReference reference) => ToRotate.Contains(reference);
 
     /// <summary>Such as <c>--rotate dc2/ca</c>, for messages.</summary>
     public string FormatRotateOption(string name) => Shell.Line("--rotate", Required.PathOf(name));

@@ -21,10 +21,10 @@ internal sealed class ValueUpdater(UpdateContext context, UpdateLog log)
     {
         var reference = required.Reference;
         var offered = FindOffered(required) ?? FindInAgentFiles(required);
-        if (offered is null && !context.Rotates(reference) && _store.IsUnchanged(reference))
+        if (offered is null && !context.ShouldRotate(reference) && _store.IsUnchanged(reference))
             return true;
         var stored = _store.Get(reference)?.TrimEnd('\r');
-        if (context.Rotates(reference))
+        if (context.ShouldRotate(reference))
         {
             Rotate(required, stored, offered);
             return true;

@@ -124,7 +124,7 @@ public sealed class BuildTests : IDisposable
         var one = _scratch.Write("small.yml", Small);
         // The README's commands name the inventory's file.
         var differing = Tool.Run("build", one, "-o", _scratch["out"], "--check").Lines;
-        Assert.Equal(["README.md"], differing.Select(Path.GetFileName));
+        Assert.Equal(["README.md", "manifest.json"], differing.Select(Path.GetFileName).Order(StringComparer.Ordinal));
     }
 
     [Fact]
