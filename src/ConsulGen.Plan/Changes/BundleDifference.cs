@@ -1,7 +1,6 @@
 using System.Collections.Concurrent;
 using ConsulGen.Core.Bundles;
 using ConsulGen.Core.Formats;
-using ConsulGen.Core.Text;
 using ConsulGen.Core.Topologies;
 
 namespace ConsulGen.Plan;
@@ -52,7 +51,7 @@ internal sealed class BundleDifference
         var written = manifest is null ? committed.Paths : committed.Paths.Intersect(manifest.Paths);
         var newTexts = Compare(inventory.Build()!, committed, written);
         // The new inventory can make up for a difference, such as for a new default.
-        var remaining = newTexts.Count == 0 ? [] : Compare(next.Build()!, committed, written).Keys;
+        var remaining = newTexts.IsEmpty ? [] : Compare(next.Build()!, committed, written).Keys;
         var paths = remaining.Where(newTexts.ContainsKey).Order(StringComparer.Ordinal).ToList();
         var oldTexts = committed.Read(paths);
         var hosts = _built.Hosts.ToLookup(host => host.BundlePath);

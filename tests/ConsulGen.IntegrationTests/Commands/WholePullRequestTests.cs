@@ -1,7 +1,10 @@
+using System.Diagnostics.CodeAnalysis;
+
 namespace ConsulGen.Tests.Commands;
 
 /// <summary>The gates see the committed bundle, the committed secrets, the date, and their own settings.</summary>
 [Collection(CurrentDirectory.Name)]
+[SuppressMessage("Globalization", "CA1307", Justification = "xunit compares text ordinally.")]
 public sealed class WholePullRequestTests : IDisposable
 {
     private const string Prod = "inventories/prod.yml";

@@ -39,7 +39,8 @@ public sealed class LintAgentFilesTests : IDisposable
     {
         _scratch.Write(path, text);
         var notes = Lint(path.Split('/')[0]).Error.Split('\n');
-        Assert.Contains(notes, note => note.Contains("Not checked") && note.Contains(named));
+        var skipped = notes.Where(note => note.Contains("Not checked", StringComparison.Ordinal));
+        Assert.Contains(skipped, note => note.Contains(named, StringComparison.Ordinal));
     }
 
     [Theory]

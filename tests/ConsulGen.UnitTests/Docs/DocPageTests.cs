@@ -123,7 +123,7 @@ public sealed partial class DocPageTests
             DocPage.CheckExcerpt("README.md", "cat " + path, File.ReadAllText(scratch[path]));
         }
 
-        scratch.Write("staging.yml", inventory.Replace("10.1.1.1", "10.1.0.3", StringComparison.Ordinal));
+        scratch.Write("staging.yml", inventory.Replace("1:3", "1:4", StringComparison.Ordinal));
         var finding = CurrentDirectory.Run(scratch.Path, "lint", "staging.yml").Out;
         DocPage.CheckPart("README.md", "finding", $"```text\n{finding.TrimEnd()}\n```\n");
     }

@@ -17,6 +17,7 @@ acl:
 kv:
   store/database: writer.query.consul:5432
   store/limits: '{ "cart": 50 }'
+  store/wait: 30s
   ledger/next: { value: 1, once: true }
 prepared_queries:
   writer: { service: sql, tags: [primary] }
@@ -48,6 +49,11 @@ traits:
 datacenters:
   east:
     networks: [10.1.0.0/16]
+    external_services:
+      relay:
+        address: 10.1.10.1
+        registered_by: east1
+        services: { smtp: { port: 25, check: { tcp: "10.1.10.1:25", interval: 20s } } }
     servers: { hosts: { "east[1:3]": { address: "10.1.0.[1:3]" } } }
     clients:
       hosts:

@@ -27,7 +27,7 @@ public static class Markdown
         var parts = text.Split('`');
         var isPlain =
             parts.Length % 2 == 1
-            && (text.StartsWith('`') || (text.Length > 0 && char.IsAsciiLetter(text[0])))
+            && Regex.IsMatch(text, "^([`A-Za-z]|[0-9]+ [a-z])")
             // Such a backtick is part of a user's value, and would end the code span around it.
             && !Regex.IsMatch(text, @"``|\w`\w")
             && !text.Any(char.IsControl)

@@ -155,11 +155,11 @@ internal sealed class LookupResolver(Topology topology)
 
         var service = target.Name;
         var instances = Catalog.Find(datacenter, service).ToList();
-        // Look-ups ignore case, but ACL rules need the registered spelling.
-        var spellings = instances.Select(instance => instance.Name).Distinct().DefaultIfEmpty(service).ToList();
+        var candidates = target.Kind == TargetKind.Mesh ? FindMeshEndpoints(service, datacenter) : instances;
+        // Look-ups ignore case, but ACL rules need the registered name of each instance.
+        var spellings = candidates.Select(instance => instance.Name).Distinct().DefaultIfEmpty(service).ToList();
         if (rights is not null && !spellings.Exists(name => rights.CanRead("service", name)))
             return Deny(new AclResource("service", spellings[0]));
-        var candidates = target.Kind == TargetKind.Mesh ? FindMeshEndpoints(service, datacenter) : instances;
         if (candidates.Count > 0)
             return Select(service, candidates, selection, rights);
 

@@ -35,7 +35,7 @@ public sealed class TokenResolver(AclObjects acl, Topology topology)
     private static Grant[] ListGrants(AclToken.NodeIdentity identity) =>
         [new("node identity", "node", "write", identity.NodeName), new("node identity", "service", "read", "", true)];
 
-    private IEnumerable<string> ListPolicies(AclToken token)
+    private ImmutableSortedSet<string> ListPolicies(AclToken token)
     {
         var roles = token.Roles.SelectMany(name => _roles[name]);
         return token.Policies.Union(roles.SelectMany(role => role.Policies, (_, policy) => policy.Text));

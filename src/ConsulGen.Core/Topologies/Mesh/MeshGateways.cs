@@ -1,6 +1,4 @@
-using System.Collections.Concurrent;
 using ConsulGen.Core.Consul;
-using ConsulGen.Core.Formats;
 
 namespace ConsulGen.Core.Topologies;
 

@@ -1,3 +1,4 @@
+using ConsulGen.Core.Consul;
 using ConsulGen.Core.Text;
 using ConsulGen.Core.Topologies;
 
@@ -39,9 +40,23 @@ internal sealed class KeyValueDamaged : RiskRule
             return null;
         if (old.IsCreatedOnce)
             return ("loses `once`, so the deployment overwrites its current value", "Keep `once: true`.");
-        if (old.Value != next.Value && IsJsonDocument(old.Value) && !IsJsonDocument(next.Value))
+        if (old.Value == next.Value)
+            return null;
+        if (IsJsonDocument(old.Value) && !IsJsonDocument(next.Value))
             return ("had a value in JSON, but its new value isn't valid JSON", "Correct the value.");
+        if (DescribeType(old.Value) is { } type && DescribeType(next.Value) != type)
+            return ($"had {type} as its value, but the new one is none", "Check that its readers accept the value.");
         return null;
+    }
+
+    /// <summary>Null for other text. That includes a number with a dot, which can be a version.</summary>
+    private static string? DescribeType(string text)
+    {
+        if (bool.TryParse(text, out _))
+            return "a Boolean";
+        if (long.TryParse(text, CultureInfo.InvariantCulture, out _))
+            return "a whole number";
+        return GoDuration.Seconds(text) is null ? null : "a duration";
     }
 
     private static IEnumerable<Lookup> FindReaders(KvPair pair, Topology topology) =>

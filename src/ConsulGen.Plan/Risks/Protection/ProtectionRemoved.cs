@@ -100,6 +100,17 @@ internal sealed class ProtectionRemoved : RiskRule
             Loses(a => a.Install.Source["sha256"] is not null),
             "get a binary without a pinned checksum."
         ),
+        new(
+            ["systemd"],
+            Gains(a => a.Settings.Map("systemd").Map("Service").Text("Restart") is "no" or "false" or "on-success"),
+            "stay down after a crash."
+        ),
+        new(["services"], Gains(SharesUpstream), "let other machines call an upstream in the name of their service."),
+        new(
+            ["backup"],
+            Gains(a => a.ActiveBackup?.Dir.Split('/') is ["", "tmp" or "run" or "dev", ..]),
+            "save snapshots in a directory that a reboot empties."
+        ),
         new(["services"], LosesHealthCheck, "lose a health check. A failed instance can then count as healthy."),
         new(["backup"], (old, next) => next.IsServer && LosesBackups(old, next), "save or keep fewer snapshots."),
         new(
@@ -193,6 +204,9 @@ internal sealed class ProtectionRemoved : RiskRule
 
     private static IEnumerable<string> BlockedEndpoints(Agent agent) =>
         agent.Config.At("http_config", "block_endpoints").ListItems<ScalarValue>().Select(item => item.Text);
+
+    private static bool SharesUpstream(Agent agent) =>
+        !agent.Services.SelectMany(one => DefinitionKeys.UpstreamsOf(one.Definition)).All(UpstreamChanged.IsLocal);
 
     private static bool LosesHealthCheck(Agent old, Agent next)
     {

@@ -10,6 +10,14 @@ internal sealed class RightsWidened : RiskRule
     public override void Check(TopologyChange change, Report report)
     {
         ReportHolders(change, report);
+        foreach (var bound in change.Differences.Where(IsRemovedBound).DistinctBy(one => one.Span))
+            report(
+                Severity.Warning,
+                bound.Span,
+                $"The auth method {bound.Name} loses `{bound.Key.Split('.')[^1]}`, which has limited who can log in.",
+                "Keep this key.",
+                change.New.Datacenters.Select(datacenter => datacenter.Name)
+            );
         foreach (var selector in change.Differences.Where(IsRemovedSelector).DistinctBy(one => one.Span))
             report(
                 Severity.Warning,
@@ -20,6 +28,10 @@ internal sealed class RightsWidened : RiskRule
                 change.New.Datacenters.Select(datacenter => datacenter.Name)
             );
     }
+
+    private static bool IsRemovedBound(Difference difference) =>
+        difference is { New: null, NewOwner: not null }
+        && difference.Key.StartsWith("acl.auth_methods.config.Bound", StringComparison.Ordinal);
 
     /// <summary>Whether a binding rule loses its selector, or a running method gets a rule without one.</summary>
     private static bool IsRemovedSelector(Difference difference)

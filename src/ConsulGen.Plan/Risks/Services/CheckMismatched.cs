@@ -66,7 +66,11 @@ internal sealed partial class CheckMismatched : RiskRule
         var before = ListTargets(old ?? MapValue.Empty);
         var after = ListTargets(next);
         if (next.Number("port") is not { } port)
-            return null;
+            return old?["port"] is null || after.Count == 0 ? null : "loses its port, although its check has one";
+        if (before.Count > 0 && AgentDefinitions.ChecksOf(next) is [var only] && only["ttl"] is not null)
+            return "has only a TTL check, which its application must now update";
+        if (IsOnLoopback(next) && old is not null && !IsOnLoopback(old) && before.Count > 0)
+            return "gets a loopback address, which leads each caller to its own host";
 
         // A service can offer its health on a port of its own, so only a check that has left the service counts.
         var oldPort = old?.Number("port");
@@ -84,10 +88,15 @@ internal sealed partial class CheckMismatched : RiskRule
 
         bool IsCopied(Target target) => old is null && after.Count == 1 && neighbors.Contains(target.Port);
 
-        static bool IsElsewhere(Target target, MapValue service, Host? host) =>
-            Address.IsIP(target.Host)
-            && !Address.IsLoopback(target.Host)
-            && target.Host != (service.Text("address") ?? host?.Address);
+        static bool IsOnLoopback(MapValue service) => Address.IsLoopback(service.Text("address") ?? "");
+
+        // An external service has no host. The agent that checks it runs on another machine.
+        static bool IsElsewhere(Target target, MapValue service, Host? host)
+        {
+            if (target.Host == "localhost" || Address.IsLoopback(target.Host))
+                return host is null;
+            return Address.IsIP(target.Host) && target.Host != (service.Text("address") ?? host?.Address);
+        }
     }
 
     private static List<Target> ListTargets(MapValue service) =>

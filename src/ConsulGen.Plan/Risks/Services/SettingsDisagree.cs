@@ -1,0 +1,126 @@
+using ConsulGen.Core.Formats;
+using ConsulGen.Core.Text;
+using ConsulGen.Core.Topologies;
+
+namespace ConsulGen.Plan;
+
+/// <summary>
+/// Finds a name, a port or an address that two places must share, if a change leaves only one of them with it. It lists
+/// the disagreements of both inventories, and reports the new ones.
+/// </summary>
+internal sealed partial class SettingsDisagree : RiskRule
+{
+    private const string Help = "Change both places together.";
+
+    public override bool InterruptsServices => true;
+
+    public override void Check(TopologyChange change, Report report)
+    {
+        var added =
+            from difference in change.Differences
+            where difference.NewOwner is not null
+            let earlier = List(difference, difference.OldOwner ?? MapValue.Empty, difference.OldHost)
+            from disagreement in List(difference, difference.NewOwner!, difference.NewHost).Except(earlier)
+            select (Disagreement: disagreement, difference.Span, Host: difference.Host?.Name);
+        var everywhere = ForScrapeJobs(change.New)
+            .ExceptBy(ForScrapeJobs(change.Old).Select(old => old.Disagreement), next => next.Disagreement)
+            .Concat(ForKeys(change))
+            .Select(one => (one.Disagreement, one.Span, Host: (string?)null));
+        foreach (var same in added.Concat(everywhere).GroupBy(one => one.Disagreement))
+        {
+            var (user, text) = same.Key;
+            var hosts = same.Select(one => one.Host ?? change.Datacenters[0].Name);
+            var message = $"{user.ToString().Capitalize()} {text}.";
+            report(Severity.Warning, same.First().Span, message, Help, hosts, users: [user]);
+        }
+    }
+
+    private static IEnumerable<Disagreement> List(Difference difference, MapValue owner, Host? host) =>
+        difference.Key.Split('.') switch
+        {
+            ["services", ..] => ForService(owner, host as Agent)
+                .Select(text => new Disagreement(new(UserKind.Service, owner.Text("name") ?? ""), text)),
+            ["acl", "auth_methods", ..] => ForAuthMethod(owner)
+                .Select(text => new Disagreement(new(UserKind.AuthMethod, difference.Name), text)),
+            _ => [],
+        };
+
+    private static IEnumerable<string> ForService(MapValue service, Agent? agent)
+    {
+        var port = service.Number("port");
+        var proxy = service.Map("connect").Map("sidecar_service").Map("proxy");
+        if (proxy.Number("local_service_port") is { } local && port is not null && local != port)
+            yield return $"has the port {port}, but its sidecar sends calls to port {local}";
+
+        foreach (var tag in service["tags"]?.Texts() ?? [])
+            if (TraefikPort().Match(tag) is { Success: true, Value: var routed } && port > 0 && routed != $"{port}")
+                yield return $"has the port {port}, but its tag sends Traefik to port {routed}";
+
+        if (agent is null || Catalog.CanRunAnyService(agent) || !agent.Apps.All(app => app.Preset == AppPreset.Envoy))
+            yield break;
+        var ids = agent.Services.SelectMany(one => new[] { one.Id, one.Id + "-sidecar-proxy" });
+        foreach (var check in AgentDefinitions.ChecksOf(service).Where(check => check["alias_node"] is null))
+            if (check.Text("alias_service") is { } alias && !ids.Contains(alias))
+                yield return $"has a check that follows `{alias.Truncate()}`, but its host has no such service";
+    }
+
+    /// <summary>A rule sees only mapped claims (Consul's documentation "JSON Web Token auth method").</summary>
+    private static IEnumerable<string> ForAuthMethod(MapValue method)
+    {
+        var config = method.Map("config");
+        var mapped = config.Map("ClaimMappings").Entries.Select(claim => $"value.{claim.Value}")
+            .Concat(config.Map("ListClaimMappings").Entries.Select(claim => $"list.{claim.Value}"));
+        return from rule in method.Map("binding_rules").Entries.Select(entry => entry.Value).OfType<MapValue>()
+            from claim in Claim().Matches($"{rule["selector"]} {rule["bind_name"]}").Select(match => match.Value)
+            where !mapped.Contains(claim)
+            select $"needs `{claim.Truncate()}` for a binding rule, but no claim is mapped to it";
+    }
+
+    /// <summary>It understands only steps that name services without any pattern.</summary>
+    private static IEnumerable<(Disagreement Disagreement, SourceSpan Span)> ForScrapeJobs(Topology topology)
+    {
+        var jobs = topology.Effects.Lookups.Where(lookup => lookup.Kind == LookupKind.ScrapeJob);
+        foreach (var job in jobs.GroupBy(lookup => lookup.User))
+        {
+            var services = job.SelectMany(lookup => lookup.Answer.Instances, (_, instance) => instance.Name);
+            var steps = topology.Monitoring?.Source.At("jobs", job.Key.Name, "relabel_configs");
+            foreach (var step in steps.ListItems<MapValue>())
+                if (services.Any() && services.Distinct().All(service => Drops(step, service)))
+                    yield return (new(job.Key, "has a relabeling step that drops all its services"), step.Span);
+        }
+
+        static bool Drops(MapValue step, string service)
+        {
+            if (step["source_labels"]?.Texts().ToList() is not ["__meta_consul_service"])
+                return false;
+            if (step.Text("regex") is not { } names || !PlainNames().IsMatch(names))
+                return false;
+            return step.Text("action") == (names.Split('|').Contains(service) ? "drop" : "keep");
+        }
+    }
+
+    private static IEnumerable<(Disagreement Disagreement, SourceSpan Span)> ForKeys(TopologyChange change)
+    {
+        var gone = change.Old.Hosts.Select(host => host.Address).ToHashSet();
+        gone.ExceptWith(change.New.Hosts.Select(host => host.Address));
+        return from pair in gone.Count == 0 ? [] : change.New.KvPairs
+            from address in DottedNumbers().Matches(pair.Value).Select(match => match.Value)
+            where gone.Contains(address) && !pair.IsCreatedOnce
+            select (new Disagreement(new(UserKind.Key, pair.Key), $"names {address}, which no host keeps"), pair.Span);
+    }
+
+    [GeneratedRegex(@"(?<=^traefik\..*\.loadbalancer\.server\.port=)[0-9]{1,5}$", RegexOptions.RightToLeft)]
+    private static partial Regex TraefikPort();
+
+    [GeneratedRegex(@"(?<![\w""./@-])(value|list)\.\w+")]
+    private static partial Regex Claim();
+
+    [GeneratedRegex(@"^[\w|-]+$")]
+    private static partial Regex PlainNames();
+
+    [GeneratedRegex("[0-9.]+")]
+    private static partial Regex DottedNumbers();
+
+    /// <param name="Text">Continues a sentence that starts with the user.</param>
+    private sealed record Disagreement(ConsulUser User, string Text);
+}
