@@ -25,10 +25,6 @@ internal sealed class CommittedFiles(GitRevision git, string output)
             yield break;
         var inventory = change.InventoryPath;
         var directory = new SecretsArguments(topology, inventory).Directory;
-        // A stranger's pull request can set the path.
-        if (LinkPolicy.WorkTreeOf(directory) != LinkPolicy.WorkTreeOf(inventory))
-            yield break;
-
         var old = change.Old?.Topology;
         var oldFiles = old is null
             ? null
@@ -36,20 +32,32 @@ internal sealed class CommittedFiles(GitRevision git, string output)
         var isCommitted = SecretsInGit.IsCommitted(directory, inventory);
         foreach (var cluster in topology.RequiredSecrets.Clusters)
         {
-            var file = cluster.PathOf(SecretFiles.Index);
-            var oldText = oldFiles?.Read([file]).GetValueOrDefault(file);
-            var path = LocalPath.Join(directory, file);
-            if ((oldText is not null || (isCommitted && File.Exists(path))) && !cluster.IsEmpty)
-                yield return new SecretsChange(cluster, path, SecretIndex.TryParse(oldText ?? ""), ReadIndex(path));
+            var oldCluster = old?.RequiredSecrets.Clusters.FirstOrDefault(one => Overlaps(one, cluster)) ?? cluster;
+            var oldText = oldFiles?.Read([oldCluster.PathOf(SecretFiles.Index)]).Values.SingleOrDefault();
+            var path = LocalPath.Join(directory, cluster.PathOf(SecretFiles.Index));
+            if ((oldText is null && !(isCommitted && File.Exists(path))) || cluster.IsEmpty)
+                continue;
+            var index = ReadIndex(path, inventory);
+            var deleted =
+                from file in index?.ListFiles() ?? []
+                where oldFiles?.Paths.Contains(oldCluster.PathOf(file)) is true
+                where !File.Exists(Path.Join(directory, cluster.PathOf(file)))
+                select file;
+            yield return new(cluster, path, SecretIndex.TryParse(oldText ?? ""), index) { DeletedFiles = [.. deleted] };
         }
     }
 
-    /// <returns>Null if the file is missing or damaged, or if a link leads out of the repository.</returns>
-    private static SecretIndex? ReadIndex(string path)
+    /// <summary>A cluster's directory changes with <c>federation</c>, but its datacenters stay.</summary>
+    private static bool Overlaps(ClusterSecrets old, ClusterSecrets next) =>
+        old.Datacenters.IntersectBy(next.Datacenters.Select(one => one.Name), one => one.Name).Any();
+
+    /// <returns>Null if the file is missing or damaged, or outside of the inventory's repository.</returns>
+    private static SecretIndex? ReadIndex(string path, string inventory)
     {
         try
         {
-            LinkPolicy.CheckBelow(LinkPolicy.RepositoryOf(path), path);
+            // A stranger's pull request can set the path.
+            LinkPolicy.CheckBelow(LinkPolicy.RepositoryOf(inventory), path);
             var bytes = InputFile.Read(path, MaxIndexBytes, isLinkChecked: true);
             return SecretIndex.TryParse(Encoding.UTF8.GetString(bytes));
         }

@@ -67,6 +67,8 @@ internal static class PlanCommand
             return context.RefuseFormat(options.Format, Formats);
         if (options.Today is { } today && !DateOnly.TryParseExact(today, "yyyy-MM-dd", out _))
             throw new InputException($"\"{today}\" is not a date such as 2027-01-31.");
+        if (options.Output.Length == 0)
+            throw new InputException("--output is empty. For bundles in this directory, use --output .");
         List<string> paths = [.. options.Inventories];
         var git = options.Base is { } revision ? new GitRevision(revision, usesMergeBase: true) : null;
         var pairs = git is null ? ReadFiles(paths, context) : InventoryChange.FromGit(git, paths, context);
@@ -74,7 +76,7 @@ internal static class PlanCommand
         isList |= pairs.Count > 1;
         if (isList && options.Format == "json")
             throw new InputException("--format json needs a single inventory.");
-        var skipped = git is null ? [] : new SkippedClusters(pairs, options.Output).Find(paths);
+        var skipped = git is null ? [] : new SkippedClusters(git, pairs, options.Output).Find(paths);
         foreach (var message in skipped.Values)
             WriteSkippedCluster(message, options, context);
         pairs.RemoveAll(pair => pair is { New: null, Old.Topology: { } old } && skipped.ContainsKey(old.Name));

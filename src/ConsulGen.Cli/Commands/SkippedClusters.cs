@@ -6,7 +6,7 @@ namespace ConsulGen.Cli.Commands;
 /// <summary>Finds the clusters that have left the inventories of a CI job, although nobody has retired them.</summary>
 /// <param name="changes">The job's inventories, including the deleted ones.</param>
 /// <param name="output">The directory of the bundles. Other jobs can use it too.</param>
-internal sealed class SkippedClusters(List<InventoryChange> changes, string output)
+internal sealed class SkippedClusters(GitRevision git, List<InventoryChange> changes, string output)
 {
     private readonly List<InventoryChange> _listed = changes.FindAll(change => change.New is not null);
 
@@ -43,7 +43,7 @@ internal sealed class SkippedClusters(List<InventoryChange> changes, string outp
 
     private bool IsListed(string name) => _listed.Exists(change => change.New!.Topology?.Name == name);
 
-    /// <summary>The manifest's inventory, if a form of it fits the pattern. Null for another job's.</summary>
+    /// <summary>The manifest's inventory, if it fits the pattern, or once did. Null for another job's.</summary>
     private string? FindInventory(string name, string pattern)
     {
         if (EarlierBuilds.ReadManifests(LocalPath.Join(output, name)) is not [{ Inventory: { } inventory }, ..])
@@ -57,7 +57,11 @@ internal sealed class SkippedClusters(List<InventoryChange> changes, string outp
         var isHere = Path.GetFileName(Path.GetFullPath(InventoryInput.DirectoryOf(pattern))) == Inventory.UsualDirectory
             ? LocalPath.GetDirectoryName(inventory) == Inventory.UsualDirectory
             : forms.Any(HasYaml);
-        return isHere ? forms.FirstOrDefault(form => FileSystemName.MatchesSimpleExpression(pattern, form)) : null;
+        if (!isHere)
+            return null;
+        return forms
+            .Where(form => FileSystemName.MatchesSimpleExpression(pattern, form))
+            .FirstOrDefault(form => Path.GetFileName(form) == fileName || git.EverHad(form));
     }
 
     /// <returns>Null if the job checks the cluster, or if both its inventory and its bundle are gone.</returns>

@@ -50,6 +50,13 @@ internal sealed class GitRevision(string revision, bool usesMergeBase = false)
         return new GitDirectory(FindCommits(inventory).Read, relative, (input, words) => Git(inventory, input, words));
     }
 
+    /// <summary>Whether the commit or an earlier one has the path, as far as the clone's history goes.</summary>
+    public bool EverHad(string path)
+    {
+        var relative = LocalPath.GetRelativePath(RootOf(path), path);
+        return QueryGit(path, "--literal-pathspecs", "rev-list", "-1", FindCommits(path).Read, "--", relative) != "";
+    }
+
     /// <summary>The start of the commit's hash, in the repository of a path that was compiled.</summary>
     public string Abbreviate(string path) => FindCommits(path).Read[..7];
 

@@ -11,6 +11,9 @@ namespace ConsulGen.Plan;
 /// <param name="New">Null if it is missing, or can't be read.</param>
 public sealed record SecretsChange(ClusterSecrets Cluster, string Path, SecretIndex? Old, SecretIndex? New)
 {
+    /// <summary>The files that the change deletes, although the new index lists them.</summary>
+    public ImmutableArray<string> DeletedFiles { get; init; } = [];
+
     internal SourceSpan Span => new(new SourceText(Path, ""), 1, 1, 1);
 
     internal IEnumerable<string> Datacenters => Cluster.Datacenters.Select(datacenter => datacenter.Name);

@@ -19,7 +19,7 @@ internal sealed class UnexplainedChanges(TopologyChange change, ValueText text)
             yield return ForVersion(bundle.OldVersion, "Read its changelog.");
         foreach (var files in ForFiles(bundle?.Files ?? []))
             yield return files;
-        foreach (var secrets in change.Secrets.SelectMany(ForOwnSecrets))
+        foreach (var secrets in change.Secrets.SelectMany(ForSecrets))
             yield return secrets;
     }
 
@@ -64,23 +64,29 @@ internal sealed class UnexplainedChanges(TopologyChange change, ValueText text)
     private static List<string> ListLines(UnexplainedFile file)
     {
         var isPrivate = file.Host?.CustomFiles.Any(own => own.IsPrivate && own.Path == file.Path) is true;
+        // Nothing says whether a removed file was private.
+        if (file.New == "")
+            return ["- (the whole file)"];
         return isPrivate ? [] : FileDifference.Compare(file.Old, file.New);
     }
 
-    /// <summary>The index shows neither what a team's value is for, nor the steps of a CA without its key.</summary>
-    private IEnumerable<UncheckedChange> ForOwnSecrets(SecretsChange secrets)
+    private IEnumerable<UncheckedChange> ForSecrets(SecretsChange secrets)
     {
-        var hasCaKey = secrets.Find(SecretReference.CaKey).New is not null;
-        var replaced = secrets
-            .Entries.Where(entry => entry.ReplacesValue)
-            .Select(entry => entry.Reference)
-            .Where(one => one.GroupOrFile == SecretFiles.Values || (one == SecretReference.Ca && !hasCaKey))
-            .ToList();
-        if (replaced.Count > 0)
-            yield return new UncheckedChange(
-                text.Format($"secret {secrets.Describe(replaced)}"),
-                "ConsulGen can't tell whether the new value works. `consulgen apply --check` shows what restarts.",
-                secrets.Span
-            );
+        var changed = secrets.Entries.FindAll(entry => entry.Kind == DifferenceKind.Changed);
+        var own = changed.FindAll(entry => entry is { ReplacesValue: true, Reference.GroupOrFile: SecretFiles.Values });
+        if (own.Count > 0)
+            yield return Create(own, "Only its users know whether the new value works. It can restart agents.");
+
+        var ca = secrets.Find(SecretReference.Ca);
+        if (ca is { ReplacesValue: true, Old.Previous: null, New.Previous: null })
+            yield return Create([ca], "This is no step of a rotation. Check which CAs the hosts will trust.");
+        if (secrets.New is not null && secrets.Find(SecretReference.CaKey) is { Old: not null, New: null } key)
+            yield return Create([key], "Without it, ConsulGen can neither issue nor renew certificates.");
+
+        if (changed.Count > 0 && change.New.Pools.Any(pool => secrets.Datacenters.Contains(pool.Datacenter)))
+            yield return Create(changed, "No deployment reaches a pool. Follow \"Rotate secrets\" in docs/pools.md.");
+
+        UncheckedChange Create(List<EntryChange> entries, string reason) =>
+            new(text.Format($"secret {secrets.Describe(entries.Select(one => one.Reference))}"), reason, secrets.Span);
     }
 }

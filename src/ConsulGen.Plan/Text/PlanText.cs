@@ -200,7 +200,7 @@ public static class PlanText
             return "Reverting the commit can't roll this back, because servers can't be downgraded. Restore the "
                 + $"snapshot on empty servers with Consul {upgrade.Old}.";
         if (plan.Change.ReplacesSecrets)
-            return "Don't revert the secrets, because deployments refuse older ones. Rotate them again instead.";
+            return "Deployments refuse older secrets. To roll back, revert only the inventory, and run `prepare`.";
         return plan.Change.Datacenters.FirstOrDefault(d => d is { IsLive: true, New: null }) is { } removed
             ? $"Reverting the commit starts an empty {removed.Name}. To get its data back, save a snapshot first."
             : null;

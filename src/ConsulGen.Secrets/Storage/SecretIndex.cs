@@ -52,6 +52,10 @@ public sealed record SecretIndex(string Cluster, Guid Id, IDictionary<SecretRefe
         }
     }
 
+    /// <summary>The relative paths of the files that have its current and previous values.</summary>
+    public IEnumerable<string> ListFiles() =>
+        Secrets.SelectMany(secret => secret.Value.ListValues(secret.Key), (_, value) => value.File).Distinct();
+
     /// <summary>Writes JSON with one line for each secret, so that Git never mixes the fields of two values.</summary>
     internal string Write()
     {

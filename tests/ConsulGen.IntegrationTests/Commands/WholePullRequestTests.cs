@@ -101,10 +101,24 @@ public sealed class WholePullRequestTests : IDisposable
     [ConditionalFact("git")]
     public void deleted_and_recreated_secrets_are_blocked()
     {
+        Git("rm", "-q", "secrets/prod/gossip.key");
+        Assert.Contains("1 lost file, such as gossip.key", Plan(1));
         Git("rm", "-rq", "secrets");
         Assert.Contains("error secrets-replaced", Plan(1));
+        _repository.Write(Prod, Inventory + "deploy: { secrets: ../../elsewhere }\n");
+        Assert.Contains("error secrets-replaced", Plan(1));
+        _repository.Write(Prod, Inventory + "federation: none\n");
         Consulgen(0, $"secrets {Prod} --new-cluster");
         Assert.Contains("created again", Plan(1));
+    }
+
+    [ConditionalFact("git")]
+    public void another_ca_file_without_a_rotation_is_not_checked()
+    {
+        const string Index = "secrets/prod/index.json";
+        var hash = $"{JsonNode.Parse(File.ReadAllText(_repository[Index]))!["secrets"]!["ca.pem"]!["sha256"]}";
+        Edit(Index, hash, $"{new string('0', 64)}\", \"replaces\": \"{hash[..16]}");
+        Assert.Contains("? secret ca.pem", Plan(1));
     }
 
     [ConditionalFact("git")]
@@ -141,7 +155,8 @@ public sealed class WholePullRequestTests : IDisposable
         const string Job = "plan --base HEAD inventories/*.yml";
         _repository.Write("inventories/lab.yml", Inventory.Replace("10.0.", "10.1.", StringComparison.Ordinal));
         _repository.Write("other/shop.yml", Inventory.Replace("10.0.", "10.2.", StringComparison.Ordinal));
-        Consulgen(0, "build inventories/lab.yml other/shop.yml");
+        _repository.Write("inventories/qa/main.yml", Inventory.Replace("10.0.", "10.3.", StringComparison.Ordinal));
+        Consulgen(0, "build inventories/lab.yml other/shop.yml inventories/qa");
         Commit();
         Consulgen(0, Job);
 

@@ -58,10 +58,9 @@ def find_outdated_secrets(facts: Facts, datacenter: str) -> Iterator[str]:
                 if was_deployed:
                     removed.add(reference)
             elif not history.is_known_to(lineage) or (is_with_pools and has_dropped):
-                if was_deployed:
-                    older.add(reference)
-                elif not secrets.is_issued_certificate(reference):  # Its key and its CA decide whether it is known.
-                    unknown.add(reference)
+                (older if was_deployed else unknown).add(reference)
+    # Two copies can each have renewed a certificate. Its key and its CA decide whether it is known.
+    unknown = {reference for reference in unknown if not secrets.is_issued_certificate(reference)}
 
     options = facts.options
     if older and OLDER_SECRETS not in options.accept:

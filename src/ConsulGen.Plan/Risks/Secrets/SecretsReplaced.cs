@@ -10,7 +10,7 @@ internal sealed class SecretsReplaced : RiskRule
 
     public override void Check(TopologyChange change, Report report)
     {
-        const string Help = "Restore the directory from Git. To replace a secret, rotate it.";
+        const string Help = "Restore the directory from Git, and run `consulgen prepare`. To replace a secret, rotate it.";
         foreach (var secrets in change.Secrets)
             foreach (var message in ListProblems(secrets))
                 report(Severity.Error, secrets.Span, message, Help, secrets.Datacenters);
@@ -27,6 +27,8 @@ internal sealed class SecretsReplaced : RiskRule
         Add("go back to an older value", entry => entry.GoesBack);
         Add("get a value that no rotation has created", IsUnrelated);
         Add("are deleted, although the cluster needs them", entry => entry.New is null && IsShared(entry.Reference));
+        if (secrets.DeletedFiles is [var first, ..] files)
+            problems.Add($"The index lists {Quantity.Format(files.Length, "lost file")}, such as {first.Truncate()}.");
         return problems;
 
         void Add(string effect, Predicate<EntryChange> matches)
