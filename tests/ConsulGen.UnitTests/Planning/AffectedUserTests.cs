@@ -84,6 +84,10 @@ public sealed class AffectedUserTests
         "metrics } => metrics, relabel_configs: [{ source_labels: [__meta_consul_service], regex: x, action: keep }] }",
         "drops all its services"
     )]
+    [InlineData("repo == store => repo != store", "Others who can log in")]
+    [InlineData("store/wait: => service/pg/leader:", "The app `patroni` keeps its own data in the key")]
+    [InlineData("store/wait: => vault/core/lock:", "The app `vault` keeps its own data in the key")]
+    [InlineData("\"\": write => db: write", "not on each of its own hosts")]
     [InlineData(", once: true => ", "loses `once`")]
     [InlineData("50 } => 50, }", "isn't valid JSON. The app `store` uses it.")]
     [InlineData("{ after: [upload, \"${file}\"] } => true", "no longer run `backup.after`")]

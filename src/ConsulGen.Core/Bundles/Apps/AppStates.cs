@@ -15,7 +15,7 @@ public static class AppStates
             from agent in topology.Agents
             from app in agent.Apps
             where app.Preset == preset
-            let prefix = preset.StatePrefix?.Render(app.Variables(agent, false), Escapes.ForPath(".hcl"), null).Text
+            let prefix = app.FindStatePrefix(agent)
             where prefix is not ""
             group agent.Name by (agent.Datacenter, Prefix: prefix ?? "") into hosts
             select JsonLines.Map(

@@ -22,8 +22,8 @@ internal sealed class RightsWidened : RiskRule
             report(
                 Severity.Warning,
                 selector.Span,
-                $"A binding rule of the auth method {selector.Name} has no selector. Everyone who can log in "
-                    + "gets its rights.",
+                $"A binding rule of the auth method {selector.Name} has no selector that names who may use it. "
+                    + "Others who can log in get its rights too.",
                 "Give the rule a `selector` that matches only those who need these rights.",
                 change.New.Datacenters.Select(datacenter => datacenter.Name)
             );
@@ -42,7 +42,16 @@ internal sealed class RightsWidened : RiskRule
             field == "bind_name" && difference is { OldOwner: not null, Old: null, New.HasPlaceholders: false };
         return (field == "selector" || isNewRule)
             && difference.NewOwner?.At("binding_rules", name) is MapValue rule
-            && string.IsNullOrWhiteSpace(rule.Text("selector"));
+            && AdmitsStrangers(rule.Text("selector") ?? "")
+            && (difference.Old is null || !AdmitsStrangers($"{difference.Old}"));
+    }
+
+    /// <summary>Whether a selector is empty, or only says who may not log in.</summary>
+    private static bool AdmitsStrangers(string selector)
+    {
+        var words = selector.Split(' ', StringSplitOptions.RemoveEmptyEntries);
+        var isNegated = selector.Contains("!=", StringComparison.Ordinal) || words.Contains("not");
+        return words.Length == 0 || (isNegated && !words.Contains("and"));
     }
 
     private static void ReportHolders(TopologyChange change, Report report)

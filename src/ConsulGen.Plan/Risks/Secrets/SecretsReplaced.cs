@@ -10,7 +10,7 @@ internal sealed class SecretsReplaced : RiskRule
 
     public override void Check(TopologyChange change, Report report)
     {
-        const string Help = "Restore the directory from Git, and run `consulgen prepare`. To replace a secret, rotate it.";
+        const string Help = "Restore the directory from Git, and run `prepare`. To replace a secret, rotate it.";
         foreach (var secrets in change.Secrets)
             foreach (var message in ListProblems(secrets))
                 report(Severity.Error, secrets.Span, message, Help, secrets.Datacenters);

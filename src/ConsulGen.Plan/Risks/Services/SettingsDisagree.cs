@@ -1,3 +1,4 @@
+using ConsulGen.Core.Consul;
 using ConsulGen.Core.Formats;
 using ConsulGen.Core.Text;
 using ConsulGen.Core.Topologies;
@@ -22,8 +23,8 @@ internal sealed partial class SettingsDisagree : RiskRule
             let earlier = List(difference, difference.OldOwner ?? MapValue.Empty, difference.OldHost)
             from disagreement in List(difference, difference.NewOwner!, difference.NewHost).Except(earlier)
             select (Disagreement: disagreement, difference.Span, Host: difference.Host?.Name);
-        var everywhere = ForScrapeJobs(change.New)
-            .ExceptBy(ForScrapeJobs(change.Old).Select(old => old.Disagreement), next => next.Disagreement)
+        var everywhere = List(change.New)
+            .ExceptBy(List(change.Old).Select(old => old.Disagreement), next => next.Disagreement)
             .Concat(ForKeys(change))
             .Select(one => (one.Disagreement, one.Span, Host: (string?)null));
         foreach (var same in added.Concat(everywhere).GroupBy(one => one.Disagreement))
@@ -44,6 +45,27 @@ internal sealed partial class SettingsDisagree : RiskRule
                 .Select(text => new Disagreement(new(UserKind.AuthMethod, difference.Name), text)),
             _ => [],
         };
+
+    private static IEnumerable<(Disagreement Disagreement, SourceSpan Span)> List(Topology topology) =>
+        [.. ForScrapeJobs(topology), .. ForSessions(topology), .. ForStateOfApps(topology)];
+
+    /// <summary>The rules for sessions name nodes, so they must follow the hosts' names.</summary>
+    private static IEnumerable<(Disagreement Disagreement, SourceSpan Span)> ForSessions(Topology topology) =>
+        from holder in topology.Effects.Rights.Holders
+        where holder is { Agent.Pool: null, HasUnknownRights: false }
+        where holder.Rights.Resources.Any(one => one.Kind == "session" && holder.Rights.FindRule(one) == Access.Write)
+        where holder.Rights.GetAccess(new AclResource("session", holder.Agent!.NodeName)) < Access.Write
+        select (new Disagreement(holder.User, "may create sessions, but not on each of its own hosts"), holder.Span);
+
+    private static IEnumerable<(Disagreement Disagreement, SourceSpan Span)> ForStateOfApps(Topology topology) =>
+        from agent in topology.KvPairs.IsEmpty ? [] : topology.Agents
+        from app in agent.Apps
+        let prefix = app.FindStatePrefix(agent)
+        where !string.IsNullOrEmpty(prefix)
+        from pair in topology.KvPairs
+        where pair.Datacenter == agent.Datacenter && pair.Key.StartsWith(prefix, StringComparison.Ordinal)
+        let text = $"keeps its own data in the key `{pair.Key.Truncate()}`, which the inventory now writes"
+        select (new Disagreement(new(UserKind.App, app.Name), text), pair.Span);
 
     private static IEnumerable<string> ForService(MapValue service, Agent? agent)
     {
