@@ -7,6 +7,7 @@
 #   is_complete=yes               the last line
 # turn.sh describes the other keys.
 declare -A exported=()
+export_checksum='' # of export.conf when the run started. A tool can replace that file at any time.
 
 readonly COPY_AGAIN='Copy the whole export again. Nothing was changed.'
 
@@ -21,6 +22,7 @@ has_input() { # PATH below host_dir. A tool can leave the files of an earlier ex
 verify_export() {
     local checksum path
     [[ ${exported[is_complete]-} ]] || fail "$host_dir/export.conf is missing or incomplete. $COPY_AGAIN"
+    export_checksum=${export_checksum:-$(checksum_of "$host_dir/export.conf")}
     while read -r checksum path; do
         [[ -f $host_dir/$path ]] || fail "$host_dir lacks $path. $COPY_AGAIN"
         require_checksum "$path" "$checksum" <"$host_dir/$path"
@@ -142,8 +144,7 @@ refuse_harmful_export() {
 # A tool runs install.sh again and again, and each attempt would restart the service twice.
 note_failed_export() { # CAUSE
     if [[ ${conf[is_export]-} && ${installed[node]-} && -e $undo && ${changed[*]}${removed[*]} ]]; then
-        printf '%s\n' "export=$(checksum_of "$host_dir/export.conf")" "cause=$(hide_secrets "${1%%$'\n'*}")" \
-            >"$state_dir/$unit.failed"
+        printf '%s\n' "export=$export_checksum" "cause=$(hide_secrets "${1%%$'\n'*}")" >"$state_dir/$unit.failed"
     fi
 }
 
@@ -151,7 +152,7 @@ refuse_failed_export() {
     local -A failed=()
     [[ ${conf[is_export]-} && ! ${option[force]-} ]] || return 0
     read_settings "$state_dir/$unit.failed" failed
-    if [[ ${failed[export]-} == "$(checksum_of "$host_dir/export.conf")" ]]; then
+    if [[ ${failed[export]-} == "$export_checksum" ]]; then
         fail "this export has failed before, and was rolled back: ${failed[cause]-}
 Fix the inventory, and export again. To try the same files again, add --force."
     fi

@@ -45,6 +45,7 @@ set -euo pipefail
 shopt -s extglob nullglob
 umask 077
 export LC_ALL=C PATH="$PATH:/usr/local/sbin:/usr/sbin:/sbin"
+unset "${!CONSUL_@}" # The caller's address, token or TLS settings would change what the agent answers.
 
 source "${BASH_SOURCE[0]%/*}/common.sh"
 source "${BASH_SOURCE[0]%/*}/disk.sh"

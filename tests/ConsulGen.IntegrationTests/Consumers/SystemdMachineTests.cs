@@ -47,6 +47,10 @@ public class SystemdMachineTests
             nftables started: 1 closed, consul active
             nftables reloaded: 1 closed, consul active
             nftables restarted: 1 closed, consul active
+            many reloads: 1 closed, consul active
+            flushed: 1 closed, consul active
+            reloaded without /tmp: 1 closed, consul active
+            stopped: 0 closed, consul inactive
             firewall failed: 0 closed, consul activating
             repaired: 1 closed, consul active
 

@@ -57,6 +57,12 @@ public sealed class InventorySourceTests
     }
 
     [Fact]
+    public void keeps_the_rights_of_external_hosts() =>
+        AssertSameBundle(
+            Inputs.Compile("acl: true\ndeploy: { hosts: external, api: 'http://127.0.0.1:8500' }\n" + Servers)
+        );
+
+    [Fact]
     public void ignores_comments_and_quotes() =>
         Assert.Equal(
             Inputs.Compile(Servers).Source!.Text,

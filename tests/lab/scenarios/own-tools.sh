@@ -51,7 +51,7 @@ before=$(processes "${hosts[@]}")
 edit '/^    clients:/a\      services: { web: { port: 80, check: { http: "http://${address}/", interval: 1s } } }'
 follow_guide 4
 eventually is_passing web
-on web1 consulgen/install.sh ping
+on web1 CONSUL_HTTP_SSL=true consulgen/install.sh ping # The caller's variables change nothing.
 [[ $(processes "${hosts[@]}") == "$before" ]]
 
 title 'a setting that needs a restart'

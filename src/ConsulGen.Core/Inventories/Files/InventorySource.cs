@@ -100,9 +100,10 @@ public sealed partial class InventorySource
         }
 
         List<string> lines = [];
-        // A pool's servers have its name in their certificate.
-        if (root["deploy"] is YamlMapping deploy && deploy["api"] is YamlScalar)
-            lines.Add($"deploy: {Format(deploy.With(deploy.Entries.Where(e => e.Key.Text is "api" or "allow_http")))}");
+        // A pool's servers have the API's name in their certificate, and external hosts get rights for their lock.
+        var deploy = root["deploy"] as YamlMapping;
+        if (deploy?.Entries.Where(e => e.Key.Text is "api" or "allow_http" or "hosts").ToList() is [_, ..] settings)
+            lines.Add($"deploy: {Format(deploy.With(settings))}");
         var kept = root.With(root.Entries.Where(e => !SkippedKeys.Contains(e.Key.Text)));
         AddLines(new YamlOverride(new FindingBag()).Flatten(kept), "", lines);
         var source = new JsonObject

@@ -22,7 +22,16 @@ systemctl reload nftables
 closed 'nftables reloaded'
 systemctl restart nftables
 closed 'nftables restarted'
+for _ in {1..12}; do systemctl reload nftables && sleep 0.3; done
+closed 'many reloads'
+nft flush ruleset
+sleep 22
+closed flushed
+rm -rf /tmp/systemd-private-*
+systemctl reload consul consul-firewall && closed 'reloaded without /tmp'
 systemctl stop consul consul-firewall
+systemctl reload nftables
+closed stopped
 echo 'no rule' >>/etc/nftables.d/consul.nft
 systemctl start consul-firewall 2>/dev/null
 systemctl start consul 2>/dev/null
