@@ -46,12 +46,8 @@ public sealed record RiskAcceptance(string Accept, ImmutableArray<string> Hosts,
     {
         if (Text(map["accept"]) is not { } accept || Text(map["reason"]) is not { } reason)
             return null;
-        return new RiskAcceptance(
-            accept.Text,
-            [.. HostsOf(map).SelectMany(h => Expand(h.Text))],
-            reason.Text,
-            Text(map["until"])?.Text
-        ) { Span = accept.Span };
+        ImmutableArray<string> hosts = [.. HostsOf(map).SelectMany(h => Expand(h.Text))];
+        return new RiskAcceptance(accept.Text, hosts, reason.Text, Text(map["until"])?.Text) { Span = accept.Span };
     }
 
     private static YamlScalar? Text(YamlNode? node) =>

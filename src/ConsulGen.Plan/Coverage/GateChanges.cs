@@ -49,8 +49,8 @@ internal sealed class GateChanges(Compilation old, Compilation next)
     {
         var earlier = ReadComments(old);
         return from comments in ReadComments(next)
-            where comments.Count() > earlier[comments.Key].Count()
-            select new UncheckedChange($"the ignored rule {comments.Key}", RuleReason, comments.Last());
+               where comments.Count() > earlier[comments.Key].Count()
+               select new UncheckedChange($"the ignored rule {comments.Key}", RuleReason, comments.Last());
     }
 
     private static ILookup<string, SourceSpan> ReadComments(Compilation inventory) =>

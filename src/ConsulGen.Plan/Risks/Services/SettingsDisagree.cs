@@ -93,9 +93,9 @@ internal sealed partial class SettingsDisagree : RiskRule
         var mapped = config.Map("ClaimMappings").Entries.Select(claim => $"value.{claim.Value}")
             .Concat(config.Map("ListClaimMappings").Entries.Select(claim => $"list.{claim.Value}"));
         return from rule in method.Map("binding_rules").Entries.Select(entry => entry.Value).OfType<MapValue>()
-            from claim in Claim().Matches($"{rule["selector"]} {rule["bind_name"]}").Select(match => match.Value)
-            where !mapped.Contains(claim)
-            select $"needs `{claim.Truncate()}` for a binding rule, but no claim is mapped to it";
+               from claim in Claim().Matches($"{rule["selector"]} {rule["bind_name"]}").Select(match => match.Value)
+               where !mapped.Contains(claim)
+               select $"needs `{claim.Truncate()}` for a binding rule, but no claim is mapped to it";
     }
 
     /// <summary>It understands only steps that name services without any pattern.</summary>
@@ -126,9 +126,10 @@ internal sealed partial class SettingsDisagree : RiskRule
         var gone = change.Old.Hosts.Select(host => host.Address).ToHashSet();
         gone.ExceptWith(change.New.Hosts.Select(host => host.Address));
         return from pair in gone.Count == 0 ? [] : change.New.KvPairs
-            from address in DottedNumbers().Matches(pair.Value).Select(match => match.Value)
-            where gone.Contains(address) && !pair.IsCreatedOnce
-            select (new Disagreement(new(UserKind.Key, pair.Key), $"names {address}, which no host keeps"), pair.Span);
+               from address in DottedNumbers().Matches(pair.Value).Select(match => match.Value)
+               where gone.Contains(address) && !pair.IsCreatedOnce
+               let text = $"names {address}, which no host keeps"
+               select (new Disagreement(new(UserKind.Key, pair.Key), text), pair.Span);
     }
 
     [GeneratedRegex(@"(?<=^traefik\..*\.loadbalancer\.server\.port=)[0-9]{1,5}$", RegexOptions.RightToLeft)]
