@@ -177,7 +177,7 @@ public sealed class SecretsMergeTests : SecretsFixture
         Branch("theirs", "a1 w1 w2");
         var host = Show("hosts/dc1/w2-key.pem", "dc1.w2.agent");
         Git("branch", "ours", "main");
-        foreach (var step in new[] { "--rotate", "--rotate", "--drop-previous" })
+        foreach (var (step, keepsKey) in new[] { ("--rotate", true), ("--rotate", false), ("--drop-previous", false) })
         {
             Git("checkout", "-qf", "ours");
             Commit("a1 w1", step, "ca");
@@ -187,7 +187,10 @@ public sealed class SecretsMergeTests : SecretsFixture
             Repair("a1 w1 w2");
 
             Assert.Equal(ca, Show("ca.pem", "ca-key.pem"));
-            Assert.Equal(host, Show("hosts/dc1/w2-key.pem", "dc1.w2.agent"));
+            var merged = Show("hosts/dc1/w2-key.pem", "dc1.w2.agent");
+            // The new CA signs only new keys.
+            Assert.Equal(keepsKey, host[0] == merged[0]);
+            Assert.Equal(host[1], merged[1]);
         }
     }
 

@@ -11,6 +11,8 @@ public sealed class SameInventoryTests
         var page = RiskPage.Of(rule);
 
         Assert.Equal(Verdict.NoChange, RiskPage.Plan(page.Old, page.Old).Verdict);
-        Assert.Equal("", RiskPage.Render(RiskPage.Plan(page.New, page.New), rule));
+        // Without the page's date, by which certificates expire although nothing changes.
+        var plan = Planner.CreatePlan(RiskPage.Compile("old.yml", page.New), RiskPage.Compile("new.yml", page.New));
+        Assert.Equal("", RiskPage.Render(plan!, rule));
     }
 }

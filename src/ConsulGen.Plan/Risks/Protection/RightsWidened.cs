@@ -51,7 +51,8 @@ internal sealed class RightsWidened : RiskRule
     {
         var words = selector.Split(' ', StringSplitOptions.RemoveEmptyEntries);
         var isNegated = selector.Contains("!=", StringComparison.Ordinal) || words.Contains("not");
-        return words.Length == 0 || (isNegated && !words.Contains("and"));
+        // With `"CLAIM" not in value`, Nomad's rules only tell its kinds of workloads apart.
+        return words.Length == 0 || (isNegated && words[^1] != "value" && !words.Contains("and"));
     }
 
     private static void ReportHolders(TopologyChange change, Report report)

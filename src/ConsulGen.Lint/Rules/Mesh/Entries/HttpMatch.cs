@@ -22,16 +22,6 @@ internal static class HttpMatch
 
     public static bool IsMethod(string text) => Methods.Contains(text, StringComparer.OrdinalIgnoreCase);
 
-    /// <summary>The start of all paths that match. Null if the match has other conditions.</summary>
-    public static string? FindOnlyPrefix(EntryFields http)
-    {
-        if (http.Count("path_exact", "path_regex", "header", "query_param", "methods") > 0)
-            return null;
-        if (http.Has("path_prefix"))
-            return http.Text("path_prefix");
-        return "/";
-    }
-
     public static void Check(EntryFields http, ConsulVersion version, EntryBody.ReportProblem reportProblem)
     {
         foreach (var key in (ReadOnlySpan<string>)["path_exact", "path_prefix"])
