@@ -50,7 +50,7 @@ public class SystemdMachineTests
             many reloads: 1 closed, consul active
             flushed: 1 closed, consul active
             reloaded without /tmp: 1 closed, consul active
-            stopped: 0 closed, consul inactive
+            stopped: 0 closed, consul active
             firewall failed: 0 closed, consul activating
             repaired: 1 closed, consul active
 

@@ -29,9 +29,10 @@ sleep 22
 closed flushed
 rm -rf /tmp/systemd-private-*
 systemctl reload consul consul-firewall && closed 'reloaded without /tmp'
-systemctl stop consul consul-firewall
+systemctl stop consul-firewall
 systemctl reload nftables
 closed stopped
+systemctl stop consul
 echo 'no rule' >>/etc/nftables.d/consul.nft
 systemctl start consul-firewall 2>/dev/null
 systemctl start consul 2>/dev/null
