@@ -9,6 +9,7 @@ internal sealed class CommittedFiles(GitRevision git, string output)
 {
     private const int MaxIndexBytes = 64 * 1024 * 1024;
 
+    /// <summary>Finds the bundle in the old commit.</summary>
     /// <returns>Null if the old inventory has no committed bundle.</returns>
     public ICommittedBundle? FindBundle(InventoryChange change)
     {
@@ -47,10 +48,11 @@ internal sealed class CommittedFiles(GitRevision git, string output)
         }
     }
 
-    /// <summary>A cluster's directory changes with <c>federation</c>, but its datacenters stay.</summary>
+    /// <summary>Whether both have a datacenter in common. Their directory changes with <c>federation</c>.</summary>
     private static bool Overlaps(ClusterSecrets old, ClusterSecrets next) =>
         old.Datacenters.IntersectBy(next.Datacenters.Select(one => one.Name), one => one.Name).Any();
 
+    /// <summary>Reads an index from the work tree.</summary>
     /// <returns>Null if the file is missing or damaged, or outside of the inventory's repository.</returns>
     private static SecretIndex? ReadIndex(string path, string inventory)
     {

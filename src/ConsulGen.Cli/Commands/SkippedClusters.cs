@@ -29,7 +29,7 @@ internal sealed class SkippedClusters(GitRevision git, List<InventoryChange> cha
         return messages;
     }
 
-    /// <summary>An inventory keeps its name when it becomes a directory, or gets another extension.</summary>
+    /// <summary>The paths that give an inventory the same name: a directory, and a file of each extension.</summary>
     private static string[] ListForms(string path)
     {
         var stem = InventoryInput.IsPartOfDirectory(path) ? Path.ChangeExtension(path, null) : path;
@@ -64,6 +64,7 @@ internal sealed class SkippedClusters(GitRevision git, List<InventoryChange> cha
             .FirstOrDefault(form => Path.GetFileName(form) == fileName || git.EverHad(form));
     }
 
+    /// <summary>Says how the cluster has left the job, and what to do.</summary>
     /// <returns>Null if the job checks the cluster, or if both its inventory and its bundle are gone.</returns>
     private string? Explain(string name, string inventory)
     {

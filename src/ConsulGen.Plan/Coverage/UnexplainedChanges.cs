@@ -30,7 +30,7 @@ internal sealed class UnexplainedChanges(TopologyChange change, ValueText text)
             SourceSpan.None
         );
 
-    /// <summary>Each path is shown once before any is shown again with other lines.</summary>
+    /// <summary>Describes the changed files. Each path is shown once before any is shown again.</summary>
     private IEnumerable<UncheckedChange> ForFiles(List<UnexplainedFile> files)
     {
         const string Reason = "No change of the inventory explains this difference from the committed bundle.";
