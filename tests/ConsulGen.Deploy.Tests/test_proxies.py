@@ -35,6 +35,7 @@ OK, REFUSED = ANSWERS["The headers of /stats, with HTTP/1.1 and HTTP/1.0"].strip
 COMPARE = """
 set -euo pipefail
 source common.sh
+source envoy.sh
 source proxies.sh
 unit_listens() { :; }
 systemctl() { echo InvocationID=1; }

@@ -1,156 +1,219 @@
-# --- What differs from install.conf. Nothing here changes the host. ---
+# Finds out how the host differs from install.conf, and whether its service needs a reload or a restart.
+# Nothing here changes the host. A file that is newer than the record (-nt) was edited after the last run.
+#
+# add_problem and add_drift note a difference, with the action that it requires. Drift is a difference that no change of
+# the inventory explains. "Attributes" are the text "MODE UID GID".
+#
+# Globals read: attributes_of (the wanted MODE UID GID), conf (install.conf),
+#   process (PID:START_TIME of the running service), root (the path prefix of an image), config_dir, data_dir,
+#   effect_of, has_service_manager, kind_of, old_service_manager, role, secrets, secrets_conf, service, source_of,
+#   subcommand, undo_archive, wanted_paths
+# Globals set: installed (the record of the last run), is_occupied (another agent has the unit),
+#   new_headers (files in which only a comment changes), option (the command line), stale_units (the units to restart),
+#   changed_directories, changed_files, drift, has_saved_tokens, is_takeover, old_data_dir, old_record_file,
+#   removed_files
+
+# Finds the service that runs here today, its process and its data.
+read_and_report_current_service() {
+    report architecture "$HOSTTYPE"
+    if is_other_host_installed; then
+        # The engine may be about to remove that other host, so its check goes on as if the machine were empty.
+        if [[ $subcommand != check || ! ${option[porcelain]-} ]]; then fail_for_other_host; fi
+        report occupant "${installed[datacenter]}/${installed[node]} ${installed[identity]-}"
+        old_record_file=/nonexistent
+        installed=()
+        is_occupied=1
+    fi
+    read_old_service_from_record
+    if [[ $is_occupied ]]; then
+        old_data_dir='' # The data belongs to the other host.
+        return
+    elif [[ ${installed[node]-} ]]; then
+        report installed "${installed[datacenter]}/${installed[node]}"
+    elif [[ $data_dir && -e $root$data_dir/serf ]]; then
+        is_takeover=1
+        report takeover yes
+        if [[ $subcommand == check ]]; then report_known_members; fi
+    fi
+    if [[ $has_service_manager && $is_takeover ]]; then
+        read_old_service
+    elif [[ $has_service_manager ]]; then
+        with_old_service read_process
+        if [[ $old_service_manager == commands ]]; then check_pid_command; fi
+    fi
+    if [[ $old_data_dir ]]; then report_agent_data; fi
+}
 
 compare_host() {
-    list_files
-    list_secrets
-    fill_app_files
-    list_binary
+    add_wanted_files
+    add_generated_files
+    fill_in_app_tokens
+    compare_binary
     keep_binary_reachable
     compare_files
-    if [[ $is_takeover ]]; then list_old_files; fi
+    if [[ $is_takeover ]]; then mark_old_files_for_removal; fi
     compare_service
     compare_keyring
     compare_saved_tokens
     compare_units
     compare_proxies
     configure_selinux check
-    if [[ ${installed[node]-} && ${packed[cluster_id]-} && ${installed[cluster_id]-} != "${packed[cluster_id]}" ]]; then
+    compare_record
+    compare_agent_data
+}
+
+# An outdated record is a difference too, so that apply writes a new one.
+compare_record() {
+    local cluster_id=${secrets_conf[cluster_id]-} lineage=${secrets_conf[lineage]-}
+    if [[ ${installed[node]-} && $cluster_id && ${installed[cluster_id]-} != "$cluster_id" ]]; then
         add_problem "the cluster's ID isn't recorded"
-    elif [[ ! ${installed[node]-} && ! ${changed[*]} ]]; then
+    elif [[ ! ${installed[node]-} && ! ${changed_files[*]} ]]; then
         add_problem "the files aren't recorded"
-    elif [[ ${conf[is_export]-} && ! ${changed[*]} && ${installed[lineage]-} != "${packed[lineage]-}" ]]; then
+    elif [[ ${conf[is_export]-} && ! ${changed_files[*]} && ${installed[lineage]-} != "$lineage" ]]; then
         add_problem "the age of the secrets isn't recorded"
     fi
 }
 
+# Fills changed_files and removed_files, and notes the action that each of them requires.
 compare_files() {
-    local path line effect
-    local -A found=() # mode, owner and group by path
+    local path effect line
+    local -A found_attributes=()
     while IFS= read -r line; do
-        if [[ $line ]]; then found[/${line#*/}]=${line%% /*}; fi
-    done < <(cd "$root/" && stat -c '%a %u %g /%n' -- "${paths[@]#/}" 2>/dev/null)
-    for path in "${paths[@]}"; do
-        line=${found[$path]-}
-        # Others can't give files away, so only the mode counts.
-        if [[ $EUID != 0 && $line ]]; then line="${line%% *} ${attributes[$path]#* }"; fi
-        case ${kinds[$path]} in
-            link) [[ $(readlink "$root$path") == "${sources[$path]}" ]] || changed+=("$path") ;;
-            directory | parent) compare_directory "$path" "$line" ;;
-            *) compare_file "$path" "$line" ;;
+        [[ $line ]] || continue
+        path=/${line#*/}
+        found_attributes[$path]=${line%% /*}
+        if [[ $EUID != 0 ]]; then # Only root can change owners, so for other users only the mode counts.
+            found_attributes[$path]="${line%% *} ${attributes_of[$path]#* }"
+        fi
+    done < <(cd "$root/" && stat -c '%a %u %g /%n' -- "${wanted_paths[@]#/}" 2>/dev/null)
+    for path in "${wanted_paths[@]}"; do
+        case ${kind_of[$path]} in
+            link) [[ $(readlink "$root$path") == "${source_of[$path]}" ]] || changed_files+=("$path") ;;
+            directory | parent) compare_directory "$path" "${found_attributes[$path]-}" ;;
+            *) compare_file "$path" "${found_attributes[$path]-}" ;;
         esac
     done
-    for path in "${changed[@]}"; do
-        if [[ ! ${new_headers[$path]-} ]]; then require_effect "${effects[$path]}" "$path"; fi
+    for path in "${changed_files[@]}"; do
+        if [[ ! ${new_headers[$path]-} ]]; then
+            note_effect_of_change "${effect_of[$path]}" "$path"
+        fi
     done
     while read -r effect path; do
-        if [[ $path && ! ${kinds[$path]-} && -f $root$path ]]; then
-            removed+=("$path")
-            require_effect "$effect" "$path"
+        if [[ $path && ! ${kind_of[$path]-} && -f $root$path ]]; then
+            removed_files+=("$path")
+            note_effect_of_change "$effect" "$path"
         fi
     done <<<"${installed[file]-}"
 }
 
-compare_directory() { # PATH ATTRIBUTES
-    if [[ $2 == "${attributes[$1]}" ]] || ! directory_differs "$1"; then return 0; fi
-    if [[ -d $root$1 && ${kinds[$1]} == directory ]] && ! (enter_directory "$1"); then fail_for_directory "$1"; fi
-    # A rollback runs as root, and must follow no link that the owner of a directory further up could put there.
-    if [[ $2 && ! -L $root$1 && -O $root${1%/*}/.. ]]; then changed_directories+=("$1"); fi
-    if [[ $is_takeover && $2 ]]; then
-        add_problem "the directory $1 changes, which can lock other users out: $(describe_attributes "$@")"
+# `found` has the directory's attributes, and is empty if the directory is missing.
+compare_directory() {
+    local path=$1 found=$2
+    if [[ $found == "${attributes_of[$path]}" ]] || ! directory_differs "$path"; then return 0; fi
+    if [[ -d $root$path && ${kind_of[$path]} == directory ]] && ! (enter_directory_safely "$path"); then
+        fail_for_unsafe_directory "$path"
+    fi
+    # A rollback restores the attributes as root. So it skips a directory whose parent another user could replace.
+    if [[ $found && ! -L $root$path && -O $root${path%/*}/.. ]]; then
+        changed_directories+=("$path")
+    fi
+    if [[ $is_takeover && $found ]]; then
+        add_problem "the directory $path changes, which can lock other users out: $(describe_attributes "$@")"
     elif [[ ${installed[node]-} ]]; then
-        add_problem "the directory $1 needs another owner or mode"
+        add_problem "the directory $path needs another owner or mode"
     fi
 }
 
-compare_file() { # PATH ATTRIBUTES
+# `found` has the file's attributes, and is empty if the file is missing.
+compare_file() {
+    local path=$1 found=$2
     local old new
-    read_text "$root$1" old
-    read_text "${sources[$1]}" new
-    if [[ -L $root$1 || $old != "$new" || $2 != "${attributes[$1]}" ]]; then
-        changed+=("$1")
-        note_edit "$1"
-        if [[ ! -L $root$1 && $2 == "${attributes[$1]}" && ! $root$1 -nt $old_record ]] &&
+    read_text "$root$path" old
+    read_text "${source_of[$path]}" new
+    if [[ -L $root$path || $old != "$new" || $found != "${attributes_of[$path]}" ]]; then
+        changed_files+=("$path")
+        note_manual_edit "$path"
+        if [[ ! -L $root$path && $found == "${attributes_of[$path]}" && ! $root$path -nt $old_record_file ]] &&
             differs_only_in_header "$old" "$new"; then
-            new_headers[$1]=1
+            new_headers[$path]=1
         fi
-        if [[ ! -L $root$1 && $2 && $old == "$new" ]]; then add_problem "$1: $(describe_attributes "$@")"; fi
-    elif [[ $process && $1 -nt $old_record && ${effects[$1]} == @(reload|restart) ]]; then
-        add_drift "$service may have read an edited $1"
-        require_effect "${effects[$1]}" "$1"
+        if [[ ! -L $root$path && $found && $old == "$new" ]]; then
+            add_problem "$path: $(describe_attributes "$@")"
+        fi
+    elif [[ $process && $path -nt $old_record_file && ${effect_of[$path]} == @(reload|restart) ]]; then
+        # The file is right again, but it was written after the last run.
+        add_drift "$service may have read an edited $path"
+        note_effect_of_change "${effect_of[$path]}" "$path"
     fi
 }
 
-differs_only_in_header() { # OLD NEW, the texts of a file: whether only the comments at the top differ
-    local text rest=() header=$'^((#!|<[?]xml)[^\n]*\n)?((#|# [^\n]*|<!-- [^\n]* -->)\n)*'
-    for text; do
-        [[ $text == *'Generated by consulgen'* && $text =~ $header ]] || return 1
-        rest+=("${BASH_REMATCH[1]}${text:${#BASH_REMATCH[0]}}")
+# Succeeds if two texts of a generated file differ only in the comments at the top.
+differs_only_in_header() {
+    local text without_header=()
+    local first_line=$'(#!|<[?]xml)[^\n]*\n' # A shebang or an XML declaration comes before the comments, and counts.
+    local comment_line=$'(#|# [^\n]*|<!-- [^\n]* -->)\n'
+    for text in "$1" "$2"; do
+        [[ $text == *'Generated by consulgen'* && $text =~ ^($first_line)?($comment_line)* ]] || return 1
+        without_header+=("${BASH_REMATCH[1]}${text:${#BASH_REMATCH[0]}}")
     done
-    [[ ${rest[0]} == "${rest[1]}" ]]
+    [[ ${without_header[0]} == "${without_header[1]}" ]]
 }
 
-describe_attributes() { # PATH ATTRIBUTES: prints how they differ from the wanted ones
-    local mode owner group new_mode new_owner new_group text=''
-    read -r mode owner group <<<"$2"
-    read -r new_mode new_owner new_group <<<"${attributes[$1]}"
-    if [[ $owner != "$new_owner" ]]; then
-        text+=", owner $(name_of passwd "$owner") -> $(name_of passwd "$new_owner")"
-    fi
-    if [[ $group != "$new_group" ]]; then text+=", group $(name_of group "$group") -> $(name_of group "$new_group")"; fi
-    if [[ $mode != "$new_mode" ]]; then text+=", mode $mode -> $new_mode"; fi
-    echo "${text#, }"
-}
-
-name_of() { # passwd|group NUMBER: the name on this machine, or else the number
-    local entry
-    entry=$(getent "$1" "$2") || entry=$2
-    echo "${entry%%:*}"
-}
-
-note_edit() { # PATH, of a file that differs. The subcommand firewall writes its rules without a new record.
-    [[ ${installed[file]-}$'\n' == *" $1"$'\n'* && $1 != "${conf[firewall_rules]-}" ]] || return 0
-    if [[ ! -e $root$1 ]]; then
-        drift+=("$1 was deleted")
-    elif [[ $root$1 -nt $old_record ]]; then
-        drift+=("$1 was edited")
+# Notes drift if someone has edited or deleted an installed file.
+note_manual_edit() {
+    local path=$1
+    is_installed_file "$path" || return 0
+    # The subcommand firewall writes its rules without a new record, so they can be newer without an edit.
+    [[ $path != "${conf[firewall_rules]-}" ]] || return 0
+    if [[ ! -e $root$path ]]; then
+        drift+=("$path was deleted")
+    elif [[ $root$path -nt $old_record_file ]]; then
+        drift+=("$path was edited")
     fi
 }
 
-require_effect() { # EFFECT PATH, of a file that changes
+# Notes what a changed file requires. The effect is none, reload, restart, or the name of another unit to restart.
+note_effect_of_change() {
+    local effect=$1 path=$2
     local name old
-    [[ $1 != none ]] || return 0
-    if [[ $1 != @(reload|restart) ]]; then
-        stale_units[$1]=1
+    [[ $effect != none ]] || return 0
+    if [[ $effect != @(reload|restart) ]]; then
+        stale_units[$effect]=1
         return
     fi
-    # A service that somebody else started may have read the file as they had edited it.
-    if [[ $root$2 -nt $old_record && $process != "${installed[process]-}" && $role != load_balancer ]]; then
-        require restart
+    # If someone has edited the file and restarted the agent, it may run with settings that no reload undoes.
+    if [[ $root$path -nt $old_record_file && $process != "${installed[process]-}" && $role != load_balancer ]]; then
+        raise_required_action restart
     fi
     # Not every change of the unit needs a restart: compare_service looks at unit_hash.
-    if [[ $2 != "${conf[unit_file]-}" ]]; then require "$1"; fi
-    if [[ $2 == "$config_dir/secrets.json" ]]; then
-        read_text "$root$2" old
+    if [[ $path != "${conf[unit_file]-}" ]]; then raise_required_action "$effect"; fi
+    if [[ $path == "$config_dir/secrets.json" ]]; then
+        read_text "$root$path" old
         for name in ${conf[restart_secret]-}; do
-            if [[ $old != *"\"${secrets[$name]}\""* ]]; then require restart; fi
+            if [[ $old != *"\"${secrets[$name]}\""* ]]; then raise_required_action restart; fi
         done
     fi
 }
 
+# Finds the reasons for a reload or restart that don't follow from a single file.
 compare_service() {
     local name
-    if [[ -e $undo ]]; then add_drift 'the last run was interrupted' restart; fi
+    if [[ -e $undo_archive ]]; then add_drift 'the last run was interrupted' restart; fi
     [[ $process ]] || return 0
-    if [[ ${option[repair]-} ]]; then require "${option[repair]}"; fi
-    if [[ ${installed[pending]-} == "$process "* ]]; then require "${installed[pending]#* }"; fi
-    if is_moving; then require restart; fi
+    if [[ ${option[repair]-} ]]; then raise_required_action "${option[repair]}"; fi
+    # An interrupted upgrade leaves pending=PROCESS ACTION in the record. It applies while that process runs.
+    if [[ ${installed[pending]-} == "$process "* ]]; then
+        raise_required_action "${installed[pending]#* }"
+    fi
+    if is_service_moving; then raise_required_action restart; fi
     for name in start stop pid log; do
         if [[ ${installed[${name}_command]-} != "${conf[${name}_command]-}" ]]; then
             add_problem "its $name command changes"
         fi
     done
+    # These hashes cover the settings that Consul and systemd read only at the start.
     for name in restart_hash unit_hash; do
-        if [[ ${installed[$name]-} != "${conf[$name]-}" ]]; then require restart; fi
+        if [[ ${installed[$name]-} != "${conf[$name]-}" ]]; then raise_required_action restart; fi
     done
     if [[ $role != load_balancer ]]; then
         compare_running_binary
@@ -159,25 +222,8 @@ compare_service() {
     fi
 }
 
-compare_running_binary() {
-    local program=/proc/${process%:*}/exe
-    if [[ $program -ef $binary && ! ${kinds[$binary]-}$needs_binary ]]; then
-        running_version=$version
-    elif [[ $(readlink "$program") == */@(consul|"${binary##*/}")*([^/]) ]]; then
-        running_version=$(version_of "$program")
-    else
-        return 0 # The unit starts Consul through another program.
-    fi
-    [[ $running_version ]] || return 0
-    report running "$running_version"
-    if [[ $running_version != "$version" ]]; then
-        add_problem "runs Consul $running_version, expected $version" restart
-    elif [[ $binary_checksum && ! $program -ef $binary && $(checksum_of "$program") != "$binary_checksum" ]]; then
-        add_drift "runs a different binary than $binary" restart
-    fi
-}
-
-# Consul ignores the key in its configuration once it has a keyring. Leaves option[keyring] as keep or reset.
+# Consul ignores the configured gossip key once it has a keyring file. This decides whether apply deletes that file,
+# and stores the decision in option[keyring]: keep or reset.
 compare_keyring() {
     local stored key=${conf[gossip_key]-}
     if [[ ${conf[gossip_secret]-} ]]; then key=${secrets[${conf[gossip_secret]}]}; fi
@@ -188,7 +234,7 @@ compare_keyring() {
     fi
     if [[ ! $stored || ${option[keyring]-} == keep || ($key && $stored == *"\"$key\""*) ]]; then
         option[keyring]=keep
-    elif [[ ! $key && ${installed[has_gossip_key]-} ]]; then
+    elif [[ ! $key && ${installed[has_gossip_key]-} ]]; then # The change turns gossip encryption off.
         option[keyring]=reset
     elif [[ ! $key ]]; then
         option[keyring]=keep
@@ -211,97 +257,4 @@ compare_saved_tokens() {
         has_saved_tokens=1
         add_drift "a saved $name token overrides the configured one" reload
     done
-}
-
-# Prints a diff from standard input. Of a line that only the host has, it shows no more than is known to be harmless.
-hide_foreign_values() {
-    local line setting='^-[[:space:]]*"?[A-Za-z_]{1,40}"? *[=:] *'
-    local keys='[a-z_]*(addr|address|port|_dir|_file|_policy)|datacenter|node_name|log_level|interval|timeout'
-    local harmless="^-[[:space:]]*\"?($keys)\"? *[=:] *\"?[[:alnum:]./:_-]*\"?,?\$"
-    local structure="^-[][:space:]{},[]*\$|^-[[:space:]]*[a-z_]+ [{]\$|$setting(true|false|[[{]),?\$"
-    IFS= read -r line && echo "$line" # the name of the old file
-    while IFS= read -r line; do
-        if [[ $line != -* || $line =~ $harmless || $line =~ $structure ]]; then
-            printf '%s\n' "$line"
-        elif [[ $line =~ ($setting)[^=] ]]; then
-            printf '%s\n' "${BASH_REMATCH[1]}(hidden)"
-        else
-            echo '-(hidden)'
-        fi
-    done
-}
-
-show_difference() { # PATH: never the content of secrets, or of files that we didn't write
-    local text
-    [[ ${kinds[$1]} == file ]] || return 0
-    if [[ -e $root$1 && ${installed[file]-}$'\n' != *" $1"$'\n'* ]]; then
-        report diff "$1 replaces a file that ConsulGen didn't write" "  It replaces a file that ConsulGen didn't write."
-        return
-    fi
-    text=$(diff -uN --label "$1" --label "$1" "$root$1" "${sources[$1]}") || true
-    if [[ -f $root$1 && ${installed[checksum]-} != *"$(checksum_of "$root$1")"* ]]; then
-        text=$(hide_foreign_values <<<"$text")
-    fi
-    report_each diff "$(hide_secrets "$text")"
-}
-
-report_differences() { # [would]
-    local path name action problem rules=${conf[firewall_rules]-}
-    for path in "${changed[@]}"; do
-        report change "$path" "${1:+would }change $path"
-        if [[ ${option[diff]-} ]]; then show_difference "$path"; fi
-    done
-    while read -r name action path; do
-        if [[ $action != none ]] && contains "$path" "${changed[@]}" && [[ ! ${new_headers[$path]-} ]]; then
-            report app "$action $name" "$name needs a $action for $path"
-        elif [[ $action != none ]] && contains "${path%/*}/ca.pem" "${changed[@]}"; then
-            report app "$action $name" "$name needs a $action for the CA in $path"
-        fi
-    done <<<"${conf[app_file]-}"
-    for path in "${removed[@]}"; do report remove "$path" "${1:+would }remove $path"; done
-    for problem in "${problems[@]}"; do report problem "$problem" "$problem"; done
-    for problem in "${drift[@]}"; do report drift "$problem"; done
-    if [[ $config_dir && -e $root$config_dir/initial-management.json ]]; then report initial_token yes; fi
-    if [[ ${installed[firewall]-}/${installed[unit]-} == "${conf[firewall]-}/$unit" ]] &&
-        contains "$rules" "${changed[@]}" && [[ ! ${new_headers[$rules]-} ]]; then
-        report firewall rules
-        if [[ ${#changed[@]} == 1 && ! ${removed[*]}${problems[*]} && $required_action == none ]]; then
-            report firewall only
-        fi
-    fi
-}
-
-validate_firewall() { # Without its firewall, Consul's ports would be open to everyone.
-    local output rules=${conf[firewall_rules]-}
-    if [[ $has_service_manager && ${conf[firewall]-} == nftables ]] && contains "$rules" "${changed[@]}"; then
-        output=$(nft -c -f "${sources[$rules]}" 2>&1) || fail "nft rejects $rules; nothing was changed: $output"
-    fi
-}
-
-validate_ca() {
-    local path=${conf[ca_file]-}
-    if [[ -s $path && ! ${installed[node]-} && ! ${option[force]-} ]] && contains "$path" "${changed[@]}"; then
-        # The first line of a certificate contains its serial number.
-        grep -A 1 -h BEGIN "$path" | grep -v -e - | grep -qFf - "${sources[$path]}" ||
-            fail "$path has a different CA, which ConsulGen didn't install. To replace it, use --force."
-    fi
-}
-
-validate_configuration() {
-    local path output program=$binary copy=$work_dir/config
-    [[ $config_dir ]] || return 0
-    if [[ ${kinds[$binary]-} == link ]]; then program=$binary-$version; fi
-    if [[ $needs_binary || ! -x $program || ($process && $required_action == none) ]]; then return 0; fi
-    mkdir "$copy"
-    for path in "$config_dir"/*.{hcl,json}; do
-        if [[ -f $path ]] && ! contains "$path" "${removed[@]}"; then cp -L "$path" "$copy"; fi
-    done
-    for path in "${paths[@]}"; do
-        if [[ ${path%/*} == "$config_dir" && -f ${sources[$path]} ]]; then
-            cp "${sources[$path]}" "$copy/${path##*/}"
-        fi
-    done
-    ulimit -Sn "$(ulimit -Hn)" # Consul compares its limits with that of open files, which its unit raises.
-    output=$(timeout 60 "$program" validate "$copy" 2>&1) ||
-        fail "Consul rejects the new configuration; nothing was changed: ${output//"$copy"/"$config_dir"}"
 }

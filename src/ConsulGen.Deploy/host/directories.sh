@@ -1,71 +1,124 @@
-# --- The owners and modes of directories. The comparison and the change both decide with these functions. ---
+# Creates directories, and sets their owners and modes.
+#
+# A parent directory is "untrusted" if a user other than root can write to it. That user could replace a directory below
+# it with a symbolic link, and so make root change the owner of any other directory. The functions here prevent that.
+#
+# Globals read: conf (install.conf), root (the path prefix of an image), binary, data_dir, version, wanted_paths
+# Globals set: attributes_of (the wanted MODE UID GID), kind_of
 
-directory_differs() { # PATH. A link to the data never does. Of another link, the target counts.
+# Succeeds if the directory is missing, or has the wrong owner or mode. Links are followed, but a data_dir that is a
+# link always counts as right.
+directory_differs() {
+    local path=$1
     local found
-    [[ ! -L $root$1 || $1 != "$data_dir" ]] || return 1
-    found=$(stat -Lc '%a %u %g' -- "$root$1" 2>/dev/null) || return 0
-    if [[ $EUID != 0 ]]; then found="${found%% *} ${attributes[$1]#* }"; fi
-    [[ $found != "${attributes[$1]}" ]]
+    [[ ! -L $root$path || $path != "$data_dir" ]] || return 1
+    found=$(stat -Lc '%a %u %g' -- "$root$path" 2>/dev/null) || return 0
+    # Only root can change owners, so for other users only the mode counts.
+    if [[ $EUID != 0 ]]; then found="${found%% *} ${attributes_of[$path]#* }"; fi
+    [[ $found != "${attributes_of[$path]}" ]]
 }
 
-find_open_parent() { # PATH: prints the highest directory above it in which another user than root can put a link
-    local above=$1 top=''
-    while above=${above%/*} && [[ $above && $EUID == 0 ]]; do
-        if [[ $(find -H "$root$above" -maxdepth 0 '(' ! -uid 0 -o -perm -2 ')' 2>/dev/null) ]]; then top=$above; fi
+# Prints the highest untrusted parent of the path, or nothing if it has none.
+read_untrusted_parent() {
+    local parent=${1%/*} highest=''
+    while [[ $parent && $EUID == 0 ]]; do
+        if [[ $(find -H "$root$parent" -maxdepth 0 '(' ! -uid 0 -o -perm -o+w ')' 2>/dev/null) ]]; then
+            highest=$parent
+        fi
+        parent=${parent%/*}
     done
-    echo "$top"
+    echo "$highest"
 }
 
-# Below an open parent, root changes only a directory that no link leads to, and that has the right owner or the
-# agent's. It works on `.`, which nobody can replace.
-enter_directory() { # PATH. Call it in a subshell.
-    local top expected mode uid gid agent_uid
-    top=$(find_open_parent "$1")
-    cd -P "$root${top:-$1}" || return
-    [[ $top ]] || return 0
-    expected=$PWD${1#"$top"}
-    read -r mode uid gid <<<"${attributes[$1]}"
-    find_id passwd "${conf[user]-root}" agent_uid
+# Changes into the directory, so call it in a subshell. The caller then works on `.`, which nobody can replace.
+# Below an untrusted parent, it returns false if the path has a link, or if the directory belongs to an unexpected user.
+enter_directory_safely() {
+    local path=$1
+    local untrusted expected mode uid gid agent_uid
+    untrusted=$(read_untrusted_parent "$path")
+    cd -P "$root${untrusted:-$path}" || return
+    [[ $untrusted ]] || return 0
+    expected=$PWD${path#"$untrusted"}
+    read -r mode uid gid <<<"${attributes_of[$path]}"
+    read_account_id passwd "${conf[user]-root}" agent_uid
     cd -P "$expected" && [[ $PWD == "$expected" && $(stat -c %u .) == @("$uid"|"$agent_uid") ]]
 }
 
-fail_for_directory() { # PATH
-    local mode uid gid
-    read -r mode uid gid <<<"${attributes[$1]}"
-    fail "cannot change $1 safely, because other users can write to $(find_open_parent "$1"). Check where it leads, \
-and run: chown $uid:$gid ${1@Q} && chmod 00$mode ${1@Q}"
+fail_for_unsafe_directory() {
+    local path=$1 mode uid gid
+    read -r mode uid gid <<<"${attributes_of[$path]}"
+    fail "cannot change $path safely, because other users can write to $(read_untrusted_parent "$path"). \
+Check where it leads, and run: chown $uid:$gid ${path@Q} && chmod 00$mode ${path@Q}"
 }
 
-create_directory() { # PATH
-    local mode uid gid top as_owner=()
-    read -r mode uid gid <<<"${attributes[$1]}"
-    top=$(find_open_parent "$1")
-    if [[ $top && ${kinds[$1]} == parent ]]; then # The owner of what is below it creates it.
-        kinds[$1]=unrecorded
+# Adds missing parent directories to wanted_paths. GNU's `install -d` would give them the mode 755, but others don't.
+add_missing_parents() {
+    local path parent
+    for path in "${wanted_paths[@]}"; do
+        parent=${path%/*}
+        while [[ $parent && ! -e $root$parent && ! ${kind_of[$parent]-} ]]; do
+            add_wanted_path parent '' 755 root root none "$parent"
+            parent=${parent%/*}
+        done
+    done
+}
+
+create_directories() {
+    local path
+    while IFS= read -r path; do # Sorting puts each parent before its children.
+        if [[ ${kind_of[$path]} == @(directory|parent) ]]; then create_directory "$path"; fi
+    done < <(printf '%s\n' "${wanted_paths[@]}" | sort)
+}
+
+# Creates the directory if it is missing, and gives it the wanted owner and mode.
+create_directory() {
+    local path=$1
+    local mode uid gid untrusted as_owner=()
+    read -r mode uid gid <<<"${attributes_of[$path]}"
+    untrusted=$(read_untrusted_parent "$path")
+    if [[ $untrusted && ${kind_of[$path]} == parent ]]; then
+        # Root creates nothing here. The owner of the directory below creates this one too, and the record omits it.
+        kind_of[$path]=unrecorded
         return
     fi
-    if [[ ! -d $root$1 ]]; then
-        if [[ $top ]]; then as_owner=(setpriv --reuid "$uid" --regid "$gid" --clear-groups); fi
-        (umask 022 && cd "$root$top/" && "${as_owner[@]}" install -d -m "$mode" ".${1#"$top"}") ||
-            fail "cannot create $1${top:+ as its owner. Create it yourself: other users can write to $top}"
+    if [[ ! -d $root$path ]]; then
+        if [[ $untrusted ]]; then
+            as_owner=(setpriv --reuid "$uid" --regid "$gid" --clear-groups)
+        fi
+        local advice="Create it yourself: other users can write to $untrusted"
+        (umask 022 && cd "$root$untrusted/" && "${as_owner[@]}" install -d -m "$mode" ".${path#"$untrusted"}") ||
+            fail "cannot create $path${untrusted:+ as its owner. $advice}"
     fi
-    # The agent must be able to write where a link to its data leads.
-    directory_differs "$1" || [[ -L $root$1 && ! $top ]] || return 0
-    (enter_directory "$1" && set_attributes "$mode" "$uid" "$gid") || fail_for_directory "$1"
+    # The target of a trusted link always gets its owner, so that the agent can write to a linked data_dir.
+    directory_differs "$path" || [[ -L $root$path && ! $untrusted ]] || return 0
+    (enter_directory_safely "$path" && set_current_directory_attributes "$mode" "$uid" "$gid") ||
+        fail_for_unsafe_directory "$path"
 }
 
-set_attributes() { # MODE UID GID, of the current directory. It can have inherited the setgid bit.
-    if [[ $EUID == 0 ]]; then chown "$2:$3" . || return; fi
-    chmod "$1" . && chmod g-s .
+# Also clears the setgid bit, which a new directory inherits and a numeric chmod keeps.
+set_current_directory_attributes() {
+    local mode=$1 uid=$2 gid=$3
+    if [[ $EUID == 0 ]]; then chown "$uid:$gid" . || return; fi
+    chmod "$mode" . && chmod g-s .
 }
 
-keep_binary_reachable() { # Puppet puts it below data_dir. Users who can run it today keep the way to it.
+remove_empty_directories() {
+    local directories=$1
+    local path
+    while IFS= read -r path; do
+        if [[ $path ]]; then rmdir "$root$path" 2>/dev/null || true; fi
+    done < <(sort -r <<<"$directories")
+}
+
+# Puppet's Consul module puts the binary below data_dir. If all users can enter a directory above the binary today,
+# its wanted mode becomes 751 instead of 750, so that they can still run `consul`.
+keep_binary_reachable() {
     local path target=$binary
-    [[ $binary && ! $root && ${kinds[$binary]-} != link ]] || return 0
+    [[ $binary && ! $root && ${kind_of[$binary]-} != link ]] || return 0
     if [[ -L $binary && ! $binary -ef $binary-$version ]]; then target=$(realpath -m "$binary"); fi
-    for path in "${paths[@]}"; do
+    for path in "${wanted_paths[@]}"; do
         if [[ $target == "$path"/* && -d $path && $(stat -Lc %a "$path") == *[1357] ]]; then
-            attributes[$path]=${attributes[$path]/#750/751}
+            attributes_of[$path]=${attributes_of[$path]/#750/751}
         fi
     done
 }

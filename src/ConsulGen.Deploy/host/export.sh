@@ -1,81 +1,111 @@
-# --- The checks of an export. A team's own tool has copied it, and no engine has compared it with the cluster. ---
-
-# export.conf, which only an export has. Paths are below host_dir.
+# Checks the output of `consulgen export` before it is installed. A tool such as Puppet has copied it to the host, so it
+# can be incomplete or outdated, and no engine has compared it with the cluster.
+#
+# Only an export has the file export.conf. A PATH in it is relative to host_dir, and a REFERENCE names a secret in the
+# user's secrets directory, such as tokens.json#NAME.
 #   file=SHA256 PATH              a file without secrets
 #   secret=SHA256|unknown PATH    a file with a secret. The checksum leaves out the line feed at its end.
 #   valid=FROM UNTIL REFERENCE    the dates of a certificate, such as 2027-01-31T12:00:00Z
 #   is_complete=yes               the last line
-# turn.sh describes the other keys.
-declare -A exported=()
-export_checksum='' # of export.conf when the run started. A tool can replace that file at any time.
+# restart_lock.sh describes the other keys.
+#
+# Globals read: conf (install.conf), host_dir (the files to install), installed (the record of the last run),
+#   option (the command line), process (PID:START_TIME of the running service), changed_files, export_conf,
+#   old_data_dir, removed_files, secrets_conf, state_dir, undo_archive, unit, version
 
 readonly COPY_AGAIN='Copy the whole export again. Nothing was changed.'
 
-has_input() { # PATH below host_dir. A tool can leave the files of an earlier export there.
+export_checksum='' # the checksum of export.conf at the start of the run. A tool can replace that file at any time.
+
+# Succeeds if host_dir provides this file. An export must list it, because files of an earlier export can be left over.
+has_input_file() {
+    local path=$1
     if [[ ${conf[is_export]-} ]]; then
-        [[ ${exported[file]}$'\n'${exported[secret]-}$'\n' == *" $1"$'\n'* ]]
+        [[ ${export_conf[file]}$'\n'${export_conf[secret]-}$'\n' == *" $path"$'\n'* ]]
     else
-        [[ -f $host_dir/$1 ]]
+        [[ -f $host_dir/$path ]]
     fi
 }
 
+# Fails unless each file has the listed checksum, and each secret is private.
 verify_export() {
     local checksum path
-    [[ ${exported[is_complete]-} ]] || fail "$host_dir/export.conf is missing or incomplete. $COPY_AGAIN"
-    export_checksum=${export_checksum:-$(checksum_of "$host_dir/export.conf")}
+    [[ ${export_conf[is_complete]-} ]] || fail "$host_dir/export.conf is missing or incomplete. $COPY_AGAIN"
+    export_checksum=${export_checksum:-$(read_checksum "$host_dir/export.conf")}
     while read -r checksum path; do
         [[ -f $host_dir/$path ]] || fail "$host_dir lacks $path. $COPY_AGAIN"
         require_checksum "$path" "$checksum" <"$host_dir/$path"
-    done <<<"${exported[file]}"
+    done <<<"${export_conf[file]}"
     while read -r checksum path; do
         [[ $path ]] || continue
         [[ -f $host_dir/$path ]] || fail "$host_dir lacks $path. $COPY_AGAIN"
         require_checksum "$path" "$checksum" < <(printf %s "$(<"$host_dir/$path")")
         is_private "$host_dir/$path" || fail "other users can read $host_dir/$path. Nothing was changed.
 Rotate this host's secrets if they may have, and let your tool do this: chown $EUID $host_dir && chmod 700 $host_dir"
-    done <<<"${exported[secret]-}"
+    done <<<"${export_conf[secret]-}"
 }
 
-require_checksum() { # PATH SHA256|unknown, of standard input
-    [[ $(sha256sum) == "$2 "* || $2 == unknown ]] ||
-        fail "$host_dir/$1 was edited, or belongs to another export. $COPY_AGAIN"
+# Fails unless standard input has the expected checksum. The path is for the message.
+require_checksum() {
+    local path=$1 expected=$2
+    [[ $(sha256sum) == "$expected "* || $expected == unknown ]] ||
+        fail "$host_dir/$path was edited, or belongs to another export. $COPY_AGAIN"
 }
 
-is_private() { # FILE: whether its mode, or that of a directory above it, keeps other users out
-    local path steps=()
+# Succeeds if the file, or a directory above it, belongs to the caller and keeps other users out.
+is_private() {
+    local path path_and_parents=()
+    local owned_by_caller=('(' -uid "$EUID" -o -uid "${SUDO_UID:-0}" ')')
+    local closed_to_others=('!' -perm /o+rx)
+    local closed_to_group=('(' '!' -perm /g+rx -o -gid 0 ')')
     path=$(realpath "$1")
     while [[ $path ]]; do
-        steps+=("$path")
+        path_and_parents+=("$path")
         path=${path%/*}
     done
-    [[ $(find "${steps[@]}" -maxdepth 0 '(' -uid "$EUID" -o -uid "${SUDO_UID:-0}" ')' \
-        ! -perm /005 '(' ! -perm /050 -o -gid 0 ')') ]]
+    [[ $(find "${path_and_parents[@]}" -maxdepth 0 \
+        "${owned_by_caller[@]}" "${closed_to_others[@]}" "${closed_to_group[@]}") ]]
 }
 
-# Each secret has a line `lineage=FINGERPRINT,... REFERENCE` in secrets.conf and in the record. The last fingerprint is
-# that of its value, and the others are those of the values that it has replaced.
-find_lineage() { # LINES REFERENCE VARIABLE: empty if the lines lack the secret
+refuse_harmful_export() {
+    [[ ${conf[is_export]-} && ! ${option[force]-} ]] || return 0
+    refuse_old_secrets
+    refuse_invalid_certificates
+    refuse_downgrade
+    refuse_rejected_tokens
+    refuse_retired_management_token
+}
+
+# A secret's "lineage" lists the fingerprints of its earlier values, and then that of its current value. secrets.conf
+# and the record have a line lineage=FINGERPRINT,... REFERENCE for each secret. Sets the variable to the lineage that
+# these lines have for the reference, or empties it.
+get_lineage() {
+    local lines=$1 reference=$2 variable=$3
     local fingerprints name
-    printf -v "$3" ''
+    printf -v "$variable" ''
     while read -r fingerprints name; do
-        if [[ $name == "$2" ]]; then printf -v "$3" %s "$fingerprints"; fi
-    done <<<"$1"
+        if [[ $name == "$reference" ]]; then printf -v "$variable" %s "$fingerprints"; fi
+    done <<<"$lines"
 }
 
-# Two copies of the secrets can each have renewed it. Its key and its CA decide whether they belong together.
-is_host_certificate() { [[ $1 == hosts/*.pem && $1 != *-key.pem ]]; } # REFERENCE
+is_host_certificate() {
+    local reference=$1
+    [[ $reference == hosts/*.pem && $reference != *-key.pem ]]
+}
 
-refuse_old_secrets() { # as SecretHistory.is_known_to does in the engine
+# Fails unless each secret of the export is the installed one or a successor of it. The engine has the same rule.
+# A host's certificate may be unrelated, because two operators can each renew it. Its key and its CA are still checked.
+refuse_old_secrets() {
     local new old reference outdated=''
     while read -r new reference; do
-        find_lineage "${installed[lineage]-}" "$reference" old
+        get_lineage "${installed[lineage]-}" "$reference" old
         [[ ${new##*,} != "${old##*,}" ]] || continue
-        if [[ $old == "$new",* ]]; then
+        if [[ $old == "$new",* ]]; then # The installed value has replaced the export's.
             outdated+=", $reference"
         elif [[ $new != *"${old##*,}"* ]] && ! is_host_certificate "$reference"; then
             outdated+=", $reference"
         fi
-    done <<<"${packed[lineage]-}"
+    done <<<"${secrets_conf[lineage]-}"
     [[ ! $outdated ]] || fail "this export has older or unrelated values of ${outdated#, }. Nothing was changed.
 Fetch the latest secrets, and export again. If they are lost, or you go back on purpose, add --force."
 }
@@ -90,11 +120,7 @@ Check the clocks of this host and of the machine that has issued the certificate
         elif [[ $reference && $now > $until ]]; then
             fail "$reference expired on $until. Nothing was changed. Renew it, and export again."
         fi
-    done <<<"${exported[valid]-}"
-}
-
-is_older_version() { # VERSION OTHER
-    [[ ${1%+*} != "${2%+*}" ]] && printf '%s\n' "${1%+*}" "${2%+*}" | sort -CV
+    done <<<"${export_conf[valid]-}"
 }
 
 refuse_downgrade() {
@@ -104,47 +130,40 @@ Export the latest inventory. To downgrade on purpose, add --force."
     fi
 }
 
-read_own_token() { CONSUL_HTTP_TOKEN=$1 ask_agent 20 acl token read -self; } # TOKEN
-
-# With a rejected token, the agent stays alive, and the catalog keeps the last health of its services.
+# Fails if Consul rejects a token that replaces an installed one, or the agent's first token. The agent would stay alive
+# with it, but the catalog would keep the last health of its services. The recovery token is unknown to the servers.
 refuse_rejected_tokens() {
     local reference path old new
     [[ $process ]] || return 0
     while read -r reference path; do
         [[ $reference == tokens.json#* && $reference != "${conf[recovery_token]-}" ]] || continue
-        find_lineage "${installed[lineage]-}" "$reference" old
-        find_lineage "${packed[lineage]}" "$reference" new
+        get_lineage "${installed[lineage]-}" "$reference" old
+        get_lineage "${secrets_conf[lineage]}" "$reference" new
         [[ $old != "$new" && ($old || $reference == "${conf[agent_token]-}") ]] || continue
-        [[ $(read_own_token "$(<"$host_dir/$path")") == *'response code: 403'* ]] || continue
-        # Servers that have started empty reject all tokens.
-        read_own_token "$(find_agent_token)" >/dev/null || return 0
+        [[ $(read_token_details "$(<"$host_dir/$path")") == *'response code: 403'* ]] || continue
+        # If Consul rejects the installed token too, as after the servers have lost their data, nothing gets worse.
+        read_token_details "$(read_installed_agent_token)" >/dev/null || return 0
         fail "Consul rejects this export's token ${reference#*#}. Nothing was changed.
 If the token is new, run 'consulgen apply' first. Otherwise, fetch the latest secrets, and export again."
     done <<<"${conf[source]-}"
 }
 
-# Each new leader creates the management token of its files again, also one that has leaked and was deleted.
+# Each new leader creates the management token that its files name, even if that token has leaked and was deleted.
 refuse_retired_management_token() {
-    [[ $process ]] && has_input management.token || return 0
-    [[ $(read_own_token "$(<"$host_dir/management.token")") == *'response code: 403'* ]] || return 0
-    read_own_token "$(find_agent_token)" >/dev/null || return 0
+    [[ $process ]] && has_input_file management.token || return 0
+    [[ $(read_token_details "$(<"$host_dir/management.token")") == *'response code: 403'* ]] || return 0
+    read_token_details "$(read_installed_agent_token)" >/dev/null || return 0
     fail "Consul rejects this export's management token. Nothing was changed.
 Fetch the latest secrets, and export again without --new-cluster."
 }
 
-refuse_harmful_export() {
-    [[ ${conf[is_export]-} && ! ${option[force]-} ]] || return 0
-    refuse_old_secrets
-    refuse_invalid_certificates
-    refuse_downgrade
-    refuse_rejected_tokens
-    refuse_retired_management_token
-}
-
-# A tool runs install.sh again and again, and each attempt would restart the service twice.
-note_failed_export() { # CAUSE
-    if [[ ${conf[is_export]-} && ${installed[node]-} && -e $undo && ${changed[*]}${removed[*]} ]]; then
-        printf '%s\n' "export=$export_checksum" "cause=$(hide_secrets "${1%%$'\n'*}")" >"$state_dir/$unit.failed"
+# Remembers that this export was rolled back. Tools repeat install.sh, and each attempt would restart the service twice.
+note_failed_export() {
+    local cause=$1
+    [[ ${conf[is_export]-} && ${installed[node]-} ]] || return 0
+    if [[ -e $undo_archive && ${changed_files[*]}${removed_files[*]} ]]; then
+        cause=$(hide_secrets "${cause%%$'\n'*}")
+        printf '%s\n' "export=$export_checksum" "cause=$cause" >"$state_dir/$unit.failed"
     fi
 }
 

@@ -1,38 +1,52 @@
-# --- What the host must have: directories, files, secrets, and the link to the binary ---
+# Collects the directories and files that the host must have, and fills the secrets into the files that need them.
+# The results are wanted_paths, and temporary files in work_dir. Nothing is installed here.
+#
+# Globals read: conf (install.conf), host_dir (the files to install), installed (the record of the last run),
+#   root (the path prefix of an image), config_dir, node, work_dir
+# Globals set: attributes_of (the wanted MODE UID GID), effect_of, kind_of, secrets, source_of, wanted_paths
 
-# KIND is directory, parent (a directory that an earlier run created for a file), file, secret_file, generated or link.
-# EFFECT is what a change requires: none, reload, restart, or the name of an extra unit.
-add_path() { # KIND SOURCE MODE OWNER GROUP EFFECT PATH
+# Adds a path to wanted_paths, and describes it in four maps:
+#   kind_of        directory, parent (a directory that was created only to hold a file), file, secret_file,
+#                  generated (a file with secrets filled in) or link
+#   source_of      the file with the wanted content, or the target of a link
+#   attributes_of  "MODE UID GID", as `stat` prints them
+#   effect_of      what a change requires: none, reload, restart, or the name of another unit to restart
+add_wanted_path() {
+    local kind=$1 source=$2 mode=$3 owner=$4 group=$5 effect=$6 path=$7
     local uid gid
-    find_id passwd "$4" uid
-    find_id group "$5" gid
-    paths+=("$7")
-    kinds[$7]=$1 sources[$7]=$2 attributes[$7]="${3#0} $uid $gid" effects[$7]=$6
+    read_account_id passwd "$owner" uid
+    read_account_id group "$group" gid
+    wanted_paths+=("$path")
+    kind_of[$path]=$kind
+    source_of[$path]=$source
+    attributes_of[$path]="${mode#0} $uid $gid"
+    effect_of[$path]=$effect
 }
 
-list_files() {
+# Adds the directories and files that install.conf lists, and the parent directories that earlier runs have created.
+add_wanted_files() {
     local kind mode owner group effect path
     while read -r mode owner group path; do
-        if [[ $path ]]; then add_path directory '' "$mode" "$owner" "$group" none "$path"; fi
+        if [[ $path ]]; then add_wanted_path directory '' "$mode" "$owner" "$group" none "$path"; fi
     done <<<"${conf[directory]-}"
     while IFS= read -r path; do
-        if [[ $path && ! ${kinds[$path]-} && -d $root$path && ! -L $root$path ]]; then
-            add_path parent '' 755 root root none "$path"
+        if [[ $path && ! ${kind_of[$path]-} && -d $root$path && ! -L $root$path ]]; then
+            add_wanted_path parent '' 755 root root none "$path"
         fi
     done <<<"${installed[parent]-}"
     for kind in file secret_file; do
         while read -r mode owner group effect path; do
             [[ $path ]] || continue
-            if [[ $kind == file ]] || has_input "rootfs$path"; then
-                add_path "$kind" "$host_dir/rootfs$path" "$mode" "$owner" "$group" "$effect" "$path"
+            if [[ $kind == file ]] || has_input_file "rootfs$path"; then
+                add_wanted_path "$kind" "$host_dir/rootfs$path" "$mode" "$owner" "$group" "$effect" "$path"
             else
-                kinds[$path]=foreign # another program keeps it
+                kind_of[$path]=foreign # The user provides this secret file, so it is never changed or removed.
             fi
         done <<<"${conf[$kind]-}"
     done
 }
 
-advise_export() {
+describe_how_to_get_secrets() {
     if [[ -e $host_dir/secrets.conf ]]; then
         echo "ConsulGen doesn't manage them, so put them on this host."
     else
@@ -40,125 +54,80 @@ advise_export() {
     fi
 }
 
+# Reads the value of each secret into `secrets`, from host_dir or from a file on the host. Fails if one is missing.
 read_secrets() {
     local name path value missing=''
     while read -r _ _ _ _ path; do
-        if [[ $path && ${kinds[$path]} == foreign && ! -e $root$path ]]; then missing+=" $path"; fi
+        if [[ $path && ${kind_of[$path]} == foreign && ! -e $root$path ]]; then
+            missing+=" $path"
+        fi
     done <<<"${conf[secret_file]-}"
     while read -r name path; do
         [[ $name ]] || continue
         value=''
         if [[ $path ]]; then
-            if has_input "rootfs$path"; then read_text "$host_dir/rootfs$path" value; fi
+            if has_input_file "rootfs$path"; then read_text "$host_dir/rootfs$path" value; fi
             if [[ ! $value ]]; then read_text "$root$path" value; fi
-        elif has_input "secrets/$name"; then
+        elif has_input_file "secrets/$name"; then
             read_text "$host_dir/secrets/$name" value
         fi
         value=${value%$'\n'}
         if [[ ! $value || $value == *[[:cntrl:]]* ]]; then missing+=" $name"; fi
+        # Escape backslashes and quotes for JSON.
         value=${value//\\/\\\\}
         if [[ $value ]]; then secrets[$name]=${value//\"/\\\"}; fi
     done <<<"${conf[secret]-}"
-    [[ ! $missing ]] || fail "neither $host_dir nor this host has these secrets:$missing. $(advise_export)"
+    if [[ $missing ]]; then
+        fail "neither $host_dir nor this host has these secrets:$missing. $(describe_how_to_get_secrets)"
+    fi
 }
 
-list_secrets() {
+# Adds the configuration files that can't be in a bundle, because they contain secrets or apply only to this run.
+add_generated_files() {
     local parts i token path=$config_dir/initial-management.json
     read_secrets
-    if has_input secrets.json; then # a template in which @NAME@ stands for the value of a secret
+    if has_input_file secrets.json; then
+        # In this template, @NAME@ stands for a secret. After splitting at each @, every second part is a name.
         mapfile -d @ -t parts <"$host_dir/secrets.json"
-        for ((i = 1; i < ${#parts[@]}; i += 2)); do parts[i]=${secrets[${parts[i]}]}; done
+        for ((i = 1; i < ${#parts[@]}; i += 2)); do
+            parts[i]=${secrets[${parts[i]}]}
+        done
         printf %s "${parts[@]}" >"$work_dir/secrets.json"
-        add_path generated "$work_dir/secrets.json" 640 root "${conf[group]}" reload "$config_dir/secrets.json"
+        add_wanted_path generated "$work_dir/secrets.json" 640 root "${conf[group]}" reload "$config_dir/secrets.json"
     elif [[ ${conf[secret]-} ]]; then
         fail "$host_dir lacks secrets.json. Nothing was changed."
     fi
     # The first leader creates the management token from this file. The next run removes it, which has no effect.
-    if [[ ${conf[initial_token_key]-} ]] && has_input management.token; then
+    if [[ ${conf[initial_token_key]-} ]] && has_input_file management.token; then
         read -r token <"$host_dir/management.token" || true
         secrets[management.token]=$token
         printf '{"acl": {"tokens": {"%s": "%s"}}}\n' "${conf[initial_token_key]}" "$token" >"$work_dir/initial.json"
-        add_path generated "$work_dir/initial.json" 640 root "${conf[group]}" none "$path"
-        if [[ ! -e $root$path ]]; then require restart; fi
+        add_wanted_path generated "$work_dir/initial.json" 640 root "${conf[group]}" none "$path"
+        if [[ ! -e $root$path ]]; then raise_required_action restart; fi
     fi
-    # Settings for a part of one run, such as the promotion of a datacenter. Consul reads this file last.
-    if has_input temporary.json; then
-        add_path generated "$host_dir/temporary.json" 640 root "${conf[group]}" restart "$config_dir/zz-temporary.json"
+    # The engine sends temporary settings for steps such as promoting a datacenter. Consul reads zz-* last.
+    if has_input_file temporary.json; then
+        add_wanted_path generated "$host_dir/temporary.json" 640 root "${conf[group]}" restart \
+            "$config_dir/zz-temporary.json"
     fi
 }
 
-fill_app_files() { # @token@ stands for the app's token, which is in secrets/app:NAME
+# Replaces @token@ in the files of apps, such as Vault or Nomad, with the token from secrets/app:NAME.
+fill_in_app_tokens() {
     local name path text token
     while read -r name _ path; do
         [[ $name ]] || continue
-        kinds[$path]=generated # The installed file can have a token, also if the new one has none.
-        # Root keeps the file until the app's package has created its user.
-        if [[ ${attributes[$path]} == '400 0 0' && ${conf[file]} != *"0400 root root none $path"* ]]; then
+        kind_of[$path]=generated # This keeps the file out of diffs, because its old version can contain a token.
+        # If root owns the file although install.conf names another user, the app's package isn't installed yet.
+        if [[ ${attributes_of[$path]} == '400 0 0' && ${conf[file]} != *"0400 root root none $path"* ]]; then
             report app_without_user "$name" "$node: the user of $name doesn't exist yet"
         fi
-        read_text "${sources[$path]}" text
+        read_text "${source_of[$path]}" text
         [[ $text == *@token@* ]] || continue
         read_text "$host_dir/secrets/app:$name" token
-        [[ $token ]] || fail "$host_dir lacks the token of $name. $(advise_export)"
+        [[ $token ]] || fail "$host_dir lacks the token of $name. $(describe_how_to_get_secrets)"
         secrets[app:$name]=${token%$'\n'}
-        sources[$path]=$work_dir/app:$name:${path##*/}
-        printf %s "${text//@token@/"${secrets[app:$name]}"}" >"${sources[$path]}"
+        source_of[$path]=$work_dir/app:$name:${path##*/}
+        printf %s "${text//@token@/"${secrets[app:$name]}"}" >"${source_of[$path]}"
     done <<<"${conf[app_file]-}"
-}
-
-stamp_of() { stat -Lc %i:%s:%Z "$1" 2>/dev/null || true; } # FILE: changes whenever the file does
-
-explain_binary() { echo "\`$1 version\` says: $(timeout 60 "$1" version 2>&1 | sed -n 1p)"; } # PROGRAM
-
-# False if the binary differs from the one that an earlier run installed for this version.
-verify_binary() {
-    local copies=$state_dir/programs # The playbook adds a line when it has copied a binary.
-    [[ ${installed[version]-} == "$version" && ${installed[binary_checksum]-} ]] || return 0
-    binary_checksum=$(checksum_of "$1")
-    [[ $binary_checksum != "${installed[binary_checksum]}" ]] || return 0
-    add_drift "$1 isn't the binary that ConsulGen installed" restart
-    [[ $copies -nt $old_record && ! $1 -nt $copies && $(tail -n 1 "$copies") == "$1" ]]
-}
-
-# BINARY becomes a link to BINARY-VERSION, unless it has the right version.
-list_binary() {
-    local next=$binary-$version found
-    [[ $binary ]] || return 0
-    if [[ $root ]]; then # An image can be for another architecture.
-        if [[ -x $root$next ]]; then add_path link "${next##*/}" 777 root root restart "$binary"; fi
-        return 0
-    fi
-    if [[ ${installed[binary_stamp]-} && ${installed[binary_stamp]} == "$(stamp_of "$binary")" ]]; then
-        found=${installed[version]}
-        if [[ $found == "$version" ]]; then
-            binary_checksum=${installed[binary_checksum]}
-            return 0
-        fi
-    else
-        found=$(version_of "$binary")
-    fi
-    if [[ ${conf[install]} == external ]]; then
-        [[ $found ]] || fail "$binary doesn't run. $(explain_binary "$binary")"
-        [[ $found == "$version" ]] || fail "$binary is Consul $found, but the inventory has $version. Install $version."
-        return 0
-    fi
-    if [[ $found == "$version" && ! $binary -ef $next ]] && verify_binary "$binary"; then return; fi
-    if [[ $found && ! -L $binary ]] && { dpkg -S "$binary" || rpm -qf "$binary"; } &>/dev/null; then
-        fail "$binary is Consul $found from a package, but the inventory has $version. Set consul.install: external."
-    fi
-    if [[ ! $binary -ef $next ]]; then
-        add_path link "${next##*/}" 777 root root restart "$binary"
-        found=$(version_of "$next")
-    fi
-    if [[ $found == "$version" ]] && verify_binary "$next"; then
-        return 0
-    elif [[ $subcommand == check ]]; then
-        if [[ ! ${kinds[$binary]-} && $found != "$version" ]]; then add_problem "$next isn't $version" restart; fi
-        needs_binary=1
-        report needs_program "$next" "would need Consul $version as $next"
-    elif [[ -e $next && $found != "$version" ]]; then
-        fail "$next doesn't run as Consul $version. $(explain_binary "$next")"
-    else
-        fail "copy Consul $version to $next first${found:+. If that file is right, add its path to $STATE_DIR/programs}"
-    fi
 }

@@ -1,9 +1,17 @@
-# --- What apply can't repair. Each list_ function prints a line with the cause and the fix for every finding. ---
+# Finds the problems that apply can't repair, for the subcommand check. Nothing here changes the host.
+# A "foreign" file is one that ConsulGen didn't write, but that Consul or systemd merges with ours.
+#
+# Globals read: conf (install.conf), is_occupied (another agent has the unit),
+#   process (PID:START_TIME of the running service), root (the path prefix of an image), config_dir, kind_of,
+#   removed_files, service, service_manager, unit, work_dir
 
-# install.conf has a line `security_setting=KEY VALUE` for each. Without a VALUE, no other file may set the key.
-list_overridden_keys() { # FILE: only names, because values can be secrets
+# Prints the security settings that the file overrides. It omits their values, which can be secrets.
+# install.conf has a line security_setting=KEY [VALUE] for each. Without a VALUE, no other file may set the key.
+list_overridden_keys() {
+    local file=$1
     local text rest key value pattern
-    text=$(sed -E '/^[[:space:]]*(#|;|\/\/)/d; s/["'\''\\]//g; s/[[:space:]]*([=:{])[[:space:]]*/\1/g' "$1")
+    # Drop comments, quotes, and the spaces around = : and {, so that HCL and JSON look alike.
+    text=$(sed -E '/^[[:space:]]*(#|;|\/\/)/d; s/["'\''\\]//g; s/[[:space:]]*([=:{])[[:space:]]*/\1/g' "$file")
     while read -r key value; do
         [[ $key ]] || continue
         # This finds the key in HCL, in JSON, and in the option -hcl. A dot stands for the start of a block.
@@ -19,7 +27,9 @@ list_overridden_keys() { # FILE: only names, because values can be secrets
     done <<<"${conf[security_setting]-}"
 }
 
-find_foreign_files() { # ARRAY: the files that Consul or systemd merges with ours
+# Usage: read_foreign_files ARRAY
+# Appends the path of each foreign file to the array.
+read_foreign_files() {
     local -n foreign_files=$1
     local path candidates=()
     [[ $config_dir && ! $is_occupied ]] || return 0
@@ -28,11 +38,15 @@ find_foreign_files() { # ARRAY: the files that Consul or systemd merges with our
         candidates+=("$root"/{etc,run,usr/lib}/systemd/system/"$unit".service.d/*.conf)
     fi
     for path in "${candidates[@]#"$root"}"; do
-        if [[ ! ${kinds[$path]-} ]] && ! contains "$path" "${removed[@]}"; then foreign_files+=("$path"); fi
+        if [[ ! ${kind_of[$path]-} ]] && ! contains "$path" "${removed_files[@]}"; then
+            foreign_files+=("$path")
+        fi
     done
 }
 
-list_security_overrides() { # PATH...
+# Usage: list_security_overrides PATH...
+# Prints a line with the cause and the fix for each of these files that overrides a security setting.
+list_security_overrides() {
     local path keys
     for path; do
         [[ -f $root$path ]] || continue
@@ -44,56 +58,26 @@ list_security_overrides() { # PATH...
     done
 }
 
-# For each service and check that was registered through the API: the start of the accessor ID that ConsulGen would have
-# given its token (derive_accessor in objects/acl.py), and its ID.
-list_registrations() {
-    local path text token
-    local -A hashes=()
-    [[ $old_data_dir ]] || return 0
-    for path in "$root$old_data_dir"/{services,checks}/*; do
-        read_text "$path" text
-        [[ $text =~ \"Token\":\"([0-9a-fA-F-]{36})\" ]] || continue
-        token=${BASH_REMATCH[1]}
-        [[ $text =~ \"(CheckID|ID)\":\"([[:alnum:]:._@-]+) && $text != *'"ServiceID":"'[!\"]* ]] || continue
-        hashes[$token]=${hashes[$token]-$(printf 'accessor of %s' "$token" | sha256sum)}
-        echo "${hashes[$token]:0:8}-${hashes[$token]:8:4} ${BASH_REMATCH[2]}"
+# Succeeds if the agent's own DNS port resolves the name. Hosts need no dig, so this builds the query (RFC 1035, 4.1).
+agent_resolves() {
+    local name=$1 address=$2 port=$3
+    local label header
+    local query='\x00\x01\x01\x00\x00\x01\x00\x00\x00\x00\x00\x00' # The header announces one recursive question.
+    for label in ${name//./ }; do
+        printf -v query '%s\\x%02x%s' "$query" "${#label}" "$label"
     done
-}
-
-list_registered_services() { # the names of those that applications have registered through the API
-    local path text
-    [[ $old_data_dir ]] || return 0
-    for path in "$root$old_data_dir"/services/*; do
-        read_text "$path" text
-        if [[ $text =~ \"Service\":\"([[:alnum:]:._@-]+)\" ]]; then echo "${BASH_REMATCH[1]}"; fi
-    done
-}
-
-list_registered_checks() { # "TYPE ID" of each check that an application has registered. Old versions save no type.
-    local path text
-    [[ $old_data_dir ]] || return 0
-    for path in "$root$old_data_dir"/checks/*; do
-        read_text "$path" text
-        if [[ $text =~ \"CheckID\":\"([[:alnum:]:._@ -]+)\".*\"Type\":\"([a-z2_]+)\" ]]; then
-            echo "${BASH_REMATCH[2]} ${BASH_REMATCH[1]}"
-        fi
-    done
-}
-
-agent_resolves() { # NAME ADDRESS PORT: asks the agent itself, with a DNS query as in RFC 1035, 4.1
-    local label query='\x00\x01\x01\x00\x00\x01\x00\x00\x00\x00\x00\x00' header
-    for label in ${1//./ }; do printf -v query '%s\\x%02x%s' "$query" "${#label}" "$label"; done
-    query+='\x00\x00\xff\x00\x01' # any type
+    query+='\x00\x00\xff\x00\x01' # The name ends, and the type ANY and the class IN follow.
     # printf would send a packet for each line, and the length of a label can look like a line break.
     printf %b "$query" >"$work_dir/query"
     read -ra header < <(
-        exec 4<>"/dev/udp/$2/$3"
+        exec 4<>"/dev/udp/$address/$port"
         tail -c +1 "$work_dir/query" >&4
         timeout 3 od -An -tu1 -N8 <&4
     )
-    [[ ${header[7]-0} != 0 ]] # the number of answers
+    [[ ${header[7]-0} != 0 ]] # The eighth byte of the response is the number of answers.
 } 2>/dev/null
 
+# Prints the cause and the fix if the agent resolves Consul's names, but the host's resolver doesn't.
 list_dns_failure() {
     local resolver name address port servers deadline=$((SECONDS + 20))
     [[ ${conf[dns_forward]-} && $process ]] || return 0

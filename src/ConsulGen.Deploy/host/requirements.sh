@@ -1,4 +1,34 @@
-# --- What the machine must provide. Each list_ function prints a line for everything that is missing. ---
+# Checks that the machine has the programs and packages that the host needs, before anything changes.
+# Each list_ function prints one line for each missing thing. The line continues the sentence "HOST lacks ...".
+#
+# Globals read: conf (install.conf), host_dir (the files to install), root (the path prefix of an image), binary,
+#   has_service_manager, node, service_manager, subcommand, version
+
+# Ends the script if something is missing. For the subcommand check, that is a difference and not an error.
+check_requirements() {
+    local missing
+    missing=$(list_missing_requirements)
+    [[ $missing ]] || return 0
+    [[ $subcommand == check ]] || fail "lacks ${missing//$'\n'/$'\n'$node: lacks }"
+    report_each lacks "$missing" "$node: lacks "
+    report_summary 'not compared'
+    exit $EXIT_DIFFERS
+}
+
+list_missing_requirements() {
+    list_missing_programs
+    [[ $subcommand == check || $subcommand == apply ]] || return 0
+    if [[ ! $has_service_manager && ! $root && ! ${conf[pool]-} ]]; then
+        echo "a running ${service_manager/#@(nginx|haproxy)/systemd}. Start it, or set consul.service_manager."
+    fi
+    list_missing_units
+    list_wrong_os_family
+    list_missing_nginx_parts
+    list_wrong_envoy_version
+    if [[ ${conf[install]-} == external && ! $root && ! -e $binary ]]; then
+        echo "$binary. Install Consul $version, because the inventory has consul.install: external."
+    fi
+}
 
 list_missing_programs() {
     local program package uid
@@ -10,22 +40,24 @@ list_missing_programs() {
     if [[ ! $root ]]; then
         packages+=([getent]='libc-bin or glibc-common' [ip]='iproute2 or iproute' [ss]='iproute2 or iproute'
             [setpriv]=util-linux)
-    fi
-    if [[ ! $root ]]; then
         while read -r program package; do
             if [[ $program ]]; then packages[$program]=$package; fi
         done <<<"${conf[program]-}"
     fi
+    # useradd and groupadd are required only while the agent's user doesn't exist, which gives the ID 0.
     if [[ ${conf[user]-root} != root && $EUID == 0 && -f $root/etc/passwd ]] && ! hash useradd groupadd; then
-        find_id passwd "${conf[user]}" uid
-        if [[ $uid == 0 ]]; then packages+=([useradd]='passwd or shadow-utils' [groupadd]='passwd or shadow-utils'); fi
+        read_account_id passwd "${conf[user]}" uid
+        if [[ $uid == 0 ]]; then
+            packages+=([useradd]='passwd or shadow-utils' [groupadd]='passwd or shadow-utils')
+        fi
     fi
     for program in "${!packages[@]}"; do
         hash "$program" || echo "$program. Install the package ${packages[$program]}."
     done
 } 2>/dev/null
 
-list_missing_units() { # Debian's dnsmasq-base has the program, but no unit.
+# Lists the units of other packages, such as a DNS resolver. Debian's dnsmasq-base has the program, but no unit.
+list_missing_units() {
     local name kind
     [[ $has_service_manager ]] || return 0
     while read -r name kind; do
@@ -35,7 +67,8 @@ list_missing_units() { # Debian's dnsmasq-base has the program, but no unit.
     done <<<"${conf[extra_unit]-}"
 } 2>/dev/null
 
-list_wrong_family() {
+# The paths of some files differ between Debian and Red Hat. An unknown distribution passes.
+list_wrong_os_family() {
     local text family id=$'\nID(_LIKE)?=[^\n]*'
     [[ ${conf[os_family]-} ]] || return 0
     read_text "$root/etc/os-release" text
@@ -49,7 +82,8 @@ list_wrong_family() {
     fi
 }
 
-list_missing_nginx_parts() { # only before the first installation, because it starts programs
+# Checks that nginx would load our file. That takes time, so it happens only before the first installation.
+list_missing_nginx_parts() {
     local include=${conf[nginx_include]-} config directory
     [[ $include && ! $root && ! -e $include && ! -e $host_dir/rootfs/etc/nginx/nginx.conf ]] || return 0
     config=$(nginx -T 2>/dev/null) || return 0
@@ -61,7 +95,8 @@ list_missing_nginx_parts() { # only before the first installation, because it st
     fi
 }
 
-list_wrong_envoy() { # The agent sends an older one no configuration, and `consul connect envoy` refuses a newer one.
+# The agent sends no configuration to an Envoy that is too old, and `consul connect envoy` refuses one that is too new.
+list_wrong_envoy_version() {
     local oldest newest output
     [[ ${conf[envoy]-} && ! $root ]] && hash envoy 2>/dev/null || return 0
     read -r oldest newest <<<"${conf[envoy]}"
@@ -71,65 +106,4 @@ list_wrong_envoy() { # The agent sends an older one no configuration, and `consu
     elif ((BASH_REMATCH[2] < oldest || BASH_REMATCH[2] > newest)); then
         echo "Envoy 1.$oldest to 1.$newest for Consul $version. Replace Envoy ${BASH_REMATCH[1]}."
     fi
-}
-
-list_missing() {
-    list_missing_programs
-    [[ $subcommand == check || $subcommand == apply ]] || return 0
-    if [[ ! $has_service_manager && ! $root && ! ${conf[pool]-} ]]; then
-        echo "a running ${service_manager/#@(nginx|haproxy)/systemd}. Start it, or set consul.service_manager."
-    fi
-    list_missing_units
-    list_wrong_family
-    list_missing_nginx_parts
-    list_wrong_envoy
-    if [[ ${conf[install]-} == external && ! $root && ! -e $binary ]]; then
-        echo "$binary. Install Consul $version, because the inventory has consul.install: external."
-    fi
-}
-
-check_requirements() { # before anything changes
-    local missing
-    missing=$(list_missing)
-    [[ $missing ]] || return 0
-    [[ $subcommand == check ]] || fail "lacks ${missing//$'\n'/$'\n'$node: lacks }"
-    report_each lacks "$missing" "$node: lacks "
-    report_summary 'not compared'
-    exit 3
-}
-
-# --- SELinux: a confined proxy may not use Consul's ports by default ---
-
-list_selinux_commands() { # that are still required
-    local name protocol port labels
-    selinuxenabled 2>/dev/null || return 0
-    for name in ${conf[selinux_boolean]}; do
-        if [[ $(getsebool "$name" 2>&1) != *'> on' ]]; then echo "setsebool -P $name on"; fi
-    done
-    [[ ${conf[selinux_port]-} ]] || return 0
-    labels=$(semanage port -l 2>/dev/null) || true
-    while read -r protocol port; do
-        if grep -qE "^http_port_t +$protocol .* $port(,|\$)" <<<"$labels"; then
-            continue
-        elif grep -qE " $protocol .* $port(,|\$)" <<<"$labels"; then
-            echo "semanage port -m -t http_port_t -p $protocol $port"
-        else
-            echo "semanage port -a -t http_port_t -p $protocol $port"
-        fi
-    done <<<"${conf[selinux_port]}"
-}
-
-configure_selinux() { # check|apply
-    local words
-    [[ ${conf[selinux_boolean]-} && ! $root ]] || return 0
-    while read -ra words; do
-        # A port that has a label belongs to another service, which a new label could break.
-        if [[ ${words[2]} == -m ]] || ! hash "${words[0]}" 2>/dev/null; then
-            if [[ $1 == check ]]; then report_each manual "For SELinux, run \`${words[*]}\`."; fi
-        elif [[ $1 == check ]]; then
-            add_problem "SELinux needs \`${words[*]}\`"
-        elif ! "${words[@]}" &>/dev/null; then
-            report_each manual "For SELinux, run \`${words[*]}\`."
-        fi
-    done < <(list_selinux_commands)
 }

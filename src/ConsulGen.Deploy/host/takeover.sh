@@ -1,6 +1,14 @@
-# --- An agent that ran before ConsulGen ---
+# Takes over a Consul agent that ConsulGen didn't install: finds the service that runs it, decides which of its files
+# must go, and archives them. "Old" refers to that agent.
+#
+# Globals read: conf (install.conf), installed (the record of the last run),
+#   process (PID:START_TIME of the running service), root (the path prefix of an image), changed_directories,
+#   changed_files, config_dir, data_dir, has_service_manager, is_takeover, kind_of, node, old_data_dir, service,
+#   service_manager, source_of, unit, wanted_paths, work_dir
+# Globals set: old_service, old_service_manager, removed_files
 
-find_old_pid() { # prints the process that has our data_dir open
+# Prints the ID of the `consul agent` process that has data_dir open, or nothing.
+read_pid_using_data_dir() {
     local path file
     for path in $(grep -lszx agent /proc/[0-9]*/cmdline || true); do
         for file in "${path%/*}"/fd/*; do
@@ -12,9 +20,10 @@ find_old_pid() { # prints the process that has our data_dir open
     done
 }
 
-check_pid_command() { # With a wrong one, a server that runs would count as stopped, and no gate would protect it.
+# Fails if the user's pid command is wrong. A running server would count as stopped, and restart without a quorum check.
+check_pid_command() {
     local pid
-    pid=$(data_dir=$old_data_dir find_old_pid)
+    pid=$(data_dir=$old_data_dir read_pid_using_data_dir)
     if [[ $pid && $pid != "${process%:*}" ]]; then
         fail "Consul runs as process $pid, but \`consul.service_manager.pid\` doesn't print that. Correct the command."
     elif [[ $process ]] && ! grep -qszx agent "/proc/${process%:*}/cmdline"; then
@@ -22,44 +31,53 @@ check_pid_command() { # With a wrong one, a server that runs would count as stop
     fi
 }
 
-find_stopped_service() { # Its unit would start it at the next boot.
+# Sets old_service to an enabled systemd unit that would start an agent with our data_dir at the next boot, if any.
+read_stopped_old_service() {
     local file command configs
     for file in /etc/systemd/system/*.wants/*.service; do
         grep -qs consul "$file" || continue
         file=${file##*/}
         command=$(systemctl show -p ExecStart -- "$file" | grep 'consul.* agent ') || continue
+        # Search the unit's command line, and the files that its -config-dir and -config-file options name.
         mapfile -t configs < <(grep -oE 'config-(dir|file)[= ][^ ]+' <<<"$command" | sed 's/^[^= ]*.//')
         grep -rqsE "data[-_]dir[\" =:]+$data_dir/?[\" ]" -- - "${configs[@]}" <<<"$command" || continue
-        old_service_manager=systemd old_service=${file%.service}
+        old_service_manager=systemd
+        old_service=${file%.service}
     done
 }
 
-find_old_service() { # sets old_service_manager, old_service and process to what runs the agent with our data
+# Sets old_service_manager, old_service and process to what runs the old agent.
+read_old_service() {
     local pid
-    pid=$(find_old_pid)
+    pid=$(read_pid_using_data_dir)
     if [[ ! $pid ]]; then
-        find_stopped_service
-        with_old_service find_process
+        read_stopped_old_service
+        with_old_service read_process
         return
     fi
-    find_process "$pid"
-    if [[ $service_manager == commands && $(control pid 2>/dev/null) == "$pid" ]]; then return; fi
+    read_process "$pid"
+    if [[ $service_manager == commands && $(control_service pid 2>/dev/null) == "$pid" ]]; then
+        return
+    fi
+    # supervisor puts the program's name into its environment.
     old_service_manager=supervisor
     old_service=$(tr '\0' '\n' <"/proc/$pid/environ" | sed -n 's/^SUPERVISOR_GROUP_NAME=//p')
     if [[ ! $old_service ]]; then
+        # systemd names the process's cgroup (version 1 or 2) after its unit. The units of user sessions don't count.
         old_service_manager=systemd
         old_service=$(sed -n '\,/user@,d; s,^\(0:\|.*:name=systemd\):.*/\(.*\)\.service$,\2,p' "/proc/$pid/cgroup")
         old_service=${old_service%%$'\n'*}
     fi
     [[ $old_service != @(*consul*|"$service") ]] || return 0
     # An agent that somebody started by hand can be in the unit of sshd or cron.
-    if [[ $old_service == @(|rc-local) || $(with_old_service control pid) != "$pid" ]]; then
+    if [[ $old_service == @(|rc-local) || $(with_old_service control_service pid) != "$pid" ]]; then
         fail "Consul (process $pid) has no unit or supervisor program of its own. Stop it, then deploy this host.
 If another service manager runs it, put its commands into \`consul.service_manager\`."
     fi
 }
 
-list_old_service_files() { # its unit and drop-ins, or the file of its program
+# Prints the paths of the old systemd unit and its drop-ins, or of the supervisor file that defines the old program.
+list_old_service_files() {
     local main patterns path
     if [[ $old_service_manager == systemd ]]; then
         systemctl show -p FragmentPath,DropInPaths -- "$old_service.service" | cut -d= -f2- | tr ' ' '\n' |
@@ -69,16 +87,22 @@ list_old_service_files() { # its unit and drop-ins, or the file of its program
     for main in /etc/supervisor/supervisord.conf /etc/supervisord.conf; do
         [[ -f $main ]] || continue
         patterns=$(sed -n 's/^files *= *//p' "$main")
-        # shellcheck disable=SC2086 # patterns of files
+        # shellcheck disable=SC2086 # The shell must expand these patterns.
         for path in "$main" $(cd "${main%/*}" && realpath -qse $patterns 2>/dev/null); do
             if grep -qE "^\[program: *$old_service *\]" "$path"; then echo "$path"; fi
         done
     done
 }
 
-defines_services() { grep -qsE '(^|[{,[:space:]])"?(service|check)s?"?[[:space:]]*[:={]' "$1"; } # FILE, in HCL or JSON
+# The file can be in HCL or JSON.
+defines_services_or_checks() {
+    local file=$1
+    grep -qsE '(^|[{,[:space:]])"?(service|check)s?"?[[:space:]]*[:={]' "$file"
+}
 
-list_old_files() { # Consul would merge them with ours, or they would start it in the old way.
+# Adds the old service's files and the old configuration to removed_files, and notes what the user loses with them.
+# Otherwise, Consul would merge the old configuration with ours, or the old service would start it again.
+mark_old_files_for_removal() {
     local path files=() old=()
     if [[ $has_service_manager && $old_service_manager != commands ]]; then
         mapfile -t files < <(list_old_service_files)
@@ -90,33 +114,39 @@ list_old_files() { # Consul would merge them with ours, or they would start it i
         if [[ $old_service_manager != systemd && $(grep -c '^\[' "$path") != 1 ]]; then
             fail "$path has more than the program $old_service. Move that into a file of its own."
         fi
-        # Ours hides the unit of a package.
+        # A package's unit outside of /etc can stay, because our unit overrides it.
         if [[ $path == /etc/* || $path != *.service ]]; then old+=("$path"); fi
     done
-    if [[ ${kinds[$config_dir]-} ]]; then old+=("$root$config_dir"/{,.}*.{hcl,json}); fi
+    if [[ ${kind_of[$config_dir]-} ]]; then old+=("$root$config_dir"/{,.}*.{hcl,json}); fi
     for path in "${old[@]#"$root"}"; do
-        [[ ! ${kinds[$path]-} && ! -d $root$path ]] || continue
-        removed+=("$path")
-        if [[ $path == "$config_dir"/* ]] && defines_services "$root$path"; then
+        [[ ! ${kind_of[$path]-} && ! -d $root$path ]] || continue
+        removed_files+=("$path")
+        if [[ $path == "$config_dir"/* ]] && defines_services_or_checks "$root$path"; then
             add_problem "the services and checks of $path stop working, unless the inventory has them"
         fi
     done
     if [[ $old_service_manager/$old_service != "$service_manager/$service" ]]; then
         add_problem "the $old_service_manager service $old_service will be stopped and disabled"
     fi
-    if [[ ${files[*]} && $old_service_manager == "$service_manager" ]]; then compare_directives "${files[@]}"; fi
+    if [[ ${files[*]} && $old_service_manager == "$service_manager" ]]; then
+        compare_directives "${files[@]}"
+    fi
 }
 
-list_directives() { sed -nE 's/ +;.*//; s/^ *([A-Za-z_]+) *= */\1=/p' "$@" | sort -u; } # FILE...
+# Prints the sorted NAME=VALUE lines of these systemd or supervisor files, without comments.
+list_directives() {
+    sed -nE 's/ +;.*//; s/^ *([A-Za-z_]+) *= */\1=/p' "$@" | sort -u
+}
 
-compare_directives() { # FILE...: shows the operator what differs. Only names, because values can be secrets.
-    local names
-    names=$(sort <(list_directives "$@") <(list_directives "${sources[${conf[unit_file]}]}") | uniq -u | cut -d= -f1 |
-        uniq)
+# Notes the directives in which these old files differ from our unit. It omits their values, which can be secrets.
+compare_directives() {
+    local new_unit=${source_of[${conf[unit_file]}]} names
+    names=$(sort <(list_directives "$@") <(list_directives "$new_unit") | uniq -u | cut -d= -f1 | uniq)
     if [[ $names ]]; then add_problem "these settings of $service change: ${names//$'\n'/ }"; fi
 }
 
-# After a restart, the agent joins the members in Serf's snapshot, also if they belong to another cluster.
+# Reports up to 20 members from Serf's snapshot. The agent rejoins them after a restart, even if they belong to another
+# cluster. The snapshot is a log with the lines "alive: NAME ADDRESS:PORT", "not-alive: NAME" and "leave".
 report_known_members() {
     local event name address names
     local -A members=()
@@ -124,10 +154,13 @@ report_known_members() {
     while read -r event name; do
         case $event in
             alive:)
-                address=${name##* } name=${name% *}
+                address=${name##* }
+                name=${name% *}
                 address=${address%:*}
-                address=${address//[][]/}
-                if [[ $name && $name != "$node" && $address != "${conf[address]}" ]]; then members[$name]=$address; fi
+                address=${address//[][]/} # An IPv6 address has brackets.
+                if [[ $name && $name != "$node" && $address != "${conf[address]}" ]]; then
+                    members[$name]=$address
+                fi
                 ;;
             not-alive:) members[${name:-?}]='' ;;
             leave) members=() ;;
@@ -136,20 +169,23 @@ report_known_members() {
     mapfile -t -n 20 names < <(for name in "${!members[@]}"; do
         if [[ ${members[$name]} ]]; then printf '%s\n' "$name"; fi
     done | sort)
-    for name in "${names[@]}"; do report knows "$name ${members[$name]}"; done
+    for name in "${names[@]}"; do
+        report knows "$name ${members[$name]}"
+    done
 }
 
-# The first run saves all that it replaces or removes, also without a running agent. Later runs add the files that
-# become ours only then, such as certificates. So the archive has what an undo of the takeover needs.
+# Saves the user's own files in UNIT.before.tar, so that the user can undo a takeover. The first run saves all that it
+# replaces or removes. Later runs append the files that ConsulGen starts to manage only then, such as certificates.
 archive_old_files() {
-    local path old_files=() archive=$STATE_DIR/$unit.before.tar candidates=("${changed[@]}")
+    local path old_files=() archive=$STATE_DIR/$unit.before.tar candidates=("${changed_files[@]}")
     [[ ! ${installed[node]-} || -e $root$archive ]] || return 0
-    if [[ $is_takeover || ${installed[node]-} ]]; then candidates=("${paths[@]}"); fi
-    for path in "${candidates[@]}" "${removed[@]}"; do
-        [[ ${kinds[$path]-} != @(link|directory|parent) && ${installed[file]-}$'\n' != *" $path"$'\n'* ]] || continue
+    if [[ $is_takeover || ${installed[node]-} ]]; then candidates=("${wanted_paths[@]}"); fi
+    for path in "${candidates[@]}" "${removed_files[@]}"; do
+        [[ ${kind_of[$path]-} != @(link|directory|parent) ]] || continue
+        if is_installed_file "$path"; then continue; fi
         if [[ -e $root$path ]]; then old_files+=(".$path"); fi
     done
-    # A takeover that replaces nothing leaves an empty archive, for those later files and for the undo.
+    # A takeover that replaces nothing still creates the archive, so that later runs can append to it.
     [[ ${old_files[*]} || ($is_takeover && ! ${installed[node]-}) ]] || return 0
     if [[ ${installed[node]-} ]]; then
         cp "$root$archive" "$work_dir/before"

@@ -1,12 +1,47 @@
-# --- The firewall, the backup, and other units beside the service ---
-# install.conf has a line `extra_unit=NAME KIND` for each. A dedicated unit runs only for us, so it stops when our files
-# go. A shared one then restarts. A oneshot unit only applies its files, and doesn't stay active.
+# Manages the systemd units that a host has besides its main service, and loads the firewall, which is one of them.
+#
+# install.conf has a line extra_unit=NAME KIND for each. The kinds are:
+#   dedicated  The unit exists only for our files, like a proxy. It stops when they are removed.
+#   shared     The unit belongs to another package, like a DNS resolver. It restarts when our files are removed.
+#   oneshot    The unit only applies its files, and doesn't stay active.
+#
+# Globals read: installed (the record of the last run), option (the command line),
+#   process (PID:START_TIME of the running service), root (the path prefix of an image), has_service_manager, service,
+#   service_manager, state_dir, unit
+# Globals set: conf (install.conf), stale_units (the units to restart), changed_files
 
-describe_unit_failure() { # UNIT
-    echo "$1 failed: $(describe_log "$(journalctl -u "$1" --since "-$((SECONDS + 2))s" -o cat --no-pager)")"
+# The subcommand firewall installs and loads only the firewall's rules.
+run_firewall() {
+    if is_other_host_installed; then fail_for_other_host; fi
+    if [[ ${conf[firewall]-} ]]; then
+        add_wanted_files
+        changed_files=("${conf[firewall_rules]}")
+        validate_firewall
+        write_changed_files
+    fi
+    load_firewall_and_report
 }
 
-describe_firewall() { # a checksum of the loaded rules, and the temporary addresses that they must have
+# The subcommand admit is for a host that the inventory no longer has. New hosts must reach it until it has left.
+run_admit() {
+    use_installed_service_or_exit
+    conf[firewall]=${installed[firewall]}
+    conf[firewall_name]=${installed[firewall_name]}
+    load_firewall_and_report
+}
+
+load_firewall_and_report() {
+    if [[ $has_service_manager && ${conf[firewall]-} ]]; then
+        load_firewall 2>/dev/null || fail "$(describe_unit_failure "$unit-firewall.service")"
+        report_summary 'firewall rules loaded'
+    else
+        report_summary 'no firewall to load'
+    fi
+}
+
+# Prints a checksum of the loaded rules, and the addresses of --admit. If either changes, the rules must be loaded
+# again.
+read_firewall_fingerprint() {
     case ${conf[firewall]} in
         nftables) nft --stateless list table inet "${conf[firewall_name]}" ;;
         ufw) ufw status verbose | grep -e ^Status -e ^Default -e "# ${conf[firewall_name]}\$" ;;
@@ -15,6 +50,7 @@ describe_firewall() { # a checksum of the loaded rules, and the temporary addres
     echo "admit=${option[admit]-}"
 }
 
+# Loads the installed rules, adds temporary rules for the addresses of --admit, and saves the fingerprint of the result.
 load_firewall() {
     local name=$unit-firewall.service addresses=${option[admit]-} address family
     systemctl enable --quiet "$name" 2>/dev/null || return 1
@@ -28,50 +64,64 @@ load_firewall() {
             firewalld) firewall-cmd "--add-rich-rule=rule family=ipv$family source address=$address accept" ;;
         esac >/dev/null || return 1
     done
-    describe_firewall >"$state_dir/$unit.firewall"
+    read_firewall_fingerprint >"$state_dir/$unit.firewall"
     sync_paths "$state_dir/$unit.firewall"
 }
 
-unload_firewall() { # TOOL NAME, after its files are gone. The unit of nftables has deleted its table itself.
+# Removes the loaded rules after their files are gone. With nftables, stopping the unit has already done that.
+unload_firewall() {
+    local tool=$1 name=$2
     local rule
-    if [[ $1 == firewalld ]]; then
+    if [[ $tool == firewalld ]]; then
         firewall-cmd --reload >/dev/null
-    elif [[ $1 == ufw ]]; then
-        ufw show added | sed -n "s/^ufw \(.*\) comment '$2'\$/\1/p" |
+    elif [[ $tool == ufw ]]; then
+        ufw show added | sed -n "s/^ufw \(.*\) comment '$name'\$/\1/p" |
             while read -ra rule; do ufw --force delete "${rule[@]}" >/dev/null; done
     fi
 }
 
-reload_systemd() { if [[ -d /run/systemd/system ]]; then systemctl daemon-reload; fi; }
+reload_systemd() {
+    if [[ -d /run/systemd/system ]]; then systemctl daemon-reload; fi
+}
 
-start_extra_unit() { # NAME
-    if [[ $1 == "$unit-firewall.service" ]]; then
+# Enables the unit, and starts or restarts it.
+start_extra_unit() {
+    local name=$1
+    if [[ $name == "$unit-firewall.service" ]]; then
         load_firewall
     else
-        systemctl enable --quiet "$1" && systemctl restart "$1"
+        systemctl enable --quiet "$name" && systemctl restart "$name"
     fi &>/dev/null
 }
 
-enable_extra_units() { # in the image of a pool
+enable_extra_units_in_image() {
     local name output
     while read -r name _; do
         output=$(systemctl --root "$root/" enable "$name" 2>&1) || fail "cannot enable $name: $output"
     done <<<"${conf[extra_unit]}"
 }
 
-list_other_units() { grep -vFx -e "$2" <<<"$1" || true; } # LINES OTHER-LINES: those that only the first list has
+# Prints the lines of the first list that the second list lacks.
+subtract_lines() {
+    local lines=$1 lines_to_omit=$2
+    grep -vFx -e "$lines_to_omit" <<<"$lines" || true
+}
 
-release_units() { # dedicated|shared LINES: dedicated ones before their files are removed, shared ones afterwards
+# Stops the dedicated units, or restarts the shared units, of a list of "NAME KIND" lines.
+# Call it for dedicated units before their files are removed, and for shared units afterwards.
+release_units() {
+    local selected_kind=$1 units=$2
     local name kind
     [[ $has_service_manager ]] || return 0
     while read -r name kind; do
-        case $1:$kind in
+        case $selected_kind:$kind in
             dedicated:dedicated) systemctl disable --quiet --now "$name" && systemctl reset-failed "$name" ;;
             shared:shared) systemctl try-restart "$name" ;;
         esac 2>/dev/null || true
-    done <<<"$2"
+    done <<<"$units"
 }
 
+# Adds to stale_units each unit that is disabled or stopped, and the firewall's unit if its loaded rules differ.
 compare_units() {
     local names=() name kind key value loaded
     local -A state=()
@@ -98,50 +148,9 @@ compare_units() {
     done < <(systemctl show -p Id,ActiveState,UnitFileState -- "${names[@]}" && echo)
     contains "$unit-firewall.service" "${names[@]}" || return 0
     read_text "$state_dir/$unit.firewall" loaded
-    if [[ ${loaded%$'\n'} != "$(describe_firewall)" ]]; then
+    if [[ ${loaded%$'\n'} != "$(read_firewall_fingerprint)" ]]; then
         add_problem 'the loaded firewall rules are out of date'
         report stale_firewall yes
         stale_units[$unit-firewall.service]=1
     fi
-}
-
-has_backup() {
-    local files=("${conf[backup_dir]}/${conf[datacenter]}"-*Z-"$node"{,.????????}.snap)
-    [[ ${files[*]} ]]
-}
-
-changes_backup() { # Its script, its token or the agent's sandbox can make snapshots fail.
-    local path
-    for path in "${changed[@]}"; do
-        if [[ ${kinds[$path]} == secret_file || ${effects[$path]} == restart || $path == "${conf[backup]-}" ]]; then
-            return 0
-        fi
-    done
-    return 1
-}
-
-is_backup_proven() {
-    [[ -e $state_dir/$unit.backup ]] || return 1
-    [[ $service_manager != systemd ]] || ! systemctl is-failed --quiet "$unit-backup.service"
-}
-
-prove_backup() { # A server that isn't the leader may succeed without saving anything.
-    local output
-    rm -f "$state_dir/$unit.backup"
-    if [[ $service_manager != systemd ]]; then
-        output=$("${conf[backup]}" 2>&1) || fail "the backup failed: $output"
-    else
-        systemctl start "$unit-backup.service" 2>/dev/null || fail "$(describe_unit_failure "$unit-backup.service")"
-    fi
-    : >"$state_dir/$unit.backup"
-}
-
-report_backup() { # [IS-PREVIEW]
-    [[ $has_service_manager && ${conf[backup]-} ]] || return 0
-    if [[ ! ${1-} && ${option[backup]-} ]]; then
-        if ! is_backup_proven || ! has_backup; then prove_backup; fi
-    elif ! is_backup_proven || { [[ ${1-} ]] && changes_backup; }; then
-        report backup unproven
-    fi
-    if has_backup; then report has_backup yes; fi
 }

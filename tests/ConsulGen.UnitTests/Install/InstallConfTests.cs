@@ -76,8 +76,8 @@ public sealed partial class InstallConfTests
         );
     }
 
-    /// <summary><c>conf[KEY]</c>, or <c>grep -e ^KEY=</c> on the file itself.</summary>
-    [GeneratedRegex(@"(?:\bconf\[|-e \^(?=.*/install\.conf))(\w+)[\]=]")]
+    /// <summary><c>conf[KEY]</c>.</summary>
+    [GeneratedRegex(@"\bconf\[(\w+)\]")]
     private static partial Regex ShellKey();
 
     /// <summary>A loop over names with <c>conf[$name]</c> or <c>conf[${name}_suffix]</c> in its body.</summary>

@@ -18,14 +18,14 @@ readonly RECOVERY_SECONDS=120 # for the restarted agent, besides check_seconds
 readonly LEADER_SECONDS=10    # The leader lets the other servers go first, which saves elections.
 readonly SYNC_SECONDS=5       # for an agent to update the catalog
 
-obstacle='' reply=''         # why the agent has to wait, and the output of the last ask_cluster
+obstacle='' reply=''         # why the agent has to wait, and the output of the last call_cluster
 lock_index='' lock_holder='' # ModifyIndex and value, at the last read
-has_turn=''
+holds_restart_lock=''
 healthy_before='' # what passed its checks before the restart, one in each line: "the node", and its services
 passing_since=''
 declare -A instances_before=() # on how many nodes each service passed that an application has registered here
 
-find_turn_token() { # The installed token can be revoked, or be older than its policy for restarts.
+read_lock_token() { # The installed token can be revoked, or be older than its policy for restarts.
     local reference path
     while read -r reference path; do
         if [[ $reference == "${conf[agent_token]-none}" ]]; then
@@ -33,11 +33,11 @@ find_turn_token() { # The installed token can be revoked, or be older than its p
             return 0
         fi
     done <<<"${conf[source]-}"
-    find_agent_token
+    read_installed_agent_token
 }
 
-ask_cluster() { # ARGUMENT... of the command consul
-    if reply=$(CONSUL_HTTP_TOKEN=$(find_turn_token) ask_agent 15 "$@"); then return 0; fi
+call_cluster() { # ARGUMENT... of the command consul
+    if reply=$(CONSUL_HTTP_TOKEN=$(read_lock_token) call_agent 15 "$@"); then return 0; fi
     obstacle="'consul $1 $2' fails: ${reply:-no answer}"
     if [[ $reply == *'response code: 403'* ]]; then
         obstacle+=". With 'deploy.hosts: external', 'consulgen apply' gives the agent the policy restart-${role}s"
@@ -47,8 +47,9 @@ ask_cluster() { # ARGUMENT... of the command consul
 
 read_lock() {
     local name value
-    lock_index=0 lock_holder=''
-    if ! ask_cluster kv get -detailed "${exported[lock]}"; then
+    lock_index=0
+    lock_holder=''
+    if ! call_cluster kv get -detailed "${export_conf[lock]}"; then
         [[ $reply == *'No key exists'* ]] || return 1
     fi
     while read -r name value; do
@@ -60,12 +61,12 @@ read_lock() {
 }
 
 write_lock() { # [HOLDER]. Without other flags, Consul would keep the index of a key that gets the same value.
-    ask_cluster kv put -cas -modify-index="$lock_index" -flags="$lock_index" "${exported[lock]}" "$@"
+    call_cluster kv put -cas -modify-index="$lock_index" -flags="$lock_index" "${export_conf[lock]}" "$@"
 }
 
 holds_lock() {
     read_lock || return 1
-    [[ $lock_holder != "${exported[node_name]}" ]] || return 0
+    [[ $lock_holder != "${export_conf[node_name]}" ]] || return 0
     obstacle="another $role has taken the lock"
     return 1
 }
@@ -73,15 +74,15 @@ holds_lock() {
 renew_lock() { holds_lock && write_lock "$lock_holder"; }
 
 # Renews the lock while proxies restart, because several of them can outlast a lease.
-keep_turn() {
+renew_lock_if_held() {
     # The agent already runs with the files that conf describes, so its API may have moved.
     local -A installed=([api]=${conf[api]-} [ca]=${conf[ca]-} [cert]=${conf[cert]-} [key]=${conf[key]-})
-    if [[ $has_turn ]]; then renew_lock || true; fi
+    if [[ $holds_restart_lock ]]; then renew_lock || true; fi
 }
 
 release_lock() {
     read_lock || return 1
-    [[ $lock_holder != "${exported[node_name]}" ]] || write_lock
+    [[ $lock_holder != "${export_conf[node_name]}" ]] || write_lock
 }
 
 acquire_lock() { # SECONDS for which it must have been free
@@ -90,12 +91,14 @@ acquire_lock() { # SECONDS for which it must have been free
         retry $ELECTION_SECONDS read_lock || return 1
         if [[ $lock_index != "$seen_index" ]]; then seen_index=$lock_index seen_at=$SECONDS; fi
         case $lock_holder in
-            "${exported[node_name]}") required=0 ;;
+            "${export_conf[node_name]}") required=0 ;;
             '') required=$1 ;;
             *) required=$LEASE_SECONDS ;;
         esac
         obstacle="it is the turn of ${lock_holder:-another $role}"
-        if ((SECONDS - seen_at >= required)) && write_lock "${exported[node_name]}"; then return 0; fi
+        if ((SECONDS - seen_at >= required)) && write_lock "${export_conf[node_name]}"; then
+            return 0
+        fi
         sleep 3
     done
     return 1
@@ -104,7 +107,7 @@ acquire_lock() { # SECONDS for which it must have been free
 # Sets reply to a line for each server: leader|voter|non-voter, whether it is healthy, its last Raft index and its name.
 read_servers() {
     local label value name status is_healthy lines=''
-    ask_cluster operator autopilot state || return 1
+    call_cluster operator autopilot state || return 1
     while IFS=: read -r label value; do
         value=${value##+( )}
         case ${label##+( )} in
@@ -121,7 +124,7 @@ is_leader() {
     local status name
     [[ $role == server ]] && read_servers || return 1
     while read -r status _ _ name; do
-        if [[ $status == leader && $name == "${exported[node_name]}" ]]; then return 0; fi
+        if [[ $status == leader && $name == "${export_conf[node_name]}" ]]; then return 0; fi
     done <<<"$reply"
     return 1
 }
@@ -129,13 +132,13 @@ is_leader() {
 # Autopilot calls a dead server healthy for some seconds, then drops it, and calls the rest healthy. So only servers
 # count that have replicated the lock, and the export says how many voters there should be.
 has_quorum_without_agent() {
-    local expected=${exported[voters]}
+    local expected=${export_conf[voters]}
     local status is_healthy index name voters=0 others=0
     read_servers || return 1
     while read -r status is_healthy index name; do
         [[ $status == @(leader|voter) ]] || continue
         voters=$((voters + 1))
-        if [[ $name != "${exported[node_name]}" && $is_healthy == true ]] && ((index >= lock_index)); then
+        if [[ $name != "${export_conf[node_name]}" && $is_healthy == true ]] && ((index >= lock_index)); then
             others=$((others + 1))
         fi
     done <<<"$reply"
@@ -148,16 +151,18 @@ is_healthy_server() { # INDEX that it must have replicated
     local status is_healthy index name
     read_servers || return 1
     while read -r status is_healthy index name; do
-        [[ $name == "${exported[node_name]}" && $is_healthy == true ]] || continue
-        if [[ $status == @(leader|voter) || ! ${exported[votes]-} ]] && ((index >= $1)); then return 0; fi
+        [[ $name == "${export_conf[node_name]}" && $is_healthy == true ]] || continue
+        if [[ $status == @(leader|voter) || ! ${export_conf[votes]-} ]] && ((index >= $1)); then
+            return 0
+        fi
     done <<<"$reply"
     obstacle="it isn't a healthy voter"
     return 1
 }
 
 are_servers_upgraded() {
-    local name status type build upgraded=0 voters=${exported[voters]}
-    ask_cluster members -status 'alive|failed' || return 1
+    local name status type build upgraded=0 voters=${export_conf[voters]}
+    call_cluster members -status 'alive|failed' || return 1
     while read -r name _ status type build _; do
         [[ $type == server ]] || continue
         if is_older_version "${build%%[!0-9.]*}" "$version"; then
@@ -174,7 +179,7 @@ declare -A critical=() # the keys are NODE/SERVICE, and NODE/ for a check of the
 
 read_critical_checks() {
     local label value name=''
-    ask_cluster watch -type=checks -state=critical || return 1
+    call_cluster watch -type=checks -state=critical || return 1
     critical=()
     while IFS='"' read -r _ label _ value _; do
         case $label in
@@ -187,7 +192,7 @@ read_critical_checks() {
 is_passing() { [[ ! ${critical[$1/]-}${critical[$1/$2]-} ]]; } # NODE SERVICE
 
 read_own_services() { # into reply
-    ask_cluster catalog services -node="${exported[node_name]}" || return 1
+    call_cluster catalog services -node="${export_conf[node_name]}" || return 1
     if [[ $reply == 'No services match'* ]]; then reply=''; fi
 }
 
@@ -195,11 +200,12 @@ other_instances=0 healthy_instances=0 # of a service, on other nodes
 
 count_other_instances() { # SERVICE
     local name
-    ask_cluster catalog nodes -service="$1" || return 1
-    other_instances=0 healthy_instances=0
+    call_cluster catalog nodes -service="$1" || return 1
+    other_instances=0
+    healthy_instances=0
     [[ $reply != 'No nodes match'* ]] || return 0
     while read -r name _; do
-        [[ $name != "${exported[node_name]}" ]] || continue
+        [[ $name != "${export_conf[node_name]}" ]] || continue
         other_instances=$((other_instances + 1))
         if is_passing "$name" "$1"; then healthy_instances=$((healthy_instances + 1)); fi
     done <<<"${reply#*$'\n'}"
@@ -225,9 +231,9 @@ can_spare_agent() { # ACTION
     local name
     read_critical_checks && read_own_services || return 1
     healthy_before=''
-    if is_passing "${exported[node_name]}" ''; then healthy_before=$'the node\n'; fi
+    if is_passing "${export_conf[node_name]}" ''; then healthy_before=$'the node\n'; fi
     while IFS= read -r name; do
-        if [[ $name && $name != consul ]] && is_passing "${exported[node_name]}" "$name"; then
+        if [[ $name && $name != consul ]] && is_passing "${export_conf[node_name]}" "$name"; then
             can_spare_instance "$name" || return 1
             healthy_before+=$name$'\n'
         fi
@@ -239,10 +245,10 @@ are_services_back() {
     local name registered wanted
     read_critical_checks && read_own_services || return 1
     mapfile -t registered <<<"$reply"
-    mapfile -t wanted <<<"${exported[service]-}"
+    mapfile -t wanted <<<"${export_conf[service]-}"
     while IFS= read -r name; do
         [[ $name ]] || continue
-        if ! is_passing "${exported[node_name]}" "$name"; then
+        if ! is_passing "${export_conf[node_name]}" "$name"; then
             obstacle="$name fails its health checks"
             return 1
         elif contains "$name" "${registered[@]}"; then
@@ -258,7 +264,7 @@ are_services_back() {
 
 # The catalog can still have the results from before the restart, and a check can start as passing.
 has_recovered() { # INDEX that a server must have replicated
-    local check_seconds=${exported[check_seconds]}
+    local check_seconds=${export_conf[check_seconds]}
     renew_lock || true # Without the lock, the agent must recover all the same.
     if ! are_services_back || { [[ $role == server ]] && ! is_healthy_server "$1"; }; then
         passing_since=''
@@ -270,7 +276,7 @@ has_recovered() { # INDEX that a server must have replicated
 }
 
 await_recovery() { # SETTINGS: the file with the address of the agent's API
-    local check_seconds=${exported[check_seconds]}
+    local check_seconds=${export_conf[check_seconds]}
     local -A installed=()
     read_settings "$1" installed
     passing_since=''
@@ -280,8 +286,8 @@ await_recovery() { # SETTINGS: the file with the address of the agent's API
 
 may_restart_now() { can_spare_agent "$1" && renew_lock; } # ACTION. A write can fail while a server restarts.
 
-take_turn() { # ACTION of the agent. Unless that is restart, only a proxy restarts.
-    local patience=0 voters=${exported[voters]}
+acquire_lock_if_safe() { # ACTION of the agent. Unless that is restart, only a proxy restarts.
+    local patience=0 voters=${export_conf[voters]}
     if [[ $role == server && $1 == restart ]] && ((voters < 3)); then
         obstacle='with fewer than three servers, each restart is an outage'
         return 1
@@ -294,30 +300,30 @@ take_turn() { # ACTION of the agent. Unless that is restart, only a proxy restar
     if is_leader; then patience=$LEADER_SECONDS; fi
     acquire_lock $patience || return 1
     if retry $ELECTION_SECONDS holds_lock && retry $ELECTION_SECONDS may_restart_now "$1"; then
-        has_turn=1
+        holds_restart_lock=1
     else
-        (end_turn) # It must not replace the obstacle.
+        (release_lock_or_warn) # It must not replace the obstacle.
         return 1
     fi
 }
 
-end_turn() {
+release_lock_or_warn() {
     local -A installed=()
-    read_settings "$old_record" installed
-    if [[ ! ${installed[node]-} ]]; then read_settings "$record" installed; fi
-    has_turn=''
+    read_settings "$old_record_file" installed
+    if [[ ! ${installed[node]-} ]]; then read_settings "$record_file" installed; fi
+    holds_restart_lock=''
     retry $ELECTION_SECONDS release_lock || warn "the lock stays for $LEASE_SECONDS s, because $obstacle"
 }
 
-end_turn_after_rollback() {
-    if await_recovery "$old_record"; then
-        end_turn
+release_lock_after_rollback() {
+    if await_recovery "$old_record_file"; then
+        release_lock_or_warn
     else
-        has_turn=''
+        holds_restart_lock=''
         warn "the lock stays for $LEASE_SECONDS s, because $obstacle"
     fi
 }
 
-takes_turns() { [[ ${option[restart-when-safe]-} && $role != load_balancer ]]; }
+restarts_only_when_safe() { [[ ${option[restart-when-safe]-} && $role != load_balancer ]]; }
 
 describe_obstacle() { echo "a restart isn't safe now: $obstacle. Try again later. To restart anyway, use --restart."; }

@@ -1,0 +1,71 @@
+# Sends requests to the local agent with the command `consul`, and implements the subcommand ping.
+#
+# Globals read: installed (the record of the last run), binary, config_dir
+
+# Usage: [CONSUL_HTTP_TOKEN=TOKEN] call_agent SECONDS ARGUMENT...
+# Runs `consul ARGUMENT...` against the agent, and prints its output and its errors. Returns 124 after the timeout.
+call_agent() {
+    local ca=CONSUL_CACERT
+    [[ ${installed[api]-} && -x $binary ]] || return 1
+    if [[ -d ${installed[ca]-} ]]; then ca=CONSUL_CAPATH; fi
+    env CONSUL_HTTP_ADDR="${installed[api]}" "$ca=${installed[ca]-}" CONSUL_CLIENT_CERT="${installed[cert]-}" \
+        CONSUL_CLIENT_KEY="${installed[key]-}" timeout "$1" "$binary" "${@:2}" 2>&1
+}
+
+# Prints the token with which the agent updates the catalog, or nothing if its installed files have none.
+read_installed_agent_token() {
+    local name file text pattern
+    for name in agent default; do
+        # This matches `tokens { NAME = "TOKEN"` in HCL, and the same in JSON.
+        pattern='tokens"?[ :=]*\{[^}]*[[:space:]"]'$name'"? *[:=] *"([^"]+)"'
+        for file in "$config_dir"/{secrets.json,consul.hcl,consul.json}; do
+            read_text "$file" text
+            if [[ $text =~ $pattern ]]; then
+                echo "${BASH_REMATCH[1]}"
+                return
+            fi
+        done
+    done
+}
+
+# Prints what Consul knows about the token. If Consul rejects it, prints the error and returns false.
+read_token_details() {
+    local token=$1
+    CONSUL_HTTP_TOKEN=$token call_agent 20 acl token read -self
+}
+
+# Lists the catalog's services, which only the leader can answer. That needs no token: the list is then empty.
+run_ping() {
+    local answer status=0
+    answer=$(call_agent 20 catalog services) || status=$?
+    if [[ $status == 0 ]]; then
+        report reaches_servers yes
+        require_valid_agent_token
+        report_summary 'reaches the servers'
+    elif [[ $status == 124 || $answer == *'response code: 500'* ]]; then
+        report reaches_servers no
+        report_summary 'its agent gets no answer from the servers'
+        exit $EXIT_DIFFERS
+    else
+        report reaches_servers unknown
+        if [[ $answer == *'ACL not found'* ]]; then require_valid_agent_token; fi
+        report_summary "can't query its agent"
+        exit $EXIT_DIFFERS
+    fi
+}
+
+# An agent without a valid token stays alive, but the catalog gets none of its changes.
+require_valid_agent_token() {
+    local token answer
+    token=$(read_installed_agent_token)
+    [[ $token ]] || return 0
+    if answer=$(read_token_details "$token"); then return; fi
+    if [[ $answer == *'ACL support disabled'* ]]; then
+        return
+    elif [[ $answer == *'response code: 403'* ]]; then
+        report_summary "Consul rejects the agent's token. Run 'consulgen apply', and install this host's latest files."
+    else
+        report_summary "can't tell whether Consul accepts the agent's token"
+    fi
+    exit $EXIT_DIFFERS
+}

@@ -1,0 +1,62 @@
+# The subcommand remove: stops the service, removes all that the record lists, and moves Consul's data aside.
+#
+# Globals read: conf (install.conf), installed (the record of the last run), option (the command line),
+#   root (the path prefix of an image), has_service_manager, node, old_data_dir, service_manager, state_dir
+
+run_remove() {
+    use_installed_service_or_exit
+    if [[ ${option[dry-run]-} ]]; then
+        report_summary 'would be removed'
+    else
+        remove_host
+        report_summary removed
+    fi
+}
+
+remove_host() {
+    local path other_records
+    if [[ $service_manager != nginx ]]; then stop_and_disable_service; fi # nginx can serve other sites too.
+    remove_fences_except
+    release_units dedicated "${installed[extra_unit]-}"
+    while read -r _ path; do
+        if [[ $path ]]; then remove_file_and_restore_original "$path"; fi
+    done <<<"${installed[file]-}"
+    remove_empty_directories "${installed[parent]-}"
+    release_units shared "${installed[extra_unit]-}"
+    if [[ $has_service_manager ]]; then
+        unload_old_service
+        reload_systemd
+        unload_firewall "${installed[firewall]}" "${installed[firewall_name]}"
+    fi
+    if [[ ${installed[backup_metric]-} ]]; then rm -f "$root${installed[backup_metric]}"; fi
+    move_data_aside
+    delete_old_unit_state
+    # The binaries stay if the machine has another host, or if the engine is about to install one (is_reused).
+    other_records=("$state_dir"/*.state)
+    if [[ ! ${other_records[*]} && ! ${conf[is_reused]-} ]]; then remove_machine_wide_files; fi
+    sync_paths "$state_dir" "$old_data_dir" /etc/systemd/system/*.wants
+}
+
+# Moves Consul's data to DATA_DIR.removed-XXXXXX, so that no agent starts with it, and deletes the secrets in it.
+move_data_aside() {
+    local aside
+    [[ $old_data_dir ]] || return 0
+    [[ -e $root$old_data_dir/serf || -e $root$old_data_dir/raft ]] || return 0
+    aside=$(mktemp -d "$root$old_data_dir.removed-XXXXXX")
+    move_data "$old_data_dir" "${aside#"$root"}"
+    # These files contain the gossip key and tokens.
+    rm -rf "$aside"/{serf/*.keyring,acl-tokens.json,auto-config.json,services,checks}
+    report data_moved "${aside#"$root"}" "$node: its data is in ${aside#"$root"}"
+}
+
+# Removes the binaries that the engine has copied and listed in the file "programs", and the engine's own state.
+# Snapshots stay, because they can be the last copy of the data.
+remove_machine_wide_files() {
+    local programs=() path link=$root${installed[binary]}
+    if [[ -e $state_dir/programs ]]; then mapfile -t programs <"$state_dir/programs"; fi
+    rm -f -- "${programs[@]/#/$root}" "$state_dir"/{programs,*.lock,*.deployment}
+    if [[ -L $link && ! -e $link ]]; then rm -f "$link"; fi
+    while IFS= read -r path; do
+        if [[ ! -e $root$path ]]; then remove_file_and_restore_original "$path"; fi
+    done < <(find "$state_dir/originals" ! -type d -printf '/%P\n' 2>/dev/null)
+}

@@ -1,0 +1,99 @@
+# Writes and reads the undo archive, a tar file with everything that rollback.sh needs to undo a change.
+#
+# Besides the old files, it contains notes with KEY=VALUE lines:
+#   service, service_manager, data_dir              their values before the change
+#   new_service, new_service_manager, new_data_dir  their values after it
+#   process, version, record   the process that ran before, its version of Consul, and the path of the old record
+#   is_enabled                 set if the service was stopped, but enabled
+#   admit, keyring             the options of the run
+#   new_file, new_directory, new_unit   each thing that the change adds, and a rollback removes
+#   old_unit                   each existing unit that the change restarts, and a rollback restarts again
+#
+# Globals read: conf (install.conf), installed (the record of the last run), option (the command line),
+#   process (PID:START_TIME of the running service), root (the path prefix of an image),
+#   stale_units (the units to restart), changed_directories, changed_files, data_dir, has_saved_tokens,
+#   has_service_manager, kind_of, old_data_dir, old_record_file, old_service, old_service_manager, record_file,
+#   removed_files, running_version, service, service_manager, state_dir, undo_archive, unit, wanted_paths, work_dir
+# Globals set: has_saved_undo
+
+# Paths in the archive start with "./", and are relative to root.
+save_undo_archive() {
+    local path notes=$STATE_DIR/$unit.new/list
+    local archived=(".$STATE_DIR" ".$notes")
+    local affected=("${changed_directories[@]}" "${changed_files[@]}" "${removed_files[@]}")
+    affected+=("${record_file#"$root"}" "${old_record_file#"$root"}")
+    while IFS= read -r path; do
+        if [[ $path ]]; then affected+=("$STATE_DIR/originals$path"); fi
+    done < <(list_originals && printf '%s\n' "${removed_files[@]}")
+    if [[ $has_saved_tokens ]]; then affected+=("$old_data_dir/acl-tokens.json"); fi
+    # The keyrings get an inner archive, which the agent's user packs and unpacks.
+    if [[ ${option[keyring]} == reset ]]; then
+        as_agent_user "$old_data_dir" tar -c --ignore-failed-read serf/{local,remote}.keyring \
+            >"$work_dir/keyring" 2>/dev/null
+        archived+=(".$STATE_DIR/$unit.new/keyring")
+    fi
+    print_undo_notes >"$root$notes"
+    for path in "${affected[@]}"; do
+        if [[ -e $root$path || -L $root$path ]]; then
+            archived+=(".$path")
+        else
+            echo "new_file=$path" >>"$root$notes"
+        fi
+    done
+    tar -C "$root/" --format=posix --no-recursion --hard-dereference -cf "$work_dir/undo" "${archived[@]}"
+    sync_paths "$work_dir/undo"
+    has_saved_undo=1
+    mv "$work_dir/undo" "$undo_archive"
+    sync_paths "$state_dir"
+}
+
+print_undo_notes() {
+    local name path staged
+    printf '%s\n' "service=$old_service" "service_manager=$old_service_manager" "data_dir=$old_data_dir"
+    printf '%s\n' "new_service=$service" "new_service_manager=$service_manager" "new_data_dir=$data_dir"
+    printf '%s\n' "process=$process" "version=${running_version:-${installed[version]-}}" "record=$old_record_file"
+    printf '%s\n' "admit=${option[admit]-}" "keyring=${option[keyring]}"
+    if [[ $has_service_manager && ! $process && $old_service_manager == systemd ]]; then
+        if systemctl is-enabled "$old_service" &>/dev/null; then echo is_enabled=1; fi
+    fi
+    print_setting new_unit "$(subtract_lines "${conf[extra_unit]-}" "${installed[extra_unit]-}")"
+    while read -r name _; do
+        if [[ $name && ${stale_units[$name]-} ]]; then echo "old_unit=$name"; fi
+    done <<<"${installed[extra_unit]-}"
+    for path in "${wanted_paths[@]}"; do
+        if [[ ${kind_of[$path]} == parent && ! -e $root$path ]]; then echo "new_directory=$path"; fi
+    done
+    for path in "${changed_files[@]}"; do # A killed run can leave the temporary copy of a file behind.
+        get_staging_path "$path" staged
+        echo "new_file=${staged#"$root"}"
+    done
+}
+
+declare -A undo_notes=()
+
+read_undo_notes() {
+    undo_notes=()
+    read_settings <(tar -xOf "$undo_archive" ".$STATE_DIR/$unit.new/list") undo_notes
+}
+
+# Extracts and syncs each file as .NAME.new, and then renames it. So a power cut leaves no half-written file.
+extract_old_files() {
+    local name staged directories=() names=() staged_files=() i
+    while IFS= read -r name; do
+        if [[ $name == */ ]]; then
+            directories+=("$name")
+        else
+            get_staging_path "${name#.}" staged
+            names+=("$name")
+            staged_files+=("$staged")
+        fi
+    done < <(tar --quoting-style=literal -tf "$undo_archive" | sort -u)
+    local extract=(tar -C "$root/" --no-recursion --no-unquote -xpf "$undo_archive")
+    (umask 022 && "${extract[@]}" "${directories[@]}") || return
+    (umask 022 && "${extract[@]}" --transform 's|[^/]*$|.&.new|S' "${names[@]}") || return
+    sync_paths "${staged_files[@]}"
+    for i in "${!names[@]}"; do
+        mv -fT "${staged_files[i]}" "$root${names[i]#.}" || return
+    done
+    sync_paths "${names[@]#.}"
+}
