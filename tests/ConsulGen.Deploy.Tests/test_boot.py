@@ -15,7 +15,7 @@ POOL = {
 
 
 def fetch(output: object) -> dict[str, str]:
-    return consul_pool.fetch_values({**POOL, "values_command": ["printf", "%s", json.dumps(output)]})
+    return consul_pool.read_values({**POOL, "values_command": ["printf", "%s", json.dumps(output)]})
 
 
 class Values(unittest.TestCase):
@@ -39,7 +39,7 @@ class Values(unittest.TestCase):
             None,
             True,
         ]:
-            with self.subTest(zone), self.assertRaisesRegex(consul_pool.Problem, "malformed zone"):
+            with self.subTest(zone), self.assertRaisesRegex(consul_pool.RetryableError, "malformed zone"):
                 fetch({"node_name": "i-1", "zone": zone})
 
     def test_other_mistakes_are_named(self) -> None:
@@ -50,10 +50,10 @@ class Values(unittest.TestCase):
             "JSON object": [["node_name", "i-1"]],
         }
         for text, output in mistakes.items():
-            with self.subTest(text), self.assertRaisesRegex(consul_pool.Problem, text):
+            with self.subTest(text), self.assertRaisesRegex(consul_pool.RetryableError, text):
                 fetch(output)
 
     def test_a_value_is_never_taken_for_a_stand_in(self) -> None:
         machine = {"name": "i-1", "address": "10.0.0.1", "values": {"node_name": "i-2", "zone": "pool-address.invalid"}}
-        text = consul_pool.fill_in(POOL, machine, "i-xxxx pool-value-zone-xxxx pool-address.invalid")
+        text = consul_pool.fill_in_placeholders(POOL, machine, "i-xxxx pool-value-zone-xxxx pool-address.invalid")
         self.assertEqual(text, "i-1 pool-address.invalid 10.0.0.1")
