@@ -9,13 +9,13 @@ import subprocess
 import sys
 from pathlib import Path
 
-from simulator.world import World
-
 from consulgen_deploy.hosts import installer
 from consulgen_deploy.hosts.machines import CommandResult, ShellMachine
 from consulgen_deploy.model.bundle import Bundle
 from consulgen_deploy.model.errors import DeployError
 from consulgen_deploy.model.secrets import Secrets, decrypt_with_command
+
+from simulator.world import World
 
 # What the engine decides by. Its other fields are only shown, or are about things that the model doesn't have.
 FIELDS = "action is_pending is_installed occupant has_data lost_data changed_files removed_files drift is_rolled_back"

@@ -7,16 +7,17 @@ from dataclasses import replace
 from typing import Any
 from unittest import mock
 
-from simulator import commits
-from simulator.world import Watcher
-from test_stories import Case
-
 from consulgen_deploy.model.apps import AppKind
 from consulgen_deploy.model.bundle import Bundle
 from consulgen_deploy.model.contract import Cluster, ServiceDefinition
 from consulgen_deploy.model.errors import ApiError
-from consulgen_deploy.phases import apps, restore
+from consulgen_deploy.phases.data import restore
+from consulgen_deploy.phases.inspection import apps
 from consulgen_deploy.policy.services import list_changed_fields
+
+from simulator import commits
+from simulator.world import Watcher
+from test_stories import Case
 
 DATABASE = AppKind(
     title="Base",
@@ -60,10 +61,10 @@ class Apps(Case):
 
     def test_a_restore_refuses_if_it_can_not_look_or_an_application_starts_after_the_question(self) -> None:
         backup = self.story.run_backup()
-        with mock.patch.object(apps, "survey_apps", side_effect=ApiError("It takes too long")):
+        with mock.patch.object(apps, "read_restore_impact", side_effect=ApiError("It takes too long")):
             self.fails(self.story.restore(snapshot=backup, apps=[DATABASE]), "apps-running", "Nothing was changed")
         keys = {"db/initialize": None, "db/config": None, "db/members/a": "1"}
-        with mock.patch.object(restore, "join_clients", lambda *_: self.write_keys(keys)):
+        with mock.patch.object(restore, "join_clients", lambda run, datacenter: self.write_keys(keys)):
             outcomes = self.story.restore(snapshot=backup, apps=[DATABASE])
         self.fails(outcomes, "Base at db/ runs")
         self.assertNotIn("dc1: restored", outcomes.text)

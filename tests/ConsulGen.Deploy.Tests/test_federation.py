@@ -6,17 +6,18 @@ import unittest
 from dataclasses import replace
 from unittest import mock
 
+from consulgen_deploy.model.bundle import Bundle
+from consulgen_deploy.model.contract import Contract
+from consulgen_deploy.model.errors import DeployError
+from consulgen_deploy.phases.data import secondaries
+from consulgen_deploy.phases.inspection import agents
+from consulgen_deploy.phases.inspection.agents import read_agent
+
 from simulator import commits
 from simulator.history import Story
 from simulator.model import BrokenPromise
 from simulator.world import Outcomes
 from test_stories import DIRECTORY, Case
-
-from consulgen_deploy.model.bundle import Bundle
-from consulgen_deploy.model.contract import Contract
-from consulgen_deploy.model.errors import DeployError
-from consulgen_deploy.phases import secondaries, survey
-from consulgen_deploy.phases.survey import ask_agent
 
 BASE, RESTART, OTHER_ENTRIES, ONE_MORE_CLIENT, REPLACED_SERVER = commits.FEDERATED
 DC1, DC2 = ["server1", "server2", "server3"], ["far1", "far3", "far4"]
@@ -58,7 +59,7 @@ class UnmanagedPrimary(Federation):
         bundle.contract = Contract(data)
 
         def run(limit: set[str] | None = None, **values: object) -> Outcomes:
-            return self.story.world.run(bundle, self.story.create_options(ONE_MORE_CLIENT, 0, values), limit)
+            return self.story.world.run(bundle, self.story.create_apply_options(ONE_MORE_CLIENT, 0, values), limit)
 
         self.succeeds(run(datacenter={"dc1"}))
         self.succeeds(run({"web1"}))
@@ -89,12 +90,12 @@ class ForwardingAgent(Federation):
     def test_the_settings_of_an_agent_say_nothing_about_another_datacenter(self) -> None:
         seen = []
 
-        def ask_for_both(deployment, datacenter, api, seconds):
+        def ask_for_both(connections, datacenter, api, seconds):
             if datacenter == "dc1":
-                seen.append(ask_agent(deployment, "dc2", api, seconds))
-            return ask_agent(deployment, datacenter, api, seconds)
+                seen.append(read_agent(connections, "dc2", api, seconds))
+            return read_agent(connections, datacenter, api, seconds)
 
-        with mock.patch.object(survey, "ask_agent", ask_for_both):
+        with mock.patch.object(agents, "read_agent", ask_for_both):
             self.succeeds(self.status())
         self.assertEqual({(agent.is_elsewhere, bool(agent.security)) for agent in seen}, {(True, False)})
 
@@ -141,7 +142,7 @@ class CutLink(Federation):
                 self.story.cut_off(DC2)
 
         self.story.world.before_step = cut
-        options = self.story.create_options(RESTART, 0, {"prune_all": True})
+        options = self.story.create_apply_options(RESTART, 0, {"prune_all": True})
         self.fails(self.story.world.run(self.story.load(RESTART), options), "primary-unreachable")
         self.assertTrue(self.story.world.datacenters["dc2"].can_sign())
 
@@ -250,7 +251,7 @@ class EmptyPrimary(Federation):
 
     def test_the_simulator_notices_a_missing_snapshot(self) -> None:
         self.lose_primary()
-        with mock.patch("consulgen_deploy.phases.secondaries.list_unsaved_secondaries", return_value=[]):
+        with mock.patch("consulgen_deploy.phases.data.secondaries.list_unsaved_secondaries", return_value=[]):
             self.assertRaisesRegex(BrokenPromise, "has lost", self.story.deploy, ONE_MORE_CLIENT, **self.EMPTY)
 
     def test_a_secondary_that_is_off_is_fenced_until_it_is_saved(self) -> None:
@@ -304,7 +305,7 @@ class LostPrimary(Federation):
 
     def test_the_simulator_notices_an_open_bootstrap(self) -> None:
         self.story.lose_primary(DC1, "off")
-        with mock.patch("consulgen_deploy.phases.promotion.derive_bootstrap_token", return_value=""):
+        with mock.patch("consulgen_deploy.phases.data.promotion.derive_bootstrap_token", return_value=""):
             self.assertRaisesRegex(BrokenPromise, "bootstrap", self.story.deploy, commits.PROMOTED, **self.PROMOTE)
 
     def test_no_promotion_works_without_token_replication_or_with_another_ca(self) -> None:
@@ -375,7 +376,7 @@ class LostPrimary(Federation):
 
     def test_the_old_primary_returns_as_a_secondary(self) -> None:
         self.story.lose_primary(DC1, "off")
-        options = self.story.create_options(commits.PROMOTED, 0, self.PROMOTE)
+        options = self.story.create_apply_options(commits.PROMOTED, 0, self.PROMOTE)
         self.succeeds(self.story.world.run(self.story.load(commits.PROMOTED), options))  # Their disks stay as they are.
         self.story.heal()
         self.story.wait(30)

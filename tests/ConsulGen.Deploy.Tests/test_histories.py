@@ -7,14 +7,14 @@ from contextlib import AbstractContextManager
 from dataclasses import replace
 from unittest import mock
 
+from consulgen_deploy.model.errors import DeployError
+from consulgen_deploy.phases.hosts import removal
+
 from simulator import commits, writer
 from simulator.api import Refused
 from simulator.datacenter import Datacenter
 from simulator.store_api import StoreCall
 from test_stories import Case
-
-from consulgen_deploy.model.errors import DeployError
-from consulgen_deploy.phases import removal
 
 
 class Gates(Case):
@@ -41,7 +41,7 @@ class Gates(Case):
             if self.story.find_machine("web1") in self.story.world.changed:
                 self.story.fail("unreachable", "web1")
 
-        with mock.patch("consulgen_deploy.phases.host_changes.show_changes", lose_host):
+        with mock.patch("consulgen_deploy.phases.hosts.host_changes.show_changes", lose_host):
             self.fails(self.story.deploy(commits.BAD_CHECK), "web1")
         self.fails(self.story.deploy(commits.BAD_CHECK), "hasn't seen them pass", "Nothing was changed")
 

@@ -16,18 +16,22 @@ import zipfile
 from dataclasses import replace
 from unittest import mock
 
-from test_units import NAMES, Case
-
 from consulgen_deploy.consul.api import Response, call
 from consulgen_deploy.hosts import binaries, channel, machines, relay, relay_client
+from consulgen_deploy.hosts.ansible_names import match_machines
 from consulgen_deploy.hosts.direct import DirectTransport
 from consulgen_deploy.model.errors import Unreachable
 from consulgen_deploy.model.options import Options
 
+from test_units import NAMES, Case
+
 
 class MatchingHosts(Case):
+    def set_ansible_name(self, name):
+        self.contract.hosts["dc1/web2"] = replace(self.contract.hosts["dc1/web2"], ansible_name=name)
+
     def match(self, *names):
-        return machines.match_machines(self.contract, [*NAMES[:-1], *names])["dc1/web2"]
+        return match_machines(self.contract, [*NAMES[:-1], *names])["dc1/web2"]
 
     def test_by_name_domain_or_address(self):
         self.assertEqual(self.match("web2.example.org", "web2", "web22"), "web2")
@@ -39,13 +43,13 @@ class MatchingHosts(Case):
             self.match("web2.a.org", "web2.b.org")
 
     def test_another_name_is_the_only_one_that_counts(self):
-        self.contract.hosts["dc1/web2"].ansible_name = "shop"
+        self.set_ansible_name("shop")
         self.assertEqual(self.match("web2", "shop"), "shop")
         with self.refuses("inventory lacks shop"):
             self.match("web2")
 
     def test_two_machines_are_never_one_ansible_host(self):
-        self.contract.hosts["dc1/web2"].ansible_name = "web1"
+        self.set_ansible_name("web1")
         with self.refuses("both are web1"):
             self.match()
 

@@ -7,11 +7,11 @@ import unittest
 from pathlib import Path
 from unittest import mock
 
-import simulator
-from simulator.model import read_conf_keys
-
 from consulgen_deploy.hosts import installer
 from consulgen_deploy.model.bundle import HostSettings
+
+import simulator
+from simulator.model import read_conf_keys
 
 KEYS = read_conf_keys()
 

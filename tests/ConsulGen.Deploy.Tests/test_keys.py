@@ -7,12 +7,12 @@ import unittest
 from typing import Any
 from unittest import mock
 
-from simulator import commits
-from test_stories import Case
-
 from consulgen_deploy.consul.api import Api, Login, Request, Response
 from consulgen_deploy.objects import keys
 from consulgen_deploy.objects.changes import Change, Verb, WriteResult
+
+from simulator import commits
+from test_stories import Case
 
 
 class KeyCase(Case):
@@ -85,7 +85,7 @@ class Keys(KeyCase):
     def test_a_key_that_appears_during_the_run_is_not_overwritten(self) -> None:
         story, bundle = self.story, self.story.load(commits.OTHER_KEYS)
         story.world.before_step = lambda title: self.put("app/database", "theirs")
-        outcomes = story.world.run(bundle, story.create_options(commits.OTHER_KEYS, 0, {"prune_all": True}))
+        outcomes = story.world.run(bundle, story.create_apply_options(commits.OTHER_KEYS, 0, {"prune_all": True}))
         self.fails(outcomes, "consulgen_adopt=key:app/database")
         self.assertEqual(self.get("app/database"), "theirs")
 
@@ -122,6 +122,6 @@ class Transactions(unittest.TestCase):
     def test_they_stay_within_the_limits_of_consul(self) -> None:
         api = Api([self], Login(""))
         wanted = {"big1": "x" * 390_000, "big2": "x" * 300_000, **{f"small{number}": "x" for number in range(70)}}
-        items = [keys.describe_key(name, text, None) for name, text in wanted.items()]
+        items = [keys.create_key_item(name, text, None, respects_locks=True) for name, text in wanted.items()]
         keys.send_in_transactions(api, [Change(Verb.CREATE, item, item.write) for item in items])
         self.assertEqual(self.sizes, [1, 64, 7])

@@ -1,4 +1,4 @@
-"""The engine's imports go in one direction, as docs/engine.md says."""
+"""The engine's imports go in one direction, and only steps get the whole run, as docs/engine.md says."""
 
 import ast
 import graphlib
@@ -10,6 +10,7 @@ import consulgen_deploy
 ROOT = Path(consulgen_deploy.__file__).parent
 # Each imports only itself and those after it.
 LAYERS = "entry workflows commands output phases run policy objects hosts consul model".split()
+DECIDING_VERBS = ("decide_", "find_", "list_", "describe_", "is_", "has_", "may_", "needs_", "can_", "format_")
 
 
 def list_imports(path):
@@ -24,6 +25,16 @@ def list_imports(path):
                 yield base
 
 
+def list_functions_that_take(type_name):
+    """Yields the name of each top-level function with a parameter of this type."""
+    for path in ROOT.rglob("*.py"):
+        for node in ast.parse(path.read_text()).body:
+            if isinstance(node, ast.FunctionDef):
+                types = [ast.unparse(argument.annotation) for argument in node.args.args]
+                if type_name in types:
+                    yield node.name
+
+
 IMPORTS = {path.relative_to(ROOT).with_suffix("").parts: set(list_imports(path)) for path in ROOT.rglob("*.py")}
 
 
@@ -34,3 +45,13 @@ class Layout(unittest.TestCase):
 
     def test_imports_have_no_cycle(self):
         graphlib.TopologicalSorter(IMPORTS).prepare()  # Its error names the cycle.
+
+    def test_a_function_that_decides_or_reads_does_not_get_the_run(self):
+        names = list(list_functions_that_take("Run"))
+        self.assertIn("change_hosts", names)
+        self.assertEqual([name for name in names if name.startswith((*DECIDING_VERBS, "read_"))], [])
+
+    def test_a_function_that_decides_gets_no_connection(self):
+        names = [name for kind in ("Connections", "Api", "Scope") for name in list_functions_that_take(kind)]
+        self.assertIn("read_peers", names)
+        self.assertEqual([name for name in names if name.startswith(DECIDING_VERBS)], [])

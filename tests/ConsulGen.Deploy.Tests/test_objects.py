@@ -8,12 +8,12 @@ import unittest
 from collections.abc import Callable
 from typing import Any
 
+from consulgen_deploy.objects.table import OBJECT_KINDS
+
 from objects_suite.clusters import start_clusters
 from objects_suite.examples import EXAMPLES, SECRET, BindingRule, Example, Policy, Role, Token
 from objects_suite.runs import Files, Runs
 from simulator.world import Outcomes
-
-from consulgen_deploy.objects.table import OBJECT_KINDS
 
 
 def for_each_kind(case: str) -> Callable[[Callable[..., None]], Callable[..., None]]:

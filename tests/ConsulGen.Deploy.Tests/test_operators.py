@@ -9,17 +9,18 @@ import unittest
 from pathlib import Path
 from unittest import mock
 
-from simulator import commits
-from simulator.history import Story
-from simulator.model import BrokenPromise
-from test_stories import DIRECTORY, Case
-
 from consulgen_deploy.commands import session
 from consulgen_deploy.consul.api import Login, Response
 from consulgen_deploy.model.errors import DeployError
 from consulgen_deploy.model.options import Options
 from consulgen_deploy.model.state import FORMAT, DatacenterState, SecretHistory
 from consulgen_deploy.policy import refusals, trust
+from consulgen_deploy.policy.observations import Observations
+
+from simulator import commits
+from simulator.history import Story
+from simulator.model import BrokenPromise
+from test_stories import DIRECTORY, Case
 
 
 class Copies(Case):
@@ -94,13 +95,15 @@ class Decisions(unittest.TestCase):
         host.name = "web1"
         for settled, refusal_count in (("old", 1), ("both", 0)):
             state = DatacenterState(secrets={"ca.pem": SecretHistory(["old", "both"], settled)})
-            facts = mock.Mock(state={"dc1": state}, awaited_secrets={"ca.pem": [host]}, options=Options())
-            facts.secrets_of("dc1").find_lineage.return_value = ["old", "both", "switched"]
+            facts = mock.MagicMock(
+                state={"dc1": state}, observed=Observations(awaited_secrets={"ca.pem": [host]}), options=Options()
+            )
+            facts.secrets["dc1"].find_lineage.return_value = ["old", "both", "switched"]
             found = list(trust.find_skipped_ca_step(facts, mock.Mock(primary_datacenter="dc1")))
             self.assertEqual(len(found), refusal_count)
 
     def test_a_session_without_a_token_asks_whether_acls_are_off(self) -> None:
-        deployment = mock.Mock(apis={"dc1": mock.Mock()}, login_of=lambda _: Login(""))
+        connections = mock.Mock(apis={"dc1": mock.Mock()}, facts=mock.Mock(logins={"dc1": Login("")}))
         for status, expected in ((401, True), (403, False)):
-            deployment.apis["dc1"].send.return_value = [Response(status, "")]
-            self.assertIs(session.has_no_acls(deployment, "dc1"), expected)
+            connections.apis["dc1"].send.return_value = [Response(status, "")]
+            self.assertIs(session.read_acls_are_off(connections, "dc1"), expected)

@@ -7,16 +7,17 @@ import unittest
 from dataclasses import replace
 from unittest import mock
 
+from consulgen_deploy.consul.api import Request, Response, call
+from consulgen_deploy.hosts.client_tokens import ClientTokens
+from consulgen_deploy.objects.acl_rules import flatten_rules
+from consulgen_deploy.objects.fields import describe_differences, flatten
+from consulgen_deploy.objects.tokens import derive_accessor
+
 from simulator import commits
 from simulator.model import Store
 from simulator.store_api import ALWAYS_PRESENT
 from simulator.world import Outcomes
 from test_stories import Case
-
-from consulgen_deploy.consul.api import Request, Response, call
-from consulgen_deploy.hosts.client_tokens import ClientTokens
-from consulgen_deploy.objects.acl import derive_accessor
-from consulgen_deploy.objects.fields import describe_differences, flatten, flatten_rules
 
 
 class Objects(Case):

@@ -14,15 +14,15 @@ import unittest
 from pathlib import Path
 from typing import Any
 
-from simulator.machine import Unit
-from simulator.model import Installation
-from simulator.world import Outcomes, World
-
 from consulgen_deploy.model.bundle import Bundle
 from consulgen_deploy.model.contract import Host
 from consulgen_deploy.model.options import Options
 from consulgen_deploy.model.secrets import Secrets, decrypt_with_command
 from consulgen_deploy.policy.approvals import compute_approval
+
+from simulator.machine import Unit
+from simulator.model import Installation
+from simulator.world import Outcomes, World
 
 CASES = Path(os.environ["ENGINE_FIXTURES"], "plan")
 ORDER = runpy.run_path(str(Path(__file__).parents[1] / "lab/order.py"))  # The lab reads the same output.

@@ -8,18 +8,18 @@ from dataclasses import replace
 from typing import Any
 from unittest import mock
 
+from consulgen_deploy.consul.members import Member
+from consulgen_deploy.model.bundle import Bundle
+from consulgen_deploy.model.contract import POOL_KEY, Host
+from consulgen_deploy.policy.pool_refusals import find_early_upgrade
+from consulgen_deploy.policy.pools import count_machines
+from consulgen_deploy.run.operator import Operator
+
 from simulator import commits, history
 from simulator.pools import PoolStory, invent_events
 from simulator.store_api import StoreCall
 from test_keys import KeyCase
 from test_stories import DIRECTORY, Case
-
-from consulgen_deploy.consul.members import Member
-from consulgen_deploy.model.bundle import Bundle
-from consulgen_deploy.model.contract import Host
-from consulgen_deploy.policy.pool_refusals import find_early_upgrade
-from consulgen_deploy.policy.pools import POOL_KEY, count_machines
-from consulgen_deploy.run.operator import Operator
 
 
 class PoolOfServers(Case):
@@ -37,7 +37,7 @@ class PoolOfServers(Case):
 
     def test_a_machine_without_node_meta_counts_only_if_its_name_tells_its_pool(self) -> None:
         [workers] = [pool for pool in self.story.bundle.contract.pools if not pool.size]
-        facts = mock.Mock()
+        facts = mock.MagicMock()
         for prefix, machines in (("search-", 2), (workers.prefix, 1), (f"{workers.prefix}large-", 1), ("", 1)):
             facts.contract.pools = [workers, replace(workers, name="search", prefix=prefix)]
             self.assertEqual(machines, count_machines(facts, workers, [{}, {POOL_KEY: workers.name}]).machines)
@@ -93,11 +93,16 @@ class PoolOfServers(Case):
     def test_hosts_are_not_upgraded_before_the_servers(self) -> None:
         server = Member("servers-1", "10.0.0.1", "alive", "1.21.4", "", True, "8300")
         hosts = [Host("dc1", name, name, "client", "", "", version="2.0.4") for name in ("old", "done")]
-        facts = mock.Mock(hosts=hosts, statuses={"dc1": mock.Mock(members={"servers-1": server})})
-        facts.reports = {"dc1/old": mock.Mock(running_version="1.21.4"), "dc1/done": mock.Mock(running_version="2.0.4")}
+        facts = mock.Mock(
+            compared_hosts=hosts, observed=mock.Mock(datacenters={"dc1": mock.Mock(members={"servers-1": server})})
+        )
+        facts.observed.reports = {
+            "dc1/old": mock.Mock(running_version="1.21.4"),
+            "dc1/done": mock.Mock(running_version="2.0.4"),
+        }
         pool = self.story.bundle.contract.server_pool
         self.assertRegex("".join(find_early_upgrade(facts, pool)), "^old would get a newer Consul")
-        facts.statuses["dc1"].members = {"servers-1": replace(server, version="2.0.1")}
+        facts.observed.datacenters["dc1"].members = {"servers-1": replace(server, version="2.0.1")}
         self.assertEqual(list(find_early_upgrade(facts, pool)), [])
 
     def test_a_restore_deletes_what_was_pruned_since(self) -> None:
@@ -140,10 +145,10 @@ class PoolOfClients(Case):
         self.story.sources.remove(oldest)  # No plan from there is approved.
         self.succeeds(self.story.apply(commit=2))  # The pool's files stay the same.
         [pool] = self.story.bundle.contract.pools
-        with mock.patch.object(pool, "files", "newer"):
+        with mock.patch.dict(vars(pool), files="newer"):
             self.fails(self.story.apply(), "no plan has approved", "2 of 2 machines in workers run old files")
         self.story.roll_out("workers")
-        with mock.patch.object(pool, "files", "newer"):
+        with mock.patch.dict(vars(pool), files="newer"):
             self.succeeds(self.story.apply(settles=30))
 
     def test_a_removed_pool_keeps_its_token_while_its_machines_run(self) -> None:
@@ -244,7 +249,7 @@ class SecondRecovery(Case):
             self.story.fail("off", name)
         story, self.lost = self.story, {"server2", "server3"}
         story.world.before_step = lambda title: story.world.stop_run() if title.startswith("Make ") else None
-        options = story.create_options(commits.BASE, 0, {**self.options, "lost": self.lost})
+        options = story.create_apply_options(commits.BASE, 0, {**self.options, "lost": self.lost})
         self.fails(story.world.run(story.load(commits.BASE), options), "killed")
         story.heal()
         story.wait(30)

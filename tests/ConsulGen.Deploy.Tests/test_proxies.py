@@ -13,18 +13,18 @@ from dataclasses import replace
 from pathlib import Path
 from unittest import mock
 
+import consulgen_deploy
+from consulgen_deploy.hosts.proxy_status import ProxyState
+from consulgen_deploy.hosts.report import Report, parse_report
+from consulgen_deploy.model.bundle import Bundle, HostSettings
+from consulgen_deploy.model.contract import Host
+from consulgen_deploy.model.errors import ApiError
+from consulgen_deploy.phases.health import proxies
+from consulgen_deploy.phases.servers import stopping
+
 from simulator import commits
 from simulator.machine import Machine
 from test_stories import Case
-
-import consulgen_deploy
-from consulgen_deploy.hosts.installer import Report
-from consulgen_deploy.hosts.proxy_status import ProxyState
-from consulgen_deploy.model.bundle import HostSettings
-from consulgen_deploy.model.contract import Host
-from consulgen_deploy.model.errors import ApiError
-from consulgen_deploy.phases import proxies, stopping
-from consulgen_deploy.policy.facts import Facts
 
 HEALTHY = "healthy, on port 5433"
 MOVED = "moved to port 8088, which another program has"
@@ -71,7 +71,7 @@ def compare(moment: str, ports: str = "5433", old_ports: str = "5433", head: str
         command = ["bash", "-O", "extglob", "-c", COMPARE, "bash", str(server.server_address[1]), ports, old_ports]
         output = subprocess.check_output(command, cwd=Path(consulgen_deploy.__file__).parents[1] / "host", text=True)
         server.shutdown()
-    return Report(output)
+    return parse_report(output)
 
 
 @contextmanager
@@ -136,10 +136,12 @@ class Gates(Case):
     def setUp(self) -> None:
         super().setUp()
 
-        def settings_of(facts: Facts, host: Host) -> HostSettings:
-            return replace(facts.bundle.settings_of(host), proxies=["in"] if host.name in self.with_proxy else [])
+        real_settings_of = Bundle.settings_of
 
-        patch = mock.patch.object(Facts, "settings_of", settings_of)
+        def settings_of(bundle: Bundle, host: Host) -> HostSettings:
+            return replace(real_settings_of(bundle, host), proxies=["in"] if host.name in self.with_proxy else [])
+
+        patch = mock.patch.object(Bundle, "settings_of", settings_of)
         patch.start()
         self.addCleanup(patch.stop)
 
@@ -190,8 +192,8 @@ class Gates(Case):
 
     def test_a_new_server_needs_its_listeners_only_after_its_second_start(self) -> None:
         self.with_proxy = ("server4",)
-        stuck = Report("proxy envoy connected a - 80").proxies["envoy"]
-        with mock.patch.object(proxies, "ask_proxies", return_value=[stuck]):
+        stuck = parse_report("proxy envoy connected a - 80").proxies["envoy"]
+        with mock.patch.object(proxies, "read_proxies", return_value=[stuck]):
             outcomes = self.story.deploy(commits.REPLACED_SERVER, asks=True)
         self.fails(outcomes, "port 80", "> Restart server4 for its proxies")
         self.assertNotIn("> Remove", outcomes.text)

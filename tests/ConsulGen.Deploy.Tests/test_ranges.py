@@ -4,11 +4,11 @@ import tempfile
 import unittest
 from pathlib import Path
 
+from consulgen_deploy.model.ranges import join_ranges
+
 from simulator import commits
 from simulator.history import Story
 from test_stories import DIRECTORY
-
-from consulgen_deploy.model.ranges import join_ranges
 
 
 class Ranges(unittest.TestCase):

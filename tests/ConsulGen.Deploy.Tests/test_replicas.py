@@ -2,11 +2,11 @@
 
 from __future__ import annotations
 
+from consulgen_deploy.consul.replicas import Gap, find_gaps
+
 from simulator import commits
 from simulator.model import Data
 from test_stories import Case
-
-from consulgen_deploy.consul.replicas import Gap, find_gaps
 
 
 class Replicas(Case):

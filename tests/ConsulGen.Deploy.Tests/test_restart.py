@@ -7,16 +7,16 @@ from dataclasses import replace
 from typing import Any
 from unittest import mock
 
+from consulgen_deploy.commands.restart import maintenance
+from consulgen_deploy.hosts.machines import NoPython
+
 from simulator import commits
 from simulator.model import Agent, Check, Installation
 from simulator.world import Outcomes
 from test_stories import Case
 
-from consulgen_deploy.hosts.machines import NoPython
-from consulgen_deploy.phases import maintenance
 
-
-def list_steps(outcomes: Outcomes) -> list[str]:
+def list_restore_steps(outcomes: Outcomes) -> list[str]:
     return [line[2:] for line in outcomes.lines if line.startswith("> ")]
 
 
@@ -29,7 +29,7 @@ class Restarts(Case):
         leader = self.story.world.datacenters["dc1"].leader.name
         outcomes = self.story.restart(reboot=True, before="drain", after="undrain")
         self.succeeds(outcomes, "5 hosts rebooted")
-        self.assertEqual(list_steps(outcomes)[3:], [f"Reboot {leader}", "Reboot web1", "Reboot web2"])
+        self.assertEqual(list_restore_steps(outcomes)[3:], [f"Reboot {leader}", "Reboot web1", "Reboot web2"])
         for machine in self.story.world.machines.values():
             self.assertEqual((machine.boots, machine.commands), (1, ["drain", "undrain"]))
         self.succeeds(self.story.restart(), "5 hosts restarted")
@@ -88,11 +88,11 @@ class Restarts(Case):
         for name in ("web1", "web2"):
             list_services(name)["shop"] = {"Service": "shop"}
         self.story.wait(2)
-        with mock.patch("consulgen_deploy.commands.restart.drain", lambda *_: list_services("web1").clear()):
+        with mock.patch("consulgen_deploy.commands.restart.steps.drain", lambda *_: list_services("web1").clear()):
             for _ in range(2):  # A second run must not take the loss for normal.
                 outcomes = self.story.restart(limit={"web1", "web2"})
                 self.fails(outcomes, "shop has 1 of 2 healthy instances")
-                self.assertEqual(list_steps(outcomes), ["Restart web1"])
+                self.assertEqual(list_restore_steps(outcomes), ["Restart web1"])
         list_services("server1")["shop"] = {"Service": "shop"}
         self.succeeds(self.story.restart(limit={"web1", "web2"}), "2 hosts restarted")
 
@@ -111,7 +111,9 @@ class Restarts(Case):
             self.fails(self.story.restart(), "can't write to its disk")
             outcomes = self.story.restart(reboot=True, limit={name, "server1"})
             self.succeeds(outcomes, "2 hosts rebooted")
-            self.assertEqual([title for title in list_steps(outcomes) if "Reboot" in title][0], f"Reboot {name}")
+            self.assertEqual(
+                [title for title in list_restore_steps(outcomes) if "Reboot" in title][0], f"Reboot {name}"
+            )
             self.assertEqual((machine.boots, machine.disk_fault), (1, ""))
 
     def test_a_reboot_fails_if_the_read_only_disk_has_also_lost_the_agent(self) -> None:
@@ -121,14 +123,16 @@ class Restarts(Case):
         self.succeeds(self.story.deploy())
 
     def test_a_reboot_after_a_disk_has_failed_during_a_restart_ends_the_maintenance(self) -> None:
-        with mock.patch("consulgen_deploy.commands.restart.drain", lambda *_: self.story.fail("read_only", "web2")):
+        with mock.patch(
+            "consulgen_deploy.commands.restart.steps.drain", lambda *_: self.story.fail("read_only", "web2")
+        ):
             self.fails(self.story.restart(limit={"web2"}), "may still be in maintenance mode")
         self.assertEqual(list(self.list_in_maintenance()), ["web2"])
         self.succeeds(self.story.restart(reboot=True, limit={"web2"}), "1 host rebooted")
         self.assertEqual(self.list_in_maintenance(), {})
 
     def test_a_condition_selects_hosts(self) -> None:
-        self.assertEqual(list_steps(self.story.restart(only_if="on 10.0.1.2")), ["Restart web2"])
+        self.assertEqual(list_restore_steps(self.story.restart(only_if="on 10.0.1.2")), ["Restart web2"])
         self.succeeds(self.story.restart(only_if="false"), "0 hosts restarted")
 
     def test_it_refuses_while_a_server_is_down_even_if_the_quorum_would_hold(self) -> None:
@@ -161,7 +165,7 @@ class Restarts(Case):
         self.fails(self.story.deploy(command="status"), "web1 may still be in maintenance", "the same command again")
         self.succeeds(self.story.deploy(), "Pending: web1 may still be in maintenance")
         outcomes = self.story.restart(reboot=True, after="undrain")
-        self.assertEqual(list_steps(outcomes), ["Reboot web1", "Reboot web2"])
+        self.assertEqual(list_restore_steps(outcomes), ["Reboot web1", "Reboot web2"])
         self.assertEqual((machine.boots, machine.commands, self.list_in_maintenance()), (1, ["undrain"], {}))
 
     def test_another_job_skips_no_host(self) -> None:
@@ -180,7 +184,7 @@ class Restarts(Case):
             self.fails(self.story.restart(limit={"web2"}, **{hook: "false"}), f"--{hook} command failed: exit code 1")
             self.assertEqual(self.list_in_maintenance(), {"web2": "consulgen restart"})
         outcomes = self.story.restart(only_if="false")
-        self.assertEqual((list_steps(outcomes), self.list_in_maintenance()), (["Restart web2"], {}))
+        self.assertEqual((list_restore_steps(outcomes), self.list_in_maintenance()), (["Restart web2"], {}))
 
     def test_the_maintenance_of_others_stays_and_a_service_keeps_its_last_instance(self) -> None:
         self.story.find_machine("web1").units["consul"].agent.data.maintenance = "a new disk"

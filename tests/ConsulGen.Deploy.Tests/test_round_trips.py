@@ -6,11 +6,11 @@ import base64
 from dataclasses import replace
 from unittest import mock
 
-from simulator.store_api import StoreCall
-from test_stories import Case
-
 from consulgen_deploy.model.bundle import Bundle
 from consulgen_deploy.objects import keys
+
+from simulator.store_api import StoreCall
+from test_stories import Case
 
 
 class RoundTrips(Case):
@@ -82,10 +82,10 @@ class ManyObjects(Case):
 
     def test_no_read_covers_another_top_level_directory(self) -> None:
         names = [f"v{number}" for number in range(1000)] + [f"va{number}/key" for number in range(1000)]
-        self.assertEqual([prefix for prefix in keys.shorten_names(names) if "vault/".startswith(prefix)], [])
+        self.assertEqual([prefix for prefix in keys.group_by_prefix(names) if "vault/".startswith(prefix)], [])
 
     def test_a_directory_with_few_managed_keys_is_never_read_whole(self) -> None:
-        prefixes = keys.shorten_names([*self.keys, "data/app/a", "data/web/b"])
+        prefixes = keys.group_by_prefix([*self.keys, "data/app/a", "data/web/b"])
         self.assertEqual([prefix for prefix in prefixes if prefix.startswith("data")], ["data/app/a", "data/web/b"])
 
     def test_an_entry_that_cannot_be_read_does_not_count_as_missing(self) -> None:

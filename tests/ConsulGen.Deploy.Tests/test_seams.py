@@ -7,20 +7,22 @@ import random
 import re
 import sys
 import unittest
+from dataclasses import replace
 from typing import Any
 from unittest import mock
-
-from simulator import commits, history
-from simulator.history import Colleague
-from simulator.world import Outcomes
-from test_stories import DIRECTORY, Case
 
 from consulgen_deploy.consul.api import call
 from consulgen_deploy.objects import table
 from consulgen_deploy.objects.changes import Item
 from consulgen_deploy.objects.kind import ObjectKind, Scope
-from consulgen_deploy.phases import connect, finish
+from consulgen_deploy.phases.hosts import cleanup
+from consulgen_deploy.phases.inspection import connect
 from consulgen_deploy.policy.approvals import compute_approval
+
+from simulator import commits, history
+from simulator.history import Colleague
+from simulator.world import Outcomes
+from test_stories import DIRECTORY, Case
 
 SERVERS = ("server1", "server2", "server3")
 DAY = 24 * 3600
@@ -92,7 +94,7 @@ class SecondOperator(Case):
                 for machine in map(self.story.find_machine, SERVERS):
                     machine.lock = {}
 
-        options = self.story.create_options(commits.RESTART, 0, {})
+        options = self.story.create_apply_options(commits.RESTART, 0, {})
         self.story.world.before_step = take_lock
         self.fails(self.story.world.run(self.story.load(commits.RESTART), options), "has taken the lock")
         self.assertEqual(self.story.list_hosts_with(b"disable_coordinates = true"), list(SERVERS))
@@ -123,7 +125,7 @@ class Unknown(Case):
 
     def test_a_leave_that_arrives_after_the_gate_is_refuted_too(self) -> None:
         stuck = self.story.world.datacenters["dc1"].stuck_leaving
-        with mock.patch.object(finish, "finish_servers", lambda *_: stuck.add("web1")):
+        with mock.patch.object(cleanup, "finish_servers", lambda run, servers: stuck.add("web1")):
             self.succeeds(self.story.deploy(commits.RESTART))
 
     def test_the_last_server_that_an_unreachable_firewall_admits_stays(self) -> None:
@@ -161,7 +163,7 @@ class Failures(Case):
 
     def test_only_a_leader_with_a_bad_disk_is_to_be_killed(self) -> None:
         self.story.fail("hung", "server2")
-        with mock.patch.object(connect, "find_leader", return_value="10.0.0.2:8300"):  # The model elects another one.
+        with mock.patch.object(connect, "read_leader", return_value="10.0.0.2:8300"):  # The model elects another one.
             self.fails(self.story.deploy(), "server2 is the leader of dc1", "SIGKILL")
         outcomes = self.story.deploy()
         self.fails(outcomes, "can't write to its disk")
@@ -218,10 +220,10 @@ class Notes(ObjectKind):
         items = []
         for name in self._wanted | {name for name, _ in scope.list_known("note")}:
             item = Item("note", name, wanted={} if name in self._wanted else None)
-            item.write, item.remove = call("PUT", "kv/notes/{}", name), call("DELETE", "kv/notes/{}", name)
+            item = replace(item, write=call("PUT", "kv/notes/{}", name), remove=call("DELETE", "kv/notes/{}", name))
             [found] = scope.api.read(call("GET", "kv/notes/{}", name))
             if found:
-                item.live, item.identity = {}, str(found[0]["CreateIndex"])
+                item = replace(item, live={}, identity=str(found[0]["CreateIndex"]))
             items.append(item)
         return items
 

@@ -7,19 +7,20 @@ import os
 import ssl
 import unittest
 from contextlib import AbstractContextManager
+from dataclasses import replace
 from pathlib import Path
 from unittest import mock
+
+from consulgen_deploy.commands import history
+from consulgen_deploy.hosts.machines import CommandResult
+from consulgen_deploy.model.secrets import parse_certificates
+from consulgen_deploy.model.state import DatacenterState
 
 from simulator import commits
 from simulator.api import Answer
 from simulator.history import Story
 from simulator.store_api import StoreCall
 from simulator.world import Outcomes
-
-from consulgen_deploy.commands import history
-from consulgen_deploy.hosts.machines import CommandResult
-from consulgen_deploy.model.secrets import parse_certificates
-from consulgen_deploy.model.state import DatacenterState
 
 DIRECTORY = Path(os.environ["ENGINE_FIXTURES"], "simulator")
 
@@ -66,8 +67,7 @@ class Deployments(Case):
     def test_a_host_whose_first_gate_was_interrupted_waits_for_its_slow_check(self) -> None:
         state = self.story.find_machine("server1").state
         record = DatacenterState.decode(state["dc1"])
-        for host in record.hosts.values():
-            host.hash, host.checks = "", {}
+        record.hosts = {host.id: replace(host, hash="", checks={}) for host in record.hosts.values()}
         for name in ("server1", "server2", "server3"):
             self.story.find_machine(name).state = {**state, "dc1": record.encode()}
         self.fails(self.story.deploy(commits.BAD_SLOW_CHECK), "failing-checks")
@@ -233,7 +233,7 @@ class Deployments(Case):
 
     def test_a_limited_run_says_what_it_could_not_check(self) -> None:
         self.assertNotIn("ACL objects", self.story.deploy(limit={"web1"}).text)
-        with mock.patch("consulgen_deploy.policy.host_actions.accepts_token", return_value=False):
+        with mock.patch("consulgen_deploy.policy.tokens.accepts_token", return_value=False):
             self.succeeds(self.story.deploy(limit={"web1"}), "The ACL objects of dc1 weren't checked")
 
     def test_old_servers_lead_while_the_only_one_that_stays_is_down(self) -> None:

@@ -31,13 +31,13 @@ class Takeover(unittest.TestCase):
         server = mock.Mock(datacenter="dc1", is_server=True, protections=" ".join(running))
         client = mock.Mock(datacenter="dc1", is_server=False, protections="")
         client.name = "web1"
-        facts = mock.MagicMock(hosts=[server, client], protections={server: running})
+        facts = mock.MagicMock(compared_hosts=[server, client], observed=mock.MagicMock(protections={server: running}))
         facts.contract.servers_in.return_value = [server]
         [(_, hosts, text)] = list_lost_protections(facts, "dc1")
         self.assertEqual([client], hosts)
         self.assertIn("may weaken `tls.https.verify_incoming` on web1", text)
 
-        facts.protections[client] = set()
+        facts.observed.protections[client] = set()
         self.assertEqual([], list(list_lost_protections(facts, "dc1")))
 
     def test_a_token_requires_the_rights_of_its_roles_and_identities(self) -> None:

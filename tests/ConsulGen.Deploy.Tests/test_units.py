@@ -8,12 +8,9 @@ import shutil
 import tempfile
 import unittest
 from collections.abc import Iterable
+from dataclasses import replace
 from pathlib import Path
 from unittest import mock
-
-from simulator import commits
-from simulator.history import Story
-from simulator.world import World
 
 from consulgen_deploy.commands import backups, pool_restore
 from consulgen_deploy.consul import members, settings
@@ -25,10 +22,16 @@ from consulgen_deploy.model.bundle import Bundle
 from consulgen_deploy.model.contract import fingerprint
 from consulgen_deploy.model.options import Options, parse_options
 from consulgen_deploy.model.state import DatacenterState, DeploymentState, HostRecord, SecretHistory
-from consulgen_deploy.objects import acl, peerings
+from consulgen_deploy.objects import peerings
+from consulgen_deploy.objects.acl_items import create_links
+from consulgen_deploy.objects.tokens import derive_accessor, leave_out_imported_tokens, read_lost_rights
 from consulgen_deploy.policy.observations import Snapshot
-from consulgen_deploy.run.deployment import Deployment
+from consulgen_deploy.run.run import Run
 from consulgen_deploy.run.stores import CHUNK_LENGTH, KvStore
+
+from simulator import commits
+from simulator.history import Story
+from simulator.world import World
 
 FIXTURES = Path(os.environ["ENGINE_FIXTURES"], "simulator")
 NAMES = ["server1", "server2", "server3", "web1", "web2"]
@@ -102,13 +105,13 @@ class Tokens(Case):
         tokens = {"a": {"value": "theirs", "policies": ["dns", "web"]}, "b": {"value": "new", "policies": ["web"]}}
         wanted = {"tokens": tokens, "policies": {"dns": {}, "web": {}, "billing": {}}}
         scope = mock.Mock(api=api, secrets=found, state=DatacenterState())
-        left = acl.leave_out_adopted_tokens(scope, wanted, {"random", "login"}, "login")
+        left = leave_out_imported_tokens(scope, wanted, {"random", "login"}, "login")
         self.assertEqual((list(left["tokens"]), list(left["policies"])), (["b"], ["web", "billing"]))
 
     def test_replacing_a_token_of_others_needs_a_confirmation_only_if_it_loses_a_right(self):
         def list_risks(*policies):
-            api = mock.Mock(send=lambda _: [Response(200, acl.create_links({"policies": policies}))])
-            losses = acl.find_lost_rights(api, "web", "previous", acl.create_links({"policies": ["dns"]}))
+            api = mock.Mock(send=lambda _: [Response(200, create_links({"policies": policies}))])
+            losses = read_lost_rights(api, "web", "previous", create_links({"policies": ["dns"]}))
             return [loss.risk for loss in losses]
 
         self.assertEqual(list_risks("dns"), [])
@@ -127,9 +130,11 @@ class Snapshots(Case):
 
     def setUp(self):
         super().setUp()
+        self.token = self.create_run().logins["dc1"].token
+
+    def create_run(self, **options):
         environment = mock.Mock(inventory=set(NAMES), limit=None, unsaved_secrets={})
-        self.deployment = Deployment(self.bundle, Options(secrets=str(FIXTURES / "secrets0")), environment)
-        self.token = self.deployment.login_of("dc1").token
+        return Run(self.bundle, Options(secrets=str(FIXTURES / "secrets0"), **options), environment)
 
     def write(self, origin=ORIGIN, token=None, is_intact=True):
         """The marks are where two blocks of the search meet."""
@@ -141,8 +146,8 @@ class Snapshots(Case):
         path.write_bytes(gzip.compress(machines.create_archive({**files, "SHA256SUMS": sums.encode()})))
         return Snapshot("dc1", self.contract.hosts["dc1/server1"], str(path), is_local=True)
 
-    def check(self, snapshot):
-        return backups.check_snapshot(self.deployment, snapshot)
+    def check(self, snapshot, **options):
+        return backups.check_snapshot(self.create_run(**options).connections, snapshot)
 
     def test_its_origin_is_found(self):
         self.assertEqual(self.check(self.write()), self.ORIGIN)
@@ -166,23 +171,20 @@ class Snapshots(Case):
                 self.check(self.write(self.ORIGIN._replace(**change)))
 
     def test_one_that_would_lock_us_out_is_never_accepted(self):
-        self.deployment.options = Options(accept={"foreign-snapshot"})
         with self.refuses("none of this cluster's management tokens"):
-            self.check(self.write(token="theirs"))
+            self.check(accept={"foreign-snapshot"}, snapshot=self.write(token="theirs"))
 
     def test_a_snapshot_that_fails_before_the_restore_of_a_pool_leaves_no_file(self):
-        run = self.deployment
-        run.options = Options(snapshot=str(self.directory / "pool.snap"), accept={"no-snapshot"})
-        run.apis["dc1"] = mock.Mock()
-        with mock.patch.object(run, "retry", side_effect=errors.TimedOut("The disk is full.")):
+        run = self.create_run(snapshot=str(self.directory / "pool.snap"), accept={"no-snapshot"})
+        run.connections.apis["dc1"] = mock.Mock()
+        with mock.patch.object(run.connections, "retry", side_effect=errors.TimedOut("The disk is full.")):
             pool_restore.save_current_data(run, "dc1")
         self.assertEqual(run.result.notes, ["dc1 was changed without a snapshot. The disk is full."])
         self.assertEqual(list(self.directory.glob("pool.snap*")), [])
 
     def test_a_download_to_a_full_disk_fails_at_once(self):
-        run = self.deployment
-        run.options = Options(snapshot=str(self.directory / "pool.snap"))
-        run.apis["dc1"] = api = mock.Mock()
+        run = self.create_run(snapshot=str(self.directory / "pool.snap"))
+        run.connections.apis["dc1"] = api = mock.Mock()
         api.read.return_value = [True, [{"ModifyIndex": 1}], True]
         api.send.side_effect = [[Response(507, "No space left on device")]]
         with self.refuses("Can't create .*: No space left on device.*no-snapshot"):
@@ -211,7 +213,7 @@ class LargeState(unittest.TestCase):
         for number in range(20_000):
             name, address = f"web{number}", f"10.1.{number // 250}.{number % 250}"
             record = HostRecord("dc1", name, f"client {name} {address}", "client", name, address, machine=name)
-            record.hash, record.agent_token = fingerprint(number), acl.derive_accessor(name)
+            record = replace(record, hash=fingerprint(number), agent_token=derive_accessor(name))
             state["dc1"].hosts[record.id] = record
             state["dc1"].secrets[f"hosts/dc1/{name}.pem"] = SecretHistory([fingerprint(name)], fingerprint(name))
         story = Story(FIXTURES)
@@ -219,8 +221,8 @@ class LargeState(unittest.TestCase):
         environment = mock.Mock(
             inventory=set(story.world.inventory), limit=None, machines=story.world, unsaved_secrets={}
         )
-        run = Deployment(story.load(commits.BASE), Options(secrets=str(FIXTURES / "secrets0")), environment)
-        api = run.api_of(run.contract.hosts["dc1/server1"])
+        run = Run(story.load(commits.BASE), Options(secrets=str(FIXTURES / "secrets0")), environment)
+        api = run.connections.api_of(run.contract.hosts["dc1/server1"])
         store = KvStore(api, "large", "key", run.lock, Options())
         store.lock()
         part = state["dc1"].encode()
@@ -270,8 +272,8 @@ class WrongImports(unittest.TestCase):
         self.scope = mock.MagicMock(datacenter="dc2", clock=World(0), is_restoring=lambda _: is_restoring)
         fakes = {
             "read_record": mock.Mock(return_value={"State": "ACTIVE"}),
-            "list_link_problems": mock.Mock(return_value=[]),
-            "find_wrong_imports": mock.Mock(side_effect=samples),
+            "read_link_problems": mock.Mock(return_value=[]),
+            "read_wrong_imports": mock.Mock(side_effect=samples),
         }
         with mock.patch.multiple(peerings.peering, **fakes):
             peerings.repair(self.scope, "dc1")

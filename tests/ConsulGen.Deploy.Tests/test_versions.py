@@ -8,10 +8,10 @@ from pathlib import Path
 from typing import Any
 from unittest import mock
 
+from consulgen_deploy.model import state
+
 from simulator import commits
 from test_stories import Case
-
-from consulgen_deploy.model import state
 
 SAMPLES = Path(__file__).resolve().parent.parent / "formats"
 

@@ -113,7 +113,7 @@ internal sealed record HostDifference(
     List<string>? Diff
 );
 
-/// <param name="Kind">drift, outdated, old-host, object or ownership: see <c>policy/observations.py</c>.</param>
+/// <param name="Kind">drift, outdated, old-host, object or ownership: see <c>policy/difference_kinds.py</c>.</param>
 /// <param name="Subject">The key of a host, a datacenter, or an object's name for <c>--prune</c>.</param>
 /// <param name="Details">A line for each field that differs.</param>
 /// <param name="Verb">For an object: <c>create</c>, <c>update</c> or another one of <c>objects/changes.py</c>.</param>

@@ -8,7 +8,7 @@ import types
 
 
 def load(module: str) -> types.ModuleType:
-    """Leaves no bytecode in the bundle."""
+    """Imports a module such as "entry.standalone". It writes no bytecode, because the bundle must stay unchanged."""
     directory = os.path.dirname(os.path.abspath(__file__))
     name = "consulgen_" + hashlib.sha256(os.fsencode(directory)).hexdigest()[:12]
     if name not in sys.modules:

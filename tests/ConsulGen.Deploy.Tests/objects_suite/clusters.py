@@ -14,15 +14,15 @@ import uuid
 from pathlib import Path
 from typing import Any
 
-from simulator import commits
-from simulator.history import Story
-from simulator.store_api import StoreCall
-
 from consulgen_deploy.consul.api import Api, Login, Request, Response, Transport, call
 from consulgen_deploy.hosts.direct import DirectTransport
 from consulgen_deploy.model.clock import Clock
 from consulgen_deploy.model.contract import parse_version
 from consulgen_deploy.model.errors import ApiError
+
+from simulator import commits
+from simulator.history import Story
+from simulator.store_api import StoreCall
 
 NODE = "server1"  # of dc1
 

@@ -5,11 +5,9 @@ from __future__ import annotations
 import contextlib
 import json
 from collections.abc import Iterator
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from typing import Any
 from unittest import mock
-
-from simulator.world import Killed, Outcomes
 
 from consulgen_deploy.consul.api import Api, Request, Response, Transport
 from consulgen_deploy.consul.keyring import Keyring
@@ -21,13 +19,24 @@ from consulgen_deploy.model.errors import DeployError
 from consulgen_deploy.model.options import Options
 from consulgen_deploy.model.state import Parts
 from consulgen_deploy.objects.table import OBJECT_KINDS
-from consulgen_deploy.phases import credentials, objects, prune
+from consulgen_deploy.phases.data import credentials, object_changes, prune
+from consulgen_deploy.phases.data.object_changes import (
+    decide_objects_after_clients,
+    decide_objects_after_servers,
+    decide_snapshots_before_overwrites,
+)
+from consulgen_deploy.phases.inspection import object_status
+from consulgen_deploy.phases.inspection.object_status import compare_and_record_objects, create_scope
 from consulgen_deploy.phases.step import Step, as_phase
 from consulgen_deploy.policy import ownership, refusals
-from consulgen_deploy.policy.observations import AgentStatus, DatacenterStatus, TokenStatus
-from consulgen_deploy.run.deployment import Deployment, Environment
+from consulgen_deploy.policy.facts import Facts
+from consulgen_deploy.policy.observations import AgentStatus, DatacenterStatus, TokenStatus, api_agent_key
+from consulgen_deploy.run.environment import Environment
 from consulgen_deploy.run.operator import Operator
+from consulgen_deploy.run.run import Run
 from consulgen_deploy.workflows import Workflow
+
+from simulator.world import Killed, Outcomes
 
 from .clusters import NODE, Clusters
 
@@ -78,33 +87,44 @@ class Runs:
         outcomes, self.writes_left = Outcomes(), killed_after
         environment = Environment(NoMachines(), Operator(outcomes.lines.append), self.clusters.clock, str, {NODE})
         bundle = MemoryBundle(files, self.clusters.token, self.datacenters)
-        deployment = Deployment(bundle, Options(**{"timeout": 30, **options}), environment)
-        change = [as_phase(prepare), objects.decide_snapshots, write_acls, objects.decide_after_servers]
-        change += [objects.decide_after_clients, prune.decide, as_phase(verify)]
-        workflow = Workflow([lambda _: self._connect(deployment, token), survey, refuse], change)
+        run = Run(bundle, Options(**{"timeout": 30, **options}), environment)
+        change = [
+            as_phase(prepare),
+            decide_snapshots_before_overwrites,
+            write_acls,
+            decide_objects_after_servers,
+        ]
+        change += [decide_objects_after_clients, prune.decide_pruning, as_phase(verify)]
+        workflow = Workflow([lambda _: self._connect(run, token), observe, refuse], change)
         with (
-            mock.patch.object(objects, "changes_servers", return_value=False),
-            mock.patch.object(objects, "save_snapshot", self._count_snapshot),
+            mock.patch.object(object_status, "changes_servers", return_value=False),
+            mock.patch.object(object_changes, "save_snapshot", self._count_snapshot),
             contextlib.suppress(Killed),
         ):
-            deployment.result.summary = "ended."
-            outcomes.result = run_workflow(deployment, workflow)
+            run.result.summary = "ended."
+            outcomes.result = run_workflow(run, workflow)
         return outcomes
 
     def _count_snapshot(self, *_: object) -> None:
         self.snapshots += 1
 
-    def _connect(self, deployment: Deployment, token: str) -> None:
+    def _connect(self, run: Run, token: str) -> None:
         for name in self.datacenters:
-            login = deployment.login_of(name)
+            login = run.logins[name]
             login.token, login.is_given = token or login.token, bool(token)
-            deployment.apis[name] = Api([KillingTransport(self.clusters.connect(name), self)], login)
-            deployment.agents[f"{name}/"] = AgentStatus(token=TokenStatus.ACCEPTED)
-        deployment.api_of = lambda host: deployment.apis["dc1"]
-        deployment.reports[f"dc1/{NODE}"] = mock.Mock(registrations={})
-        deployment.stores["dc1"] = mock.Mock(save=self.parts.update)
-        deployment.state.merge(self.parts, set())
-        deployment.note_state_as_saved()
+            run.connections.apis[name] = Api([KillingTransport(self.clusters.connect(name), self)], login)
+            run.observe(run.observed.with_agents({api_agent_key(name): AgentStatus(token=TokenStatus.ACCEPTED)}))
+        run.connections.api_of = lambda host: run.connections.apis["dc1"]
+        run.observe(
+            replace(
+                run.observed,
+                reports={f"dc1/{NODE}": mock.Mock(registrations={})},
+                connected_datacenters=self.datacenters,
+            )
+        )
+        run.stores["dc1"] = mock.Mock(save=self.parts.update)
+        run.state.merge(self.parts, set())
+        run.note_state_as_saved()
 
 
 @dataclass
@@ -122,33 +142,35 @@ class KillingTransport:
         return responses
 
 
-def survey(deployment: Deployment) -> None:
-    for name in deployment.apis:
-        changes = objects.compare_objects(deployment, name)
-        deployment.statuses[name] = DatacenterStatus({}, {}, [], {}, {}, changes, Keyring(), [], None, {})
+def observe(run: Run) -> None:
+    for name in run.connections.apis:
+        changes = compare_and_record_objects(run, name)
+        run.observe(
+            run.observed.with_datacenter(name, DatacenterStatus({}, {}, [], {}, {}, changes, Keyring(), [], None, {}))
+        )
 
 
-def refuse(deployment: Deployment) -> None:
-    problems = list(refusals.find_unconfirmed_removals(deployment))
-    for name, status in deployment.statuses.items():
-        problems += ownership.describe_conflicts(deployment, name, status.changes)
+def refuse(run: Run) -> None:
+    problems = list(refusals.find_unconfirmed_removals(run.facts))
+    for name, status in run.observed.datacenters.items():
+        problems += ownership.describe_conflicts(run.facts, name, status.changes)
     if problems:
         raise DeployError(*problems)
 
 
-def prepare(deployment: Deployment) -> None:
-    for name in deployment.apis:
+def prepare(run: Run) -> None:
+    for name in run.connections.apis:
         for kind in OBJECT_KINDS:
-            kind.before_changes(objects.create_scope(deployment, name))
-    deployment.save_state()
+            kind.before_changes(create_scope(run, name))
+    run.save_state()
 
 
-def write_acls(deployment: Deployment) -> Iterator[Step]:
-    return credentials.decide_objects(deployment, "dc1", is_final=True)
+def write_acls(facts: Facts) -> Iterator[Step]:
+    return credentials.decide_acl_objects(facts, "dc1", is_final=True)
 
 
-def verify(deployment: Deployment) -> None:
-    survey(deployment)
-    deployment.save_state()
-    if deployment.list_changes():
-        raise DeployError(*map(str, deployment.list_changes()))
+def verify(run: Run) -> None:
+    observe(run)
+    run.save_state()
+    if run.observed.list_changes():
+        raise DeployError(*map(str, run.observed.list_changes()))

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Callable
+from dataclasses import replace
 from pathlib import Path
 
 from consulgen_deploy.consul.api import Request, Response
@@ -40,7 +41,7 @@ class PoolMachine(Machine):
         self.pool = pool
         name, role = f"{pool.prefix}{number:012x}", SERVER if pool.size else CLIENT
         host = Host(pool.datacenter, name, name, role, self.address, name, name, pool.version)
-        host.security, host.services = {"gossip": 3, "tls": 3, "acl": 2}, [] if pool.size else ["web"]
+        host = replace(host, security={"gossip": 3, "tls": 3, "acl": 2}, services=[] if pool.size else ["web"])
         self.unit = self.units["consul"] = Unit(Installation(host, {"data_dir": [DATA_DIR]}, {"a.hcl": config}, {}))
 
     @property
@@ -107,7 +108,7 @@ class Cloud:
         self.machines.append(PoolMachine(self.world, self._launched, pool, config.read_bytes()))
         return self.machines[-1]
 
-    def list_machines(self, pool: str) -> list[PoolMachine]:
+    def list_one_host_per_machine(self, pool: str) -> list[PoolMachine]:
         """The oldest first."""
         return [machine for machine in self.machines if machine.pool.name == pool]
 
@@ -118,7 +119,7 @@ class Cloud:
     def send(self, requests: list[Request]) -> list[Response]:
         self.world.count_command()
         self.world.sleep(0.1)
-        agents = [machine.agent for machine in self.list_machines("servers") if machine.agent]
+        agents = [machine.agent for machine in self.list_one_host_per_machine("servers") if machine.agent]
         if not agents:
             return [Response(0, "Connection refused")] * len(requests)
         agent = self.world.random.choice(agents)

@@ -288,7 +288,7 @@ class Datacenter:
 
     # --- What a test can do ---
 
-    def take_snapshot(self) -> Store | None:
+    def retry_snapshot(self) -> Store | None:
         leader = self.find_leader()
         return copy.deepcopy(leader.data.log.store) if leader and leader.data.log else None
 

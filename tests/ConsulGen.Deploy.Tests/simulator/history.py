@@ -114,7 +114,7 @@ class Story:
                 self.world.before_step = before_step
                 self.world.may_install_blocked = may_install_blocked
 
-        options = self.create_options(variant, generation, {"asks": bool(colleague), **values})
+        options = self.create_apply_options(variant, generation, {"asks": bool(colleague), **values})
         self.world.before_step = before_step
         installed = {machine for machine in self.world.machines.values() if machine.units}
         rebooting = {machine for machine in installed if machine.boots_at is not None}
@@ -160,7 +160,7 @@ class Story:
         servers = self.world.datacenters["dc2"].servers if "dc2" in self.world.datacenters else []
         return any(serials[server.machine] == max(serials.values()) for server in servers)
 
-    def create_options(self, variant: Variant, generation: int, values: dict[str, Any]) -> Options:
+    def create_apply_options(self, variant: Variant, generation: int, values: dict[str, Any]) -> Options:
         """As the planner does, the operator approves each change that isn't blocked."""
         bundle, values = self.load(variant), {"asks": False, **values}
         self.sources.add(bundle.read_source())
@@ -294,7 +294,7 @@ class Story:
         self.world.fails_snapshots = True
 
     def save_backup(self) -> None:
-        self.snapshot = self.world.datacenters["dc1"].take_snapshot() or self.snapshot
+        self.snapshot = self.world.datacenters["dc1"].retry_snapshot() or self.snapshot
 
     def restore_backup(self) -> None:
         if self.snapshot:

@@ -21,7 +21,7 @@ from consulgen_deploy.model.bundle import Bundle
 from consulgen_deploy.model.contract import FILES_KEY, POOL_KEY, SECRETS_KEY
 from consulgen_deploy.model.options import Options
 from consulgen_deploy.model.secrets import Secrets, decrypt_with_command
-from consulgen_deploy.phases import connect
+from consulgen_deploy.phases.inspection import connect
 from consulgen_deploy.policy.approvals import compute_approval
 
 from . import promises
@@ -125,7 +125,7 @@ class PoolStory(Story):
 
     def reboot_all(self, pool: str, number: int = 0) -> None:
         """The machines start in another order than they have stopped."""
-        machines, had_quorum = self.cloud.list_machines(pool), self.datacenter.has_quorum()
+        machines, had_quorum = self.cloud.list_one_host_per_machine(pool), self.datacenter.has_quorum()
         for machine in machines:
             machine.shut_down()
         for machine in self.world.random.sample(machines, len(machines)):
@@ -134,7 +134,7 @@ class PoolStory(Story):
             raise BrokenPromise("a reboot has cost the quorum")
 
     def replace_servers(self) -> None:
-        while self.cloud.list_machines("servers"):
+        while self.cloud.list_one_host_per_machine("servers"):
             self.kill("servers")
         self.is_store_up = True
         for _ in range(3):
@@ -144,10 +144,10 @@ class PoolStory(Story):
 
     def roll_out(self, pool: str) -> None:
         """Each machine gets a successor from the current image, and retires."""
-        for machine in self.cloud.list_machines(pool):
+        for machine in self.cloud.list_one_host_per_machine(pool):
             self.launch(pool)
             self.wait(20)
-            number = self.cloud.list_machines(pool).index(machine)
+            number = self.cloud.list_one_host_per_machine(pool).index(machine)
             if machine.agent:
                 self.retire(pool, number)
             else:
@@ -157,7 +157,7 @@ class PoolStory(Story):
         self.is_store_up = is_up
 
     def _select(self, pool: str, number: int) -> list[PoolMachine]:
-        machines = self.cloud.list_machines(pool)
+        machines = self.cloud.list_one_host_per_machine(pool)
         selected = [machines[number % len(machines)]] if machines else []
         self.touched.update(selected)
         return selected
@@ -171,7 +171,7 @@ class PoolStory(Story):
 
     def back_up(self) -> None:
         """As the timer and `backup.after` do."""
-        snapshot = self.datacenter.take_snapshot() if self.has_server_pool else None
+        snapshot = self.datacenter.retry_snapshot() if self.has_server_pool else None
         origin = re.search(r"consulgen-origin \S+ (\w+)", dump_store(snapshot)) if snapshot else None
         if snapshot:
             value = base64.b64encode(f"{int(self.world.now)}{f'.{origin[1]}' if origin else ''}".encode()).decode()
@@ -287,7 +287,11 @@ class PoolStory(Story):
             yield "it has no recent backup"
         working = self.world.list_working_agents()
         for pool in self.bundle.contract.pools:
-            metas = [one.unit.installed.meta for one in self.cloud.list_machines(pool.name) if one.agent in working]
+            metas = [
+                one.unit.installed.meta
+                for one in self.cloud.list_one_host_per_machine(pool.name)
+                if one.agent in working
+            ]
             version = self.secrets.compute_version(pool.secrets)
             wanted = {POOL_KEY: pool.name, FILES_KEY: pool.files, SECRETS_KEY: version}
             if not metas or any(meta != wanted for meta in metas):
@@ -312,7 +316,7 @@ class PoolStory(Story):
         """Two servers are gone for good. values: for the first attempt to recover."""
         self.heal()
         if self.has_server_pool:
-            while len(self.cloud.list_machines("servers")) > 1:
+            while len(self.cloud.list_one_host_per_machine("servers")) > 1:
                 self.kill("servers")
             self.recover_pool(**values)
             return
@@ -335,7 +339,7 @@ class PoolStory(Story):
         for _ in range(6):
             for pool in self.bundle.contract.pools:
                 self.reboot_all(pool.name)
-                while len(self.cloud.list_machines(pool.name)) < max(1, pool.size):
+                while len(self.cloud.list_one_host_per_machine(pool.name)) < max(1, pool.size):
                     self.launch(pool.name)
             text = self.apply(settles=SETTLE_SECONDS, **options).text
             if "`consulgen recover`" in text:

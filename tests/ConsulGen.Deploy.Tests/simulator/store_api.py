@@ -6,7 +6,8 @@ import base64
 import json
 from typing import Any
 
-from consulgen_deploy.objects.acl import ANONYMOUS_ID, hash_policy
+from consulgen_deploy.objects.acl import hash_policy
+from consulgen_deploy.objects.tokens import ANONYMOUS_ID
 
 from .api import NOT_FOUND, OK, Answer, Call
 from .model import Store

@@ -19,7 +19,7 @@ from consulgen_deploy.model.clock import Clock
 from consulgen_deploy.model.contract import Host
 from consulgen_deploy.model.options import Options
 from consulgen_deploy.model.secrets import decrypt_with_command
-from consulgen_deploy.run.deployment import Environment
+from consulgen_deploy.run.environment import Environment
 from consulgen_deploy.run.operator import Operator, Result
 
 from .datacenter import Datacenter

@@ -1,73 +1,73 @@
 """The command `destroy`. It removes all agents, units and files, and moves the data aside. Backups stay."""
 
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
+from dataclasses import replace
 from functools import partial
 
 from ..model.contract import name_hosts
 from ..model.errors import DeployError, Unreachable, count
 from ..model.state import HostRecord
-from ..phases.installing import run_on_old_host
-from ..phases.records import record_host
-from ..phases.removal import uninstall
-from ..phases.snapshots import decide_snapshot
+from ..phases.hosts.installing import run_on_old_host
+from ..phases.hosts.removal import uninstall
+from ..phases.inspection.agents import observe_agents
+from ..phases.servers.snapshots import decide_snapshot
+from ..phases.state.records import record_host
 from ..phases.step import Step
-from ..phases.survey import ask_agents
+from ..policy.facts import Facts
 from ..policy.federation import reports_leader
-from ..run.deployment import Deployment
+from ..run.run import Run
 
 
-def decide(deployment: Deployment) -> Iterator[Step]:
-    for datacenter in deployment.datacenters:
-        if deployment.contract.servers_in(datacenter) and reports_leader(deployment, datacenter):
-            yield decide_snapshot(deployment, datacenter, f"{datacenter}-before-destroy")
+def decide_destruction(facts: Facts) -> Iterator[Step]:
+    for datacenter in facts.selection.datacenters:
+        if facts.contract.servers_in(datacenter) and reports_leader(facts.observed, datacenter):
+            yield decide_snapshot(datacenter, f"{datacenter}-before-destroy")
     # The servers go last, because they have the deployment state for a second run.
     for is_server in (False, True):
-        records = [record for record in deployment.old_hosts if record.is_server == is_server]
+        records = [record for record in facts.old_hosts if record.is_server == is_server]
         if records:
-            yield Step(partial(remove_all, deployment, records), f"Remove {name_hosts(records)}")
-    yield Step(partial(summarize_removal, deployment))
+            yield Step(partial(remove_all, records=records), f"Remove {name_hosts(records)}")
+    yield Step(summarize_removal)
 
 
-def find_installed_hosts(deployment: Deployment) -> None:
-    """Finds the installed hosts, and makes all of them old hosts.
+def observe_installed_hosts(run: Run) -> None:
+    """Finds out which hosts are installed, and treats all of them as old hosts, which the run then removes.
 
-    An unreachable one stops the run before anything has changed.
+    Raises DeployError for an unreachable host, unless it is optional.
     """
-    if deployment.options.destroy != deployment.contract.name or deployment.is_limited or deployment.omitted:
-        raise DeployError(f"To destroy {deployment.contract.name}, confirm its name, and use no --limit.")
-    for datacenter in deployment.apis:
-        ask_agents(deployment, datacenter)
-    for host in deployment.scope:
-        record_host(deployment, host)
-    optional = {host.key for host in deployment.scope if host.optional}
+    if run.options.destroy != run.contract.name or run.selection.is_limited or run.selection.omitted_datacenters:
+        raise DeployError(f"To destroy {run.contract.name}, confirm its name, and use no --limit.")
+    for datacenter in run.observed.connected_datacenters:
+        observe_agents(run, datacenter)
+    for host in run.selection.hosts:
+        record_host(run, host)
+    optional = {host.key for host in run.selection.hosts if host.optional}
 
     def is_installed(record: HostRecord) -> bool:
         try:
-            return run_on_old_host(deployment, record, ["remove", "--dry-run"]) is not None
+            return run_on_old_host(run.connections, record, ["remove", "--dry-run"]) is not None
         except Unreachable as error:
             if record.key not in optional:
                 raise DeployError(f"{error}. If it is gone for good, remove it with a deployment first.") from None
-            deployment.result.pending.append(f"{record.name} is off. When it is back, destroy the cluster again.")
+            run.result.pending.append(f"{record.name} is off. When it is back, destroy the cluster again.")
             return False
 
-    records = deployment.state.list_records()
-    installed = deployment.in_parallel(is_installed, records)
-    deployment.old_hosts = [record for record, is_there in zip(records, installed) if is_there]
-    if deployment.options.is_check:
-        deployment.result.summary = f"would remove {name_hosts(deployment.old_hosts) or 'nothing'}."
+    records = run.state.list_records()
+    installed = run.connections.in_parallel(is_installed, records)
+    run.observe(replace(run.observed, old_hosts=[record for record, is_there in zip(records, installed) if is_there]))
+    if run.options.is_check:
+        run.result.summary = f"would remove {name_hosts(run.facts.old_hosts) or 'nothing'}."
 
 
-def remove_all(deployment: Deployment, records: list[HostRecord]) -> None:
+def remove_all(run: Run, records: Sequence[HostRecord]) -> None:
     def remove(record: HostRecord) -> None:
-        if uninstall(deployment, record):
-            deployment.progress.removed.append(record)
-            deployment.show(f"{record.name}: removed")
+        if uninstall(run, record):
+            run.progress.removed.append(record)
+            run.operator.show(f"{record.name}: removed")
 
-    deployment.in_parallel(remove, records)
+    run.connections.in_parallel(remove, records)
 
 
-def summarize_removal(deployment: Deployment) -> None:
-    deployment.result.pending += [f"Delete the machines of the pool {pool.key}." for pool in deployment.contract.pools]
-    deployment.result.summary = (
-        f"{count(len(deployment.progress.removed), 'host')} removed. Snapshots, backups and secrets stay."
-    )
+def summarize_removal(run: Run) -> None:
+    run.result.pending += [f"Delete the machines of the pool {pool.key}." for pool in run.contract.pools]
+    run.result.summary = f"{count(len(run.progress.removed), 'host')} removed. Snapshots, backups and secrets stay."

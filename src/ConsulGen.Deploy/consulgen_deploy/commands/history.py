@@ -1,96 +1,113 @@
-"""The runs that have changed the cluster, for `status --history`. They are part of the deployment state."""
+"""Records each run that changes the cluster in the deployment state, and lists these runs for `status --history`."""
 
 from __future__ import annotations
 
+from collections.abc import Sequence
 from dataclasses import asdict, replace
 
 from ..model.clock import format_unix_time
 from ..model.errors import DeployError, list_names
 from ..model.state import RunRecord
-from ..phases.survey import ask_agents, read_kv_state
-from ..run.deployment import Deployment
+from ..phases.inspection.agents import observe_agents
+from ..phases.state.kv_state import load_kv_state
+from ..policy.facts import Facts
+from ..run.run import Run
 
 RUNS_KEPT = 100
 LONGEST_TEXT = 200  # characters
 
 
-def record_start(deployment: Deployment, titles: list[str], deploys: bool) -> RunRecord | None:
-    """Adds this run to the history, and returns it.
+def record_start(run: Run, titles: Sequence[str], deploys: bool) -> RunRecord | None:
+    """Adds this run to the history, and returns its record. A run without steps gets none.
 
-    Returns None if `titles` has no step. The steps save the state before their first change.
+    It saves nothing, because the steps save the state before their first change.
     """
     if not titles:
         return None
-    options, holder = deployment.options, deployment.lock.holder
-    now = format_unix_time(deployment.clock.read_unix_time())
-    standing = {risk.name for risk in deployment.contract.accepted_risks if risk.covers(risk.name, [], now[:10])}
-    run = RunRecord(
-        id=deployment.lock.run_id,
+    options = run.options
+    now = format_unix_time(run.connections.clock.read_unix_time())
+    today = now[:10]
+    accepted_in_inventory = {risk.name for risk in run.contract.accepted_risks if risk.covers(risk.name, [], today)}
+    record = RunRecord(
+        id=run.run_id,
         time=now,
-        user=f"{holder['user']}@{holder['controller']}",
+        user=f"{run.lock.holder['user']}@{run.lock.holder['controller']}",
         command="apply" if options.command == "deploy" else options.command,
         commit=options.commit.removesuffix("-dirty") or None,
         is_clean=not options.commit.endswith("-dirty") if options.commit else None,
-        change=shorten(deployment, deployment.environment.operator.change or list_names(titles, 3)),
-        accepted=sorted(standing | set(options.accept)),
+        change=shorten(run.facts, run.operator.change or list_names(titles, 3)),
+        accepted=sorted(accepted_in_inventory | set(options.accept)),
     )
-    record_run(deployment, run, deploys)
-    return run
+    record_run(run, record, deploys)
+    return record
 
 
-def record_end(deployment: Deployment, run: RunRecord | None, deploys: bool) -> None:
-    error = shorten(deployment, deployment.result.errors[0].text) if deployment.result.errors else ""
-    if run:
-        record_run(deployment, replace(run, result="failed" if error else "succeeded", error=error), deploys)
+def record_end(run: Run, record: RunRecord, deploys: bool) -> None:
+    error = shorten(run.facts, run.result.errors[0].text) if run.result.errors else ""
+    record_run(run, replace(record, result="failed" if error else "succeeded", error=error), deploys)
 
 
-def shorten(deployment: Deployment, text: str) -> str:
-    line = deployment.hide_secrets(text).partition("\n")[0]
+def shorten(facts: Facts, text: str) -> str:
+    """Returns the start of the text's first line, without secrets."""
+    line = facts.hide_secrets(text).partition("\n")[0]
     return line if len(line) <= LONGEST_TEXT else line[: LONGEST_TEXT - 3] + "..."
 
 
-def record_run(deployment: Deployment, run: RunRecord, deploys: bool) -> None:
-    """Adds or updates it, and saves nothing. Only a run that deploys may give a datacenter its first state."""
-    for datacenter in deployment.datacenters:
-        state = deployment.state[datacenter]
+def record_run(run: Run, record: RunRecord, deploys: bool) -> None:
+    """Adds or replaces the record in each selected datacenter. Only a run that deploys may create a first state."""
+    for datacenter in run.selection.datacenters:
+        state = run.state[datacenter]
         if deploys or state.serial:
-            state.history = [*(other for other in state.history if other.id != run.id), run][-RUNS_KEPT:]
+            earlier = [other for other in state.history if other.id != record.id]
+            state.history = [*earlier, record][-RUNS_KEPT:]
 
 
-def show_history(deployment: Deployment) -> None:
-    runs: dict[str, RunRecord] = {}
-    for datacenter in deployment.datacenters:
-        read_state(deployment, datacenter)
-        history = deployment.state[datacenter].history
-        for run in history:
-            # A later run has had the lock.
-            is_killed = run.result == "unfinished" and run is not history[-1]
-            if run.id not in runs or run.result != "unfinished" or is_killed:
-                runs[run.id] = replace(run, result="killed") if is_killed else run
-    newest = sorted(runs.values(), key=lambda run: run.time)[-RUNS_KEPT:]
-    deployment.result.data = {"runs": [asdict(run) for run in newest]}
-    deployment.result.lines += [line for run in newest for line in format_run(run)]
-    deployment.result.summary = "these times are in UTC." if newest else "no run is recorded."
+def show_history(run: Run) -> None:
+    for datacenter in run.selection.datacenters:
+        load_state(run, datacenter)
+    records = merge_histories([run.state[datacenter].history for datacenter in run.selection.datacenters])
+    run.result.data = {"runs": [asdict(record) for record in records]}
+    run.result.lines += [line for record in records for line in format_run(record)]
+    run.result.summary = "these times are in UTC." if records else "no run is recorded."
 
 
-def read_state(deployment: Deployment, datacenter: str) -> None:
+def merge_histories(histories: Sequence[Sequence[RunRecord]]) -> list[RunRecord]:
+    """Returns the newest runs of all datacenters, oldest first. A datacenter that knows how a run has ended wins."""
+    by_id: dict[str, RunRecord] = {}
+    for history in histories:
+        for record in history:
+            if record.result != "unfinished":
+                by_id[record.id] = record
+            elif record is not history[-1]:  # A later run has had the lock, so this one no longer runs.
+                by_id[record.id] = replace(record, result="killed")
+            else:
+                by_id.setdefault(record.id, record)
+    return sorted(by_id.values(), key=lambda record: record.time)[-RUNS_KEPT:]
+
+
+def load_state(run: Run, datacenter: str) -> None:
     """Makes sure that the run has the datacenter's state. Raises DeployError if nothing provides it."""
-    servers = deployment.contract.servers_in(datacenter)
-    missing = [host.name for host in servers if host.key not in deployment.inspections]
+    servers = run.contract.servers_in(datacenter)
+    missing = [host.name for host in servers if host.key not in run.observed.inspections]
     if missing and 2 * len(missing) >= len(servers):
-        deployment.result.add_error(f"The history may be incomplete, because {list_names(missing)} can't be reached.")
-    if not servers and deployment.contract.is_primary(datacenter):
-        if datacenter not in deployment.apis or not any(agent.leader for agent in ask_agents(deployment, datacenter)):
+        run.result.add_error(f"The history may be incomplete, because {list_names(missing)} can't be reached.")
+    if not servers and run.contract.is_primary(datacenter):
+        if datacenter not in run.observed.connected_datacenters or not any(
+            agent.leader for agent in observe_agents(run, datacenter)
+        ):
             raise DeployError(f"The history is in the KV store of {datacenter}, and no agent there reports a leader.")
-        read_kv_state(deployment, datacenter)
+        load_kv_state(run, datacenter)
 
 
-def format_run(run: RunRecord) -> list[str]:
-    commit = f"{run.commit[:10]}{'' if run.is_clean else ' with uncommitted changes'}" if run.commit else "no commit"
-    result = "running or killed" if run.result == "unfinished" else run.result
-    lines = [f"{run.time[:-1].replace('T', ' ')}  {run.command}  {result}  {run.user}  {commit}", f"  {run.change}"]
-    if run.accepted:
-        lines.append(f"  accepted: {', '.join(run.accepted)}")
-    if run.error:
-        lines.append(f"  error: {run.error}")
+def format_run(record: RunRecord) -> list[str]:
+    commit = "no commit"
+    if record.commit:
+        commit = record.commit[:10] + ("" if record.is_clean else " with uncommitted changes")
+    result = "running or killed" if record.result == "unfinished" else record.result
+    time = record.time.removesuffix("Z").replace("T", " ")
+    lines = [f"{time}  {record.command}  {result}  {record.user}  {commit}", f"  {record.change}"]
+    if record.accepted:
+        lines.append(f"  accepted: {', '.join(record.accepted)}")
+    if record.error:
+        lines.append(f"  error: {record.error}")
     return lines

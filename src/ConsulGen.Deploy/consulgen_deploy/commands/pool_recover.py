@@ -1,23 +1,29 @@
-"""The command `recover` for a pool of servers. It can't write peers.json, so it saves what a survivor still has."""
+"""The command `recover` for a pool of servers.
+
+Without SSH, ConsulGen can't write peers.json. So it only saves a snapshot of what a surviving server still has, and
+tells the operator to restore that into new servers.
+"""
 
 import os
 from collections.abc import Iterator
-from functools import partial
 
 from ..model.errors import ApiError, DeployError
-from ..phases.snapshots import download_snapshot
+from ..phases.inspection.agents import observe_agents
+from ..phases.servers.snapshots import download_snapshot
 from ..phases.step import Step
-from ..phases.survey import ask_agents
-from ..run.deployment import Deployment
+from ..policy.facts import Facts
+from ..run.run import Run
 
 
-def decide(deployment: Deployment) -> Iterator[Step]:
-    yield Step(partial(save_stale_snapshot, deployment), "Take a snapshot of a surviving server")
+def decide_pool_recovery(facts: Facts) -> Iterator[Step]:
+    yield Step(save_stale_snapshot, "Take a snapshot of a surviving server")
 
 
-def find_survivor(deployment: Deployment) -> None:
-    datacenter, options = deployment.datacenters[0], deployment.options
-    [agent] = ask_agents(deployment, datacenter, waits_for_election=True)
+def require_survivor(run: Run) -> None:
+    """Raises DeployError unless `deploy.api` leads to a server that answers, and that knows no leader."""
+    datacenter = run.selection.datacenters[0]
+    options = run.options
+    [agent] = observe_agents(run, datacenter, waits_for_election=True)
     if agent.error:
         raise DeployError(
             f"{options.api} doesn't answer: {agent.error}. If a server is left, don't restart it: make "
@@ -33,16 +39,16 @@ def find_survivor(deployment: Deployment) -> None:
         raise DeployError(f"{datacenter} has no leader. Without --check, this saves a snapshot of a survivor.")
 
 
-def save_stale_snapshot(deployment: Deployment) -> None:
+def save_stale_snapshot(run: Run) -> None:
     """Saves a survivor's data in the current directory.
 
     It ends with an error, because the datacenter still has no leader.
     """
-    datacenter = deployment.datacenters[0]
-    path = os.path.abspath(f"{deployment.contract.name}-{datacenter}-stale-{deployment.lock.run_id}.snap")
+    datacenter = run.selection.datacenters[0]
+    path = os.path.abspath(f"{run.contract.name}-{datacenter}-stale-{run.run_id}.snap")
     text = f"{datacenter} has no leader. If the lost servers still have their disks, start them, and no data is lost."
     try:
-        download_snapshot(deployment.apis[datacenter], "snapshot?stale", path)
+        download_snapshot(run.connections.apis[datacenter], "snapshot?stale", path)
     except OSError as error:
         raise DeployError(f"Can't create {path}: {error.strerror}. Use another directory.") from None
     except ApiError as error:
@@ -51,7 +57,7 @@ def save_stale_snapshot(deployment: Deployment) -> None:
             "`deploy.api` reach that one. Otherwise copy its `data_dir`, replace all servers, and run "
             "`consulgen restore` with a backup. All writes since that backup are then lost."
         ) from None
-    deployment.result.summary = f"saved {path}, but {datacenter} still has no leader."
+    run.result.summary = f"saved {path}, but {datacenter} still has no leader."
     raise DeployError(
         f"{text} Otherwise replace all servers, and run `consulgen restore` with {path}. Writes that this server "
         "hadn't received are then lost. If it has restarted without a leader, your last backup may be newer. Keep "

@@ -1,4 +1,7 @@
-"""The port to Consul's HTTP API."""
+"""Sends requests to Consul's HTTP API, through a `Transport` to any of a datacenter's agents.
+
+Each method sends all of its requests in one round trip, because a round trip over SSH is slow.
+"""
 
 from __future__ import annotations
 
@@ -12,8 +15,8 @@ from ..model.log import LOG
 
 Json = dict[str, Any]
 
-ANONYMOUS = ""  # as a request's token
-MAX_AUTHORIZATIONS = 64  # in one request
+ANONYMOUS = ""  # A request with this token is sent without any token.
+MAX_AUTHORIZATIONS = 64  # /v1/internal/acl/authorize answers at most this many questions in one request.
 SEE_PERMISSIONS = "ConsulGen's docs/take-over.md lists the required permissions."
 # The rule that a request needs, by the start of its path. Consul 1.7 doesn't name it in its error.
 RIGHTS = {"acl": "acl", "peering": "peering", "session": 'session_prefix ""', "kv": 'key_prefix "consulgen/NAME/"'}
@@ -28,9 +31,9 @@ class Request:
     body: Any = None  # a JSON value
     token: str | None = None  # None for the management token
     fields: tuple[str, ...] = ()  # If the answer is a list, its items keep only these keys.
-    snapshot_name: str = ""  # The answer is saved under this name, and the body is its path.
+    snapshot_name: str = ""  # If set, the answer is saved as a file with this name, and the response has its path.
     upload: str = ""  # a file on the agent's machine, to send in place of the body
-    timeout: int = 0  # in seconds, for this and later requests of the round trip. 0 for the relay's own.
+    timeout: int = 0  # in seconds, for this and the later requests of the round trip. 0 for the default.
 
 
 def call(method: str, path: str, *parts: str, **options: Any) -> Request:
@@ -68,9 +71,9 @@ class Login:
     """The management token that a cluster accepts at the moment. Empty without ACLs."""
 
     token: str
-    is_outdated: bool = False  # It is from before a rotation.
-    fallback: str = ""  # an older one, for a secondary datacenter that has stopped replicating before a rotation
-    is_given: bool = False  # The secrets have no management token. This one may have only some rights.
+    is_outdated: bool = False  # The token is from before a rotation, because the cluster lacks the new one.
+    fallback: str = ""  # an older token, for a secondary datacenter that has stopped replicating before a rotation
+    is_given: bool = False  # The operator has given this token in place of a management token. It may lack rights.
 
     def lacks_right(self, errors: Sequence[str]) -> bool:
         """Whether a given token lacks a permission. Waiting doesn't help then."""
@@ -79,6 +82,17 @@ class Login:
     def renew(self, token: str) -> None:
         self.token = token
         self.is_outdated = False
+
+
+class LoginView(Protocol):
+    """The fields of `Login` that decisions may read."""
+
+    @property
+    def token(self) -> str: ...
+    @property
+    def is_outdated(self) -> bool: ...
+    @property
+    def is_given(self) -> bool: ...
 
 
 class Api:
@@ -92,7 +106,7 @@ class Api:
 
     @property
     def transport(self) -> Transport:
-        """Raises ApiError if all were removed."""
+        """The transport that gets the next request. Raises ApiError if all were removed."""
         if not self._transports:
             raise ApiError("No reachable server is still a part of the cluster")
         return self._transports[0]
@@ -105,9 +119,11 @@ class Api:
         self._transports = [other for other in self._transports if other is not transport]
 
     def prefer(self, transport: Transport) -> None:
+        """Makes this transport the first choice for further requests."""
         self._transports.sort(key=lambda other: other is not transport)
 
     def avoid(self, transport: Transport) -> None:
+        """Makes this transport the last choice for further requests."""
         self._transports.sort(key=lambda other: other is transport)
 
     def send(self, *requests: Request) -> list[Response]:
@@ -115,12 +131,14 @@ class Api:
         if not requests:
             return []
         transport = self.transport
-        with_tokens = [replace(one, token=self.login.token) if one.token is None else one for one in requests]
+        with_tokens = [
+            replace(request, token=self.login.token) if request.token is None else request for request in requests
+        ]
         with_tokens[0] = replace(with_tokens[0], timeout=with_tokens[0].timeout or self._timeout)
         try:
             responses = transport.send(with_tokens)
-            for index, request in enumerate(requests if self.login.fallback else []):
-                if request.token is None and is_token_rejected(responses[index]):
+            for index, request in enumerate(requests):
+                if self.login.fallback and request.token is None and is_token_rejected(responses[index]):
                     [responses[index]] = transport.send([replace(request, token=self.login.fallback)])
         except Unreachable as error:
             LOG.info("%s: %s %s has no answer: %s", transport.name, requests[0].method, requests[0].path, error)
@@ -149,14 +167,11 @@ class Api:
         return self._take_bodies(name, requests, self.send(*requests), lambda response: response.ok)
 
     def read(self, *requests: Request) -> list[Any]:
-        """Returns the bodies like `require`, but with any token that works.
-
-        The body is None for something that doesn't exist.
-        """
+        """Returns the bodies like `require`, but retries rejected requests without a token. A 404 gives None."""
         name = self.transport.name
         return self._take_bodies(name, requests, self.send_with_any_token(*requests), is_answer)
 
-    def find_missing_rights(self, resource: str, names: list[str]) -> dict[str, str]:
+    def read_missing_rights(self, resource: str, names: Sequence[str]) -> dict[str, str]:
         """Returns the missing ACL rule for each name that the token may not read. Raises ApiError.
 
         Consul answers a narrow token with a shorter list, and status 200. So an object that a list lacks is absent only
@@ -170,11 +185,16 @@ class Api:
         for response in responses:
             if not response.ok and response.status != 401:  # ACLs are off.
                 raise ApiError(f"{self.transport.name}: can't ask for the rights of the token: {response}")
-        denied = [one.get("Segment", "") for part in responses if part.ok for one in part.body if not one["Allow"]]
-        return {name: f'{resource}{"" if name else "_prefix"} "{name}" {{ policy = "read" }}' for name in denied}
+        answers = [answer for response in responses if response.ok for answer in response.body]
+        denied = [answer.get("Segment", "") for answer in answers if not answer["Allow"]]
+        return {name: format_read_rule(resource, name) for name in denied}
 
     def _take_bodies(
-        self, name: str, requests: Sequence[Request], responses: list[Response], is_accepted: Callable[[Response], bool]
+        self,
+        name: str,
+        requests: Sequence[Request],
+        responses: Sequence[Response],
+        is_accepted: Callable[[Response], bool],
     ) -> list[Any]:
         for request, response in zip(requests, responses):
             if not is_accepted(response):
@@ -185,6 +205,12 @@ class Api:
                     raise DeployError(f"{text}.{right} {SEE_PERMISSIONS}")
                 raise ApiError(text)
         return [None if response.status == 404 else response.body for response in responses]
+
+
+def format_read_rule(resource: str, name: str) -> str:
+    """Returns the ACL rule that lets a token read this name. The empty name stands for all names."""
+    keyword = resource if name else f"{resource}_prefix"
+    return f'{keyword} "{name}" {{ policy = "read" }}'
 
 
 def is_answer(response: Response) -> bool:
@@ -203,7 +229,7 @@ def is_agent_failure(response: Response) -> bool:
 
 
 def is_refusal(response: Response) -> bool:
-    """Whether Consul has answered a write with an error, so that it has had no effect. A proxy's timeout is none."""
+    """Whether Consul itself has rejected a write, so that it certainly had no effect. A timeout doesn't count."""
     return 400 <= response.status <= 500 and not is_agent_failure(response)
 
 

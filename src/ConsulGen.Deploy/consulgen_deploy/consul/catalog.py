@@ -2,19 +2,23 @@
 
 from __future__ import annotations
 
+from collections.abc import Mapping, Sequence
+
 from ..model.contract import ServiceDefinition
 from .api import Json, Request, call
 
-Instances = dict[tuple[str, str], dict[str, ServiceDefinition]]  # by node name in lower case and service, then by ID
+# The instances of each service on each node. The outer key is the node's name in lower case and the service's name. The
+# inner key is the instance's ID.
+Instances = Mapping[tuple[str, str], Mapping[str, ServiceDefinition]]
 
 
 def call_instances(service: str) -> Request:
     return call("GET", "health/service/{}", service, fields=("Node", "Service", "Checks"))
 
 
-def parse_instances(services: list[str], bodies: list[list[Json]]) -> Instances:
+def parse_instances(services: Sequence[str], bodies: Sequence[list[Json]]) -> Instances:
     """Reads the answer to `call_instances` for each service. In old versions, the type of a check is empty."""
-    instances: Instances = {}
+    instances: dict[tuple[str, str], dict[str, ServiceDefinition]] = {}
     for name, body in zip(services, bodies):
         for item in body or []:
             service = item["Service"]

@@ -1,18 +1,19 @@
-"""Requests between datacenters, and the CA of the service mesh."""
+"""Tests requests between datacenters, and reads, tests and replaces the CA of the service mesh."""
 
 from __future__ import annotations
 
 import base64
 import secrets
 import uuid
+from collections.abc import Sequence
 from typing import NamedTuple
 
 from ..model.errors import ApiError
 from .api import ANONYMOUS, Api, Request, call
 from .settings import normalize_key
 
-LINK_SECONDS = 12  # Consul gives up on a connection to another server after 10 (agent/pool/pool.go).
-BUILT_IN_CA = "consul"  # the provider
+LINK_SECONDS = 12  # Consul gives up on a connection to another server after 10 seconds (agent/pool/pool.go).
+BUILT_IN_CA = "consul"  # the name of Consul's own CA provider
 # The DER of an EC private key on the curve P-256, before and after its 32 bytes (RFC 5915).
 KEY_PREFIX = bytes.fromhex("30310201010420")
 KEY_SUFFIX = bytes.fromhex("a00a06082a8648ce3d030107")
@@ -25,7 +26,7 @@ class MeshRoot(NamedTuple):
     is_built_in: bool  # Consul's own CA has made it, and not Vault or the like.
 
 
-def list_unreachable(api: Api, datacenters: list[str]) -> list[str]:
+def read_unreachable(api: Api, datacenters: Sequence[str]) -> list[str]:
     """Returns the datacenters to which the API's server can't forward a request.
 
     Gossip can work while the RPC port is closed, and /v1/acl/replication then still says that it runs.
@@ -57,7 +58,7 @@ def read_mesh_root(api: Api) -> MeshRoot | None:
 
 def require_signing(api: Api) -> None:
     """Lets the mesh CA sign a new certificate, or raises ApiError. The roots look right even if it can't."""
-    # An agent answers from its cache for a name that it has seen.
+    # The name is random, because an agent answers from its cache for a name that it has seen.
     [response] = api.send_with_any_token(call("GET", "agent/connect/ca/leaf/consulgen-{}", uuid.uuid4().hex[:12]))
     if not response.ok:
         raise ApiError(f"its service mesh CA can't sign certificates: {response}")

@@ -1,6 +1,7 @@
-"""The gossip keyring. Consul ignores the key in its configuration once it has one."""
+"""Reads and changes the gossip keyring. Once an agent has a keyring, Consul ignores the key in its configuration."""
 
 import json
+from collections.abc import Set
 from dataclasses import dataclass, field
 
 from .api import Api, call
@@ -8,9 +9,9 @@ from .api import Api, call
 
 @dataclass(frozen=True)
 class Keyring:
-    keys: set[str] = field(default_factory=set, repr=False)  # empty without encryption
+    keys: Set[str] = field(default=frozenset(), repr=False)  # empty without encryption
     is_complete: bool = True  # All members have each key.
-    error: str = ""  # why only one agent's keys are known
+    error: str = ""  # why the members couldn't be asked, so that `keys` are those of only one agent
 
     def lacks(self, key: str) -> bool:
         return bool(self.keys) and key not in self.keys
@@ -28,9 +29,9 @@ class Keyring:
 
 
 def read_keyring(api: Api, asks_members: bool) -> Keyring:
-    """Returns the gossip keys of all members, or of one agent.
+    """Returns the gossip keys of all members, or else those in the file of the API's agent. Raises ApiError.
 
-    Asking all members takes as long as the slowest of them.
+    `asks_members` takes as long as the slowest member needs to answer.
     """
     [agent] = api.read(call("GET", "agent/self"))
     if agent["Stats"]["serf_lan"]["encrypted"] != "true":

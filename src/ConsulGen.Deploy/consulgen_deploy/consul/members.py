@@ -1,8 +1,8 @@
-"""The members of a gossip pool, the catalog, and health checks."""
+"""Reads the members of a gossip pool, and makes the pool forget or readmit a member."""
 
 from __future__ import annotations
 
-from collections.abc import Iterable
+from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass
 from typing import Any
 
@@ -30,20 +30,24 @@ class Member:
     version: str
     node_id: str
     is_server: bool
-    rpc_port: str  # of a server
+    rpc_port: str  # Only a server has this port.
 
 
 # By name in lower case. In the WAN pool, a name ends with a dot and the datacenter.
-Members = dict[str, Member]
+Members = Mapping[str, Member]
+# The metadata of each node in the catalog, by node name in lower case.
+NodeMeta = Mapping[str, Mapping[str, str]]
 
 
 def call_members(wan: bool = False) -> Request:
     return call("GET", "agent/members?wan=1" if wan else "agent/members", fields=("Name", "Addr", "Status", "Tags"))
 
 
-def parse_members(body: list[dict[str, Any]] | None) -> Members:
-    """Returns the members sorted by name, because Consul's order changes with each request, and a run compares its
-    preview with a later one.
+def parse_members(body: Sequence[dict[str, Any]] | None) -> Members:
+    """Parses the answer to `call_members`.
+
+    It sorts the members by name. Consul's order changes with each request, and a run compares its preview with a later
+    one.
     """
     members = {}
     for item in sorted(body or [], key=lambda item: str(item["Name"])):
@@ -86,7 +90,7 @@ def read_catalog_members(api: Api) -> Members:
     }
 
 
-def parse_node_meta(nodes: list[dict[str, Any]]) -> dict[str, dict[str, str]]:
+def parse_node_meta(nodes: Sequence[dict[str, Any]]) -> NodeMeta:
     """Returns each node's metadata by its name in lower case, from the body of /v1/catalog/nodes."""
     return {node["Node"].lower(): node["Meta"] for node in nodes if node.get("Meta")}
 
@@ -116,16 +120,19 @@ def can_force_leave_wan(members: Members) -> bool:
 
 
 def force_leave(api: Api, datacenter: str, agents: Iterable[Host | HostRecord]) -> list[str]:
-    """Makes the API's datacenter forget agents that have stopped. Returns what was still there.
+    """Makes the API's datacenter forget agents that have stopped. Returns a sentence for each trace that it found.
 
-    It leaves a member alone until gossip reports it as failed. If it was pruned earlier, and still ran or came back
+    It leaves a member alone until gossip reports it as failed. If it pruned a member that still ran, or that came back
     soon, Consul would never list it again: see findings/consul-pruned-member-stays-hidden.sh.
     """
     lan_body, wan_body, raft = api.read(
         call_members(), call_members(wan=True), call("GET", "operator/raft/configuration")
     )
-    lan, wan, peers = parse_members(lan_body), parse_members(wan_body), parse_peers(raft)
-    obstacles, requests = [], []
+    lan = parse_members(lan_body)
+    wan = parse_members(wan_body)
+    peers = parse_peers(raft)
+    obstacles = []
+    requests = []
     for agent in agents:
         pools = []
         if agent.is_server:
@@ -153,9 +160,9 @@ def force_leave(api: Api, datacenter: str, agents: Iterable[Host | HostRecord]) 
 def ask_to_refute_leave(api: Api, members: Members, nodes: Iterable[str]) -> None:
     """Makes running agents that gossip lists as leaving join again.
 
-    A running agent that comes back can stay listed as leaving, and then gets no serfHealth. Others spread its old leave
-    with a later time than its join, and don't tell it (Serf's MergeRemoteState). It does hear of a forced leave, and
-    answers with a new join.
+    After a restart, other members can spread an agent's old leave with a later time than its new join, without telling
+    the agent (Serf's MergeRemoteState). It then stays listed as leaving, and gets no serfHealth. But an agent does hear
+    of a forced leave, and answers that with a new join.
     """
     leaving = [node for node in nodes if node.lower() in members and members[node.lower()].status == LEAVING]
     api.send(*(call("PUT", "agent/force-leave/{}", node) for node in leaving))

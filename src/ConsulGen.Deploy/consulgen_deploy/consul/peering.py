@@ -1,4 +1,4 @@
-"""A peering between two clusters, of which the acceptor makes a token, and the dialer connects with it.
+"""Establishes and checks a peering between two clusters. The acceptor creates a token, and the dialer connects with it.
 
 A token works only once, a failed attempt still writes the dialer's record, and the imports of a dead link stay healthy.
 So only both records together, and the instances on both sides, show that a peering works (run with Consul 1.21.4).
@@ -6,7 +6,7 @@ So only both records together, and the instances on both sides, show that a peer
 
 from __future__ import annotations
 
-from collections.abc import Set
+from collections.abc import Mapping, Sequence, Set
 from typing import NamedTuple
 
 from ..model.errors import ApiError
@@ -43,9 +43,10 @@ def call_deletion(name: str) -> Request:
     return call("DELETE", "peering/{}", name)
 
 
-def list_link_problems(one: Side, other: Side) -> list[str]:
+def read_link_problems(one: Side, other: Side) -> list[str]:
     """Returns why the link doesn't work, as sentences without a period."""
-    own, theirs = read_record(one, other), read_record(other, one)
+    own = read_record(one, other)
+    theirs = read_record(other, one)
     for side, peer, record in ((one, other, own), (other, one, theirs)):
         if record.get("State") != ACTIVE:
             return [f"The peering of {side.name} with {peer.name} is {record.get('State', 'missing').lower()}"]
@@ -54,12 +55,12 @@ def list_link_problems(one: Side, other: Side) -> list[str]:
     return []
 
 
-def find_wrong_imports(importer: Side, exporter: Side, only: Set[str] | None = None) -> dict[str, Instances]:
+def read_wrong_imports(importer: Side, exporter: Side, only: Set[str] | None = None) -> dict[str, Instances]:
     """Returns the imported instances of each service for which they differ from the exported ones.
 
     After the exporter was restored, both sides can be active with wrong imports. `only` limits the services.
     """
-    exported = list_exports(exporter, importer)
+    exported = read_exports(exporter, importer)
     stream = read_record(importer, exporter).get("StreamStatus") or {}
     imported = {name for name in stream.get("ImportedServices") or [] if not name.endswith(PROXY_SUFFIX)}
     names = sorted(exported | imported if only is None else only)
@@ -69,18 +70,18 @@ def find_wrong_imports(importer: Side, exporter: Side, only: Set[str] | None = N
     return {name: instances for name, instances in found if instances != wanted.get(name, set())}
 
 
-def list_exports(exporter: Side, importer: Side) -> set[str]:
+def read_exports(exporter: Side, importer: Side) -> set[str]:
     [entry] = exporter.api.read(call("GET", "config/exported-services/default"))
     names = set()
     for service in (entry or {}).get("Services") or []:
         if any(consumer.get("Peer") == importer.name for consumer in service.get("Consumers") or []):
             names.add(service["Name"])
-    if "*" in names:  # It leaves out proxies and gateways.
+    if "*" in names:  # The wildcard exports all services except proxies and gateways.
         names.update(exporter.api.read(call("GET", "catalog/services?filter={}", 'ServiceKind == ""'))[0])
     return names - {"*", "consul"}
 
 
-def read_instances(api: Api, services: list[str], peer: str) -> list[Instances]:
+def read_instances(api: Api, services: Sequence[str], peer: str) -> list[Instances]:
     """Returns the instances of each service. No peer means local ones."""
     bodies = api.read(*(call("GET", "health/service/{}?peer={}", name, peer) for name in services))
     return [set(map(describe_instance, body or [])) for body in bodies]
@@ -91,7 +92,7 @@ def describe_instance(instance: Json) -> tuple[str, str, int, bool]:
     return instance["Node"]["Node"], instance["Service"]["ID"], instance["Service"].get("Port", 0), is_healthy
 
 
-def establish(acceptor: Side, dialer: Side, meta: dict[str, str]) -> None:
+def establish(acceptor: Side, dialer: Side, meta: Mapping[str, str]) -> None:
     """Connects the two sides with a new peering token.
 
     It disturbs no live link, and keeps the imports. The link works a few seconds later.

@@ -1,12 +1,12 @@
-"""Raft's servers, and fresh proof of which of them replicate.
+"""Reads the Raft peers, and proves with a test write which of them replicate.
 
 Autopilot's verdicts are up to some seconds old, and it drops a dead voter after about ten seconds. So a damaged
-datacenter of three looks like a healthy one of two. Only an index that didn't exist a moment ago proves anything.
+datacenter of three servers looks like a healthy one of two. Only the index of a new write proves anything.
 """
 
 from __future__ import annotations
 
-from collections.abc import Iterable
+from collections.abc import Iterable, Mapping
 from dataclasses import dataclass
 from typing import Any
 
@@ -24,7 +24,7 @@ class Peer:
     is_voter: bool
     is_leader: bool
     is_healthy: bool = False  # autopilot's verdict
-    last_index: int = 0  # of its log, when autopilot last asked it
+    last_index: int = 0  # the last index in the server's log, when autopilot last asked it
 
     def has_replicated(self, index: int) -> bool:
         return self.is_healthy and self.last_index >= index
@@ -39,7 +39,7 @@ def find_ip(raft_address: str) -> str:
     return raft_address.rpartition(":")[0].strip("[]")
 
 
-def parse_peers(configuration: dict[str, Any], health: dict[str, Any] | None = None) -> list[Peer]:
+def parse_peers(configuration: Mapping[str, Any], health: Mapping[str, Any] | None = None) -> list[Peer]:
     verdicts = {server["Address"]: server for server in (health or {}).get("Servers") or []}
     peers = []
     for server in configuration["Servers"]:
@@ -58,7 +58,7 @@ def parse_peers(configuration: dict[str, Any], health: dict[str, Any] | None = N
     return peers
 
 
-def find_leader(api: Api) -> str:
+def read_leader(api: Api) -> str:
     """Returns the leader's ADDRESS:PORT, as far as the API's agent knows. Empty if it knows none, or doesn't answer."""
     [response] = api.send(call("GET", "status/leader", token=ANONYMOUS))
     return str(response.body) if response.ok else ""
@@ -82,7 +82,7 @@ def find_peer(peers: Iterable[Peer], server: Host | HostRecord) -> Peer | None:
     return next((peer for peer in peers if is_peer(server, peer)), None)
 
 
-def has_applied(api: Api, index: int) -> bool:
+def read_has_applied(api: Api, index: int) -> bool:
     """Whether the API's server has applied the write with this Raft index."""
     [agent] = api.read(call("GET", "agent/self"))
     return int(agent["Stats"]["raft"]["applied_index"]) >= index

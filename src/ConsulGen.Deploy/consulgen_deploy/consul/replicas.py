@@ -1,4 +1,4 @@
-"""Each server's own copy of the data. Raft keeps the logs equal, but a bug can make a server skip an entry."""
+"""Reads and compares each server's own copy of the data. Raft keeps the logs equal, but a server can skip an entry."""
 
 from __future__ import annotations
 
@@ -18,8 +18,8 @@ class Gap(NamedTuple):
     """An object that one server lacks, or has in an older version."""
 
     name: str  # such as service-defaults/web
-    own: int  # 0 if the server lacks it
-    newest: int
+    own_index: int  # the Raft index of the server's version. 0 if it lacks the object.
+    newest_index: int  # the highest index that any server has for the object
 
 
 def read_replica(api: Api, entry_kinds: Iterable[str]) -> Replica:
@@ -49,16 +49,15 @@ def read_replica(api: Api, entry_kinds: Iterable[str]) -> Replica:
 
 
 def find_gaps(replicas: Mapping[Server, Replica]) -> set[tuple[Server, Gap]]:
-    """Compares the kinds that all servers know."""
+    """Returns what each server lacks. It compares only the kinds that all servers know."""
     gaps = set()
     for kind in set.intersection(*(set(replica) for replica in replicas.values())):
-        newest: dict[str, int] = {}
-        for replica in replicas.values():
-            newest.update((name, index) for name, index in replica[kind].items() if index > newest.get(name, 0))
-        for server, replica in replicas.items():
-            own = replica[kind]
-            older = (name for name, index in newest.items() if own.get(name, 0) < index)
-            gaps |= {(server, Gap(f"{kind}/{name}", own.get(name, 0), newest[name])) for name in older}
+        for name in {name for replica in replicas.values() for name in replica[kind]}:
+            indexes = {server: replica[kind].get(name, 0) for server, replica in replicas.items()}
+            newest = max(indexes.values())
+            for server, index in indexes.items():
+                if index < newest:
+                    gaps.add((server, Gap(f"{kind}/{name}", index, newest)))
     return gaps
 
 

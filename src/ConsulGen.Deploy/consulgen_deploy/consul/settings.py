@@ -1,9 +1,11 @@
-"""What a server really runs with, and the settings that Consul reads from its files only at its first start."""
+"""Extracts the settings that an agent really runs with from its answer to /v1/agent/self, which is `agent` below."""
+
+from collections.abc import Mapping
 
 from ..model.errors import ApiError
 from .api import Api, Json, call
 
-HIDDEN = "hidden"  # in place of a secret in /v1/agent/self
+HIDDEN = "hidden"  # /v1/agent/self has this text in place of each secret.
 
 
 def flatten_config(agent: Json) -> Json:
@@ -21,7 +23,12 @@ def flatten_config(agent: Json) -> Json:
 
 
 def describe_security(agent: Json) -> dict[str, int]:
-    """Returns the phases that a running server is in, like Host.security."""
+    """Returns how far gossip encryption, TLS and ACLs are turned on, as in `Host.security`. 0 is off.
+
+    gossip: 1 has a key, 2 also encrypts outgoing messages, and 3 also requires that for incoming ones.
+    tls: 1 has a certificate, 2 verifies outgoing connections, and 3 verifies incoming ones.
+    acl: 1 allows by default, and 2 denies by default.
+    """
     config = flatten_config(agent)
     gossip = tls = acl = 0
     if agent["Stats"]["serf_lan"]["encrypted"] == "true":
@@ -43,7 +50,8 @@ def list_protections(agent: Json) -> set[str]:
     has_acls = describe_security(agent)["acl"] > 0
     has_key = agent["Stats"]["serf_lan"]["encrypted"] == "true"
     sides = config.get("TLS", {})  # Before Consul 1.12, all sides share their settings.
-    https, grpc = sides.get("HTTPS", config), sides.get("GRPC", config)
+    https = sides.get("HTTPS", config)
+    grpc = sides.get("GRPC", config)
     has_tls = config.get("CAFile") or config.get("CertFile") or https.get("CertFile")
     protections = {
         "acl.enabled": has_acls,
@@ -61,7 +69,7 @@ def list_protections(agent: Json) -> set[str]:
         "ports.http": has_tls and config.get("HTTPPort", 1) <= 0,
     }
     for name, side in (("internal_rpc", config), ("https", https), ("grpc", grpc)):
-        oldest = side.get("TLSMinVersion", "")[-1:]  # of tls12 or TLSv1_2
+        oldest = side.get("TLSMinVersion", "")[-1:]  # the last digit of a value such as tls12 or TLSv1_2
         for minor in ("2", "3"):
             protections[f"tls.{name}.tls_min_version=1.{minor}"] = has_tls and oldest >= minor
     return {name for name, is_on in protections.items() if is_on}
@@ -88,16 +96,17 @@ def list_tls_ports(agent: Json) -> dict[str, str]:
 
 
 def find_primary(agent: Json) -> str:
-    """Returns the datacenter that a running server copies, in lower case. Empty if it is in a primary one."""
+    """Returns the datacenter that a running server replicates, in lower case. Empty if it is in a primary one."""
     config = flatten_config(agent)
     primary = str(config.get("PrimaryDatacenter") or config.get("ACLDatacenter") or "").lower()
     return "" if primary == agent["Config"]["Datacenter"].lower() else primary
 
 
-def compare_mesh_ca(api: Api, secrets: dict[str, str]) -> list[str]:
-    """Returns the keys of `connect` in the configuration of the API's agent whose value isn't in effect.
+def compare_mesh_ca(api: Api, secrets: Mapping[str, str]) -> list[str]:
+    """Returns the keys of `connect` whose values in the agent's files differ from those in Raft. Raises ApiError.
 
-    secrets: the values that the agent hides, by their key in `ca_config`. Raises ApiError if Consul doesn't say.
+    Consul reads these keys from its files only at its first start. `secrets` are the values that the agent hides, by
+    their key in `ca_config`.
     """
     [agent] = api.read(call("GET", "agent/self"))
     config = flatten_config(agent)

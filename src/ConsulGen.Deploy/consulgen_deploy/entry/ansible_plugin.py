@@ -1,4 +1,8 @@
-"""The tasks of site.yml. Only the modules ansible_*.py import Ansible."""
+"""Connects the playbook, site.yml, to the engine. Only the modules ansible_*.py import Ansible.
+
+The first play has one task that runs the whole engine, and saves its result in a file. The second play reports that
+result, so that Ansible's recap shows which hosts have changed or failed.
+"""
 
 import functools
 import hashlib
@@ -11,12 +15,12 @@ from ansible import constants, context
 from ansible.errors import AnsibleError
 from ansible.utils.display import Display
 
-from ..hosts.machines import match_machines
+from ..hosts.ansible_names import match_machines
 from ..model.bundle import Bundle
 from ..model.clock import Clock
 from ..model.errors import DeployError
 from ..model.options import SHELL_COMMANDS, parse_options
-from ..run.deployment import Environment
+from ..run.environment import Environment
 from ..run.operator import Launcher, Operator, Result
 from .ansible_shell import AnsibleMachines, render_value
 from .ansible_version import describe_untested_version
@@ -28,11 +32,12 @@ Variables = dict[str, Any]
 def list_hosts(variables: Variables, kind: str) -> list[str]:
     """Returns the Ansible names for `hosts:` of a play.
 
-    "machines" are those of the bundle, and "affected" those that the report concerns.
+    `kind` is "machines" for the first play, which gets the bundle's machines, or "affected" for the second play, which
+    gets the changed and failed ones.
     """
     if context.CLIARGS.get("syntax"):
         return []
-    if kind == "affected" and variables.get("consulgen_launcher"):  # It has the result already.
+    if kind == "affected" and variables.get("consulgen_launcher"):  # `consulgen` already has the result.
         return []
     if kind == "affected":
         path = find_result_path(variables)
@@ -55,6 +60,7 @@ def list_hosts(variables: Variables, kind: str) -> list[str]:
 
 
 def run_task(action: Any, variables: Variables) -> dict[str, Any]:
+    """Does what the task's argument `do` says: "run" the engine, "count" a changed host, or else print the result."""
     kind = action._task.args["do"]
     if kind == "run":
         return run_engine(action, variables)
@@ -66,7 +72,10 @@ def run_task(action: Any, variables: Variables) -> dict[str, Any]:
 
 
 def run_engine(action: Any, variables: Variables) -> dict[str, Any]:
-    """Leaves an error to the second play, which first counts the changes on their hosts."""
+    """Runs the engine, and saves its result.
+
+    A failure is left to the second play, which first counts the changed hosts.
+    """
     lines: list[str] = []
 
     def show(line: str) -> None:
@@ -103,7 +112,7 @@ def run_engine(action: Any, variables: Variables) -> dict[str, Any]:
         )
         result = run_command(load_bundle(variables), options, environment)
     except DeployError as error:
-        if variables.get("consulgen_launcher"):  # It shows Ansible's output if it gets no result.
+        if variables.get("consulgen_launcher"):  # `consulgen` shows Ansible's output if it gets no result.
             return {"failed": True, "msg": str(error)}
         result = Result(errors=error.problems, summary="Nothing was changed.")
     find_result_path(variables).write_text(json.dumps(create_report(result, active)), "utf-8")
@@ -111,9 +120,9 @@ def run_engine(action: Any, variables: Variables) -> dict[str, Any]:
 
 
 def create_report(result: Result, active: list[str]) -> dict[str, Any]:
-    """Returns what the second play shows.
+    """Returns what the second play shows. `active` are the hosts that haven't failed in an earlier play.
 
-    Ansible counts an error on the first of its hosts, so that is the one that has failed.
+    Ansible counts an error on the play's first host, so a host that has failed comes first.
     """
     failed = [name for name in result.failed_machines if name in active]
     changed = set(result.changed_machines)

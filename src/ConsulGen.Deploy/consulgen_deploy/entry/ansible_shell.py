@@ -134,6 +134,8 @@ def find_passwords(action: Any, variables: dict[str, Any]) -> dict[str, Any]:
 
 
 def create_connection(task: Any, play_context: Any, variables: dict[str, Any], templar: Any) -> Any:
+    """Returns Ansible's connection plugin for one machine, with its shell and become plugins, and all their options."""
+
     def get_variable(name: str, default: Any) -> Any:
         value = render_value(templar, variables.get(name))
         return default if value is None else value
@@ -155,7 +157,7 @@ def create_connection(task: Any, play_context: Any, variables: dict[str, Any], t
     if not connection:
         raise AnsibleError(f"Ansible has no connection plugin {play_context.connection}")
     task_keys = {**task.dump_attrs(), "timeout": play_context.timeout}
-    del task_keys["retries"]  # of the task, and not of the connection
+    del task_keys["retries"]  # A task's `retries` must not become the connection's option of the same name.
     for name in ("password", "become_pass"):
         if getattr(play_context, name):
             task_keys[name] = getattr(play_context, name)
@@ -188,40 +190,53 @@ class AnsibleShell:
         self._lock = threading.RLock()  # A connection runs one command at a time.
 
     def run(self, command: str, data: bytes = b"") -> CommandResult:
+        """Runs the command as root, with this standard input. Raises Unreachable."""
         command = f"echo {STARTED}; echo {STARTED} >&2; {command}"
         with self._connected():
-            if not self._requires_tty:
-                # With sudo's requiretty, a command that gets input never starts.
-                try:
-                    result = self._execute(command, data)
-                    if STARTED in result.output or not data:
-                        output, error = (text.rpartition(STARTED)[2].lstrip() for text in result[1:])
-                        return CommandResult(result.exit_code, output, error)
-                except AnsibleError as error:
-                    if SLOW_EXIT not in str(error) or not data:
-                        raise
-            with self._temporary_file() as path:
-                self._action._transfer_data(path, data)
-                result = self._execute(f"({command}) <{shlex.quote(path)}", b"")
+            result = None if self._requires_tty else self._run_with_pipe(command, data)
+            return result or self._run_with_terminal(command, data)
+
+    def _run_with_pipe(self, command: str, data: bytes) -> CommandResult | None:
+        """Returns None if the command didn't start. With sudo's requiretty, a command that gets input never does."""
+        try:
+            result = self._execute(command, data)
+        except AnsibleError as error:
+            if data and SLOW_EXIT in str(error):
+                return None
+            raise
+        if data and STARTED not in result.output:
+            return None
+        return CommandResult(result.exit_code, remove_preamble(result.output), remove_preamble(result.error))
+
+    def _run_with_terminal(self, command: str, data: bytes) -> CommandResult:
+        """Passes the input in a temporary file, so that Ansible gives the command a terminal."""
+        with self._temporary_file() as path:
+            self._action._transfer_data(path, data)
+            result = self._execute(f"({command}) <{shlex.quote(path)}", b"")
         if STARTED not in result.output:
             raise Unreachable(f"{self.name}: can't become root: {result.output.strip() or result.error.strip()}")
-        self._requires_tty = True  # Only now, because sudo can also fail while a machine shuts down.
-        # A terminal mixes both streams.
-        return result._replace(error=result.output.rpartition(STARTED)[2].strip()) if result.exit_code else result
+        # Remember this only after a success, because sudo also fails while a machine shuts down.
+        self._requires_tty = True
+        if result.exit_code == 0:
+            return result
+        return result._replace(error=remove_preamble(result.output).rstrip())  # A terminal mixes both streams.
 
     def open_channel(self, command: str, line: bytes) -> Channel | None:
-        """Starts a command whose input stays open.
+        """Starts a command whose input stays open. Returns None if the connection doesn't allow that.
 
-        Once it has become root, Ansible's connection ssh calls a method that writes the input, and closes it. This
-        replaces that method. Other plugins lack it, and with sudo's requiretty it is never called. The command ends
-        with the task, because Ansible runs each task in a process of its own.
+        Ansible has no API for this. Its ssh plugin calls `_send_initial_data` once it has become root, which writes the
+        input and closes it. So this function runs the command in a thread, with a replacement for that method. The
+        replacement hands the open pipes over as a `Channel`, and blocks until that is closed.
+
+        Other plugins lack the method, and with sudo's requiretty it is never called. The command ends with the task at
+        the latest, because Ansible runs each task in a process of its own.
         """
         if self._requires_tty or not hasattr(self._action._connection, "_send_initial_data"):
             return None
         action = self._create_action()
         timeout = action._connection.get_option("timeout") + 2  # as long as Ansible waits for sudo
         outcomes: queue.SimpleQueue[Channel | Exception | None] = queue.SimpleQueue()
-        errors: list[str] = []  # of ssh, which Ansible doesn't get to see
+        errors: list[str] = []  # the errors of ssh that the channel has read, so that Ansible can't report them
 
         def keep_input_open(stdin: IO[bytes], data: bytes, process: subprocess.Popen[bytes]) -> None:
             channel = Channel(process, stdin, timeout)
@@ -234,7 +249,8 @@ class AnsibleShell:
                 errors.append(channel.error)
                 return
             del action._connection._send_initial_data  # Ansible may repeat a command whose connection breaks.
-            # From 2.19 on, this memory has the SSH password until the command ends, which the task doesn't wait for.
+            # ansible-core 2.19 and later keep the SSH password in shared memory until the command ends. The task
+            # doesn't wait for that, so delete the password now.
             with contextlib.suppress(AttributeError, FileNotFoundError):
                 action._connection.shm.unlink()
             outcomes.put(channel)
@@ -300,3 +316,8 @@ class AnsibleShell:
                 yield
             except AnsibleError as error:
                 raise Unreachable(f"{self.name} is unreachable: {describe_ssh_error(str(error))}") from None
+
+
+def remove_preamble(output: str) -> str:
+    """Returns the command's own output, without what the login and sudo have printed before it."""
+    return output.rpartition(STARTED)[2].lstrip()

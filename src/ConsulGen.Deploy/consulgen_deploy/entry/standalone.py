@@ -1,4 +1,4 @@
-"""The command line of deploy/run.py."""
+"""The command line of deploy/run.py, which runs the engine without Ansible, through `deploy.api` alone."""
 
 from __future__ import annotations
 
@@ -13,7 +13,7 @@ from ..model.bundle import Bundle
 from ..model.clock import Clock
 from ..model.errors import DeployError, Unreachable
 from ..model.options import parse_flag, parse_options
-from ..run.deployment import Environment
+from ..run.environment import Environment
 from ..run.operator import Launcher, Operator
 from .engine import run_command
 from .vault_command import VaultCommand

@@ -82,7 +82,7 @@ def download(version: str, architecture: str, checksum: str, options: Options) -
         without_password = base.rpartition("@")[2]
         raise DeployError(
             f"Can't download {name} from {without_password}: {describe_os_error(error)}. Add "
-            f"{options.spell('mirror', ['URL'])}, or use `consul.install: local`."
+            f"{options.format_option('mirror', ['URL'])}, or use `consul.install: local`."
         ) from None
 
 

@@ -1,4 +1,7 @@
-"""A command that keeps running on a machine, and answers each line of its input."""
+"""Keeps one command running on a machine over SSH, and exchanges lines with it.
+
+That saves a new command per request.
+"""
 
 from __future__ import annotations
 
@@ -33,7 +36,7 @@ class Channel:
         os.set_blocking(stdin.fileno(), False)
 
     def is_alive(self) -> bool:
-        """Whether the command still runs. If it has ended, a new one may work. Raises TimeoutError."""
+        """Whether the command still runs. After a pause, it asks with an empty line. Raises TimeoutError."""
         try:
             if not self.closed.is_set() and time.monotonic() - self._used_at > IDLE_SECONDS:
                 self.exchange(b"\n")
@@ -42,8 +45,12 @@ class Channel:
         return not self.closed.is_set()
 
     def exchange(self, line: bytes) -> str:
-        """Returns the line that answers it. Raises ConnectionError or TimeoutError, and is then closed."""
-        unsent, received = memoryview(line), bytearray()
+        """Sends the line, and returns the output up to its answer.
+
+        After a ConnectionError or TimeoutError, it is closed.
+        """
+        unsent = memoryview(line)
+        received = bytearray()
         try:
             while not has_answer(received):
                 readable, writable, _ = select.select(self._outputs, [self._stdin] if unsent else [], [], self.timeout)

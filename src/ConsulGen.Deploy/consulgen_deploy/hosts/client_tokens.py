@@ -1,12 +1,13 @@
-"""Reads another team's cluster with the tokens of our clients. Each of these may see only its own node."""
+"""Reads another team's cluster with the agent tokens of the inventory's clients. Each sees only its own node."""
 
 from dataclasses import replace
 
 from ..consul.api import Request, Response, Transport
 
 NODE_PATHS = ("/v1/catalog/node/", "/v1/health/node/")
+MEMBERS_PATH = "/v1/agent/members"
 LIST_PATHS = (
-    "/v1/agent/members",
+    MEMBERS_PATH,
     "/v1/catalog/nodes",
     "/v1/catalog/service/",
     "/v1/health/state/",
@@ -18,24 +19,31 @@ class ClientTokens:
     """A transport that asks about a node with that node's token, and joins the lists that the tokens get."""
 
     def __init__(self, transport: Transport, tokens: dict[str, str]) -> None:
-        """The tokens are by node name. It drops those of the nodes that a request's own token turns out to see."""
+        """`tokens` has the agent token of each client, by node name."""
         self.name = transport.name
         self._transport = transport
         self._tokens = tokens
 
     def send(self, requests: list[Request]) -> list[Response]:
         responses = self._transport.send([self._choose_token(request) for request in requests])
-        for number, (request, response) in enumerate(zip(requests, responses)):
-            if not response.ok or not request.path.startswith(LIST_PATHS):
-                continue
-            items = list(response.body or [])
-            for member in items if request.path.startswith(LIST_PATHS[0]) else []:
+        return [self._complete_list(request, response) for request, response in zip(requests, responses)]
+
+    def _complete_list(self, request: Request, response: Response) -> Response:
+        """If the response is a list, adds the items that only the other clients' tokens may see."""
+        if not response.ok or not request.path.startswith(LIST_PATHS):
+            return response
+        items = list(response.body or [])
+        if request.path.startswith(MEMBERS_PATH):
+            # The run's own token sees these nodes, so their tokens need no further requests.
+            for member in items:
                 self._tokens.pop(member["Name"], None)
-            others = [replace(request, token=token) for token in set(self._tokens.values()) - {request.token}]
-            for other in self._transport.send(others) if others else []:
-                items += [item for item in other.body or [] if item not in items] if other.ok else []
-            responses[number] = Response(200, items)
-        return responses
+
+        other_tokens = set(self._tokens.values()) - {request.token}
+        if other_tokens:
+            for other in self._transport.send([replace(request, token=token) for token in other_tokens]):
+                if other.ok:
+                    items += [item for item in other.body or [] if item not in items]
+        return Response(200, items)
 
     def read_file(self, path: str) -> str:
         return self._transport.read_file(path)

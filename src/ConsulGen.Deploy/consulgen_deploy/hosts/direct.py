@@ -31,13 +31,14 @@ def read_operator_token() -> str:
 
 
 class TlsConnection(http.client.HTTPConnection):
-    """The certificate must have the given name, which can differ from that of the host."""
+    """An HTTPS connection whose certificate must have the given name, which can differ from the host's name."""
 
     default_port = 443
 
     def __init__(self, address: str, context: ssl.SSLContext, server_name: str) -> None:
         super().__init__(address, timeout=relay.TIMEOUT_SECONDS)
-        self._tls, self._server_name = context, server_name
+        self._tls = context
+        self._server_name = server_name
         self.certificate = ""  # that the server has shown, in PEM format
 
     def connect(self) -> None:
@@ -47,9 +48,10 @@ class TlsConnection(http.client.HTTPConnection):
 
 
 class DirectTransport:
-    """It reads the variables of Consul's CLI, except those for the address and for skipping the verification.
+    """Sends requests from the operator's machine. It follows no redirect, and uses no HTTP proxy.
 
-    It follows no redirect, and uses no proxy.
+    It reads the environment variables of Consul's CLI, except those for the address and for skipping the TLS
+    verification.
     """
 
     def __init__(self, url: str, ca: str, datacenter: str, allows_http: bool = False, renewal: str = "") -> None:
@@ -96,10 +98,11 @@ class DirectTransport:
         return responses
 
     def read_file(self, path: str) -> str:
+        """Returns an empty text, because no file can be read without SSH."""
         return ""
 
     def _check_proxy(self, response: Response) -> None:
-        """Raises DeployError if a proxy has rejected the request. Consul's own errors are no web pages."""
+        """Raises DeployError if a proxy has rejected the request. Its error is HTML, and Consul's never is."""
         if response.status in (400, 401, 403) and str(response.body).startswith("<"):
             fix = "If it requires a password, set CONSUL_HTTP_AUTH." if response.status == 401 else CLIENT_HELP
             raise DeployError(f"A proxy at {self.name} rejects the request with status {response.status}. {fix}")
@@ -112,6 +115,7 @@ class DirectTransport:
         return http.client.HTTPConnection(self._url.netloc, timeout=relay.TIMEOUT_SECONDS)
 
     def _forward(self, request: Request) -> Request:
+        """Returns the request with the URL's path as a prefix, and for this transport's datacenter."""
         path = request.path if self._url.scheme == "unix" else self._url.path.rstrip("/") + request.path
         if "dc=" in path.partition("?")[2]:
             return replace(request, path=path)

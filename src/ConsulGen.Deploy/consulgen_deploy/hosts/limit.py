@@ -1,4 +1,8 @@
-"""The patterns of `consulgen apply --limit`. They are Ansible's, but also know the inventory's own names."""
+"""Evaluates `consulgen apply --limit`. It has Ansible's patterns, and also knows the names in ConsulGen's inventory.
+
+Below, `ansible` has the hosts and groups of the Ansible inventory. `own` has the hosts, roles and groups of ConsulGen's
+inventory.
+"""
 
 from __future__ import annotations
 
@@ -48,11 +52,14 @@ def split_pattern(pattern: str) -> list[str]:
 
 def match_term(term: str, ansible: Names, own: Names) -> list[str]:
     """Returns the machines of a name, a wildcard, a ~regex, or a part of a group such as `web[0:2]`."""
+    # GROUP[INDEX], GROUP[FIRST:LAST] or GROUP[FIRST:]
     subscript = re.fullmatch(r"([^~].*)\[(?:(-?\d+)|(\d+)[:-](\d*))\]", term)
     if subscript:
         group, index, first, last = subscript.groups()
-        end = int(index or last or -1) + 1
-        machines = match_term(group, ansible, own)[int(index or first) : end or None]
+        start = int(index or first)
+        inclusive_end = int(index or last or -1)  # As in Ansible, a range includes its end, and -1 is the last host.
+        machines = match_term(group, ansible, own)
+        machines = machines[start:] if inclusive_end == -1 else machines[start : inclusive_end + 1]
         if not machines:
             raise DeployError(f'"{term}" in --limit matches no host.')
         return machines

@@ -1,4 +1,8 @@
-"""The port to machines, and its implementation for anything that can run a shell command as root."""
+"""Runs install.sh, the relay and other commands on a machine.
+
+`Machine` is the interface that the engine uses, and that the simulator implements. `ShellMachine` is the real one. It
+only needs a `Shell` that runs commands as root, which Ansible provides.
+"""
 
 from __future__ import annotations
 
@@ -11,15 +15,14 @@ import re
 import shlex
 import tarfile
 import threading
-from collections.abc import Callable, Iterable, Sequence
+from collections.abc import Callable, Sequence
 from concurrent.futures import Future, wait
 from contextlib import AbstractContextManager
 from functools import partial
 from pathlib import Path
 from typing import Any, NamedTuple, Protocol, TypeVar
 
-from ..model.contract import Contract, Host
-from ..model.errors import CantWrite, DeployError, Unreachable, list_names
+from ..model.errors import CantWrite, DeployError, Unreachable
 from ..model.log import LOG
 from .channel import Channel
 from .relay import ANSWER, mask
@@ -103,13 +106,13 @@ class NoPython(DeployError):
 
 
 NOTICE_SECONDS = 4  # After this time, the operator learns what the run waits for.
-# For a command without heartbeats. Most end sooner by themselves, but a disk can hang in their middle.
-INSTALLER_SECONDS = 15 * 60  # It can wait for another install.sh, and then for a backup.
+# The timeouts for commands that send no heartbeats. They only matter if a disk hangs in the middle of a command.
+INSTALLER_SECONDS = 15 * 60  # install.sh can wait for another install.sh, and then for a backup.
 DATA_SECONDS = 45 * 60  # for copies of Consul and of its data
 NOT_FOUND = 127  # a shell's exit code for a missing program
 RELAY_TASKS = {"send_all": "Consul's API", "probe_tls": "a TLS handshake", "read_certificate": "a TLS handshake"}
 
-# /run is in memory, so secrets that aren't installed never reach a disk.
+# Unpacks the archive from standard input, and runs its install.sh. /run is in memory, so no secret reaches a disk.
 INSTALL = """
 for program in bash tar; do
     command -v $program >/dev/null || missing="$missing $program"
@@ -125,6 +128,7 @@ trap 'rm -rf "$directory"' EXIT
 trap 'exit 1' HUP INT TERM PIPE
 tar -xf - -C "$directory" && bash "$directory/install.sh" """
 
+# Its arguments are the uploaded file, the destination, and the SHA-256.
 COPY_BINARY = """
 set -e
 umask 022
@@ -142,6 +146,7 @@ COPY_SNAPSHOT = 'umask 077 && mkdir -p "${2%/*}" && cp "$1" "$2" || { rm -f "$2"
 
 # Red Hat Enterprise Linux 8 has only platform-python.
 FIND_PYTHON = "$(command -v python3 || command -v /usr/libexec/platform-python || echo python3)"
+# Loads the relay's source code from the first line of standard input, which `format_start` writes.
 START_RELAY = """
 import json, sys, types
 start = json.loads(sys.stdin.readline())
@@ -161,9 +166,9 @@ class ShellMachine:
         self._shell = shell
         self._show_wait = show_wait
         self._hang = ""  # why the run sends nothing more to this machine
-        self._disk_hang = ""  # the same for the relay only. install.sh can still stop the agent.
+        self._disk_hang = ""  # why the run sends nothing more to the relay. install.sh can still stop the agent.
         self._relay_command = f"{shell.python or FIND_PYTHON} -I -c {shlex.quote(START_RELAY)}"
-        self._channel: Channel | None = None  # to a relay that keeps running
+        self._channel: Channel | None = None  # the connection to a relay that keeps running
         self._channel_lock = threading.RLock()
 
     def run_installer(self, arguments: list[str], files: dict[str, bytes]) -> CommandResult:
@@ -175,7 +180,8 @@ class ShellMachine:
     def run_command(self, command: str) -> CommandResult:
         if self._hang:  # The command that hangs still has the connection.
             raise Unreachable(self._hang)
-        # With input, it gets no terminal, on which a pager could wait, and a refusal of sudo isn't its exit code.
+        # A command with input gets no terminal from Ansible. So no pager can wait for a key, and the shell can tell a
+        # refusal of sudo from the command's own exit code.
         result = self._shell.run(f"sh -c {shlex.quote(command)} </dev/null", b"\n")
         LOG.info("%s: a command has exit code %d", self._shell.name, result.exit_code)
         return result
@@ -199,7 +205,8 @@ class ShellMachine:
         if self._disk_hang:
             raise CantWrite(self._disk_hang)
         request = {**request, "mask_key": os.urandom(32).hex()}
-        operation, is_tunnel = request["operation"], request["operation"] == "serve_tunnel"
+        operation = request["operation"]
+        is_tunnel = request["operation"] == "serve_tunnel"
         send = partial(self._send_to_relay, request)
         output = send() if is_tunnel else self._await(RELAY_TASKS.get(operation, "its disk"), send, DATA_SECONDS)
         masked = base64.b64decode(output.rpartition(ANSWER)[2].split()[0])
@@ -255,7 +262,8 @@ class ShellMachine:
                 raise Unreachable(f"{self._shell.name} is unreachable: {describe_ssh_error(str(error))}") from None
 
     def _run_relay_once(self, modules: list[str], request: dict[str, Any]) -> str:
-        name, result = self._shell.name, self._shell.run(self._relay_command, format_start(modules, request))
+        name = self._shell.name
+        result = self._shell.run(self._relay_command, format_start(modules, request))
         if result.exit_code == NOT_FOUND:
             raise NoPython(f"{name}: Python 3 is missing. Install it, or set ansible_python_interpreter to its path.")
         if result.exit_code != 0:
@@ -302,65 +310,6 @@ def create_archive(files: dict[str, bytes]) -> bytes:
             info.mtime = 10**9  # tar warns about 1970, and about a time that the host hasn't reached.
             archive.addfile(info, io.BytesIO(content))
     return buffer.getvalue()
-
-
-def match_machines(contract: Contract, inventory_names: Iterable[str]) -> dict[str, str]:
-    """Returns the Ansible name of each host, by its key. Raises DeployError unless each machine has exactly one."""
-    finder = NameFinder(contract, set(inventory_names))
-    machines: dict[str, list[Host]] = {}
-    for host in contract.hosts.values():
-        machines.setdefault(host.machine, []).append(host)
-    matches: dict[str, str] = {}
-    owners: dict[str, Host] = {}
-    missing = []
-    for hosts in machines.values():
-        first, found = hosts[0], finder.find(hosts)
-        if not found:
-            missing.append(first.ansible_name or first.name)
-        elif len(found) > 1:
-            raise DeployError(
-                f"{first.name} matches several Ansible hosts: {list_names(found)}. Set its `ansible_name` in the "
-                "inventory."
-            )
-        elif owners.setdefault(found[0], first) is not first:
-            raise DeployError(
-                f"{owners[found[0]].key} and {first.key} have different addresses, but both are {found[0]} "
-                "in the Ansible inventory. Set their `ansible_name`."
-            )
-        else:
-            matches.update((host.key, found[0]) for host in hosts)
-    if missing:
-        raise DeployError(
-            f"The Ansible inventory lacks {list_names(missing)}. Pass your Ansible inventory with -i, or use a "
-            "vendored bundle's deploy/inventory.yml. If a host has another name there, set its `ansible_name`."
-        )
-    return matches
-
-
-class NameFinder:
-    """A machine has a host's name, that name with a domain, or its address."""
-
-    def __init__(self, contract: Contract, known: set[str]) -> None:
-        self._known = known
-        self._by_prefix: dict[str, list[str]] = {}
-        for name in sorted(known):
-            for dot in re.finditer(r"\.", name):
-                self._by_prefix.setdefault(name[: dot.start()], []).append(name)
-        self._namesakes: dict[str, set[str]] = {}
-        for host in contract.hosts.values():
-            self._namesakes.setdefault(host.name, set()).add(host.machine)
-
-    def find(self, hosts: list[Host]) -> list[str]:
-        """Returns the best candidates for the machine of these hosts."""
-        for host in hosts:
-            if host.ansible_name:
-                return [host.ansible_name] if host.ansible_name in self._known else []
-        names = [f"{host.name}.{host.datacenter}" for host in hosts]
-        names += [host.name for host in hosts if len(self._namesakes[host.name]) == 1]
-        candidates = [[name] for name in names if name in self._known]
-        candidates += [self._by_prefix[name] for name in names if name in self._by_prefix]
-        candidates += [[host.address] for host in hosts if host.address in self._known]
-        return candidates[0] if candidates else []
 
 
 def describe_ssh_error(text: str) -> str:

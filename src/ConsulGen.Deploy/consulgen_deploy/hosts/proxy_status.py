@@ -21,10 +21,10 @@ class ProxyState(enum.Enum):
 class ProxyStatus:
     unit: str
     state: ProxyState
-    invocation: str  # It changes when the unit starts, and then the counters start at 0.
+    invocation: str  # systemd's ID for this start of the unit. The counters begin at 0 with each start.
     rejected: dict[str, int]  # the number of rejected updates, by the name of Envoy's counter.
     missing_ports: list[str]
-    listener_error: str  # It can outlast its cause.
+    listener_error: str  # Envoy's last error about a listener, which it keeps even after the cause is gone
     log_line: str
 
     def describe_fault(self) -> str:

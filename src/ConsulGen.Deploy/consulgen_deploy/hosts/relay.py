@@ -1,7 +1,9 @@
-"""Runs as root on a server, with Python 3.6 or later. It keeps the lock and the deployment state, and passes requests
-to the local agent.
+"""The relay, which runs as root on a server. It keeps the lock and the deployment state, and calls the local agent.
 
-The engine sends this file and the requests on standard input, so no secret reaches a disk or an argument list.
+The engine sends this file and its requests on standard input, so no secret reaches a disk or an argument list. The code
+must work with Python 3.6. relay_client.py is the engine's side.
+
+Start reading at `serve` and `handle`, at the end of this file.
 """
 
 import base64
@@ -26,16 +28,16 @@ from typing import IO, Any, Callable, Dict, Iterator, List, Optional
 Json = Dict[str, Any]
 
 DIRECTORY = "/var/lib/consulgen"
-LOCK_SECONDS = 30 * 60  # after the holder's last request
-ORPHAN_SECONDS = 60  # after the holder's connection has ended. It may be about to connect again.
-INSTALLER_SECONDS = 300  # as long as one install.sh waits for another
+LOCK_SECONDS = 30 * 60  # The lock expires this long after its holder's last request.
+ORPHAN_SECONDS = 60  # The lock expires this long after its holder's connection has ended, unless that connects again.
+INSTALLER_SECONDS = 300  # The relay waits this long for a running install.sh, as install.sh itself does.
 HEARTBEAT_SECONDS = 1
-ANSWER = "consulgen-answer "  # starts its line
-COPIES_KEPT = 3  # of each kind in DIRECTORY/snapshots
-TIMEOUT_SECONDS = 30  # Without a leader, Consul holds a request for about ten.
+ANSWER = "consulgen-answer "  # Each answer is a line that starts with this text.
+COPIES_KEPT = 3  # DIRECTORY/snapshots keeps this many files of each name.
+TIMEOUT_SECONDS = 30  # Without a leader, Consul holds a request for about ten seconds.
 UPLOAD_SECONDS = 20 * 60  # Consul answers when it has restored the snapshot.
 CONNECTION_ERRORS = (OSError, EOFError, ValueError, http.client.HTTPException)
-DISK_SECONDS = 20  # for one small write
+DISK_SECONDS = 20  # If one small write takes longer, the disk counts as hung.
 DISK_ERRORS = (errno.EROFS, errno.ENOSPC, errno.EDQUOT, errno.EIO)
 INSUFFICIENT_STORAGE = 507  # the status of a snapshot that the disk refuses. Consul never answers with it.
 BLOCK_SIZE = 1 << 20
@@ -43,10 +45,10 @@ RPC_TLS = b"\x03"  # the first byte of a connection that continues with TLS (age
 
 
 class Watchdog:
-    """Answers in place of a request that makes no progress. Nothing can interrupt a write to a hung disk."""
+    """A thread that reports a hung disk if a request makes no progress, because nothing can interrupt such a write."""
 
     def __init__(self) -> None:
-        self.mask_key = ""  # of the current request. Empty while there is none.
+        self.mask_key = ""  # the key for the answer to the current request: see `mask`. Empty between requests.
         self._deadline = 0.0
 
     def allow(self, seconds: float) -> None:
@@ -71,9 +73,11 @@ WATCHDOG = Watchdog()
 
 
 def inspect(agent: Json) -> Json:
-    for directory in filter(os.path.isdir, [DIRECTORY, agent["data_dir"]] if agent.get("must_write") else []):
-        with tempfile.TemporaryFile(dir=directory, buffering=0) as probe:
-            probe.write(b"x")
+    """Returns the fields of an `Inspection`. Raises OSError if the run must write, and a disk doesn't allow that."""
+    for directory in (DIRECTORY, agent["data_dir"]):
+        if agent.get("must_write") and os.path.isdir(directory):
+            with tempfile.TemporaryFile(dir=directory, buffering=0) as probe:
+                probe.write(b"x")
     raft_directory = agent["data_dir"] + "/raft"
     times = [os.path.getmtime(path) for path in glob.glob(glob.escape(raft_directory) + "/*.db")]
     times += [os.path.getmtime(path) for path in glob.glob(glob.escape(raft_directory) + "/wal/*")]
@@ -190,7 +194,10 @@ OPERATIONS: Dict[str, Callable[..., Any]] = {
 
 
 class UnixConnection(http.client.HTTPConnection):
-    """Without this, a connection that Consul has closed would be opened again with TCP."""
+    """HTTP over a Unix socket.
+
+    It overrides `connect`, so that a connection that Consul has closed is reopened there.
+    """
 
     def __init__(self, path: str) -> None:
         super().__init__("localhost", timeout=TIMEOUT_SECONDS)
@@ -239,6 +246,7 @@ def await_alert(connection: ssl.SSLSocket) -> str:
 
 
 def send(connection: http.client.HTTPConnection, request: Json, headers: Dict[str, str]) -> List[Any]:
+    """Sends one `Request` of consul/api.py, and returns the fields of its `Response`. Raises CONNECTION_ERRORS."""
     headers = dict(headers, **{"X-Consul-Token": request["token"]}) if request["token"] else dict(headers)
     body = None if request["body"] is None else json.dumps(request["body"])
     if request["timeout"]:
@@ -330,9 +338,9 @@ def parse_parts(text: str) -> Json:
 
 
 def list_conflicts(stored: Json, known: Json, run: str) -> List[str]:
-    """Returns the parts that the run has neither read nor written.
+    """Returns the names of the stored parts that another run has written since this run has read them.
 
-    known: the serial number and the run of each one it read.
+    `known` has the serial number and the run of each part, as this run has read it.
     """
     others = {name: part for name, part in stored.items() if part["run"] != run}
     return sorted(name for name, part in others.items() if [part["serial"], part["run"]] != known.get(name))
@@ -399,9 +407,10 @@ def open_lock(bundle: str) -> IO[str]:
 
 
 def may_use_lock(current: Json, holder: Json, action: str, now: float) -> bool:
-    """Whether the run may do this with the lock.
+    """Whether the run that `holder` describes may do this action with the current lock.
 
-    Only `take` gets a lock that the run doesn't hold. Another run may have had it and released it since.
+    Only "take" gets a lock that the run doesn't hold. "keep" fails even for a free lock, because another run may have
+    had it in between.
     """
     if current.get("run") == holder["run"]:
         return True
@@ -410,9 +419,9 @@ def may_use_lock(current: Json, holder: Json, action: str, now: float) -> bool:
 
 
 def update_lock(bundle: str, holder: Json, action: str) -> Optional[Json]:
-    """Takes, keeps, shortens or releases the lock, as `action` says.
+    """Does the action "take", "keep", "shorten" or "release" with the lock. Returns None if that has succeeded.
 
-    If it can't, it returns the holder, which is empty if there is none.
+    Otherwise, it returns the lock's current holder, which is empty if there is none.
     """
     if action != "take" and not os.path.exists("{}/{}.lock".format(DIRECTORY, bundle)):
         return {}
@@ -432,9 +441,9 @@ def update_lock(bundle: str, holder: Json, action: str) -> Optional[Json]:
 
 
 def await_installer() -> None:
-    """Waits for an install.sh that a killed run has left running.
+    """Waits for an install.sh that a killed run has left running, because that can still change the machine.
 
-    It has a lock on the directory. What the run sees meanwhile is outdated.
+    install.sh holds an exclusive flock on DIRECTORY.
     """
     descriptor, deadline = os.open(DIRECTORY, os.O_RDONLY), time.monotonic() + INSTALLER_SECONDS
     try:
@@ -449,7 +458,13 @@ def await_installer() -> None:
 
 
 def handle(request: Json) -> Json:
-    """Returns one of the keys `result`, `locked_by` and `lacks_address`."""
+    """Updates the lock, and runs the request's operation. The answer has "result", "locked_by" or "lacks_address".
+
+    agent: where the agent's unit, data and API are, and its name and address in the bundle.
+    holder: who runs the deployment, for the lock.
+    lock_action: see `update_lock`. It is empty for a run that takes no lock.
+    operation: a key of OPERATIONS, which gets the request's "arguments".
+    """
     os.umask(0o077)
     agent = request["agent"]
     if request["operation"] == "inspect" and not has_address(agent["address"]):

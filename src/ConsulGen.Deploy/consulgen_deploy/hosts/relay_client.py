@@ -1,4 +1,4 @@
-"""The engine's side of relay.py, and the lock that keeps two runs apart."""
+"""The engine's side of relay.py, the program that it runs on servers, and the lock that keeps two runs apart."""
 
 from __future__ import annotations
 
@@ -6,6 +6,7 @@ import getpass
 import os
 import socket
 import uuid
+from collections.abc import Mapping
 from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
@@ -23,12 +24,12 @@ class Inspection:
     """What is on the machine of an agent."""
 
     cluster: str  # the inventory that has installed it. Empty if ConsulGen didn't.
-    cluster_id: str  # of the secrets that it has
-    has_data: bool  # of Raft
+    cluster_id: str  # the ID of the secrets directory that the agent's secrets are from
+    has_data: bool  # The agent has Raft data.
     written_at: str  # when that data last changed, in UTC
     node_id: str
-    stopped_seconds: int  # since the server last ran, up to an hour too many. 0 if that is unknown.
-    free_bytes: int | None  # on the disk of the Raft data, if it has some
+    stopped_seconds: int  # the time since the server last ran. It can be an hour too high, and is 0 if unknown.
+    free_bytes: int | None  # the free space for the Raft data. None without such data.
     state: Parts  # its copy of the deployment state
 
 
@@ -42,7 +43,7 @@ class Locked(DeployError):
         super().__init__(
             f"{name} is locked: {holder.get('user')} on {holder.get('controller')} is deploying, since "
             f"{holder.get('since')}. The lock expires in {minutes} minutes. If that run has ended, add "
-            f"{options.spell('take_lock')}."
+            f"{options.format_option('take_lock')}."
         )
 
 
@@ -133,17 +134,19 @@ class Relay:
         """Raises LockLost unless the server's lock and state are still those of this run."""
         self.write_state({})
 
-    def probe_tls(self, address: str, tls: dict[str, str]) -> str:
+    def probe_tls(self, address: str, tls: Mapping[str, str]) -> str:
         """Returns why a new connection to the server at ADDRESS:PORT fails. Empty if it works."""
         return str(self._run("probe_tls", address=address, tls=tls))
 
-    def read_certificate(self, address: str, tls: dict[str, str], is_rpc: bool) -> dict[str, str]:
+    def read_certificate(self, address: str, tls: Mapping[str, str], is_rpc: bool) -> dict[str, str]:
         return dict(self._run("read_certificate", address=address, tls=tls, is_rpc=is_rpc))
 
     def serve_tunnel(self, local: Path) -> None:
-        """Opens a tunnel.
+        """Forwards the connections of this local Unix socket to the agent's API.
 
-        Until the first connection to this Unix socket ends, the other ones lead to the agent's API.
+        Returns when the first connection ends.
+
+        That first connection isn't forwarded. It only keeps the tunnel open.
         """
         remote = f"/run/consulgen-{uuid.uuid4().hex}.sock"
         with self._machine.forwarding(local, remote):

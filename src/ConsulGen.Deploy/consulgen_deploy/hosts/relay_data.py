@@ -1,5 +1,7 @@
-"""The operations of relay.py for snapshots, Raft data and tunnels. Each one gets a process of its own, because
-some change its user or its network."""
+"""More operations of relay.py: for snapshots, Raft data and tunnels. They run as root on a server, with Python 3.6.
+
+Each one gets a process of its own, because some of them change the user or the network of their process.
+"""
 
 import contextlib
 import ctypes
@@ -38,9 +40,9 @@ from .relay import (
 )
 
 CLONE_NEWNET = 0x40000000  # linux/sched.h
-LONGEST_MATCH = 1000  # bytes, of the pattern in search_snapshot
-TRIAL_SECONDS = 20 * 60
-GREETING_SECONDS = 15
+LONGEST_MATCH = 1000  # A match in `search_snapshot` can have at most this many bytes.
+TRIAL_SECONDS = 20 * 60  # The temporary agent of `try_snapshot` is stopped after this time.
+GREETING_SECONDS = 15  # A tunnel waits this long for its first connection.
 
 
 def copy_data(agent: Json, name: str) -> str:
@@ -101,7 +103,7 @@ def search_snapshot(_: Json, path: str, pattern: str) -> Json:
 
 
 def search_file(file: IO[bytes], pattern: str) -> Tuple[str, Set[str]]:
-    """Returns the SHA-256 too."""
+    """Returns the file's SHA-256, and the matches of the pattern in it. A match can span two blocks."""
     digest, tail = hashlib.sha256(), b""
     matches: Set[str] = set()
     for block in iter(lambda: file.read(BLOCK_SIZE), b""):
@@ -135,6 +137,7 @@ def try_snapshot(agent: Json, path: str, user: str, config: Json, token: str, pa
         )
         try:
             result = restore_and_count(process, path, token, paths)
+            # If the agent has exited, its log explains more than the failed request does.
             with contextlib.suppress(subprocess.TimeoutExpired):
                 process.wait(1 if "error" in result else 0)
                 log.seek(0)
@@ -148,6 +151,7 @@ def try_snapshot(agent: Json, path: str, user: str, config: Json, token: str, pa
 
 def create_trial_directory(config: Json, account: pwd.struct_passwd) -> str:
     """Creates the temporary agent's directory. It is beside DIRECTORY, which only root can enter."""
+    # Delete the directories that killed trials have left. Each name ends with a process ID.
     for old in glob.glob(DIRECTORY + "-trial-*"):
         if not os.path.exists("/proc/" + old.rpartition("-")[2]):
             shutil.rmtree(old)
@@ -188,9 +192,19 @@ def describe_end(log: str, memory: int) -> str:
 
 def restore_and_count(process: "subprocess.Popen[bytes]", path: str, token: str, paths: List[str]) -> Json:
     def ask(method: str, endpoint: str, upload: str = "") -> List[Any]:
-        request = {"method": method, "path": "/v1/" + endpoint, "token": token, "upload": upload, "timeout": 0}
-        request.update(snapshot_name="", fields="")
-        return send_all({"api": "http://127.0.0.1:8500"}, [dict(request, body=None)])[0][:2]
+        """Returns the status and the body of the temporary agent's response."""
+        request = {
+            "method": method,
+            "path": "/v1/" + endpoint,
+            "body": None,
+            "token": token,
+            "upload": upload,
+            "timeout": 0,
+            "snapshot_name": "",
+            "fields": "",
+        }
+        [response] = send_all({"api": "http://127.0.0.1:8500"}, [request])
+        return response[:2]
 
     def wait_until_ready() -> None:
         """Waits until the temporary agent accepts the token.
@@ -220,7 +234,10 @@ def remove_file(_: Json, path: str) -> None:
 
 
 def serve_tunnel(agent: Json, path: str) -> None:
-    """Greets the first connection to this Unix socket. Until it ends, passes the other ones to the agent's API."""
+    """Listens on this Unix socket, and forwards its connections to the agent's API.
+
+    The first connection is the engine's own. It only gets a greeting, and the tunnel ends when that connection closes.
+    """
     signal.signal(signal.SIGHUP, signal.SIG_IGN)  # The end of the SSH session also ends that connection.
     with socket.socket(socket.AF_UNIX) as listener:
         listener.bind(path)
@@ -239,6 +256,7 @@ def serve_tunnel(agent: Json, path: str) -> None:
 
 
 def forward(client: socket.socket, agent: Json, first: socket.socket) -> None:
+    """Copies data in both directions between one client and the agent's API, until either side closes."""
     with client, contextlib.suppress(*CONNECTION_ERRORS), contextlib.closing(connect(agent)) as connection:
         try:
             connection.connect()

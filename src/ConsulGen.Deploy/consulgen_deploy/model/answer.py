@@ -4,7 +4,7 @@ import enum
 
 
 class Answer(enum.Enum):
-    """UNKNOWN never passes a gate, never counts as absent, and never leads to advice that destroys something."""
+    """UNKNOWN never passes a check, never counts as "absent", and never leads to advice that destroys something."""
 
     YES = "yes"
     NO = "no"

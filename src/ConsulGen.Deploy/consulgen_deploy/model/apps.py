@@ -1,37 +1,43 @@
-"""Applications that keep their state in Consul. What is known about each is the key `state` of its preset."""
+"""Applications that keep their state in Consul, such as Vault.
+
+The key `state` of an application's preset describes it.
+"""
 
 from __future__ import annotations
 
-from collections.abc import Sequence
-from dataclasses import dataclass, field
+from collections.abc import Mapping, Sequence, Set
+from dataclasses import dataclass
 from typing import Any
 
 
 @dataclass(frozen=True)
 class AppKind:
-    """In `before` and `after`, {hosts} stands for its hosts, {holder} for a clause that names the one with the lock,
-    and {delete} for a command that deletes its keys.
-    """
+    """What ConsulGen knows about one kind of application. All keys here are relative to the application's prefix."""
 
     title: str
-    loss: str  # what a restore does to it, as the rest of a sentence
-    instances: Sequence[dict[str, Any]] = ()  # those of the inventory, each with datacenter, prefix and hosts
-    service: str = ""  # Its name in the catalog shows that it is there.
-    keys: Sequence[str] = ()  # So do all of these keys together, below any prefix.
-    lock: str = ""  # the key of its leader, below that prefix
-    running: str = ""  # It runs while a session holds a key that starts with this, below that prefix.
-    handover: str = ""  # what users notice when its leader stops
-    before: Sequence[str] = ()  # the steps before a restore
+    loss: str  # what a restore does to the application, as a clause that follows its name
+    instances: Sequence[
+        Mapping[str, Any]
+    ] = ()  # the inventory's clusters of it, each with datacenter, prefix and hosts
+    service: str = ""  # If the catalog has this service, the cluster has the application.
+    keys: Sequence[str] = ()  # If any prefix has all of these keys, the cluster has the application there.
+    lock: str = ""  # the key that the application's leader holds
+    running: str = ""  # The application runs while a session holds this key, or one below it.
+    handover: str = ""  # what its users notice when its leader stops
+
+    # The operator's steps before and after a restore. In these, {hosts} stands for the application's hosts, {holder}
+    # for a clause that names its leader, and {delete} for a command that deletes its keys.
+    before: Sequence[str] = ()
     after: Sequence[str] = ()
 
 
-@dataclass
+@dataclass(frozen=True)
 class App:
     """One cluster of an application."""
 
     kind: AppKind
-    prefix: str  # of its keys. Empty if it has none.
-    hosts: set[str] = field(default_factory=set)
+    prefix: str  # the prefix of its keys. Empty if it has no keys.
+    hosts: Set[str] = frozenset()
     holder: str = ""  # the node that has its lock
     is_running: bool = False  # False also if that is unknown
 

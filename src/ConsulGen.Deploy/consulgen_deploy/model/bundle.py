@@ -1,11 +1,11 @@
-"""Reads the bundle's files. It uses only files that are as manifest.json says."""
+"""Reads the bundle's files. It uses a file only if that has the checksum that manifest.json lists for it."""
 
 from __future__ import annotations
 
 import hashlib
 import json
 import os
-from collections.abc import Iterable
+from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
@@ -28,28 +28,29 @@ class HostSettings:
     """What the engine needs from a host's install.conf. A setting that the host doesn't have is empty."""
 
     unit: str
-    user: str  # of the agent
+    user: str  # the system user of the agent
     service_manager: str
     has_log: bool  # install.sh can read the agent's log.
-    binary: str  # its path
+    binary: str  # the path of Consul's binary
     install: str  # download, local or external
-    checksums: dict[str, str]  # of Consul's zip file, by architecture
+    checksums: Mapping[str, str]  # the SHA-256 of Consul's zip file, by architecture
     data_dir: str
-    api: dict[str, str]  # api (its URL), and the files ca, cert and key
-    rpc_tls: dict[str, str]  # ca, cert, key and server_name, if the agent uses TLS for its servers
+    api: Mapping[str, str]  # "api" is the URL of the HTTP API. "ca", "cert" and "key" are the paths of its TLS files.
+    rpc_tls: Mapping[str, str]  # "ca", "cert", "key" and "server_name", if the agent uses TLS for its servers
     ca_file: str
-    agent_token: str  # its reference
-    recovery_token: str  # its reference
-    takes_initial_token: bool
+    agent_token: str  # the reference of that secret
+    recovery_token: str  # the reference of that secret
+    takes_initial_token: bool  # The host is a server that can bootstrap the ACLs from `initial_management`.
     backup_dir: str  # empty without backups
     backup_max_age: int  # in seconds
-    firewall: str  # its tool
-    apps: list[str]  # their names
-    proxies: list[str]  # the IDs of the services for which a unit runs Envoy
-    sources: dict[str, str]  # the reference of each secret, by its path in the archive for install.sh
+    firewall: str  # the firewall's tool, such as nftables
+    apps: Sequence[str]  # the names of the applications that get files
+    proxies: Sequence[str]  # the IDs of the services for which a unit runs Envoy
+    sources: Mapping[str, str]  # the reference of each secret, by its path in the archive for install.sh
 
     @classmethod
     def parse(cls, text: str) -> HostSettings:
+        """Parses lines of NAME=VALUE, in which a name can repeat. host/install-conf.tsv describes each name."""
         lists: dict[str, list[str]] = {}
         for line in text.split("\n"):
             name, _, value = line.partition("=")
@@ -170,7 +171,9 @@ class Bundle:
         """Returns JSON files by their path below the prefix, without the extension."""
         if prefix not in self._directories:
             paths = (path for path in self._shared_paths if path.startswith(prefix))
-            self._directories[prefix] = {one[len(prefix) : -len(".json")]: json.loads(self._read(one)) for one in paths}
+            self._directories[prefix] = {
+                path[len(prefix) : -len(".json")]: json.loads(self._read(path)) for path in paths
+            }
         return self._directories[prefix]
 
     def _read(self, path: str) -> bytes:
@@ -180,7 +183,10 @@ class Bundle:
         return content
 
     def _try_read(self, path: str) -> bytes | None:
-        """Keeps the content, so that a build during the run changes nothing for it."""
+        """Returns None for a missing or changed file.
+
+        It caches the content, so a build during the run has no effect.
+        """
         if path not in self._contents:
             try:
                 with open(f"{self.root}/{path}", "rb", buffering=0) as file:

@@ -1,36 +1,41 @@
-"""deploy/contract.json: what the generator has decided. The engine obeys it, and derives none of it again."""
+"""Reads deploy/contract.json, in which the generator tells the engine all that follows from the inventory."""
 
 from __future__ import annotations
 
 import hashlib
 import json
 import re
-from collections.abc import Iterable
+from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, field
-from typing import Any, TypedDict
+from typing import Any, Final, TypedDict
 
 from .errors import DeployError, list_names
 
 SERVER = "server"
 CLIENT = "client"
 LOAD_BALANCER = "load_balancer"
-FILES_KEY = "consulgen-files"  # of node_meta
+# Two values of Host.security["tls"]:
+CERTIFICATES_PHASE = 1  # The agent has certificates, but doesn't use them for outgoing connections yet.
+OUTGOING_TLS_PHASE = 2
+
+# The keys in `node_meta` with which a pool's machine tells the hash of its files, that of its secrets, and its pool:
+FILES_KEY = "consulgen-files"
 SECRETS_KEY = "consulgen-secrets"
 POOL_KEY = "consulgen-pool"
 
 
 class SecretLocation(TypedDict, total=False):
-    """Has one of the two keys."""
+    """Where the value of a secret is. It has exactly one of the two keys."""
 
-    secret: str  # a reference in the secrets directory
-    value: str
+    secret: str  # its reference: a file of the secrets directory, such as gossip.key or tokens.json#dns
+    value: str  # the value itself, if the inventory has it
 
 
 class ServiceChecks(TypedDict):
     """The health checks of one service on one host."""
 
-    hash: str  # of their definitions
-    seconds: int  # after which each has run, and has reported a failure
+    hash: str  # the hash of their definitions
+    seconds: int  # After this time, each check has run often enough to report a failure.
 
 
 class ServiceDefinition(TypedDict, total=False):
@@ -43,13 +48,13 @@ class ServiceDefinition(TypedDict, total=False):
     checks: dict[str, str]  # the type of each, by its ID
 
 
-@dataclass(eq=False)
+@dataclass(frozen=True, eq=False)
 class NamedHost:
     """What the contract and the deployment state both say about a host."""
 
     datacenter: str
     name: str
-    identity: str  # If it changes, a new host replaces the old one.
+    identity: str  # The role, node name and address. If these change, a new host replaces the old one.
     role: str
 
     @property
@@ -65,65 +70,68 @@ class NamedHost:
         return self.role != LOAD_BALANCER
 
 
-@dataclass(eq=False)
+@dataclass(frozen=True, eq=False)
 class Host(NamedHost):
+    """A Consul agent or a load balancer of the inventory. Several hosts can share one machine."""
+
     address: str
-    machine: str  # the same for hosts that share an operating system
-    node: str = ""  # empty for a load balancer
-    version: str = ""
-    raft: str = ""  # ADDRESS:PORT of a server. Empty if it is unknown before the server starts.
+    machine: str  # an ID that is the same for hosts that share an operating system
+    node: str = ""  # Consul's `node_name`. Empty for a load balancer.
+    version: str = ""  # of Consul
+    raft: str = ""  # the ADDRESS:PORT of a server. Empty if it is unknown before the server starts.
     wan_address: str = ""
     ansible_name: str = ""
-    managed: bool = True
-    optional: bool = False  # It may be off.
-    votes: bool = True  # false for read replicas and spare servers of a redundancy zone
-    listed: bool = True  # false in segments and partitions, which a server's list of members leaves out
+    managed: bool = True  # The bundle has files for the host.
+    optional: bool = False  # The host may be switched off during a run.
+    votes: bool = True  # false for read replicas, and for the spare servers of a redundancy zone
+    listed: bool = True  # A server lists the host as a member. That is false in network segments and partitions.
     batch: int = 0  # Clients of one batch and datacenter may restart at the same time.
     primary_gateway: bool = False  # Secondary datacenters reach the primary one through a gateway on this client.
-    security: dict[str, int] = field(default_factory=dict)  # of a server: the phase of gossip, tls and acl, from 0
+    # For a server: how far "gossip", "tls" and "acl" are turned on, as a phase of `consulgen transition`. 0 is off.
+    security: Mapping[str, int] = field(default_factory=dict)
     protections: str = ""  # the security settings that are on, with spaces between them: see Protections.cs
     rejoin_seconds: int = 0  # After a longer stop, a server refuses to start. 0 if its version has no such limit.
     skips_entries: bool = False  # A start of this server can skip entries of its Raft log: see RaftReplay.cs.
-    services: list[str] = field(default_factory=list)
-    definitions: dict[str, ServiceDefinition] = field(default_factory=dict)  # of these services, by their IDs
-    checks: dict[str, ServiceChecks] = field(default_factory=dict)  # by service, or "" for the node's own
+    services: Sequence[str] = ()  # the names of the services in the host's files
+    definitions: Mapping[str, ServiceDefinition] = field(default_factory=dict)  # the same services, by their IDs
+    checks: Mapping[str, ServiceChecks] = field(default_factory=dict)  # by service name, or "" for the node's checks
 
 
-@dataclass(eq=False)
+@dataclass(frozen=True, eq=False)
 class Pool:
     """Machines that boot from an image. The engine never connects to them."""
 
     datacenter: str
     name: str
     version: str
-    prefix: str  # of the node names of its machines
-    files: str  # their hash
-    secrets: list[str]  # the references of those that a machine gets only at boot
+    prefix: str  # The node name of each machine starts with this.
+    files: str  # the hash of the files in the pool's image
+    secrets: Sequence[str]  # the references of the secrets that a machine gets only at boot
     size: int = 0  # the number of servers. 0 for clients.
     optional: bool = False  # It may have no machines.
     backup_max_age: int = 0  # in seconds. 0 without backups.
-    management_token: SecretLocation | None = None  # of servers
+    management_token: SecretLocation | None = None  # With this token, a pool of servers bootstraps its ACLs.
 
     @property
     def key(self) -> str:
         return f"{self.datacenter}/{self.name}"
 
 
-@dataclass(eq=False)
+@dataclass(frozen=True, eq=False)
 class Cluster:
     """Datacenters that share their secrets."""
 
-    name: str  # of the datacenter that has its ACLs
+    name: str  # the name of the datacenter that has the cluster's ACLs
     secrets: str  # its subdirectory in the secrets directory
     needs_secrets: bool
-    datacenters: list[str]  # in the order of changes
+    datacenters: Sequence[str]  # in the order of changes
     federated: bool = False
-    primaries: dict[str, str] = field(default_factory=dict)  # the one that each secondary datacenter copies
+    primaries: Mapping[str, str] = field(default_factory=dict)  # the primary of each secondary, in lower case
     gossip_key: SecretLocation | None = None
     management_token: SecretLocation | None = None
-    # With ACLs, but without a management token. A run has CONSUL_HTTP_TOKEN, or else the tokens of its clients.
+    # The cluster has ACLs, but another team has its management token. A run uses CONSUL_HTTP_TOKEN, or clients' tokens.
     is_guest: bool = False
-    mesh_ca_secrets: dict[str, SecretLocation] = field(default_factory=dict)  # by their key in `connect.ca_config`
+    mesh_ca_secrets: Mapping[str, SecretLocation] = field(default_factory=dict)  # by their key in `connect.ca_config`
 
     @property
     def primary_datacenter(self) -> str:
@@ -136,44 +144,55 @@ class Cluster:
         return [name for name in self.datacenters if self.primaries.get(name) == self.primary_datacenter.lower()]
 
 
-@dataclass
+@dataclass(frozen=True)
 class AcceptedRisk:
+    """An entry of `risks` in the inventory."""
+
     name: str
-    hosts: list[str] = field(default_factory=list)  # empty for all
+    hosts: Sequence[str] = ()  # the names of the hosts that it applies to. Empty for all hosts.
     until: str = ""  # the last day, such as 2027-01-31
 
-    def covers(self, name: str, hosts: list[Host], today: str) -> bool:
+    def covers(self, name: str, hosts: Sequence[Host], today: str) -> bool:
         if self.name != name or (self.until and self.until < today):
             return False
         return not self.hosts or all(host.name in self.hosts for host in hosts)
 
 
 class Contract:
-    def __init__(self, data: dict[str, Any]) -> None:
-        self.name: str = data["name"]
-        self.id: str = data.get("id", "")  # tells inventories with the same name apart
-        self.imported_from: list[str] = data.get("imported_from", [])  # the start of each ID that the cluster had
-        self.is_imported: bool = data.get("imported", False)  # The cluster ran before ConsulGen.
-        self.accepted_risks = [AcceptedRisk(**risk) for risk in data["accepted_risks"]]
+    def __init__(self, data: Mapping[str, Any]) -> None:
+        self.name: Final[str] = data["name"]
+        self.id: Final[str] = data.get("id", "")  # It tells inventories with the same name apart.
+        self.is_imported: Final[bool] = data.get("imported", False)  # The cluster ran before ConsulGen.
+        # The first characters of the IDs that the imported cluster's servers and mesh CA had.
+        self.imported_from: Final[Sequence[str]] = data.get("imported_from", [])
+        self.accepted_risks: Final = tuple(AcceptedRisk(**risk) for risk in data["accepted_risks"])
         # The oldest version from which servers can upgrade to each version.
-        self.upgrades_from: dict[str, str] = {name: item["upgrades_from"] for name, item in data["versions"].items()}
+        self.upgrades_from: Final[Mapping[str, str]] = {
+            name: item["upgrades_from"] for name, item in data["versions"].items()
+        }
         # The values of `autopilot` that each datacenter sets, as text.
-        self.autopilot: dict[str, dict[str, str]] = data["autopilot"]
-        self.ui_urls: list[str] = data.get("ui", [])  # one for each datacenter that has the web UI
-        self.has_prometheus_discovery: bool = data.get("prometheus_discovery", False)  # It finds targets in Consul.
-        self.clusters = [Cluster(**cluster) for cluster in data["clusters"]]
-        self.pools = [Pool(**pool) for pool in data["pools"]]
-        # It has all servers of the inventory, which then has only one datacenter.
-        self.server_pool = next((pool for pool in self.pools if pool.size), None)
-        self.all_hosts = [Host(**host) for host in data["hosts"]]
-        # With `deploy.hosts: external`, the bundle has the hosts' files, but a run treats them like unmanaged hosts.
-        self.is_external: bool = data["external_hosts"]
-        self.external = [host for host in self.all_hosts if host.managed and self.is_external]
-        self.hosts = {host.key: host for host in self.all_hosts if host.managed and not self.is_external}
-        self.unmanaged = [host for host in self.all_hosts if host.key not in self.hosts]
+        self.autopilot: Final[Mapping[str, Mapping[str, str]]] = data["autopilot"]
+        self.ui_urls: Final[Sequence[str]] = data.get("ui", [])  # one for each datacenter that has the web UI
+        # Whether Prometheus finds its targets through Consul.
+        self.has_prometheus_discovery: Final[bool] = data.get("prometheus_discovery", False)
+        self.clusters: Final = tuple(Cluster(**cluster) for cluster in data["clusters"])
+        self.pools: Final = tuple(Pool(**pool) for pool in data["pools"])
+        # If the servers are a pool, the inventory has no other servers, and only one datacenter.
+        self.server_pool: Final = next((pool for pool in self.pools if pool.size), None)
+
+        self.all_hosts: Final = tuple(Host(**host) for host in data["hosts"])
+        # With `deploy.hosts: external`, the team's own tools install the files. Such hosts also count as unmanaged.
+        self.is_external: Final[bool] = data["external_hosts"]
+        self.external: Final = tuple(host for host in self.all_hosts if host.managed and self.is_external)
+        # The hosts that a run installs over SSH, by their keys.
+        self.hosts: Final[Mapping[str, Host]] = {
+            host.key: host for host in self.all_hosts if host.managed and not self.is_external
+        }
+        self.unmanaged: Final = tuple(host for host in self.all_hosts if host.key not in self.hosts)
+
         self._clusters = {name: cluster for cluster in self.clusters for name in cluster.datacenters}
         self._unmanaged_servers = [host for host in self.unmanaged if host.is_server]
-        self._hosts: dict[tuple[str, str], list[Host]] = {}
+        self._hosts: dict[tuple[str, str], list[Host]] = {}  # by datacenter and role
         for host in self.hosts.values():
             self._hosts.setdefault((host.datacenter, host.role), []).append(host)
 
@@ -191,11 +210,11 @@ class Contract:
     def is_primary(self, datacenter: str) -> bool:
         return self.primary_of(datacenter) == datacenter
 
-    def servers_in(self, datacenter: str) -> list[Host]:
+    def servers_in(self, datacenter: str) -> Sequence[Host]:
         """Returns the datacenter's managed servers."""
         return self._hosts.get((datacenter, SERVER), [])
 
-    def clients_in(self, datacenter: str) -> list[Host]:
+    def clients_in(self, datacenter: str) -> Sequence[Host]:
         """Returns the datacenter's managed clients."""
         return self._hosts.get((datacenter, CLIENT), [])
 
@@ -220,6 +239,13 @@ def group_by_datacenter(hosts: Iterable[Host]) -> dict[str, list[Host]]:
     groups: dict[str, list[Host]] = {}
     for host in hosts:
         groups.setdefault(host.datacenter, []).append(host)
+    return groups
+
+
+def group_by_machine(hosts: Iterable[Host]) -> dict[str, list[Host]]:
+    groups: dict[str, list[Host]] = {}
+    for host in hosts:
+        groups.setdefault(host.machine, []).append(host)
     return groups
 
 

@@ -31,7 +31,9 @@ class DeployError(Exception):
     """Stops the run. Each text begins with the host or datacenter, then has the cause, and then the way out."""
 
     def __init__(self, *problems: str | Problem) -> None:
-        self.problems = [Problem(one) if isinstance(one, str) else one for one in dict.fromkeys(problems)]
+        self.problems = [
+            Problem(problem) if isinstance(problem, str) else problem for problem in dict.fromkeys(problems)
+        ]
         super().__init__("\n".join(problem.text for problem in self.problems))
 
     def assign_to(self, host_key: str) -> None:

@@ -29,7 +29,7 @@ class LogFile(logging.Handler):
 
 @contextlib.contextmanager
 def open_log(path: str, hide_secrets: Callable[[str], str]) -> Iterator[bool]:
-    """Appends the log to a file that only the user can read. Provides False if there is no path, or it can't."""
+    """Appends the log to a file that only the user can read. Yields False without a path, or if it can't be opened."""
     try:
         os.makedirs(os.path.dirname(path), 0o700, exist_ok=True)
         descriptor = os.open(path, os.O_WRONLY | os.O_CREAT | os.O_APPEND | os.O_NONBLOCK, 0o600)

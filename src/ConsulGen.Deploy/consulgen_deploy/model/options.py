@@ -1,4 +1,8 @@
-"""What the operator asks for: the playbook's variables, without their prefix `consulgen_`."""
+"""The options of a run: the playbook's variables, without their prefix `consulgen_`.
+
+The "launcher" is a command such as `consulgen apply`, which starts the engine. Without one, the operator has run the
+playbook directly.
+"""
 
 import os
 import re
@@ -10,7 +14,7 @@ from typing import Any, Optional
 from .apps import AppKind
 from .errors import DeployError
 
-# Risks that only an option accepts, for one run. `risks` in the inventory never does.
+# The names for --accept. They count for one run, and `risks` in the inventory can't accept them.
 OLDER_SECRETS = "older-secrets"
 UNKNOWN_SECRETS = "unknown-secrets"
 NO_SNAPSHOT = "no-snapshot"
@@ -38,7 +42,7 @@ STORE_HAS_NEW_KEY = "store-has-only-new-key"
 HOSTS_HAVE_SECRETS = "hosts-have-new-secrets"
 APPS_RUNNING = "apps-running"
 
-# Ansible must not take {{ in these for a template.
+# These variables have shell commands or patterns, so Ansible must not treat {{ in them as a template.
 SHELL_COMMANDS = (
     "consulgen_only_if",
     "consulgen_handover",
@@ -54,7 +58,7 @@ SET_BY_ANSIBLE = ("is_check", "shows_diff")  # options without a variable
 
 @dataclass(frozen=True)
 class Options:
-    secrets: str = ""  # the directory
+    secrets: str = ""  # the path of the secrets directory
     new_cluster: bool = False
     prune: Set[str] = frozenset()
     prune_all: bool = False
@@ -73,7 +77,7 @@ class Options:
     api: str = ""  # the URL of `deploy.api`
     allow_http: bool = False  # `deploy.allow_http`
     command: str = "deploy"  # see workflows.py
-    destroy: str = ""  # The cluster's name confirms that command.
+    destroy: str = ""  # for destroy: the cluster's name, as a confirmation
     lost: Set[str] = frozenset()  # for recover: the servers that are gone for good
     snapshot: str = ""  # for restore: a local file, or a backup. Empty for the newest backup.
     datacenter: Set[str] = frozenset()  # the datacenters that the command concerns. Empty for all.
@@ -85,7 +89,7 @@ class Options:
     before: str = ""
     after: str = ""
     drain: Optional[int] = None  # seconds. None drains only hosts with services.
-    token: str = ""  # for exec: its name
+    token: str = ""  # for exec: the name of the token that the command gets
     commit: str = ""  # for the history. It ends with -dirty if there are uncommitted changes.
     log: str = ""  # the path of the log
     # What only a launcher such as `consulgen apply` sets:
@@ -106,32 +110,32 @@ class Options:
         """How long a request to Consul may wait for data. 0 for the default."""
         return 4 if self.command == "status" else 0
 
-    def spell(self, name: str, values: Iterable[str] = ()) -> str:
+    def format_option(self, name: str, values: Iterable[str] = ()) -> str:
         """Returns an option as the operator must write it. Without values, it is a flag."""
         text = ",".join(values)
         if self.launcher:
             return f"--{name.replace('_', '-')} {text}".strip()
         return f"-e consulgen_{name}={text or 'true'}"
 
-    def spell_command(self, command: str, *arguments: str) -> str:
+    def format_command(self, command: str, *arguments: str) -> str:
         """Returns a command of consulgen for the same inventory, for a shell."""
         output = "" if command == "export" else self.output_arguments  # There, -o names the export.
         return " ".join(filter(None, ["consulgen", command, self.inventory_arguments, output, shlex.join(arguments)]))
 
-    def spell_rotation(self, name: str) -> str:
+    def format_rotation(self, name: str) -> str:
         """Returns the command that rotates this secret, for a shell."""
         words = ["-o" if word == "--secrets" else word for word in shlex.split(self.inventory_arguments)]
         return shlex.join(["consulgen", "secrets", *words, "--rotate", name])
 
-    def spell_accept(self, risk: str) -> str:
-        return self.spell("accept", [risk])
+    def format_accept(self, risk: str) -> str:
+        return self.format_option("accept", [risk])
 
-    def spell_removal(self, names: Iterable[str]) -> str:
+    def format_removal(self, names: Iterable[str]) -> str:
         """Returns what the operator must do to remove these hosts, as a clause.
 
         Not all commands have the option for it.
         """
-        option = self.spell("prune", names)
+        option = self.format_option("prune", names)
         return f"deploy with {option}" if self.command in ("restart", "destroy") else f"add {option}"
 
 

@@ -1,4 +1,4 @@
-"""Writes many host names in one line, with the ranges of the inventory."""
+"""Shortens a list of host names with the ranges that the inventory uses too, such as web[01:47]."""
 
 from __future__ import annotations
 
@@ -11,7 +11,7 @@ LAST_NUMBER = re.compile(r"(.*?)([0-9]*)([^0-9]*)")
 
 
 class NumberedName(NamedTuple):
-    """It sorts so that the names of a range are next to each other."""
+    """A name, split at its last number. These tuples sort so that the names of a range are next to each other."""
 
     prefix: str
     suffix: str
@@ -26,6 +26,7 @@ class NumberedName(NamedTuple):
         return cls(match[1], match[3], int(match[2]), match[2])
 
     def continues(self, names: list[NumberedName]) -> bool:
+        """Whether this is the next name of the range with these names."""
         first = names[0]
         if not first.digits or (self.prefix, self.suffix) != (first.prefix, first.suffix):
             return False
@@ -34,16 +35,16 @@ class NumberedName(NamedTuple):
 
 def join_ranges(names: Iterable[str]) -> str:
     """Returns all of the names, such as "db1, db2, web[01:47]"."""
-    runs: list[list[NumberedName]] = []
+    ranges: list[list[NumberedName]] = []
     for name in sorted(map(NumberedName.parse, names)):
-        if runs and name.continues(runs[-1]):
-            runs[-1].append(name)
+        if ranges and name.continues(ranges[-1]):
+            ranges[-1].append(name)
         else:
-            runs.append([name])
+            ranges.append([name])
     parts = []
-    for run in runs:
-        if len(run) >= SHORTEST_RANGE:
-            parts.append(f"{run[0].prefix}[{run[0].digits}:{run[-1].digits}]{run[0].suffix}")
+    for members in ranges:
+        if len(members) >= SHORTEST_RANGE:
+            parts.append(f"{members[0].prefix}[{members[0].digits}:{members[-1].digits}]{members[0].suffix}")
         else:
-            parts += [f"{name.prefix}{name.digits}{name.suffix}" for name in run]
+            parts += [f"{name.prefix}{name.digits}{name.suffix}" for name in members]
     return ", ".join(parts)

@@ -1,8 +1,11 @@
-"""The deployment state: what a run must remember about earlier runs. It has no secrets.
+"""The deployment state: what a run must know about earlier runs. It has no secrets.
 
-Each server keeps a copy on its disk, outside of Consul's data, so a restore doesn't rewind it, and an application
-can't forge it. Runs can concern different datacenters, so each datacenter has a part with its own serial number. The
-highest one wins. A run writes only the parts that it has locked, and only if they are still those that it has read.
+Each server keeps a copy on its disk, outside of Consul's data. So a restore doesn't rewind it, and an application can't
+forge it.
+
+Runs can concern different datacenters, so each datacenter has its own part, with a serial number. Of several copies of
+a part, the one with the highest number wins. A run writes only the parts that it has locked, and only if nobody has
+changed them since it has read them.
 """
 
 from __future__ import annotations
@@ -12,7 +15,7 @@ import functools
 import hashlib
 import json
 import zlib
-from collections.abc import Iterable
+from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from typing import Any, NamedTuple
 
@@ -26,39 +29,41 @@ Parts = dict[str, dict[str, Any]]
 # field has its default. DatacenterState.decode must convert all other differences.
 FORMAT = 3
 OLDEST_FORMAT = 3  # that of the first release
-MIXED_FILES = "mixed"  # in place of the hash of a host that has files of two bundles
+MIXED_FILES = "mixed"  # A host that has files of two bundles gets this in place of its hash.
 
 
-@dataclass
+@dataclass(frozen=True)
 class HostRecord(NamedHost):
-    """A host that a run has installed, or was about to install."""
+    """A host that a run has installed, or was about to install. `Host` explains the fields that both have."""
 
     node: str
     address: str
     raft: str = ""
     wan_address: str = ""
     votes: bool = True
-    machine: str = ""  # its name in the Ansible inventory. Empty for a server that ConsulGen didn't install.
-    node_id: str = ""  # of a server that had data
+    machine: str = ""  # the host's name in the Ansible inventory. Empty for a server that ConsulGen didn't install.
+    node_id: str = ""  # It is set only for a server that has had Raft data.
     initial_token: str = ""  # the accessor ID of the management token with which the running server was started
-    must_restart: bool = False  # It has run since before a restore, or since before its proxies' tokens.
-    fenced: list[str] = field(default_factory=list)  # the addresses of lost servers that it can't talk to
-    admits_others: bool = False  # Its firewall may let addresses through that its files don't have.
-    was_left_over: bool = False  # A bundle has lacked it, so the firewalls of others may admit it only for now.
-    has_open_tasks: bool = False  # It needs a person, so no run may skip it.
-    # What it had when it last passed its health gate:
-    hash: str = ""  # of its files and secrets
-    source: str = ""  # see abbreviate_source
-    unit: str = ""
-    firewall: str = ""  # its tool
-    servers: list[str] = field(default_factory=list)  # the addresses of those that its firewall admits
-    checks: dict[str, str] = field(default_factory=dict)  # the hash of each service's health checks
-    services: list[str] = field(default_factory=list)
-    agent_token: str = ""  # its accessor ID
-    tokens: list[str] = field(default_factory=list)  # see abbreviate_accessor. A change adds its tokens in advance.
-    expires: str = ""  # when its first certificate expires
-    trusts: list[str] = field(default_factory=list)  # the key IDs of its CAs: see secrets.Certificate
-    issuer: str = ""  # of its own certificate
+    must_restart: bool = False  # The server was started before a restore, or before its proxies' tokens existed.
+    fenced: Sequence[str] = field(default_factory=list)  # the addresses of lost servers that the host blocks
+    admits_others: bool = False  # The host's firewall may admit addresses that its files don't have.
+    was_left_over: bool = False  # A bundle has lacked the host, so other firewalls may admit it only until a reboot.
+    has_open_tasks: bool = False  # A person must do something on the host, so --changed must not skip it.
+
+    # What the host had when it last passed its health gate:
+    hash: str = ""  # the hash of its files and secrets
+    source: str = ""  # the hash of its inventory: see abbreviate_source
+    unit: str = ""  # the name of its service unit
+    firewall: str = ""  # the firewall's tool, such as nftables. Empty without a firewall.
+    servers: Sequence[str] = field(default_factory=list)  # the addresses of the servers that its firewall admits
+    checks: Mapping[str, str] = field(default_factory=dict)  # the hash of each service's health checks
+    services: Sequence[str] = field(default_factory=list)
+    agent_token: str = ""  # the accessor ID of its agent token
+    # The abbreviated accessor IDs of its tokens. A change adds the new tokens before it installs them.
+    tokens: Sequence[str] = field(default_factory=list)
+    expires: str = ""  # when the first of its certificates expires
+    trusts: Sequence[str] = field(default_factory=list)  # the key IDs of the CAs that it trusts
+    issuer: str = ""  # the key ID of the CA that has signed its certificate
 
     @property
     def id(self) -> str:
@@ -67,21 +72,22 @@ class HostRecord(NamedHost):
 
 
 def identify(host: NamedHost) -> str:
-    """Returns the host's ID, as install.sh reports an occupant."""
+    """Returns the ID of the host's record. install.sh reports the agent that occupies a unit in the same form."""
     return f"{host.key} {host.identity}"
 
 
-@dataclass
+@dataclass(frozen=True)
 class Attempt:
-    """A change of a host that hasn't passed its health gate. It is recorded before the host changes."""
+    """What worked on a host before a change. The state keeps it until the host has passed its health gate."""
 
-    was_member: bool
-    healthy: list[str]  # what was healthy before: see health.list_healthy
+    was_member: bool  # The agent was alive in the gossip pool.
+    healthy: Sequence[str]  # "check:ID" for each healthy check, and "service:NAME" for each healthy service
     is_rolled_back: bool = False
-    checks_index: int = 0  # the Raft index at which the catalog got the last of its health checks
-    # Before a restart, about the services that applications have registered:
-    instances: dict[str, int] = field(default_factory=dict)  # how many of each were healthy in the datacenter
-    check_seconds: int = 0  # after which each of their checks has run
+    checks_index: int = 0  # the Raft index at which the catalog got the newest of the host's health checks
+
+    # Only before a restart, and only for the services that applications have registered through the API:
+    instances: Mapping[str, int] = field(default_factory=dict)  # the datacenter's healthy instances, by service
+    check_seconds: int = 0  # After this time, the agent has run each check of these services.
 
     @property
     def healthy_services(self) -> set[str]:
@@ -92,18 +98,22 @@ class Attempt:
         return self.healthy_services.intersection(services)
 
 
-@dataclass
+@dataclass(frozen=True)
 class SecretHistory:
     """The newest value of one secret that a run has started to deploy."""
 
-    lineage: list[str]  # see Secrets.find_lineage
+    lineage: Sequence[str]  # the fingerprints of all values that the secret has had, the newest last
     settled: str  # the fingerprint of the value that all hosts had last. Empty if a run has removed the secret.
-    has_previous: bool = False  # Its rotation hasn't ended.
+    has_previous: bool = False  # The secret's rotation hasn't ended, so its previous value is still valid.
 
-    def is_known_to(self, lineage: list[str]) -> bool:
-        """Whether a directory with this lineage has the value, or has replaced it. A rotation can repeat a value."""
-        newest = self.lineage[-1]
-        return newest == lineage[-1] or (newest in lineage and lineage != self.lineage[: len(lineage)])
+    def is_known_to(self, lineage: Sequence[str]) -> bool:
+        """Whether a secrets directory with this lineage has the deployed value, or has replaced it with a newer one."""
+        deployed = self.lineage[-1]
+        if deployed == lineage[-1]:
+            return True
+        # A rotation can return to an earlier value. So an older directory can have the deployed value in its past too.
+        is_older = lineage == self.lineage[: len(lineage)]
+        return deployed in lineage and not is_older
 
     def is_settled(self, fingerprint: str) -> bool:
         """Whether all hosts have this value, or have no value at all."""
@@ -139,50 +149,63 @@ class RunRecord:
 class ObjectRecord(NamedTuple):
     """An object in Consul, as a run last wrote or adopted it. See objects/records.py."""
 
-    identity: str = ""  # see Item. An empty one fits each object with its name.
-    stored: str = ""  # the fingerprint of the value that Consul returned. An empty one fits each value.
-    written: str = ""  # Item.source
-    revision: int = 0
+    identity: str = ""  # see Item.identity. If it is empty, the record matches any object with this name.
+    stored: str = ""  # the fingerprint of the value that Consul returned. If it is empty, any value matches.
+    written: str = ""  # the fingerprint of the body that the run has sent: see Item.source
+    revision: int = 0  # see Item.revision
 
 
 @dataclass
 class DatacenterState:
-    serial: int = 0
+    """One datacenter's part of the state."""
+
+    serial: int = 0  # Each save of a change increases it. It is 0 if no run has saved this part yet.
     run: str = ""  # the ID of the run that has written this serial number
     format: int = FORMAT
     written_by: str = ""  # the version of ConsulGen
-    # deploy/source.json of the last complete deployment, and then of the newer ones that hosts have got.
+
+    # The inventories that hosts may run, each as the text of deploy/source.json. The first one is that of the last
+    # complete deployment. The others are newer ones that only some hosts have got.
     sources: list[str] = field(default_factory=list)
-    first_snapshot: str = ""  # "PATH on HOST", from before a change of the servers that hasn't succeeded yet
-    cluster_id: str = ""  # of the secrets directory
-    former_cluster_ids: list[str] = field(default_factory=list)  # of lost directories. Hosts and backups can have them.
-    inventory_id: str = ""  # `id` of the inventory
-    hosts: dict[str, HostRecord] = field(default_factory=dict)  # by ID
-    attempts: dict[str, Attempt] = field(default_factory=dict)  # by the ID of the host
-    secrets: dict[str, SecretHistory] = field(default_factory=dict)  # by reference: see record_secrets
+    # The snapshot from before a change of the servers, as "PATH on HOST". It is empty once that change has succeeded.
+    first_snapshot: str = ""
+    cluster_id: str = ""  # the ID of the secrets directory
+    # The IDs of lost secrets directories. Hosts and backups can still have them.
+    former_cluster_ids: list[str] = field(default_factory=list)
+    inventory_id: str = ""  # the inventory's `id`
+
+    hosts: dict[str, HostRecord] = field(default_factory=dict)  # by HostRecord.id
+    attempts: dict[str, Attempt] = field(default_factory=dict)  # by HostRecord.id
+    secrets: dict[str, SecretHistory] = field(default_factory=dict)  # by the secret's reference
+
+    # The objects in Consul, which objects/records.py explains:
     owners: dict[str, str] = field(default_factory=dict)  # the key of the host that owns an object, by KIND:NAME
-    objects: dict[str, ObjectRecord] = field(default_factory=dict)  # the managed ones, by Item.key
-    intents: dict[str, ObjectRecord] = field(default_factory=dict)  # of the writes that may or may not have happened
-    # Of the objects that are gone, and that a restore can bring back. A released object has an empty list.
+    objects: dict[str, ObjectRecord] = field(default_factory=dict)  # the managed objects, by Item.key
+    intents: dict[str, ObjectRecord] = field(default_factory=dict)  # the writes that may or may not have happened
+    # The objects that are gone, and that a restore can bring back. A released object has an empty list.
     former_objects: dict[str, list[ObjectRecord]] = field(default_factory=dict)
-    autopilot: dict[str, str] = field(default_factory=dict)  # the settings of the inventory that Consul has got
-    # What each imported token lacked at its takeover, or when the operator accepted that.
-    missing_rights: dict[str, list[str]] = field(default_factory=dict)
-    pruned: list[str] = field(default_factory=list)  # names of what earlier runs have removed
-    lost: dict[str, HostRecord] = field(default_factory=dict)  # servers whose data must never come back, by ID
-    unfinished: str = ""  # recover or restore, while a deployment must not take its place
-    primary: str = ""  # the datacenter that it was seen to copy, in lower case, until a promotion has finished
-    old_primary_servers: list[str] = field(default_factory=list)  # the addresses of those that would lead beside it
-    has_lost_records: bool = False  # This state replaces a lost one, and no run has said yet what is left over.
-    # Of a primary: the description of each ACL object whose record was lost, by "KIND ID".
+    autopilot: dict[str, str] = field(default_factory=dict)  # the inventory's settings that Consul has got
+    # The ACL rules that each imported token lacked at its takeover, or that the operator has accepted as missing.
+    missing_rights: Mapping[str, Sequence[str]] = field(default_factory=dict)
+    pruned: list[str] = field(default_factory=list)  # the names for --prune of all that earlier runs have removed
+
+    # Recoveries, restores and promotions:
+    lost: dict[str, HostRecord] = field(default_factory=dict)  # the servers whose data must never come back, by ID
+    unfinished: str = ""  # "recover" or "restore" while that command must finish before any deployment
+    primary: str = ""  # the datacenter that this one replicates, in lower case. A promotion clears it at its end.
+    # After a promotion: the addresses of the former primary's servers, which this datacenter's servers block.
+    old_primary_servers: list[str] = field(default_factory=list)
+    has_lost_records: bool = False  # This state replaces a lost one, and no run has listed yet what is left over.
+    # In a primary: the description of each ACL object whose record was lost, by "KIND ID".
     unrecorded: dict[str, str] = field(default_factory=dict)
-    # Of a primary: the secondaries that would copy its empty or older data, until a run has saved their snapshots.
+    # In a primary with empty or older data: the secondaries that must save a snapshot before they replicate it.
     unsaved_secondaries: list[str] = field(default_factory=list)
+
     origin: str = ""  # the ID of the datacenter's data: see consul/origin.py
-    gossip_key: str = ""  # the fingerprint of the key that the agents use
-    pools: dict[str, dict[str, str]] = field(default_factory=dict)  # by name: the versions of "secrets" and "ca"
-    images: dict[str, str] = field(default_factory=dict)  # the source of the files of pools, by their hash
-    restarts: dict[str, Restart] = field(default_factory=dict)  # by the ID of the host
+    gossip_key: str = ""  # the fingerprint of the key with which the agents encrypt
+    pools: dict[str, dict[str, str]] = field(default_factory=dict)  # each pool's versions of its "secrets" and "ca"
+    images: dict[str, str] = field(default_factory=dict)  # the inventory of each pool's image, by its files' hash
+    restarts: dict[str, Restart] = field(default_factory=dict)  # by HostRecord.id
     history: list[RunRecord] = field(default_factory=list)  # oldest first
 
     def encode(self) -> dict[str, Any]:
@@ -228,10 +251,11 @@ class DatacenterState:
         return ([self.objects[key]] if key in self.objects else []) + self.former_objects.get(key, [])
 
     def record_object(self, key: str, record: ObjectRecord) -> None:
+        """Makes this the object's record. A record with another identity becomes that of a former object."""
         old = self.objects.get(key)
         if old and old.identity != record.identity:
             self.retire_object(key)
-        others = [one for one in self.former_objects.pop(key, []) if one.identity != record.identity]
+        others = [former for former in self.former_objects.pop(key, []) if former.identity != record.identity]
         if others:
             self.former_objects[key] = others
         self.objects[key] = record
@@ -271,32 +295,42 @@ class DeploymentState:
     def list_records(self) -> list[HostRecord]:
         return [record for datacenter in self.datacenters.values() for record in datacenter.hosts.values()]
 
-    def find_record(self, host: Host) -> HostRecord | None:
+    def find_record(self, host: NamedHost) -> HostRecord | None:
         return self[host.datacenter].hosts.get(identify(host))
 
     def find_attempt(self, host: Host) -> Attempt | None:
         return self[host.datacenter].attempts.get(identify(host))
 
-    def is_lost(self, server: Host | HostRecord) -> bool:
+    def is_lost(self, server: NamedHost) -> bool:
         return identify(server) in self[server.datacenter].lost
 
     def mark_as_lost(self, record: HostRecord) -> None:
         """Marks the server as lost. From now on, it counts as a server that never had data."""
-        self[record.datacenter].lost.setdefault(record.id, replace(record))
-        record.node_id = ""
+        self[record.datacenter].lost.setdefault(record.id, record)
+        self.update_record(replace(record, node_id=""))
         self[record.datacenter].attempts.pop(record.id, None)
 
     def unmark_lost(self, datacenter: str) -> None:
-        """Takes the mark from the lost servers that the datacenter still has."""
+        """Undoes `mark_as_lost` for the servers that the datacenter still has."""
         state = self[datacenter]
-        for name in state.lost.keys() & state.hosts.keys():
-            state.hosts[name].node_id = state.lost.pop(name).node_id
+        for host_id in state.lost.keys() & state.hosts.keys():
+            lost = state.lost.pop(host_id)
+            self.update_record(replace(state.hosts[host_id], node_id=lost.node_id))
 
     def merge(self, copy: Parts, ignored: set[str]) -> None:
         """Takes what is newer in the copy, except for the ignored datacenters. Raises DeployError like `decode`."""
         for name, part in copy.items():
             if name not in ignored and part["serial"] > self[name].serial:
                 self.datacenters[name] = DatacenterState.decode(part) or self[name]
+
+    def update_record(self, record: HostRecord) -> None:
+        """Replaces the record with the same ID. A server that ConsulGen didn't install has none, and gets none."""
+        hosts = self[record.datacenter].hosts
+        if record.id in hosts:
+            hosts[record.id] = record
+
+    def set_attempt(self, host: Host, attempt: Attempt) -> None:
+        self[host.datacenter].attempts[identify(host)] = attempt
 
 
 def abbreviate_accessor(accessor: str) -> str:

@@ -1,1 +1,1 @@
-"""The kinds of objects that live in Consul. kind.py says what a kind provides, and table.py lists them."""
+"""The kinds of objects that live in Consul's own data, such as tokens, configuration entries and keys."""

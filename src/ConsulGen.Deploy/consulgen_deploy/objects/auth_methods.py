@@ -1,14 +1,21 @@
-"""Auth methods, with their binding rules."""
+"""Reads and writes ACL auth methods, and their binding rules.
+
+A binding rule has its own item, with the method's name, and with the rule's name from the inventory as its qualifier.
+"""
 
 from __future__ import annotations
+
+from collections.abc import Mapping, Sequence
+from dataclasses import replace
 
 from ..consul.api import Api, Json, call
 from ..model.errors import ApiError, count
 from ..model.options import IN_USE
-from .acl import add_mark, describe_object, manages_acls, match_by_name
+from .acl import manages_acls
+from .acl_items import add_label, complete_acl_item, match_by_name
 from .changes import Change, Item, Loss, Verb, WriteResult, send_changes
 from .fields import count_seconds, fingerprint_fields, flatten
-from .kind import ObjectKind, Scope
+from .kind import ObjectKind, Scope, ScopeView
 from .records import is_as_recorded
 
 KIND = "auth-method"
@@ -20,11 +27,11 @@ class AuthMethods(ObjectKind):
     names = (KIND,)
     plural = "auth methods"
 
-    def is_wanted(self, scope: Scope) -> bool:
+    def is_wanted(self, scope: ScopeView) -> bool:
         return bool(scope.read_directory("auth-methods"))
 
     def read(self, scope: Scope) -> list[Item]:
-        """Returns an item for each method, and one for each of its binding rules, with the rule's name as its place."""
+        """Returns an item for each method, and one for each of its binding rules."""
         wanted = scope.read_directory("auth-methods")
         if not scope.has_token or not manages_acls(scope) or not (wanted or scope.list_known(KIND)):
             return []
@@ -32,55 +39,70 @@ class AuthMethods(ObjectKind):
         if not listed.ok and not wanted and "local tokens" in str(listed.body).lower():
             return []  # A secondary datacenter without token replication can't have any.
         if not listed.ok:
-            scope.api.require(call("GET", "acl/auth-methods"))  # Its error names a missing right.
+            scope.api.require(call("GET", "acl/auth-methods"))  # If the token lacks a right, this error names it.
             raise ApiError(f"{scope.api.transport.name}: can't list the auth methods: {listed}")
         pairs = match_by_name(scope, KIND, wanted, listed.body or [])
         return [item for name, found in pairs for item in read_method(scope, name, wanted.get(name), bool(found))]
 
     def before_changes(self, scope: Scope) -> None:
+        """Notes that ConsulGen manages these methods. No host owns them, so their owner is empty."""
         scope.state.owners.update((f"{KIND}:{name}", "") for name in scope.read_directory("auth-methods"))
 
-    def write(self, scope: Scope, changes: list[Change]) -> WriteResult:
-        """Writes the methods. One is pending if Consul must fetch its keys from an app that doesn't run yet."""
-        methods, result = scope.read_directory("auth-methods"), WriteResult()
+    def write(self, scope: Scope, changes: Sequence[Change]) -> WriteResult:
+        """Writes the methods.
+
+        A method stays pending if Consul can't fetch its keys, because its app doesn't run yet.
+        """
+        methods = scope.read_directory("auth-methods")
+        result = WriteResult()
         for name in dict.fromkeys(change.name for change in changes):
-            own = send_changes(scope.api, [change for change in changes if change.name == name])
+            method_result = send_changes(scope.api, [change for change in changes if change.name == name])
             method = methods.get(name, {})
-            if own.rejections and "fetching keys" in own.rejections[0] and "waits_for" in method:
+            if method_result.rejections and "fetching keys" in method_result.rejections[0] and "waits_for" in method:
                 result.pending[f"{KIND}:{name}"] = (
                     f"Start {method['waits_for']} in {scope.datacenter}, and deploy again. For the auth method {name}, "
                     f"Consul's servers must be able to fetch {method['config'].get('JWKSURL')}."
                 )
-                own.rejections = []
-            result.add(own)
+                method_result.rejections = []
+            result.add(method_result)
         return result
 
 
 def read_method(scope: Scope, name: str, method: Json | None, exists: bool) -> list[Item]:
-    """Returns the items of one method. Consul deletes its rules with it, so an old method has none for them."""
-    paths = ("acl/auth-method/{}", "acl/binding-rules?authmethod={}")
-    current, rules = scope.api.require(*(call("GET", path, name) for path in paths)) if exists else ({}, [])
+    """Returns the items of one method and of its rules.
+
+    method: None if the bundle lacks the method. exists: whether Consul has it.
+    """
+    stored: Json = {}
+    rules: list[Json] = []
+    if exists:
+        stored, listed_rules = scope.api.require(
+            call("GET", "acl/auth-method/{}", name), call("GET", "acl/binding-rules?authmethod={}", name)
+        )
+        rules = listed_rules or []
     body = create_body(scope, name, method) if method is not None else None
-    item = describe_object(scope, Item(KIND, name), "auth-method", body, current, list_fields)
-    rule_items = list_rules(scope, name, (method or {}).get("binding_rules", {}), rules or [])
-    if body or not current:
+    item = complete_acl_item(scope, Item(KIND, name), "auth-method", body, stored, list_fields)
+    rule_items = list_rule_items(scope, name, (method or {}).get("binding_rules", {}), rules)
+    if body or not stored:
         return [item, *rule_items]
-    own = [one for one in rule_items if is_as_recorded(scope.state, one)]
-    if len(own) < len(rules or []):  # A rule of others counts as a change of the method.
-        item.live, item.revision = {**list_fields(current), "BindingRules": len(rules)}, 0
-    item.losses = find_logins(scope.api, name)
-    return [item]
+
+    # The run deletes the method. Consul deletes all of its rules with it, so these need no items.
+    managed_rules = [rule for rule in rule_items if is_as_recorded(scope.state, rule)]
+    if len(managed_rules) < len(rules):
+        # Somebody else has added or changed a rule. The extra field makes the method count as changed by others.
+        item = replace(item, live={**list_fields(stored), "BindingRules": len(rules)}, revision=0)
+    return [replace(item, losses=read_lost_logins(scope.api, name))]
 
 
 def create_body(scope: Scope, name: str, method: Json) -> Json:
     body = {
         "Name": name,
         "Type": "jwt",
-        "Description": add_mark(scope, method.get("description", "")),
+        "Description": add_label(scope, method.get("description", "")),
         "Config": method.get("config", {}),
         "MaxTokenTTL": method.get("max_token_ttl", "0s"),
     }
-    # Old versions reject this key.
+    # Old versions of Consul reject TokenLocality, so the body has it only if the inventory sets it.
     return {**body, "TokenLocality": method["token_locality"]} if "token_locality" in method else body
 
 
@@ -92,7 +114,7 @@ def list_fields(method: Json) -> Json:
     return {path: value for path, value in fields.items() if defaults.get(path) != value}
 
 
-def find_logins(api: Api, name: str) -> tuple[Loss, ...]:
+def read_lost_logins(api: Api, name: str) -> tuple[Loss, ...]:
     """Returns a loss if the method has tokens, because Consul deletes them with it."""
     [tokens] = api.require(call("GET", "acl/tokens?authmethod={}", name, fields=("AuthMethod",)))
     logins = sum(token["AuthMethod"] == name for token in tokens or [])
@@ -100,33 +122,51 @@ def find_logins(api: Api, name: str) -> tuple[Loss, ...]:
     return (Loss(IN_USE, text),) if logins else ()
 
 
-def list_rules(scope: Scope, method: str, wanted: Json, listed: list[Json]) -> list[Item]:
-    """Returns the items of a method's binding rules. Those of others have none, and stay.
+def list_rule_items(scope: ScopeView, method: str, wanted: Json, listed: Sequence[Json]) -> list[Item]:
+    """Returns the items of a method's binding rules. Rules that somebody else has made get no item, and stay.
 
-    A rule has no name in Consul. So until its ID is recorded, one with the same effect counts as that of the bundle.
+    A rule has no name in Consul. So an item is matched by its recorded ID, or else to a rule with the same effect.
     """
-    known = [place for name, place in scope.list_known(KIND) if name == method and place]
-    items = [Item(KIND, method, place, removal=Verb.UPDATE) for place in dict.fromkeys([*wanted, *known])]
-    others = {rule["ID"]: rule for rule in listed}
-    found = {}
+    known = [rule_name for name, rule_name in scope.list_known(KIND) if name == method and rule_name]
+    items = [Item(KIND, method, rule_name, removal=Verb.UPDATE) for rule_name in dict.fromkeys([*wanted, *known])]
+
+    unmatched = {rule["ID"]: rule for rule in listed}
+    matched_by_id = {}
     for item in items:
-        identities = [record.identity for record in scope.state.list_object_records(item.key)]
-        found[item.place] = next((others.pop(one) for one in identities if one in others), {})
+        for record in scope.state.list_object_records(item.key):
+            if record.identity in unmatched:
+                matched_by_id[item.key] = unmatched.pop(record.identity)
+                break
+
+    completed = []
     for item in items:
-        rule, body, intent = wanted.get(item.place), None, scope.state.intents.get(item.key)
-        effects = [intent.stored] if intent else []
-        if rule:
-            effect = {
-                "Selector": rule.get("selector", ""),
-                "BindType": rule["bind_type"],
-                "BindName": rule["bind_name"],
-            }
-            body = {"AuthMethod": method, "Description": add_mark(scope, item.place), **effect}
-            effects.append(fingerprint_fields(list_effect(body)))
-        same = [key for key, other in others.items() if fingerprint_fields(list_effect(other)) in effects]
-        current = found[item.place] or (others.pop(same[0]) if same else {})
-        describe_object(scope, item, "binding-rule", body, current, list_effect)
-    return items
+        rule = wanted.get(item.qualifier)
+        body = create_rule_body(scope, item, rule) if rule else None
+        stored = matched_by_id.get(item.key, {})
+        if not stored and (rule_id := find_rule_with_same_effect(scope, item, body, unmatched)):
+            stored = unmatched.pop(rule_id)
+        completed.append(complete_acl_item(scope, item, "binding-rule", body, stored, list_effect))
+    return completed
+
+
+def create_rule_body(scope: ScopeView, item: Item, rule: Json) -> Json:
+    return {
+        "AuthMethod": item.name,
+        "Description": add_label(scope, item.qualifier),
+        "Selector": rule.get("selector", ""),
+        "BindType": rule["bind_type"],
+        "BindName": rule["bind_name"],
+    }
+
+
+def find_rule_with_same_effect(scope: ScopeView, item: Item, body: Json | None, rules: Mapping[str, Json]) -> str:
+    """Returns the ID of a rule that does what the bundle wants, or what a killed run was writing. Empty if none."""
+    effects = []
+    if item.key in scope.state.intents:
+        effects.append(scope.state.intents[item.key].stored)
+    if body:
+        effects.append(fingerprint_fields(list_effect(body)))
+    return next((rule_id for rule_id, rule in rules.items() if fingerprint_fields(list_effect(rule)) in effects), "")
 
 
 def list_effect(rule: Json) -> Json:

@@ -1,8 +1,9 @@
-"""An object as the bundle and Consul have it, and the change that removes their difference."""
+"""An object as the bundle and Consul have it (`Item`), and the change that removes the difference (`Change`)."""
 
 from __future__ import annotations
 
 import enum
+from collections.abc import Sequence
 from dataclasses import dataclass, field
 from typing import NamedTuple
 
@@ -17,8 +18,8 @@ class Verb(enum.Enum):
     UPDATE = "update"
     DELETE = "delete"  # needs confirmation
     EXPIRE = "expire"  # deletes the value that a token had before it was rotated
-    ADOPT = "adopt"  # Somebody else has made it, with the bundle's content. Only the deployment state changes.
-    RELEASE = "release"  # in place of DELETE: it stays, and ConsulGen forgets it
+    ADOPT = "adopt"  # Somebody else has made the object with the bundle's content. Only the state changes.
+    RELEASE = "release"  # The object stays in Consul, and ConsulGen no longer manages it.
 
 
 STATES = {
@@ -33,49 +34,60 @@ STATES = {
 class Loss(NamedTuple):
     """Harm that a change does or may do to something that ConsulGen doesn't manage."""
 
-    risk: str  # the name that accepts it
+    risk: str  # the name for --accept
     text: str  # a sentence, without its period
 
 
-@dataclass
+@dataclass(frozen=True)
 class Item:
-    """One object that the bundle has, or that the deployment state knows. Its values are flat: see fields.py."""
+    """One object that the bundle has, or that the deployment state knows. Its values are flattened: see fields.py."""
 
-    kind: str  # one of the names of its ObjectKind
+    kind: str  # one of `ObjectKind.names`
     name: str
-    place: str = ""  # tells objects with the same name apart, such as the two values of a rotated token
+    qualifier: str = ""  # It tells objects with the same name apart, such as the two values of a rotated token.
 
-    wanted: Json | None = None  # None if the bundle lacks it
-    write: Request | None = None
-    source: str = ""  # the fingerprint of its body, if Consul doesn't return that as it was written
-    is_partial: bool = False  # Consul shows only a part of it, so equal values prove nothing.
-    is_derived: bool = False  # ConsulGen needs it for its own agents, and repairs it without a question.
-    grants_access: bool = False  # Whoever deletes it may want to lock someone out, so it doesn't come back unasked.
+    # What the bundle wants:
+    wanted: Json | None = None  # None if the bundle lacks the object
+    write: Request | None = None  # creates or updates the object
+    source: str = ""  # the fingerprint of the request's body. Only set if Consul returns something else than it got.
+    is_partial: bool = False  # Consul shows only a part of the object, so equal values prove nothing.
+    is_derived: bool = False  # ConsulGen needs the object for its own agents, and repairs it without asking.
+    grants_access: bool = False  # Its deletion may have locked someone out on purpose, so recreating it needs --adopt.
 
-    live: Json | None = None  # None if Consul lacks it
-    identity: str = ""  # changes if somebody deletes the object and creates another one. Empty if Consul has none.
-    revision: int = 0  # its ModifyIndex, if Consul can return other fields although nobody has written it
-    problems: tuple[str, ...] = ()  # why it needs a repair, although it has the right value
-    missing_right: str = ""  # the ACL rule without which the token can't tell whether Consul has it
+    # What Consul has:
+    live: Json | None = None  # None if Consul lacks the object
+    identity: str = ""  # an ID or CreateIndex, which changes if somebody deletes the object and creates it again
+    revision: int = 0  # its ModifyIndex. Only set if Consul can return other fields although nobody has written them.
+    problems: tuple[str, ...] = ()  # why the object needs a repair, although it has the right value
+    missing_right: str = ""  # the ACL rule that the run's token lacks to see whether the object exists
     is_locked: bool = False  # A session holds the key.
-    side_effect: str = ""  # of a write, as a warning for the preview
-    advice: tuple[str, ...] = ()  # how to keep the value that somebody else has written
+    side_effect: str = ""  # a warning for the preview about what else a write changes
+    advice: tuple[str, ...] = ()  # how the operator can keep a value that somebody else has written
 
+    # If the bundle lacks the object:
     remove: Request | None = None
-    removal: Verb = Verb.DELETE  # With another verb, its removal needs no confirmation.
-    release: Request | None = None  # what removes the mark, if it stays
-    losses: tuple[Loss, ...] = ()  # of its change
-    agent: str = ""  # the key of the host whose own agent must get the requests
-    accessor: str = ""  # of a token
+    removal: Verb = Verb.DELETE  # With another verb, the removal needs no confirmation.
+    release: Request | None = None  # for --release: removes ConsulGen's label from the description
+
+    losses: tuple[Loss, ...] = ()  # the harm that the write or the removal does to unmanaged objects
+    agent: str = ""  # for an external service: the key of the host whose own agent must get the requests
+    accessor: str = ""  # for a token: its accessor ID
 
     @property
     def prune_name(self) -> str:
+        """KIND:NAME, as the options --prune, --adopt and --release take it."""
         return f"{self.kind}:{self.name}"
 
     @property
     def key(self) -> str:
-        """The object's key in the deployment state."""
-        return f"{self.prune_name}\n{self.place}" if self.place else self.prune_name
+        """The object's key in the deployment state. A line break separates the qualifier."""
+        return f"{self.prune_name}\n{self.qualifier}" if self.qualifier else self.prune_name
+
+
+def split_object_key(key: str) -> tuple[str, str]:
+    """Returns the KIND:NAME and the qualifier of an `Item.key`."""
+    prune_name, _, qualifier = key.partition("\n")
+    return prune_name, qualifier
 
 
 @dataclass(frozen=True)
@@ -131,7 +143,7 @@ class Change:
 class WriteResult:
     made: list[Change] = field(default_factory=list)
     rejections: list[str] = field(default_factory=list)  # a sentence for each change that has failed
-    refused: list[Change] = field(default_factory=list)  # those of them that have certainly had no effect
+    refused: list[Change] = field(default_factory=list)  # the failed changes that have certainly had no effect
     pending: dict[str, str] = field(default_factory=dict)  # what a person must do first, by the object's prune name
 
     def add(self, other: WriteResult) -> None:
@@ -140,25 +152,32 @@ class WriteResult:
         self.refused += other.refused
 
 
-def send_changes(api: Api, changes: list[Change]) -> WriteResult:
-    """Sends the requests. It repeats rejected ones while others succeed, because objects depend on each other.
+def send_changes(api: Api, changes: Sequence[Change]) -> WriteResult:
+    """Sends the requests of the changes. Raises ApiError if the agent fails.
 
-    Raises ApiError if the agent fails.
+    Objects can depend on each other. So it sends the rejected requests again, as long as each round makes progress.
     """
     made = [change for change in changes if not change.request]
-    changes = [change for change in changes if change.request]
+    remaining = [change for change in changes if change.request]
     while True:
+        responses = api.send(*(change.request for change in remaining if change.request))
         failed = []
-        for change, response in zip(changes, api.send(*(change.request for change in changes if change.request))):
-            if response.body is False:  # from a check-and-set
+        for change, response in zip(remaining, responses):
+            if response.body is False:  # A check-and-set has failed.
                 failed.append((change, Response(409, OUTDATED)))
             elif response.ok:
                 made.append(change)
             else:
                 failed.append((change, response))
-        texts = [f"Can't {change.verb.value} the {change.kind} {change.name}: {why}" for change, why in failed]
-        if not made and failed and is_agent_failure(failed[0][1]):
-            raise ApiError(texts[0])
-        if len(failed) in (0, len(changes)):
-            return WriteResult(made, texts, [change for change, why in failed if is_refusal(why)])
-        changes = [change for change, _ in failed]
+        if not failed:
+            return WriteResult(made)
+
+        rejections = [
+            f"Can't {change.verb.value} the {change.kind} {change.name}: {response}" for change, response in failed
+        ]
+        _, first_response = failed[0]
+        if not made and is_agent_failure(first_response):
+            raise ApiError(rejections[0])
+        if len(failed) == len(remaining):
+            return WriteResult(made, rejections, [change for change, response in failed if is_refusal(response)])
+        remaining = [change for change, _ in failed]

@@ -1,8 +1,16 @@
-"""Configuration entries. Consul adds defaults to them, and changes the spelling of some values."""
+"""Reads and writes configuration entries.
+
+An item's name is KIND/NAME, and its qualifier is the namespace and partition.
+
+Consul adds defaults to an entry, and changes the spelling of some values. So the deployment state also records a
+fingerprint of the body that a run has sent.
+"""
 
 from __future__ import annotations
 
 import re
+from collections.abc import Sequence
+from dataclasses import replace
 from urllib.parse import urlencode
 
 from ..consul.api import Api, Json, Request, Response, call
@@ -11,11 +19,11 @@ from ..model.contract import fingerprint
 from ..model.errors import ApiError
 from .changes import Item
 from .fields import count_seconds, fingerprint_fields, flatten, fold
-from .kind import ObjectKind, Scope
+from .kind import ObjectKind, Scope, ScopeView
 
 KIND = "entry"
 DEFAULTED_KEYS = ("weight", "clockskewseconds")  # Consul sets or rounds these (agent/structs/config_entry_*.go).
-# All but exported-services (agent/consul/config_replication.go), and those that only Consul itself writes.
+# Secondary datacenters replicate these kinds, but not exported-services (agent/consul/config_replication.go).
 REPLICATED_KINDS = (
     "api-gateway",
     "control-plane-request-limit",
@@ -36,6 +44,7 @@ REPLICATED_KINDS = (
     "terminating-gateway",
 )
 TENANCY_PARAMETERS = {"namespace": "ns", "partition": "partition"}
+# These kinds grant access. If somebody has deleted such an entry, a run doesn't create it again without --adopt.
 GRANTING_KINDS = (
     "api-gateway",
     "exported-services",
@@ -53,61 +62,91 @@ class ConfigEntries(ObjectKind):
     plural = "configuration entries"
     retries_rejections = False
 
-    def is_wanted(self, scope: Scope) -> bool:
+    def is_wanted(self, scope: ScopeView) -> bool:
         return bool(read_entries(scope.bundle, scope.datacenter))
 
     def read(self, scope: Scope) -> list[Item]:
-        if scope.datacenter in scope.cluster.secondaries:  # It can have records from its time as a primary.
+        # A secondary gets its entries by replication. It can still have records from its time as a primary.
+        if scope.datacenter in scope.cluster.secondaries:
             return []
-        wanted = {
-            (name, find_tenancy(entry)): entry for name, entry in read_entries(scope.bundle, scope.datacenter).items()
-        }
-        items = [Item(KIND, *pair) for pair in dict.fromkeys([*wanted, *scope.list_known(KIND)])]
-        stored, unlisted = list_stored(scope.api, items)
-        # A list leaves out what the token may not read. So only for a deleted entry it is proof enough.
-        needed = [item for item in items if (item.name, item.place) in wanted or scope.manages(item)]
-        others = list({item.key: item for item in [*needed, *unlisted] if item.key not in stored}.values())
-        for item, response in zip(others, scope.api.send_with_any_token(*(call_entry("GET", one) for one in others))):
+        entries = read_entries(scope.bundle, scope.datacenter)
+        wanted = {(name, find_tenancy(entry)): entry for name, entry in entries.items()}
+        items = [Item(KIND, name, tenancy) for name, tenancy in dict.fromkeys([*wanted, *scope.list_known(KIND)])]
+        stored, unlisted = read_entry_lists(scope.api, items)
+
+        # A list silently leaves out what the token may not read. So ask for each missing entry that should exist.
+        expected = [item for item in items if (item.name, item.qualifier) in wanted or scope.manages(item)]
+        missing = {item.key: item for item in [*expected, *unlisted] if item.key not in stored}
+        responses = scope.api.send_with_any_token(*(call_entry("GET", item) for item in missing.values()))
+        unreadable = set()
+        for item, response in zip(missing.values(), responses):
             if scope.api.login.lacks_right([str(response)]):
-                item.missing_right = describe_right(item.name)
-            elif exists(item.name, response, is_wanted=(item.name, item.place) in wanted):
+                unreadable.add(item.key)
+            elif has_entry(item.name, response, is_wanted=(item.name, item.qualifier) in wanted):
                 stored[item.key] = response.body
-        for item in items:
-            body, entry = stored.get(item.key), wanted.get((item.name, item.place))
-            if body:
-                item.live, item.identity = list_fields(body), str(body["CreateIndex"])
-                item.revision = body["ModifyIndex"]
-                if any(source.get("LegacyID") for source in body.get("Sources") or []):
-                    item.side_effect = (
-                        f"The intentions of {body['Name']} lose their IDs (`LegacyID`). After this change, "
-                        "`consul intention create` and other tools that use IDs fail for that service."
-                    )
-            if entry:
-                item.wanted, item.source = list_fields(entry), fingerprint(entry)
-                item.grants_access = entry["Kind"] in GRANTING_KINDS
-                item.write = call("PUT", "config?cas={}", str(item.revision), body=entry)
-            else:
-                item.remove = call_entry("DELETE", item, cas=item.revision)
-        return items
+
+        return [
+            complete_entry_item(
+                item, wanted.get((item.name, item.qualifier)), stored.get(item.key), item.key in unreadable
+            )
+            for item in items
+        ]
 
     def fingerprint_intent(self, fields: Json) -> str:
         kept = {path: value for path, value in fields.items() if value and not fold(path).endswith(DEFAULTED_KEYS)}
         return fingerprint_fields({path: normalize(value) for path, value in kept.items()})
 
-    def read_replicated(self, scope: Scope, api: Api) -> dict[str, str]:
-        items = [Item(KIND, name, place) for name, place in scope.list_known(KIND) if name.startswith(REPLICATED_KINDS)]
-        stored, unlisted = list_stored(api, items)
+    def read_replicated(self, scope: ScopeView, api: Api) -> dict[str, str]:
+        known = scope.list_known(KIND)
+        items = [Item(KIND, name, tenancy) for name, tenancy in known if name.startswith(REPLICATED_KINDS)]
+        stored, unlisted = read_entry_lists(api, items)
         responses = api.send_with_any_token(*(call_entry("GET", item) for item in unlisted))
-        stored.update((item.key, one.body) for item, one in zip(unlisted, responses) if exists(item.name, one))
-        return {one.prune_name: fingerprint_fields(list_fields(stored[one.key])) for one in items if one.key in stored}
+        for item, response in zip(unlisted, responses):
+            if has_entry(item.name, response):
+                stored[item.key] = response.body
+        present = [item for item in items if item.key in stored]
+        return {item.prune_name: fingerprint_fields(list_fields(stored[item.key])) for item in present}
 
-    def read_foreign_replicated(self, scope: Scope, api: Api) -> dict[str, str]:
+    def read_foreign_replicated(self, scope: ScopeView, api: Api) -> dict[str, str]:
         responses = api.send_with_any_token(*(call("GET", "config/{}", kind) for kind in REPLICATED_KINDS))
-        lists = [response.body for kind, response in zip(REPLICATED_KINDS, responses) if exists(kind, response)]
+        lists = [response.body for kind, response in zip(REPLICATED_KINDS, responses) if has_entry(kind, response)]
         wanted = read_entries(scope.bundle, scope.datacenter)
         found = {name_entry(entry): entry for entries in lists for entry in entries or []}
         foreign = {name: entry for name, entry in found.items() if name not in wanted}
         return {f"{KIND}:{name}": fingerprint_fields(list_fields(entry)) for name, entry in foreign.items()}
+
+
+def complete_entry_item(item: Item, wanted: Json | None, stored: Json | None, is_unreadable: bool) -> Item:
+    """Returns the item with the bundle's entry and Consul's entry. Each of them is None if it doesn't exist."""
+    if is_unreadable:
+        item = replace(item, missing_right=describe_right(item.name))
+    if stored:
+        item = replace(
+            item,
+            live=list_fields(stored),
+            identity=str(stored["CreateIndex"]),
+            revision=stored["ModifyIndex"],
+            side_effect=describe_lost_intention_ids(stored),
+        )
+    if not wanted:
+        return replace(item, remove=call_entry("DELETE", item, cas=item.revision))
+    return replace(
+        item,
+        wanted=list_fields(wanted),
+        source=fingerprint(wanted),
+        grants_access=wanted["Kind"] in GRANTING_KINDS,
+        write=call("PUT", "config?cas={}", str(item.revision), body=wanted),
+    )
+
+
+def describe_lost_intention_ids(stored: Json) -> str:
+    """Returns a warning if the entry has intentions from Consul's legacy API, or else an empty text."""
+    if not any(source.get("LegacyID") for source in stored.get("Sources") or []):
+        return ""
+    return (
+        f"The intentions of {stored['Name']} lose their IDs (`LegacyID`). After this change, "
+        "`consul intention create` and other tools that use IDs fail for that service."
+    )
 
 
 def read_entries(bundle: Bundle, datacenter: str) -> Json:
@@ -128,28 +167,34 @@ def find_tenancy(entry: Json) -> str:
 
 
 def call_entry(method: str, item: Item, **parameters: int) -> Request:
-    query = "&".join(filter(None, [item.place, urlencode(parameters)]))
-    return call(method, f"config/{{}}?{query}".removesuffix("?"), item.name)
+    """Returns a request for the item's entry, in its namespace and partition."""
+    query = "&".join(filter(None, [item.qualifier, urlencode(parameters)]))
+    return call(method, "config/{}?" + query if query else "config/{}", item.name)
 
 
-def list_stored(api: Api, items: list[Item]) -> tuple[Json, list[Item]]:
-    """Returns the entries that one request for each kind finds, by their keys, and the items whose list has failed."""
+def read_entry_lists(api: Api, items: Sequence[Item]) -> tuple[Json, list[Item]]:
+    """Lists all entries of the items' kinds, with one request for each kind and tenancy.
+
+    Returns the entries by `Item.key`, and the items for which Consul has rejected the request.
+    """
     groups: dict[tuple[str, str], list[Item]] = {}
     for item in items:
-        groups.setdefault((item.name.partition("/")[0], item.place), []).append(item)
-    responses = api.send_with_any_token(*(call_entry("GET", Item(KIND, *group)) for group in groups))
+        kind = item.name.partition("/")[0]
+        groups.setdefault((kind, item.qualifier), []).append(item)
+    responses = api.send_with_any_token(*(call_entry("GET", Item(KIND, kind, tenancy)) for kind, tenancy in groups))
     stored: Json = {}
     unlisted = []
-    for (kind, place), response in zip(groups, responses):
+    for (kind, tenancy), response in zip(groups, responses):
         if response.ok:
-            stored.update((Item(KIND, name_entry(entry), place).key, entry) for entry in response.body or [])
+            for entry in response.body or []:
+                stored[Item(KIND, name_entry(entry), tenancy).key] = entry
         else:
-            unlisted += groups[kind, place]
+            unlisted += groups[kind, tenancy]
     return stored, unlisted
 
 
-def exists(name: str, response: Response, is_wanted: bool = False) -> bool:
-    """Whether the response to a request for that entry has it. Raises ApiError if the response doesn't say."""
+def has_entry(name: str, response: Response, is_wanted: bool = False) -> bool:
+    """Whether Consul has the entry, by its response to a GET. Raises ApiError if the response doesn't tell."""
     # Another version or edition can reject an old entry's kind or namespace.
     is_unknown_kind = response.status == 400 or "invalid config entry kind" in str(response.body)
     if not response.ok and response.status != 404 and (is_wanted or not is_unknown_kind):

@@ -1,53 +1,62 @@
-"""Keys of the KV store. They are written with check-and-set."""
+"""Reads and writes the inventory's keys in the KV store. Each write is a check-and-set, and many share a transaction.
+
+A key with `once: true` is only created. After that, it belongs to the application that writes it.
+"""
 
 from __future__ import annotations
 
 import base64
 import json
 import os
+from collections.abc import Mapping, Sequence
+from dataclasses import replace
 
 from ..consul.api import Api, Json, Request, call, is_refusal
 from ..model.errors import list_names
 from .changes import Change, Item, WriteResult
-from .kind import ObjectKind, Scope
+from .kind import ObjectKind, Scope, ScopeView
 
 KIND = "key"
-ONCE = "once"  # the place under which the state notes that a key was only created
+ONCE = "once"  # With this qualifier, the deployment state remembers that a key has had `once: true`.
 # The limits of a transaction (agent/txn_endpoint.go): 64 operations in Consul 1.7, and 512 KiB of JSON.
 MAX_OPERATIONS = 64
 MAX_BYTES = 500_000
-MAX_READS = 4 * MAX_OPERATIONS  # For more keys, an operation reads all with a prefix,
-MIN_GROUP = 8  # if at least this many of them have it.
+MAX_READS = 4 * MAX_OPERATIONS  # If there are more keys than this, one operation reads all keys with a common prefix.
+MIN_GROUP = 8  # A prefix is only worth reading if it covers at least this many of the inventory's keys.
 
 
 class Keys(ObjectKind):
-    """The keys of kv.json. It has the values by name: of those that are `managed`, and of those created only `once`."""
+    """The keys of kv.json. That file has two tables of values by key name: "managed", and "once"."""
 
     names = (KIND,)
     plural = "keys"
 
-    def is_wanted(self, scope: Scope) -> bool:
+    def is_wanted(self, scope: ScopeView) -> bool:
         return any(scope.read_json("kv.json").values())
 
     def read(self, scope: Scope) -> list[Item]:
-        managed, once = (scope.read_json("kv.json").get(part, {}) for part in ("managed", "once"))
-        wanted = {**managed, **once}
-        names = sorted({*wanted, *(name for name, _ in scope.list_known(KIND))})
+        tables = scope.read_json("kv.json")
+        once = tables.get("once", {})
+        wanted = {**tables.get("managed", {}), **once}
+        names = sorted(scope.list_names(KIND, wanted))
         stored = read_keys(scope.api, names)
-        unreadable = scope.api.find_missing_rights(KIND, [name for name in names if name not in stored])
+        missing_rights = scope.api.read_missing_rights(KIND, [name for name in names if name not in stored])
+        # A restore replaces all sessions, so their locks don't count then.
+        respects_locks = not scope.is_restoring(scope.datacenter)
         items = []
         for name in names:
             if name in once and name in stored:
                 continue
-            item = describe_key(name, wanted.get(name), stored.get(name))
-            item.missing_right = unreadable.get(name, "")
-            if item.live and item.live == item.wanted:  # Nobody has changed a key that had `once` until now.
-                item.is_derived = Item(KIND, name, ONCE).key in scope.state.former_objects
-            item.is_locked &= not scope.is_restoring(scope.datacenter)
+            item = create_key_item(name, wanted.get(name), stored.get(name), respects_locks)
+            if name in missing_rights:
+                item = replace(item, missing_right=missing_rights[name])
+            # If the inventory drops `once`, and nobody has changed the key, ConsulGen takes it back without --adopt.
+            if item.live and item.live == item.wanted and Item(KIND, name, ONCE).key in scope.state.former_objects:
+                item = replace(item, is_derived=True)
             items.append(item)
         return items
 
-    def write(self, scope: Scope, changes: list[Change]) -> WriteResult:
+    def write(self, scope: Scope, changes: Sequence[Change]) -> WriteResult:
         return send_in_transactions(scope.api, changes)
 
     def after_changes(self, scope: Scope) -> None:
@@ -59,49 +68,57 @@ class Keys(ObjectKind):
             scope.state.former_objects.pop(Item(KIND, name, ONCE).key, None)
 
 
-def describe_key(name: str, text: str | None, stored: Json | None) -> Item:
-    """Returns the item for a value of the bundle, and a key in Consul. A write keeps the key's flags."""
+def create_key_item(name: str, text: str | None, stored: Json | None, respects_locks: bool) -> Item:
+    """Returns the item for the bundle's value and Consul's key. Each of them is None if it doesn't exist."""
     item = Item(KIND, name)
-    index, flags = (stored["ModifyIndex"], stored["Flags"]) if stored else (0, 0)
+    index = stored["ModifyIndex"] if stored else 0
     if stored:
-        item.live = {"Value": base64.b64decode(stored["Value"] or "").decode(errors="surrogateescape")}
-        item.identity, item.is_locked = str(stored["CreateIndex"]), bool(stored.get("Session"))
+        item = replace(
+            item,
+            live={"Value": base64.b64decode(stored["Value"] or "").decode(errors="surrogateescape")},
+            identity=str(stored["CreateIndex"]),
+            is_locked=respects_locks and bool(stored.get("Session")),
+        )
     if text is None:
-        item.remove = call_key("delete-cas", name, Index=index)
-    else:
-        item.wanted = {"Value": text}
-        item.advice = ("If an application writes this key, give it `once: true`. Then it stays as it is.",)
-        item.write = call_key("cas", name, Value=base64.b64encode(text.encode()).decode(), Index=index, Flags=flags)
-    return item
+        return replace(item, remove=call_key("delete-cas", name, Index=index))
+    flags = stored["Flags"] if stored else 0  # A write keeps the key's flags.
+    return replace(
+        item,
+        wanted={"Value": text},
+        advice=("If an application writes this key, give it `once: true`. Then it stays as it is.",),
+        write=call_key("cas", name, Value=base64.b64encode(text.encode()).decode(), Index=index, Flags=flags),
+    )
 
 
-def read_keys(api: Api, names: list[str]) -> Json:
-    """Returns the keys that exist, by name. Consul's `get-tree` also returns all keys with longer names."""
-    prefixes = shorten_names(names)
-
-    def call_all(verb_for_one: str) -> list[Request]:
-        operations = [
-            {"KV": {"Verb": verb_for_one if covered == [prefix] else "get-tree", "Key": prefix}}
-            for prefix, covered in prefixes.items()
-        ]
-        starts = range(0, len(operations), MAX_OPERATIONS)
-        return [call("PUT", "txn", body=operations[start : start + MAX_OPERATIONS]) for start in starts]
-
-    responses = api.send_with_any_token(*call_all("get-or-empty"))
+def read_keys(api: Api, names: Sequence[str]) -> Json:
+    """Returns those of the keys that exist, by name. Raises ApiError."""
+    prefixes = group_by_prefix(names)
+    responses = api.send_with_any_token(*create_read_transactions(prefixes, "get-or-empty"))
     bodies = [response.body for response in responses]
     if not all(response.ok for response in responses):
-        # Old versions lack this verb, and take it for a write. `read` reports all other errors.
-        is_old = any(text in str(bodies) for text in ("unknown KV verb", "Permission denied"))
-        bodies = api.read(*call_all("get-tree" if is_old else "get-or-empty"))
-    items = {result["KV"]["Key"]: result["KV"] for body in bodies for result in body["Results"] or []}
-    return {name: items[name] for name in names if name in items and items[name]["ModifyIndex"]}
+        # Old versions lack the verb get-or-empty, and take it for a write. For any other error, `api.read` raises.
+        lacks_verb = any(text in str(bodies) for text in ("unknown KV verb", "Permission denied"))
+        bodies = api.read(*create_read_transactions(prefixes, "get-tree" if lacks_verb else "get-or-empty"))
+    found = {result["KV"]["Key"]: result["KV"] for body in bodies for result in body["Results"] or []}
+    # get-tree also returns other keys with the prefix, and get-or-empty returns a missing key with the index 0.
+    return {name: found[name] for name in names if name in found and found[name]["ModifyIndex"]}
 
 
-def shorten_names(names: list[str]) -> dict[str, list[str]]:
-    """Returns prefixes to read, each with the names that it stands for.
+def create_read_transactions(prefixes: Mapping[str, list[str]], single_key_verb: str) -> list[Request]:
+    operations = []
+    for prefix, names in prefixes.items():
+        verb = single_key_verb if names == [prefix] else "get-tree"
+        operations.append({"KV": {"Verb": verb, "Key": prefix}})
+    starts = range(0, len(operations), MAX_OPERATIONS)
+    return [call("PUT", "txn", body=operations[start : start + MAX_OPERATIONS]) for start in starts]
 
-    They are as long as MAX_READS allows, so that they cover few keys of others. None leaves its top-level directory,
-    because another one can have all of Vault's data.
+
+def group_by_prefix(names: Sequence[str]) -> dict[str, list[str]]:
+    """Groups the key names by prefix, so that MAX_READS operations can read them. Returns the names by their prefix.
+
+    It tries shorter and shorter prefixes, and stops at the first length that is enough, so that it reads few unmanaged
+    keys. A prefix always includes the whole top-level directory, because another directory can hold all of Vault's
+    data.
     """
     reads: list[list[str]] = []
     for length in range(max(map(len, names), default=0), 0, -1):
@@ -120,17 +137,18 @@ def call_key(verb: str, name: str, **fields: object) -> Request:
     return call("PUT", "txn", body=[{"KV": {"Verb": verb, "Key": name, **fields}}])
 
 
-def send_in_transactions(api: Api, changes: list[Change]) -> WriteResult:
+def send_in_transactions(api: Api, changes: Sequence[Change]) -> WriteResult:
+    """Sends the changes in as few transactions as Consul's limits allow. A transaction succeeds or fails as a whole."""
     batches: list[list[Change]] = []
     size = 0
     operations = {change.name: change.request.body[0] for change in changes if change.request}
     for change in (change for change in changes if change.request):
-        own_size = len(json.dumps(operations[change.name])) + 2
-        if not batches or len(batches[-1]) == MAX_OPERATIONS or size + own_size > MAX_BYTES:
+        operation_size = len(json.dumps(operations[change.name])) + len(", ")
+        if not batches or len(batches[-1]) == MAX_OPERATIONS or size + operation_size > MAX_BYTES:
             batches.append([])
             size = 0
         batches[-1].append(change)
-        size += own_size
+        size += operation_size
     requests = [call("PUT", "txn", body=[operations[change.name] for change in batch]) for batch in batches]
     result = WriteResult([change for change in changes if not change.request])
     for batch, response in zip(batches, api.send(*requests)):

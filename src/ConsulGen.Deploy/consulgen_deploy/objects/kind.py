@@ -1,8 +1,11 @@
-"""What the engine must know about a kind of object. Survey, preview, writing, pruning and the state use only this."""
+"""The interface for one kind of object in Consul, such as prepared queries. table.py lists the implementations.
+
+A kind only reads and writes its objects. records.py decides what to do with each object, for all kinds in the same way.
+"""
 
 import abc
 import enum
-from collections.abc import Callable, Set
+from collections.abc import Callable, Iterable, Mapping, Sequence, Set
 from dataclasses import dataclass
 
 from ..consul.api import Api, Json
@@ -11,75 +14,93 @@ from ..model.clock import Clock
 from ..model.contract import Cluster, Host
 from ..model.secrets import Secrets
 from ..model.state import DatacenterState, DeploymentState
-from .changes import Change, Item, WriteResult, send_changes
+from ..model.state_view import DatacenterStateView, StateView
+from .changes import Change, Item, WriteResult, send_changes, split_object_key
 from .fields import fingerprint_fields
 
 
 class Stage(enum.Enum):
     """When a deployment writes the objects of a kind. Old ones are always deleted at its end."""
 
-    BEFORE_SERVERS = enum.auto()  # Agents need them.
+    BEFORE_SERVERS = enum.auto()  # The agents need these objects to work.
     AFTER_SERVERS = enum.auto()
-    AFTER_CLIENTS = enum.auto()  # They need the agents.
+    AFTER_CLIENTS = enum.auto()  # These objects need running agents.
 
 
 @dataclass(frozen=True)
-class Scope:
-    """One datacenter in one run."""
+class ScopeView:
+    """The read-only facts about one datacenter in one run, as far as they concern its objects."""
 
     bundle: Bundle
     datacenter: str
-    state: DatacenterState
-    states: DeploymentState  # of all datacenters
-    save_state: Callable[[], None]
+    state: DatacenterStateView
+    states: StateView  # the state of all datacenters
     secrets: Secrets
-    hosts: list[Host]  # those that the run has selected
-    empty_hosts: list[Host]  # those of them that had no data at the start of the run
-    is_limited: bool
+    hosts: Sequence[Host]  # the selected hosts of the datacenter
+    empty_hosts: Sequence[Host]  # the selected hosts that had no data at the start of the run
+    is_limited: bool  # The run has --limit.
     has_token: bool  # All servers that answer accept the management token.
-    is_restoring: Callable[[str], bool]  # Whether the run replaces the data of a datacenter.
+    is_restoring: Callable[[str], bool]  # Whether the run replaces the data of the named datacenter.
     has_lost_data: bool  # The operator has confirmed that the datacenter is empty, or has older data.
-    released: Set[str]  # the names of the option release
-    notes: list[str]  # for the end of the run
-    api: Api
-    connect: Callable[[Host], Api]  # to the agent of one host
-    apis: dict[str, Api]  # of all datacenters of the run
+    released: Set[str]  # the objects that --release names, as KIND:NAME
     changes_servers: bool  # The run changes a server of any datacenter.
-    wait_until: Callable[[str, Callable[[], list[str]], float], None]  # see Deployment
-    clock: Clock
 
     @property
     def cluster(self) -> Cluster:
         return self.bundle.contract.cluster_of(self.datacenter)
 
     def read_json(self, name: str) -> Json:
-        """Returns a file in the datacenter's directory below cluster/. Empty if the bundle has no such file."""
+        """Returns the bundle's file cluster/DATACENTER/NAME. It is empty if the bundle has no such file."""
         return self.bundle.read_json(f"cluster/{self.datacenter}/{name}")
 
     def read_directory(self, name: str) -> Json:
-        """Returns the JSON files of a directory there, by their path below it, without the extension."""
+        """Returns the JSON files below cluster/DATACENTER/NAME, by their relative paths without the extension."""
         return self.bundle.read_directory(f"cluster/{self.datacenter}/{name}/")
 
     def list_known(self, kind: str) -> list[tuple[str, str]]:
-        """Returns the name and place of each object of this kind that earlier runs have written, or tried to."""
+        """Returns the name and qualifier of each object of this kind that earlier runs have written, or tried to."""
         former = [key for key, records in self.state.former_objects.items() if records]
         keys = [key for key in {*self.state.objects, *self.state.intents, *former} if key.startswith(f"{kind}:")]
-        return [(name, place) for name, _, place in (key[len(kind) + 1 :].partition("\n") for key in sorted(keys))]
+        known = []
+        for key in sorted(keys):
+            prune_name, qualifier = split_object_key(key)
+            known.append((prune_name.removeprefix(f"{kind}:"), qualifier))
+        return known
+
+    def list_names(self, kind: str, wanted: Iterable[str]) -> list[str]:
+        """Returns the wanted names, and then the other names that `list_known` has, without duplicates."""
+        known = [name for name, _ in self.list_known(kind)]
+        return list(dict.fromkeys([*wanted, *known]))
 
     def manages(self, item: Item) -> bool:
-        """Whether the object is managed now. The deployment state also knows those that are gone."""
+        """Whether ConsulGen manages the object now. `list_known` also has the objects that it has deleted."""
         return item.key in self.state.objects or item.key in self.state.intents
 
 
+@dataclass(frozen=True)
+class Scope(ScopeView):
+    """Adds what a step needs to read and write the datacenter's objects, and to record them in the state."""
+
+    state: DatacenterState
+    states: DeploymentState
+    save_state: Callable[[], None]
+    notes: list[str]  # The run prints these at its end.
+    api: Api  # the API of this datacenter
+    apis: Mapping[str, Api]  # the API of each datacenter of the run
+    connect: Callable[[Host], Api]  # returns the API of one host's own agent
+    wait_until: Callable[[str, Callable[[], list[str]], float], None]  # see Connections.wait_until
+    clock: Clock
+
+
 class ObjectKind(abc.ABC):
-    names: tuple[str, ...]  # as in --prune NAME:OBJECT. There are several if one listing covers them.
+    names: tuple[str, ...]  # the KIND in `--prune KIND:NAME`. One class has several if it reads them together.
     plural: str  # for the titles of steps
     stage = Stage.AFTER_SERVERS
-    # If false, Consul's rejection of a change is final, unless the deletion of an old object of this kind ends it.
+    # If false, a run doesn't wait for Consul to accept a rejected change. It only tries again after its deletions.
     retries_rejections = True
 
     @abc.abstractmethod
-    def is_wanted(self, scope: Scope) -> bool:
+    def is_wanted(self, scope: ScopeView) -> bool:
         """Whether the bundle has such objects. It sends no request, because the datacenter may not run yet."""
 
     @abc.abstractmethod
@@ -93,24 +114,24 @@ class ObjectKind(abc.ABC):
         """Returns a fingerprint that is the same for a value of the bundle, and for what Consul makes of it."""
         return fingerprint_fields(fields)
 
-    def expects_changes(self, scope: Scope) -> bool:
-        """Whether there may be differences once the hosts have changed, although there are none before."""
+    def expects_changes(self, scope: ScopeView) -> bool:
+        """Whether the objects may need a change after the hosts have changed, although they need none now."""
         return False
 
-    def write(self, scope: Scope, changes: list[Change]) -> WriteResult:
+    def write(self, scope: Scope, changes: Sequence[Change]) -> WriteResult:
         """Creates, updates and deletes the objects. Raises ApiError if the agent fails."""
         return send_changes(scope.api, changes)
 
     # --- Secondary datacenters. A kind that Consul doesn't replicate needs none of these. ---
 
-    def read_replicated(self, scope: Scope, api: Api) -> dict[str, str]:
-        """Returns a fingerprint of each managed object that the API's datacenter has, by its prune name.
+    def read_replicated(self, scope: ScopeView, api: Api) -> dict[str, str]:
+        """Returns a fingerprint of each managed object that the API's datacenter has, by KIND:NAME. Raises ApiError.
 
-        scope: of the primary datacenter. Raises ApiError if that is unknown.
+        `scope` is that of the primary datacenter, and `api` can be that of a secondary.
         """
         return {}
 
-    def read_foreign_replicated(self, scope: Scope, api: Api) -> dict[str, str]:
+    def read_foreign_replicated(self, scope: ScopeView, api: Api) -> dict[str, str]:
         """Returns the same as `read_replicated`, for the objects that others have made."""
         return {}
 

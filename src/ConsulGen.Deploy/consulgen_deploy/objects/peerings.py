@@ -1,6 +1,13 @@
-"""Peerings with the other datacenters of the inventory. Each side compares its own imports, and can repair the link."""
+"""Establishes and repairs the peerings between the datacenters of the inventory.
+
+A peering has no settings to compare. It is right if its link is up, and if the services that one side has imported
+equal those that the other side exports. Each datacenter checks its own imports.
+"""
 
 from __future__ import annotations
+
+from collections.abc import Sequence
+from dataclasses import replace
 
 from ..consul import peering
 from ..consul.api import Json, call
@@ -8,12 +15,12 @@ from ..consul.peering import Side
 from ..model.errors import ApiError, DeployError, TimedOut, list_names
 from ..model.state import ObjectRecord
 from .changes import Change, Item, Verb, WriteResult, send_changes
-from .kind import ObjectKind, Scope, Stage
+from .kind import ObjectKind, Scope, ScopeView, Stage
 
 KIND = "peering"
-MARK_KEY = "consulgen"  # of its Meta, with the bundle's name. It is a label for people.
-SETTLING_SECONDS = 15  # A link connects within 5, and a change of an instance arrives within 1.
-FIRST_IMPORT_SECONDS = 60  # Each imported instance is a write of its own.
+LABEL_KEY = "consulgen"  # In a peering's Meta, this key has the bundle's name. It is only a label for people.
+SETTLING_SECONDS = 15  # A link connects within 5 seconds, and the change of an instance arrives within 1 second.
+FIRST_IMPORT_SECONDS = 60  # The first import is slow, because each instance needs a Raft write of its own.
 
 
 class Peerings(ObjectKind):
@@ -21,35 +28,37 @@ class Peerings(ObjectKind):
     plural = "peerings"
     stage = Stage.AFTER_CLIENTS
 
-    def is_wanted(self, scope: Scope) -> bool:
+    def is_wanted(self, scope: ScopeView) -> bool:
         return bool(read_roles(scope))
 
-    def expects_changes(self, scope: Scope) -> bool:
-        """Whether servers change. Each new leader doubles the dialer's pause before it connects again."""
+    def expects_changes(self, scope: ScopeView) -> bool:
+        """Whether servers change. That can break the link, because each new leader makes the dialer wait longer."""
         return self.is_wanted(scope) and scope.changes_servers
 
     def read(self, scope: Scope) -> list[Item]:
-        """Returns items without fields. `repair` does the work, and their request only finds the record afterwards."""
-        wanted, known = read_roles(scope), [name for name, _ in scope.list_known(KIND)]
-        if not wanted and not known:
+        """Returns items whose values are empty. Their `problems` say why a peering needs a repair."""
+        wanted = read_roles(scope)
+        names = scope.list_names(KIND, wanted)
+        if not names:
             return []
         [listed] = scope.api.read(call("GET", "peerings"))
         records = {record["Name"]: record for record in listed or [] if record["State"] != peering.DELETING}
         items = []
-        for name in dict.fromkeys([*wanted, *known]):
+        for name in names:
+            if name in wanted and name not in scope.apis:
+                continue  # The run leaves the peer out, so it can't check this peering.
             item = Item(KIND, name, remove=peering.call_deletion(name), grants_access=True)
             if name in records:
-                item.live, item.identity = {}, records[name]["ID"]
-            if name in wanted and name not in scope.apis:
-                continue
+                item = replace(item, live={}, identity=records[name]["ID"])
             if name in wanted:
-                item.wanted, item.write = {}, call("GET", "peering/{}", name)
                 missing = f"{scope.datacenter} has no peering with {name}"
-                item.problems = tuple(list_problems(scope, name) if name in records else [missing])
+                problems = read_peering_problems(scope, name) if name in records else [missing]
+                # `repair` does the real work. The item's request only confirms afterwards that the peering exists.
+                item = replace(item, wanted={}, write=call("GET", "peering/{}", name), problems=tuple(problems))
             items.append(item)
         return items
 
-    def write(self, scope: Scope, changes: list[Change]) -> WriteResult:
+    def write(self, scope: Scope, changes: Sequence[Change]) -> WriteResult:
         for change in changes:
             if change.verb in (Verb.CREATE, Verb.UPDATE):
                 repair(scope, change.name)
@@ -61,29 +70,31 @@ class Peerings(ObjectKind):
             scope.state.owners[f"{KIND}:{name}"] = f"{name}/"
 
 
-def read_roles(scope: Scope) -> Json:
-    """Returns "dial" or "accept" for each peer."""
+def read_roles(scope: ScopeView) -> Json:
+    """Returns this datacenter's role in each peering, "dial" or "accept", by the name of the peer."""
     return scope.read_json("peerings.json")
 
 
-def list_problems(scope: Scope, name: str) -> list[str]:
+def read_peering_problems(scope: Scope, name: str) -> list[str]:
     """Returns why the peering doesn't work. A peer that doesn't answer is such a reason, and not an error."""
-    own, peer = Side(scope.datacenter, scope.api), Side(name, scope.apis[name])
+    own = Side(scope.datacenter, scope.api)
+    peer = Side(name, scope.apis[name])
     try:
-        return peering.list_link_problems(own, peer) or list_import_problems(scope, own, peer)
+        return peering.read_link_problems(own, peer) or read_import_problems(scope, own, peer)
     except ApiError as error:
         return [f"Can't check the peering of {own.name} with {name}: {error}"]
 
 
-def list_import_problems(scope: Scope, own: Side, peer: Side) -> list[str]:
+def read_import_problems(scope: Scope, own: Side, peer: Side) -> list[str]:
     """Returns a sentence if imports stay wrong. Raises ApiError.
 
     Instances can change all the time, so a service counts only if its imports differ, and stay as they are.
     """
-    wrong, deadline = peering.find_wrong_imports(own, peer), scope.clock.seconds() + SETTLING_SECONDS
+    wrong = peering.read_wrong_imports(own, peer)
+    deadline = scope.clock.seconds() + SETTLING_SECONDS
     while wrong and scope.clock.seconds() < deadline:
         scope.clock.sleep(1)
-        again = peering.find_wrong_imports(own, peer, only=wrong.keys())
+        again = peering.read_wrong_imports(own, peer, only=wrong.keys())
         wrong = {service: instances for service, instances in again.items() if instances == wrong[service]}
     problem = f"The instances of {list_names(wrong)} in {own.name} differ from those that {peer.name} exports"
     return [problem] if wrong else []
@@ -94,23 +105,21 @@ def repair(scope: Scope, name: str) -> None:
 
     Raises ApiError if it must be tried again, and DeployError if the imports stay wrong.
     """
-    own, peer = Side(scope.datacenter, scope.api), Side(name, scope.apis[name])
-    record, dials = peering.read_record(own, peer), read_roles(scope)[name] == "dial"
-    # An adopted peering can have the other direction. `establish` deletes such a one, so it gets time to connect.
-    is_reversed = bool(record) and peering.has_dialed(record) != dials
-    if list_lasting_link_problems(scope, own, peer) if is_reversed else peering.list_link_problems(own, peer):
-        # It creates the peer's side too.
-        intent = ObjectRecord(stored=Peerings().fingerprint_intent({}))
-        scope.states[name].intents[f"{KIND}:{own.name}"] = intent
-        scope.save_state()
-        peering.establish(*((peer, own) if dials else (own, peer)), {MARK_KEY: scope.bundle.contract.name})
-        link_problems = list_lasting_link_problems(scope, own, peer)
-        if link_problems:
-            raise ApiError(link_problems[0])
+    own = Side(scope.datacenter, scope.api)
+    peer = Side(name, scope.apis[name])
+    record = peering.read_record(own, peer)
+    dials = read_roles(scope)[name] == "dial"
+    # An adopted peering can have the other direction. Establishing it again would delete it, so first give it time.
+    if record and peering.has_dialed(record) != dials:
+        link_problems = read_lasting_link_problems(scope, own, peer)
+    else:
+        link_problems = peering.read_link_problems(own, peer)
+    if link_problems:
+        establish_link(scope, own, peer, dials)
     deadline = scope.clock.seconds() + (0 if record else FIRST_IMPORT_SECONDS)
-    problems = list_import_problems(scope, own, peer)
+    problems = read_import_problems(scope, own, peer)
     while problems and scope.clock.seconds() < deadline:
-        problems = list_import_problems(scope, own, peer)
+        problems = read_import_problems(scope, own, peer)
     if problems and record and (scope.is_restoring(own.name) or scope.is_restoring(name)):
         own.api.require(peering.call_deletion(name))  # Only a new stream corrects the imports.
         raise ApiError(f"{own.name} has wrong imports from {name}, so it gets a new peering")
@@ -122,11 +131,23 @@ def repair(scope: Scope, name: str) -> None:
         )
 
 
-def list_lasting_link_problems(scope: Scope, own: Side, peer: Side) -> list[str]:
+def establish_link(scope: Scope, own: Side, peer: Side, dials: bool) -> None:
+    """Creates both sides of the peering, and waits for the link. Raises ApiError."""
+    # Record the peer's side as well. Otherwise, the peer's datacenter would take it for somebody else's peering.
+    scope.states[peer.name].intents[f"{KIND}:{own.name}"] = ObjectRecord(stored=Peerings().fingerprint_intent({}))
+    scope.save_state()
+    acceptor, dialer = (peer, own) if dials else (own, peer)
+    peering.establish(acceptor, dialer, {LABEL_KEY: scope.bundle.contract.name})
+    link_problems = read_lasting_link_problems(scope, own, peer)
+    if link_problems:
+        raise ApiError(link_problems[0])
+
+
+def read_lasting_link_problems(scope: Scope, own: Side, peer: Side) -> list[str]:
     """Returns why the link doesn't work after it has had time to connect. Raises ApiError."""
     goal = f"{own.name} to connect to {peer.name}"
     try:
-        scope.wait_until(goal, lambda: peering.list_link_problems(own, peer), SETTLING_SECONDS)
+        scope.wait_until(goal, lambda: peering.read_link_problems(own, peer), SETTLING_SECONDS)
     except TimedOut:
-        return peering.list_link_problems(own, peer)
+        return peering.read_link_problems(own, peer)
     return []

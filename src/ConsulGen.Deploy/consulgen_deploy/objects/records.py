@@ -1,41 +1,61 @@
-"""Decides whose each object is, and what a run does with it. docs/engine.md has the table.
+"""Decides whether ConsulGen owns an object in Consul, and what a run does with it. docs/engine.md has this as a table.
 
-For each managed object, the deployment state records its identity, and the value that a run last wrote or adopted.
-Before a write, it gets an intent. That becomes a record only if Consul has the intended value.
+For each managed object, the deployment state has a record: the object's identity, and a fingerprint of the value that a
+run last wrote or adopted. If Consul has something else, somebody else has changed the object.
+
+A run can be killed during a write. So it first saves an intent, with the value that it is about to write. The next
+comparison turns the intent into a record if Consul has that value.
 """
 
 from __future__ import annotations
 
-from collections.abc import Set
+from collections.abc import Sequence, Set
+from dataclasses import replace
+from typing import NamedTuple
 
 from ..model.errors import DeployError
 from ..model.state import DatacenterState, ObjectRecord
+from ..model.state_view import DatacenterStateView
 from .changes import Change, Item, Verb, WriteResult
 from .fields import describe_differences, fingerprint_fields
-from .kind import ObjectKind, Scope
+from .kind import ObjectKind, Scope, ScopeView
 
 
-def compare(scope: Scope, kind: ObjectKind, just_written: Set[str] = frozenset()) -> list[Change]:
-    """Returns the changes that the objects of this kind need, and updates their records.
+class Decision(NamedTuple):
+    """What a run does with one object, and with its record."""
 
-    just_written: the keys of the objects whose write has just succeeded. Raises ApiError if Consul doesn't answer, and
-    DeployError if the token may not read an object.
+    change: Change | None = None  # None if the object needs no change
+    record: ObjectRecord | None = None  # the new record. None if the record stays as it is.
+    is_gone: bool = False  # Neither the bundle nor Consul has the recorded object, so the state forgets it.
+
+
+def compare_and_record(scope: Scope, kind: ObjectKind, just_written: Set[str] = frozenset()) -> list[Change]:
+    """Reads the objects of this kind, updates their records, and returns the changes that they need.
+
+    just_written: the keys of the objects whose write has just succeeded.
+    Raises ApiError if Consul doesn't answer, and DeployError if the token may not read an object.
     """
-    changes, unknown = [], []
+    changes = []
+    errors = []
     for item in kind.read(scope):
         if not item.missing_right:
             settle_intent(scope.state, kind, item, item.key in just_written)
-            changes.append(decide_removal(scope, item) if item.wanted is None else decide_write(scope, item))
+            decision = (
+                decide_about_old_object(scope, item) if item.wanted is None else decide_about_wanted_object(scope, item)
+            )
+            record_decision(scope, item, decision)
+            if decision.change:
+                changes.append(decision.change)
         elif item.wanted is None and item.prune_name in scope.released and scope.manages(item):
             changes.append(Change(Verb.RELEASE, item, None))
         elif item.wanted is not None or scope.manages(item):
-            unknown.append(
+            errors.append(
                 f"The token may not read the {item.kind} {item.name}, so its state is unknown. The token needs "
                 f"`{item.missing_right}`, and `write` to change it."
             )
-    if unknown:
-        raise DeployError(*unknown[:20])
-    return [change for change in changes if change]
+    if errors:
+        raise DeployError(*errors[:20])
+    return changes
 
 
 def settle_intent(state: DatacenterState, kind: ObjectKind, item: Item, is_just_written: bool) -> None:
@@ -43,95 +63,121 @@ def settle_intent(state: DatacenterState, kind: ObjectKind, item: Item, is_just_
     intent = state.intents.get(item.key)
     if intent is None:
         return
-    # Nobody knows all that Consul makes of such a body. Right after a check-and-set, the value is ours.
-    is_ours = is_just_written and item.source and not item.is_partial
-    if item.live is not None and (is_ours or kind.fingerprint_intent(item.live) == intent.stored):
+    # Consul can rewrite a body in unknown ways. But right after a check-and-set, its value is the result of that write.
+    is_result_of_write = is_just_written and item.source and not item.is_partial
+    if item.live is not None and (is_result_of_write or kind.fingerprint_intent(item.live) == intent.stored):
         state.record_object(item.key, ObjectRecord(item.identity, written=intent.written))
     elif item.wanted is None and not item.is_derived:
         del state.intents[item.key]
 
 
-def find_record(state: DatacenterState, item: Item) -> ObjectRecord | None:
-    """Returns the record of the object that Consul has. A restore can have brought back one that was deleted."""
-    for record in state.list_object_records(item.key) if item.live is not None else []:
+def find_record(state: DatacenterStateView, item: Item) -> ObjectRecord | None:
+    """Returns the record with the identity that Consul has. After a restore, it can be that of a deleted object."""
+    if item.live is None:
+        return None
+    for record in state.list_object_records(item.key):
         if record.identity in ("", item.identity):
             return record
     return None
 
 
-def is_unchanged(record: ObjectRecord, item: Item, stored: str) -> bool:
-    """Whether nobody else has written the object. An upgrade, or a dropped link, leaves its revision as it is."""
-    return record.stored in ("", stored) or (item.revision != 0 and item.revision == record.revision)
+def is_unchanged(record: ObjectRecord, item: Item, live_fingerprint: str) -> bool:
+    """Whether nobody else has written the object since the record.
+
+    An upgrade of Consul, or the deletion of a linked policy, changes an object's fields, but not its ModifyIndex.
+    """
+    return record.stored in ("", live_fingerprint) or (item.revision != 0 and item.revision == record.revision)
 
 
-def is_as_recorded(state: DatacenterState, item: Item) -> bool:
+def is_as_recorded(state: DatacenterStateView, item: Item) -> bool:
     """Whether Consul has the object as a run has written it, or was about to."""
     record = find_record(state, item) or state.intents.get(item.key)
     return item.live is not None and record is not None and is_unchanged(record, item, fingerprint_fields(item.live))
 
 
-def decide_creation(scope: Scope, item: Item) -> Change:
+def decide_creation(scope: ScopeView, item: Item) -> Change:
     record = scope.state.objects.get(item.key)
     # A record without a value is from a promotion or a restore, so Consul may never have had the object.
-    was_there = bool(record and record.stored) and item.key not in scope.state.intents and not scope.has_lost_data
-    is_changed = record is not None and not item.problems
-    return Change(Verb.CREATE, item, item.write, is_foreign=was_there and item.grants_access, is_changed=is_changed)
+    has_existed = record is not None and record.stored != ""
+    was_deleted_by_others = has_existed and item.key not in scope.state.intents and not scope.has_lost_data
+    return Change(
+        Verb.CREATE,
+        item,
+        item.write,
+        is_foreign=was_deleted_by_others and item.grants_access,
+        is_changed=record is not None and not item.problems,
+    )
 
 
-def decide_write(scope: Scope, item: Item) -> Change | None:
-    """Returns the change for an object that the bundle has. None if it needs none."""
+def decide_about_wanted_object(scope: ScopeView, item: Item) -> Decision:
+    """Decides about an object that the bundle has."""
     assert item.wanted is not None
     if item.live is None:
-        return decide_creation(scope, item)
-    state = scope.state
-    record, stored = find_record(state, item), fingerprint_fields(item.live)
-    is_equal = item.live == item.wanted or stored == fingerprint_fields(item.wanted)
-    is_ours = record is not None and is_unchanged(record, item, stored)
-    written = record.written if record else ""
-    if is_ours and written:
-        is_done = written == item.source
+        return Decision(decide_creation(scope, item))
+
+    record = find_record(scope.state, item)
+    live_fingerprint = fingerprint_fields(item.live)
+    has_wanted_value = item.live == item.wanted or live_fingerprint == fingerprint_fields(item.wanted)
+    has_recorded_value = record is not None and is_unchanged(record, item, live_fingerprint)
+
+    # For some kinds, Consul adds defaults or hides fields. Then the body of the last write is the better evidence.
+    last_body = record.written if record else ""
+    if has_recorded_value and last_body:
+        is_up_to_date = last_body == item.source
     else:
-        is_done = is_equal and (not item.is_partial or written == item.source)
-    if is_ours or (is_equal and (record or item.is_derived)):
-        written = item.source if is_done else written
-        state.record_object(item.key, ObjectRecord(item.identity, stored, written, item.revision))
-        return None if is_done and not item.problems else Change(Verb.UPDATE, item, item.write)
-    if is_done and not item.problems:
-        return Change(Verb.ADOPT, item, None, is_foreign=True)
-    return Change(
+        is_up_to_date = has_wanted_value and (not item.is_partial or last_body == item.source)
+    needs_write = not is_up_to_date or bool(item.problems)
+
+    is_managed = has_recorded_value or (has_wanted_value and (record is not None or item.is_derived))
+    if is_managed:
+        body = item.source if is_up_to_date else last_body
+        new_record = ObjectRecord(item.identity, live_fingerprint, body, item.revision)
+        return Decision(Change(Verb.UPDATE, item, item.write) if needs_write else None, new_record)
+    if not needs_write:
+        return Decision(Change(Verb.ADOPT, item, None, is_foreign=True))
+    overwrite = Change(
         Verb.UPDATE,
         item,
         item.write,
         is_foreign=not item.is_derived,
         is_changed=record is not None,
-        lost_value="" if is_equal else stored,
+        lost_value="" if has_wanted_value else live_fingerprint,
         details=item.problems or (*describe_differences(item.live, item.wanted), *item.advice),
     )
+    return Decision(overwrite)
 
 
-def decide_removal(scope: Scope, item: Item) -> Change | None:
-    """Returns the change for an object that the bundle lacks. None if Consul doesn't have the recorded one."""
-    state, record = scope.state, find_record(scope.state, item)
+def decide_about_old_object(scope: ScopeView, item: Item) -> Decision:
+    """Decides about an object that the bundle lacks."""
+    record = find_record(scope.state, item)
     if item.live is None or not (record or item.is_derived):
-        if item.key in state.objects and item.removal is Verb.DELETE and item.prune_name not in state.pruned:
+        return Decision(is_gone=True)
+    if item.removal is Verb.DELETE and item.prune_name in scope.released:
+        return Decision(Change(Verb.RELEASE, item, item.release))
+
+    removal = Change(item.removal, item, item.remove)
+    if record is None or item.is_derived:
+        return Decision(removal)
+    live_fingerprint = fingerprint_fields(item.live)
+    if is_unchanged(record, item, live_fingerprint):
+        return Decision(removal, ObjectRecord(item.identity, live_fingerprint, record.written, item.revision))
+    # A removal that counts as an update, such as that of a binding rule, needs no --prune. So it needs --adopt.
+    needs_adoption = item.removal is Verb.UPDATE
+    return Decision(replace(removal, is_foreign=needs_adoption, is_changed=True, lost_value=live_fingerprint))
+
+
+def record_decision(scope: Scope, item: Item, decision: Decision) -> None:
+    if decision.record:
+        scope.state.record_object(item.key, decision.record)
+    if decision.is_gone and item.key in scope.state.objects:
+        if item.removal is Verb.DELETE and item.prune_name not in scope.state.pruned:
             scope.notes.append(
                 f"The {item.kind} {item.name} was deleted or replaced outside ConsulGen, which no longer manages it."
             )
-        if item.key in state.objects:
-            forget(state, item)
-        return None
-    if item.removal is Verb.DELETE and item.prune_name in scope.released:
-        return Change(Verb.RELEASE, item, item.release)
-    stored = fingerprint_fields(item.live)
-    if record and not item.is_derived and not is_unchanged(record, item, stored):
-        is_foreign = item.removal is Verb.UPDATE
-        return Change(item.removal, item, item.remove, is_foreign, is_changed=True, lost_value=stored)
-    if record and not item.is_derived:
-        state.record_object(item.key, ObjectRecord(item.identity, stored, record.written, item.revision))
-    return Change(item.removal, item, item.remove)
+        forget_object(scope.state, item)
 
 
-def record_intents(state: DatacenterState, kind: ObjectKind, changes: list[Change]) -> None:
+def record_intents(state: DatacenterState, kind: ObjectKind, changes: Sequence[Change]) -> None:
     """Notes what the changes are about to do, so that the same command can finish a run that is killed."""
     for change in changes:
         if change.item.wanted is not None:
@@ -139,24 +185,25 @@ def record_intents(state: DatacenterState, kind: ObjectKind, changes: list[Chang
     state.note_pruned(*(change.prune_name for change in changes if change.verb in (Verb.DELETE, Verb.RELEASE)))
 
 
-def record_result(state: DatacenterState, result: WriteResult) -> None:
-    """Notes what the writes have done. The next `compare` records the values that Consul has made of them."""
+def record_writes(state: DatacenterState, result: WriteResult) -> None:
+    """Records what the writes have done. The next comparison records the values that Consul has stored."""
     for change in result.refused:
         state.intents.pop(change.item.key, None)
     for change in result.made:
         item = change.item
         if change.verb is Verb.RELEASE:
             known = {*state.objects, *state.former_objects, *state.intents}
-            for key in {item.key, *(key for key in known if key.startswith(f"{item.prune_name}\n"))}:
+            with_qualifier = {key for key in known if key.startswith(f"{item.prune_name}\n")}
+            for key in {item.key, *with_qualifier}:
                 state.release_object(key)
             state.owners.pop(item.prune_name, None)
         elif item.wanted is None:
-            forget(state, item)
+            forget_object(state, item)
         elif item.key in state.intents:
             state.intents[item.key] = state.intents[item.key]._replace(written=item.source)
 
 
-def forget(state: DatacenterState, item: Item) -> None:
+def forget_object(state: DatacenterState, item: Item) -> None:
     state.retire_object(item.key)
     if item.removal is Verb.DELETE:
         state.owners.pop(item.prune_name, None)

@@ -1,16 +1,19 @@
-"""The services of machines without an agent. The agent that the inventory names registers them.
+"""Reads and registers external services: those on machines without an agent. The inventory names an agent for each.
 
-They have no identity, because an agent registers them again whenever the catalog has lost them.
+Their items have no `identity`, because an agent registers its services again whenever the catalog has lost them.
 """
 
 from __future__ import annotations
 
+from collections.abc import Sequence
+from dataclasses import replace
+
 from ..consul.api import Json, call
 from ..model.contract import Host, fingerprint
-from .acl import derive_accessor
 from .changes import Change, Item, WriteResult, send_changes
 from .fields import flatten
-from .kind import ObjectKind, Scope, Stage
+from .kind import ObjectKind, Scope, ScopeView, Stage
+from .tokens import derive_accessor
 
 KIND = "service"
 
@@ -20,59 +23,75 @@ class ExternalServices(ObjectKind):
     plural = "external services"
     stage = Stage.AFTER_CLIENTS
 
-    def is_wanted(self, scope: Scope) -> bool:
+    def is_wanted(self, scope: ScopeView) -> bool:
         return bool(read_services(scope))
 
-    def expects_changes(self, scope: Scope) -> bool:
+    def expects_changes(self, scope: ScopeView) -> bool:
         """Whether one of their agents starts without data, and so has lost what it had registered."""
         agents = {agent for _, agent in read_services(scope)}
         return any(host.name in agents for host in scope.empty_hosts)
 
     def read(self, scope: Scope) -> list[Item]:
         wanted = read_services(scope)
-        names: dict[str, list[str]] = {}  # by agent
-        for name, agent in dict.fromkeys([*wanted, *scope.list_known(KIND)]):
-            names.setdefault(agent, []).append(name)
-        hosts = [host for host in scope.hosts if host.name in names]
+        ids_by_host: dict[str, list[str]] = {}
+        for service_id, host_name in dict.fromkeys([*wanted, *scope.list_known(KIND)]):
+            ids_by_host.setdefault(host_name, []).append(service_id)
+
+        hosts = [host for host in scope.hosts if host.name in ids_by_host]
+        nodes = scope.api.read(*(call("GET", "catalog/node/{}", host.node) for host in hosts))
         items = []
-        for host, catalog in zip(hosts, scope.api.read(*(call("GET", "catalog/node/{}", one.node) for one in hosts))):
-            registered = (catalog or {}).get("Services") or {}
-            for name in names[host.name]:
-                items.append(describe_service(scope, host, name, wanted.get((name, host.name)), registered.get(name)))
+        for host, node in zip(hosts, nodes):
+            registered = (node or {}).get("Services") or {}
+            for service_id in ids_by_host[host.name]:
+                service = wanted.get((service_id, host.name))
+                items.append(create_service_item(scope, host, service_id, service, registered.get(service_id)))
         return items
 
-    def write(self, scope: Scope, changes: list[Change]) -> WriteResult:
+    def write(self, scope: Scope, changes: Sequence[Change]) -> WriteResult:
+        """Sends each change to the service's own agent."""
         result = WriteResult()
-        for key in dict.fromkeys(change.item.agent for change in changes):
-            api = scope.connect(scope.bundle.contract.hosts[key])
+        for host_key in dict.fromkeys(change.item.agent for change in changes):
+            api = scope.connect(scope.bundle.contract.hosts[host_key])
             [registered] = api.require(call("GET", "agent/services"))
-            own = [change for change in changes if change.item.agent == key]
-            result.made += [one for one in own if one.is_removal and one.name not in registered]
-            result.add(send_changes(api, [one for one in own if not one.is_removal or one.name in registered]))
+            to_send = []
+            for change in changes:
+                if change.item.agent != host_key:
+                    continue
+                if change.is_removal and change.name not in registered:
+                    result.made.append(change)  # The agent has already forgotten the service.
+                else:
+                    to_send.append(change)
+            result.add(send_changes(api, to_send))
         return result
 
 
-def read_services(scope: Scope) -> dict[tuple[str, str], Json]:
-    """Returns the bundle's services by their ID, and the name of the host that registers them."""
+def read_services(scope: ScopeView) -> dict[tuple[str, str], Json]:
+    """Returns the bundle's services. Each key is a service's ID, and the name of the host that registers it."""
     services = scope.read_directory("services")
     return {(item.get("ID") or item["Name"], path.split("/")[0]): item for path, item in services.items()}
 
 
-def describe_service(scope: Scope, host: Host, name: str, service: Json | None, found: Json | None) -> Item:
-    """Returns the item for a service of the bundle, and one of the catalog. Its requests are for the host's agent."""
-    item = Item(KIND, name, host.name, agent=host.key, is_partial=True)
-    item.live = list_fields(found) if found else None
-    if service:
-        # The agent keeps the token of a registration, so it gets its own. After a rotation, it must register again.
+def create_service_item(
+    scope: ScopeView, host: Host, service_id: str, wanted: Json | None, stored: Json | None
+) -> Item:
+    """Returns the item for the bundle's service and the catalog's service. Each of them is None if it doesn't exist."""
+    live = list_fields(stored) if stored else None
+    item = Item(KIND, service_id, qualifier=host.name, live=live, agent=host.key, is_partial=True)
+    if wanted:
+        # An agent keeps the token of a registration, so the request has the agent's own token. That token is a part of
+        # `source`, so that the service is registered again after a rotation.
         reference = scope.bundle.settings_of(host).agent_token
         token = scope.secrets.get(reference) if reference else None
-        item.wanted, item.source = list_fields(service), fingerprint([service, derive_accessor(token or "")])
-        item.write = call("PUT", "agent/service/register?replace-existing-checks=true", body=service, token=token)
-    else:
-        item.remove = call("PUT", "agent/service/deregister/{}", name)
-        if not found and scope.manages(item):  # The agent can still have it.
-            item.live, item.is_derived = {}, True
-    return item
+        return replace(
+            item,
+            wanted=list_fields(wanted),
+            source=fingerprint([wanted, derive_accessor(token or "")]),
+            write=call("PUT", "agent/service/register?replace-existing-checks=true", body=wanted, token=token),
+        )
+    if not stored and scope.manages(item):
+        # The agent can still have a service that the catalog lacks. So it counts as present, and gets deregistered.
+        item = replace(item, live={}, is_derived=True)
+    return replace(item, remove=call("PUT", "agent/service/deregister/{}", service_id))
 
 
 def list_fields(service: Json) -> Json:

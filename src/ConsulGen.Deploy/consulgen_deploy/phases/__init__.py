@@ -1,1 +1,1 @@
-"""The phases that workflows.py lists for a deployment, their gates, and the steps that commands share with them."""
+"""The phases of a deployment. step.py says what a phase is, and workflows.py has their order."""

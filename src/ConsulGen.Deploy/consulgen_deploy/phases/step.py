@@ -1,31 +1,39 @@
-"""What a phase consists of."""
+"""Phases decide, and steps act.
 
-from collections.abc import Callable, Iterable
-from functools import partial
+A phase is a function that reads the facts, and yields steps. The engine executes each step before it asks the phase for
+the next one, so a phase sees what its earlier steps have found. A preview collects all steps, and executes none.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterable, Sequence
 from typing import NamedTuple
 
-from ..run.deployment import Deployment
+from ..policy.facts import Facts
+from ..run.run import Run
 
 
 class Step(NamedTuple):
-    """One thing that a run does. A run that is killed between any two steps is finished by the next run."""
+    """One thing that a run does. If a run is killed between any two steps, the next run can finish its work."""
 
-    execute: Callable[[], None]  # Its DeployError ends the run.
-    title: str = ""  # The operator reads it when it starts, and in a preview. Empty only if it reads, or keeps records.
-    afterwards: str = ""  # For a preview: the steps that later phases can only decide on once this one has run.
-
-
-# A phase decides on its steps, and changes nothing itself. Each step runs before the next one is asked for, so a phase
-# sees what its earlier steps have found. A preview asks for all, and runs none.
-Phase = Callable[[Deployment], Iterable[Step]]
-
-
-def as_phase(function: Callable[[Deployment], None]) -> Phase:
-    """Returns a phase that always has this one step, without a title."""
-    return lambda deployment: [Step(partial(function, deployment))]
+    # It may change hosts, Consul, the deployment state, and the run's progress. Its DeployError ends the run.
+    execute: Callable[[Run], None]
+    # The operator sees the title in the preview, and when the step starts. Only a step that merely reads, or updates
+    # the deployment state, has no title.
+    title: str = ""
+    # A line for the preview about follow-up steps, which later phases can only decide on once this step has run.
+    afterwards: str = ""
 
 
-def list_titles(deployment: Deployment, phases: list[Phase]) -> list[str]:
-    """Returns what these phases would do."""
-    steps = (step for phase in phases for step in phase(deployment))
+Phase = Callable[[Facts], Iterable[Step]]
+
+
+def as_phase(function: Callable[[Run], None]) -> Phase:
+    """Returns a phase that always has this function as its only step, without a title."""
+    return lambda facts: [Step(function)]
+
+
+def list_titles(facts: Facts, phases: Sequence[Phase]) -> list[str]:
+    """Returns the lines that describe these phases in a preview, without duplicates. It executes no step."""
+    steps = (step for phase in phases for step in phase(facts))
     return list(dict.fromkeys(text for step in steps for text in (step.title, step.afterwards) if text))

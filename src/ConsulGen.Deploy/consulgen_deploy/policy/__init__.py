@@ -1,1 +1,1 @@
-"""Functions that only decide. They change nothing, and reach no machine."""
+"""Functions that only decide. They take `Facts`, or parts of it, so they can't change anything or reach a machine."""

@@ -1,6 +1,8 @@
-"""The one gate: a bundle whose inventory differs from the deployed one needs an approval for exactly that pair.
+"""A bundle whose inventory differs from the deployed one needs an approval for exactly this pair of inventories.
 
-Only the planner knows all risks. It approves a pair unless the change is blocked: see InventorySource.cs.
+Only the planner in C# knows all risks of a change. It approves a pair unless the change is blocked: see
+InventorySource.cs. A "source" here is an inventory as the bundle's deploy/source.json has it. The deployment state
+keeps the deployed sources.
 """
 
 import hashlib
@@ -26,37 +28,44 @@ def compute_approval(deployed: str, wanted: str) -> str:
 
 
 def is_unused(facts: Facts, datacenter: str) -> bool:
-    """Whether the datacenter starts empty, and no deployment has ever come to its end there."""
+    """Whether the datacenter starts empty, and no deployment has ever been completed there."""
     return is_new_datacenter(facts, datacenter) and not facts.state[datacenter].origin
 
 
 def is_takeover(facts: Facts, datacenter: str) -> bool:
-    """Whether agents of an imported cluster are about to be managed. An earlier inventory had at most their names."""
+    """Whether this run is the first to manage the running agents of an imported datacenter."""
     state = facts.state[datacenter]
-    if not facts.contract.is_imported or state.hosts or state.pools or datacenter in facts.lost_states:
+    if not facts.contract.is_imported or state.hosts or state.pools or datacenter in facts.observed.lost_states:
         return False
-    has_agents = any(facts.reports[host.key].is_takeover for host in facts.hosts if host.datacenter == datacenter)
-    return has_agents or (facts.contract.server_pool is not None and datacenter in facts.statuses)
+    has_agents = any(
+        facts.observed.reports[host.key].is_takeover for host in facts.compared_hosts if host.datacenter == datacenter
+    )
+    return has_agents or (facts.contract.server_pool is not None and facts.observed.is_available(datacenter))
 
 
 def list_sources_by_datacenter(facts: Facts) -> dict[str, list[str]]:
-    """Returns the inventories that the hosts of each datacenter may have, the oldest first, and then those of its
-    pools.
-    """
+    """Returns the sources that each datacenter may run: those of its hosts, oldest first, then those of its pools."""
     sources = {}
-    for name in facts.datacenters:
+    for name in facts.selection.datacenters:
         if not is_unused(facts, name) and not is_takeover(facts, name):
-            images = [source for pool in list_pools(facts, name) for source in list_image_sources(facts, pool)]
-            sources[name] = list(dict.fromkeys(facts.state[name].sources + images))
+            images = [
+                source
+                for pool in list_pools(facts.contract, name)
+                for source in list_image_sources(facts.observed, facts.state, pool)
+            ]
+            sources[name] = list(dict.fromkeys([*facts.state[name].sources, *images]))
     return sources
 
 
 def list_deployed_sources(facts: Facts) -> list[str]:
-    return list(dict.fromkeys(source for own in list_sources_by_datacenter(facts).values() for source in own))
+    return list(dict.fromkeys(source for sources in list_sources_by_datacenter(facts).values() for source in sources))
 
 
 def list_acceptances(facts: Facts) -> list[AcceptedRisk]:
-    """Returns the inventory's accepted risks. One without a date ends when the inventory has reached each host."""
+    """Returns the inventory's accepted risks that still count.
+
+    One without `until` ends once the inventory is deployed.
+    """
     is_deployed = list_deployed_sources(facts) == [facts.bundle.read_source()]
     return [risk for risk in facts.contract.accepted_risks if risk.until or not is_deployed]
 
@@ -74,8 +83,8 @@ def find_missing_approvals(facts: Facts) -> Iterator[str]:
         else:
             yield (
                 f"{text} Run `consulgen apply`. Or run `consulgen plan --base COMMIT`, and add the "
-                f"{facts.options.spell('approval', ['ID'])} that it prints. COMMIT is the deployed one: if its bundle "
-                f"was vendored, the oldest in `git log -S {abbreviate_source(deployed)}`."
+                f"{facts.options.format_option('approval', ['ID'])} that it prints. COMMIT is the deployed one: if its "
+                f"bundle was vendored, the oldest in `git log -S {abbreviate_source(deployed)}`."
             )
 
 
@@ -90,13 +99,21 @@ def is_inventory_unknown(facts: Facts, datacenter: str) -> bool:
     """Whether ConsulGen has deployed the datacenter before, and no longer knows with which inventory."""
     if facts.state[datacenter].sources or is_new_datacenter(facts, datacenter) or is_takeover(facts, datacenter):
         return False
-    hosts = [host for host in facts.hosts if host.datacenter == datacenter]
-    has_agents = any(facts.reports[host.key].has_data or facts.reports[host.key].is_installed for host in hosts)
-    has_servers = any(facts.inspections[host.key].has_data for host in facts.list_reachable_servers(datacenter))
-    # Only the policies of ConsulGen's own agents are updated without a record. So the KV store has lost the state.
-    changes = facts.statuses[datacenter].list_changes("policy", "role") if datacenter in facts.statuses else []
+    hosts = [host for host in facts.compared_hosts if host.datacenter == datacenter]
+    has_agents = any(
+        facts.observed.reports[host.key].has_data or facts.observed.reports[host.key].is_installed for host in hosts
+    )
+    has_servers = any(
+        facts.observed.inspections[host.key].has_data for host in facts.list_reachable_servers(datacenter)
+    )
+    # An existing policy that needs no adoption has ConsulGen's label. So a run has written it, and its state is lost.
+    changes = (
+        facts.observed.datacenters[datacenter].list_changes("policy", "role")
+        if facts.observed.is_available(datacenter)
+        else []
+    )
     has_objects = any(change.verb is not Verb.CREATE and not change.is_foreign for change in changes)
-    return has_agents or has_servers or has_objects or datacenter in facts.lost_states
+    return has_agents or has_servers or has_objects or datacenter in facts.observed.lost_states
 
 
 def find_unknown_inventory(facts: Facts, datacenter: str) -> Iterator[str]:
@@ -106,7 +123,7 @@ def find_unknown_inventory(facts: Facts, datacenter: str) -> Iterator[str]:
     """
     if UNKNOWN_INVENTORY in facts.options.accept or is_new_datacenter(facts, datacenter):
         return
-    advice = f"Review it with --check --diff. To deploy it, add {facts.options.spell_accept(UNKNOWN_INVENTORY)}."
+    advice = f"Review it with --check --diff. To deploy it, add {facts.options.format_accept(UNKNOWN_INVENTORY)}."
     if is_takeover(facts, datacenter) and not facts.options.asks:
         yield f"This run takes over the agents of {datacenter}, so there is no earlier inventory to plan from. {advice}"
     elif is_inventory_unknown(facts, datacenter):

@@ -24,5 +24,5 @@ def refuse_downgrade(facts: Facts) -> None:
     if newer and not facts.options.allow_downgrade:
         raise DeployError(
             f"ConsulGen {newer[-1]} has deployed this cluster, and this is {own}. Update ConsulGen. To go back to "
-            f"this version on purpose, add {facts.options.spell('allow_downgrade')}."
+            f"this version on purpose, add {facts.options.format_option('allow_downgrade')}."
         )

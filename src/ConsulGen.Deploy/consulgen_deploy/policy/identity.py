@@ -1,16 +1,17 @@
-"""A deployment state belongs to one inventory, and an inventory to one cluster."""
+"""Keeps an inventory from deploying to the wrong cluster, or over the state of another inventory with its name."""
 
 from collections.abc import Iterator
 
+from ..model.contract import Contract
 from ..model.errors import DeployError, list_names
-from ..model.options import OTHER_CLUSTER
+from ..model.options import OTHER_CLUSTER, Options
 from ..objects.changes import Verb
 from .facts import Facts
 
 
 def require_own_state(facts: Facts) -> None:
     """Raises DeployError if the state has the `id` of another inventory. `import` and `exec` don't use the state."""
-    ids = {facts.state[name].inventory_id for name in facts.datacenters} - {"", facts.contract.id}
+    ids = {facts.state[name].inventory_id for name in facts.selection.datacenters} - {"", facts.contract.id}
     if ids and facts.options.command not in ("read", "exec"):
         raise DeployError(
             f"Another inventory with the name {facts.contract.name} manages this cluster. Give this inventory another "
@@ -20,7 +21,8 @@ def require_own_state(facts: Facts) -> None:
 
 def find_other_inventory(facts: Facts, datacenter: str) -> Iterator[str]:
     """Yields a refusal if the inventory has a new `id`, and would remove objects that one without an `id` has."""
-    state, status = facts.state[datacenter], facts.statuses.get(datacenter)
+    state = facts.state[datacenter]
+    status = facts.observed.datacenters.get(datacenter)
     old = [change.prune_name for change in status.changes if change.verb is Verb.DELETE] if status else []
     if old and facts.contract.id and not state.inventory_id and state.serial:
         yield (
@@ -30,21 +32,29 @@ def find_other_inventory(facts: Facts, datacenter: str) -> Iterator[str]:
         )
 
 
-def require_own_cluster(facts: Facts, datacenter: str, ids: set[str], names: set[str], addresses: set[str]) -> None:
-    """Raises DeployError unless a datacenter without a deployment state is the one of the inventory.
+def require_own_cluster(
+    contract: Contract, options: Options, datacenter: str, ids: set[str], names: set[str], addresses: set[str]
+) -> None:
+    """Raises DeployError if a datacenter without a deployment state isn't the one that the inventory describes.
 
-    ids: of its mesh CA and its servers. names: of its servers, as far as the token sees them. addresses: of its voters.
+    ids: the node IDs of its servers, and the trust domain of its mesh CA.
+    names: the node names of its servers, as far as the token may see them.
+    addresses: the IP addresses of its voters.
     """
-    imported, servers = facts.contract.imported_from, facts.contract.unmanaged_servers_in(datacenter)
+    imported = contract.imported_from
+    servers = contract.unmanaged_servers_in(datacenter)
     has_address = any(host.address in addresses for host in servers)
     if imported:
-        is_own = any(one.startswith(tuple(imported)) for one in ids) or (not names and has_address)
+        # `import` has noted the cluster's IDs. If the token sees no servers, and so no IDs, the addresses must do.
+        has_imported_id = any(cluster_id.startswith(tuple(imported)) for cluster_id in ids)
+        is_own = has_imported_id or (not names and has_address)
     else:
-        is_own = not servers or not names or has_address or any(host.node.lower() in names for host in servers)
-    expects_new_servers = facts.options.new_cluster or facts.options.command == "restore"
-    if not is_own and not expects_new_servers and OTHER_CLUSTER not in facts.options.accept:
+        can_compare = bool(servers and names)
+        is_own = not can_compare or has_address or any(host.node.lower() in names for host in servers)
+    expects_new_servers = options.new_cluster or options.command == "restore"
+    if not is_own and not expects_new_servers and OTHER_CLUSTER not in options.accept:
         raise DeployError(
             f"The cluster with the servers {list_names(sorted(names or addresses))} has no deployment state of "
-            f"{facts.contract.name}, and isn't the one that the inventory {'is from' if imported else 'describes'}. "
-            f"Check where `deploy.api` leads. To deploy there anyway, add {facts.options.spell_accept(OTHER_CLUSTER)}."
+            f"{contract.name}, and isn't the one that the inventory {'is from' if imported else 'describes'}. "
+            f"Check where `deploy.api` leads. To deploy there anyway, add {options.format_accept(OTHER_CLUSTER)}."
         )

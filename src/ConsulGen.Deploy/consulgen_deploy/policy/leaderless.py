@@ -1,37 +1,39 @@
-"""What is safe in a datacenter without a leader.
+"""Decides what is safe in a datacenter without a leader.
 
 Raft loses nothing as long as only servers with their data vote. An empty server votes for any candidate, also for one
-that lacks acknowledged writes. So an empty server starts only in a new datacenter, or once the others have a leader.
+that lacks acknowledged writes. So an empty server starts only in a new datacenter, or once the other servers have a
+leader.
 """
 
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 
 from ..consul.raft import compute_quorum
-from ..model.contract import Host, name_hosts
+from ..model.contract import Contract, Host, name_hosts
 from ..model.errors import count, list_names
-from ..model.options import DATA_LOST, LONG_OUTAGE
+from ..model.options import DATA_LOST, LONG_OUTAGE, Options
 from ..model.state import HostRecord
 from .facts import Facts
+from .observations import Observations
 from .pools import is_new_pool_cluster
 from .voters import had_data, has_data, list_expected_voters
 
 
-def is_leaderless(facts: Facts, datacenter: str) -> bool:
-    """Whether the datacenter has no leader.
+def is_leaderless(contract: Contract, observed: Observations, datacenter: str) -> bool:
+    """Whether the datacenter has managed servers, and no leader.
 
-    A leader counts even if it rejects the token until the primary datacenter is repaired.
+    A secondary that has a leader, but rejects the run's token, is unavailable without being leaderless.
     """
-    servers = facts.contract.servers_in(datacenter)
-    if not servers or datacenter in facts.statuses:
+    servers = contract.servers_in(datacenter)
+    if not servers or observed.is_available(datacenter):
         return False
     return not any(
-        facts.agents[host.key].leader and facts.agents[host.key].is_denied
+        observed.agents[host.key].leader and observed.agents[host.key].is_denied
         for host in servers
-        if host.key in facts.agents
+        if host.key in observed.agents
     )
 
 
-def list_lost(facts: Facts, datacenter: str) -> list[Host]:
+def list_emptied_servers(facts: Facts, datacenter: str) -> list[Host]:
     """Returns reachable servers that had data, and have none or other data now."""
     servers = facts.list_reachable_servers(datacenter)
     return [host for host in servers if had_data(facts, host) and not has_data(facts, host)]
@@ -39,9 +41,11 @@ def list_lost(facts: Facts, datacenter: str) -> list[Host]:
 
 def list_old_servers_with_data(facts: Facts, datacenter: str) -> list[HostRecord]:
     records = [
-        record for record in facts.old_hosts if record.datacenter == datacenter and record.id in facts.inspections
+        record
+        for record in facts.old_hosts
+        if record.datacenter == datacenter and record.id in facts.observed.inspections
     ]
-    return [record for record in records if facts.inspections[record.id].has_data]
+    return [record for record in records if facts.observed.inspections[record.id].has_data]
 
 
 def list_moved_servers(facts: Facts, datacenter: str) -> list[tuple[HostRecord, Host]]:
@@ -49,18 +53,21 @@ def list_moved_servers(facts: Facts, datacenter: str) -> list[tuple[HostRecord, 
     records = {record.node_id: record for record in facts.old_hosts if record.node_id}
     moved = []
     for host in facts.list_reachable_servers(datacenter):
-        inspection = facts.inspections[host.key]
+        inspection = facts.observed.inspections[host.key]
         record = records.get(inspection.node_id)
         if record and inspection.has_data and record.datacenter == datacenter and record.address != host.address:
             moved.append((record, host))
     return moved
 
 
-def describe_move(facts: Facts, datacenter: str, moved: list[tuple[HostRecord, Host]]) -> str:
-    """Returns the manual steps. Servers that gossip again find each other by their node IDs (tried with 1.22.7)."""
+def describe_move(options: Options, datacenter: str, moved: Sequence[tuple[HostRecord, Host]]) -> str:
+    """Returns the manual steps for servers that have moved to other addresses with their data.
+
+    Once they gossip again, they find each other by their node IDs (tried with 1.22.7).
+    """
     hosts = [host for _, host in moved]
     addresses = ", ".join(f"{record.address} with {host.address}" for record, host in moved)
-    prune = facts.options.spell("prune", [record.name for record, _ in moved])
+    prune = options.format_option("prune", [record.name for record, _ in moved])
     return (
         f"{datacenter} has no leader, because {name_hosts(hosts)} moved to another address. The data is intact. Take "
         "these steps:\n"
@@ -79,14 +86,14 @@ def starts_empty(facts: Facts, datacenter: str) -> bool:
     for host in servers:
         # A first start can have been interrupted. Then the server is recorded, and its log is empty.
         record = facts.state.find_record(host)
-        is_unused = record and not record.node_id and facts.agents[host.key].log_position == (0, 0)
+        is_unused = record and not record.node_id and facts.observed.agents[host.key].log_position == (0, 0)
         if has_data(facts, host) and not is_unused:
             return False
     if list_old_servers_with_data(facts, datacenter):
         return False
     if list_moved_servers(facts, datacenter) and not facts.is_restoring(datacenter):
         return False
-    has_lost_data = list_lost(facts, datacenter) or any(record.node_id for record in old_servers)
+    has_lost_data = list_emptied_servers(facts, datacenter) or any(record.node_id for record in old_servers)
     return not has_lost_data or facts.accepts_loss(datacenter)
 
 
@@ -97,28 +104,29 @@ def has_lost_all_data(facts: Facts, datacenter: str) -> bool:
     """
     servers = facts.contract.servers_in(datacenter)
     others = [*facts.contract.unmanaged_servers_in(datacenter), *list_old_servers_with_data(facts, datacenter)]
-    intact = [host for host in servers if has_data(facts, host) or host.key not in facts.inspections]
-    return bool(list_lost(facts, datacenter)) and not intact and not others
+    intact = [host for host in servers if has_data(facts, host) or host.key not in facts.observed.inspections]
+    return bool(list_emptied_servers(facts, datacenter)) and not intact and not others
 
 
 def find_empty_cluster(facts: Facts, datacenter: str) -> Iterator[str]:
-    status = facts.statuses.get(datacenter)
+    """Yields a refusal if the datacenter has a leader, but all of its servers have started without their data."""
+    status = facts.observed.datacenters.get(datacenter)
     was_restored_by_hand = status and status.origin and status.origin.id == facts.state[datacenter].origin
     if not has_lost_all_data(facts, datacenter) or was_restored_by_hand or (status and facts.accepts_loss(datacenter)):
         return
     text = (
         f"{datacenter} runs, but all of its servers have lost their data. If the data is on volumes, stop Consul, and "
-        f"mount them. Otherwise run {spell_restore(facts, datacenter)}. To go on without the data, "
+        f"mount them. Otherwise run {describe_restore_options(facts.contract, datacenter)}. To go on without the data, "
     )
     if status:
-        yield f"{text}add {spell_empty_start(facts)}."
-    else:  # It has no management token.
+        yield f"{text}add {format_empty_start(facts.options)}."
+    else:  # The empty cluster lacks the management token, so the run can't use it.
         yield f"{text}stop Consul on all servers, move their `data_dir` away, and deploy again."
 
 
-def spell_restore(facts: Facts, datacenter: str) -> str:
+def describe_restore_options(contract: Contract, datacenter: str) -> str:
     """Returns the ways to get the datacenter's data back. They follow the word "run", and end a sentence."""
-    cluster = facts.contract.cluster_of(datacenter)
+    cluster = contract.cluster_of(datacenter)
     if datacenter == cluster.primary_datacenter and cluster.secondaries:
         return (
             f"`consulgen restore` with `--datacenter {datacenter}`. If you have no backup, promote a secondary "
@@ -127,19 +135,20 @@ def spell_restore(facts: Facts, datacenter: str) -> str:
     return "`consulgen restore`"
 
 
-def spell_empty_start(facts: Facts) -> str:
-    return f"{facts.options.spell('new_cluster')} {facts.options.spell_accept(DATA_LOST)}"
+def format_empty_start(options: Options) -> str:
+    return f"{options.format_option('new_cluster')} {options.format_accept(DATA_LOST)}"
 
 
-def find_refusals(facts: Facts, datacenter: str) -> Iterator[str]:
-    if not is_leaderless(facts, datacenter):
+def find_leaderless_refusals(facts: Facts, datacenter: str) -> Iterator[str]:
+    """Yields why a deployment can't give the datacenter a leader, or why it would lose data if it did."""
+    if not is_leaderless(facts.contract, facts.observed, datacenter):
         yield from find_empty_cluster(facts, datacenter)
         return
     servers = facts.contract.servers_in(datacenter)
     if stuck := find_stuck_leader(facts, datacenter):
         yield describe_stuck_leader(stuck, datacenter)
         return
-    if not all(host.key in facts.reports for host in servers):
+    if not all(host.key in facts.observed.reports for host in servers):
         yield f"{datacenter} has no leader. Deploy without --limit."
         return
     if starts_empty(facts, datacenter):
@@ -147,11 +156,11 @@ def find_refusals(facts: Facts, datacenter: str) -> Iterator[str]:
     expected = list_expected_voters(facts, datacenter)
     intact = [host for host in servers if host.votes and has_data(facts, host)]
     others = [*facts.contract.unmanaged_servers_in(datacenter), *list_old_servers_with_data(facts, datacenter)]
-    lost = list_lost(facts, datacenter)
+    lost = list_emptied_servers(facts, datacenter)
     moved = list_moved_servers(facts, datacenter)
     lacks_quorum = expected and len(intact) + len(others) < compute_quorum(len(expected))
     if moved and (lacks_quorum or not intact):
-        yield describe_move(facts, datacenter, moved)
+        yield describe_move(facts.options, datacenter, moved)
     elif lacks_quorum:
         yield describe_lost_quorum(facts, datacenter, lost, len(intact) + len(others), len(expected))
     elif not intact and not facts.contract.unmanaged_servers_in(datacenter):
@@ -160,19 +169,24 @@ def find_refusals(facts: Facts, datacenter: str) -> Iterator[str]:
             "it in a second deployment."
         )
     for host in lost:
-        if not facts.agents[host.key].error:
+        if not facts.observed.agents[host.key].error:
             yield (
                 f"{host.name} runs without its data, and could elect a server that lacks acknowledged writes. Stop "
-                f"Consul there. If {facts.settings_of(host).data_dir} is on a volume, mount it."
+                f"Consul there. If {facts.bundle.settings_of(host).data_dir} is on a volume, mount it."
             )
 
 
 def find_stuck_leader(facts: Facts, datacenter: str) -> str:
-    """Returns the name of a leader that can't write, or an empty text. Its heartbeats need no disk."""
+    """Returns the name of a leader that can't write, or an empty text.
+
+    It stays the leader, as heartbeats need no disk.
+    """
     servers = facts.contract.servers_in(datacenter)
-    leaders = {facts.agents[host.key].leader for host in servers if host.key in facts.agents} - {""}
-    names = [host.name for host in servers if host.key in facts.bad_disks and host.raft in leaders]
-    names += [record.name for record in facts.old_hosts if record.id in facts.bad_disks and record.raft in leaders]
+    leaders = {facts.observed.agents[host.key].leader for host in servers if host.key in facts.observed.agents} - {""}
+    names = [host.name for host in servers if host.key in facts.observed.bad_disks and host.raft in leaders]
+    names += [
+        record.name for record in facts.old_hosts if record.id in facts.observed.bad_disks and record.raft in leaders
+    ]
     return list_names(names)
 
 
@@ -183,53 +197,62 @@ def describe_stuck_leader(name: str, datacenter: str) -> str:
     )
 
 
-def describe_lost_quorum(facts: Facts, datacenter: str, lost: list[Host], intact: int, expected: int) -> str:
-    text = "".join(f"{host.name} had data, but {facts.settings_of(host).data_dir} has none now. " for host in lost)
+def describe_lost_quorum(facts: Facts, datacenter: str, lost: Sequence[Host], intact: int, expected: int) -> str:
+    text = "".join(
+        f"{host.name} had data, but {facts.bundle.settings_of(host).data_dir} has none now. " for host in lost
+    )
     text += (
         f"{datacenter} has no leader, and only {intact} of {expected} servers have their data, too few for a quorum. "
         "If the data is on volumes, mount them. Otherwise run "
     )
     if intact:
         return f"{text}`consulgen recover`."
-    return f"{text}{spell_restore(facts, datacenter)}. To start an empty datacenter, add {spell_empty_start(facts)}."
+    return (
+        f"{text}{describe_restore_options(facts.contract, datacenter)}. To start an empty datacenter, add "
+        f"{format_empty_start(facts.options)}."
+    )
 
 
-def find_missing_confirmation(facts: Facts, datacenter: str) -> Iterator[str]:
+def find_unconfirmed_empty_start(facts: Facts, datacenter: str) -> Iterator[str]:
+    """Yields a refusal if the run would start the datacenter without data, and the operator hasn't confirmed that."""
     servers = facts.contract.servers_in(datacenter)
-    if not is_leaderless(facts, datacenter) or not all(host.key in facts.reports for host in servers):
+    if not is_leaderless(facts.contract, facts.observed, datacenter) or not all(
+        host.key in facts.observed.reports for host in servers
+    ):
         return
     is_confirmed = facts.confirmed.new_cluster or facts.is_restoring(datacenter)
-    if starts_empty(facts, datacenter) and (facts.is_limited or not is_confirmed):
+    if starts_empty(facts, datacenter) and (facts.selection.is_limited or not is_confirmed):
         yield (
             f"{datacenter} has no data on {name_hosts(servers)}. To start a new, empty "
-            f"datacenter, deploy without --limit, and add {facts.options.spell('new_cluster')}. If it had data, run "
-            f"{spell_restore(facts, datacenter)}. To replace all servers, keep one old server in the inventory, and "
-            "remove it in a second deployment."
+            f"datacenter, deploy without --limit, and add {facts.options.format_option('new_cluster')}. If it had "
+            f"data, run {describe_restore_options(facts.contract, datacenter)}. To replace all servers, keep one old "
+            "server in the inventory, and remove it in a second deployment."
         )
 
 
 def is_new_datacenter(facts: Facts, datacenter: str) -> bool:
-    are_compared = all(host.key in facts.reports for host in facts.contract.servers_in(datacenter))
-    if are_compared and is_leaderless(facts, datacenter):
+    """Whether this run starts the datacenter without data, or finds a pool of servers that no run has deployed."""
+    are_compared = all(host.key in facts.observed.reports for host in facts.contract.servers_in(datacenter))
+    if are_compared and is_leaderless(facts.contract, facts.observed, datacenter):
         return starts_empty(facts, datacenter)
     return is_new_pool_cluster(facts, datacenter)
 
 
 def list_expired_servers(facts: Facts, datacenter: str) -> list[Host]:
-    """Returns the servers that were off for so long that Consul refuses to start with their data
-    (`server_rejoin_age_max`).
-    """
+    """Returns the servers that were off for longer than `server_rejoin_age_max`, so that Consul refuses to start."""
     servers = [host for host in facts.contract.servers_in(datacenter) if has_data(facts, host) and host.rejoin_seconds]
-    return [host for host in servers if facts.inspections[host.key].stopped_seconds > host.rejoin_seconds]
+    return [host for host in servers if facts.observed.inspections[host.key].stopped_seconds > host.rejoin_seconds]
 
 
 def find_long_outage(facts: Facts, datacenter: str) -> Iterator[str]:
-    expired = list_expired_servers(facts, datacenter) if is_leaderless(facts, datacenter) else []
+    expired = (
+        list_expired_servers(facts, datacenter) if is_leaderless(facts.contract, facts.observed, datacenter) else []
+    )
     if expired and LONG_OUTAGE not in facts.options.accept:
-        days = {host: facts.inspections[host.key].stopped_seconds // (24 * 3600) for host in expired}
+        days = {host: facts.observed.inspections[host.key].stopped_seconds // (24 * 3600) for host in expired}
         names = list_names(f"{host.name} ({count(number, 'day')})" for host, number in days.items())
         yield (
             f"Consul refuses to start on {names}, because the downtime exceeds `server_rejoin_age_max`. The data is "
-            f"intact. If no other server has been the leader since, add {facts.options.spell_accept(LONG_OUTAGE)}. "
+            f"intact. If no other server has been the leader since, add {facts.options.format_accept(LONG_OUTAGE)}. "
             "The run then deletes server_metadata.json there."
         )

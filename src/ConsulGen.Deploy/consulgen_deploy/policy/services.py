@@ -2,22 +2,26 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Iterator, Mapping
 
 from ..model.contract import Host, ServiceDefinition
-from .facts import Facts
+from .observations import Observations
+from .progress import ProgressView
 
 SAME_ID_ADVICE = "An application uses this ID, and each reload deletes its registration. Give one of them another ID"
 
 
-def describe_replaced_services(facts: Facts, host: Host) -> Iterator[str]:
-    """Yields a text without a final period for each such service. A reload of the agent restores them."""
-    catalog = facts.statuses[host.datacenter].services
-    report = facts.reports[host.key]  # It shows the host as it was before the run.
-    registered_checks = {} if host.key in facts.progress.applied else report.registered_checks
+def describe_replaced_services(observed: Observations, progress: ProgressView, host: Host) -> Iterator[str]:
+    """Yields a text without a final period for each service of the host that differs in the catalog.
+
+    A reload of the agent restores these services.
+    """
+    catalog = observed.datacenters[host.datacenter].services
+    report = observed.reports[host.key]  # The report is from before the run has changed the host.
+    registered_checks = {} if host.key in progress.applied else report.registered_checks
     for service_id, wanted in host.definitions.items():
         instances = catalog.get((host.node.lower(), wanted["name"]))
-        if instances is None:  # list_missing_services has it.
+        if instances is None:  # The whole service is missing, which differences.py reports.
             continue
         if service_id not in instances:
             yield f"The catalog lacks the instance {service_id} of {wanted['name']} on {host.name}"
@@ -28,7 +32,9 @@ def describe_replaced_services(facts: Facts, host: Host) -> Iterator[str]:
             yield f"{text}. {SAME_ID_ADVICE}" if wanted["name"] in report.registered_services else text
 
 
-def list_changed_fields(wanted: ServiceDefinition, found: ServiceDefinition, registered: dict[str, str]) -> list[str]:
+def list_changed_fields(
+    wanted: ServiceDefinition, found: ServiceDefinition, registered: Mapping[str, str]
+) -> list[str]:
     """Returns the names of the fields that differ. Applications may add checks.
 
     registered: the type of each check that an application has registered, by its ID. The catalog's types prove nothing,

@@ -1,68 +1,87 @@
-"""A new CA takes three steps, and each must reach all agents before the next one starts."""
+"""Keeps the rotation of the CA from getting ahead of some agents.
 
-from collections.abc import Iterator
+A rotation has three steps: agents trust both CAs, they get certificates from the new CA, and they stop trusting the old
+one. Each step must reach all agents before the next one starts.
+"""
+
+from collections.abc import Iterator, Sequence
 
 from ..model.contract import Cluster, Host, name_hosts
 from ..model.options import HOSTS_HAVE_SECRETS, OLD_MACHINES
 from ..model.secrets import Certificate, parse_certificates
+from ..model.state import HostRecord
 from .facts import Facts
 
 
-def read_certificates(facts: Facts, host: Host, path: str) -> list[Certificate]:
-    """Returns those that the bundle puts into this file of the host."""
-    reference = facts.settings_of(host).sources.get("rootfs" + path)
-    return parse_certificates(facts.secrets_of(host.datacenter).get(reference)) if reference else []
+def list_bundle_certificates(facts: Facts, host: Host, path: str) -> list[Certificate]:
+    """Returns the certificates that the bundle puts into this file of the host."""
+    reference = facts.bundle.settings_of(host).sources.get("rootfs" + path)
+    return parse_certificates(facts.secrets[host.datacenter].get(reference)) if reference else []
 
 
-def list_trusted(facts: Facts, host: Host) -> list[str]:
-    return sorted({one.key_id for one in read_certificates(facts, host, facts.settings_of(host).ca_file)})
+def list_trusted_cas(facts: Facts, host: Host) -> list[str]:
+    """Returns the key IDs of the CAs that the host trusts with the bundle."""
+    return sorted(
+        {
+            certificate.key_id
+            for certificate in list_bundle_certificates(facts, host, facts.bundle.settings_of(host).ca_file)
+        }
+    )
 
 
 def find_issuer(facts: Facts, host: Host) -> str:
-    """Returns the CA of the host's own certificate. Empty if the bundle gives it none."""
-    certificates = read_certificates(facts, host, facts.settings_of(host).rpc_tls.get("cert", ""))
+    """Returns the key ID of the CA that has signed the host's certificate. Empty if the bundle gives it none."""
+    certificates = list_bundle_certificates(facts, host, facts.bundle.settings_of(host).rpc_tls.get("cert", ""))
     return certificates[-1].issuer if certificates else ""
 
 
 def find_lost_trust(facts: Facts, cluster: Cluster) -> Iterator[str]:
     """Yields a refusal if agents that the run leaves out couldn't talk to those that it changes."""
-    if not (facts.is_limited or facts.omitted) or OLD_MACHINES in facts.options.accept:
+    if not (facts.selection.is_limited or facts.selection.omitted_datacenters) or OLD_MACHINES in facts.options.accept:
         return
     agents = [
         host for host in facts.contract.hosts.values() if host.is_agent and host.datacenter in cluster.datacenters
     ]
-    selected = [host for host in agents if host.key in facts.reports]
+    selected = [host for host in agents if host.key in facts.observed.reports]
     if not selected:
         return
-    # The secrets renew all certificates together. Servers always have one.
+    # All certificates move to a new CA together, so one host stands for all. Prefer a server, which always has one.
     example = max(selected, key=lambda host: host.is_server)
-    trusted, issuer = list_trusted(facts, example), find_issuer(facts, example)
-    records = [facts.state.find_record(host) for host in agents if host.key not in facts.reports]
-    cut_off = [
-        record
-        for record in records
-        if record and record.trusts and trusted and record.trusts != trusted
-        if (issuer and issuer not in record.trusts) or (record.issuer and record.issuer not in trusted)
-    ]
+    trusted = list_trusted_cas(facts, example)
+    issuer = find_issuer(facts, example)
+    records = [facts.state.find_record(host) for host in agents if host.key not in facts.observed.reports]
+    cut_off = [record for record in records if record and would_fail_handshake(record, trusted, issuer)]
     if cut_off:
         yield (
             f"{name_hosts(cut_off)} missed a step of the new CA, so TLS between them and the selected hosts would "
             "fail. Go back to the secrets of that step, and deploy them to all hosts. If those hosts may fail, add "
-            f"{facts.options.spell_accept(OLD_MACHINES)}."
+            f"{facts.options.format_accept(OLD_MACHINES)}."
         )
+
+
+def would_fail_handshake(record: HostRecord, trusted: Sequence[str], issuer: str) -> bool:
+    """Whether TLS would fail between the recorded host, and an agent with these CAs and this certificate's issuer."""
+    if not record.trusts or not trusted or record.trusts == trusted:
+        return False
+    rejects_agent = issuer != "" and issuer not in record.trusts
+    is_rejected_by_agent = record.issuer != "" and record.issuer not in trusted
+    return rejects_agent or is_rejected_by_agent
 
 
 def find_skipped_ca_step(facts: Facts, cluster: Cluster) -> Iterator[str]:
     """Yields a refusal if the CA takes another step, although external hosts may lack the one before."""
     history = facts.state[cluster.primary_datacenter].secrets.get("ca.pem")
-    hosts = facts.awaited_secrets.get("ca.pem")
+    hosts = facts.observed.awaited_secrets.get("ca.pem")
     if not history or not hosts or OLD_MACHINES in facts.options.accept:
         return
-    lineage = facts.secrets_of(cluster.primary_datacenter).find_lineage("ca.pem")
-    if history.settled in lineage[:-2] and lineage != history.lineage:
+    lineage = facts.secrets[cluster.primary_datacenter].find_lineage("ca.pem")
+    # The lineage has one fingerprint for each step, and `settled` is the last one that all hosts are known to have.
+    is_two_steps_ahead = history.settled in lineage[:-2]
+    is_already_deployed = lineage == history.lineage
+    if is_two_steps_ahead and not is_already_deployed:
         yield (
             f"{name_hosts(hosts)} may have missed a step of the new CA, so TLS could fail while they get this one. Go "
             "back to the secrets of that step, install them on all hosts, and deploy them with "
-            f"{facts.options.spell_accept(HOSTS_HAVE_SECRETS)}. If all hosts have that step already, add "
-            f"{facts.options.spell_accept(OLD_MACHINES)}."
+            f"{facts.options.format_accept(HOSTS_HAVE_SECRETS)}. If all hosts have that step already, add "
+            f"{facts.options.format_accept(OLD_MACHINES)}."
         )

@@ -1,4 +1,4 @@
-"""The port to the person who has started the run."""
+"""How a run talks to the operator who has started it: through the playbook's output, or through `consulgen`."""
 
 from __future__ import annotations
 
@@ -25,9 +25,9 @@ class Result:
     pending: list[str] = field(default_factory=list)  # what only a person can do
     summary: str = ""  # the last line
     lines: list[str] = field(default_factory=list)  # the answer of a command that only asks
-    data: dict[str, Any] = field(default_factory=dict)  # the same for programs
+    data: dict[str, Any] = field(default_factory=dict)  # the same answer, for `--format json`
     changed_machines: list[str] = field(default_factory=list)  # by their Ansible names
-    failed_machines: list[str] = field(default_factory=list)  # those of the errors' subjects
+    failed_machines: list[str] = field(default_factory=list)  # the Ansible names of the hosts that have errors
 
     def add_error(self, text: str, subject: str = "") -> None:
         self.errors.append(Problem(text, subject=subject))
@@ -39,7 +39,7 @@ class Result:
 
 
 class Operator:
-    """Somebody who only reads lines, as with the playbook. Variables have confirmed everything in advance."""
+    """The operator of a plain playbook run. They only read lines, and their variables confirm everything in advance."""
 
     def __init__(self, print_line: Callable[[str], None]) -> None:
         self._print_line = print_line
@@ -84,7 +84,7 @@ class Operator:
 
 
 class Launcher(Operator):
-    """A command such as `consulgen apply`. Both sides write one JSON object in each line to a Unix socket."""
+    """The operator behind a command such as `consulgen apply`. Both sides write lines of JSON to a Unix socket."""
 
     def __init__(self, path: str) -> None:
         super().__init__(lambda text: self._send("line", text=text))

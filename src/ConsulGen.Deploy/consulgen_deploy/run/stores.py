@@ -1,4 +1,4 @@
-"""The two places of the deployment state: the disks of managed servers, or else Consul's KV store."""
+"""The two places where a run saves the deployment state: the disks of managed servers, or else Consul's KV store."""
 
 import base64
 import hashlib
@@ -22,7 +22,7 @@ LOCK_SECONDS = 30 * 60
 
 class StateStore(Protocol):
     def save(self, parts: Parts) -> None:
-        """Keeps all other parts. Raises DeployError unless the next run will find these, and LockLost."""
+        """Saves these parts, and keeps all other parts. Raises DeployError if the next run might not find them."""
 
     def verify_lock(self) -> None:
         """Renews the lock. Raises LockLost if another run has had the lock, or has changed the state."""
@@ -31,13 +31,13 @@ class StateStore(Protocol):
 
 
 class DiskStore:
-    """The servers of one datacenter. Each run reads from and writes to most of them, so it sees all writes."""
+    """The servers of one datacenter. Each run reads from and writes to a majority, so it sees all earlier writes."""
 
     def __init__(self, machines: Machines, relays: list[Relay], server_count: int) -> None:
         self._machines = machines
         self._relays = relays
         self._server_count = server_count
-        # Until they are removed, a revert can make them the only ones that know the newer servers.
+        # The servers that the bundle no longer has get copies too. After a revert, a run may reach only these servers.
         self.old_servers: dict[str, Relay] = {}  # by ID
 
     def save(self, parts: Parts) -> None:
@@ -57,7 +57,8 @@ class DiskStore:
             return ""
 
         errors = [error for error in self._machines.in_parallel(write, self._relays) if error]
-        self._machines.in_parallel(write, list(self.old_servers.values()))  # One can share a machine with a new server.
+        # An old server can share a machine with a new one, so these writes come afterwards.
+        self._machines.in_parallel(write, list(self.old_servers.values()))
         if errors and len(self._relays) - len(errors) < compute_quorum(self._server_count):
             raise Unreachable(f"{errors[0]}. The deployment state must be saved on a majority of the servers.")
 
@@ -66,9 +67,13 @@ class DiskStore:
 
 
 class KvStore:
-    """For servers that something else manages. The state is split into chunks, and a signed head is written last.
+    """Keeps the state below consulgen/NAME/ in the KV store, for servers that ConsulGen doesn't reach over SSH.
 
-    Applications can delete it or bring back an older one. Without a key, they can also forge it.
+    The state is split into chunks, below state/0/ or state/1/, which are the two "slots". The key `state` is the
+    "head": it names the current slot, and has the signature of its chunks. A save fills the other slot, and then
+    replaces the head, so a killed run leaves the old state intact.
+
+    Applications can delete the state, or bring back an older one. Without a signing key, they can also forge it.
     """
 
     def __init__(self, api: Api, bundle_name: str, signing_key: str, lock: Lock, options: Options) -> None:
@@ -79,9 +84,9 @@ class KvStore:
         self._lock = lock
         self._session = ""
         self._parts: Parts = {}
-        self._head: dict[str, Any] = {}  # as this run has read it
-        self._head_index = 0  # its ModifyIndex at the last read
-        self.previous_key = ""  # It has signed the state before a rotation.
+        self._head: dict[str, Any] = {}  # the head with which this run has started
+        self._head_index = 0  # the head's ModifyIndex at the last read
+        self.previous_key = ""  # the signing key from before a rotation
         self.accepts_unsigned = False  # Earlier runs had no secrets, and so no key.
         self._slot = 0  # The chunks of a new state never overwrite those of the current one.
 
@@ -96,7 +101,8 @@ class KvStore:
 
         With it, a run notices when all disks have lost the state, and a run without SSH can go on from there.
         """
-        head, text = self.read_head(), json.dumps(parts)
+        head = self.read_head()
+        text = json.dumps(parts)
         if not is_copy(head) or head.get("signature") != sign(self._signing_key, text):
             head = self._write_chunks(text, slot=0 if head.get("slot") == 1 else 1)
             self._api.read(call("PUT", "kv/{}/state", self._prefix, body={**head, "place": "disks"}))
@@ -115,13 +121,13 @@ class KvStore:
         text = "".join(chunk for chunk in chunks if isinstance(chunk, str))
         signature = str(head["signature"]).encode()
         keys = {self._signing_key, self.previous_key or self._signing_key}
-        is_ours = any(hmac.compare_digest(sign(key, text).encode(), signature) for key in keys)
+        has_valid_signature = any(hmac.compare_digest(sign(key, text).encode(), signature) for key in keys)
         is_unsigned = sign("", text).encode() == signature
         if is_unsigned:
             is_accepted = self.accepts_unsigned or UNSIGNED_STATE in self._options.accept
-        else:  # The key was lost with the other secrets.
+        else:  # The state has another key's signature. That key can have been lost with the other secrets.
             is_accepted = UNKNOWN_SECRETS in self._options.accept
-        if is_ours or is_accepted:
+        if has_valid_signature or is_accepted:
             self._parts = parse_parts(text)
             return self._parts
         if STATE_LOST in self._options.accept:
@@ -129,13 +135,13 @@ class KvStore:
         if is_unsigned:
             raise DeployError(
                 f"The deployment state in the KV store below {self._prefix}/ has no signature. If this is the first "
-                f"run with secrets, add {self._options.spell_accept(UNSIGNED_STATE)}. Otherwise somebody else has "
-                f"written it. To rebuild it from the hosts, add {self._options.spell_accept(STATE_LOST)}."
+                f"run with secrets, add {self._options.format_accept(UNSIGNED_STATE)}. Otherwise somebody else has "
+                f"written it. To rebuild it from the hosts, add {self._options.format_accept(STATE_LOST)}."
             )
         raise DeployError(
             f"The deployment state in the KV store below {self._prefix}/ wasn't written by ConsulGen with these "
-            f"secrets. If they replace a lost secrets directory, add {self._options.spell_accept(UNKNOWN_SECRETS)}. "
-            f"To rebuild it from the hosts, add {self._options.spell_accept(STATE_LOST)}."
+            f"secrets. If they replace a lost secrets directory, add {self._options.format_accept(UNKNOWN_SECRETS)}. "
+            f"To rebuild it from the hosts, add {self._options.format_accept(STATE_LOST)}."
         )
 
     def save(self, parts: Parts) -> None:
@@ -146,7 +152,8 @@ class KvStore:
         head = self._write_chunks(json.dumps({**self._parts, **parts}), slot)
         if self._api.read(call("PUT", "kv/{}/state?cas={}", self._prefix, str(self._head_index), body=head)) != [True]:
             self._lock.lose(f"Another run has changed {self._prefix}/state in the KV store")
-        self._parts, self._slot = {**self._parts, **parts}, slot
+        self._parts = {**self._parts, **parts}
+        self._slot = slot
 
     def _write_chunks(self, text: str, slot: int) -> dict[str, Any]:
         """Returns the head that makes these chunks the state."""
@@ -188,7 +195,7 @@ class KvStore:
                 self._api.read(call("PUT", "session/destroy/{}", items[0]["Session"]))
 
     def _find_leader_in_catalog(self) -> str:
-        """Returns its node name, or else any server's. The asked agent can be in another datacenter."""
+        """Returns the leader's node name, or else that of any server. Empty if the catalog has no server."""
         servers, leader = self._api.read(
             call("GET", "catalog/service/consul", fields=("Node", "Address", "TaggedAddresses")),
             call("GET", "status/leader"),
@@ -202,11 +209,12 @@ class KvStore:
 
 
 def find_lan_address(node: dict[str, Any]) -> str:
-    """Returns it also with `translate_wan_addrs`, where an agent of another datacenter replaces `Address`."""
+    """Returns the node's LAN address. With `translate_wan_addrs`, another datacenter's agent replaces `Address`."""
     return str((node["TaggedAddresses"] or {}).get("lan", node["Address"]))
 
 
 def is_copy(head: dict[str, Any]) -> bool:
+    """Whether the KV store has only a copy, and the servers' disks have the real state."""
     return head.get("place") == "disks"
 
 

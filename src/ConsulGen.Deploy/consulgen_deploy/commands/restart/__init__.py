@@ -1,0 +1,1 @@
+"""The command `restart`. Start reading in command.py."""

@@ -1,0 +1,192 @@
+"""Matches the bundle's ACL tokens with those in Consul, and rotates the management token.
+
+ConsulGen derives each token's accessor ID from its secret. So it finds its tokens in Consul's list without sending any
+secret, and the two values of a rotated token are two separate tokens in Consul.
+"""
+
+from __future__ import annotations
+
+import functools
+import hashlib
+import uuid
+from collections.abc import Sequence
+from dataclasses import replace
+
+from ..consul.api import Api, Json, call
+from ..model.errors import ApiError, list_names
+from ..model.options import TOKENS_REPLACED
+from ..model.state import ObjectRecord, abbreviate_accessor
+from .acl_items import add_label, complete_acl_item, create_links, list_grant_fields, list_links
+from .changes import Item, Loss, Verb
+from .kind import Scope, ScopeView
+
+MANAGEMENT = "management"
+ANONYMOUS_NAME = "anonymous"
+ANONYMOUS_ID = "00000000-0000-0000-0000-000000000002"
+GLOBAL_MANAGEMENT_ID = "00000000-0000-0000-0000-000000000001"  # of Consul's built-in policy
+
+
+@functools.cache
+def derive_accessor(secret: str) -> str:
+    """Returns the accessor ID that ConsulGen gives a token. It follows from the secret, but doesn't reveal it."""
+    return str(uuid.UUID(bytes=hashlib.sha256(f"accessor of {secret}".encode()).digest()[:16]))
+
+
+def read_token_items(scope: Scope, wanted: Json, listed: Sequence[Json], login: str) -> list[Item]:
+    """Returns an item for each value of each token. Its qualifier is the start of its accessor ID. Raises ApiError.
+
+    wanted: the tokens of acl.json, by name. listed: the tokens in Consul. login: the accessor ID of the run's token.
+    """
+    unmatched = {abbreviate_accessor(token["AccessorID"]): token for token in listed}
+
+    def match_token(name: str, accessor: str, body: Json | None = None, is_derived: bool = False) -> Item:
+        """Takes the token out of `unmatched`, and returns its item. Without a body, the run deletes the token."""
+        qualifier = abbreviate_accessor(accessor)
+        stored = unmatched.pop(qualifier, {})
+        has_newer_value = name in wanted or name == MANAGEMENT
+        item = Item(
+            "token",
+            name,
+            qualifier,
+            is_derived=is_derived,
+            accessor=stored.get("AccessorID", ""),
+            removal=Verb.EXPIRE if has_newer_value else Verb.DELETE,
+        )
+        return complete_acl_item(scope, item, "token", body, stored, list_grant_fields)
+
+    # The bundle's tokens. During a rotation, the previous value stays as it is, until the secrets drop it.
+    items = []
+    for name, token in wanted.items():
+        secret = scope.secrets.resolve(token)
+        accessor = derive_accessor(secret)
+        body = {"AccessorID": accessor, "Description": add_label(scope, name), **create_links(token)}
+        is_new = abbreviate_accessor(accessor) not in unmatched
+        if is_new:
+            body["SecretID"] = secret
+        item = match_token(name, accessor, body, is_derived=not token.get("declared"))
+
+        previous_secret = scope.secrets.find_previous(token)
+        previous = unmatched.get(abbreviate_accessor(derive_accessor(previous_secret))) if previous_secret else None
+        if previous:
+            items += [item, match_token(name, previous["AccessorID"], previous, is_derived=True)]
+        elif previous_secret and is_new:
+            items.append(replace(item, losses=read_lost_rights(scope.api, name, previous_secret, body)))
+        else:
+            items.append(item)
+
+    # Retired management tokens. A restore, or a server's `initial_management`, can bring one back with another ID.
+    kept = {login, *read_accessors(scope.api, [scope.secrets.find_previous(scope.cluster.management_token)])}
+    for accessor in read_accessors(scope.api, scope.secrets.list_retired_tokens()) - kept:
+        items.append(match_token(MANAGEMENT, accessor, is_derived=True))
+
+    # The other tokens that earlier runs have written.
+    handled = {*map(abbreviate_accessor, kept), *(item.qualifier for item in items)}
+    for name, qualifier in scope.list_known("token"):
+        if qualifier and qualifier not in handled:
+            items.append(match_token(name, qualifier))
+    return items
+
+
+def list_anonymous_items(scope: ScopeView, wanted: Json | None, listed: Sequence[Json]) -> list[Item]:
+    """Returns the item of the anonymous token, or nothing if ConsulGen doesn't manage that token.
+
+    Consul always has this token. So it counts as absent while it has no rights, and its removal only resets its rights.
+    """
+    item = Item("token", ANONYMOUS_NAME)
+    if wanted is None and not scope.manages(item):
+        return []
+    without_rights = {"AccessorID": ANONYMOUS_ID, "Description": "Anonymous Token"}
+    body = None
+    if wanted is not None:
+        body = {**without_rights, "Description": add_label(scope, ANONYMOUS_NAME), **create_links(wanted)}
+    stored = next((token for token in listed if token["AccessorID"] == ANONYMOUS_ID), {})
+    item = complete_acl_item(scope, item, "token", body, {"ModifyIndex": 0, **without_rights, **stored}, list_links)
+    item = replace(item, identity="", remove=call("PUT", "acl/token/{}", ANONYMOUS_ID, body=without_rights))
+
+    should_have_rights = wanted is not None and item.key in scope.state.objects
+    if not item.live and not should_have_rights:
+        item = replace(item, live=None)
+    return [item]
+
+
+def leave_out_imported_tokens(scope: Scope, wanted: Json, accessors: set[str], login: str) -> Json:
+    """Returns acl.json without the imported tokens, and without the policies that only they use. Raises ApiError.
+
+    An imported token existed before the takeover, and ConsulGen doesn't change it. Consul accepts its secret, but has
+    another accessor ID for it than `derive_accessor` returns.
+
+    accessors: the accessor IDs of the cluster's tokens.
+    login: the accessor ID of the run's token.
+    """
+    values = {name: scope.secrets.resolve(token) for name, token in wanted["tokens"].items()}
+    recorded = {record.identity for record in scope.state.objects.values()}
+    # Asking about each missing token is only necessary if the cluster has tokens that ConsulGen didn't create.
+    has_unmanaged_tokens = bool(
+        accessors - recorded - set(map(derive_accessor, values.values())) - {ANONYMOUS_ID, login}
+    )
+    candidates = {
+        name: value
+        for name, value in values.items()
+        if derive_accessor(value) not in accessors and (has_unmanaged_tokens or value == scope.api.login.token)
+    }
+    responses = scope.api.send(*(call("GET", "acl/token/self", token=value) for value in candidates.values()))
+    adopted = {
+        name
+        for (name, value), response in zip(candidates.items(), responses)
+        if response.ok and response.body["AccessorID"] != derive_accessor(value)
+    }
+    tokens = {name: token for name, token in wanted["tokens"].items() if name not in adopted}
+    grants = [*tokens.values(), *wanted.get("roles", {}).values(), wanted.get(ANONYMOUS_NAME) or {}]
+    unused = {policy for name in adopted for policy in wanted["tokens"][name].get("policies", [])}
+    unused -= {policy for grant in grants for policy in grant.get("policies", [])}
+    policies = {name: policy for name, policy in wanted["policies"].items() if name not in unused}
+    return {**wanted, "tokens": tokens, "policies": policies}
+
+
+def read_accessors(api: Api, secrets: Sequence[str]) -> set[str]:
+    """Returns the accessor IDs of those of the tokens that exist."""
+    responses = api.send(*(call("GET", "acl/token/self", token=secret) for secret in secrets if secret))
+    return {response.body["AccessorID"] for response in responses if response.ok}
+
+
+def read_lost_rights(api: Api, name: str, previous: str, new: Json) -> tuple[Loss, ...]:
+    """Returns a loss if a rotation replaces an imported token with one that has fewer rights.
+
+    `previous` is the secret of the imported token, and `new` is the body of the token that replaces it.
+    """
+    [old] = api.send(call("GET", "acl/token/self", token=previous))
+    if not old.ok or list_links(old.body).keys() <= list_links(new).keys():
+        return ()
+    links = [link["Name"] for key in ("Policies", "Roles") for link in old.body.get(key) or []]
+    rights = list_names(links) or "its identities"
+    return (Loss(TOKENS_REPLACED, f"The token {name} replaces a token that gets its permissions from {rights}"),)
+
+
+def rotate_management_token(scope: Scope, token: str, keeps_old: bool) -> None:
+    """Creates the new management token, while the API still logs in with an older one. Raises ApiError.
+
+    Unless `keeps_old` is set, it records the older token as managed, so that a later step can delete it.
+    """
+    [old] = scope.api.require(call("GET", "acl/token/self"))
+    accessor = derive_accessor(token)
+    record_management_tokens(scope, [accessor] if keeps_old else [accessor, old["AccessorID"]])
+    [existing] = scope.api.send(call("GET", "acl/token/{}", accessor))
+    if not existing.ok:
+        body = {"AccessorID": accessor, "SecretID": token, "Description": add_label(scope, MANAGEMENT)}
+        scope.api.require(call("PUT", "acl/token", body={**body, "Policies": [{"ID": GLOBAL_MANAGEMENT_ID}]}))
+
+
+def record_management_tokens(scope: Scope, accessors: Sequence[str]) -> None:
+    """Saves these tokens as managed, so that a run deletes them as soon as the secrets don't have them."""
+    for accessor in accessors:
+        scope.state.objects[Item("token", MANAGEMENT, abbreviate_accessor(accessor)).key] = ObjectRecord(accessor)
+    scope.save_state()
+
+
+def close_bootstrap(api: Api) -> None:
+    """Uses up the one ACL bootstrap that Consul allows. Raises ApiError unless it is used up afterwards."""
+    [response] = api.send(call("PUT", "acl/bootstrap"))
+    if response.ok:
+        api.require(call("DELETE", "acl/token/{}", response.body["AccessorID"]))
+    elif "no longer allowed" not in str(response.body):
+        raise ApiError(f"{api.transport.name}: can't verify that ACL bootstrap is disabled: {response}")

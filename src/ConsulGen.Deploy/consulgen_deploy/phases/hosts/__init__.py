@@ -1,0 +1,1 @@
+"""Changes, rolls back and removes hosts, through install.sh."""

@@ -1,0 +1,172 @@
+"""Changes hosts in batches: clients, load balancers, and the servers that only need a reload.
+
+The hosts of a batch change at the same time, and must pass their health gate before the next batch starts. The first
+batches have single hosts, the canaries, so that a bad change breaks as little as possible.
+"""
+
+from collections.abc import Iterator, Sequence
+from functools import partial
+
+from ...hosts.report import Action
+from ...model.contract import Host, name_hosts
+from ...policy.facts import Facts
+from ...policy.host_actions import find_action, is_new, list_changed_checks, needs_change, needs_own_step, stays_up
+from ...policy.install_options import create_apply_options
+from ...policy.old_hosts import list_replaced_hosts
+from ...policy.selection import Selection
+from ...run.connections import Connections
+from ...run.run import Run
+from ..health.checks import list_tested_checks, read_attempts
+from ..health.outages import await_spare_instances
+from ..step import Step
+from .host_changes import change_hosts
+from .removal import decide_removal
+from .stale_nodes import decide_node_repairs
+
+
+def decide_primary_gateways(facts: Facts) -> Iterator[Step]:
+    """Changes the clients with the mesh gateways through which secondary datacenters reach the primary."""
+    return decide_batches(facts, [host for host in facts.compared_hosts if host.primary_gateway])
+
+
+def decide_client_changes(facts: Facts) -> Iterator[Step]:
+    return decide_batches(facts, [host for host in facts.compared_hosts if not host.primary_gateway])
+
+
+def decide_batches(facts: Facts, hosts: Sequence[Host]) -> Iterator[Step]:
+    hosts = [host for host in hosts if needs_change(facts, host) and not is_changed_elsewhere(facts, host)]
+    for datacenter in facts.selection.datacenters:
+        yield from decide_node_repairs(
+            facts, datacenter, [host for host in hosts if host.datacenter == datacenter and not host.is_server]
+        )
+    for batch in create_batches(facts, hosts):
+        # An old host keeps serving until just before the batch of the host that replaces it.
+        replaced = [record for host in batch for record in list_replaced_hosts(facts, host)]
+        for record in replaced:
+            if record.is_server:
+                yield from decide_removal([record])
+        yield from decide_removal([record for record in replaced if not record.is_server])
+        yield Step(partial(change_batch, hosts=batch), f"{find_verb(facts, batch)} {name_hosts(batch)}")
+
+
+def is_changed_elsewhere(facts: Facts, host: Host) -> bool:
+    """Whether an earlier phase changes this server. That matters in a preview, which hasn't executed that phase."""
+    if not facts.observed.is_available(host.datacenter):
+        return host.is_server
+    return host.is_server and needs_own_step(facts, host)
+
+
+def create_batches(facts: Facts, hosts: Sequence[Host]) -> list[list[Host]]:
+    """Returns the hosts in the batches in which they change.
+
+    Hosts on which a change has failed before come first, and the first of them alone.
+    """
+    failed = [host for host in hosts if facts.state.find_attempt(host)]
+    others = [host for host in hosts if not facts.state.find_attempt(host)]
+    batches = [failed[:1], *order_batches(facts, failed[1:]), *order_batches(facts, others)]
+    return [batch for batch in batches if batch]
+
+
+def order_batches(facts: Facts, hosts: Sequence[Host]) -> list[list[Host]]:
+    """Returns the batches from the least to the most disruptive: reloads, starts, restarts, and load balancers."""
+    staying_up = [host for host in hosts if stays_up(facts, host)]
+    reloading = [host for host in staying_up if not facts.observed.reports[host.key].restarts_proxy]
+    restarting_proxy = [host for host in staying_up if facts.observed.reports[host.key].restarts_proxy]
+    starting = [host for host in hosts if host.is_agent and find_action(facts, host) is Action.START]
+    restarting = [host for host in hosts if host.is_agent and find_action(facts, host) is Action.RESTART]
+
+    batches = []
+    for datacenter in facts.selection.datacenters:
+        batches += split_off_canaries(facts, [host for host in reloading if host.datacenter == datacenter])
+
+    # Replacing an old agent interrupts its services, like a restart. All other agents can start at once.
+    replacing = [host for host in starting if list_replaced_hosts(facts, host)]
+    batches += group_by_batch(facts.selection, replacing)
+    batches.append([host for host in starting if host not in replacing])
+
+    # The restart of a proxy interrupts a service just as the restart of its agent does.
+    batches += [[host] for host in restarting_proxy if host.is_server]
+    batches += group_by_batch(facts.selection, restarting + [host for host in restarting_proxy if not host.is_server])
+
+    balancers = [host for host in hosts if not host.is_agent]
+    batches += [[host] for host in balancers if find_action(facts, host) is not Action.START]
+    batches += [[host] for host in balancers if find_action(facts, host) is Action.START]
+    return batches
+
+
+def split_off_canaries(facts: Facts, hosts: Sequence[Host]) -> list[list[Host]]:
+    """Returns the batches of one datacenter's reloads.
+
+    One server tries the change, then one client, because their files differ. Then one host for each service whose
+    health checks change. Then all others follow at once.
+    """
+    # Servers come before clients. Within a role, a host that really reloads is a better test than one that doesn't.
+    hosts = sorted(hosts, key=lambda host: (not host.is_server, find_action(facts, host) is not Action.RELOAD))
+    first_of_role: dict[str, Host] = {}
+    for host in hosts:
+        first_of_role.setdefault(host.role, host)
+    tried = {
+        service for host in first_of_role.values() for service in list_changed_checks(facts.observed, facts.state, host)
+    }
+    canaries = []
+    others = []
+    for host in hosts:
+        services = set(list_changed_checks(facts.observed, facts.state, host))
+        if services - tried:
+            canaries.append(host)
+            tried |= services
+        elif host is not first_of_role[host.role]:
+            others.append(host)
+    return [*([host] for host in first_of_role.values()), canaries, others]
+
+
+def group_by_batch(selection: Selection, hosts: Sequence[Host]) -> list[list[Host]]:
+    """Groups the hosts by `Host.batch`. The generator has chosen these batches so that each service stays up."""
+    batches: dict[tuple[int, int], list[Host]] = {}
+    for host in hosts:
+        batches.setdefault((selection.datacenters.index(host.datacenter), host.batch), []).append(host)
+    return [batches[position] for position in sorted(batches)]
+
+
+def find_verb(facts: Facts, batch: Sequence[Host]) -> str:
+    """Returns the first word of the batch's title, such as "Restart"."""
+    if all(is_new(facts, host) for host in batch):
+        return "Add"
+    verbs = {Action.START: "Start", Action.RESTART: "Restart", Action.RELOAD: "Reload", Action.NONE: "Check"}
+    found = {verbs.get(find_action(facts, host), "Change") for host in batch}
+    return found.pop() if len(found) == 1 else "Change"
+
+
+def change_batch(run: Run, hosts: Sequence[Host]) -> None:
+    canaries = read_missing_canaries(run.connections, hosts) if len(hosts) > 1 else []
+    others = [host for host in hosts if host not in canaries]
+    for group in (canaries, others):
+        if not group:
+            continue
+        restarting = [host for host in group if find_action(run.facts, host) is Action.RESTART]
+        await_spare_instances(run.connections, group, restarting)
+        # install.sh always restarts a client that needs it. It must not restart a server, which has no quorum check
+        # here.
+        change_hosts(run, {host: create_apply_options(run.facts, host, may_restart_server=False) for host in group})
+
+
+def read_missing_canaries(connections: Connections, hosts: Sequence[Host]) -> list[Host]:
+    """Returns the hosts that must try a changed health check before the rest of their batch. Raises TimedOut.
+
+    If a service was already failing on the earlier canaries, nothing has tested its new checks yet. Each datacenter
+    needs its own test, because a service can have other checks there.
+    """
+    facts = connections.facts
+    canaries = []
+    for datacenter in facts.observed.datacenters:
+        tested = set(facts.progress.proven_checks.get(datacenter, ()))
+        agents = [host for host in hosts if host.datacenter == datacenter and host.is_agent]
+        candidates = [host for host in agents if set(list_changed_checks(facts.observed, facts.state, host)) - tested]
+        if not candidates:
+            continue
+        for host, attempt in read_attempts(connections, datacenter, candidates).items():
+            services = list_tested_checks(facts.observed, facts.state, host, attempt)
+            if services - tested:
+                canaries.append(host)
+                tested |= services
+    return canaries

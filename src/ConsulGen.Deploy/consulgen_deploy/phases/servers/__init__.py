@@ -1,0 +1,1 @@
+"""Starts, restarts and replaces servers without losing the quorum or any data."""

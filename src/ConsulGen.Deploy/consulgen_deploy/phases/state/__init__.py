@@ -1,0 +1,1 @@
+"""Keeps the deployment state up to date. model/state.py defines that state."""

@@ -1,0 +1,90 @@
+"""Refuses a change that would break a host that the run can't reach, and so can't update."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+from ..model.contract import name_hosts
+from ..model.errors import list_names
+from ..model.options import OLD_MACHINES, OUTAGE
+from ..model.state import abbreviate_accessor
+from .facts import Facts
+from .host_actions import list_changed_checks
+from .install_options import list_server_addresses
+from .leftovers import may_delete
+from .pool_refusals import list_machines_of_removed_pools
+
+
+def find_tokens_in_use(facts: Facts) -> Iterator[str]:
+    """Yields a refusal if the run would delete a token that an unreachable host may use.
+
+    An agent whose token is deleted can't update its health checks, and the catalog keeps their last status.
+    """
+    deleted = [change for change in facts.observed.list_changes() if change.accessor and may_delete(facts, change)]
+    if not deleted or OLD_MACHINES in facts.options.accept:
+        return
+    names = {abbreviate_accessor(change.accessor): change.name for change in deleted}
+    omitted = [host for host in facts.contract.hosts.values() if host.datacenter in facts.selection.omitted_datacenters]
+    unmanaged = [host for host in facts.contract.unmanaged if not host.managed]  # external.py protects external hosts.
+    candidates = [
+        host for host in (*facts.selection.hosts, *omitted, *unmanaged) if host.key not in facts.observed.reports
+    ]
+    records = [record for record in map(facts.state.find_record, candidates) if record and names.keys() & record.tokens]
+    if records:
+        tokens = sorted({names[token] for record in records for token in record.tokens if token in names})
+        yield (
+            f"This run can't reach {name_hosts(records)}, and would delete the token "
+            f"{list_names(tokens)}, which may still be in use there. Make the hosts reachable, or remove them from "
+            f"the inventory. To delete the tokens anyway, add {facts.options.format_accept(OLD_MACHINES)}."
+        )
+    machines = list_machines_of_removed_pools(facts)
+    if machines:
+        yield (
+            f"The inventory no longer has the pool of {list_names(machines, 3)}, and this run would delete the token "
+            f"{list_names(names.values())}. Keep the pool until its machines have retired. To go on anyway, add "
+            f"{facts.options.format_accept(OLD_MACHINES)}."
+        )
+
+
+def find_stranded_hosts(facts: Facts) -> Iterator[str]:
+    """Yields a refusal if the run would remove the last server that an unreachable host knows.
+
+    An unreachable host keeps its old firewall rules and fences, so it needs one of the servers that both allow.
+    """
+    if facts.selection.is_limited or OLD_MACHINES in facts.options.accept:
+        return
+    leaving = {record.address for record in facts.old_hosts if record.is_server and record.node_id}
+    names = []
+    for host in (host for host in facts.selection.hosts if host.is_agent and host.key not in facts.observed.reports):
+        record = facts.state.find_record(host)
+        if record is None or not (record.servers or record.fenced):
+            continue
+        staying = set(list_server_addresses(facts.contract, host.datacenter))
+        admitted = set(record.servers) if record.servers else leaving | staying  # Without a firewall, it admits all.
+        known = admitted - set(record.fenced)
+        if known & leaving and known.isdisjoint(staying):
+            names.append(host.name)
+    if names:
+        yield (
+            f"This run can't reach {list_names(names)}, and would remove the last server that the firewall and the "
+            "fences there allow. Make the hosts reachable. To go on anyway, add "
+            f"{facts.options.format_accept(OLD_MACHINES)}."
+        )
+
+
+def find_unseen_attempts(facts: Facts) -> Iterator[str]:
+    """Yields a refusal if changed health checks may have broken an unreachable host, and others would get them next."""
+    if OUTAGE in facts.options.accept:
+        return
+    for host in facts.selection.hosts:
+        attempt = facts.state.find_attempt(host)
+        record = facts.state.find_record(host)
+        if host.key in facts.observed.reports or not attempt or attempt.is_rolled_back or not (record and record.hash):
+            continue
+        others = [other for other in facts.compared_hosts if other.datacenter == host.datacenter]
+        changing = {name for other in others for name in list_changed_checks(facts.observed, facts.state, other)}
+        if attempt.select_healthy(list_changed_checks(facts.observed, facts.state, host)) & changing:
+            yield (
+                f"An earlier run has changed the health checks of {host.name}, and hasn't seen them pass. Make that "
+                f"host reachable. To change others anyway, add {facts.options.format_accept(OUTAGE)}."
+            )
