@@ -24,7 +24,7 @@ internal sealed class DatacenterReader(ClusterReader.Entry entry, string name)
     private readonly ApiClient _client = entry.Client;
     private readonly bool _isLocal = name == entry.Self.Datacenter;
     private readonly string _datacenterQuery = "?dc=" + Uri.EscapeDataString(name);
-    private readonly Recheck _recheck = new(entry.Context, entry.Self.MemberCount);
+    private readonly Recheck _recheck = new(entry.Context.Clock, entry.Self.MemberCount);
     private string _query = "";
     private bool _hasLeader;
     private CatalogComparison _catalog = null!;

@@ -3,7 +3,7 @@ namespace ConsulGen.Client;
 /// <summary>
 /// Tells a persistent problem from a change that is under way, by asking again while the problem remains.
 /// </summary>
-internal sealed class Recheck(ClientContext context, int members)
+internal sealed class Recheck(TimeProvider clock, int members)
 {
     /// <summary>
     /// In seconds. A new agent syncs within 3 seconds. Consul adds 3 seconds each time that the number of members
@@ -18,7 +18,7 @@ internal sealed class Recheck(ClientContext context, int members)
         var persistent = problems.ToList();
         foreach (var seconds in _pauses.TakeWhile(_ => persistent.Count > 0))
         {
-            await Task.Delay(TimeSpan.FromSeconds(seconds), context.Clock);
+            await Task.Delay(TimeSpan.FromSeconds(seconds), clock);
             persistent = [.. persistent.Intersect(await findProblems())];
         }
 

@@ -1,15 +1,28 @@
 # Sends requests to the local agent with the command `consul`, and implements the subcommand ping.
 #
-# Globals read: installed (the record of the last run), binary, config_dir
+# Globals read: binary, config_dir
+
+declare -A agent_api=() # how to reach the running agent: the keys api, ca, cert, key and binary of install.conf
+
+# Usage: select_agent_api MAP
+# Takes agent_api from the settings that the agent runs with: those of the record, until it has loaded new files.
+select_agent_api() {
+    local -n api_settings=$1
+    local key
+    for key in api ca cert key binary; do
+        agent_api[$key]=${api_settings[$key]-}
+    done
+}
 
 # Usage: [CONSUL_HTTP_TOKEN=TOKEN] call_agent SECONDS ARGUMENT...
 # Runs `consul ARGUMENT...` against the agent, and prints its output and its errors. Returns 124 after the timeout.
 call_agent() {
-    local ca=CONSUL_CACERT
-    [[ ${installed[api]-} && -x $binary ]] || return 1
-    if [[ -d ${installed[ca]-} ]]; then ca=CONSUL_CAPATH; fi
-    env CONSUL_HTTP_ADDR="${installed[api]}" "$ca=${installed[ca]-}" CONSUL_CLIENT_CERT="${installed[cert]-}" \
-        CONSUL_CLIENT_KEY="${installed[key]-}" timeout "$1" "$binary" "${@:2}" 2>&1
+    local seconds=$1 program=$binary ca_variable=CONSUL_CACERT
+    if [[ ! -x $program ]]; then program=${agent_api[binary]-}; fi # The change may move the binary.
+    [[ ${agent_api[api]-} && -x $program ]] || return 1
+    if [[ -d ${agent_api[ca]} ]]; then ca_variable=CONSUL_CAPATH; fi
+    env CONSUL_HTTP_ADDR="${agent_api[api]}" "$ca_variable=${agent_api[ca]}" CONSUL_CLIENT_CERT="${agent_api[cert]}" \
+        CONSUL_CLIENT_KEY="${agent_api[key]}" timeout "$seconds" "$program" "${@:2}" 2>&1
 }
 
 # Prints the token with which the agent updates the catalog, or nothing if its installed files have none.

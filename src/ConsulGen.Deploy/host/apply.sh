@@ -1,12 +1,13 @@
 # The subcommands check and apply. Both compare the host with install.conf and report the differences.
-# apply then makes the changes, unless they need a restart that it may not do now.
+# apply then makes the changes, unless they need a restart or reload that it may not do now.
 #
-# Globals read: conf (install.conf), option (the command line), process (PID:START_TIME of the running service),
-#   root (the path prefix of an image), changed_files, data_dir, has_service_manager, holds_restart_lock,
-#   interrupts_proxy, old_record_file, problems, removed_files, required_action, role
+# Globals read: conf (install.conf), obstacle (why the host must wait), option (the command line),
+#   process (PID:START_TIME of the running service), root (the path prefix of an image), changed_checks, changed_files,
+#   data_dir, has_service_manager, interrupts_proxy, old_record_file, problems, removed_files, required_action, role
 
 planned_action='' # what this run does with the service: start, reload, restart, or nothing
 pending_action='' # what the service needs, but this run may not do. The host then keeps its old files.
+interruption=''   # how the change can interrupt services: restart, proxy or reload, which safety.sh explains
 has_differences=''
 foreign_paths=() # files that ConsulGen didn't write, but that Consul or systemd merges with ours
 
@@ -46,11 +47,14 @@ run_apply() {
     if restarts_only_when_safe; then postpone_unless_safe; fi
     if [[ $pending_action ]]; then
         report_pending_change
+        install_only_renewed_certificates
         exit $EXIT_PENDING
     fi
+    # A tool can have replaced the export while this run waited for a lock or rolled back.
+    if [[ $has_differences && ${conf[is_export]-} ]]; then verify_export; fi
     report_differences "$is_preview"
     if [[ $has_differences ]]; then apply_changes "$planned_action"; fi
-    if [[ $holds_restart_lock ]]; then release_lock_or_warn; fi
+    release_lock_if_held
     require_working_proxies
     if [[ ${conf[pool]-} ]]; then enable_extra_units_in_image; fi
     prove_or_report_backup "$is_preview"
@@ -94,15 +98,24 @@ plan_and_validate_change() {
     fi
 }
 
-# For --restart-when-safe: takes the restart lock if the change needs it, or else sets pending_action.
+# For --restart-when-safe: if the change can interrupt something, takes the restart lock, or else sets pending_action.
 postpone_unless_safe() {
-    [[ $planned_action == restart || ($process && $interrupts_proxy) ]] || return 0
-    if acquire_lock_if_safe "$planned_action"; then
-        verify_export # A tool can have replaced the export while this run waited.
+    [[ $process ]] || return 0
+    if [[ $planned_action ]]; then compare_checks; fi
+    if [[ $planned_action == restart ]]; then
+        interruption=restart
+    elif [[ $interrupts_proxy ]]; then
+        interruption=proxy
+    elif ((${#changed_checks[@]} > 0)); then
+        interruption=reload
     else
-        warn "$(describe_obstacle)"
-        pending_action=restart
+        return 0
     fi
+    if may_begin_change $interruption; then return 0; fi
+    pending_action=restart
+    if [[ $interruption == reload ]]; then pending_action=reload; fi
+    warn "a $pending_action isn't safe now: $obstacle. Try again later. To $pending_action anyway, use --restart."
+    release_lock_if_held
 }
 
 report_pending_change() {

@@ -1,12 +1,12 @@
 # Changes the host: installs the files that compare.sh has found to differ, and starts, reloads or restarts the service.
 # The old files are saved in undo_archive first. If the script exits while that archive exists, it rolls back.
 #
-# Globals read: attributes_of (the wanted MODE UID GID), conf (install.conf), host_dir (the files to install),
-#   installed (the record of the last run), obstacle (why the host must wait), option (the command line),
-#   process (PID:START_TIME of the running service), root (the path prefix of an image),
-#   stale_units (the units to restart), changed_files, config_dir, data_dir, has_saved_tokens, has_service_manager,
-#   holds_restart_lock, kind_of, old_data_dir, old_service, old_service_manager, removed_files, running_version,
-#   service, service_manager, source_of, state_dir, undo_archive, unit, version, work_dir
+# Globals read: attributes_of (the wanted MODE UID GID), conf (install.conf), installed (the record of the last run),
+#   obstacle (why the host must wait), option (the command line), process (PID:START_TIME of the running service),
+#   root (the path prefix of an image), stale_units (the units to restart), changed_files, config_dir, data_dir,
+#   export_conf, has_saved_tokens, has_service_manager, holds_restart_lock, interruption, kind_of, old_data_dir,
+#   old_service, old_service_manager, removed_files, running_version, service, service_manager, source_of, state_dir,
+#   undo_archive, unit, version, work_dir
 # Globals set: upgraded_from
 
 # What Consul keeps in its data_dir. The directory can contain other things too.
@@ -29,10 +29,11 @@ apply_changes() {
         disable_rollback_if_upgrading
         activate_new_files "$action" "$started_at"
     fi
+    select_agent_api conf
     if [[ $has_service_manager ]]; then restart_stale_proxies; fi
-    if [[ $holds_restart_lock ]]; then
+    if [[ $holds_restart_lock ]]; then # Only --restart-when-safe takes that lock.
         require_recovered_proxies
-        await_recovery "$host_dir/install.conf" || fail_change "$service has restarted, but $obstacle"
+        await_recovery "$interruption" "${export_conf[checks]-}" || fail_change "after the change, $obstacle"
     fi
     commit_change
 }

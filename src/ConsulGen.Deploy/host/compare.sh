@@ -6,8 +6,8 @@
 #
 # Globals read: attributes_of (the wanted MODE UID GID), conf (install.conf),
 #   process (PID:START_TIME of the running service), root (the path prefix of an image), config_dir, data_dir,
-#   effect_of, has_service_manager, kind_of, old_service_manager, role, secrets, secrets_conf, service, source_of,
-#   subcommand, undo_archive, wanted_paths
+#   effect_of, export_conf, has_service_manager, kind_of, old_service_manager, role, secrets, secrets_conf, service,
+#   source_of, subcommand, undo_archive, wanted_paths
 # Globals set: installed (the record of the last run), is_occupied (another agent has the unit),
 #   new_headers (files in which only a comment changes), option (the command line), stale_units (the units to restart),
 #   changed_directories, changed_files, drift, has_saved_tokens, is_takeover, old_data_dir, old_record_file,
@@ -64,13 +64,17 @@ compare_host() {
 
 # An outdated record is a difference too, so that apply writes a new one.
 compare_record() {
-    local cluster_id=${secrets_conf[cluster_id]-} lineage=${secrets_conf[lineage]-}
+    local cluster_id=${secrets_conf[cluster_id]-}
     if [[ ${installed[node]-} && $cluster_id && ${installed[cluster_id]-} != "$cluster_id" ]]; then
         add_problem "the cluster's ID isn't recorded"
-    elif [[ ! ${installed[node]-} && ! ${changed_files[*]} ]]; then
+    elif [[ ${changed_files[*]} ]]; then
+        return 0 # The change writes a new record anyway.
+    elif [[ ! ${installed[node]-} ]]; then
         add_problem "the files aren't recorded"
-    elif [[ ${conf[is_export]-} && ! ${changed_files[*]} && ${installed[lineage]-} != "$lineage" ]]; then
+    elif [[ ${conf[is_export]-} && ${installed[lineage]-} != "${secrets_conf[lineage]-}" ]]; then
         add_problem "the age of the secrets isn't recorded"
+    elif [[ ${conf[is_export]-} && ! ${removed_files[*]} && ${installed[checks]-} != "${export_conf[checks]-}" ]]; then
+        add_problem "the health checks aren't recorded"
     fi
 }
 

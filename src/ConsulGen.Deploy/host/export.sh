@@ -7,7 +7,13 @@
 #   secret=SHA256|unknown PATH    a file with a secret. The checksum leaves out the line feed at its end.
 #   valid=FROM UNTIL REFERENCE    the dates of a certificate, such as 2027-01-31T12:00:00Z
 #   is_complete=yes               the last line
-# restart_lock.sh describes the other keys.
+# The other keys are for --restart-when-safe:
+#   node_name=NAME                the agent's name in Consul
+#   lock=KEY, other_lock=KEY      the restart lock of the agent's role, and that of the other role
+#   voters=NUMBER, votes=yes      how many voters the datacenter should have, and whether the agent is one
+#   service=NAME                  each service of the agent
+#   replicated_service=NAME       each of those that the inventory also gives to another host of the datacenter
+#   checks=HASH SECONDS [NAME]    the health checks of a service, which health.sh explains
 #
 # Globals read: conf (install.conf), host_dir (the files to install), installed (the record of the last run),
 #   option (the command line), process (PID:START_TIME of the running service), changed_files, export_conf,
@@ -172,6 +178,7 @@ refuse_failed_export() {
     [[ ${conf[is_export]-} && ! ${option[force]-} ]] || return 0
     read_settings "$state_dir/$unit.failed" failed
     if [[ ${failed[export]-} == "$export_checksum" ]]; then
+        install_only_renewed_certificates
         fail "this export has failed before, and was rolled back: ${failed[cause]-}
 Fix the inventory, and export again. To try the same files again, add --force."
     fi

@@ -1,8 +1,8 @@
 # The entry point: does what all subcommands need, and then calls the function run_SUBCOMMAND.
 #
 # Globals read: option (the command line), root (the path prefix of an image), subcommand, undo_archive, write_error
-# Globals set: conf (install.conf), host_dir (the files to install), binary, config_dir, data_dir, export_conf, node,
-#   role, secrets_conf, service, service_manager, unit, version
+# Globals set: conf (install.conf), host_dir (the files to install), binary, cluster_token, config_dir, data_dir,
+#   export_conf, node, role, secrets_conf, service, service_manager, unit, version
 
 main() {
     exec 3>&2 # Messages go to descriptor 3, because begin_run redirects the stderr of other programs into a file.
@@ -26,6 +26,7 @@ main() {
     detect_service_manager
     check_requirements
     begin_run
+    if restarts_only_when_safe; then cluster_token=$(read_newest_agent_token); fi
     if [[ -e $undo_archive && ! $write_error && $subcommand != @(check|proxies) && ! ${option[dry-run]-} ]]; then
         roll_back_interrupted_run
     fi
@@ -33,6 +34,7 @@ main() {
     read_record
     refuse_other_cluster
     refuse_wrong_machine
+    select_agent_api installed
     if [[ $write_error ]]; then
         run_without_disk
     else

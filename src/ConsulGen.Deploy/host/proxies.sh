@@ -3,8 +3,8 @@
 # install.conf has a line proxy=UNIT ADMIN_PORT [PORT,...] SERVICE_ID for each proxy. read_proxy_status in envoy.sh puts
 # a proxy's state into envoy[state], and the ports that it has failed to open into envoy[missing].
 #
-# Globals read: conf (install.conf), installed (the record of the last run), data_dir, envoy, has_service_manager,
-#   record_file
+# Globals read: conf (install.conf), installed (the record of the last run), obstacle (why the host must wait),
+#   data_dir, envoy, has_service_manager, holds_restart_lock, record_file, service
 # Globals set: stale_units (the units to restart)
 
 readonly DRAIN_REASON='consulgen restarts the proxy'
@@ -77,9 +77,8 @@ read_maintenance_check() {
 }
 
 # Usage: set_proxy_maintenance SERVICE_ID OPTION...
-# Runs `consul maint` with these options. The agent already has its new files, so the API's address comes from conf.
+# Runs `consul maint` with these options.
 set_proxy_maintenance() {
-    local -A installed=([api]=${conf[api]} [ca]=${conf[ca]-} [cert]=${conf[cert]-} [key]=${conf[key]-})
     CONSUL_HTTP_TOKEN=$(read_installed_agent_token) call_agent 20 maint "-service=$1" "${@:2}"
 }
 
@@ -97,10 +96,18 @@ restart_stale_proxies() {
     while read -r name admin_port ports id; do
         [[ $name ]] || continue
         if [[ ${stale_units[$name]-} ]]; then
+            if [[ $holds_restart_lock && ${working_proxies[$name]-} ]]; then require_safe_proxy_restart "$name"; fi
             drain_and_restart_proxy "$name" "$admin_port" "$ports" "$id"
         fi
         end_proxy_maintenance "$id"
     done <<<"${conf[proxy]-}"
+}
+
+# For --restart-when-safe. The cluster can have changed since the check at the start of the change.
+require_safe_proxy_restart() {
+    local name=$1
+    retry "$RESTART_GRACE_SECONDS" reaches_leader || fail_change "$service has its new files, but $obstacle"
+    may_interrupt proxy || fail "a restart of $name isn't safe now: $obstacle. Try again later." "$EXIT_PENDING"
 }
 
 drain_and_restart_proxy() {
@@ -134,6 +141,7 @@ reopen_listeners_after_rollback() {
     local name admin_port ports id
     local -A conf=() # The functions below must see the restored settings, and not those of install.conf.
     read_settings "$record_file" conf
+    select_agent_api conf
     [[ $has_service_manager && ${conf[proxy]-} ]] || return 0
     sleep $PROXY_UPDATE_SECONDS
     while read -r name admin_port ports id; do

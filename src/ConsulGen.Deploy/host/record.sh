@@ -2,8 +2,8 @@
 # installed. Later runs use it to find files to remove, to decide on a restart, and to refuse another host's files.
 #
 # Globals read: conf (install.conf), option (the command line), process (PID:START_TIME of the running service),
-#   root (the path prefix of an image), binary, data_dir, effect_of, kind_of, node, record_file, role, secrets_conf,
-#   source_of, state_dir, subcommand, unit, version, wanted_paths, work_dir
+#   root (the path prefix of an image), binary, data_dir, effect_of, export_conf, kind_of, node, record_file, role,
+#   secrets_conf, state_dir, subcommand, unit, version, wanted_paths, work_dir
 # Globals set: installed (the record of the last run), binary_checksum, old_data_dir, old_record_file, old_service,
 #   old_service_manager, service, service_manager
 
@@ -125,6 +125,7 @@ print_recorded_settings() {
     done
     echo "has_gossip_key=${conf[gossip_key]+1}${conf[gossip_secret]+1}"
     echo "cluster_id=${secrets_conf[cluster_id]-${installed[cluster_id]-}}"
+    print_setting checks "${export_conf[checks]-}"
     print_setting lineage "${secrets_conf[lineage]-}"
 }
 
@@ -147,7 +148,7 @@ print_recorded_paths() {
             parent) echo "parent=$path" ;;
             file | secret_file | generated) echo "file=${effect_of[$path]} $path" ;;
         esac
-        if [[ ${kind_of[$path]} == file ]]; then public_files+=("${source_of[$path]}"); fi
+        if [[ ${kind_of[$path]} == file ]]; then public_files+=("$root$path"); fi
     done
     if [[ ${public_files[*]} ]]; then
         sha256sum -- "${public_files[@]}" | sed 's/ .*//; s/^/checksum=/'

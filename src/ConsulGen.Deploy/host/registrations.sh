@@ -1,7 +1,7 @@
 # Lists the services and checks that applications have registered through the agent's API, which no inventory shows.
 # The agent saves each as a JSON file in its data_dir, so reading them needs neither a token nor a running agent.
 #
-# Globals read: root (the path prefix of an image), old_data_dir
+# Globals read: root (the path prefix of an image), data_dir, old_data_dir
 
 report_registrations() {
     report_each registered "$(list_registration_tokens)"
@@ -45,5 +45,16 @@ list_registered_checks() {
         if [[ $text =~ \"CheckID\":\"([[:alnum:]:._@ -]+)\".*\"Type\":\"([a-z2_]+)\" ]]; then
             echo "${BASH_REMATCH[2]} ${BASH_REMATCH[1]}"
         fi
+    done
+}
+
+# Prints "SECONDS [SERVICE]" for each check with an interval: that interval, plus Consul's default timeout.
+list_registered_check_seconds() {
+    local path text seconds default_timeout=10 nanoseconds_per_second=1000000000
+    for path in "$root$data_dir"/checks/*; do
+        read_text "$path" text
+        [[ $text =~ \"Interval\":([1-9][0-9]*) ]] || continue
+        seconds=$((BASH_REMATCH[1] / nanoseconds_per_second + default_timeout))
+        if [[ $text =~ \"ServiceName\":\"([[:alnum:]:._@-]*)\" ]]; then echo "$seconds ${BASH_REMATCH[1]}"; fi
     done
 }

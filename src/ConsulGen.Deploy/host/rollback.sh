@@ -3,10 +3,10 @@
 #
 # undo_notes has the state from before the change, and under new_ keys what the change has added (see undo.sh).
 #
-# Globals read: conf (install.conf), installed (the record of the last run),
+# Globals read: conf (install.conf), installed (the record of the last run), obstacle (why the host must wait),
 #   process (PID:START_TIME of the running service), root (the path prefix of an image), binary, data_dir,
-#   has_service_manager, holds_restart_lock, record_file, service, state_dir, undo_archive, undo_notes, unit, version,
-#   work_dir
+#   has_service_manager, healthy_before, is_interrupting, record_file, service, state_dir, undo_archive, undo_notes,
+#   unit, version, work_dir
 
 # The subcommand rollback uses the undo archive that `apply --keep-rollback` has kept as UNIT.rollback.
 run_rollback() {
@@ -24,23 +24,48 @@ run_rollback() {
     report_summary 'rolled back'
 }
 
-# Rolls back the change of an earlier run that has left its undo archive behind.
+# Rolls back the change of this run, while the script exits. Subshells keep a failure from skipping the cleanup.
+roll_back_failed_change() {
+    read_undo_notes
+    if restarts_only_when_safe && ! may_roll_back; then
+        warn "the new files stay, because $(describe_unsafe_rollback)"
+        return 0
+    fi
+    select_agent_api installed
+    if (roll_back); then
+        warn 'the old files are back'
+        (reopen_listeners_after_rollback)
+    fi
+    if restarts_only_when_safe; then await_recovery_after_rollback; fi
+}
+
+# Rolls back the change of an earlier run that was killed, or whose rollback wasn't safe.
 roll_back_interrupted_run() {
+    # These are local, because the run reads the record and the process again after the rollback.
     local process=''
     local -A installed=()
     if ! is_undo_archive_usable; then
         rm -f "$undo_archive"
-        return
+        return 0
     fi
-    read_settings "$record_file" installed
-    if restarts_only_when_safe && [[ $has_service_manager && ${installed[node]-} ]]; then
-        read_process
+    read_settings "${undo_notes[record]-$record_file}" installed
+    if restarts_only_when_safe; then
+        restore_safety_state
+        may_roll_back || fail "the last run didn't finish, and $(describe_unsafe_rollback)" "$EXIT_PENDING"
+        # If that run has noted no healthy services, those that are healthy now must come back.
+        if [[ $is_interrupting && ! ${healthy_before[*]} ]]; then note_health_before_change || true; fi
     fi
-    if [[ $process ]]; then # A rollback restarts the agent too.
-        acquire_lock_if_safe restart || fail "the last run was interrupted, and $(describe_obstacle)" $EXIT_PENDING
-    fi
+    select_agent_api installed
     roll_back || true
-    if [[ $holds_restart_lock ]]; then release_lock_after_rollback; fi
+    if restarts_only_when_safe; then await_recovery_after_rollback; fi
+}
+
+describe_unsafe_rollback() {
+    echo "a rollback isn't safe now: $obstacle. The next run tries again. To roll back anyway, use --restart."
+}
+
+must_stop_to_restore_data() {
+    [[ ${undo_notes[data_dir]} != "${undo_notes[new_data_dir]}" || ${undo_notes[keyring]} == reset ]]
 }
 
 # Returns false if a power cut has damaged the archive. It also does if a server has since started with a new minor
@@ -76,7 +101,7 @@ stop_new_service_if_required() {
     local earlier_service=${undo_notes[service_manager]}/${undo_notes[service]}
     if [[ ! ${undo_notes[process]} || $earlier_service != "$service_manager/$service" ]]; then
         control_service disable &>/dev/null || true
-    elif [[ ${undo_notes[data_dir]} != "${undo_notes[new_data_dir]}" || ${undo_notes[keyring]} == reset ]]; then
+    elif must_stop_to_restore_data; then
         control_service stop &>/dev/null || true
     elif [[ $service_manager == commands ]] && read_process && [[ $process != "${undo_notes[process]}" ]]; then
         # The user's service manager may keep restarting a failed agent, even when only half of the files are back.

@@ -1,8 +1,8 @@
 # Starts and ends a run: locks the script's state directory, so that only one install.sh works on a machine, and cleans
 # up when the script exits. If a change is unfinished at that point, the cleanup rolls it back.
 #
-# Globals read: installed (the record of the last run), root (the path prefix of an image), has_saved_undo,
-#   holds_restart_lock, subcommand, unit, upgraded_from
+# Globals read: installed (the record of the last run), root (the path prefix of an image), has_saved_undo, subcommand,
+#   unit, upgraded_from
 # Globals set: old_record_file, record_file, state_dir, undo_archive, work_dir
 
 # Locks the state directory, creates work_dir, and makes end_run run at exit. Sets write_error if the disk refuses that.
@@ -43,7 +43,7 @@ print_collected_errors() {
     : >"$work_dir/errors"
 }
 
-# Runs at exit. The rollback runs in a subshell, so that its own failure doesn't skip the cleanup.
+# Runs at exit. A server's upgrade can't be rolled back, so if one has failed, this only says what the user can do.
 end_run() {
     local exit_code=$1
     local old_version=${upgraded_from:-${installed[unfinished_upgrade_from]-}}
@@ -51,11 +51,9 @@ end_run() {
     trap - EXIT
     trap '' HUP INT TERM PIPE
     print_collected_errors
-    if [[ -e $undo_archive && $has_saved_undo ]] && (roll_back); then
-        warn 'the old files are back'
-        (reopen_listeners_after_rollback)
-    fi
-    if [[ $holds_restart_lock ]]; then release_lock_after_rollback; fi
+    if [[ -e $undo_archive && $has_saved_undo ]]; then roll_back_failed_change; fi
+    if [[ $upgraded_from ]]; then abandon_lock 'the upgrade has failed'; fi
+    release_lock_if_held
     if [[ $exit_code != 0 && $subcommand == apply && $old_version ]]; then
         warn "$(describe_irreversible_upgrade "$old_version")"
     fi

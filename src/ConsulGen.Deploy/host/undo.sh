@@ -8,13 +8,18 @@
 #   admit, keyring             the options of the run
 #   new_file, new_directory, new_unit   each thing that the change adds, and a rollback removes
 #   old_unit                   each existing unit that the change restarts, and a rollback restarts again
+#   api, ca, cert, key, binary   how to reach the agent once it runs with the new files
+#   holds_lock, interrupts_proxy, healthy_service, changed_check   what --restart-when-safe knew before the change
 #
 # Globals read: conf (install.conf), installed (the record of the last run), option (the command line),
 #   process (PID:START_TIME of the running service), root (the path prefix of an image),
 #   stale_units (the units to restart), changed_directories, changed_files, data_dir, has_saved_tokens,
-#   has_service_manager, kind_of, old_data_dir, old_record_file, old_service, old_service_manager, record_file,
-#   removed_files, running_version, service, service_manager, state_dir, undo_archive, unit, wanted_paths, work_dir
-# Globals set: has_saved_undo
+#   has_service_manager, healthy_before, interrupts_proxy, kind_of, old_data_dir, old_record_file, old_service,
+#   old_service_manager, record_file, removed_files, running_version, service, service_manager, state_dir, undo_archive,
+#   unit, wanted_paths, work_dir
+# Globals set: changed_checks, has_saved_undo, holds_restart_lock
+
+declare -A undo_notes=() # what read_undo_notes has read
 
 # Paths in the archive start with "./", and are relative to root.
 save_undo_archive() {
@@ -33,6 +38,7 @@ save_undo_archive() {
         archived+=(".$STATE_DIR/$unit.new/keyring")
     fi
     print_undo_notes >"$root$notes"
+    print_safety_state >>"$root$notes"
     for path in "${affected[@]}"; do
         if [[ -e $root$path || -L $root$path ]]; then
             archived+=(".$path")
@@ -69,7 +75,29 @@ print_undo_notes() {
     done
 }
 
-declare -A undo_notes=()
+# With these notes, a later run with --restart-when-safe can roll back as carefully as this one.
+print_safety_state() {
+    local key name
+    for key in api ca cert key binary; do
+        echo "$key=${conf[$key]-}"
+    done
+    printf '%s\n' "holds_lock=$holds_restart_lock" "interrupts_proxy=$interrupts_proxy"
+    for name in "${healthy_before[@]}"; do
+        echo "healthy_service=$name"
+    done
+    for name in "${!changed_checks[@]}"; do
+        echo "changed_check=${changed_checks[$name]} $name"
+    done
+}
+
+restore_safety_state() {
+    local seconds name
+    holds_restart_lock=${undo_notes[holds_lock]-}
+    if [[ ${undo_notes[healthy_service]-} ]]; then mapfile -t healthy_before <<<"${undo_notes[healthy_service]}"; fi
+    while read -r seconds name; do
+        if [[ $name ]]; then changed_checks[$name]=$seconds; fi
+    done <<<"${undo_notes[changed_check]-}"
+}
 
 read_undo_notes() {
     undo_notes=()

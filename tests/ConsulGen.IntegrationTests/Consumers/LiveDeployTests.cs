@@ -81,9 +81,11 @@ public sealed class LiveDeployTests(ITestOutputHelper log)
     public void the_jobs_of_the_guides_replace_secrets(string version, string scenario) =>
         Run(scenario, version, inventoryName: "years");
 
-    [ConditionalTheory(Needs.Lab, "puppet", "dig")]
-    [ConsulSince("1.21.4")]
-    public void hosts_that_pull_take_turns(string version) => Run("puppet", version, inventoryName: "puppet");
+    [ConditionalTheory(Needs.Lab, "puppet", "dig", "openssl")]
+    [ConsulSince("1.21.4", "puppet")]
+    [ConsulSince("1.21.4", "pull")]
+    public void hosts_that_pull_cause_no_outage(string version, string scenario) =>
+        Run(scenario, version, inventoryName: "puppet");
 
     [ConditionalTheory(Needs.Lab, "runsvdir")]
     [ConsulSince("1.21.4")]

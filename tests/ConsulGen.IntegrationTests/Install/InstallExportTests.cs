@@ -110,6 +110,54 @@ public sealed class InstallExportTests : SecretsFixture
         AssertRefused("second", error);
     }
 
+    [ConditionalFact(Needs.LinuxHost, "gzip")]
+    public void only_the_owner_can_read_the_archives_that_the_guide_packs()
+    {
+        Export("export");
+        var blocks = File.ReadAllText(Repository.PathOf("docs/own-tools.md")).Split("```");
+        var commands = blocks.Single(block => block.Contains("mkdir packed", StringComparison.Ordinal))["sh".Length..];
+
+        var ran = Run.Program("bash", ["-ec", "umask 022" + commands], directory: Scratch.Path);
+
+        Assert.Equal((0, ""), (ran.ExitCode, ran.Error));
+        var mode = File.GetUnixFileMode(Scratch["packed/server1.tgz"]);
+        Assert.Equal(UnixFileMode.UserRead | UnixFileMode.UserWrite, mode);
+    }
+
+    /// <summary>With <c>--restart-when-safe</c>, a reload takes the lock if one of these lines is new.</summary>
+    [ConditionalTheory(Needs.LinuxHost)]
+    [InlineData("localhost:80", "localhost:81", "web")]
+    [InlineData("id: a", "id: b", "web")]
+    [InlineData("port: 21000", "port: 21001", "web-sidecar-proxy")]
+    [InlineData("tags: [old]", "tags: [new]", "")]
+    public void an_export_shows_whose_checks_have_changed(string old, string next, string services)
+    {
+        const string WithService = """
+            consul: { version: 1.21.4 }
+            agent: { data_dir: /opt/consul, connect: { enabled: true }, ports: { grpc: 8502 } }
+            services:
+              web:
+                id: a
+                port: 80
+                tags: [old]
+                check: { tcp: "localhost:80", interval: 5s }
+                connect: { sidecar_service: { port: 21000 } }
+            datacenters: { dc1: { servers: { hosts: { server1: { address: 10.0.0.1 } } } } }
+            """;
+
+        var changed = ListChecks(Edit(WithService, old, next)).Except(ListChecks(WithService));
+
+        Assert.Equal(services, string.Join(' ', changed.Select(line => line.Split(' ')[^1])));
+
+        IEnumerable<string> ListChecks(string inventory)
+        {
+            Scratch.Write(InventoryFile, inventory);
+            Export("second");
+            return File.ReadAllLines(Scratch["second/server1/export.conf"])
+                .Where(line => line.StartsWith("checks=", StringComparison.Ordinal));
+        }
+    }
+
     private void Export(string name)
     {
         var context = new CliContext(TextReader.Null, TextWriter.Null, TextWriter.Null) { Clock = new Clock(Now) };

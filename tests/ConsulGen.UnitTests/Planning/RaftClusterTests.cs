@@ -2,6 +2,8 @@ namespace ConsulGen.Tests.Planning;
 
 public class RaftClusterTests
 {
+    public static TheoryData<string> QuorumCases => [.. CaseTable.ReadRows("quorum")];
+
     [Theory]
     [InlineData(1, 1, 0)]
     [InlineData(2, 2, 0)]
@@ -47,11 +49,24 @@ public class RaftClusterTests
     }
 
     [Theory]
-    [InlineData(1, false)]
-    [InlineData(2, false)]
-    [InlineData(3, true)]
-    public void a_restart_keeps_the_quorum_only_with_three_voters(int voters, bool keeps) =>
-        Assert.Equal(keeps, Of(voters).Stop("1").HasQuorum);
+    [MemberData(nameof(QuorumCases))]
+    public void a_server_stops_or_leaves_as_the_shared_table_says(string row)
+    {
+        if (row.Split('\t') is not [var act, _, var server, var healthy, var down, var answer, var except, _])
+            throw new FormatException(row);
+        var cluster = Of(CaseTable.ParseNumber(healthy) + CaseTable.ParseNumber(down));
+        foreach (var name in cluster.Servers.Keys.Take(CaseTable.ParseNumber(down)))
+            cluster = cluster.Stop(name);
+        cluster = cluster.Join("own");
+        if (server != "non-voter")
+            cluster = cluster.Promote("own");
+        if (server == "down")
+            cluster = cluster.Stop("own");
+
+        var without = act == "stop" ? cluster.Stop("own") : cluster.Leave("own");
+
+        Assert.Equal(answer == (except == "plan" ? "no" : "yes"), without.HasQuorum);
+    }
 
     private static RaftCluster Of(int voters) =>
         Enumerable

@@ -55,7 +55,7 @@ fails "permission denied, open '/etc/key'" apply --changed
 [[ $(proxy_of gw1 out) == "$before" ]]
 on gw1 chmod 644 /etc/key
 
-title 'an export restarts a proxy only in its turn, and fails if a listener is missing'
+title 'an export restarts a proxy only with the restart lock, and fails if a listener is missing'
 install_export() { # OPTION...
     consulgen export "$INVENTORY" db1 -o "$HOME/export" --secrets "$HOME/secrets"
     tar -C "$HOME/export" -c db1 | on db1 tar -x
@@ -65,7 +65,7 @@ edit 's/local_bind_port: 80/local_bind_port: 8088/'
 fails "a restart isn't safe now" install_export --restart-when-safe # Only external hosts may take the lock.
 reaches db1 127.0.0.1/80
 
-title 'in its turn, it rolls back before the next host can lose that listener too'
+title 'with the lock, it rolls back before the next host can lose that listener too'
 policy=$(api server1 acl/policy -X PUT \
     -d '{"Name": "lock", "Rules": "key_prefix \"consulgen/restart/\" { policy = \"write\" }"}' | jq -r .ID)
 token=$(api server1 acl/tokens | jq '.[] | select(.Description | startswith("dc1.db1.agent"))
@@ -84,7 +84,7 @@ reaches db1 127.0.0.1/80
 succeeds api server1 "acl/policy/$policy" -X DELETE
 for _ in 1 2; do fails 'lacks port 8088' install_export --force; done
 
-title 'a stopped agent needs no turn, even if its proxy restarts'
+title 'a stopped agent needs no lock, even if its proxy restarts'
 edit 's/local_bind_port: 8088/local_bind_port: 80/'
 on db1 systemctl stop consul
 succeeds install_export --restart-when-safe

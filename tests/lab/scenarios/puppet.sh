@@ -152,6 +152,18 @@ says 'the old files are back'
 cp good.yml "$INVENTORY"
 had_no_outage
 
+title 'a reload that breaks a health check is rolled back on one host at a time'
+edit 's|}/", interval|}:82/", interval|'
+publish
+before=$(processes web1 web2)
+pull web1 web2
+counts 2 'web fails its health checks'
+counts 2 'the old files are back'
+[[ $(processes web1 web2) == "$before" ]]
+is_healthy
+cp good.yml "$INVENTORY"
+had_no_outage
+
 title 'no client upgrades before the servers'
 old=$(grep -oP 'version: \K[0-9.]+' "$INVENTORY")
 new=${old%.*}.$((${old##*.} + 1))
@@ -202,7 +214,7 @@ sleep 5
 fails 'the last healthy instance of web' on web1 $install apply --restart-when-safe --repair restart
 on web2 systemctl start services
 
-title 'a service that registers itself holds the turn until it is back on any host'
+title 'a service that registers itself keeps the lock held until it is back on any host'
 api web1 agent/service/register -X PUT -d '{"Name": "shop"}'
 on web1 'install -D /dev/stdin /run/systemd/system/consul.service.d/forget.conf && systemctl daemon-reload' \
     <<<$'[Service]\nExecStopPost=/bin/rm -rf /opt/consul/services'

@@ -22,12 +22,45 @@ internal sealed record CheckGate(string Service, string Hash, int Seconds)
         var definitions = AgentDefinitions.FromAgent(agent);
         if (definitions.Checks.IsEmpty)
             return [];
+        return ListChecks(definitions).GroupBy(c => c.Service, c => c.Check).Select(Create);
+    }
+
+    /// <summary>
+    /// For hosts that pull, which can all reload at once. So a hash also covers the service's ID, with which its checks
+    /// start anew, and each sidecar has a gate.
+    /// </summary>
+    public static IEnumerable<CheckGate> ForExport(Agent agent)
+    {
+        var definitions = AgentDefinitions.FromAgent(agent);
+        var parts = ListChecks(definitions).ToList();
+        foreach (var service in definitions.Services)
+        {
+            var name = service.Text("name") ?? "";
+            if (DefinitionKeys.IdOf(service) is { } id && parts.Exists(part => part.Service == name))
+                parts.Add((name, MapValue.InOrder(("id", id))));
+            if (service.At("connect", "sidecar_service") is not MapValue sidecar)
+                continue;
+
+            // By default, Consul checks a sidecar's port every 10 s (agent/sidecar_service.go).
+            var defaultCheck = MapValue.InOrder(
+                ("interval", ScalarValue.From("10s")),
+                ("port", sidecar["port"] ?? MapValue.Empty)
+            );
+            foreach (var check in AgentDefinitions.ChecksOf(sidecar).DefaultIfEmpty(defaultCheck))
+                parts.Add((sidecar.Text("name") ?? name + "-sidecar-proxy", check));
+        }
+
+        return parts.GroupBy(part => part.Service, part => part.Check).Select(Create);
+    }
+
+    private static IEnumerable<(string Service, MapValue Check)> ListChecks(AgentDefinitions definitions)
+    {
         var ofServices =
             from service in definitions.Services
             from check in AgentDefinitions.ChecksOf(service)
             select (Service: service.Text("name") ?? "", Check: check);
         var ofAgent = definitions.OwnChecks.Select(check => (Service: FindService(check), Check: check));
-        return ofServices.Concat(ofAgent).GroupBy(c => c.Service, c => c.Check).Select(Create);
+        return ofServices.Concat(ofAgent);
 
         string FindService(MapValue check) =>
             definitions.Services.FirstOrDefault(s => DefinitionKeys.IdOf(s)?.Text == check.Text("service_id"))

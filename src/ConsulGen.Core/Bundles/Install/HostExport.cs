@@ -14,6 +14,14 @@ public sealed class HostExport(Topology topology)
         StringComparer.OrdinalIgnoreCase
     );
 
+    /// <summary>Leaves out optional hosts and pools, which may have no running machine.</summary>
+    private readonly ILookup<(string Datacenter, string Service), string> _hostNamesByService = (
+        from agent in topology.Agents
+        where !agent.IsOptional && agent.Pool is null
+        from service in agent.Services
+        select (Key: (agent.Datacenter, service.Name), Host: agent.Name)
+    ).ToLookup(instance => instance.Key, instance => instance.Host);
+
     /// <summary>The host's name. If several datacenters have that name, a dot and the datacenter follow.</summary>
     public string DirectoryOf(Host host) =>
         _hostsByName[host.Name].Skip(1).Any() ? $"{host.Name}.{host.Datacenter}" : host.Name;
@@ -92,15 +100,20 @@ public sealed class HostExport(Topology topology)
     private void AppendRestartSettings(StringBuilder text, Agent agent)
     {
         var datacenter = topology.Datacenters.First(one => one.Name == agent.Datacenter);
-        var checkSeconds = CheckGate.FromAgent(agent).Select(gate => gate.Seconds).DefaultIfEmpty().Max();
         text.Line($"node_name={agent.NodeName}");
         text.Line($"lock={AclPolicies.RestartLockOf(agent)}");
+        text.Line($"other_lock={AclPolicies.OtherRestartLockOf(agent)}");
         text.Line($"voters={Voters.QuorumOf(datacenter).Voters}");
         if (Voters.AlwaysVotes(agent))
             text.Line("votes=yes");
-        text.Line($"check_seconds={checkSeconds}");
+        foreach (var gate in CheckGate.ForExport(agent))
+            text.Line($"checks={gate.Hash} {gate.Seconds} {gate.Service}".TrimEnd());
         foreach (var name in agent.Services.Select(service => service.Name).Distinct())
+        {
             text.Line($"service={name}");
+            if (_hostNamesByService[(agent.Datacenter, name)].Any(other => other != agent.Name))
+                text.Line($"replicated_service={name}");
+        }
     }
 }
 

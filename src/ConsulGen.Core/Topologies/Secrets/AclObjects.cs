@@ -226,12 +226,17 @@ internal static class AclPolicies
     /// <summary>The key that an agent holds during <c>install.sh apply --restart-when-safe</c>.</summary>
     public static string RestartLockOf(Agent agent) => $"consulgen/restart/{agent.Role.Name}s";
 
+    /// <summary>The clients' key for a server, and the servers' key for a client. The agent only reads it.</summary>
+    public static string OtherRestartLockOf(Agent agent) =>
+        $"consulgen/restart/{(agent.IsServer ? "client" : "server")}s";
+
     /// <remarks>The nodes show the servers' versions, and the other instances of a service.</remarks>
     public static AclPolicy ForRestart(Agent agent) =>
         new(
             $"restart-{agent.Role.Name}s",
             $"Restart one {agent.Role.Name} at a time",
             Rule("key", RestartLockOf(agent), "write")
+                + Rule("key", OtherRestartLockOf(agent), "read")
                 + Rule("node_prefix", "", "read")
                 + (agent.IsServer ? "operator = \"read\"\n" : "")
         );

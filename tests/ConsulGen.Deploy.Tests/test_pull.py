@@ -1,0 +1,91 @@
+"""What `install.sh apply --restart-when-safe` decides, and how long it waits. fake-cluster.sh describes the cluster."""
+
+from __future__ import annotations
+
+import subprocess
+import unittest
+from pathlib import Path
+
+TESTS = Path(__file__).resolve().parent
+LAST_INSTANCE = "it has the last healthy instance of web"
+RENEWS_OTHER_LOCK = "holder_of[other]=other; after_sleep() { index_of[other]=$SECONDS; }"
+
+
+def decide(setup: str, command: str) -> tuple[str, int]:
+    """Returns "yes" or the obstacle, and the seconds that have passed."""
+    arguments = ["bash", str(TESTS / "fake-cluster.sh"), f"{setup}\ndecide {command}"]
+    parts = TESTS.parents[1] / "src/ConsulGen.Deploy/host"
+    result = subprocess.run(arguments, cwd=parts, capture_output=True, text=True, timeout=120, check=False)
+    assert result.returncode == 0, result.stderr
+    seconds, answer = result.stdout.strip().split(" ", 1)
+    return answer, int(seconds)
+
+
+class BeforeAnAct(unittest.TestCase):
+    def test_each_act_spares_the_last_healthy_instance(self) -> None:
+        for act in ["restart", "proxy", "reload"]:
+            for cluster, expected in [
+                ("", "yes"),
+                ("failing=(other/web)", LAST_INSTANCE),
+                ("failing=(other/)", LAST_INSTANCE),
+                ("instances=(own/web)", "yes"),
+                ("instances=(own/web); export_conf[replicated_service]=web", LAST_INSTANCE),
+            ]:
+                with self.subTest(act=act, cluster=cluster):
+                    answer, _ = decide(f"changed_checks[web]=5; {cluster}", f"may_interrupt {act}")
+                    self.assertEqual(answer, expected)
+
+    def test_a_changed_check_of_the_node_affects_each_service(self) -> None:
+        answer, _ = decide("failing=(other/web); export_conf[checks]='abc 5'; compare_checks", "may_interrupt reload")
+        self.assertEqual(answer, LAST_INSTANCE)
+
+    def test_a_reload_of_a_failing_service_needs_no_lock(self) -> None:
+        setup = "changed_checks[web]=5; failing=(own/web); holder_of[own]=other"
+        self.assertEqual(decide(setup, "may_interrupt reload"), ("yes", 0))
+
+    def test_a_second_act_counts_again(self) -> None:
+        answer, _ = decide("may_begin_change restart; failing=(other/web)", "may_interrupt restart")
+        self.assertEqual(answer, LAST_INSTANCE)
+
+    def test_a_second_act_notices_a_lost_lock(self) -> None:
+        setup = "may_begin_change restart; holder_of[own]=other; after_sleep() { index_of[own]=$SECONDS; }"
+        self.assertEqual(decide(setup, "may_interrupt restart"), ("other holds the restart lock", 360))
+
+    def test_a_service_that_the_change_has_added_does_not_block_its_rollback(self) -> None:
+        setup = "may_begin_change restart; instances+=(own/new); export_conf[replicated_service]=new"
+        self.assertEqual(decide(setup, "may_interrupt restart"), ("yes", 0))
+
+
+class TwoLocks(unittest.TestCase):
+    def test_a_client_waits_for_a_server_with_the_other_instance(self) -> None:
+        answer, _ = decide(RENEWS_OTHER_LOCK, "may_interrupt restart")
+        self.assertIn("while other holds its restart lock", answer)
+
+    def test_a_third_instance_lets_both_go_on(self) -> None:
+        self.assertEqual(decide(f"{RENEWS_OTHER_LOCK}; instances+=(third/web)", "may_interrupt restart"), ("yes", 0))
+
+    def test_a_dead_server_blocks_a_client_for_one_lease(self) -> None:
+        self.assertEqual(decide("holder_of[other]=other", "may_interrupt restart"), ("yes", 300))
+
+    def test_a_client_that_has_left_the_catalog_blocks_a_server_for_one_lease_although_it_renews(self) -> None:
+        setup = f"role=server; instances=(own/web); {RENEWS_OTHER_LOCK}"
+        self.assertEqual(decide(setup, "may_interrupt proxy"), ("yes", 300))
+
+
+class AfterAnAct(unittest.TestCase):
+    def test_an_unchanged_hourly_check_is_not_waited_for(self) -> None:
+        setup = "may_begin_change restart; failing=(own/web)"
+        self.assertEqual(decide(setup, "await_recovery restart 'abc 3610 web'"), ("yes", 6))
+
+    def test_a_service_that_failed_before_is_not_waited_for(self) -> None:
+        setup = "failing=(own/web); changed_checks[web]=200; may_begin_change restart"
+        self.assertEqual(decide(setup, "await_recovery restart 'abc 200 web'"), ("yes", 6))
+
+    def test_a_changed_check_is_watched_until_it_has_run(self) -> None:
+        setup = """
+            changed_checks[web]=610
+            may_begin_change reload
+            after_sleep() { if ((SECONDS > 600)); then failing=(own/web); fi; }
+        """
+        answer, _ = decide(setup, "await_recovery reload 'abc 610 web'")
+        self.assertEqual(answer, "web fails its health checks")
