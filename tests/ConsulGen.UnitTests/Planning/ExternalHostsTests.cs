@@ -55,6 +55,18 @@ public sealed class ExternalHostsTests
     }
 
     [Fact]
+    public void the_help_for_a_new_check_names_an_option_of_install_sh()
+    {
+        var plan = RiskPage.Plan(
+            Inventory + "services: { web: { port: 80 } }",
+            Inventory + "services: { web: { port: 80, check: { tcp: 'localhost:80', interval: 5s } } }"
+        );
+
+        var risk = Assert.Single(plan.Risks, risk => risk.Rule == "checks-start-critical");
+        Assert.Contains("--restart-when-safe", risk.Help, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void a_change_without_hosts_keeps_its_steps() =>
         Assert.Equal(
             ["Write the keys and prepared queries."],

@@ -33,7 +33,10 @@ internal sealed class ChecksStartCritical : RiskRule
                         + $"on {AgentCount.Describe([.. service.Select(s => s.Agent)], "agent")}. A new check starts "
                         + "as critical, so these instances disappear from DNS until the check passes."
                         + (check.Interval is { } interval ? $" Its first run is within {interval}." : ""),
-                    "Set `status: passing` on the check. Or deploy to some agents at a time, with `--limit`.",
+                    change.New.Deploy.HasExternalHosts
+                        ? "Set `status: passing` on the check. Or install the hosts with `--restart-when-safe`, which "
+                            + "reloads one client at a time."
+                        : "Set `status: passing` on the check. Or deploy to some agents at a time, with `--limit`.",
                     service.Select(s => s.Agent.Name)
                 );
             }
