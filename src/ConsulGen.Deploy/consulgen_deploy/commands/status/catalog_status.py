@@ -17,6 +17,8 @@ from ...model.errors import list_names
 from ...run.connections import Connections
 
 PAUSES = (1, 2, 4, 8)  # the seconds before each further look. An agent that has just joined syncs within 3 seconds.
+LARGE_DATACENTER = 128  # Each doubling of the members beyond this number adds 3 seconds (agent/ae/ae.go).
+LARGE_DATACENTER_PAUSES = (*PAUSES, 16)
 MAX_SILENCE = 300  # A peering may be silent for this many seconds. Its heartbeats come every 15 seconds.
 NEVER_SYNCED = (
     "These agents are alive, but have never synced with the catalog: {}. Check their agent tokens, and that they "
@@ -40,21 +42,24 @@ class Mismatch(NamedTuple):
     name: str  # the name of the node, service or check
 
 
-def keep_lasting(clock: Clock, suspects: set[Suspect], look_again: Callable[[], set[Suspect]]) -> set[Suspect]:
+def keep_lasting(
+    clock: Clock, member_count: int, suspects: set[Suspect], look_again: Callable[[], set[Suspect]]
+) -> set[Suspect]:
     """Returns the suspects that each further look finds too, so that a change in progress doesn't count."""
-    for seconds in PAUSES:
+    pauses = LARGE_DATACENTER_PAUSES if member_count > LARGE_DATACENTER else PAUSES
+    for seconds in pauses:
         if suspects:
             clock.sleep(seconds)
             suspects = suspects & look_again()
     return suspects
 
 
-def read_lasting_mismatches(connections: Connections, datacenter: str) -> set[Mismatch]:
+def read_lasting_mismatches(connections: Connections, datacenter: str, member_count: int) -> set[Mismatch]:
     """Returns where the catalog keeps differing from the members and from the servers. Raises ApiError."""
     if connections.facts.observed.is_remote(datacenter):  # An agent knows only the members of its own datacenter.
         return set()
     look = partial(read_mismatches, connections, datacenter)
-    return keep_lasting(connections.clock, look(), look)
+    return keep_lasting(connections.clock, member_count, look(), look)
 
 
 def describe_mismatches(mismatches: Set[Mismatch]) -> Iterator[str]:
@@ -113,7 +118,9 @@ def read_agent_differences(api: Api, node: str) -> set[str]:
     return different - {"consul", "serfHealth"}  # The leader registers these two, so the agent never has them.
 
 
-def read_stalled_servers(connections: Connections, datacenter: str, peers: Sequence[Peer]) -> set[str]:
+def read_stalled_servers(
+    connections: Connections, datacenter: str, peers: Sequence[Peer], member_count: int
+) -> set[str]:
     """Returns the followers that autopilot calls healthy, but that don't reach the leader's index. Raises ApiError."""
     index = max((peer.last_index for peer in peers if peer.is_leader), default=0)
 
@@ -121,7 +128,7 @@ def read_stalled_servers(connections: Connections, datacenter: str, peers: Seque
         return {peer.node for peer in read_peers(connections.apis[datacenter]) if peer.last_index < index}
 
     suspects = {peer.node for peer in peers if peer.is_healthy and peer.last_index < index}
-    return keep_lasting(connections.clock, suspects, look_again)
+    return keep_lasting(connections.clock, member_count, suspects, look_again)
 
 
 def read_silent_peerings(connections: Connections, datacenter: str) -> list[str]:

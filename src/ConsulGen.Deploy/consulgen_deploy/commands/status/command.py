@@ -60,7 +60,9 @@ def observe_health(run: Run, datacenter: str) -> DatacenterHealth:
     except ApiError as error:
         members_error = str(error)
 
-    answers = observe_leader(run, datacenter) if any(agent.leader for agent in agents) else LeaderAnswers()
+    answers = LeaderAnswers()
+    if any(agent.leader for agent in agents):
+        answers = observe_leader(run, datacenter, member_count=len(members or {}))
     if run.contract.server_pool:
         backup = read_pool_backup(
             run.connections, run.contract.server_pool, has_leader=bool(answers.raft and answers.raft.leader)
@@ -71,12 +73,12 @@ def observe_health(run: Run, datacenter: str) -> DatacenterHealth:
     return DatacenterHealth(datacenter, agents, members, members_error, answers, backup, certificates)
 
 
-def observe_leader(run: Run, datacenter: str) -> LeaderAnswers:
+def observe_leader(run: Run, datacenter: str, member_count: int) -> LeaderAnswers:
     """Loads the deployment state from the KV store, and reads all that needs a leader, up to the first error."""
     api = run.connections.apis[datacenter]
     answers = LeaderAnswers()
     try:
-        raft = read_raft_health(run.connections, datacenter)
+        raft = read_raft_health(run.connections, datacenter, member_count)
         if run.contract.is_primary(datacenter):
             load_kv_state(run, datacenter)
         answers = replace(answers, raft=raft)
@@ -99,7 +101,8 @@ def observe_leader(run: Run, datacenter: str) -> LeaderAnswers:
         answers = replace(
             answers, missing_data=read_missing_data(run.connections, datacenter, seconds=CATCH_UP_SECONDS)
         )
-        answers = replace(answers, catalog_mismatches=read_lasting_mismatches(run.connections, datacenter))
+        mismatches = read_lasting_mismatches(run.connections, datacenter, member_count)
+        answers = replace(answers, catalog_mismatches=mismatches)
         answers = replace(answers, silent_peerings=read_silent_peerings(run.connections, datacenter))
         return replace(answers, peering_changes=compare_and_record(scope, Peerings()))
     except DeployError as error:

@@ -40,7 +40,7 @@ def read_members(connections: Connections, datacenter: str, agents: Sequence[Age
     return None
 
 
-def read_raft_health(connections: Connections, datacenter: str) -> RaftHealth:
+def read_raft_health(connections: Connections, datacenter: str, member_count: int) -> RaftHealth:
     """Returns the leader and the peers. Raises ApiError unless the leader answers a consistent read.
 
     A leader whose disk stalls keeps its role, and still answers all other reads.
@@ -59,7 +59,7 @@ def read_raft_health(connections: Connections, datacenter: str) -> RaftHealth:
         raise ApiError(f"No leader of {datacenter} answers a consistent read. {error}") from None
 
     peers = read_peers(api)
-    stalled = read_stalled_servers(connections, datacenter, peers)
+    stalled = read_stalled_servers(connections, datacenter, peers, member_count)
     working = [peer for peer in peers if peer.node not in stalled]
     return RaftHealth(next((peer.node for peer in working if peer.is_leader), None), working, stalled)
 
