@@ -89,3 +89,11 @@ class AfterAnAct(unittest.TestCase):
         """
         answer, _ = decide(setup, "await_recovery reload 'abc 610 web'")
         self.assertEqual(answer, "web fails its health checks")
+
+    def test_a_service_that_comes_back_at_the_last_moment_is_not_rolled_back(self) -> None:
+        setup = """
+            may_begin_change restart
+            failing=(own/web)
+            after_sleep() { if ((SECONDS >= 124)); then failing=(); fi; }
+        """
+        self.assertEqual(decide(setup, "await_recovery restart 'abc 4 web'"), ("yes", 134))

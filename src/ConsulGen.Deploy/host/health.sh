@@ -73,7 +73,9 @@ await_recovery() {
     local fresh_index=$lock_index
     if [[ $holds_restart_lock ]]; then fresh_index=$((lock_index + 1)); fi
     # A check can take watch_seconds to pass for the first time, and must then keep passing for as long.
-    retry $((grace_seconds + 2 * watch_seconds)) has_recovered "$act" "$fresh_index"
+    if retry $((grace_seconds + watch_seconds)) has_recovered "$act" "$fresh_index"; then return 0; fi
+    [[ $healthy_since ]] || return 1
+    retry $((watch_seconds + SYNC_SECONDS)) has_recovered "$act" "$fresh_index"
 }
 
 # Sets watch_seconds and slow_services. After a restart, all checks start anew. Otherwise, only changed checks matter.
