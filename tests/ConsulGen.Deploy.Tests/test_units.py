@@ -262,7 +262,7 @@ class KvLock(unittest.TestCase):
 
 class Members(unittest.TestCase):
     def test_their_order_does_not_depend_on_the_answer(self) -> None:
-        body = [{"Name": name, "Addr": "", "Status": 1, "Tags": {}} for name in ("old2", "old3", "old1")]
+        body = [{"Name": name, "Addr": "", "Port": 8301, "Status": 1, "Tags": {}} for name in ("old2", "old3", "old1")]
         self.assertEqual(list(members.parse_members(body)), ["old1", "old2", "old3"])
 
 

@@ -77,6 +77,10 @@ public sealed record ExtraUnit(string Name, ExtraUnitKind Kind)
     public static ExtraUnit ForFirewall(Host host) =>
         new(new FirewallUnit(host).Unit + "-firewall.service", ExtraUnitKind.Dedicated);
 
+    /// <summary>The unit that restores the table of nftables after a flush.</summary>
+    public static ExtraUnit ForFirewallWatcher(Host host) =>
+        new(new FirewallUnit(host).Unit + "-firewall-watch.service", ExtraUnitKind.Dedicated);
+
     /// <summary>The unit that restarts an app when its files change. Null unless the app is an Envoy.</summary>
     public static ExtraUnit? ForApp(App app, Agent agent) =>
         app.Preset == AppPreset.Envoy

@@ -47,6 +47,7 @@ from .phases.hosts.removal import decide_remaining_removals
 from .phases.inspection.connect import check_inputs, check_secrets, lock_and_connect
 from .phases.inspection.datacenters import observe_datacenters, report_weak_servers
 from .phases.inspection.host_reports import observe_hosts, skip_unchanged_hosts
+from .phases.inspection.reachability import observe_reachability
 from .phases.inspection.refusals import refuse_unsafe_deployment
 from .phases.inspection.takeover import observe_imported_tokens, observe_protections
 from .phases.servers.elections import decide_primary_elections, decide_secondary_elections
@@ -97,6 +98,7 @@ DEPLOY = Workflow(
         report_unrecorded_objects,
         observe_secondaries,
         refuse_unsafe_deployment,
+        observe_reachability,
     ],
     change=[
         # Prepare:

@@ -26,6 +26,7 @@ run_check() {
     fi
     report_each broken "$manual_repairs"
     if [[ ${option[porcelain]-} ]]; then report_registrations; fi
+    report_blocked_gossip
     report_each fence "$(list_fenced_addresses)" 'fenced off from '
     if [[ $has_differences ]]; then
         report_actions "$planned_action" "$pending_action" "$is_preview"
@@ -92,6 +93,7 @@ plan_and_validate_change() {
         planned_action=''
     fi
     if [[ $has_differences && ! $root ]]; then
+        refuse_flushed_firewalld
         validate_firewall
         validate_ca
         validate_configuration

@@ -4,8 +4,11 @@
 
 # The subcommand log.
 run_log() {
+    local log
     use_installed_service_or_exit
-    report_summary "$(describe_log "$(control_service log 300)" | sed -n 1p)"
+    log=$(control_service log 300) || true
+    report_each without_udp "$(list_members_without_udp "$log")" 'no answer over UDP from '
+    report_summary "$(describe_log "$log" | sed -n 1p)"
 }
 
 # Prints what the systemd unit has logged in the last seconds.

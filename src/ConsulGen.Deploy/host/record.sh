@@ -123,6 +123,7 @@ print_recorded_settings() {
     for key in start_command stop_command pid_command log_command extra_unit proxy backup_metric; do
         print_setting "$key" "${conf[$key]-}"
     done
+    print_setting firewall_test "$(print_firewall_test)"
     echo "has_gossip_key=${conf[gossip_key]+1}${conf[gossip_secret]+1}"
     echo "cluster_id=${secrets_conf[cluster_id]-${installed[cluster_id]-}}"
     print_setting checks "${export_conf[checks]-}"

@@ -31,11 +31,46 @@ run_admit() {
 }
 
 load_firewall_and_report() {
+    refuse_flushed_firewalld
     if [[ $has_service_manager && ${conf[firewall]-} ]]; then
         load_firewall 2>/dev/null || fail "$(describe_unit_failure "$unit-firewall.service")"
         report_summary 'firewall rules loaded'
     else
         report_summary 'no firewall to load'
+    fi
+}
+
+# Prints a line for sh that succeeds if the kernel has our rules. ufw and firewalld still list rules that another tool
+# has flushed. The record has this line too, because `consulgen status` runs it on each server.
+print_firewall_test() {
+    local name=${conf[firewall_name]-}
+    case ${conf[firewall]-} in
+        nftables) echo "nft list chain inet $name input | grep -q dport" ;;
+        ufw) echo "iptables -w -C INPUT -j ufw-before-input && ufw status | grep -q '# $name\$'" ;;
+        firewalld)
+            # firewalld uses nftables or iptables, and also works on a host without the command nft.
+            if command -v nft >/dev/null; then
+                echo "{ nft list table inet firewalld || iptables -w -S; } | grep -qE '(jump|-j) .*_${name}_allow'"
+            else
+                echo "firewall-cmd --info-policy $name"
+            fi
+            ;;
+    esac
+}
+
+is_firewall_loaded() {
+    "$BASH" -c "$(print_firewall_test)" &>/dev/null
+}
+
+# Whether firewalld runs, but another tool has removed its table. A reload then fails halfway (tried with 1.3.3).
+is_firewalld_flushed() {
+    command -v nft && systemctl is-active firewalld || return 1
+    ! grep -q '^FirewallBackend=iptables' /etc/firewalld/firewalld.conf && ! nft list table inet firewalld
+} &>/dev/null
+
+refuse_flushed_firewalld() {
+    if [[ $has_service_manager && ${conf[firewall]-} == firewalld ]] && is_firewalld_flushed; then
+        fail 'another tool has flushed the rules of firewalld. Run: systemctl restart firewalld'
     fi
 }
 
@@ -72,12 +107,20 @@ load_firewall() {
 unload_firewall() {
     local tool=$1 name=$2
     local rule
-    if [[ $tool == firewalld ]]; then
+    if [[ $tool == firewalld ]] && systemctl is-active --quiet firewalld && ! is_firewalld_flushed; then
         firewall-cmd --reload >/dev/null
     elif [[ $tool == ufw ]]; then
-        ufw show added | sed -n "s/^ufw \(.*\) comment '$name'\$/\1/p" |
-            while read -ra rule; do ufw --force delete "${rule[@]}" >/dev/null; done
+        # After `systemctl stop ufw` or a flush, ufw deletes the rule from its file, but then fails.
+        while read -ra rule; do
+            ufw --force delete "${rule[@]}" &>/dev/null || true
+        done < <(list_ufw_rules "$name")
+        [[ ! $(list_ufw_rules "$name") ]] || fail "ufw doesn't delete the rules with the comment '$name'"
     fi
+}
+
+list_ufw_rules() {
+    local comment=$1
+    ufw show added | sed -n "s/^ufw \(.*\) comment '$comment'\$/\1/p"
 }
 
 reload_systemd() {
@@ -148,7 +191,7 @@ compare_units() {
     done < <(systemctl show -p Id,ActiveState,UnitFileState -- "${names[@]}" && echo)
     contains "$unit-firewall.service" "${names[@]}" || return 0
     read_text "$state_dir/$unit.firewall" loaded
-    if [[ ${loaded%$'\n'} != "$(read_firewall_fingerprint)" ]]; then
+    if [[ ${loaded%$'\n'} != "$(read_firewall_fingerprint)" ]] || ! is_firewall_loaded; then
         add_problem 'the loaded firewall rules are out of date'
         report stale_firewall yes
         stale_units[$unit-firewall.service]=1

@@ -234,7 +234,8 @@ class Call:
                     status = member.find_wan_status(self.world.now) if is_wan else member.status
                     if name in datacenter.stuck_leaving:
                         status = 2
-                    members.append({"Name": name, "Addr": host.address, "Status": status, "Tags": tags})
+                    port = 8302 if is_wan else 8301
+                    members.append({"Name": name, "Addr": host.address, "Port": port, "Status": status, "Tags": tags})
         return members
 
     def leave(self) -> None:
@@ -306,7 +307,8 @@ class Call:
                 missing += len(alive)
                 continue
             agents = [agent for agent in datacenter.agents if agent.name in alive and agent.data.keyring]
-            reached += [agent.data for agent in agents]
+            reached += [agent.data for agent in agents if not agent.machine.drops_udp]
+            missing += sum(agent.machine.drops_udp for agent in agents)
             missing += len(alive - {agent.name for agent in datacenter.agents})
         key = (self.body or {}).get("Key")
         for data in reached:
@@ -317,6 +319,6 @@ class Call:
             elif self.method == "DELETE" and key != data.keyring[0]:
                 data.keyring = [other for other in data.keyring if other != key]
         if missing:
-            return 500, f"{missing} nodes didn't answer"
+            return 500, f"{len(reached)}/{len(reached) + missing} nodes reported success"
         keys = {key: sum(key in other.keyring for other in reached) for data in reached for key in data.keyring}
         return 200, [{"Keys": keys, "NumNodes": len(reached)}]

@@ -56,6 +56,8 @@ class SimulatedMachine(Machine):
         elif arguments[0] == "log":
             is_too_old = unit and self.refuses_to_rejoin(unit.installed)
             lines = ["installed yes", f"summary {'refusing to rejoin cluster' if is_too_old else 'an error'}"]
+            agents = self.world.datacenter_of(unit.installed.host).agents if unit else []
+            lines += [f"without_udp {agent.name}" for agent in agents if agent.machine.drops_udp]
         elif arguments[0] in ("admit", "remove"):
             lines = self._change_old_host(arguments, conf, unit)
         else:
@@ -68,9 +70,14 @@ class SimulatedMachine(Machine):
                 getattr(self, f"_run_{arguments[0]}")(request, unit)
             except StartFailed:
                 return CommandResult(1, "", f"{conf['node'][0]}: consul did not start: address already in use")
-            lines = request.lines
+            lines = request.lines + self._try_gossip_peer(arguments[0], unit, files.get("gossip.peer", b"").decode())
         self.world.count_command()
         return CommandResult(0, "\n".join(lines), "")
+
+    def _try_gossip_peer(self, subcommand: str, unit: Unit | None, peer: str) -> list[str]:
+        if subcommand == "check" and peer and unit and unit.agent and not self.can_connect(peer.split()[0]):
+            return [f"blocked_gossip {peer.strip()} {self.source_address}"]
+        return []
 
     def _set_maintenance(self, unit: Unit | None, is_on: bool, token: str) -> bool:
         agent = unit.agent if unit else None
@@ -210,8 +217,9 @@ class SimulatedMachine(Machine):
         rules, firewall = wanted.get("firewall_rules"), self.firewalls.get(wanted.get("unit"))
         if rules in changed and all(installed.get(name) == wanted.get(name) for name in ("firewall", "unit")):
             lines += ["firewall rules", "firewall only"] if is_alone and len(changed) == 1 else ["firewall rules"]
-        elif firewall and (
-            firewall.has_dropped_admitted or ",".join(firewall.admitted) != request.options.get("admit", "")
+        elif self.lacks_firewall(installed) or (
+            firewall
+            and (firewall.has_dropped_admitted or ",".join(firewall.admitted) != request.options.get("admit", ""))
         ):
             lines += ["problem the loaded firewall rules are out of date", "stale_firewall yes"]
 

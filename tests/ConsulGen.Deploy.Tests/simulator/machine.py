@@ -79,6 +79,10 @@ class Machine:
         self.is_on = True
         self.has_ssh = True
         self.blocks_raft = False
+        # With these three, its agents stay alive:
+        self.drops_new_connections = False  # that others open
+        self.drops_udp = False
+        self.source_address = address  # of the gossip connections that it opens
         self.disk_fault = ""  # read_only or hung. Its agents keep running, but a server stores nothing.
         self.failing_starts = 0  # the number of starts with new files that will fail
         self.delay = 0.0  # seconds for each command
@@ -86,11 +90,24 @@ class Machine:
     def admits(self, address: str) -> bool:
         if address in self.fenced:
             return False
+        return self.firewall_admits(address)
+
+    def can_connect(self, address: str) -> bool:
+        """Whether root can open a connection to the gossip port there. Fences affect only the agent's user."""
+        other = next((one for one in self.world.machines.values() if one.address == address and one.is_on), None)
+        if other is None or other.drops_new_connections or (self.address, address) in self.world.cut_links:
+            return False
+        return any(unit.agent for unit in other.units.values()) and other.firewall_admits(self.source_address)
+
+    def firewall_admits(self, address: str) -> bool:
         # The model has no ports, and each firewall of a machine is for other ones.
         return not self.firewalls or any(
             is_in_rules(firewall.rules, address) or address in (self.address, *firewall.admitted)
             for firewall in self.firewalls.values()
         )
+
+    def lacks_firewall(self, installed: Installation) -> bool:
+        return bool(installed.get("firewall")) and installed.get("unit") not in self.firewalls
 
     # --- Processes and power ---
 
@@ -227,6 +244,7 @@ class Machine:
             "node_id": data.node_id if data else "",
             "stopped_seconds": int(self.world.now - data.last_seen) if data and data.last_seen is not None else 0,
             "free_bytes": self.free_bytes if data else None,
+            "lacks_firewall": unit is not None and self.lacks_firewall(unit.installed),
             "state": self.state,
         }
 
@@ -247,6 +265,9 @@ class Machine:
 
     def _relay_allow_rejoin(self, unit: Unit | None, data_dir: str) -> None:
         self.data[data_dir].last_seen = None
+
+    def _relay_probe_ports(self, unit: Unit | None, data_dir: str, targets: list[tuple[str, int]]) -> list[Any]:
+        return [[address, port, self.source_address] for address, port in targets if not self.can_connect(address)]
 
     def _relay_probe_tls(self, unit: Unit | None, data_dir: str, address: str, tls: dict[str, str]) -> str:
         return ""

@@ -50,6 +50,8 @@ def check_preview(announced: list[str] | None, titles: list[str], hit_objects: S
 
 def drop_names(title: str) -> str:
     """Changes of a host all count as one kind of step."""
+    if "remove old gossip keys" in title.lower():  # The preview can also say that they are removed if there are any.
+        return "Remove old gossip keys"
     text = re.sub(r",? [a-z]*\d+( hosts?| more)?| and\b", "", title)
     return "Change" if text in ("Add", "Start", "Restart", "Reload", "Check") else text
 

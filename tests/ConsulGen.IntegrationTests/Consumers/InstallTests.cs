@@ -28,7 +28,7 @@ public class InstallTests
             cannot assign requested address
             the old files are back
             tables: 0, files: 0
-            server1: {9 + CountSocketFiles(version)} files changed, consul started
+            server1: {10 + CountSocketFiles(version)} files changed, consul started
             the old files are back
             wrong address: active, old files, new process
             Failed reloading tls configuration
@@ -283,7 +283,7 @@ public class InstallTests
             server1: nothing to do
             server1: the old files are back
             1 name, 0 table, 0 links, 0 debug
-            server1: 6 files changed, consul reloaded
+            server1: 7 files changed, consul reloaded
             0 name, 1 table, 0 links, 1 debug
             server1: rolled back
             1 name, 0 table, 0 links, 0 debug
@@ -373,7 +373,7 @@ public class InstallTests
         Assert.Equal(
             $"""
             8
-            server1: {9 + CountSocketFiles(version)} files changed, consul started
+            server1: {10 + CountSocketFiles(version)} files changed, consul started
             +log_level = "DEBUG"
             server1: 1 file changed, consul reloaded
             server1: rolled back

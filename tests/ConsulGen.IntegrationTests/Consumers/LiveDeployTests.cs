@@ -30,6 +30,7 @@ public sealed class LiveDeployTests(ITestOutputHelper log)
     [ConsulSince("1.7.3", "missed-key")]
     [ConsulSince("1.7.3", "open")]
     [ConsulSince("1.21.4", "own-tools")]
+    [ConsulSince("1.7.3", "reachability")]
     [ConsulSince("1.7.3", "refusals")]
     [ConsulSince("1.7.3", "rejoin")]
     [ConsulSince("1.7.3", "separate")]
@@ -119,6 +120,11 @@ public sealed class LiveDeployTests(ITestOutputHelper log)
     [ConditionalTheory(Needs.Lab, "ufw")]
     [ConsulSince("1.7.3")]
     public void ufw_follows_the_members(string version) => Run("ufw", version);
+
+    [ConditionalTheory(Needs.Lab, "ufw", "firewalld")]
+    [ConsulSince("1.7.3")]
+    public void each_firewall_survives_other_tools_or_is_reported(string version) =>
+        Run("firewalls", version, inventoryName: "firewalls");
 
     [ConditionalTheory(Needs.Lab)]
     [ConsulSince("1.7.3")]

@@ -64,7 +64,7 @@ public class SystemdConsumerTests
         foreach (var unit in host.Files.Where(f => f.EndsWith(".service", StringComparison.Ordinal)))
         {
             // Under SELinux, ip and nft only start without NoNewPrivileges, and these keys imply it (systemd.exec).
-            if (Regex.IsMatch(host.Read(unit), "\nExecStart(Pre)?=[^ ]*/(ip|nft) "))
+            if (Regex.IsMatch(host.Read(unit), "\nExecStart(Pre)?=([^ ]*/ip|.*/nft) "))
             {
                 const string Implying =
                     "NoNewPrivileges|SystemCall.*|Restrict.*|PrivateDevices|Protect(?:Kernel.*|Clock|Hostname)"

@@ -49,6 +49,9 @@ public class SystemdMachineTests
             nftables restarted: 1 closed, consul active
             many reloads: 1 closed, consul active
             flushed: 1 closed, consul active
+            watcher killed: 1 closed, consul active
+            emptied after the kill: 1 closed, consul active
+            flushed with a faster watcher: 1 closed, consul active
             reloaded without /tmp: 1 closed, consul active
             stopped: 0 closed, consul active
             firewall failed: 0 closed, consul activating

@@ -39,7 +39,13 @@ internal sealed class FirewallEmitter : IHostEmitter, ICachedEmitter
         };
         yield return Render(unit.UnitFile, tool.ToString().ToLowerInvariant() + ".service");
         if (tool == FirewallTool.Nftables)
+        {
             yield return Render($"{unit.UnitDir}/nftables.service.d/{unit.Unit}.conf", "nftables-drop-in.conf");
+            var watcher = ExtraUnit.ForFirewallWatcher(host);
+            var watcherFile = Render($"{unit.UnitDir}/{watcher.Name}", "nftables-watch.service");
+            yield return watcherFile with { ExtraUnit = watcher };
+        }
+
         if (host is Agent { Install.Systemd: true })
             yield return Render($"{unit.UnitDir}/{unit.Unit}.service.d/consulgen-firewall.conf", "firewall-check.conf");
 

@@ -28,6 +28,8 @@ internal sealed record HostProgram(string Name, string Hosts, string Purpose)
             yield return program;
         if (host.Firewall is not null)
             yield return (ExtraUnit.ForFirewall(host).Name, "Loads the firewall rules for Consul's ports.");
+        if (host.Firewall?.Tool == FirewallTool.Nftables)
+            yield return (ExtraUnit.ForFirewallWatcher(host).Name, "Restores the firewall rules after a flush.");
         foreach (var file in topology.GetCustomFiles(host))
             yield return (file.File.Path, "A file from `files` in the inventory.");
     }

@@ -31,6 +31,7 @@ class Member:
     node_id: str
     is_server: bool
     rpc_port: str  # Only a server has this port.
+    gossip_port: int = 0  # 0 if the member comes from the catalog
 
 
 # By name in lower case. In the WAN pool, a name ends with a dot and the datacenter.
@@ -40,7 +41,8 @@ NodeMeta = Mapping[str, Mapping[str, str]]
 
 
 def call_members(wan: bool = False) -> Request:
-    return call("GET", "agent/members?wan=1" if wan else "agent/members", fields=("Name", "Addr", "Status", "Tags"))
+    path = "agent/members?wan=1" if wan else "agent/members"
+    return call("GET", path, fields=("Name", "Addr", "Port", "Status", "Tags"))
 
 
 def parse_members(body: Sequence[dict[str, Any]] | None) -> Members:
@@ -60,6 +62,7 @@ def parse_members(body: Sequence[dict[str, Any]] | None) -> Members:
             node_id=tags.get("id", ""),
             is_server=tags.get("role") == "consul",
             rpc_port=tags.get("port", ""),
+            gossip_port=item["Port"],
         )
     return members
 

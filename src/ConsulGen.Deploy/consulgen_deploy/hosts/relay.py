@@ -19,10 +19,12 @@ import os
 import shutil
 import socket
 import ssl
+import subprocess
 import sys
 import tempfile
 import threading
 import time
+from concurrent.futures import ThreadPoolExecutor
 from typing import IO, Any, Callable, Dict, Iterator, List, Optional
 
 Json = Dict[str, Any]
@@ -40,6 +42,9 @@ CONNECTION_ERRORS = (OSError, EOFError, ValueError, http.client.HTTPException)
 DISK_SECONDS = 20  # If one small write takes longer, the disk counts as hung.
 DISK_ERRORS = (errno.EROFS, errno.ENOSPC, errno.EDQUOT, errno.EIO)
 INSUFFICIENT_STORAGE = 507  # the status of a snapshot that the disk refuses. Consul never answers with it.
+CONNECT_SECONDS = 5  # Linux repeats a lost SYN after one and three seconds.
+PROBES_AT_ONCE = 50
+FIREWALL_SECONDS = 30  # for listing the rules
 BLOCK_SIZE = 1 << 20
 RPC_TLS = b"\x03"  # the first byte of a connection that continues with TLS (agent/pool/conn.go of Consul)
 
@@ -89,8 +94,20 @@ def inspect(agent: Json) -> Json:
         "node_id": read_file(agent, agent["data_dir"] + "/node-id").strip(),
         "stopped_seconds": count_stopped_seconds(agent),
         "free_bytes": shutil.disk_usage(raft_directory).free if os.path.isdir(raft_directory) else None,
+        "lacks_firewall": lacks_firewall(agent),
         "state": parse_parts(read_file(agent, "{}/{}.deployment".format(DIRECTORY, agent["bundle"]))),
     }
+
+
+def lacks_firewall(agent: Json) -> bool:
+    """Whether the test fails that install.sh has recorded for the host's firewall. False without a firewall."""
+    if not agent.get("firewall_test"):
+        return False
+    WATCHDOG.allow(FIREWALL_SECONDS)
+    command = ["timeout", str(FIREWALL_SECONDS), "sh", "-c", agent["firewall_test"]]
+    environment = {"LC_ALL": "C", "PATH": os.environ.get("PATH", os.defpath) + ":/usr/local/sbin:/usr/sbin:/sbin"}
+    nowhere = subprocess.DEVNULL
+    return subprocess.call(command, env=environment, stdin=nowhere, stdout=nowhere, stderr=nowhere) != 0
 
 
 def count_stopped_seconds(agent: Json) -> int:
@@ -165,6 +182,40 @@ def probe_tls(_: Json, address: str, tls: Dict[str, str]) -> str:
         return str(error)
 
 
+def probe_ports(_: Json, targets: List[List[Any]]) -> List[List[Any]]:
+    """Opens a TCP connection to each address and port. Returns the fields of a FailedConnection for each that fails.
+
+    It stops after the first batch with a failure, because thousands of timeouts would take minutes.
+    """
+    with ThreadPoolExecutor(PROBES_AT_ONCE) as pool:
+        for start in range(0, len(targets), PROBES_AT_ONCE):
+            WATCHDOG.allow(CONNECT_SECONDS)
+            batch = targets[start : start + PROBES_AT_ONCE]
+            results = pool.map(lambda target: can_connect(*target), batch)
+            failed = [target for target, is_open in zip(batch, results) if not is_open]
+            if failed:
+                return [[address, port, read_source_address(address, port)] for address, port in failed]
+    return []
+
+
+def can_connect(address: str, port: int) -> bool:
+    try:
+        socket.create_connection((address, port), timeout=CONNECT_SECONDS).close()
+    except OSError:
+        return False
+    return True
+
+
+def read_source_address(address: str, port: int) -> str:
+    """Returns this machine's address on the route to that one, or an empty text. It sends nothing."""
+    try:
+        with socket.socket(socket.AF_INET6 if ":" in address else socket.AF_INET, socket.SOCK_DGRAM) as probe:
+            probe.connect((address, port))
+            return str(probe.getsockname()[0])
+    except OSError:
+        return ""
+
+
 def read_certificate(_: Json, address: str, tls: Dict[str, str], is_rpc: bool) -> Json:
     """Returns what the port at ADDRESS:PORT serves, valid or not. Returns `pem` or `error`."""
     host, _separator, port = address.rpartition(":")
@@ -185,6 +236,7 @@ OPERATIONS: Dict[str, Callable[..., Any]] = {
     "list_files": list_files,
     "write_state": write_state,
     "send_all": send_all,
+    "probe_ports": probe_ports,
     "probe_tls": probe_tls,
     "read_certificate": read_certificate,
 }

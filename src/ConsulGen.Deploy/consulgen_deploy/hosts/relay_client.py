@@ -17,6 +17,7 @@ from ..model.errors import DeployError, list_names
 from ..model.options import Options
 from ..model.state import Parts
 from .machines import Machine
+from .report import FailedConnection
 
 
 @dataclass(frozen=True)
@@ -30,6 +31,7 @@ class Inspection:
     node_id: str
     stopped_seconds: int  # the time since the server last ran. It can be an hour too high, and is 0 if unknown.
     free_bytes: int | None  # the free space for the Raft data. None without such data.
+    lacks_firewall: bool  # ConsulGen has installed firewall rules, and the kernel doesn't show them.
     state: Parts  # its copy of the deployment state
 
 
@@ -137,6 +139,10 @@ class Relay:
     def probe_tls(self, address: str, tls: Mapping[str, str]) -> str:
         """Returns why a new connection to the server at ADDRESS:PORT fails. Empty if it works."""
         return str(self._run("probe_tls", address=address, tls=tls))
+
+    def probe_ports(self, targets: list[tuple[str, int]]) -> list[FailedConnection]:
+        """Connects to each address and port. If many connections fail, it returns only the first of them."""
+        return [FailedConnection(*failure) for failure in self._run("probe_ports", targets=targets)]
 
     def read_certificate(self, address: str, tls: Mapping[str, str], is_rpc: bool) -> dict[str, str]:
         return dict(self._run("read_certificate", address=address, tls=tls, is_rpc=is_rpc))

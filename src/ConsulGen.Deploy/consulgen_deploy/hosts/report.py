@@ -5,6 +5,7 @@ from __future__ import annotations
 import enum
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, replace
+from typing import NamedTuple
 
 from ..model.answer import Answer
 from .proxy_status import ProxyStatus, parse_proxies
@@ -18,6 +19,14 @@ class Action(enum.Enum):
     RELOAD = "reload"
     RESTART = "restart"
     START = "start"
+
+
+class FailedConnection(NamedTuple):
+    """A TCP connection that a machine couldn't open."""
+
+    address: str
+    port: int
+    source: str  # the machine's own address on that route. Empty if it has no route.
 
 
 @dataclass(frozen=True)
@@ -44,6 +53,10 @@ class Report:
     foreign_files: Sequence[str]  # the configuration files that Consul reads, and that ConsulGen didn't write
     fenced: Sequence[str]  # the addresses of lost servers that the agent can't talk to
     proxies: Mapping[str, ProxyStatus]  # the status of each Envoy before any change, by unit
+
+    # What the network blocks:
+    blocked_gossip: FailedConnection | None  # from `check`: the connection to the server in the file gossip.peer
+    members_without_udp: Sequence[str]  # from `log`: the members that have answered a probe only over TCP
 
     # What applications have registered through the agent's API:
     registrations: Mapping[str, Sequence[str]]  # the IDs of services and checks, by the accessor ID of their token
@@ -103,6 +116,11 @@ def parse_report(output: str) -> Report:
         check_type, _, check_id = line.partition(" ")
         registered_checks[check_id] = check_type
 
+    blocked_gossip = None
+    if "blocked_gossip" in values:
+        address, port, *source = get_last("blocked_gossip").split()
+        blocked_gossip = FailedConnection(address, int(port), source[0] if source else "")
+
     return Report(
         summary=get_last("summary"),
         action=Action(get_last("action")),
@@ -122,6 +140,8 @@ def parse_report(output: str) -> Report:
         foreign_files=values.get("foreign", []),
         fenced=sorted(values.get("fence", [])),
         proxies=parse_proxies(values),
+        blocked_gossip=blocked_gossip,
+        members_without_udp=values.get("without_udp", []),
         registrations=group_by_first_word(values.get("registered", [])),
         registered_services=values.get("registered_service", []),
         registered_checks=registered_checks,

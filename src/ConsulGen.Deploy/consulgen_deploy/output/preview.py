@@ -190,6 +190,8 @@ def list_all_differences(facts: Facts) -> list[Difference]:
             texts += [f"{host.name}: {fault}" for fault in faults if fault]
         if is_unproven(facts, host):
             texts.append(f"{host.name} hasn't passed its health checks since its last change")
+        if host in facts.observed.blocked_gossip:
+            texts.append(facts.observed.blocked_gossip[host])
         if host in wrong_fences:
             texts.append(f"{host.name} has outdated fences against lost or isolated servers")
         differences += [Difference(DifferenceKind.DRIFT, host.key, text) for text in texts]

@@ -141,6 +141,8 @@ class Observations:
     # The hosts, by host key:
     reports: Mapping[str, Report] = field(default_factory=dict)  # the answer of `install.sh check`
     bad_disks: Set[str] = frozenset()  # These hosts can't write. Only `restart --reboot` goes on with them.
+    # For each agent that can't open a gossip connection to a server, or accept one: the message that says so.
+    blocked_gossip: Mapping[Host, str] = field(default_factory=dict)
     # The hosts that the bundle no longer has. Use `Facts.old_hosts`, which has their latest records.
     old_hosts: Sequence[HostRecord] = ()
 

@@ -27,10 +27,21 @@ closed 'many reloads'
 nft flush ruleset
 sleep 22
 closed flushed
+systemctl kill --signal KILL consul-firewall-watch
+closed 'watcher killed'
+nft flush table inet consul
+sleep 8
+closed 'emptied after the kill'
+sed -i 's/sleep 20/sleep 1/' hosts/dc1/server1/rootfs/etc/systemd/system/consul-firewall-watch.service
+./install.sh apply hosts/dc1/server1 >/dev/null
+nft flush ruleset
+sleep 3
+closed 'flushed with a faster watcher'
 rm -rf /tmp/systemd-private-*
 systemctl reload consul consul-firewall && closed 'reloaded without /tmp'
 systemctl stop consul-firewall
 systemctl reload nftables
+sleep 2
 closed stopped
 systemctl stop consul
 echo 'no rule' >>/etc/nftables.d/consul.nft

@@ -70,8 +70,19 @@ def find_datacenter_problems(facts: Facts, health: DatacenterHealth, expiry_limi
     yield from find_certificate_problems(health.certificates, expiry_limit)
 
 
+def find_firewall_problems(facts: Facts, datacenter: str) -> Iterator[Problem]:
+    for host in list_contacts(facts, datacenter):
+        inspection = facts.observed.inspections.get(host.key)
+        if inspection and inspection.lacks_firewall:
+            yield Problem(
+                f"The firewall rules of {host.name} aren't loaded, so Consul's ports may be open to everyone. Run "
+                "`consulgen apply`.",
+                subject=host.key,
+            )
+
+
 def find_contact_problems(facts: Facts, datacenter: str) -> Iterator[str | Problem]:
-    """Yields a problem for each server, or other agent that the run has asked, that is down or low on space."""
+    """Yields a problem for each server, or other agent that the run has asked, that is down or at risk."""
     agents = facts.observed.agents
     for host in list_contacts(facts, datacenter):
         if host.key not in agents:
@@ -81,6 +92,7 @@ def find_contact_problems(facts: Facts, datacenter: str) -> Iterator[str | Probl
             yield Problem(text, subject=host.key)
         elif agents[host.key].error and not facts.state.is_lost(host):
             yield Problem(f"{host.name} doesn't answer: {agents[host.key].error}", subject=host.key)
+    yield from find_firewall_problems(facts, datacenter)
     yield from describe_full_disks(facts, datacenter)
     api_agent = agents.get(api_agent_key(datacenter))
     if api_agent and api_agent.error:

@@ -32,14 +32,17 @@ def decide_pruning(facts: Facts) -> Iterator[Step]:
 
 
 def decide_gossip_key_removal(facts: Facts, datacenter: str) -> Iterator[Step]:
+    known = facts.observed.datacenters[datacenter].keyring
+    title = "Remove old gossip keys"
+    if known.error and known.keys == {facts.gossip_key_of(datacenter)}:
+        title = "Wait until all members answer, and remove old gossip keys if they have any"
     read_keyring_again = partial(observe_keyring, datacenter=datacenter)
     # If the keyring couldn't be read at the start, the run may have repaired the cause since.
-    if facts.observed.datacenters[datacenter].keyring.error:
+    if known.error:
         yield Step(read_keyring_again)
     if find_last_key_step(facts, datacenter) is not KeyStep.REMOVE_OLD:
         return
 
-    title = "Remove old gossip keys"
     # An agent that was cut off at the start can have old keys that the run hasn't seen yet.
     if may_hide_gossip_keys(facts, datacenter):
         yield Step(read_keyring_again, afterwards=title)

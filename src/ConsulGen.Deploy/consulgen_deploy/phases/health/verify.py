@@ -3,24 +3,26 @@
 It asks the cluster and the changed hosts again, and fails unless they match the bundle.
 """
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterator, Mapping, Sequence
+from dataclasses import replace
 from functools import partial
 
 from ...consul.members import ask_to_refute_leave, ask_to_refute_wan_leave
 from ...consul.raft import read_has_applied
-from ...hosts.report import Action
+from ...hosts.report import Action, Report
 from ...model.contract import Cluster, Host
 from ...model.errors import DeployError, Problem, TimedOut
 from ...policy.differences import list_differences
 from ...policy.facts import Facts
 from ...policy.federation import describe_federation
 from ...policy.tokens import list_token_obstacles
-from ...run.connections import Connections
+from ...run.connections import Connections, require_all
 from ...run.run import Run
 from ..hosts.installing import read_report
 from ..inspection.agents import observe_agents
 from ..inspection.datacenters import observe_datacenter_status, try_to_observe
 from ..inspection.federation import observe_settled_federation, rewrite_stale_objects
+from ..inspection.reachability import read_blocked_gossip
 from ..state.attempts import record_open_tasks
 from ..step import Step
 from .proxies import verify_proxies
@@ -127,3 +129,22 @@ def verify_hosts(run: Run) -> None:
     for host, report in reports.items():
         run.result.errors += [Problem(f"{host.name}: {text}", subject=host.key) for text in report.unrepairable]
         record_open_tasks(run, host, report)
+    if run.progress.has_started or run.observed.blocked_gossip:
+        verify_reachability(run, reports)
+
+
+def verify_reachability(run: Run, reports: Mapping[Host, Report]) -> None:
+    """Reports an error for each agent whose gossip connection from or to a server keeps failing."""
+    connections = run.connections
+    latest = dict(reports)
+    blocked = read_blocked_gossip(connections, latest)
+    if blocked:
+        # A report can be older than a server's new firewall rules. And one lost packet shouldn't fail the run.
+        outcomes = connections.for_each(list(blocked), lambda host: read_report(connections, host, run.facts.old_hosts))
+        latest.update(require_all(outcomes))
+        blocked = read_blocked_gossip(connections, latest)
+    for host, text in blocked.items():
+        run.result.add_error(f"{text}.", host.key)
+        record = run.state.find_record(host)
+        if record:  # A run with --changed must try this host again.
+            run.state.update_record(replace(record, has_open_tasks=True))

@@ -14,6 +14,7 @@ from ...model.state import HostRecord
 from ...policy.facts import Facts
 from ...policy.install_options import create_install_options, list_admitted
 from ...policy.old_hosts import list_machine_names
+from ...policy.reachability import find_gossip_peer, find_live_member
 from ...policy.secrets import list_cluster_ids
 from ...run.connections import Connections
 from ...run.run import Run
@@ -30,6 +31,9 @@ def run_on_host(
     settings = facts.progress.temporary_settings.get(host.datacenter)
     if settings and host.is_server:
         files["temporary.json"] = json.dumps(settings, indent=2).encode()
+    peer = find_gossip_peer(facts, host)
+    if peer and (member := find_live_member(facts, peer)):
+        files["gossip.peer"] = f"{member.address} {member.gossip_port}\n".encode()
     return run_installer(connections.machine_of(host), host.name, arguments, files)
 
 

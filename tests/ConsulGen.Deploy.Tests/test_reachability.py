@@ -1,0 +1,60 @@
+"""Firewalls that block agents which Consul lists as alive, and firewalls that are gone."""
+
+import socket
+import unittest
+
+from consulgen_deploy.hosts import relay
+
+from simulator import commits
+from test_stories import Case
+
+
+class Reachability(Case):
+    def test_a_closed_gossip_port_fails_each_run_until_it_is_open(self) -> None:
+        machine = self.story.find_machine("web1")
+        machine.drops_new_connections = True
+        text = "server1 can't connect to the gossip port 8301 of web1"
+        self.assertIn(text, self.story.deploy(is_check=True).text)
+        self.fails(self.story.deploy(), text)
+        self.fails(self.story.deploy(changed=True), text)
+        machine.drops_new_connections = False
+        self.succeeds(self.story.deploy())
+
+    def test_an_agent_that_the_run_starts_is_tried_too(self) -> None:
+        machine = self.story.find_machine("web1")
+        machine.stop_for_engine(machine.units["consul"])
+        machine.drops_new_connections = True
+        self.assertNotIn("gossip port 8301", self.story.deploy(is_check=True).text)
+        self.fails(self.story.deploy(), "gossip port 8301 of web1")
+
+    def test_a_source_address_that_the_rules_lack_is_named(self) -> None:
+        for name in ("web1", "server1", "server3"):
+            machine = self.story.find_machine(name)
+            machine.source_address = "192.0.2.7"
+            self.fails(self.story.deploy(), f"{name} can't connect", "from 192.0.2.7", "`networks`")
+            machine.source_address = machine.address
+
+    def test_a_run_that_lets_the_source_address_in_succeeds(self) -> None:
+        self.story.find_machine("web1").source_address = "10.0.1.3"
+        self.fails(self.story.deploy(), "from 10.0.1.3")
+        self.succeeds(self.story.deploy(commits.ONE_MORE_CLIENT))
+
+    def test_a_member_without_udp_is_named(self) -> None:
+        self.story.find_machine("web1").drops_udp = True
+        outcomes = self.story.deploy(asks=True)
+        self.fails(outcomes, "1 of 5 members didn't answer", "UDP", "web1 (port 8301)")
+        self.assertNotIn("Remove old gossip keys", outcomes.announced or [])
+
+    def test_status_reports_a_server_without_its_rules(self) -> None:
+        self.story.find_machine("server2").firewalls.clear()
+        self.fails(self.story.deploy(command="status"), "The firewall rules of server2 aren't loaded")
+        self.succeeds(self.story.deploy())
+        self.succeeds(self.story.deploy(command="status"), "healthy")
+
+
+class Probes(unittest.TestCase):
+    def test_the_relay_finds_a_closed_port_after_a_batch_of_open_ones(self) -> None:
+        with socket.create_server(("127.0.0.1", 0), backlog=100) as listening, socket.socket() as closed:
+            closed.bind(("127.0.0.1", 0))
+            targets = [listening.getsockname()] * relay.PROBES_AT_ONCE + [closed.getsockname()]
+            self.assertEqual(relay.probe_ports({}, targets), [[*closed.getsockname(), "127.0.0.1"]])
