@@ -30,7 +30,7 @@ public sealed record InventoryFiles(IReadOnlyList<SourceText> Sources, string De
     {
         get
         {
-            var path = Sources[0].Path;
+            var path = Sources[0].Location;
             var isFile = Sources.Count == 1 && Path.GetFileNameWithoutExtension(path) == DefaultName;
             if (ParentName == Inventory.UsualDirectory)
                 return $"{ParentName}/{(isFile ? Path.GetFileName(path) : DefaultName)}";

@@ -23,10 +23,11 @@ public static class Planner
             return new(new TopologyChange(old?.Topology ?? topology, topology, [], []), []) { Errors = errors };
 
         var canBuild = old?.HasErrors is not true && !next.HasErrors && !settings.Others.Values.Any(c => c.HasErrors);
-        var (change, objects) = Compare(old, topology, settings, canBuild);
-        var bundle = settings.CommittedBundle is { } committed && old is not null && !next.HasErrors
-            ? new BundleDifference(committed, old, next)
+        var comparingBundle = settings.CommittedBundle is { } committed && old is not null && !next.HasErrors
+            ? Task.Run(() => new BundleDifference(committed, old, next))
             : null;
+        var (change, objects) = Compare(old, topology, settings, canBuild);
+        var bundle = comparingBundle?.GetAwaiter().GetResult();
         change = bundle?.AddTo(change) ?? change;
         var text = old is null ? new ValueText(next) : new ValueText(old, next);
         // The order of a takeover depends on what the hosts run today.
@@ -111,10 +112,15 @@ public static class Planner
         return (change, objects);
     }
 
+    /// <summary>Runs the rules in parallel, and returns their risks in the order of the rules.</summary>
     private static List<Risk> FindRisks(PlanSettings settings, ValueText text, Action<RiskRule, RiskRule.Report> check)
     {
-        var risks = new List<Risk>();
-        foreach (var rule in RiskCatalog.Rules.Where(rule => !settings.HarmlessRisks.Contains(rule.Name)))
+        var rules = RiskCatalog.Rules.Where(rule => !settings.HarmlessRisks.Contains(rule.Name)).ToList();
+        var found = rules.ConvertAll(_ => new List<Risk>());
+        ParallelWork.For(rules.Count, i => Run(rules[i], found[i]), portion: 1);
+        return [.. found.SelectMany(risks => risks)];
+
+        void Run(RiskRule rule, List<Risk> risks) =>
             check(rule, (level, span, message, help, hosts, issue, users) =>
                 risks.Add(
                     new Risk(rule.Name, level, span, text.Format(message), help, [.. hosts.Distinct()])
@@ -124,7 +130,6 @@ public static class Planner
                     }
                 )
             );
-        return risks;
     }
 }
 

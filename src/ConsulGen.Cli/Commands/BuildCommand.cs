@@ -84,7 +84,6 @@ internal static class BuildCommand
             throw new InputException("--output is empty. To write to this directory, use --output .");
 
         LinkPolicy.Check(options.Output);
-        VersionPin.Check(Target(options, bundle), options.AllowDowngrade);
         context.Progress.Begin(options.Check ? "Comparing file" : "Building file");
         var writer = new BundleWriter(options.Output, context.Progress.Count);
         if (!options.Check)
@@ -98,6 +97,9 @@ internal static class BuildCommand
                 : []
         );
         var changes = writer.Compare(bundle);
+        // An equal manifest has this version, and parsing a large one takes time.
+        if (!changes.IsUpToDate)
+            VersionPin.Check(Target(options, bundle), options.AllowDowngrade);
         var problems = checkingSecrets.GetAwaiter().GetResult();
         if (problems.Count == 0)
             return Check(path, changes, bundle, options, context);
@@ -140,6 +142,7 @@ internal static class BuildCommand
 
     private static int Write(BundleWriter writer, Bundle bundle, BuildOptions options, CliContext context)
     {
+        VersionPin.Check(Target(options, bundle), options.AllowDowngrade);
         var changes = writer.Write(bundle, options.Force);
         var foreign = changes.ListForeignFiles();
         foreach (var path in foreign)

@@ -41,6 +41,12 @@ internal static class CommandRunner
 
     private static int Dispatch(string[] args, CliContext context)
     {
+        if (args is ["--version" or "version", ..])
+        {
+            context.Out.WriteLine(ProgramVersion.Long());
+            return ExitCode.Ok;
+        }
+
         using var parser = new Parser(settings =>
         {
             settings.GetoptMode = true;
@@ -78,16 +84,13 @@ internal static class CommandRunner
         return AllCommands.Run(options, context);
     }
 
-    /// <summary>Answers <c>--help</c> and <c>--version</c>, which are no options of a class, and wrong usage.</summary>
+    /// <summary>Answers <c>--help</c>, which is no option of a class, and wrong usage.</summary>
     private static int ShowHelpOrUsageError(string[] args, List<Error> errors, CliContext context)
     {
         var usage = AllCommands.Usage();
         var command = usage.Commands.FirstOrDefault(c => c.Name == args.FirstOrDefault());
         switch (errors[0])
         {
-            case BadVerbSelectedError { Token: "--version" or "version" }:
-                context.Out.WriteLine(ProgramVersion.Long());
-                return ExitCode.Ok;
             case BadVerbSelectedError { Token: "--help" or "-h" }:
             case not null when errors.Exists(e => e is UnknownOptionError { Token: "help" or "h" }):
                 context.Out.Write(command is null ? HelpPage.Write(usage) : HelpPage.Write(command));

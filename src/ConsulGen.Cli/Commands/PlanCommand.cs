@@ -1,4 +1,5 @@
 using CommandLine;
+using ConsulGen.Core.Bundles;
 using ConsulGen.Core.Formats;
 using ConsulGen.Core.Text;
 
@@ -69,6 +70,7 @@ internal static class PlanCommand
             throw new InputException($"\"{today}\" is not a date such as 2027-01-31.");
         if (options.Output.Length == 0)
             throw new InputException("--output is empty. For bundles in this directory, use --output .");
+        _ = Task.Run(BundleBuilder.LoadTemplates);
         List<string> paths = [.. options.Inventories];
         var git = options.Base is { } revision ? new GitRevision(revision, usesMergeBase: true) : null;
         var pairs = git is null ? ReadFiles(paths, context) : InventoryChange.FromGit(git, paths, context);

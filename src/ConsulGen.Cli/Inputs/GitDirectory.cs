@@ -14,17 +14,27 @@ internal sealed class GitDirectory : ICommittedBundle
     private readonly Dictionary<string, string?> _objects = [];
 
     private readonly Func<string, string[], ExternalProgram.Result> _runGit;
+    private readonly int _prefixLength;
 
     /// <param name="directory">From the root of the repository, which is <c>.</c>. It needn't exist.</param>
     /// <param name="runGit">Gets the standard input and the arguments.</param>
     public GitDirectory(string commit, string directory, Func<string, string[], ExternalProgram.Result> runGit)
     {
         _runGit = runGit;
-        var prefixLength = directory == "." ? 0 : directory.Length + 1;
-        var listing = runGit("", ["--literal-pathspecs", "ls-tree", "-r", "-z", commit, "--", directory + "/"]);
-        foreach (var line in listing.Output.Split('\0'))
-            if (line.Split('\t', 2) is [var head, var path] && path.Length > prefixLength)
-                _objects[path[prefixLength..]] = head.Split(' ') is ["100644" or "100755", _, var name] ? name : null;
+        _prefixLength = directory == "." ? 0 : directory.Length + 1;
+
+        // `git ls-tree -r` would read an object for each directory, which takes seconds for a large bundle. The index
+        // is one file, and Git skips equal directories when it compares that with a commit.
+        var staged = runGit("", ["--literal-pathspecs", "ls-files", "--stage", "-z", "--", directory + "/"]);
+        foreach (var line in SplitAtNulls(staged.Bytes))
+            if (line.Split('\t', 2) is [var head, var path] && head.Split(' ') is [var mode, var name, _])
+                SetEntry(path, mode, name);
+
+        string[] diff = ["diff-index", "--cached", "--no-renames", "--ignore-submodules=none", "-z", commit];
+        var changes = runGit("", ["--literal-pathspecs", .. diff, "--", directory + "/"]);
+        foreach (var change in SplitAtNulls(changes.Bytes).Chunk(2))
+            if (change is [var head, var path] && head.Split(':', ' ') is ["", var oldMode, _, var oldName, ..])
+                SetEntry(path, oldMode, oldName);
     }
 
     public IEnumerable<string> Paths => _objects.Keys;
@@ -54,6 +64,28 @@ internal sealed class GitDirectory : ICommittedBundle
         }
 
         return texts;
+    }
+
+    private static IEnumerable<string> SplitAtNulls(byte[] bytes)
+    {
+        var start = 0;
+        while (Array.IndexOf(bytes, (byte)0, start) is >= 0 and var end)
+        {
+            yield return Encoding.UTF8.GetString(bytes, start, end - start);
+            start = end + 1;
+        }
+    }
+
+    /// <param name="path">From the root of the repository.</param>
+    /// <param name="mode">In octal. It is zero if the commit lacks the path.</param>
+    private void SetEntry(string path, string mode, string name)
+    {
+        if (path.Length <= _prefixLength)
+            return;
+        if (mode == "000000")
+            _objects.Remove(path[_prefixLength..]);
+        else
+            _objects[path[_prefixLength..]] = mode is "100644" or "100755" ? name : null;
     }
 
     private static string JoinLines(IEnumerable<string> lines) => string.Concat(lines.Select(line => line + "\n"));

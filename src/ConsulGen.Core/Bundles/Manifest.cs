@@ -88,7 +88,8 @@ public sealed record Manifest(IReadOnlyList<string> Paths, IReadOnlyDictionary<s
     /// <summary>Returns the JSON, with a line for each path and for each hash.</summary>
     public Content Write()
     {
-        var bytes = new ArrayBufferWriter<byte>();
+        // A buffer that grows would need three times the memory. Each line has 8 characters besides its path.
+        var bytes = new ArrayBufferWriter<byte>(initialCapacity: Paths.Sum(path => path.Length + 8) + 8192);
         using var json = new Utf8JsonWriter(bytes, JsonOptions);
         json.WriteStartObject();
         json.WriteString("consulgen", Version);

@@ -35,23 +35,33 @@ internal sealed class BundleDifference
     public const string Key = "generated files";
 
     /// <summary>No deployment reads these.</summary>
-    private static readonly string[] SkippedPaths = [".gitattributes", "README.md", Manifest.FileName];
+    private static readonly string[] SkippedPaths = [".gitattributes", "README.md"];
 
     private readonly Topology _built;
 
     /// <param name="next">Has no errors.</param>
     public BundleDifference(ICommittedBundle committed, Compilation old, Compilation next)
     {
-        var manifest = Manifest.Parse(committed.Read([Manifest.FileName]).GetValueOrDefault(Manifest.FileName, ""));
-        OldVersion = manifest?.Version ?? "of an unknown version";
-
         // A new rule can keep the old inventory from building. Then nothing explains any difference.
         var inventory = old.HasErrors ? next : old;
         _built = inventory.Topology!;
+        var (newTexts, builtPaths) = Compare(inventory.Build()!, committed);
+        // The manifest is equal too, so this version has written the bundle, with no other files.
+        if (newTexts.IsEmpty)
+            return;
+
+        var manifest = Manifest.Parse(committed.Read([Manifest.FileName]).GetValueOrDefault(Manifest.FileName, ""));
+        OldVersion = manifest?.Version ?? "of an unknown version";
         var written = manifest is null ? committed.Paths : committed.Paths.Intersect(manifest.Paths);
-        var newTexts = Compare(inventory.Build()!, committed, written);
+        newTexts.TryRemove(Manifest.FileName, out _);
+        foreach (var removed in written.Except(builtPaths))
+            newTexts[removed] = "";
+        if (newTexts.IsEmpty)
+            return;
+
         // The new inventory can make up for a difference, such as for a new default.
-        var remaining = newTexts.IsEmpty ? [] : Compare(next.Build()!, committed, written).Keys;
+        var (nextTexts, nextPaths) = Compare(next.Build()!, committed);
+        var remaining = nextTexts.Keys.Concat(written.Except(nextPaths));
         var paths = remaining.Where(newTexts.ContainsKey).Order(StringComparer.Ordinal).ToList();
         var oldTexts = committed.Read(paths);
         var hosts = _built.Hosts.ToLookup(host => host.BundlePath);
@@ -66,7 +76,7 @@ internal sealed class BundleDifference
     }
 
     /// <summary>The version of the ConsulGen that has written the committed bundle.</summary>
-    public string OldVersion { get; }
+    public string OldVersion { get; } = Manifest.OwnVersion;
 
     /// <summary>In ordinal order of their paths in the bundle.</summary>
     public List<UnexplainedFile> Files { get; } = [];
@@ -103,11 +113,10 @@ internal sealed class BundleDifference
                 : balancer;
     }
 
-    /// <summary>The new text of each file that differs, by its path. It is empty for a removed file.</summary>
-    private static ConcurrentDictionary<string, string> Compare(
+    /// <summary>Returns the new text of each file that differs by its path, and the paths of all files.</summary>
+    private static (ConcurrentDictionary<string, string> Texts, IReadOnlyList<string> Paths) Compare(
         Bundle bundle,
-        ICommittedBundle committed,
-        IEnumerable<string> written
+        ICommittedBundle committed
     )
     {
         var texts = new ConcurrentDictionary<string, string>();
@@ -116,9 +125,7 @@ internal sealed class BundleDifference
             if (!SkippedPaths.Contains(file.Path) && !committed.Contains(file))
                 texts[file.Path] = file.Text;
         });
-        foreach (var removed in written.Except(paths))
-            texts[removed] = "";
-        return texts;
+        return (texts, paths);
     }
 
     private HostUpdate FindUpdate(UnexplainedFile file)

@@ -54,6 +54,35 @@ public sealed class WholePullRequestTests : IDisposable
     }
 
     [ConditionalFact("git")]
+    public void the_committed_bundle_does_not_depend_on_what_is_staged()
+    {
+        Edit(Config, "INFO", "WARN");
+        Git("rm", "-q", Unit);
+        Commit();
+        var plan = Plan(1);
+        Assert.Contains("consul.service", plan);
+        Assert.Contains("WARN", plan);
+
+        // This changes one file, and adds the other.
+        Consulgen(0, $"build {Prod}");
+        Git("add", "--all");
+        Assert.Equal(plan, Plan(1));
+
+        // The index gets all sides of a merge conflict.
+        Git("stash", "-q");
+        Git("checkout", "-qb", "other");
+        Edit(Config, "WARN", "DEBUG");
+        Commit();
+        Git("checkout", "-q", "-");
+        Git("read-tree", "-m", "HEAD~", "HEAD", "other");
+        Assert.Contains(Config, Git("ls-files", "--unmerged"));
+        Assert.Equal(plan, Plan(1));
+
+        Git("rm", "-rqf", "output");
+        Assert.Equal(plan, Plan(1));
+    }
+
+    [ConditionalFact("git")]
     public void a_link_in_the_committed_bundle_is_not_followed_and_long_files_are_cut()
     {
         _repository.Write("private.txt", "planted\n");
