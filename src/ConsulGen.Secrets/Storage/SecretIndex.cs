@@ -9,7 +9,7 @@ namespace ConsulGen.Secrets;
 public sealed record SecretIndex(string Cluster, Guid Id, IDictionary<SecretReference, IndexEntry> Secrets)
 {
     /// <summary>Increase it when a field is added, is removed, or gets another meaning.</summary>
-    public const int OwnFormat = 1;
+    public const int OwnFormat = 2;
 
     [JsonPropertyOrder(-1)]
     public int Format { get; init; }
@@ -133,8 +133,14 @@ public sealed record IndexEntry(DateTime Created)
     public string? PreviousFile { get; init; }
 
     /// <summary>
-    /// A token or a host's key has a hash of <see cref="Hash"/> and the encrypted file. While it and
-    /// <see cref="Vault"/> stay the same, nothing has to decrypt the file to check it.
+    /// An encrypted token has the accessor ID that a deployment gives it. The engine finds it in Consul by that ID,
+    /// without decrypting it.
+    /// </summary>
+    public Guid? Accessor { get; init; }
+
+    /// <summary>
+    /// A token or a host's key has a hash of <see cref="Hash"/>, <see cref="Accessor"/> and the encrypted file. While
+    /// it and <see cref="Vault"/> stay the same, nothing has to decrypt the file to check it.
     /// </summary>
     public string? Encrypted { get; init; }
 

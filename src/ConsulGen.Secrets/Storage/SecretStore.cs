@@ -289,15 +289,25 @@ internal sealed class SecretStore
             Files.Rewrite(file);
         // Only tokens and hosts' keys grow with the number of hosts. Each update decrypts the other secrets.
         var perHost = Entries.Keys.Where(key => key.IsToken || (key.IsPrivateKey && key.IsIssued));
-        var intact = perHost.Where(IsIntact).ToList();
+        var intact = perHost.Where(IsIntact).ToDictionary(reference => reference, AddAccessor);
         var changes = Files.TakeChanges(IsPublic);
-        foreach (var reference in intact)
-        {
-            var entry = Entries[reference];
-            Entries[reference] = entry with { Encrypted = HashFile(entry.Locate(reference)), Vault = VaultHash };
-        }
-
+        foreach (var (reference, entry) in intact)
+            Entries[reference] = entry with { Encrypted = HashFile(reference, entry), Vault = VaultHash };
         return changes;
+    }
+
+    /// <summary>Returns the entry of an intact secret, with its accessor ID if it is a token.</summary>
+    private IndexEntry AddAccessor(SecretReference reference)
+    {
+        var entry = Entries[reference];
+        if (!reference.IsToken || (entry.Accessor is not null && HasSameFile(reference, entry)))
+            return entry;
+        var token = Get(reference);
+        // The engine must decrypt a token that isn't a UUID, or it couldn't hide that token in its messages.
+        if (!Guid.TryParseExact(token, "D", out _))
+            return entry with { Accessor = null };
+        // As derive_accessor in secrets.py.
+        return entry with { Accessor = new Guid(Hash($"accessor of {token}")[..32]) };
     }
 
     /// <summary>The file that the index names, or else a table that has the secret. Null if there is none.</summary>
@@ -357,9 +367,11 @@ internal sealed class SecretStore
     private bool IsPublic(string file) => Entries.GetValueOrDefault(new(file))?.Expires is not null;
 
     private bool HasSameFile(SecretReference reference, IndexEntry entry) =>
-        entry.Encrypted is not null && entry.Encrypted == HashFile(entry.Locate(reference));
+        entry.Encrypted is not null && entry.Encrypted == HashFile(reference, entry);
 
-    private string HashFile(StoredValue value) => Hash(value.Hash + Files.HashRaw(value.File))[..32];
+    /// <summary>The engine computes the same in secrets.py.</summary>
+    private string HashFile(SecretReference reference, IndexEntry entry) =>
+        Hash(entry.Hash + entry.Accessor?.ToString() + Files.HashRaw(entry.Locate(reference).File))[..32];
 
     private string Hash(SecretReference reference, string file, string value) =>
         Hash(IsSalted(reference) ? Files.ReadTable(file).GetValueOrDefault(Salt) + value : value);

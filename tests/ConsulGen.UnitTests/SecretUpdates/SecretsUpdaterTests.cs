@@ -138,12 +138,12 @@ public sealed class SecretsUpdaterTests
     }
 
     [Theory]
-    [InlineData("\"format\": 2", "a newer ConsulGen")]
-    [InlineData("\"format\": 1, \"other\": 1", "damaged")]
+    [InlineData("\"format\": 3", "a newer ConsulGen")]
+    [InlineData("\"format\": 2, \"other\": 1", "damaged")]
     public void an_index_with_unknown_parts_is_not_rewritten(string fields, string problem)
     {
         Create();
-        _files["index.json"] = _files["index.json"].Replace("\"format\": 1", fields, StringComparison.Ordinal);
+        _files["index.json"] = _files["index.json"].Replace("\"format\": 2", fields, StringComparison.Ordinal);
         Assert.Contains(problem, Assert.Single(Refuse(Request)), StringComparison.Ordinal);
     }
 
@@ -232,6 +232,19 @@ public sealed class SecretsUpdaterTests
         Assert.Contains(Certificate, ListPaths(Apply(Request)));
         // These are ca-key.pem, gossip.key, management.token and state.key.
         Assert.Equal(4, passwords.Decryptions);
+    }
+
+    [Fact]
+    public void an_edited_accessor_is_repaired()
+    {
+        _vault = new AnsibleVault(new CountedPassword());
+        Create();
+        var index = _files["index.json"];
+        var accessor = SecretIndex.TryParse(index)!.Secrets.First(secret => secret.Key.IsToken).Value.Accessor;
+        _files["index.json"] = index.Replace($"{accessor}", $"{Guid.Empty}", StringComparison.Ordinal);
+
+        Assert.Equal(["index.json"], ListPaths(Apply(Request)));
+        Assert.Equal(index, _files["index.json"]);
     }
 
     [Theory]

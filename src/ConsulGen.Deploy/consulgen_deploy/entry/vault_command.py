@@ -9,17 +9,26 @@ from pathlib import Path
 
 from ..model.secrets import decrypt_with_command
 
+MAX_SINGLE_TABLES = 3
+
 
 class VaultCommand:
-    """Starts ansible-vault only once for all tables of tokens, of which each new host adds one."""
+    """Decrypts files with ansible-vault, whose start takes much longer than a file.
+
+    Most runs need few tables of tokens, and decrypt only those. A run that needs more, such as the first one, gets all
+    tables from one more process.
+    """
 
     def __init__(self) -> None:
+        self._requested_tables = 0
         self._tables: dict[Path, dict[Path, bytes]] = {}  # by their directory
 
     def decrypt(self, path: Path, content: bytes) -> bytes:
-        """Raises DeployError."""
-        if path.parent.name == "tokens" and path.parent not in self._tables:
-            self._tables[path.parent] = decrypt_tables(sorted(path.parent.glob("*.json")))
+        """Returns the file's clear content. Raises DeployError."""
+        if path.parent.name == "tokens":
+            self._requested_tables += 1
+            if self._requested_tables > MAX_SINGLE_TABLES and path.parent not in self._tables:
+                self._tables[path.parent] = decrypt_tables(sorted(path.parent.glob("*.json")))
         return self._tables.get(path.parent, {}).get(path) or decrypt_with_command(path, content)
 
 

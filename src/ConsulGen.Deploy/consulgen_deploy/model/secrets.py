@@ -8,6 +8,8 @@ import hashlib
 import json
 import re
 import subprocess
+import threading
+import uuid
 from collections.abc import Callable
 from pathlib import Path
 from typing import Any, NamedTuple, Optional
@@ -18,12 +20,24 @@ from .errors import DeployError
 
 VAULT_HEADER = b"$ANSIBLE_VAULT"
 FINGERPRINT_LENGTH = 16  # as in SecretIndex.cs
-INDEX_FORMAT = 1  # as in SecretIndex.cs
+INDEX_FORMAT = 2  # as in SecretIndex.cs
+STATE_KEY = "state.key"  # Signs the deployment state.
+UUID_PATTERN = re.compile(r"[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}", re.IGNORECASE)
 
 # Returns the clear content of a file that Ansible Vault has encrypted. Raises DeployError.
 Decrypt = Callable[[Path, bytes], bytes]
 # The files that consulgen saves only after the confirmation, by their path in the directory. None deletes a file.
 Unsaved = dict[str, Optional[str]]
+
+
+def hash_text(text: str) -> str:
+    """Returns the SHA-256 of the text, in hex."""
+    return hashlib.sha256(text.encode()).hexdigest()
+
+
+def derive_accessor(token: str) -> str:
+    """Returns the accessor ID that ConsulGen gives a token. It follows from the token, but doesn't reveal it."""
+    return str(uuid.UUID(hash_text(f"accessor of {token}")[:32]))
 
 
 def decrypt_with_command(path: Path, _: bytes) -> bytes:
@@ -39,7 +53,14 @@ def decrypt_with_command(path: Path, _: bytes) -> bytes:
 
 
 class Secrets:
-    """A reference is a file's path in the directory, or GROUP#NAME. The index says which JSON file has that name."""
+    """The secrets of one cluster, by reference.
+
+    A reference is a file's path in the directory, or GROUP#NAME for a value in a table. A table is a JSON file, and
+    the public index.json says which table has each name.
+
+    Decrypting a file is slow on purpose, and each pull request that adds a host also adds a table. So call `get` and
+    `resolve` only to use or write a secret. To recognize a token, `find_accessor` is enough.
+    """
 
     def __init__(
         self, bundle_name: str, cluster: Cluster, directory: str, decrypt: Decrypt, unsaved: Unsaved | None = None
@@ -51,14 +72,18 @@ class Secrets:
         prefix = f"{cluster.secrets}/" if cluster.secrets else ""
         self._unsaved = {path[len(prefix) :]: text for path, text in (unsaved or {}).items() if path.startswith(prefix)}
         self.cluster_id = ""
-        self.values: set[str] = set()  # all that were read, so that messages can hide them
+        self.values: set[str] = set()  # the secrets that this run has seen, for `hide`
         self._directory = Path(directory, cluster.secrets)
         self._decrypt = decrypt
         self._lasting: dict[str, str] = {}  # the values that were verified, and can't expire
-        self._texts: dict[str, str] = {}
+        self._texts: dict[str, str] = {}  # by file
+        self._locks: dict[str, threading.Lock] = {}  # by file. The threads of many hosts can need the same table.
         self._tables: dict[str, dict[str, Any]] = {}
         self._index: dict[str, dict[str, str]] = {}
         self._fingerprints: dict[str, str] = {}
+        self._accessors: dict[str, str] = {}  # by reference
+        self._file_hashes: dict[str, str] = {}  # of the files as they are stored
+        self._value_hashes: set[str] = set()  # of the current and previous values in the index
         self.has_unsaved = bool(self._unsaved)  # This run renews or adds some.
         self.is_first = bool(self._unsaved) and not (self._directory / "index.json").exists()  # This run creates them.
         # After the last token has left the inventory, the state still has the signature of these secrets.
@@ -76,6 +101,8 @@ class Secrets:
             raise DeployError(f"{self._directory} has the secrets of {index.get('cluster')}, not of {bundle_name}.")
         self.cluster_id = index["id"]
         self._index = index["secrets"]
+        for entry in self._index.values():
+            self._value_hashes.update(entry[key] for key in ("sha256", "previous") if key in entry)
 
     def has(self, reference: str) -> bool:
         return reference in self._index
@@ -92,7 +119,7 @@ class Secrets:
             raise DeployError(f"{self._directory} lacks {reference}. Run `consulgen secrets`.")
         file = entry.get("file", reference.partition("#")[0])
         value = self._read_value(reference, file)
-        if entry.get("sha256") not in (None, hashlib.sha256(value.encode()).hexdigest()):
+        if entry.get("sha256") not in (None, hash_text(value)):
             raise DeployError(f"{self._directory}/{file} doesn't match its checksum in index.json. Restore the file.")
         now = format_utc_now()
         if "expires" in entry and entry["expires"] < now:
@@ -108,6 +135,26 @@ class Secrets:
         if location is None:
             return ""
         return location["value"] if "value" in location else self.get(location["secret"])
+
+    def find_accessor(self, reference: str) -> str:
+        """Returns the accessor ID that ConsulGen gives this token.
+
+        It comes from the index, unless the token's file has changed since consulgen wrote the index. Then the token is
+        decrypted and checked. Raises DeployError as `get` does.
+        """
+        if reference not in self._accessors:
+            self._accessors[reference] = self._find_indexed_accessor(reference) or derive_accessor(self.get(reference))
+        return self._accessors[reference]
+
+    def resolve_accessor(self, location: SecretLocation) -> str:
+        """Returns the accessor ID that ConsulGen gives the token at this location."""
+        return derive_accessor(location["value"]) if "value" in location else self.find_accessor(location["secret"])
+
+    def hide(self, text: str) -> str:
+        """Replaces the secrets in a message with asterisks. It recognizes a token that wasn't decrypted by its hash."""
+        for value in list(self.values):  # Other threads can add some.
+            text = text.replace(value, "***")
+        return UUID_PATTERN.sub(lambda match: "***" if hash_text(match[0]) in self._value_hashes else match[0], text)
 
     def find_previous(self, location: SecretLocation | None) -> str:
         """Returns the value before `consulgen secrets --rotate`. Empty if there is none."""
@@ -159,20 +206,45 @@ class Secrets:
         a pool.
         """
         hashes = "\n".join(self._find_hash(reference) for reference in references)
-        return hashlib.sha256(hashes.encode()).hexdigest()[:12]
+        return hash_text(hashes)[:12]
 
     def _find_hash(self, reference: str) -> str:
         """Returns the secret's hash from the index. Empty if that lacks the reference."""
         entry = self._index.get(reference, {})
         return entry.get("sha256") or entry.get("salted", "")
 
-    def _read_bytes(self, name: str) -> bytes:
-        if name not in self._unsaved:
-            return (self._directory / name).read_bytes()
-        text = self._unsaved[name]
-        if text is None:
-            raise FileNotFoundError(name)
-        return text.encode()
+    def _find_indexed_accessor(self, reference: str) -> str:
+        """Returns the token's accessor ID from the index. Empty unless the token is as consulgen has last checked it.
+
+        SecretStore.cs computes the same two hashes. `vault` shows that the file has the password of the state's key.
+        """
+        entry = self._index.get(reference, {})
+        if not {"accessor", "encrypted", "file", "sha256", "vault"} <= entry.keys():
+            return ""
+        self.get(STATE_KEY)  # Fails if the run has a wrong password.
+        encrypted = hash_text(entry["sha256"] + entry["accessor"] + self._hash_file(entry["file"]))[:32]
+        vault = self._hash_file(STATE_KEY)[:16]
+        return entry["accessor"] if entry["encrypted"] == encrypted and entry["vault"] == vault else ""
+
+    def _hash_file(self, name: str) -> str:
+        if name not in self._file_hashes:
+            self._file_hashes[name] = hashlib.sha256(self._read_stored(name)).hexdigest()
+        return self._file_hashes[name]
+
+    def _read_stored(self, name: str) -> bytes:
+        """Returns a file's content without decrypting it. Raises DeployError."""
+        path = self._directory / name
+        try:
+            if name not in self._unsaved:
+                return path.read_bytes().replace(b"\r\n", b"\n")  # Git can convert line ends.
+            text = self._unsaved[name]
+            if text is None:
+                raise FileNotFoundError(name)
+            return text.encode()
+        except FileNotFoundError:
+            raise DeployError(f"{self._directory} lacks {name}. Run `consulgen secrets`.") from None
+        except OSError as error:
+            raise DeployError(f"Can't read {path}: {type(error).__name__}") from None
 
     def _read_value(self, reference: str, file: str) -> str:
         name = reference.split("#", 1)[-1]
@@ -183,20 +255,21 @@ class Secrets:
         return value
 
     def _read_text(self, name: str) -> str:
-        path = self._directory / name
-        if name not in self._texts:
-            try:
-                content = self._read_bytes(name).replace(b"\r\n", b"\n")  # Git can convert line ends.
-                if b"\n>>>>>>> " in content:
-                    raise DeployError(f"{path} has a merge conflict. Run `consulgen prepare`.")
-                if content.startswith(VAULT_HEADER):
-                    content = self._decrypt(path, content)
-                self._texts[name] = content.decode()
-            except FileNotFoundError:
-                raise DeployError(f"{self._directory} lacks {name}. Run `consulgen secrets`.") from None
-            except (OSError, UnicodeError) as error:
-                raise DeployError(f"Can't read {path}: {type(error).__name__}") from None
-        return self._texts[name]
+        """Returns a file's clear text. It decrypts each file only once. Raises DeployError."""
+        with self._locks.setdefault(name, threading.Lock()):
+            if name not in self._texts:
+                self._texts[name] = self._decode(self._directory / name, self._read_stored(name))
+            return self._texts[name]
+
+    def _decode(self, path: Path, content: bytes) -> str:
+        if b"\n>>>>>>> " in content:
+            raise DeployError(f"{path} has a merge conflict. Run `consulgen prepare`.")
+        try:
+            if content.startswith(VAULT_HEADER):
+                content = self._decrypt(path, content)
+            return content.decode()
+        except (OSError, UnicodeError) as error:
+            raise DeployError(f"Can't read {path}: {type(error).__name__}") from None
 
     def _read_table(self, name: str) -> dict[str, Any]:
         if name not in self._tables:
