@@ -43,11 +43,6 @@ runs:
         echo "key=consulgen-$("$GITHUB_ACTION_PATH/packaging/ci/hash-sources")" >>"$GITHUB_OUTPUT"
         # Outside of the checkout, where a pull request could commit a program.
         echo "CONSULGEN_CACHE=$RUNNER_TEMP/consulgen-cache" >>"$GITHUB_ENV"
-        echo "$GITHUB_ACTION_PATH/packaging/ci" >>"$GITHUB_PATH"
-    - uses: actions/setup-dotnet@v4
-      if: ${{ steps.consulgen.outputs.from-source == 'true' }}
-      with:
-        global-json-file: ${{ github.action_path }}/global.json
     - name: Restore the built program
       id: cache
       if: ${{ steps.consulgen.outputs.from-source == 'true' }}
@@ -55,9 +50,17 @@ runs:
       with:
         path: ${{ runner.temp }}/consulgen-cache
         key: ${{ steps.consulgen.outputs.key }}
+    # The built program includes its runtime.
+    - uses: actions/setup-dotnet@v4
+      if: ${{ steps.consulgen.outputs.from-source == 'true' && steps.cache.outputs.cache-hit != 'true' }}
+      with:
+        global-json-file: ${{ github.action_path }}/global.json
     - name: Install ConsulGen
       shell: bash
-      run: consulgen --version
+      run: |
+        installed=$("$GITHUB_ACTION_PATH/packaging/ci/install-consulgen")
+        echo "$installed" >>"$GITHUB_PATH"
+        "$installed/consulgen" --version
     # With these events, GitHub keeps the cache of a pull request away from the main branch. Others, such as
     # pull_request_target, would save into the cache of the main branch.
     - name: Save the built program
@@ -74,11 +77,14 @@ runs:
         DIRECTORY: ${{ inputs.working-directory }}
         INVENTORIES: ${{ inputs.inventories }}
         PROFILE: ${{ inputs.profile }}
+        WANTS_SARIF: ${{ inputs.sarif }}
       run: |
         IFS=$'\n'
         # GitHub needs the paths of findings from the root of the repository.
         paths=$(set -f && for pattern in $INVENTORIES; do echo "${DIRECTORY:+$DIRECTORY/}$pattern"; done)
-        consulgen lint --profile "$PROFILE" --format sarif --quiet $paths >"$RUNNER_TEMP/consulgen.sarif" || true
+        if [[ $WANTS_SARIF == true ]]; then
+          consulgen lint --profile "$PROFILE" --format sarif --quiet $paths >"$RUNNER_TEMP/consulgen.sarif" || true
+        fi
         consulgen lint --profile "$PROFILE" --format github $paths
     - name: Send findings to code scanning
       if: ${{ !cancelled() && inputs.sarif == 'true' }}

@@ -25,7 +25,6 @@ consulgen:
   before_script:
     - type curl git jq >/dev/null 2>&1 || { apt-get update -qq && apt-get install -qq -y ca-certificates curl git jq; }
     - git clone --quiet --depth 1 --branch "$CONSULGEN_REVISION" "$CONSULGEN_SOURCE" /tmp/consulgen
-    - export PATH="$PATH:/tmp/consulgen/packaging/ci"
     - |
       # GitLab caches only files in the checkout, where a merge request could commit a program.
       committed=$(git ls-files -- .consulgen-cache)
@@ -34,18 +33,21 @@ consulgen:
         rm -rf -- .consulgen-cache # GitLab would save it for the next job.
         exit 1
       fi
-      export CONSULGEN_CACHE="$PWD/.consulgen-cache"
+      installed=$(CONSULGEN_CACHE="$PWD/.consulgen-cache" /tmp/consulgen/packaging/ci/install-consulgen) || exit
+      export PATH="$PATH:$installed"
       # Programs of other sources would make the cache grow with each update.
-      [ -d "$CONSULGEN_CACHE/source-$(hash-sources)" ] || rm -rf -- "$CONSULGEN_CACHE"
+      find .consulgen-cache -mindepth 1 -maxdepth 1 ! -name "${installed##*/}" -exec rm -rf -- {} +
     - consulgen --version
   script:
     - |
       failed=0
       # GitLab needs the paths of findings from the root of the repository.
       paths=$(set -f && for pattern in $INVENTORIES; do echo "${WORKING_DIRECTORY:+$WORKING_DIRECTORY/}$pattern"; done)
-      consulgen lint --format gitlab --quiet $paths >consulgen.json || true
+      consulgen lint --format gitlab --quiet $paths >consulgen.json || failed=1
+      findings=$(cat consulgen.json)
       cd "./${WORKING_DIRECTORY:-}" || exit
-      consulgen lint $INVENTORIES || failed=1
+      # This shows the findings in the job's log.
+      [ "$findings" = '[]' ] || consulgen lint $INVENTORIES || failed=1
       consulgen build --check -o "$BUNDLES" $INVENTORIES || failed=1
       if [ -n "${CI_MERGE_REQUEST_IID:-}" ]; then
         git fetch --quiet --depth 1 origin "$CI_MERGE_REQUEST_DIFF_BASE_SHA"

@@ -99,7 +99,7 @@ jobs:
           sudo apt-get update -qq && sudo apt-get install -qq -y rpm zip
           chmod 755 binaries/*/consulgen
           CONSULGEN=$PWD/binaries/linux-x64/consulgen packaging/release binaries release
-          dotnet pack src/ConsulGen.Cli -v quiet -o release
+          dotnet pack src/ConsulGen.Cli -p:Precompiled=false -v quiet -o release
           packaging/sums release
       - uses: actions/attest-build-provenance@v3
         with: { subject-checksums: release/SHA256SUMS }

@@ -152,6 +152,7 @@ public sealed partial class GitHubActionTests
         expression switch
         {
             "inputs.token" => "secret",
+            "inputs.sarif" => "true",
             "github.event.pull_request.number" => "7",
             "github.event.merge_group.base_sha" => "",
             _ => Text(
