@@ -33,6 +33,22 @@ public sealed class ProgramCacheTests
         Assert.False(Directory.Exists(scratch["job/.consulgen-cache"]));
     }
 
+    [ConditionalFact("git", "curl", "jq")]
+    public void the_program_is_native_only_if_clang_can_link_it()
+    {
+        using var scratch = new ScratchDirectory();
+        Assert.Equal("", Bash(scratch, Setup).Error);
+        scratch.Write("bin/uname", "#!/bin/sh\necho Linux\n");
+        scratch.Write("bin/clang", "#!/bin/sh\nexit 1\n");
+        CountBuilds(scratch, "chmod 755 ../bin/*");
+        scratch.Write("bin/clang", "#!/bin/sh\nwhile [ \"$1\" != -o ]; do shift; done\ntouch \"$2\"\n");
+        CountBuilds(scratch, "echo other >src/code");
+
+        var builds = File.ReadAllLines(scratch["bin/builds"]);
+        Assert.Contains("-p:Precompiled=true", builds[0], StringComparison.Ordinal);
+        Assert.Contains("-p:Native=true", builds[1], StringComparison.Ordinal);
+    }
+
     private static int CountBuilds(ScratchDirectory scratch, string change)
     {
         var ran = StartJob(scratch, change);

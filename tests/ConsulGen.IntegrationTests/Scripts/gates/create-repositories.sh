@@ -5,7 +5,7 @@ cp -r "$REPOSITORY"/{packaging,global.json,Directory.Build.props} origin
 touch origin/schemas/schema origin/src/code
 cat >bin/dotnet <<'END'
 #!/bin/sh
-echo build >>"${0%/*}/builds"
+echo "$*" >>"${0%/*}/builds"
 while [ "$1" != -o ]; do shift; done
 install -m 755 /bin/true "$2/consulgen"
 END
