@@ -24,7 +24,8 @@ from consulgen_deploy.model.options import Options, parse_options
 from consulgen_deploy.model.state import DatacenterState, DeploymentState, HostRecord, SecretHistory
 from consulgen_deploy.objects import peerings
 from consulgen_deploy.objects.acl_items import create_links
-from consulgen_deploy.objects.tokens import derive_accessor, leave_out_imported_tokens, read_lost_rights
+from consulgen_deploy.model.secrets import derive_accessor
+from consulgen_deploy.objects.tokens import leave_out_imported_tokens, read_lost_rights
 from consulgen_deploy.policy.observations import Snapshot
 from consulgen_deploy.run.run import Run
 from consulgen_deploy.run.stores import CHUNK_LENGTH, KvStore
@@ -102,6 +103,7 @@ class Tokens(Case):
             return Response(200 if request.token == "theirs" else 403, {"AccessorID": "random"})
 
         api, found = mock.Mock(send=lambda *calls: map(answer, calls)), mock.Mock(resolve=lambda token: token["value"])
+        found.resolve_accessor = lambda token: derive_accessor(token["value"])
         tokens = {"a": {"value": "theirs", "policies": ["dns", "web"]}, "b": {"value": "new", "policies": ["web"]}}
         wanted = {"tokens": tokens, "policies": {"dns": {}, "web": {}, "billing": {}}}
         scope = mock.Mock(api=api, secrets=found, state=DatacenterState())

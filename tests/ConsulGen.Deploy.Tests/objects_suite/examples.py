@@ -9,7 +9,8 @@ import base64
 import uuid
 from typing import Any, ClassVar
 
-from consulgen_deploy.objects.tokens import ANONYMOUS_ID, derive_accessor
+from consulgen_deploy.model.secrets import derive_accessor
+from consulgen_deploy.objects.tokens import ANONYMOUS_ID
 
 from .clusters import NODE, Clusters
 from .runs import Files

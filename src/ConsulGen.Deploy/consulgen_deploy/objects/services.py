@@ -10,10 +10,10 @@ from dataclasses import replace
 
 from ..consul.api import Json, call
 from ..model.contract import Host, fingerprint
+from ..model.secrets import derive_accessor
 from .changes import Change, Item, WriteResult, send_changes
 from .fields import flatten
 from .kind import ObjectKind, Scope, ScopeView, Stage
-from .tokens import derive_accessor
 
 KIND = "service"
 
@@ -60,9 +60,17 @@ class ExternalServices(ObjectKind):
                 if change.is_removal and change.name not in registered:
                     result.made.append(change)  # The agent has already forgotten the service.
                 else:
-                    to_send.append(change)
+                    to_send.append(add_agent_token(scope, change))
             result.add(send_changes(api, to_send))
         return result
+
+
+def add_agent_token(scope: ScopeView, change: Change) -> Change:
+    """Returns a registration with the agent's own token, because an agent keeps the token of a registration."""
+    reference = scope.bundle.settings_of(scope.bundle.contract.hosts[change.item.agent]).agent_token
+    if change.request is None or change.is_removal or not reference:
+        return change
+    return replace(change, request=replace(change.request, token=scope.secrets.get(reference)))
 
 
 def read_services(scope: ScopeView) -> dict[tuple[str, str], Json]:
@@ -78,15 +86,14 @@ def create_service_item(
     live = list_fields(stored) if stored else None
     item = Item(KIND, service_id, qualifier=host.name, live=live, agent=host.key, is_partial=True)
     if wanted:
-        # An agent keeps the token of a registration, so the request has the agent's own token. That token is a part of
-        # `source`, so that the service is registered again after a rotation.
+        # The agent's token is a part of `source`, so that the service is registered again after a rotation.
         reference = scope.bundle.settings_of(host).agent_token
-        token = scope.secrets.get(reference) if reference else None
+        accessor = scope.secrets.find_accessor(reference) if reference else derive_accessor("")
         return replace(
             item,
             wanted=list_fields(wanted),
-            source=fingerprint([wanted, derive_accessor(token or "")]),
-            write=call("PUT", "agent/service/register?replace-existing-checks=true", body=wanted, token=token),
+            source=fingerprint([wanted, accessor]),
+            write=call("PUT", "agent/service/register?replace-existing-checks=true", body=wanted),
         )
     if not stored and scope.manages(item):
         # The agent can still have a service that the catalog lacks. So it counts as present, and gets deregistered.

@@ -6,15 +6,13 @@ secret, and the two values of a rotated token are two separate tokens in Consul.
 
 from __future__ import annotations
 
-import functools
-import hashlib
-import uuid
 from collections.abc import Sequence
 from dataclasses import replace
 
 from ..consul.api import Api, Json, call
 from ..model.errors import ApiError, list_names
 from ..model.options import TOKENS_REPLACED
+from ..model.secrets import derive_accessor
 from ..model.state import ObjectRecord, abbreviate_accessor
 from .acl_items import add_label, complete_acl_item, create_links, list_grant_fields, list_links
 from .changes import Item, Loss, Verb
@@ -24,12 +22,6 @@ MANAGEMENT = "management"
 ANONYMOUS_NAME = "anonymous"
 ANONYMOUS_ID = "00000000-0000-0000-0000-000000000002"
 GLOBAL_MANAGEMENT_ID = "00000000-0000-0000-0000-000000000001"  # of Consul's built-in policy
-
-
-@functools.cache
-def derive_accessor(secret: str) -> str:
-    """Returns the accessor ID that ConsulGen gives a token. It follows from the secret, but doesn't reveal it."""
-    return str(uuid.UUID(bytes=hashlib.sha256(f"accessor of {secret}".encode()).digest()[:16]))
 
 
 def read_token_items(scope: Scope, wanted: Json, listed: Sequence[Json], login: str) -> list[Item]:
@@ -57,12 +49,11 @@ def read_token_items(scope: Scope, wanted: Json, listed: Sequence[Json], login: 
     # The bundle's tokens. During a rotation, the previous value stays as it is, until the secrets drop it.
     items = []
     for name, token in wanted.items():
-        secret = scope.secrets.resolve(token)
-        accessor = derive_accessor(secret)
+        accessor = scope.secrets.resolve_accessor(token)
         body = {"AccessorID": accessor, "Description": add_label(scope, name), **create_links(token)}
         is_new = abbreviate_accessor(accessor) not in unmatched
         if is_new:
-            body["SecretID"] = secret
+            body["SecretID"] = scope.secrets.resolve(token)
         item = match_token(name, accessor, body, is_derived=not token.get("declared"))
 
         previous_secret = scope.secrets.find_previous(token)
@@ -118,22 +109,19 @@ def leave_out_imported_tokens(scope: Scope, wanted: Json, accessors: set[str], l
     accessors: the accessor IDs of the cluster's tokens.
     login: the accessor ID of the run's token.
     """
-    values = {name: scope.secrets.resolve(token) for name, token in wanted["tokens"].items()}
+    derived = {name: scope.secrets.resolve_accessor(token) for name, token in wanted["tokens"].items()}
     recorded = {record.identity for record in scope.state.objects.values()}
     # Asking about each missing token is only necessary if the cluster has tokens that ConsulGen didn't create.
-    has_unmanaged_tokens = bool(
-        accessors - recorded - set(map(derive_accessor, values.values())) - {ANONYMOUS_ID, login}
-    )
-    candidates = {
-        name: value
-        for name, value in values.items()
-        if derive_accessor(value) not in accessors and (has_unmanaged_tokens or value == scope.api.login.token)
+    has_unmanaged_tokens = bool(accessors - recorded - set(derived.values()) - {ANONYMOUS_ID, login})
+    missing = {
+        name: scope.secrets.resolve(wanted["tokens"][name]) for name in derived if derived[name] not in accessors
     }
-    responses = scope.api.send(*(call("GET", "acl/token/self", token=value) for value in candidates.values()))
+    candidates = [name for name, value in missing.items() if has_unmanaged_tokens or value == scope.api.login.token]
+    responses = scope.api.send(*(call("GET", "acl/token/self", token=missing[name]) for name in candidates))
     adopted = {
         name
-        for (name, value), response in zip(candidates.items(), responses)
-        if response.ok and response.body["AccessorID"] != derive_accessor(value)
+        for name, response in zip(candidates, responses)
+        if response.ok and response.body["AccessorID"] != derived[name]
     }
     tokens = {name: token for name, token in wanted["tokens"].items() if name not in adopted}
     grants = [*tokens.values(), *wanted.get("roles", {}).values(), wanted.get(ANONYMOUS_NAME) or {}]

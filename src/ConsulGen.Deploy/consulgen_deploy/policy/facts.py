@@ -154,8 +154,7 @@ class Facts:
         return DATA_LOST in self.options.accept
 
     def hide_secrets(self, text: str) -> str:
-        """Replaces each secret that the run has seen with ***."""
+        """Replaces each token, and each other secret that the run has seen, with ***."""
         for cluster in self.contract.clusters:
-            for value in list(self.secrets[cluster.primary_datacenter].values):  # Other threads can add values.
-                text = text.replace(value, "***")
+            text = self.secrets[cluster.primary_datacenter].hide(text)
         return text

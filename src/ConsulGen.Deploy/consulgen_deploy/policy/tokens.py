@@ -3,8 +3,8 @@
 from __future__ import annotations
 
 from ..model.contract import Host
+from ..model.secrets import derive_accessor
 from ..model.state import abbreviate_accessor
-from ..objects.tokens import derive_accessor
 from .facts import Facts
 from .observations import AgentStatus, Observations, TokenStatus
 
@@ -102,4 +102,4 @@ def list_token_accessors(facts: Facts, host: Host) -> list[str]:
     secrets = facts.secrets[host.datacenter]
     tokens = facts.bundle.list_token_references(facts.contract.cluster_of(host.datacenter))
     references = tokens.intersection(facts.bundle.settings_of(host).sources.values())
-    return sorted(abbreviate_accessor(derive_accessor(secrets.get(reference))) for reference in references)
+    return sorted(abbreviate_accessor(secrets.find_accessor(reference)) for reference in references)

@@ -11,7 +11,6 @@ from ...model.errors import ApiError, DeployError, Problem, ProblemKind
 from ...model.options import FAILING_CHECKS, UNKNOWN_HEALTH
 from ...model.state import HostRecord
 from ...model.state_view import StateView
-from ...objects.tokens import derive_accessor
 from ...policy.host_actions import compute_host_hash
 from ...run.connections import Connections
 from ...run.run import Run
@@ -66,8 +65,7 @@ def read_unusable_secrets(connections: Connections, host: Host, record: HostReco
     if record.expires and record.expires < format_utc_now():
         return "its old certificate has expired"
     reference = facts.bundle.settings_of(host).agent_token
-    token = facts.secrets[host.datacenter].get(reference) if reference else ""
-    if not token or record.agent_token in ("", derive_accessor(token)):
+    if not reference or record.agent_token in ("", facts.secrets[host.datacenter].find_accessor(reference)):
         return ""
     try:
         [response] = connections.apis[host.datacenter].send(call("GET", "acl/token/{}", record.agent_token))

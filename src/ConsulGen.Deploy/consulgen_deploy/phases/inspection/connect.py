@@ -42,12 +42,12 @@ def check_inputs(run: Run) -> None:
 
 
 def check_secrets(run: Run) -> None:
-    """Finds a missing secret or a wrong Vault password before anything is locked. It decrypts all tokens."""
+    """Finds a missing secret or a wrong Vault password before anything is locked."""
     for cluster in run.facts.clusters:
         secrets = run.secrets[cluster.primary_datacenter]
         secrets.resolve(cluster.gossip_key)
         for token in run.bundle.read_acl(cluster).get("tokens", {}).values():
-            secrets.resolve(token)
+            secrets.resolve_accessor(token)  # This checks the token's file, and decrypts it only if it has changed.
 
 
 def lock_and_connect(run: Run, requires_servers: bool) -> None:

@@ -12,7 +12,6 @@ from ...model.contract import Cluster, Host
 from ...model.errors import ApiError, DeployError, TimedOut
 from ...model.state import abbreviate_accessor
 from ...objects.table import OBJECT_KINDS
-from ...objects.tokens import derive_accessor
 from ...policy.facts import Facts
 from ...policy.federation import (
     describe_link,
@@ -154,7 +153,7 @@ def read_missing_tokens(connections: Connections, datacenter: str) -> list[str]:
     for host in (host for host in facts.compared_hosts if host.datacenter == datacenter):
         record = facts.state.find_record(host)
         for reference in tokens.intersection(facts.bundle.settings_of(host).sources.values()):
-            if record is None or abbreviate_accessor(derive_accessor(secrets.get(reference))) not in record.tokens:
+            if record is None or abbreviate_accessor(secrets.find_accessor(reference)) not in record.tokens:
                 new.add(reference)
     references = sorted(new)
     responses = connections.apis[datacenter].send(

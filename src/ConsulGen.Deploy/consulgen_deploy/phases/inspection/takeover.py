@@ -13,8 +13,8 @@ from ...consul.api import ANONYMOUS, Json, call
 from ...consul.settings import list_protections
 from ...model.contract import Host, group_by_datacenter, parse_version
 from ...model.errors import ApiError, DeployError
+from ...model.secrets import derive_accessor
 from ...objects.rights import list_required_rights, read_missing_rights
-from ...objects.tokens import derive_accessor
 from ...run.connections import Connections, select_successes
 from ...run.run import Run
 
@@ -74,8 +74,8 @@ def read_missing_token_rights(connections: Connections, datacenter: str) -> dict
         name: facts.secrets[datacenter].resolve(token)
         for name, token in acl.get("tokens", {}).items()
         if token.get("owner", cluster.primary_datacenter).partition("/")[0] == datacenter
+        and facts.secrets[datacenter].resolve_accessor(token) not in managed
     }
-    secrets = {name: secret for name, secret in secrets.items() if derive_accessor(secret) not in managed}
     responses = api.send(*(call("GET", "acl/token/self", token=secret) for secret in secrets.values()))
     required: dict[str, dict[str, Json]] = {}  # the rights that the bundle needs, by the token's secret
     for (name, secret), response in zip(secrets.items(), responses):

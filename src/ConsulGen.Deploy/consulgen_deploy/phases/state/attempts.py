@@ -12,8 +12,8 @@ from dataclasses import replace
 from ...hosts.installer import InstallOptions
 from ...hosts.report import Action, Report
 from ...model.contract import Host
+from ...model.secrets import derive_accessor
 from ...model.state import Attempt, HostRecord, abbreviate_source, identify
-from ...objects.tokens import derive_accessor
 from ...policy.facts import Facts
 from ...policy.host_actions import compute_host_hash
 from ...policy.install_options import list_server_addresses
@@ -131,7 +131,7 @@ def create_passed_record(facts: Facts, host: Host, record: HostRecord) -> HostRe
         servers=list_server_addresses(facts.contract, host.datacenter) if settings.firewall else [],
         services=host.services,
         checks={name: checks["hash"] for name, checks in host.checks.items()},
-        agent_token=derive_accessor(secrets.get(settings.agent_token)) if settings.agent_token else "",
+        agent_token=secrets.find_accessor(settings.agent_token) if settings.agent_token else "",
         trusts=list_trusted_cas(facts, host),
         issuer=find_issuer(facts, host),
         expires=min((time for time in expiries if time), default=""),

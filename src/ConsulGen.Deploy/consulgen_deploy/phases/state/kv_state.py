@@ -14,13 +14,12 @@ from ...consul.api import call
 from ...consul.raft import find_ip
 from ...model.contract import Cluster
 from ...model.errors import DeployError
+from ...model.secrets import STATE_KEY
 from ...model.state_view import StateView
 from ...policy.external import find_awaited_secrets
 from ...policy.identity import require_own_cluster, require_own_state
 from ...run.run import Run
 from ...run.stores import KvStore, is_copy
-
-SIGNING_KEY = "state.key"  # the secret with which runs sign the state
 
 
 def load_kv_state(run: Run, datacenter: str, leader: str = "") -> None:
@@ -104,9 +103,9 @@ def verify_cluster_identity(run: Run, datacenter: str) -> None:
 
 def create_kv_store(run: Run, datacenter: str) -> KvStore:
     secrets = run.secrets[datacenter]
-    key = secrets.get(SIGNING_KEY) if secrets.has(SIGNING_KEY) else ""
+    key = secrets.get(STATE_KEY) if secrets.has(STATE_KEY) else ""
     store = KvStore(run.connections.apis[datacenter], run.contract.name, key, run.lock, run.options)
-    store.previous_key = secrets.find_previous({"secret": SIGNING_KEY})
+    store.previous_key = secrets.find_previous({"secret": STATE_KEY})
     # A cluster's first signing key finds a state without a signature. `import --hosts` creates the secrets in advance,
     # so that also holds until their first run has taken over the servers.
     servers = [run.observed.inspections[host.key] for host in run.facts.list_reachable_servers(datacenter)]
