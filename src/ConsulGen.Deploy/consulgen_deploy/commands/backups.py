@@ -49,14 +49,14 @@ def read_backups(connections: Connections, datacenter: str, with_copies: bool = 
     """
     facts = connections.facts
 
-    def ask(server: Host) -> list[Backup]:
+    def read_from(server: Host) -> list[Backup]:
         directory = facts.bundle.settings_of(server).backup_dir
         patterns = [f"{glob.escape(directory)}/{datacenter}-????????T??????Z-*.snap"] if directory else []
         if with_copies:
             patterns += [f"{COPIES}/*Z-{datacenter}{end}.snap" for end in ("", "-retry", "-stale", "-before-*")]
         return [Backup(server, *file) for file in connections.relay_of(server).list_files(patterns)]
 
-    by_server = require_all(connections.for_each(facts.list_reachable_servers(datacenter), ask))
+    by_server = require_all(connections.for_each(facts.list_reachable_servers(datacenter), read_from))
     backups = [backup for server_backups in by_server.values() for backup in server_backups]
     return sorted(backups, key=lambda backup: backup.age, reverse=True)
 

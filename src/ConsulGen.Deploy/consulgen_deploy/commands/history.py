@@ -92,9 +92,7 @@ def load_state(run: Run, datacenter: str) -> None:
     if missing and 2 * len(missing) >= len(servers):
         run.result.add_error(f"The history may be incomplete, because {list_names(missing)} can't be reached.")
     if not servers and run.contract.is_primary(datacenter):
-        if datacenter not in run.observed.connected_datacenters or not any(
-            agent.leader for agent in observe_agents(run, datacenter)
-        ):
+        if not any(agent.leader for agent in observe_agents(run, datacenter)):
             raise DeployError(f"The history is in the KV store of {datacenter}, and no agent there reports a leader.")
         load_kv_state(run, datacenter)
 

@@ -16,9 +16,7 @@ def answer_requests(run: Run) -> None:
     list has only one of the two forms.
     """
     primary = run.selection.datacenters[0]
-    if primary not in run.observed.connected_datacenters or not any(
-        agent.leader for agent in observe_agents(run, primary)
-    ):
+    if not any(agent.leader for agent in observe_agents(run, primary)):
         raise DeployError(f"No agent of {primary} reports a leader. Run `consulgen status`.")
     answers: list[Json] = []
     while paths := run.operator.exchange(answers):

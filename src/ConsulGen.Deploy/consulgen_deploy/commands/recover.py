@@ -71,9 +71,9 @@ def decide_recovery(facts: Facts) -> Iterator[Step]:
 
 def needs_fence(facts: Facts, host: Host) -> bool:
     """Whether the host must be fenced off from a lost server. In a preview, the lost servers aren't marked yet."""
-    lost = list_lost_servers(facts.state) + [
-        record for recovery in facts.observed.recoveries.values() for record in recovery.lost
-    ]
+    lost = list_lost_servers(facts.state)
+    for recovery in facts.observed.recoveries.values():
+        lost += recovery.lost
     is_installed = facts.state.find_record(host) is not None
     if not is_installed or not can_fence(facts.bundle, host) or any(record.id == identify(host) for record in lost):
         return False

@@ -26,19 +26,24 @@ TOKEN_SECONDS = 12 * 3600  # the lifetime of the temporary token. By default, Co
 DELETION_SECONDS = 60  # The token's deletion may have to wait for an election.
 REPLICATION_SECONDS = 45  # An agent of a secondary remembers for 30 seconds that a policy is missing.
 # The rules of the temporary token. builtin/global-read-only is missing in old versions, and can read the gossip key.
-READ_RULES = 'acl = "read"\noperator = "read"\n' + "".join(
-    f'{kind}_prefix "" {{ policy = "read" }}\n'
-    for kind in ("agent", "event", "key", "node", "query", "service", "session")
-)
+READ_RULES = """\
+acl = "read"
+operator = "read"
+agent_prefix "" { policy = "read" }
+event_prefix "" { policy = "read" }
+key_prefix "" { policy = "read" }
+node_prefix "" { policy = "read" }
+query_prefix "" { policy = "read" }
+service_prefix "" { policy = "read" }
+session_prefix "" { policy = "read" }
+"""
 # These would win over the variables that a session sets, or weaken them. An empty value removes a variable.
 CLEARED = dict.fromkeys(["CONSUL_HTTP_TOKEN_FILE", "CONSUL_HTTP_SSL", "CONSUL_HTTP_SSL_VERIFY"], "")
 
 
 def run_session(run: Run) -> None:
     [datacenter] = run.selection.datacenters
-    if datacenter not in run.observed.connected_datacenters or all(
-        agent.error for agent in observe_agents(run, datacenter)
-    ):
+    if all(agent.error for agent in observe_agents(run, datacenter)):
         causes = [*run.observed.unreachable.values(), *(agent.error for agent in list_agents(run.observed, datacenter))]
         raise DeployError(f"No agent of {datacenter} answers: {list_names(causes, 3) or 'none can be reached'}.")
     transport = prefer_leader(run.connections, datacenter).transport

@@ -132,11 +132,8 @@ def prepare_recovery(run: Run, datacenter: str) -> Recovery:
     )
 
     obstacle = "" if is_repeated else describe_quorum(servers, statuses)
-    obstacle = (
-        obstacle
-        or read_newer_data_refusal(run.connections, recovery, all_statuses)
-        or describe_recovery_obstacle(run.facts, recovery)
-    )
+    obstacle = obstacle or read_newer_data_refusal(run.connections, recovery, all_statuses)
+    obstacle = obstacle or describe_recovery_obstacle(run.facts, recovery)
     if obstacle:
         raise DeployError("\n".join([f"{datacenter} has no leader.", *lines, obstacle]))
     return recovery
@@ -180,12 +177,11 @@ def read_newer_data_refusal(
         return ""
     positions = {host: status.position for host, status in statuses.items() if status}
     newest = max((positions[host] for host in recovery.survivors if host in positions), default=None)
-    names = [
-        host.name
-        for host in recovery.discarded
-        if facts.state.is_lost(host)
-        and (read_leader(connections.api_of(host)) or (newest is not None and positions[host] > newest))
-    ]
+    names = []
+    for host in recovery.discarded:
+        has_newer_log = newest is not None and positions[host] > newest
+        if facts.state.is_lost(host) and (read_leader(connections.api_of(host)) or has_newer_log):
+            names.append(host.name)
     if not names:
         return ""
     options = facts.options

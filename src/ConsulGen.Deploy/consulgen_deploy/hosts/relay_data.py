@@ -191,7 +191,7 @@ def describe_end(log: str, memory: int) -> str:
 
 
 def restore_and_count(process: "subprocess.Popen[bytes]", path: str, token: str, paths: List[str]) -> Json:
-    def ask(method: str, endpoint: str, upload: str = "") -> List[Any]:
+    def send_request(method: str, endpoint: str, upload: str = "") -> List[Any]:
         """Returns the status and the body of the temporary agent's response."""
         request = {
             "method": method,
@@ -213,16 +213,16 @@ def restore_and_count(process: "subprocess.Popen[bytes]", path: str, token: str,
         """
         deadline = time.monotonic() + 60
         while process.poll() is None and time.monotonic() < deadline:
-            if ask("GET", "operator/raft/configuration")[0] == 200:
+            if send_request("GET", "operator/raft/configuration")[0] == 200:
                 return
             time.sleep(0.2)
 
     wait_until_ready()
-    status, body = ask("PUT", "snapshot", path)
+    status, body = send_request("PUT", "snapshot", path)
     if status != 200:
         return {"error": str(body)}
     wait_until_ready()
-    answers = [ask("GET", endpoint) for endpoint in paths]
+    answers = [send_request("GET", endpoint) for endpoint in paths]
     errors = [str(body) for status, body in answers if status not in (200, 404)]
     if errors:
         return {"error": errors[0]}

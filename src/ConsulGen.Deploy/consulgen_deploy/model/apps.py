@@ -16,9 +16,7 @@ class AppKind:
 
     title: str
     loss: str  # what a restore does to the application, as a clause that follows its name
-    instances: Sequence[
-        Mapping[str, Any]
-    ] = ()  # the inventory's clusters of it, each with datacenter, prefix and hosts
+    instances: Sequence[Mapping[str, Any]] = ()  # those of the inventory, each with its datacenter, prefix and hosts
     service: str = ""  # If the catalog has this service, the cluster has the application.
     keys: Sequence[str] = ()  # If any prefix has all of these keys, the cluster has the application there.
     lock: str = ""  # the key that the application's leader holds

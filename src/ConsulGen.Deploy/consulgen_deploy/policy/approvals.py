@@ -107,11 +107,8 @@ def is_inventory_unknown(facts: Facts, datacenter: str) -> bool:
         facts.observed.inspections[host.key].has_data for host in facts.list_reachable_servers(datacenter)
     )
     # An existing policy that needs no adoption has ConsulGen's label. So a run has written it, and its state is lost.
-    changes = (
-        facts.observed.datacenters[datacenter].list_changes("policy", "role")
-        if facts.observed.is_available(datacenter)
-        else []
-    )
+    status = facts.observed.datacenters.get(datacenter)
+    changes = status.list_changes("policy", "role") if status else []
     has_objects = any(change.verb is not Verb.CREATE and not change.is_foreign for change in changes)
     return has_agents or has_servers or has_objects or datacenter in facts.observed.lost_states
 

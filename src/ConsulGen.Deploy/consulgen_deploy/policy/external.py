@@ -90,9 +90,8 @@ def describe_exports(facts: Facts, has_old_gossip_key: bool) -> Iterator[str]:
 
 def advise_renewal(facts: Facts) -> str:
     """Returns how to replace the expired certificates of external hosts. Empty if ConsulGen doesn't issue any."""
-    if not facts.contract.is_external or not any(
-        facts.secrets[name].has("ca.pem") for name in facts.selection.datacenters
-    ):
+    has_own_ca = any(facts.secrets[name].has("ca.pem") for name in facts.selection.datacenters)
+    if not facts.contract.is_external or not has_own_ca:
         return ""
     return (
         f"To renew the certificates, run `{facts.options.format_command('prepare')}` and "

@@ -7,6 +7,7 @@ from ..hosts.report import Action
 from ..model.contract import Cluster, Contract, Host
 from ..model.errors import list_names
 from ..model.options import PRIMARY_UNREACHABLE, Options
+from ..model.state import HostRecord
 from ..model.state_view import StateView
 from .facts import Facts
 from .gossip import covers_keyring, has_recorded_other_key, lacks_gossip_key
@@ -182,9 +183,8 @@ def find_unsafe_election(facts: Facts, datacenter: str) -> Iterator[str]:
         return
     restarting = [host for host in facts.contract.servers_in(datacenter) if find_action(facts, host) is Action.RESTART]
     leaving = [record for record in facts.old_hosts if record.datacenter == datacenter and may_remove(facts, record)]
-    if any(is_leader(facts.observed, host) for host in restarting) or any(
-        is_leader(facts.observed, record) for record in leaving
-    ):
+    stopping: list[Host | HostRecord] = [*restarting, *leaving]
+    if any(is_leader(facts.observed, server) for server in stopping):
         yield (
             f"{describe_link(facts.contract, datacenter, primary)}. "
             f"{describe_unsafe_election(facts.contract, facts.options, datacenter)}"

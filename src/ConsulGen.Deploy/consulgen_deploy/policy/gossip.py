@@ -45,10 +45,8 @@ def may_hide_gossip_keys(facts: Facts, datacenter: str) -> bool:
 
 def has_recorded_other_key(facts: Facts, datacenter: str) -> bool:
     """Whether the deployment state says that the agents use another gossip key than the bundle's."""
-    return facts.state[facts.contract.primary_of(datacenter)].gossip_key not in (
-        "",
-        fingerprint_gossip_key(facts, datacenter),
-    )
+    recorded = facts.state[facts.contract.primary_of(datacenter)].gossip_key
+    return recorded != "" and recorded != fingerprint_gossip_key(facts, datacenter)
 
 
 def needs_key_switch(facts: Facts, host: Host) -> bool:

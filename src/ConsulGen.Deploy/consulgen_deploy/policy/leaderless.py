@@ -216,9 +216,8 @@ def describe_lost_quorum(facts: Facts, datacenter: str, lost: Sequence[Host], in
 def find_unconfirmed_empty_start(facts: Facts, datacenter: str) -> Iterator[str]:
     """Yields a refusal if the run would start the datacenter without data, and the operator hasn't confirmed that."""
     servers = facts.contract.servers_in(datacenter)
-    if not is_leaderless(facts.contract, facts.observed, datacenter) or not all(
-        host.key in facts.observed.reports for host in servers
-    ):
+    are_compared = all(host.key in facts.observed.reports for host in servers)
+    if not are_compared or not is_leaderless(facts.contract, facts.observed, datacenter):
         return
     is_confirmed = facts.confirmed.new_cluster or facts.is_restoring(datacenter)
     if starts_empty(facts, datacenter) and (facts.selection.is_limited or not is_confirmed):

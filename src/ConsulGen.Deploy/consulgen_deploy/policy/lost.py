@@ -41,9 +41,8 @@ def can_reset(facts: Facts, record: HostRecord) -> bool:
         return False
     if find_host(facts.contract, record):
         return record.key in facts.observed.inspections
-    return record.id in facts.observed.inspections or any(
-        host.address == record.address for host in facts.compared_hosts
-    )
+    has_new_host = any(host.address == record.address for host in facts.compared_hosts)
+    return record.id in facts.observed.inspections or has_new_host
 
 
 def is_exposed(contract: Contract, host: Host, record: HostRecord) -> bool:

@@ -200,11 +200,9 @@ def describe_rejected_token(contract: Contract, options: Options, datacenter: st
 
 def find_unknown_names(facts: Facts) -> Iterator[str]:
     # Only if the run has read all datacenters does it know all objects.
-    names = (
-        list_unknown_names(facts)
-        if all(facts.observed.is_available(name) for name in facts.contract.datacenters)
-        else []
-    )
+    if not all(facts.observed.is_available(name) for name in facts.contract.datacenters):
+        return
+    names = list_unknown_names(facts)
     if names:
         yield (
             f"{facts.contract.name} never had {list_names(names)}. Check the names and the cluster, and remove these "

@@ -59,11 +59,8 @@ def list_risks(facts: Facts, datacenter: str) -> Iterator[tuple[str, Sequence[Ho
             advice = f"`consulgen transition {kind}` writes an inventory for each phase."
             yield name, running, f"{title} of {datacenter} would change in one step, which disconnects agents. {advice}"
     has_no_acls = running and not any(facts.observed.agents[host.key].security["acl"] for host in running)
-    if (
-        has_no_acls
-        and facts.contract.is_primary(datacenter)
-        and any(has_early_token(facts.bundle, host) for host in running)
-    ):
+    gets_tokens = any(gets_acls_and_token(facts.bundle, host) for host in running)
+    if has_no_acls and gets_tokens and facts.contract.is_primary(datacenter):
         text = (
             f"{datacenter} would enable ACLs and use tokens in one step, but tokens require ACLs on all servers first."
         )
@@ -95,7 +92,7 @@ def find_running_phase(observed: Observations, server: Host, kind: str) -> int:
     return phase
 
 
-def has_early_token(bundle: Bundle, server: Host) -> bool:
+def gets_acls_and_token(bundle: Bundle, server: Host) -> bool:
     """Whether the bundle gives the server both ACLs and an agent token."""
     return bool(server.security["acl"] and bundle.settings_of(server).agent_token)
 

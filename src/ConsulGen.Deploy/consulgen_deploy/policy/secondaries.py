@@ -45,9 +45,8 @@ def may_have_data(facts: Facts, secondary: str) -> bool:
         # The primary's servers have a copy of the secondary's state. If they have no state at all, it is unknown.
         return is_recorded or not facts.state[facts.contract.primary_of(secondary)].serial
     has_servers = any(has_data(facts, host) for host in facts.contract.servers_in(secondary))
-    return (is_recorded or has_servers or reports_leader(facts.observed, secondary)) and not is_new_datacenter(
-        facts, secondary
-    )
+    has_existed = is_recorded or has_servers or reports_leader(facts.observed, secondary)
+    return has_existed and not is_new_datacenter(facts, secondary)
 
 
 def describe_losses(facts: Facts, primary: str) -> Iterator[str]:

@@ -82,9 +82,8 @@ def accepts_token(observed: Observations, datacenter: str) -> bool:
 
 def skips_acl_objects(facts: Facts, datacenter: str) -> bool:
     """Whether the run can't read the bundle's ACL objects, because the management token doesn't work yet."""
-    return bool(facts.bundle.read_acl(facts.contract.cluster_of(datacenter))) and not accepts_token(
-        facts.observed, datacenter
-    )
+    has_acl_objects = bool(facts.bundle.read_acl(facts.contract.cluster_of(datacenter)))
+    return has_acl_objects and not accepts_token(facts.observed, datacenter)
 
 
 def list_token_obstacles(facts: Facts, datacenter: str) -> list[str]:

@@ -121,10 +121,10 @@ def reboot(run: Run, hosts: Sequence[Host]) -> None:
         if not isinstance(report, DeployError) and report.problems:
             raise DeployError(f"{host.name}: {report.problems[0]}")
 
-    def ask(host: Host) -> str:
+    def read_obstacle(host: Host) -> str:
         return "" if read_has_rebooted(run.connections, host) else f"{host.name} hasn't rebooted"
 
-    failures = run.connections.poll_hosts(machines, ask, seconds)
+    failures = run.connections.poll_hosts(machines, read_obstacle, seconds)
     if failures:
         raise DeployError(f"{name_hosts(failures)} didn't come back within {seconds} s.", *failures.values())
 
@@ -135,7 +135,7 @@ def await_agents(run: Run, hosts: Sequence[Host]) -> None:
     Gossip and the catalog can still have what was true before the restart. Raises DeployError.
     """
 
-    def ask(host: Host) -> str:
+    def read_obstacle(host: Host) -> str:
         if read_report(run.connections, host, []).action is Action.START:
             return f"{host.name} hasn't started. {read_log_error(run.connections, host).rstrip('.')}"
         answer = run_without_files(run.connections, host, ["ping"]).reaches_servers if host.is_agent else Answer.YES
@@ -143,7 +143,7 @@ def await_agents(run: Run, hosts: Sequence[Host]) -> None:
             return f"{host.name} hasn't confirmed that it can reach the servers"
         return ""
 
-    failures = run.connections.poll_hosts(hosts, ask)
+    failures = run.connections.poll_hosts(hosts, read_obstacle)
     if failures:
         raise DeployError(*failures.values())
 

@@ -52,7 +52,7 @@ def show_status(run: Run) -> None:
 
 def observe_health(run: Run, datacenter: str) -> DatacenterHealth:
     """Observes the datacenter's agents, and returns its health. A request that fails becomes a part of the result."""
-    agents = observe_agents(run, datacenter) if datacenter in run.observed.connected_datacenters else []
+    agents = observe_agents(run, datacenter)
     members = None
     members_error = ""
     try:

@@ -37,9 +37,8 @@ def decide_promotion(facts: Facts) -> Iterator[Step]:
         yield from decide_promotion_restarts(facts, datacenter)
         if token:
             yield Step(partial(disable_bootstrap, datacenter=datacenter), f"Disable ACL bootstrap in {datacenter}")
-        if not facts.observed.is_available(datacenter) or any(
-            agent.mesh_ca for agent in list_agents(facts.observed, datacenter)
-        ):
+        has_mesh = any(agent.mesh_ca for agent in list_agents(facts.observed, datacenter))
+        if has_mesh or not facts.observed.is_available(datacenter):
             title = f"Give the service mesh a new root CA in {datacenter}, and keep trusting the old one"
             yield Step(partial(replace_mesh_root, datacenter=datacenter), title)
 

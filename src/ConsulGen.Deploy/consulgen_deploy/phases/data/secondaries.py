@@ -110,8 +110,7 @@ def read_endangered_objects(connections: Connections, secondary: str, primary: s
     Raises ApiError.
     """
     facts = connections.facts
-    primary_keeps_data = facts.observed.is_available(primary) and not (
-        facts.observed.snapshot and facts.is_restoring(primary)
-    )
+    restores_primary = facts.observed.snapshot is not None and facts.is_restoring(primary)
+    primary_keeps_data = facts.observed.is_available(primary) and not restores_primary
     kept = read_foreign_objects(connections, primary) if primary_keeps_data else {}
     return [name for name, content in read_foreign_objects(connections, secondary).items() if kept.get(name) != content]

@@ -52,17 +52,17 @@ class HealthGate:
         self._pinged: set[str] = set()  # For these services, one client has confirmed that it reaches the servers.
         self._obstacles = {host: Problem(f"{host.name} wasn't checked") for host in reports}
 
-    def find_failures(self) -> dict[Host, Problem]:
+    def await_all(self) -> dict[Host, Problem]:
         """Waits until all agents pass, or for the timeout. Returns why each of the others has failed."""
         seconds = self._run.options.timeout + max(self._count_seconds_to_run(host) for host in self._reports)
         with contextlib.suppress(TimedOut):
-            self._run.connections.wait_until("the changed agents to be healthy", self._update, seconds)
+            self._run.connections.wait_until("the changed agents to be healthy", self._check_remaining, seconds)
         return {
             host: Problem(f"{obstacle.text}. Timed out after {seconds} s.", obstacle.kind, host.key)
             for host, obstacle in self._obstacles.items()
         }
 
-    def _update(self) -> list[str]:
+    def _check_remaining(self) -> list[str]:
         """Checks each agent that hasn't passed yet. Returns the obstacles that remain."""
         hosts = list(self._obstacles)
         requests = [call("GET", "catalog/node/{}", host.node) for host in hosts]
@@ -76,7 +76,7 @@ class HealthGate:
                 self._asked_to_refute_at = now
                 ask_to_refute_leave(self._api, members, (host.node for host in hosts))
             for host, node, checks in zip(hosts, bodies, bodies[len(hosts) :]):
-                obstacle = self._find_obstacle(host, members, node or {}, checks or [])
+                obstacle = self._check_agent(host, members, node or {}, checks or [])
                 if obstacle:
                     self._obstacles[host] = obstacle
                 else:
@@ -85,16 +85,16 @@ class HealthGate:
             self._obstacles = {host: Problem(f"{host.name} can't be checked: {error}") for host in self._obstacles}
         return [obstacle.text for obstacle in self._obstacles.values()]
 
-    def _find_obstacle(self, host: Host, members: Members, node: Json, checks: Sequence[Check]) -> Problem | None:
+    def _check_agent(self, host: Host, members: Members, node: Json, checks: Sequence[Check]) -> Problem | None:
         membership = describe_membership(host, members)
         if membership:
             return Problem(membership)
-        texts = self._find_raft_obstacles(host) or find_catalog_obstacles(host, members, node)
+        texts = self._check_raft(host) or find_catalog_obstacles(host, members, node)
         if texts:
             return Problem("; ".join(texts))
-        return self._find_check_obstacle(host, checks) or self._find_tls_obstacle(host, members)
+        return self._check_health_checks(host, checks) or self._check_tls(host, members)
 
-    def _find_raft_obstacles(self, host: Host) -> list[str]:
+    def _check_raft(self, host: Host) -> list[str]:
         """Returns why a server doesn't count as a working voter yet.
 
         Autopilot can miss a short restart, so the server itself must show a write that is newer.
@@ -112,7 +112,7 @@ class HealthGate:
             return [f"{host.name} is still catching up"]
         return []
 
-    def _find_check_obstacle(self, host: Host, checks: Sequence[Check]) -> Problem | None:
+    def _check_health_checks(self, host: Host, checks: Sequence[Check]) -> Problem | None:
         """Returns why the host's health checks don't prove yet that it works. None if they do.
 
         Once they do, it lists the failing checks that the gate tolerates as pending.
@@ -125,9 +125,8 @@ class HealthGate:
         # The catalog keeps the last status of a check until it has run again, at a random moment of its interval.
         has_new_results = bool(attempt and all(has_new_result(check, attempt) for check in checks))
         seconds = self._count_seconds_to_run(host, has_new_results)
-        if self._run.connections.clock.seconds() - self._start < seconds and not self._has_reported_results(
-            host, checks
-        ):
+        waited = self._run.connections.clock.seconds() - self._start
+        if waited < seconds and not self._read_has_fresh_results(host, checks):
             return Problem(f"{host.name} hasn't run its health checks since the change")
         if seconds and not host.is_server and (obstacle := self._ping_servers(host)):
             return obstacle
@@ -137,7 +136,7 @@ class HealthGate:
                 self._run.result.pending.append(f"{describe_check(host, check)}. Start or fix that service.")
         return None
 
-    def _has_reported_results(self, host: Host, checks: Sequence[Check]) -> bool:
+    def _read_has_fresh_results(self, host: Host, checks: Sequence[Check]) -> bool:
         """Whether the restarted agent has run each of its checks, and the catalog has these results.
 
         An agent starts a check without output. Only a TTL check gets its old one back (agent.go, loadCheckState). A
@@ -200,7 +199,7 @@ class HealthGate:
         seconds = max((host.checks[name]["seconds"] for name in attempt.select_healthy(names)), default=0)
         return max(seconds, attempt.check_seconds) if is_stale else seconds
 
-    def _find_tls_obstacle(self, host: Host, members: Members) -> Problem | None:
+    def _check_tls(self, host: Host, members: Members) -> Problem | None:
         """Opens a new TLS connection with the host's certificate, and returns the problem if that fails.
 
         An agent keeps its open connections, so a bad certificate would otherwise go unnoticed. The test needs Python on
@@ -227,11 +226,8 @@ class HealthGate:
             try:
                 error = run.connections.relay_of(source).probe_tls(target.raft, run.bundle.settings_of(source).rpc_tls)
             except NoPython:
-                if report.action not in (
-                    Action.START,
-                    Action.RESTART,
-                ):
-                    # A started agent has opened new connections itself.
+                # An agent that has just started has opened new connections itself, which is proof enough.
+                if report.action not in (Action.START, Action.RESTART):
                     note = "Python is missing on HOSTS, so the new certificates weren't tested."
                     run.progress.unverified.append((host.name, note))
                 return None

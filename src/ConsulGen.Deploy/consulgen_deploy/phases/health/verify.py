@@ -33,9 +33,8 @@ WAN_GOSSIP_SECONDS = 3  # The WAN pool gossips twice a second (memberlist's Defa
 
 def decide_verification(facts: Facts) -> Iterator[Step]:
     for cluster in facts.contract.clusters:
-        if cluster.federated and (
-            facts.progress.has_started or describe_federation(facts.contract, facts.observed, cluster)
-        ):
+        had_problems = bool(describe_federation(facts.contract, facts.observed, cluster))
+        if cluster.federated and (facts.progress.has_started or had_problems):
             yield Step(partial(verify_federation, cluster=cluster))
     for datacenter in facts.observed.connected_datacenters:
         yield Step(partial(verify_datacenter, datacenter=datacenter))

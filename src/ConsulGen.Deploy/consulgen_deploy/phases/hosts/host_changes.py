@@ -69,7 +69,7 @@ def await_gates(run: Run, reports: Mapping[Host, Report]) -> dict[Host, Problem]
     """
     failures: dict[Host, Problem] = {}
     for datacenter, datacenter_hosts in group_by_datacenter(reports).items():
-        failures.update(HealthGate(run, datacenter, {host: reports[host] for host in datacenter_hosts}).find_failures())
+        failures.update(HealthGate(run, datacenter, {host: reports[host] for host in datacenter_hosts}).await_all())
         failures.update(
             await_instances(run.connections, datacenter, [host for host in datacenter_hosts if host not in failures])
         )

@@ -95,12 +95,13 @@ def find_removable_identity(facts: Facts, record: HostRecord) -> HostRecord:
         return record
     if any((host.datacenter, host.node) == (record.datacenter, record.node) for host in facts.contract.external):
         return replace(record, node="", node_id="", raft="")
-    for host in (
-        host for host in facts.compared_hosts if (host.datacenter, host.node) == (record.datacenter, member.name)
-    ):
+    for host in facts.compared_hosts:
+        if (host.datacenter, host.node) != (record.datacenter, member.name):
+            continue
         report = facts.observed.reports[host.key]
         is_running = host.key in facts.progress.applied or (report.is_installed and report.running_version)
-        if is_running and (member.address != record.address or host.address == record.address):
+        member_is_old_agent = member.address == record.address and host.address != record.address
+        if is_running and not member_is_old_agent:
             return replace(record, node="", node_id="", raft="" if record.raft == host.raft else record.raft)
     return record
 

@@ -25,6 +25,8 @@ def observe_agents(run: Run, datacenter: str, waits_for_election: bool = False) 
 
     It doesn't ask lost servers, which can have elected a leader of their own.
     """
+    if datacenter not in run.observed.connected_datacenters:
+        return []
     inspected = [run.contract.hosts[key] for key in run.observed.inspections if key in run.contract.hosts]
     contacts = [host for host in inspected if host.datacenter == datacenter]
     lost = {host.key: AgentStatus(error="it was marked as lost") for host in contacts if run.state.is_lost(host)}

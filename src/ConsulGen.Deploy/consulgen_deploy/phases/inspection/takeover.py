@@ -33,7 +33,7 @@ def observe_protections(run: Run) -> None:
 def read_agent_settings(connections: Connections, hosts: Sequence[Host]) -> dict[Host, Json | DeployError]:
     """Returns each agent's answer to /v1/agent/self, or its error. A client is asked only with its own token."""
 
-    def ask(host: Host) -> Json:
+    def read_one(host: Host) -> Json:
         if not connections.facts.bundle.settings_of(host).api["api"]:
             raise ApiError("It has no HTTP API.")
         api = connections.own_api_of(host)
@@ -43,7 +43,7 @@ def read_agent_settings(connections: Connections, hosts: Sequence[Host]) -> dict
                 return dict(response.body)
         raise ApiError("Its own tokens lack `agent:read`." if response.status == 403 else f"{response}.")
 
-    return connections.for_each(hosts, ask) if hosts else {}
+    return connections.for_each(hosts, read_one) if hosts else {}
 
 
 def observe_imported_tokens(run: Run) -> None:

@@ -204,9 +204,8 @@ def change_server(run: Run, server: Host, action: Action, needs_quorum: bool, ke
         run.facts, server, may_restart_server=True, with_initial_token=needs_initial_token(run.facts, server)
     )
     if action not in (Action.START, Action.RESTART):  # Ask again, because the initial token can require a restart.
-        action = run_on_host(
-            run.connections, server, ["check", *options.to_arguments()], options.with_initial_token
-        ).action
+        report = run_on_host(run.connections, server, ["check", *options.to_arguments()], options.with_initial_token)
+        action = report.action
     run.connections.apis[server.datacenter].avoid(run.connections.relays[server.key])
     if keeps_services:
         await_spare_instances(run.connections, [server], restarting=[server] if action is Action.RESTART else [])
