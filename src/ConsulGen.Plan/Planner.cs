@@ -1,3 +1,4 @@
+using ConsulGen.Core.Bundles;
 using ConsulGen.Core.Inventories;
 using ConsulGen.Core.Text;
 using ConsulGen.Core.Topologies;
@@ -68,6 +69,7 @@ public static class Planner
         return plan with
         {
             Stages = stages,
+            ChangesGenerator = bundle is not null && bundle.OldVersion != Manifest.OwnVersion,
             Approval = deployed is null || deployed == wanted.Text ? null : wanted.ComputeApproval(deployed),
             Before = [.. tasks[Timing.Before]],
             After = [.. tasks[Timing.After]],
@@ -213,6 +215,9 @@ public sealed record ChangePlan(TopologyChange Change, ImmutableArray<Risk> Risk
 
     /// <summary>Whether the inventory was deleted.</summary>
     public bool IsDeletion { get; init; }
+
+    /// <summary>Whether another version of ConsulGen has written the committed bundle.</summary>
+    public bool ChangesGenerator { get; init; }
 
     /// <summary>The branch that has changed the inventory since <see cref="Base"/>, or null if none has.</summary>
     public string? NewerBranch { get; init; }

@@ -201,8 +201,11 @@ public static class PlanText
                 + $"snapshot on empty servers with Consul {upgrade.Old}.";
         if (plan.Change.ReplacesSecrets)
             return "Deployments refuse older secrets. To roll back, revert only the inventory, and run `prepare`.";
-        return plan.Change.Datacenters.FirstOrDefault(d => d is { IsLive: true, New: null }) is { } removed
-            ? $"Reverting the commit starts an empty {removed.Name}. To get its data back, save a snapshot first."
+        if (plan.Change.Datacenters.FirstOrDefault(d => d is { IsLive: true, New: null }) is { } removed)
+            return $"Reverting the commit starts an empty {removed.Name}. To get its data back, save a snapshot first.";
+        return plan.ChangesGenerator
+            ? "To roll back, revert the commit. An older ConsulGen needs `--allow-downgrade`, and can't read a newer "
+                + "format of the deployment state."
             : null;
     }
 

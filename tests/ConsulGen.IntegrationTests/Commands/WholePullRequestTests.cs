@@ -41,6 +41,7 @@ public sealed class WholePullRequestTests : IDisposable
     [InlineData(Config, "/opt/consul", "/srv/consul", "~ s1 +restart")]
     [InlineData("output/prod/cluster/dc1/policies/dns.hcl", "\"read\"", "\"deny\"", @"(?s)dns\.hcl.*\+ .*read")]
     [InlineData(ManifestPath, "\"consulgen\": \"", "\"consulgen\": \"0.0.9-", @"ConsulGen 0\.0\.9\S* -> ")]
+    [InlineData(ManifestPath, "\"consulgen\": \"", "\"consulgen\": \"0.0.9-", "(?s)To roll back.*--allow-downgrade")]
     public void what_another_version_wrote_is_not_checked(string path, string text, string old, string expected)
     {
         Assert.StartsWith("No change", Plan(0));

@@ -8,7 +8,7 @@ import os
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass
 from pathlib import Path
-from typing import Any
+from typing import Any, Final
 
 from .contract import Cluster, Contract, Host
 from .errors import DeployError, list_names
@@ -92,11 +92,11 @@ class Bundle:
 
         Raises DeployError if the manifest or the contract is missing or was changed.
         """
-        self.root = root
+        self.root: Final = root
         try:
             manifest = json.loads((root / "manifest.json").read_bytes())
             self._hashes: dict[str, str] = dict(manifest["sha256"])
-            self.version: str = manifest["consulgen"]  # of the ConsulGen that has built it
+            self.version: Final[str] = manifest["consulgen"]  # of the ConsulGen that has built it
         except (OSError, ValueError, KeyError, TypeError):
             raise DeployError(f"{root}/manifest.json is missing or damaged. Run `consulgen build --force`.") from None
         self._host_paths: dict[str, list[str]] = {}
@@ -112,7 +112,7 @@ class Bundle:
         self._directories: dict[str, dict[str, Any]] = {}
         self._acls: dict[str, dict[str, Any]] = {}
         self._token_references: dict[str, set[str]] = {}
-        self.contract = Contract(json.loads(self._read("deploy/contract.json")))
+        self.contract: Final = Contract(json.loads(self._read("deploy/contract.json")))
 
     def verify(self, hosts: Iterable[Host]) -> None:
         """Raises DeployError unless the shared files and those of these hosts are exactly the manifest's."""

@@ -72,7 +72,7 @@ class Secrets:
         prefix = f"{cluster.secrets}/" if cluster.secrets else ""
         self._unsaved = {path[len(prefix) :]: text for path, text in (unsaved or {}).items() if path.startswith(prefix)}
         self.cluster_id = ""
-        self.values: set[str] = set()  # the secrets that this run has seen, for `hide`
+        self._values: set[str] = set()  # the secrets that this run has seen, for `hide`
         self._directory = Path(directory, cluster.secrets)
         self._decrypt = decrypt
         self._lasting: dict[str, str] = {}  # the values that were verified, and can't expire
@@ -150,9 +150,13 @@ class Secrets:
         """Returns the accessor ID that ConsulGen gives the token at this location."""
         return derive_accessor(location["value"]) if "value" in location else self.find_accessor(location["secret"])
 
+    def hide_in_messages(self, *values: str) -> None:
+        """Makes `hide` also replace these secrets, which aren't from the directory."""
+        self._values.update(values)
+
     def hide(self, text: str) -> str:
         """Replaces the secrets in a message with asterisks. It recognizes a token that wasn't decrypted by its hash."""
-        for value in list(self.values):  # Other threads can add some.
+        for value in list(self._values):  # Other threads can add some.
             text = text.replace(value, "***")
         return UUID_PATTERN.sub(lambda match: "***" if hash_text(match[0]) in self._value_hashes else match[0], text)
 
@@ -251,7 +255,7 @@ class Secrets:
         value = self._read_text(file).rstrip("\n") if file == reference else self._read_table(file).get(name)
         if not isinstance(value, str):
             raise DeployError(f"{self._directory / file} lacks {name}. Restore the file.")
-        self.values.add(value)
+        self._values.add(value)
         return value
 
     def _read_text(self, name: str) -> str:

@@ -30,7 +30,7 @@ def find_gossip_peer(facts: Facts, host: Host) -> Host | None:
 
     It is on another machine, because a machine behind NAT often can't reach its own advertised address.
     """
-    if not host.is_agent:
+    if not host.is_agent or not host.listed:  # An agent in a network segment gossips with other ports of the servers.
         return None
     for server in facts.list_reachable_servers(host.datacenter):
         agent = facts.observed.agents.get(server.key)

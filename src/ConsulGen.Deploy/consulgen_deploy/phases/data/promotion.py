@@ -77,7 +77,7 @@ def use_temporary_settings(run: Run, datacenter: str, settings: Json) -> None:
 
 def use_bootstrap_token(run: Run, datacenter: str) -> None:
     token = derive_bootstrap_token(run.facts, datacenter)
-    run.secrets[datacenter].values.add(token)  # Messages then hide the token.
+    run.secrets[datacenter].hide_in_messages(token)
     use_temporary_settings(run, datacenter, {"acl": {"tokens": {"initial_management": token}}})
 
 
@@ -104,7 +104,7 @@ def replace_mesh_root(run: Run, datacenter: str) -> None:
     """
     api = run.connections.apis[datacenter]
     key = create_ca_key()
-    run.secrets[datacenter].values.update(key.splitlines()[1:-1])  # Messages then hide each line of the key.
+    run.secrets[datacenter].hide_in_messages(*key.splitlines()[1:-1])  # These are the lines between BEGIN and END.
     with contextlib.suppress(ApiError):
         require_signing(api)
         return  # An earlier run has got this far.

@@ -59,7 +59,7 @@ def remove_gossip_keys(run: Run, datacenter: str) -> None:
     def remove() -> None:
         keyring.use_key(api, key)  # A member can have joined since the key was installed.
         old_keys = keyring.read_keyring(api, asks_members=True).keys - {key}
-        secrets.values.update(old_keys)  # Messages then hide these keys.
+        secrets.hide_in_messages(*old_keys)
         for old_key in old_keys:
             keyring.remove_key(api, old_key)
             run.show_consul_change(datacenter, "removed an old gossip key")

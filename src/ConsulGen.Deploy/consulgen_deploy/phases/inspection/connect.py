@@ -215,7 +215,7 @@ def log_in_as_guest(run: Run) -> None:
             login.token = read_operator_token()
             login.is_given = True
             if login.token:
-                run.secrets[cluster.primary_datacenter].values.add(login.token)  # Messages then hide the token.
+                run.secrets[cluster.primary_datacenter].hide_in_messages(login.token)
 
 
 def lock_old_servers(run: Run) -> None:

@@ -128,7 +128,7 @@ def read_datacenter_keyring(connections: Connections, datacenter: str) -> Keyrin
         return Keyring()
     asks_members = is_primary and may_change_keyring(facts, datacenter)
     keyring = read_keyring(connections.apis[datacenter], asks_members)
-    facts.secrets[datacenter].values.update(keyring.keys)  # Messages then hide these keys.
+    facts.secrets[datacenter].hide_in_messages(*keyring.keys)
     return keyring
 
 

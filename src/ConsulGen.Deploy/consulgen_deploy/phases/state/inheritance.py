@@ -31,7 +31,7 @@ def inherit_from_old_primaries(run: Run) -> None:
         old_primary = find_old_primary(run.facts, datacenter)
         if token := derive_bootstrap_token(run.facts, datacenter):
             # A killed promotion can have left it in a file that --diff shows.
-            run.secrets[datacenter].values.add(token)
+            run.secrets[datacenter].hide_in_messages(token)
         inherit_state(run, datacenter, old_primary)
         run.connections.retry(f"{datacenter} to answer", partial(record_missed_deletions, run, datacenter))
         record_unrecorded_objects(run, datacenter)
