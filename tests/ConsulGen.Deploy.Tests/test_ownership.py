@@ -9,9 +9,9 @@ from unittest import mock
 
 from consulgen_deploy.consul.api import Request, Response, call
 from consulgen_deploy.hosts.client_tokens import ClientTokens
+from consulgen_deploy.model.secrets import derive_accessor
 from consulgen_deploy.objects.acl_rules import flatten_rules
 from consulgen_deploy.objects.fields import describe_differences, flatten
-from consulgen_deploy.model.secrets import derive_accessor
 
 from simulator import commits
 from simulator.model import Store

@@ -97,3 +97,25 @@ class AfterAnAct(unittest.TestCase):
             after_sleep() { if ((SECONDS >= 124)); then failing=(); fi; }
         """
         self.assertEqual(decide(setup, "await_recovery restart 'abc 4 web'"), ("yes", 134))
+
+    def test_an_agent_that_keeps_crashing_does_not_pass(self) -> None:
+        setup = "may_begin_change restart; read_catalog() { obstacle=down; ((SECONDS % 20 < 4)); }"
+        answer, _ = decide(setup, "await_recovery restart 'abc 10 web'")
+        self.assertNotEqual(answer, "yes")
+
+    def test_a_rollback_fails_if_the_service_does_not_recover(self) -> None:
+        setup = "may_begin_change restart; undo_notes[process]=1; failing=(own/web)"
+        answer, _ = decide(setup, "await_recovery_after_rollback")
+        self.assertEqual(answer, "web fails its health checks")
+
+    def test_only_a_client_rolls_back_without_access_to_its_lock(self) -> None:
+        setup = """
+            has_service_manager=1
+            installed[node]=own
+            undo_notes=([process]=1 [new_service_manager]=systemd [new_service]=consul)
+            read_process() { process=2; }
+            is_cut_off() { return 1; }
+            read_lock() { reply='response code: 403'; obstacle=blocked; return 1; }
+        """
+        self.assertEqual(decide(setup, "may_roll_back")[0], "yes")
+        self.assertNotEqual(decide(f"role=server\n{setup}", "may_roll_back")[0], "yes")

@@ -8,13 +8,13 @@ from dataclasses import dataclass
 from pathlib import Path
 from unittest import mock
 
-from test_pull import decide
-
 from consulgen_deploy.commands.status.catalog_status import keep_lasting
 from consulgen_deploy.consul.raft import Peer
 from consulgen_deploy.model.errors import DeployError
 from consulgen_deploy.phases.health import quorum
 from pool import consul_pool
+
+from test_pull import decide
 
 FRESH_INDEX = 100  # the Raft index of the test write
 

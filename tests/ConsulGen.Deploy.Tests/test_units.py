@@ -13,6 +13,7 @@ from pathlib import Path
 from unittest import mock
 
 from consulgen_deploy.commands import backups, pool_restore
+from consulgen_deploy.commands.history import merge_histories
 from consulgen_deploy.consul import members, settings
 from consulgen_deploy.consul.api import Response, call
 from consulgen_deploy.consul.origin import Origin, call_origin
@@ -21,12 +22,13 @@ from consulgen_deploy.model import errors, secrets
 from consulgen_deploy.model.bundle import Bundle
 from consulgen_deploy.model.contract import fingerprint
 from consulgen_deploy.model.options import Options, parse_options
-from consulgen_deploy.model.state import DatacenterState, DeploymentState, HostRecord, SecretHistory
+from consulgen_deploy.model.secrets import derive_accessor
+from consulgen_deploy.model.state import DatacenterState, DeploymentState, HostRecord, RunRecord, SecretHistory
 from consulgen_deploy.objects import peerings
 from consulgen_deploy.objects.acl_items import create_links
-from consulgen_deploy.model.secrets import derive_accessor
 from consulgen_deploy.objects.tokens import leave_out_imported_tokens, read_lost_rights
 from consulgen_deploy.policy.observations import Snapshot
+from consulgen_deploy.policy.reachability import is_other_address
 from consulgen_deploy.run.run import Run
 from consulgen_deploy.run.stores import CHUNK_LENGTH, KvStore
 
@@ -305,3 +307,18 @@ class TlsPorts(unittest.TestCase):
 
         self.assertEqual(list_ports(""), {})
         self.assertEqual(list_ports("agent.pem"), {"gRPC": "127.0.0.1:8503"})
+
+
+class History(unittest.TestCase):
+    def test_a_datacenter_that_knows_the_result_wins_in_any_order(self) -> None:
+        started = RunRecord("a", "1", "", "apply", None, None, "", [])
+        histories = [[replace(started, result="failed")], [started, replace(started, id="b", time="2")]]
+        for ordered in (histories, histories[::-1]):
+            self.assertEqual([record.result for record in merge_histories(ordered)], ["failed", "unfinished"])
+
+
+class SourceAddresses(unittest.TestCase):
+    def test_a_name_or_another_spelling_is_no_second_address(self) -> None:
+        self.assertFalse(is_other_address("10.0.0.1", "web1.example.com"))
+        self.assertFalse(is_other_address("fd00::1", "FD00:0::1"))
+        self.assertTrue(is_other_address("fd00::2", "fd00::1"))

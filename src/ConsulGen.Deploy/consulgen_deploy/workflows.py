@@ -15,7 +15,7 @@ from .commands.read import answer_requests
 from .commands.recover import confirm_recovery, decide_recovery, observe_survivors
 from .commands.restart.command import confirm_restart, decide_restarts, narrow_selection, observe_app_leaders
 from .commands.restart.refusals import refuse_damaged_cluster, refuse_outages
-from .commands.restore import confirm_restore, mark_old_servers_lost, observe_snapshot
+from .commands.restore import confirm_restore, mark_old_servers_lost, prepare_restore
 from .commands.session import run_session
 from .commands.status.command import show_status
 from .model.bundle import Bundle
@@ -156,7 +156,7 @@ RESTORE = Workflow(
         check_inputs,
         check_secrets,
         LOCK_ALL,
-        observe_snapshot,  # Choose the snapshot, and check it.
+        prepare_restore,  # Choose the snapshot, and check it.
         observe_datacenters,
         observe_hosts,
         inherit_from_old_primaries,

@@ -1,17 +1,18 @@
 # Creates directories, and sets their owners and modes.
 #
-# A parent directory is "untrusted" if a user other than root can write to it. That user could replace a directory below
-# it with a symbolic link, and so make root change the owner of any other directory. The functions here prevent that.
+# A parent directory is "untrusted" if another user than root owns it, or if all users can write to it. Such a user
+# could replace a directory below it with a symbolic link, and so make root change the owner of any other directory.
+# The functions here prevent that. A group to which root has given write access is trusted.
 #
 # Globals read: conf (install.conf), root (the path prefix of an image), binary, data_dir, version, wanted_paths
 # Globals set: attributes_of (the wanted MODE UID GID), kind_of
 
 # Succeeds if the directory is missing, or has the wrong owner or mode. Links are followed, but a data_dir that is a
-# link always counts as right.
+# link is never reported as a difference.
 directory_differs() {
     local path=$1
     local found
-    [[ ! -L $root$path || $path != "$data_dir" ]] || return 1
+    if [[ -L $root$path && $path == "$data_dir" ]]; then return 1; fi
     found=$(stat -Lc '%a %u %g' -- "$root$path" 2>/dev/null) || return 0
     # Only root can change owners, so for other users only the mode counts.
     if [[ $EUID != 0 ]]; then found="${found%% *} ${attributes_of[$path]#* }"; fi
@@ -77,7 +78,7 @@ create_directory() {
     read -r mode uid gid <<<"${attributes_of[$path]}"
     untrusted=$(read_untrusted_parent "$path")
     if [[ $untrusted && ${kind_of[$path]} == parent ]]; then
-        # Root creates nothing here. The owner of the directory below creates this one too, and the record omits it.
+        # Root creates nothing here. `install -d` creates this parent later, when it runs as the owner of the child.
         kind_of[$path]=unrecorded
         return
     fi
@@ -89,7 +90,7 @@ create_directory() {
         (umask 022 && cd "$root$untrusted/" && "${as_owner[@]}" install -d -m "$mode" ".${path#"$untrusted"}") ||
             fail "cannot create $path${untrusted:+ as its owner. $advice}"
     fi
-    # The target of a trusted link always gets its owner, so that the agent can write to a linked data_dir.
+    # A linked data_dir never counts as different, but the agent must own its target. So a trusted link goes on too.
     directory_differs "$path" || [[ -L $root$path && ! $untrusted ]] || return 0
     (enter_directory_safely "$path" && set_current_directory_attributes "$mode" "$uid" "$gid") ||
         fail_for_unsafe_directory "$path"
@@ -115,6 +116,7 @@ remove_empty_directories() {
 keep_binary_reachable() {
     local path target=$binary
     [[ $binary && ! $root && ${kind_of[$binary]-} != link ]] || return 0
+    # Follow the user's own link, but not ConsulGen's link to BINARY-VERSION beside it.
     if [[ -L $binary && ! $binary -ef $binary-$version ]]; then target=$(realpath -m "$binary"); fi
     for path in "${wanted_paths[@]}"; do
         if [[ $target == "$path"/* && -d $path && $(stat -Lc %a "$path") == *[1357] ]]; then

@@ -103,9 +103,14 @@ choose_watch_seconds() {
 has_recovered() {
     local act=$1 fresh_index=$2
     renew_lock_if_held
-    read_catalog || return 1
-    if [[ $role == server && $act == restart ]]; then
-        is_healthy_server "$fresh_index" || return 1
+    if ! read_catalog; then
+        # A restarted agent that doesn't answer may have crashed, so its healthy time starts again.
+        if [[ $act == restart ]]; then healthy_since=''; fi
+        return 1
+    fi
+    if [[ $role == server && $act == restart ]] && ! is_healthy_server "$fresh_index"; then
+        healthy_since=''
+        return 1
     fi
     if ! are_services_back; then
         healthy_since=''
@@ -157,12 +162,16 @@ has_moved_to_other_node() {
 }
 
 # Releases the restart lock when the host is healthy again, and then forgets the change.
+# Returns false if the host hasn't recovered.
 await_recovery_after_rollback() {
+    local status=0
     changed_checks=()
     if [[ $holds_restart_lock && ${undo_notes[process]} ]] && ! await_recovery restart "${installed[checks]-}"; then
         abandon_lock "$obstacle"
+        status=1
     fi
     release_lock_if_held
     healthy_before=()
     is_interrupting=''
+    return $status
 }

@@ -36,7 +36,7 @@ roll_back_failed_change() {
         warn 'the old files are back'
         (reopen_listeners_after_rollback)
     fi
-    if restarts_only_when_safe; then await_recovery_after_rollback; fi
+    if restarts_only_when_safe; then await_recovery_after_rollback || true; fi
 }
 
 # Rolls back the change of an earlier run that was killed, or whose rollback wasn't safe.
@@ -57,7 +57,10 @@ roll_back_interrupted_run() {
     fi
     select_agent_api installed
     roll_back || true
-    if restarts_only_when_safe; then await_recovery_after_rollback; fi
+    # If the run went on, it would take the services that haven't recovered for ones that had failed before.
+    if restarts_only_when_safe && ! await_recovery_after_rollback; then
+        fail "the last run didn't finish, and the host hasn't recovered after its rollback."
+    fi
 }
 
 describe_unsafe_rollback() {

@@ -64,13 +64,15 @@ read_old_service() {
     old_service=$(tr '\0' '\n' <"/proc/$pid/environ" | sed -n 's/^SUPERVISOR_GROUP_NAME=//p')
     if [[ ! $old_service ]]; then
         # systemd names the process's cgroup (version 1 or 2) after its unit. The units of user sessions don't count.
+        # The line "0::/system.slice/consul.service" gives "consul".
         old_service_manager=systemd
         old_service=$(sed -n '\,/user@,d; s,^\(0:\|.*:name=systemd\):.*/\(.*\)\.service$,\2,p' "/proc/$pid/cgroup")
         old_service=${old_service%%$'\n'*}
     fi
-    [[ $old_service != @(*consul*|"$service") ]] || return 0
-    # An agent that somebody started by hand can be in the unit of sshd or cron.
-    if [[ $old_service == @(|rc-local) || $(with_old_service control_service pid) != "$pid" ]]; then
+    # A service with Consul in its name is the agent's own, even if a wrapper script is its main process.
+    if [[ $old_service == *consul* || $old_service == "$service" ]]; then return 0; fi
+    # An agent that somebody started by hand is in no unit, or in that of rc.local, sshd or cron.
+    if [[ ! $old_service || $old_service == rc-local || $(with_old_service control_service pid) != "$pid" ]]; then
         fail "Consul (process $pid) has no unit or supervisor program of its own. Stop it, then deploy this host.
 If another service manager runs it, put its commands into \`consul.service_manager\`."
     fi
@@ -119,7 +121,8 @@ mark_old_files_for_removal() {
     done
     if [[ ${kind_of[$config_dir]-} ]]; then old+=("$root$config_dir"/{,.}*.{hcl,json}); fi
     for path in "${old[@]#"$root"}"; do
-        [[ ! ${kind_of[$path]-} && ! -d $root$path ]] || continue
+        # kind_of has each path that ConsulGen installs. Such a file is replaced, and not removed.
+        if [[ ${kind_of[$path]-} || -d $root$path ]]; then continue; fi
         removed_files+=("$path")
         if [[ $path == "$config_dir"/* ]] && defines_services_or_checks "$root$path"; then
             add_problem "the services and checks of $path stop working, unless the inventory has them"
@@ -178,16 +181,17 @@ report_known_members() {
 # replaces or removes. Later runs append the files that ConsulGen starts to manage only then, such as certificates.
 archive_old_files() {
     local path old_files=() archive=$STATE_DIR/$unit.before.tar candidates=("${changed_files[@]}")
-    [[ ! ${installed[node]-} || -e $root$archive ]] || return 0
-    if [[ $is_takeover || ${installed[node]-} ]]; then candidates=("${wanted_paths[@]}"); fi
+    local is_later_run=${installed[node]-}
+    if [[ $is_later_run && ! -e $root$archive ]]; then return 0; fi # The host never had files of the user.
+    if [[ $is_takeover || $is_later_run ]]; then candidates=("${wanted_paths[@]}"); fi
     for path in "${candidates[@]}" "${removed_files[@]}"; do
-        [[ ${kind_of[$path]-} != @(link|directory|parent) ]] || continue
+        if [[ ${kind_of[$path]-} == @(link|directory|parent) ]]; then continue; fi
         if is_installed_file "$path"; then continue; fi
         if [[ -e $root$path ]]; then old_files+=(".$path"); fi
     done
     # A takeover that replaces nothing still creates the archive, so that later runs can append to it.
-    [[ ${old_files[*]} || ($is_takeover && ! ${installed[node]-}) ]] || return 0
-    if [[ ${installed[node]-} ]]; then
+    [[ ${old_files[*]} || ($is_takeover && ! $is_later_run) ]] || return 0
+    if [[ $is_later_run ]]; then
         cp "$root$archive" "$work_dir/before"
         tar -C "$root/" --format=posix --no-recursion -rf "$work_dir/before" "${old_files[@]}"
         sync_paths "$work_dir/before"

@@ -78,10 +78,9 @@ def merge_histories(histories: Sequence[Sequence[RunRecord]]) -> list[RunRecord]
         for record in history:
             if record.result != "unfinished":
                 by_id[record.id] = record
-            elif record is not history[-1]:  # A later run has had the lock, so this one no longer runs.
-                by_id[record.id] = replace(record, result="killed")
-            else:
-                by_id.setdefault(record.id, record)
+            elif record.id not in by_id or by_id[record.id].result == "unfinished":
+                has_later_run = record is not history[-1]  # That run has had the lock, so this one no longer runs.
+                by_id[record.id] = replace(record, result="killed") if has_later_run else record
     return sorted(by_id.values(), key=lambda record: record.time)[-RUNS_KEPT:]
 
 

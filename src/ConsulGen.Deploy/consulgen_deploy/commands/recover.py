@@ -52,7 +52,7 @@ def decide_recovery(facts: Facts) -> Iterator[Step]:
             choose = partial(choose_survivor, recovery=recovery)
             yield Step(choose, f"Find the newest data in {recovery.datacenter}", "Stop Consul on the other survivors")
     lost = [
-        record for recovery in facts.observed.recoveries.values() for record in [*recovery.lost, *recovery.abandoned]
+        record for recovery in facts.observed.recoveries.values() for record in [*recovery.lost, *recovery.lost_earlier]
     ]
     reachable = [record for record in lost if find_inspection(facts.contract, facts.observed, record)]
     title = f"Stop Consul on {name_hosts(reachable)}" if reachable else ""
@@ -104,7 +104,7 @@ def observe_survivors(run: Run) -> None:
 def confirm_recovery(run: Run, phases: Sequence[Phase]) -> bool:
     lines = [line for recovery in run.observed.recoveries.values() for line in describe_recovery(run.options, recovery)]
     for recovery in run.observed.recoveries.values():
-        if recovery.lost or recovery.abandoned:  # The survivor may lack writes that these servers had.
+        if recovery.lost or recovery.lost_earlier:  # The survivor may lack writes that these servers had.
             apps = list_declared(run.options.apps, recovery.datacenter)
             lines += describe_endangered_apps(
                 run.contract, run.options, recovery.datacenter, [app for app in apps if app.kind.before]

@@ -25,7 +25,7 @@ from ..run.run import Run
 from .backups import check_snapshot, choose_snapshot
 
 
-def observe_snapshot(run: Run) -> None:
+def prepare_restore(run: Run) -> None:
     if run.selection.is_limited:
         raise DeployError(f"{run.contract.name} can't be restored with --limit.")
     snapshot = choose_snapshot(run.connections)
@@ -89,4 +89,7 @@ def list_unrecorded_servers(facts: Facts, snapshot: Snapshot) -> list[HostRecord
     addresses = [
         address for address in (snapshot.origin.servers if snapshot.origin else "").split(",") if address not in known
     ]
-    return [HostRecord(datacenter, address, "restored", SERVER, "", address) for address in addresses]
+    return [
+        HostRecord(datacenter, name=address, identity="restored", role=SERVER, node="", address=address)
+        for address in addresses
+    ]

@@ -84,12 +84,14 @@ def list_datacenters_of_lost(facts: Facts) -> list[str]:
 
 
 def prepare_recovery(run: Run, datacenter: str) -> Recovery:
-    """Asks the servers about their data, and returns the recovery that the datacenter needs.
+    """Asks the servers about their data, updates their records, and returns the recovery that the datacenter needs.
 
     Raises DeployError, with a line about each server, unless a recovery is both necessary and possible.
     """
     state = run.state[datacenter]
     in_bundle = run.contract.servers_in(datacenter)
+    # After an earlier recovery, servers are fenced off from each other. Then a quorum of servers with data proves
+    # nothing.
     is_repeated = bool(state.unfinished == "recover" or state.lost.keys() & state.hosts.keys())
     if not any(has_data(run.facts, host) and not is_named_as_lost(run.options, host) for host in in_bundle):
         # The survivor of the last recovery is lost too. The servers that it has given up are the only hope now.
@@ -98,7 +100,7 @@ def prepare_recovery(run: Run, datacenter: str) -> Recovery:
     members = [host for host in in_bundle if had_data(run.facts, host)]
     old_members = [record for record in run.facts.old_hosts if record.datacenter == datacenter and record.node_id]
     possible_members = list_possible_members(run.facts, datacenter, members)
-    abandoned = [host for host in in_bundle if run.state.is_lost(host)]
+    lost_earlier = [host for host in in_bundle if run.state.is_lost(host)]
 
     statuses = {host: read_raft_status(run.connections, host) for host in members if has_data(run.facts, host)}
     # A server that has started, but has never joined, has an empty log.
@@ -106,7 +108,7 @@ def prepare_recovery(run: Run, datacenter: str) -> Recovery:
     inspections = run.observed.inspections
     returned = {
         host: read_raft_status(run.connections, host)
-        for host in abandoned
+        for host in lost_earlier
         if host.key in inspections and inspections[host.key].has_data
     }
     all_statuses = {**statuses, **returned}
@@ -119,23 +121,23 @@ def prepare_recovery(run: Run, datacenter: str) -> Recovery:
     lines += [
         f"  {host.name:<15} was marked as lost during a recovery, and "
         f"{describe_server(run.contract, run.observed, host, returned)}"
-        for host in abandoned
+        for host in lost_earlier
     ]
     survivors = [host for host in statuses if not is_named_as_lost(run.options, host)]
     recovery = Recovery(
         datacenter=datacenter,
         survivors=survivors,
         lost=[record_host(run, host) for host in members if host not in survivors] + old_members + possible_members,
-        abandoned=[record_host(run, host) for host in abandoned],
+        lost_earlier=[record_host(run, host) for host in lost_earlier],
         discarded=[host for host, status in all_statuses.items() if status and host not in survivors],
         lines=lines,
     )
 
-    obstacle = "" if is_repeated else describe_quorum(servers, statuses)
-    obstacle = obstacle or read_newer_data_refusal(run.connections, recovery, all_statuses)
-    obstacle = obstacle or describe_recovery_obstacle(run.facts, recovery)
-    if obstacle:
-        raise DeployError("\n".join([f"{datacenter} has no leader.", *lines, obstacle]))
+    refusal = "" if is_repeated else describe_quorum(servers, statuses)
+    refusal = refusal or read_newer_data_refusal(run.connections, recovery, all_statuses)
+    refusal = refusal or describe_impossible_recovery(run.facts, recovery)
+    if refusal:
+        raise DeployError("\n".join([f"{datacenter} has no leader.", *lines, refusal]))
     return recovery
 
 
@@ -171,7 +173,7 @@ def describe_server(
 def read_newer_data_refusal(
     connections: Connections, recovery: Recovery, statuses: Mapping[Host, RaftStatus | None]
 ) -> str:
-    """Returns a refusal if a server that an earlier recovery abandoned is back, and may have newer writes."""
+    """Returns a refusal if a server that an earlier recovery gave up is back, and may have newer writes."""
     facts = connections.facts
     if not recovery.survivors or NEWER_DATA_LOST in facts.options.accept:
         return ""
@@ -193,7 +195,7 @@ def read_newer_data_refusal(
     )
 
 
-def describe_recovery_obstacle(facts: Facts, recovery: Recovery) -> str:
+def describe_impossible_recovery(facts: Facts, recovery: Recovery) -> str:
     """Returns why the recovery is impossible, or an empty text."""
     options = facts.options
     survivors = recovery.survivors
@@ -214,10 +216,11 @@ def describe_recovery_obstacle(facts: Facts, recovery: Recovery) -> str:
     if manual:
         return f"ConsulGen can't control {list_names(manual)}. Follow the manual steps in ConsulGen's docs/recover.md."
     inspections = {record.name: find_inspection(facts.contract, facts.observed, record) for record in recovery.lost}
+    # An inspection names no cluster if ConsulGen didn't install the agent.
     foreign = [name for name, found in inspections.items() if found and found.has_data and not found.cluster]
     if foreign and NO_FENCE not in options.accept:
         return describe_unstoppable(options, foreign)
-    return describe_missing_fences(facts, [*recovery.lost, *recovery.abandoned])
+    return describe_missing_fences(facts, [*recovery.lost, *recovery.lost_earlier])
 
 
 def describe_unstoppable(options: Options, names: Sequence[str]) -> str:
@@ -259,7 +262,7 @@ def describe_recovery(options: Options, recovery: Recovery) -> list[str]:
     lines = [f"{recovery.datacenter} has lost its quorum.", *recovery.lines, ""]
     subject = f"Of {survivors}, the one with the newest data" if len(recovery.survivors) > 1 else survivors
     lines.append(f"{subject} becomes the only server.")
-    lost = name_hosts([*recovery.lost, *recovery.abandoned])
+    lost = name_hosts([*recovery.lost, *recovery.lost_earlier])
     if lost:
         lines.append(f"Writes that only {lost} had received are lost, even if Consul has acknowledged them.")
     if NO_FENCE in options.accept:

@@ -156,9 +156,11 @@ class Secrets:
 
     def hide(self, text: str) -> str:
         """Replaces the secrets in a message with asterisks. It recognizes a token that wasn't decrypted by its hash."""
+        # Tokens come first, because a short secret can be a part of one, which would then no longer be recognized.
+        text = UUID_PATTERN.sub(lambda match: "***" if hash_text(match[0]) in self._value_hashes else match[0], text)
         for value in list(self._values):  # Other threads can add some.
             text = text.replace(value, "***")
-        return UUID_PATTERN.sub(lambda match: "***" if hash_text(match[0]) in self._value_hashes else match[0], text)
+        return text
 
     def find_previous(self, location: SecretLocation | None) -> str:
         """Returns the value before `consulgen secrets --rotate`. Empty if there is none."""

@@ -47,7 +47,8 @@ class HostRecord(NamedHost):
     must_restart: bool = False  # The server was started before a restore, or before its proxies' tokens existed.
     fenced: Sequence[str] = field(default_factory=list)  # the addresses of lost servers that the host blocks
     admits_others: bool = False  # The host's firewall may admit addresses that its files don't have.
-    was_left_over: bool = False  # A bundle has lacked the host, so other firewalls may admit it only until a reboot.
+    # An earlier bundle has dropped the host, so other hosts can have installed firewall rules without its address.
+    was_left_over: bool = False
     has_open_tasks: bool = False  # A person must do something on the host, so --changed must not skip it.
 
     # What the host had when it last passed its health gate:
@@ -118,6 +119,11 @@ class SecretHistory:
     def is_settled(self, fingerprint: str) -> bool:
         """Whether all hosts have this value, or have no value at all."""
         return self.settled in ("", fingerprint)
+
+    @property
+    def is_removed(self) -> bool:
+        """Whether a run has removed the secret from all hosts."""
+        return self.settled == ""
 
 
 @dataclass(frozen=True)
@@ -195,7 +201,7 @@ class DatacenterState:
     primary: str = ""  # the datacenter that this one replicates, in lower case. A promotion clears it at its end.
     # After a promotion: the addresses of the former primary's servers, which this datacenter's servers block.
     old_primary_servers: list[str] = field(default_factory=list)
-    has_lost_records: bool = False  # This state replaces a lost one, and no run has listed yet what is left over.
+    has_lost_records: bool = False  # This state replaces a lost one. No run has listed the unrecorded objects yet.
     # In a primary: the description of each ACL object whose record was lost, by "KIND ID".
     unrecorded: dict[str, str] = field(default_factory=dict)
     # In a primary with empty or older data: the secondaries that must save a snapshot before they replicate it.
@@ -204,7 +210,7 @@ class DatacenterState:
     origin: str = ""  # the ID of the datacenter's data: see consul/origin.py
     gossip_key: str = ""  # the fingerprint of the key with which the agents encrypt
     pools: dict[str, dict[str, str]] = field(default_factory=dict)  # each pool's versions of its "secrets" and "ca"
-    images: dict[str, str] = field(default_factory=dict)  # the inventory of each pool's image, by its files' hash
+    images: dict[str, str] = field(default_factory=dict)  # the deploy/source.json of each image, by Pool.files
     restarts: dict[str, Restart] = field(default_factory=dict)  # by HostRecord.id
     history: list[RunRecord] = field(default_factory=list)  # oldest first
 
@@ -269,7 +275,7 @@ class DatacenterState:
         self.intents.pop(key, None)
 
     def forget_data(self) -> None:
-        """Notes that the datacenter starts empty, so nobody has deleted the objects that it lacks."""
+        """Retires all object records, so that a run recreates the objects of an empty datacenter without --adopt."""
         self.origin = ""
         for key in list(self.objects):
             self.retire_object(key)

@@ -54,12 +54,14 @@ def read_token_items(scope: Scope, wanted: Json, listed: Sequence[Json], login: 
         is_new = abbreviate_accessor(accessor) not in unmatched
         if is_new:
             body["SecretID"] = scope.secrets.resolve(token)
+        # A token that the inventory doesn't declare is for ConsulGen's own agents, so a run repairs it without asking.
         item = match_token(name, accessor, body, is_derived=not token.get("declared"))
 
         previous_secret = scope.secrets.find_previous(token)
         previous = unmatched.get(abbreviate_accessor(derive_accessor(previous_secret))) if previous_secret else None
         if previous:
-            items += [item, match_token(name, previous["AccessorID"], previous, is_derived=True)]
+            unchanged = match_token(name, previous["AccessorID"], body=previous, is_derived=True)
+            items += [item, unchanged]
         elif previous_secret and is_new:
             items.append(replace(item, losses=read_lost_rights(scope.api, name, previous_secret, body)))
         else:
@@ -94,6 +96,8 @@ def list_anonymous_items(scope: ScopeView, wanted: Json | None, listed: Sequence
     item = complete_acl_item(scope, item, "token", body, {"ModifyIndex": 0, **without_rights, **stored}, list_links)
     item = replace(item, identity="", remove=call("PUT", "acl/token/{}", ANONYMOUS_ID, body=without_rights))
 
+    # Without rights, `live` is empty. If a run has given it rights, that stays a change by somebody else, which needs
+    # --adopt. Otherwise, None makes the token count as absent.
     should_have_rights = wanted is not None and item.key in scope.state.objects
     if not item.live and not should_have_rights:
         item = replace(item, live=None)
@@ -118,14 +122,14 @@ def leave_out_imported_tokens(scope: Scope, wanted: Json, accessors: set[str], l
     }
     candidates = [name for name, value in missing.items() if has_unmanaged_tokens or value == scope.api.login.token]
     responses = scope.api.send(*(call("GET", "acl/token/self", token=missing[name]) for name in candidates))
-    adopted = {
+    imported = {
         name
         for name, response in zip(candidates, responses)
         if response.ok and response.body["AccessorID"] != derived[name]
     }
-    tokens = {name: token for name, token in wanted["tokens"].items() if name not in adopted}
+    tokens = {name: token for name, token in wanted["tokens"].items() if name not in imported}
     grants = [*tokens.values(), *wanted.get("roles", {}).values(), wanted.get(ANONYMOUS_NAME) or {}]
-    unused = {policy for name in adopted for policy in wanted["tokens"][name].get("policies", [])}
+    unused = {policy for name in imported for policy in wanted["tokens"][name].get("policies", [])}
     unused -= {policy for grant in grants for policy in grant.get("policies", [])}
     policies = {name: policy for name, policy in wanted["policies"].items() if name not in unused}
     return {**wanted, "tokens": tokens, "policies": policies}

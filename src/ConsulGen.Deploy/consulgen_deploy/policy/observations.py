@@ -105,8 +105,8 @@ class Recovery:
     datacenter: str
     survivors: Sequence[Host]  # the reachable servers that have their data
     lost: Sequence[HostRecord]  # the servers that this recovery gives up
-    abandoned: Sequence[HostRecord]  # the servers that an earlier recovery has given up
-    discarded: Sequence[Host]  # the lost and abandoned servers that still run with data
+    lost_earlier: Sequence[HostRecord]  # the servers that an earlier recovery has given up
+    discarded: Sequence[Host]  # the servers of both lists that still run with data
     lines: Sequence[str]  # a line about each server's data, for the operator
 
 

@@ -17,7 +17,7 @@ from .observations import Observations
 from .secondaries import can_fence_servers, find_old_primary
 from .tokens import find_management_token, list_agents
 
-OLDEST_VERSION = "1.21.0"  # Consul 1.7.3 needs two new roots, and signs invalid certificates in between.
+OLDEST_VERSION = "1.21.0"  # the oldest version that has worked in the lab. With 1.7.3, the mesh CA breaks.
 
 
 def find_promotion_refusals(facts: Facts, datacenter: str) -> Iterator[str]:
@@ -29,6 +29,8 @@ def find_promotion_refusals(facts: Facts, datacenter: str) -> Iterator[str]:
         obstacles.append("A promotion affects all hosts. Deploy without --limit.")
     if not facts.observed.is_available(datacenter):
         obstacles.append(f"{datacenter} has no leader. First repair it with the old `primary_datacenter`.")
+    # If the old primary was started empty or restored, its servers can still block this datacenter, to protect its
+    # data.
     fenced = {
         address
         for host in facts.compared_hosts
@@ -40,10 +42,10 @@ def find_promotion_refusals(facts: Facts, datacenter: str) -> Iterator[str]:
             f"{old} is fenced off, because the other datacenters would delete the objects that it lacks. Remove it "
             "from the inventory for the promotion, and add it again afterwards."
         )
-    unfenced = [
+    cannot_fence = [
         name for name in facts.selection.datacenters if not can_fence_servers(facts.bundle, facts.contract, name)
     ]
-    if facts.state[datacenter].old_primary_servers and unfenced and NO_FENCE not in facts.options.accept:
+    if facts.state[datacenter].old_primary_servers and cannot_fence and NO_FENCE not in facts.options.accept:
         obstacles.append(
             f"Without systemd, ConsulGen can't keep {old} from returning as a second primary. Make sure that its "
             f"servers stay off, and add {facts.options.format_accept(NO_FENCE)}."

@@ -9,6 +9,8 @@ the agents advertise, as Consul does.
 
 from __future__ import annotations
 
+import ipaddress
+
 from ..consul.members import Member, is_alive
 from ..hosts.report import FailedConnection
 from ..model.contract import Host
@@ -42,9 +44,17 @@ def find_gossip_peer(facts: Facts, host: Host) -> Host | None:
 def describe_failed_connection(caller: Host, target: Host, failure: FailedConnection) -> str:
     """Returns sentences without the last period."""
     text = f"{caller.name} can't connect to the gossip port {failure.port} of {target.name} at {failure.address}"
-    if failure.source and failure.source != caller.address:
+    if is_other_address(failure.source, caller.address):
         return (
             f"{text}. It connects from {failure.source}, and not from {caller.address}. Let that address through the "
             f"firewalls, such as with `networks` in {caller.datacenter}, or change the source address of the route"
         )
     return f"{text}. Open that port for TCP and UDP in the hosts' own firewalls, and in those between them"
+
+
+def is_other_address(source: str, address: str) -> bool:
+    """Whether both are IP addresses, and differ. The source can be unknown, and a host's address can be a DNS name."""
+    try:
+        return ipaddress.ip_address(source) != ipaddress.ip_address(address)
+    except ValueError:
+        return False

@@ -20,12 +20,12 @@ FETCH_SECRETS = "Fetch the latest secrets directory, such as with `git pull`."
 def list_cluster_ids(facts: Facts, datacenter: str) -> set[str]:
     """Returns the ID of the secrets directory, and the IDs of the cluster's earlier directories that it replaces.
 
-    A new directory replaces a lost one if it has the cluster's CA or management token, or else its gossip key.
+    A new directory replaces a lost one if it has the cluster's CA or management token.
     """
     secrets = facts.secrets[datacenter]
     state = facts.state[facts.contract.primary_of(datacenter)]
     proofs = [name for name in ("ca.pem", "management.token") if name in state.secrets]
-    if not proofs and "gossip.key" in state.secrets:
+    if not proofs and "gossip.key" in state.secrets:  # The gossip key counts only if the cluster has neither.
         proofs = ["gossip.key"]
     has_proof = any(
         secrets.has(name) and set(secrets.find_lineage(name)) & set(state.secrets[name].lineage) for name in proofs
@@ -47,6 +47,10 @@ class OutdatedSecrets(NamedTuple):
 
 
 def compare_lineages(facts: Facts, datacenter: str) -> OutdatedSecrets:
+    """Compares each secret of the directory with the deployment state.
+
+    A secret is fine if the directory has the deployed value, or has replaced that value with a newer one.
+    """
     cluster = facts.contract.cluster_of(datacenter)
     secrets = facts.secrets[datacenter]
     lineages = secrets.list_lineages()
@@ -58,16 +62,16 @@ def compare_lineages(facts: Facts, datacenter: str) -> OutdatedSecrets:
             if lineage is None:  # The directory lacks the secret. Its host or token is removed, which needs --prune.
                 continue
             was_deployed = lineage[-1] in history.lineage
-            if not history.settled:
+            if history.is_removed:
                 if was_deployed:
                     found.removed.add(reference)
                 continue
             # If a colleague has ended a rotation, and this directory still has both values, pools would get the old
             # one.
-            has_dropped_value = (
+            still_has_retired_value = (
                 lineage == history.lineage and secrets.has_previous(reference) and not history.has_previous
             )
-            if history.is_known_to(lineage) and not (cluster_has_pools and has_dropped_value):
+            if history.is_known_to(lineage) and not (cluster_has_pools and still_has_retired_value):
                 continue
             if was_deployed:
                 found.older.add(reference)

@@ -11,7 +11,7 @@ from ...consul.members import ask_to_refute_leave, ask_to_refute_wan_leave
 from ...consul.raft import read_has_applied
 from ...hosts.report import Action, Report
 from ...model.contract import Cluster, Host
-from ...model.errors import DeployError, Problem, TimedOut
+from ...model.errors import DeployError, Problem, TimedOut, Unreachable
 from ...policy.differences import list_differences
 from ...policy.facts import Facts
 from ...policy.federation import describe_federation
@@ -22,6 +22,7 @@ from ..hosts.installing import read_report
 from ..inspection.agents import observe_agents
 from ..inspection.datacenters import observe_datacenter_status, try_to_observe
 from ..inspection.federation import observe_settled_federation, rewrite_stale_objects
+from ..inspection.host_reports import report_unreachable
 from ..inspection.reachability import read_blocked_gossip
 from ..state.attempts import record_open_tasks
 from ..step import Step
@@ -140,6 +141,10 @@ def verify_reachability(run: Run, reports: Mapping[Host, Report]) -> None:
     if blocked:
         # A report can be older than a server's new firewall rules. And one lost packet shouldn't fail the run.
         outcomes = connections.for_each(list(blocked), lambda host: read_report(connections, host, run.facts.old_hosts))
+        for host, outcome in list(outcomes.items()):
+            if host.optional and isinstance(outcome, Unreachable):  # The host was switched off during the run.
+                report_unreachable(run, host, outcome)
+                del outcomes[host], latest[host]
         latest.update(require_all(outcomes))
         blocked = read_blocked_gossip(connections, latest)
     for host, text in blocked.items():

@@ -25,7 +25,7 @@ from ..state.attempts import (
     record_installation,
     record_source,
     record_success,
-    record_tokens,
+    record_tokens_and_restarts,
     record_ungated_attempts,
 )
 from .installing import run_on_host
@@ -41,7 +41,7 @@ def change_hosts(run: Run, options: Mapping[Host, InstallOptions]) -> None:
     for datacenter, hosts in group_by_datacenter(gated).items():
         record_attempts(run, datacenter, hosts)
     unproven = record_ungated_attempts(run, without_leader)
-    record_tokens(run, options)
+    record_tokens_and_restarts(run, options)
     run.save_state()
 
     reports, errors = apply_files(run, options)

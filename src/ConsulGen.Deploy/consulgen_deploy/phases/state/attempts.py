@@ -58,7 +58,7 @@ def record_ungated_attempts(run: Run, hosts: Sequence[Host]) -> list[Host]:
     return servers
 
 
-def record_tokens(run: Run, options: Mapping[Host, InstallOptions]) -> None:
+def record_tokens_and_restarts(run: Run, options: Mapping[Host, InstallOptions]) -> None:
     """Records the hosts' new tokens and second restarts in advance, because the run can be killed during the change."""
     for host in options:
         record = run.state.find_record(host)

@@ -31,6 +31,7 @@ def record_secrets(run: Run, datacenter: str) -> None:
     secrets = run.secrets[datacenter]
     for reference, lineage in secrets.list_lineages().items():
         settled = histories[reference].settled if reference in histories else ""
+        # A new secret is settled at once, because no host can have an older value of it.
         histories[reference] = SecretHistory(lineage, settled or lineage[-1], secrets.has_previous(reference))
 
 
