@@ -86,7 +86,12 @@ public sealed class PoolTests : IDisposable
 
         Assert.Equal((0, ""), (first.ExitCode, first.Error));
         Assert.Equal(
-            ["consul-boot.service", "consul-firewall-watch.service", "consul-firewall.service", "consul-rejoin.service"],
+            [
+                "consul-boot.service",
+                "consul-firewall-watch.service",
+                "consul-firewall.service",
+                "consul-rejoin.service",
+            ],
             Directory.GetFiles($"{root}/etc/systemd/system/multi-user.target.wants").Select(Path.GetFileName).Order()
         );
         Assert.False(Directory.Exists($"{root}/etc/consul.d"));
