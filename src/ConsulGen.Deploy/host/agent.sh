@@ -68,6 +68,7 @@ run_ping() {
 }
 
 # An agent without a valid token stays alive, but the catalog gets none of its changes.
+# So if a token is installed and ACLs are enabled, this exits with EXIT_DIFFERS unless Consul accepts the token.
 require_valid_agent_token() {
     local token answer
     token=$(read_installed_agent_token)

@@ -11,6 +11,7 @@ interruption=''   # how the change can interrupt services: restart, proxy or rel
 has_differences=''
 foreign_paths=() # files that ConsulGen didn't write, but that Consul or systemd merges with ours
 
+# Exits with EXIT_DIFFERS if the host differs from install.conf, or needs a repair by hand.
 run_check() {
     local is_preview=1 manual_repairs=''
     read_and_report_current_service
@@ -38,6 +39,7 @@ run_check() {
     report_summary 'nothing to do'
 }
 
+# Exits with EXIT_PENDING if the change has to wait. An export's renewed certificates can be installed even then.
 run_apply() {
     local is_preview=''
     read_and_report_current_service
@@ -102,6 +104,7 @@ plan_and_validate_change() {
 
 # For --restart-when-safe: if the change can interrupt something, takes the restart lock, or else sets pending_action.
 postpone_unless_safe() {
+    # If the service is stopped, there is nothing to interrupt.
     [[ $process ]] || return 0
     if [[ $planned_action ]]; then compare_checks; fi
     if [[ $planned_action == restart ]]; then

@@ -21,6 +21,7 @@ may_change_break_backup() {
     return 1
 }
 
+# Succeeds if a backup has worked with the installed files, and systemd doesn't list the backup's unit as failed.
 is_backup_proven() {
     [[ -e $state_dir/$unit.backup ]] || return 1
     [[ $service_manager != systemd ]] || ! systemctl is-failed --quiet "$unit-backup.service"

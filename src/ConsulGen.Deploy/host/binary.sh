@@ -12,6 +12,7 @@
 # Prints a version such as 1.21.4 or 1.21.4+ent, or nothing if the program isn't Consul.
 read_consul_version() {
     local program=$1
+    # sed turns a first line such as "Consul v1.21.4-rc1+ent" into "1.21.4+ent".
     timeout 60 "$program" version 2>/dev/null |
         sed -n '1s/^Consul v\{0,1\}\([0-9.]*\)[^+]*\(+ent\)\{0,1\}.*/\1\2/p' || true
 }
@@ -28,7 +29,8 @@ describe_version_output() {
 }
 
 # Notes drift if the program differs from the one that an earlier run has installed for this version.
-# It then returns false, unless the engine has copied that program since the last run.
+# In that case it returns false, unless the engine has copied the program since the last run. Sets binary_checksum if
+# the record has a checksum for this version.
 verify_binary() {
     local program=$1
     local copies=$state_dir/programs # The engine appends the path of each binary that it copies.
@@ -36,6 +38,7 @@ verify_binary() {
     binary_checksum=$(read_checksum "$program")
     [[ $binary_checksum != "${installed[binary_checksum]}" ]] || return 0
     add_drift "$program isn't the binary that ConsulGen installed" restart
+    # The engine's last copy must be this program, be newer than the record, and be unmodified since.
     [[ $copies -nt $old_record_file && ! $program -nt $copies && $(tail -n 1 "$copies") == "$program" ]]
 }
 
@@ -93,6 +96,7 @@ refuse_packaged_binary() {
 request_binary() {
     local target=$1 found_version=$2
     if [[ $subcommand == check ]]; then
+        # kind_of has the binary only if this run changes the link, which already counts as a difference.
         if [[ ! ${kind_of[$binary]-} && $found_version != "$version" ]]; then
             add_problem "$target isn't $version" restart
         fi
@@ -110,9 +114,11 @@ request_binary() {
 # Sets running_version, and requires a restart if the agent's process runs another binary than the wanted one.
 compare_running_binary() {
     local program=/proc/${process%:*}/exe
+    # The process has the wanted version if it runs the binary, and neither a new link (kind_of) nor a copy is required.
     if [[ $program -ef $binary && ! ${kind_of[$binary]-}$needs_binary ]]; then
         running_version=$version
     elif [[ $(readlink "$program") == */@(consul|"${binary##*/}")*([^/]) ]]; then
+        # The program's name starts with "consul" or the binary's name, as in "consul-1.20.1 (deleted)".
         running_version=$(read_consul_version "$program")
     else
         return 0 # The unit starts Consul through another program.

@@ -15,6 +15,7 @@
 # Afterwards, the globals describe only that change, so the caller must end the run.
 install_only_renewed_certificates() {
     local references path
+    # This applies only to an export, on a host that has a record and a running service.
     [[ ${conf[is_export]-} && ${installed[node]-} && $process ]] || return 0
     mapfile -t references < <(list_renewed_references)
     [[ ${references[*]} ]] || return 0
@@ -94,6 +95,7 @@ is_renewal() {
 record_lineages() {
     local line reference lineage
     while IFS= read -r line; do
+        # Copy all lines except "lineage=LINEAGE REFERENCE" for the given references.
         if [[ $line != lineage=* ]] || ! contains "${line#* }" "$@"; then printf '%s\n' "$line"; fi
     done <"$old_record_file" >"$work_dir/record"
     for reference in "$@"; do

@@ -68,6 +68,7 @@ stop_service_if_data_changes() {
     fi
 }
 
+# Repairs and moves the agent's data, and deletes the keyrings and saved tokens that compare.sh has marked.
 change_agent_data() {
     repair_agent_data
     if [[ $old_data_dir != "$data_dir" ]]; then move_data "$old_data_dir" "$data_dir"; fi
@@ -81,6 +82,7 @@ change_agent_data() {
     fi
 }
 
+# Moves only what CONSUL_DATA lists. Fails if both directories have an agent's data.
 move_data() {
     local from=$1 to=$2
     local name
@@ -94,6 +96,7 @@ move_data() {
 
 # Deletes the tokens from the agent's acl-tokens.json that would override the configured ones.
 delete_saved_tokens() {
+    # With the name "agent", sed turns {"default":"A","agent":"B"} into {"default":"A"}.
     local any_name=${conf[configured_token]//$'\n'/|}
     local delete_tokens="s/\"($any_name)\": *\"[^\"]*\",?//g" delete_last_comma='s/, *\}/}/'
     as_agent_user "$data_dir" sed -Ei -e "$delete_tokens" -e "$delete_last_comma" acl-tokens.json
@@ -146,6 +149,7 @@ write_changed_files() {
     sync_paths "${changed_files[@]}" "${removed_files[@]}" "$data_dir"
 }
 
+# Succeeds if all changed and removed files are in config_dir, and stale_units is empty.
 changes_only_config_dir() {
     local path
     [[ $config_dir && ! ${stale_units[*]} ]] || return 1
@@ -173,6 +177,7 @@ start_stale_units() {
 # before that version starts, and records that the restart is still to do.
 disable_rollback_if_upgrading() {
     local old_version=${running_version:-${installed[version]-}}
+    # ${version%.*} is the minor version, such as 1.21 for 1.21.4.
     if [[ $old_version && ${old_version%.*} != "${version%.*}" ]] && has_raft_data "$data_dir"; then
         upgraded_from=$old_version
         write_record "pending=$process restart" "unfinished_upgrade_from=$upgraded_from"

@@ -38,11 +38,12 @@ call_cluster() {
     return 1
 }
 
-# A rejected token is an answer too.
+# Succeeds if the servers answer a request, even if they only reject the token.
 reaches_leader() {
     call_cluster catalog services || [[ $reply == *'response code: 403'* ]]
 }
 
+# Sets raft_servers. Consul prints indented lines such as "Status: voter". Of the four that count, "Last Index" is last.
 read_raft_servers() {
     local label value name status is_healthy
     call_cluster operator autopilot state || return 1
@@ -71,6 +72,7 @@ is_leader() {
 are_servers_upgraded() {
     local name type build upgraded=0 voters=${export_conf[voters]}
     call_cluster members -status 'alive|failed' || return 1
+    # A row starts like "server1  10.0.0.1:8301  alive  server  1.21.4+ent".
     while read -r name _ _ type build _; do
         [[ $type == server ]] || continue
         if is_older_version "${build%%[!0-9.]*}" "$version"; then
@@ -93,6 +95,7 @@ read_catalog() {
     # Without a handler, `consul watch` prints its result once, as JSON with one key in each line.
     call_cluster watch -type=checks -state=critical || return 1
     critical=()
+    # Split a line such as `"Node": "web1",` at its quotes. A check of the node has an empty ServiceName.
     while IFS='"' read -r _ label _ value _; do
         case $label in
             Node) name=$value ;;

@@ -118,6 +118,7 @@ read_settings() {
     while IFS= read -r line; do
         [[ $line == [a-z]*=* ]] || continue
         name=${line%%=*}
+        # If the map already has the key, a line break comes before the new value.
         settings["$name"]+=${settings[$name]+$'\n'}${line#*=}
     done <"$1"
 }
@@ -170,6 +171,7 @@ read_account_id() {
         else
             entry=$(getent "$database" "$account") || true
         fi
+        # The ID is the third field, as in "consul:x:998:...".
         entry=${entry#*:*:}
         account_ids[$database:$account]=${entry%%:*}
     fi
@@ -205,6 +207,7 @@ add_drift() {
     add_problem "$@"
 }
 
+# Succeeds if this host is a server, and the given data_dir has Raft's directory.
 has_raft_data() {
     local directory=$1
     [[ $role == server && $directory && -d $root$directory/raft ]]

@@ -4,6 +4,8 @@
 # add_problem and add_drift note a difference, with the action that it requires. Drift is a difference that no change of
 # the inventory explains. "Attributes" are the text "MODE UID GID".
 #
+# installed[node] is empty if the host has no record, as before its first installation.
+#
 # Globals read: attributes_of (the wanted MODE UID GID), conf (install.conf),
 #   process (PID:START_TIME of the running service), root (the path prefix of an image), config_dir, data_dir,
 #   effect_of, export_conf, has_service_manager, kind_of, old_service_manager, role, secrets, secrets_conf, service,
@@ -13,7 +15,8 @@
 #   changed_directories, changed_files, drift, has_saved_tokens, is_takeover, old_data_dir, old_record_file,
 #   removed_files
 
-# Finds the service that runs here today, its process and its data.
+# Finds the service that runs here today, its process and its data. Sets is_occupied and is_takeover. If the record
+# belongs to another host, this fails, or for the engine's check empties `installed`.
 read_and_report_current_service() {
     report architecture "$HOSTTYPE"
     if is_other_host_installed; then
@@ -31,6 +34,7 @@ read_and_report_current_service() {
     elif [[ ${installed[node]-} ]]; then
         report installed "${installed[datacenter]}/${installed[node]}"
     elif [[ $data_dir && -e $root$data_dir/serf ]]; then
+        # There is no record, but an agent has left its gossip data here.
         is_takeover=1
         report takeover yes
         if [[ $subcommand == check ]]; then report_known_members; fi
@@ -44,6 +48,7 @@ read_and_report_current_service() {
     if [[ $old_data_dir ]]; then report_agent_data; fi
 }
 
+# Collects what the host must have, and notes all differences in the globals.
 compare_host() {
     add_wanted_files
     add_generated_files
@@ -84,6 +89,7 @@ compare_files() {
     local -A found_attributes=()
     while IFS= read -r line; do
         [[ $line ]] || continue
+        # A line looks like "640 0 998 /etc/consul.d/consul.hcl".
         path=/${line#*/}
         found_attributes[$path]=${line%% /*}
         if [[ $EUID != 0 ]]; then # Only root can change owners, so for other users only the mode counts.
@@ -103,6 +109,7 @@ compare_files() {
         fi
     done
     while read -r effect path; do
+        # The last run has installed this file. Without an entry in kind_of, the host no longer needs it.
         if [[ $path && ! ${kind_of[$path]-} && -f $root$path ]]; then
             removed_files+=("$path")
             note_effect_of_change "$effect" "$path"
@@ -137,10 +144,12 @@ compare_file() {
     if [[ -L $root$path || $old != "$new" || $found != "${attributes_of[$path]}" ]]; then
         changed_files+=("$path")
         note_manual_edit "$path"
+        # A new header needs no reload or restart, if the attributes are right and nobody has edited the file.
         if [[ ! -L $root$path && $found == "${attributes_of[$path]}" && ! $root$path -nt $old_record_file ]] &&
             differs_only_in_header "$old" "$new"; then
             new_headers[$path]=1
         fi
+        # If the content is right, only the attributes differ.
         if [[ ! -L $root$path && $found && $old == "$new" ]]; then
             add_problem "$path: $(describe_attributes "$@")"
         fi
@@ -193,6 +202,7 @@ note_effect_of_change() {
     if [[ $path != "${conf[unit_file]-}" ]]; then raise_required_action "$effect"; fi
     if [[ $path == "$config_dir/secrets.json" ]]; then
         read_text "$root$path" old
+        # A secret in restart_secret requires a restart if the installed file lacks its new value.
         for name in ${conf[restart_secret]-}; do
             if [[ $old != *"\"${secrets[$name]}\""* ]]; then raise_required_action restart; fi
         done
@@ -236,6 +246,7 @@ compare_keyring() {
         stored=${stored%%,*} # The agent encrypts with its first key.
         option[keyring]=reset
     fi
+    # Keep the keyring if there is none to delete, if --keyring says so, or if it already has the configured key.
     if [[ ! $stored || ${option[keyring]-} == keep || ($key && $stored == *"\"$key\""*) ]]; then
         option[keyring]=keep
     elif [[ ! $key && ${installed[has_gossip_key]-} ]]; then # The change turns gossip encryption off.
@@ -257,6 +268,7 @@ compare_saved_tokens() {
     local saved name
     read_text "$root${old_data_dir:-/nonexistent}/acl-tokens.json" saved
     for name in ${conf[configured_token]-}; do
+        # This matches a token that isn't empty, such as "agent":"3f2a...".
         [[ $saved =~ \"$name\":\ *\"[^\"] ]] || continue
         has_saved_tokens=1
         add_drift "a saved $name token overrides the configured one" reload

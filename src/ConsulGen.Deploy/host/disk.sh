@@ -41,6 +41,7 @@ try_to_write() {
         exec </dev/null 2>&1 3>&- 9>&- # A hung command must not keep the caller's stderr (3) or our lock (9) open.
         "$@" && echo written
     ) || status=$?
+    # `read` returns more than 128 if it times out.
     if ((status > 128)); then
         write_error="its disk hasn't answered for $DISK_SECONDS s"
     elif [[ $output != *$'written\n' ]]; then
@@ -83,6 +84,7 @@ run_without_disk() {
 }
 
 # Finds the files in data_dir that a power cut has left empty. Each of them keeps the agent from starting.
+# Sets empty_data_files. Fails if a server with Raft data has an empty node-id, and the record has no ID to restore.
 compare_agent_data() {
     local name
     [[ $old_data_dir && ! $root && ! $is_occupied ]] || return 0

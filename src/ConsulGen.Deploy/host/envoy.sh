@@ -56,6 +56,7 @@ list_rejections() {
     local stats=$1
     local line
     while read -r line; do
+        # A line looks like "listener_manager.lds.update_rejected: 2".
         [[ $line =~ ^(.+)\.update_rejected:\ ([1-9][0-9]*)$ ]] || continue
         printf '%s=%s,' "${BASH_REMATCH[1]//[![:alnum:].-]/_}" "${BASH_REMATCH[2]}"
     done <<<"$stats"
@@ -109,6 +110,7 @@ check_proxy() {
 read_listener_error() {
     local admin_port=$1
     local mask=name,error_state.details,error_state.last_update_attempt
+    # sed prints TEXT for each line `"details": "TEXT",`.
     read_admin_page "$admin_port" "/config_dump?resource=dynamic_listeners&mask=$mask" |
         sed -n 's/^ *"details": "\(.*\)",\?$/\1/p' | tail -n 1
 }

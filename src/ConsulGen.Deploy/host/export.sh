@@ -34,6 +34,7 @@ has_input_file() {
 }
 
 # Fails unless each file has the listed checksum, and each secret is private.
+# The first call also sets export_checksum.
 verify_export() {
     local checksum path
     [[ ${export_conf[is_complete]-} ]] || fail "$host_dir/export.conf is missing or incomplete. $COPY_AGAIN"
@@ -105,6 +106,7 @@ refuse_old_secrets() {
     local new old reference outdated=''
     while read -r new reference; do
         get_lineage "${installed[lineage]-}" "$reference" old
+        # ${new##*,} is the current value: C in the lineage A,B,C. A secret without a recorded lineage always passes.
         [[ ${new##*,} != "${old##*,}" ]] || continue
         if [[ $old == "$new",* ]]; then # The installed value has replaced the export's.
             outdated+=", $reference"
@@ -155,6 +157,7 @@ If the token is new, run 'consulgen apply' first. Otherwise, fetch the latest se
 }
 
 # Each new leader creates the management token that its files name, even if that token has leaked and was deleted.
+# So this fails if Consul rejects the export's management token, but accepts the installed agent token.
 refuse_retired_management_token() {
     [[ $process ]] && has_input_file management.token || return 0
     [[ $(read_token_details "$(<"$host_dir/management.token")") == *'response code: 403'* ]] || return 0
@@ -166,6 +169,7 @@ Fetch the latest secrets, and export again without --new-cluster."
 # Remembers that this export was rolled back. Tools repeat install.sh, and each attempt would restart the service twice.
 note_failed_export() {
     local cause=$1
+    # A first installation has no record (installed[node] is empty), and may always be repeated.
     [[ ${conf[is_export]-} && ${installed[node]-} ]] || return 0
     if [[ -e $undo_archive && ${changed_files[*]}${removed_files[*]} ]]; then
         cause=$(hide_secrets "${cause%%$'\n'*}")
@@ -173,6 +177,7 @@ note_failed_export() {
     fi
 }
 
+# Fails if note_failed_export has noted this same export. Its renewed certificates are installed first.
 refuse_failed_export() {
     local -A failed=()
     [[ ${conf[is_export]-} && ! ${option[force]-} ]] || return 0

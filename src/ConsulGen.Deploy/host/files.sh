@@ -30,6 +30,7 @@ add_wanted_files() {
         if [[ $path ]]; then add_wanted_path directory '' "$mode" "$owner" "$group" none "$path"; fi
     done <<<"${conf[directory]-}"
     while IFS= read -r path; do
+        # A path with an entry in kind_of is already wanted, and keeps its own attributes.
         if [[ $path && ! ${kind_of[$path]-} && -d $root$path && ! -L $root$path ]]; then
             add_wanted_path parent '' 755 root root none "$path"
         fi
@@ -62,6 +63,7 @@ read_secrets() {
             missing+=" $path"
         fi
     done <<<"${conf[secret_file]-}"
+    # Each line is NAME [PATH]. Without a PATH, the value is in host_dir/secrets/NAME.
     while read -r name path; do
         [[ $name ]] || continue
         value=''
@@ -97,7 +99,8 @@ add_generated_files() {
     elif [[ ${conf[secret]-} ]]; then
         fail "$host_dir lacks secrets.json. Nothing was changed."
     fi
-    # The first leader creates the management token from this file. The next run removes it, which has no effect.
+    # The first leader creates the management token from this file. The next run removes the file, which needs no reload
+    # or restart.
     if [[ ${conf[initial_token_key]-} ]] && has_input_file management.token; then
         read -r token <"$host_dir/management.token" || true
         secrets[management.token]=$token

@@ -11,6 +11,7 @@ report_blocked_gossip() {
     # shellcheck disable=SC2016 # Another shell expands it.
     if timeout 5 bash -c ': <>"/dev/tcp/$0/$1"' "$address" "$port" 2>/dev/null; then return; fi
     route=$(ip route get "$address" 2>/dev/null) || true
+    # A route looks like "10.0.0.1 dev eth0 src 10.0.0.7 uid 0".
     if [[ $route =~ \ src\ ([^ ]+) ]]; then source_address=${BASH_REMATCH[1]}; fi
     report blocked_gossip "$address $port $source_address"
 }
@@ -18,5 +19,6 @@ report_blocked_gossip() {
 # Prints the members that have answered the agent's probes only over TCP (memberlist's state.go).
 list_members_without_udp() {
     local log=$1
+    # This prints NAME for a line with "memberlist: Was able to connect to NAME ... probes failed".
     sed -nE 's/.*memberlist: Was able to connect to ([^ ]+) .*probes failed.*/\1/p' <<<"$log" | sort -u
 }

@@ -30,6 +30,7 @@ compare_checks() {
     done < <(subtract_lines "${export_conf[checks]-}" "${installed[checks]-}")
     # A file from the user's own template can define checks for any service, as a check of the node affects them all.
     for path in "${changed_files[@]}"; do
+        # Look only at files directly in config_dir, and skip names such as consul.hcl and service-web.json.
         [[ ${path%/*} == "$config_dir" && ${path##*/} != @(consul|secrets|service-*).@(hcl|json) ]] || continue
         if defines_services_or_checks "${source_of[$path]}"; then
             changed_checks[$NODE_CHECKS]=${changed_checks[$NODE_CHECKS]-$UNKNOWN_CHECK_SECONDS}
@@ -47,6 +48,7 @@ list_healthy_services() {
     done
 }
 
+# Sets healthy_before and instances_before. The counts include the instance on this node.
 note_health_before_change() {
     local name registered
     mapfile -t healthy_before < <(list_healthy_services)
@@ -74,6 +76,7 @@ await_recovery() {
     if [[ $holds_restart_lock ]]; then fresh_index=$((lock_index + 1)); fi
     # A check can take watch_seconds to pass for the first time, and must then keep passing for as long.
     if retry $((grace_seconds + watch_seconds)) has_recovered "$act" "$fresh_index"; then return 0; fi
+    # The time is up. Keep watching only if the services were healthy at the last check.
     [[ $healthy_since ]] || return 1
     retry $((watch_seconds + SYNC_SECONDS)) has_recovered "$act" "$fresh_index"
 }
@@ -121,7 +124,7 @@ has_recovered() {
     ((SECONDS - healthy_since >= watch_seconds + SYNC_SECONDS))
 }
 
-# Succeeds if this server has replicated the Raft index, and votes if it should.
+# Succeeds if this server is healthy, has replicated the Raft index, and is a voter if export_conf[votes] requires that.
 is_healthy_server() {
     local fresh_index=$1 status is_healthy index name
     read_raft_servers || return 1

@@ -16,6 +16,7 @@ list_overridden_keys() {
         [[ $key ]] || continue
         # This finds the key in HCL, in JSON, and in the option -hcl. A dot stands for the start of a block.
         pattern="[^A-Za-z_]${key//./'[=:]?[{]([^{}]*[^A-Za-z_{}])?'}[=:]([^[:space:],}]*)"
+        # So acl.enabled matches both `acl{enabled=true` and `acl:{enabled:true`. The last group is the value.
         rest=" $text"
         while [[ $rest =~ $pattern ]]; do
             if [[ ${BASH_REMATCH[-1]} != "$value" ]]; then
@@ -38,6 +39,7 @@ read_foreign_files() {
         candidates+=("$root"/{etc,run,usr/lib}/systemd/system/"$unit".service.d/*.conf)
     fi
     for path in "${candidates[@]#"$root"}"; do
+        # kind_of has an entry for each path that the host must have.
         if [[ ! ${kind_of[$path]-} ]] && ! contains "$path" "${removed_files[@]}"; then
             foreign_files+=("$path")
         fi
@@ -86,6 +88,7 @@ list_dns_failure() {
         # Without a leader, or if ACLs hide the service, the resolver isn't the cause.
         agent_resolves "$name" "$address" "$port" || return 0
         servers=$(sed -n 's/^nameserver[[:space:]]*//p' /etc/resolv.conf 2>/dev/null) || true
+        # The first nameserver must be this machine. A resolv.conf without any nameserver means this machine too.
         if [[ ${servers:-127.} != @(127.*|::1*|"${conf[address]}"*) ]]; then
             echo "$name doesn't resolve, because /etc/resolv.conf names ${servers//$'\n'/, } and not $resolver." \
                 "Make the address of $resolver its first nameserver, or remove dns_forward."

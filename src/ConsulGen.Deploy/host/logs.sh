@@ -30,6 +30,7 @@ read_log_file() {
     name=${name:-consul}
     # Consul rotates NAME.log as NAME-TIMESTAMP.log, so find the newest of these files.
     for file in "${conf[log_file]%/*}/${name%.*}"*; do
+        # This matches NAME[-DIGITS][.EXTENSION], such as consul-1700000000.log.
         [[ ${file##*/} == "${name%.*}"?(-+([0-9]))?(.+([^.])) ]] || continue
         if [[ -f $file && $file -nt $newest ]]; then newest=$file; fi
     done
@@ -56,6 +57,7 @@ describe_log() {
     local join_error_lines='s/\n  (error=|\| ?(\\t)?)/ /g' # Consul continues a long error in indented lines.
     local join_bullets='s/\n\s*\* / * /g'
     local unindent_entries='s/(^|\n) {4}([0-9])/\1\2/g' # Old versions indent each entry, like their banner.
+    # Noise is each entry below the level WARN, Consul's banner, and each empty line.
     local noise='\[(INFO|DEBUG|TRACE)\]|^==> (Starting|Consul agent|Log data)|^ {4}|^ *$'
     # The most specific pattern comes first. The very last line is usually systemd's, which names no cause.
     local cause_patterns=(

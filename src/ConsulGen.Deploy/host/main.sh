@@ -27,6 +27,7 @@ main() {
     check_requirements
     begin_run
     if restarts_only_when_safe; then cluster_token=$(read_newest_agent_token); fi
+    # An undo archive means that an earlier run didn't finish. check, proxies and --dry-run leave it in place.
     if [[ -e $undo_archive && ! $write_error && $subcommand != @(check|proxies) && ! ${option[dry-run]-} ]]; then
         roll_back_interrupted_run
     fi

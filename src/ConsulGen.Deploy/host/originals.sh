@@ -40,6 +40,7 @@ save_originals() {
     done < <(list_originals)
 }
 
+# Does nothing if another host on this machine uses the file too.
 remove_file_and_restore_original() {
     local path=$1
     local original=$state_dir/originals$path

@@ -6,6 +6,7 @@
 #   changed_files, config_dir, drift, kind_of, old_data_dir, problems, removed_files, required_action, role, service,
 #   source_of, unit
 
+# Reports the node ID, and whether the agent has data. had_data means that a server's recorded Raft data is gone.
 report_agent_data() {
     local node_id
     if has_raft_data "$old_data_dir" || [[ $role != server && -e $root$old_data_dir/serf ]]; then
@@ -90,6 +91,7 @@ report_file_diff() {
         return
     fi
     text=$(diff -uN --label "$path" --label "$path" "$root$path" "${source_of[$path]}") || true
+    # If the record lacks the file's checksum, someone may have edited the file.
     if [[ -f $root$path && ${installed[checksum]-} != *"$(read_checksum "$root$path")"* ]]; then
         text=$(hide_edited_values <<<"$text")
     fi
@@ -99,6 +101,8 @@ report_file_diff() {
 # Filters the diff of a file that someone has edited, and may have put a secret into. A removed line is shown only if it
 # is known to be harmless: a setting such as a port, a boolean, or brackets. Of other settings, only the name is shown.
 hide_edited_values() {
+    # Examples: `setting` matches `-  token = `, `harmless` matches `-  port = 8500`, and `structure` matches `-  },`,
+    # `-  acl {` and `-  enabled = true`.
     local line setting='^-[[:space:]]*"?[A-Za-z_]{1,40}"? *[=:] *'
     local keys='[a-z_]*(addr|address|port|_dir|_file|_policy)|datacenter|node_name|log_level|interval|timeout'
     local harmless="^-[[:space:]]*\"?($keys)\"? *[=:] *\"?[[:alnum:]./:_-]*\"?,?\$"

@@ -22,6 +22,7 @@ is_proxy_unit() {
 }
 
 # Reports the status of each installed proxy, and adds those that must restart to stale_units.
+# Also sets interrupts_proxy and working_proxies.
 compare_proxies() {
     local name admin_port ports id
     [[ $has_service_manager ]] || return 0
@@ -60,6 +61,7 @@ compare_listeners() {
     fi
     if [[ ${envoy[state]} == connected ]]; then working_proxies[$name]=1; fi
     for port in ${envoy[missing]}; do
+        # The substitution turns "[21000,9191]" into " 21000 9191 ", so that only a whole port number matches.
         if [[ ${old_ports//[^0-9]/ } == *" $port "* ]]; then
             add_drift "$name doesn't listen on port $port"
             working_proxies[$name]=''
@@ -110,6 +112,7 @@ require_safe_proxy_restart() {
     may_interrupt proxy || fail "a restart of $name isn't safe now: $obstacle. Try again later." "$EXIT_PENDING"
 }
 
+# If the proxy runs, this first puts its service into maintenance mode. The caller must end that maintenance.
 drain_and_restart_proxy() {
     local name=$1 admin_port=$2 ports=$3 id=$4
     local answer was_running=''

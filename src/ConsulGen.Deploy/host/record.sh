@@ -36,6 +36,7 @@ refuse_secrets_of_other_host() {
 refuse_other_cluster() {
     local id=${installed[cluster_id]-}
     if [[ ${option[force]-} ]]; then return 0; fi
+    # Compare the cluster's name, and then its ID. A missing name or ID counts as a match, and so does a former ID.
     if [[ ${installed[cluster]-${conf[cluster]}} != "${conf[cluster]}" ]]; then
         if [[ $subcommand != @(remove|admit) ]]; then
             fail "this host belongs to the cluster ${installed[cluster]}, not to ${conf[cluster]}. Nothing was changed.
@@ -50,6 +51,7 @@ If they replace a lost secrets directory, add --force."
 
 # Succeeds if the record describes an agent with another name, role or address than install.conf does.
 is_other_host_installed() {
+    # installed[node] is empty if there is no record.
     [[ ${installed[node]-} ]] || return 1
     # Several load balancers of an inventory can share one machine and its files.
     if [[ $role == load_balancer && ${installed[role]} == load_balancer ]]; then return 1; fi
@@ -76,6 +78,7 @@ read_old_service_from_record() {
 }
 
 # Makes the rest of the run act on the recorded service, because the inventory may have changed or dropped this host.
+# Exits with 0 if there is no record, or if the record belongs to another host and --force isn't set.
 use_installed_service_or_exit() {
     if [[ ! ${installed[node]-} ]] || { [[ ! ${option[force]-} ]] && is_other_host_installed; }; then
         report_summary 'not installed'
@@ -91,6 +94,7 @@ use_installed_service_or_exit() {
 # Usage: write_record [KEY=VALUE...]
 # Replaces the record atomically. The arguments become additional lines.
 write_record() {
+    # Hash the binary if this run hasn't yet, and if it is the file BINARY-VERSION that ConsulGen manages.
     if [[ ! $binary_checksum && ! $root && ${conf[install]-} != external && $binary -ef $binary-$version ]]; then
         binary_checksum=$(read_checksum "$binary")
     fi
@@ -152,6 +156,7 @@ print_recorded_paths() {
         if [[ ${kind_of[$path]} == file ]]; then public_files+=("$root$path"); fi
     done
     if [[ ${public_files[*]} ]]; then
+        # This turns "HASH  PATH" into "checksum=HASH".
         sha256sum -- "${public_files[@]}" | sed 's/ .*//; s/^/checksum=/'
     fi
 }

@@ -16,6 +16,7 @@ list_fenced_addresses() {
     done
 }
 
+# Installs and starts the unit. The rule names the UID of the agent's user, so this also creates that user if necessary.
 add_fence() {
     local address=$1
     local name=consul-fence-$node@$address.service family=-4 uid ip rule
@@ -75,6 +76,7 @@ run_reset() {
     detect_service_manager
     stop_and_disable_service
     move_data_aside
+    # The data is gone on purpose. Without had_data in the record, later runs don't report it as missing.
     if [[ -e $old_record_file ]]; then sed -i '/^had_data=/d' "$old_record_file"; fi
     sync_paths "$old_record_file" "$old_data_dir" /etc/systemd/system/*.wants
     report_summary 'stopped, and has no data'

@@ -20,6 +20,7 @@ list_registration_tokens() {
         read_text "$path" text
         [[ $text =~ \"Token\":\"([0-9a-fA-F-]{36})\" ]] || continue
         token=${BASH_REMATCH[1]}
+        # Capture the first ID, as in "ID":"web". Skip a check that belongs to a service: its ServiceID isn't empty.
         [[ $text =~ \"(CheckID|ID)\":\"([[:alnum:]:._@-]+) && $text != *'"ServiceID":"'[!\"]* ]] || continue
         hashes[$token]=${hashes[$token]-$(printf 'accessor of %s' "$token" | sha256sum)}
         echo "${hashes[$token]:0:8}-${hashes[$token]:8:4} ${BASH_REMATCH[2]}"

@@ -55,7 +55,9 @@ remove_machine_wide_files() {
     local programs=() path link=$root${installed[binary]}
     if [[ -e $state_dir/programs ]]; then mapfile -t programs <"$state_dir/programs"; fi
     rm -f -- "${programs[@]/#/$root}" "$state_dir"/{programs,*.lock,*.deployment}
+    # Remove the link to the binary if its target is gone.
     if [[ -L $link && ! -e $link ]]; then rm -f "$link"; fi
+    # Restore each remaining original whose path is free.
     while IFS= read -r path; do
         if [[ ! -e $root$path ]]; then remove_file_and_restore_original "$path"; fi
     done < <(find "$state_dir/originals" ! -type d -printf '/%P\n' 2>/dev/null)

@@ -69,6 +69,7 @@ list_missing_units() {
 
 # The paths of some files differ between Debian and Red Hat. An unknown distribution passes.
 list_wrong_os_family() {
+    # `id` matches the start of a line such as ID=debian or ID_LIKE="rhel fedora".
     local text family id=$'\nID(_LIKE)?=[^\n]*'
     [[ ${conf[os_family]-} ]] || return 0
     read_text "$root/etc/os-release" text
@@ -88,6 +89,7 @@ list_missing_nginx_parts() {
     [[ $include && ! $root && ! -e $include && ! -e $host_dir/rootfs/etc/nginx/nginx.conf ]] || return 0
     config=$(nginx -T 2>/dev/null) || return 0
     directory=${include%/*}
+    # Look for an include of our directory or of stream.d that isn't commented out.
     if ! grep -qE "^[^#]*include[^;]*(${directory##*/}|stream\.d)/" <<<"$config"; then
         echo "an include of $include in nginx.conf. Add \`include $directory/*.conf;\` at its top, or set os_family."
     elif [[ $config != *ngx_stream_module* && "$(nginx -V 2>&1) " != *'--with-stream '* ]]; then
@@ -101,6 +103,7 @@ list_wrong_envoy_version() {
     [[ ${conf[envoy]-} && ! $root ]] && hash envoy 2>/dev/null || return 0
     read -r oldest newest <<<"${conf[envoy]}"
     output=$(timeout 60 envoy --version 2>&1) || true
+    # In "version: HASH/1.33.2/Clean/RELEASE", the groups are 1.33.2 and the minor version, 33.
     if [[ ! $output =~ /(1\.([0-9]+)\.[0-9]+) ]]; then
         echo "an Envoy that runs. \`envoy --version\` says: ${output//$'\n'/}"
     elif ((BASH_REMATCH[2] < oldest || BASH_REMATCH[2] > newest)); then

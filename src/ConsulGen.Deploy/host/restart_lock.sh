@@ -39,6 +39,7 @@ read_lock() {
 
 # Usage: write_lock [HOLDER]
 # Fails if the key has changed since read_lock. The flags differ each time, because Consul skips an identical write.
+# Without a HOLDER, this frees the lock.
 write_lock() {
     call_cluster kv put -cas -modify-index="$lock_index" -flags="$lock_index" "${export_conf[lock]}" "$@"
 }
@@ -109,6 +110,7 @@ abandon_lock() {
 # A server ignores the renewals of clients, so they can delay it by one lease at most.
 read_other_lock() {
     read_lock "${export_conf[other_lock]}" || return 1
+    # The lease counts from the first read. A client counts anew whenever a server has written the key.
     if [[ ! $other_lease_start || ($role == client && $lock_index != "$other_lock_index") ]]; then
         other_lease_start=$SECONDS
     fi

@@ -10,6 +10,7 @@
 
 # The subcommand rollback uses the undo archive that `apply --keep-rollback` has kept as UNIT.rollback.
 run_rollback() {
+    # The record has one of these keys after a server's upgrade to a new minor version, which can't be rolled back.
     local old_version=${installed[upgraded_from]-${installed[unfinished_upgrade_from]-}}
     if [[ $old_version ]]; then
         fail "$(describe_irreversible_upgrade "$old_version")"
@@ -67,17 +68,20 @@ describe_unsafe_rollback() {
     echo "a rollback isn't safe now: $obstacle. The next run tries again. To roll back anyway, use --restart."
 }
 
+# Succeeds if the change moves data_dir, or deletes the keyrings.
 must_stop_to_restore_data() {
     [[ ${undo_notes[data_dir]} != "${undo_notes[new_data_dir]}" || ${undo_notes[keyring]} == reset ]]
 }
 
 # Returns false if a power cut has damaged the archive. It also does if a server has since started with a new minor
 # version, as after a reboot, because the old version may not be able to read its data.
+# If the archive is readable, this also sets undo_notes.
 is_undo_archive_usable() {
     local binary_version process
     [[ -s $undo_archive ]] || return 1
     tar -tf "$undo_archive" &>/dev/null || return 1
     read_undo_notes
+    # The versions only matter if Consul can have started here, and if the old version is known.
     [[ $has_service_manager && $binary && ${undo_notes[version]-} ]] || return 0
     has_raft_data "$data_dir" || return 0
     read_process
@@ -87,6 +91,7 @@ is_undo_archive_usable() {
 }
 
 # Returns false if the service doesn't work with the old files either.
+# The undo archive is deleted in that case too.
 roll_back() {
     local status=0
     read_undo_notes
@@ -102,6 +107,7 @@ roll_back() {
 stop_new_service_if_required() {
     local service_manager=${undo_notes[new_service_manager]-} service=${undo_notes[new_service]-}
     local earlier_service=${undo_notes[service_manager]}/${undo_notes[service]}
+    # Disable the new service if none ran before the change, or if the old one has another name or service manager.
     if [[ ! ${undo_notes[process]} || $earlier_service != "$service_manager/$service" ]]; then
         control_service disable &>/dev/null || true
     elif must_stop_to_restore_data; then
@@ -136,6 +142,7 @@ restore_old_service() {
     if [[ ${undo_notes[is_enabled]-} ]]; then systemctl enable "$service" &>/dev/null || true; fi
     read_process
     if [[ $process == "${undo_notes[process]}" ]]; then action=reload; fi
+    # undo_notes[process] is empty if the service was stopped before the change.
     if [[ ${undo_notes[process]} ]] && ! reload_or_restart $action >/dev/null; then
         report_failed_rollback "${undo_notes[version]}"
         return 1

@@ -72,13 +72,16 @@ can_spare_host() {
     renew_lock
 }
 
+# Reads the catalog, and sets services_at_risk.
 read_services_at_risk() {
     local act=$1 name
     read_catalog || return 1
     services_at_risk=()
     while IFS= read -r name; do
+        # A reload affects a service only if its own checks or those of the node change.
         if [[ $act == reload && ! ${changed_checks[$name]-} && ! ${changed_checks[$NODE_CHECKS]-} ]]; then continue; fi
         # A service that only this change has added or repaired must not block the change's rollback.
+        # healthy_before is still empty during the check before the change.
         if [[ ${healthy_before[*]} ]] && ! contains "$name" "${healthy_before[@]}"; then continue; fi
         services_at_risk+=("$name")
     done < <(list_healthy_services)
@@ -105,8 +108,9 @@ can_spare_services() {
     done
 }
 
-# Autopilot calls a dead server healthy for some seconds, so only voters count that have replicated a fresh write, which
-# has the given Raft index. It later drops a dead server, so the export says how many voters there should be.
+# Succeeds if the other voters form a quorum. Autopilot calls a dead server healthy for some seconds, so a voter counts
+# only if it has replicated the recent write with the given Raft index.
+# Autopilot later drops a dead server, so the export says how many voters there should be.
 has_quorum_without_agent() {
     local fresh_index=$1 expected_voters=${export_conf[voters]}
     local status is_healthy index name voters=0 others=0 is_healthy_voter=''
@@ -170,6 +174,7 @@ is_client_without_access_to_lock() {
     [[ $reply == *'response code: 403'* ]]
 }
 
+# Succeeds if the agent reaches no leader for ELECTION_SECONDS. This also changes agent_api.
 is_cut_off() {
     local obstacle # This keeps the caller's obstacle.
     ! retry $ELECTION_SECONDS select_api_that_reaches_leader

@@ -10,6 +10,7 @@ list_selinux_commands() {
         if [[ $(getsebool "$name" 2>&1) != *'> on' ]]; then echo "setsebool -P $name on"; fi
     done
     [[ ${conf[selinux_port]-} ]] || return 0
+    # A line looks like "http_port_t  tcp  80, 443". A port with another label needs -m (modify) instead of -a (add).
     labels=$(semanage port -l 2>/dev/null) || true
     while read -r protocol port; do
         if grep -qE "^http_port_t +$protocol .* $port(,|\$)" <<<"$labels"; then

@@ -92,7 +92,8 @@ with_old_service() {
     service_manager=$old_service_manager service=$old_service "$@"
 }
 
-# Checks first, because unmask and enable each make systemd read all units again, which is slow.
+# Enables the unit only if it isn't enabled yet, because unmask and enable each make systemd read all units, which is
+# slow.
 enable_service() {
     if [[ $(systemctl is-enabled "$service" 2>/dev/null) != enabled ]]; then
         systemctl unmask --quiet "$service" && systemctl enable --quiet "$service"
@@ -125,6 +126,7 @@ read_process() {
     process=''
     pid=${1:-$(control_service pid 2>/dev/null)} || true
     if [[ $pid =~ ^[1-9][0-9]*$ ]] && read -ra fields 2>/dev/null <"/proc/$pid/stat"; then
+        # Field 22 of /proc/PID/stat is the start time.
         process=$pid:${fields[21]}
     fi
 }
@@ -152,6 +154,7 @@ reload_or_restart() {
     try_reload_or_restart restart
 }
 
+# One try of reload_or_restart. Unless the API reports the result, the process must stay up and log no new reload error.
 try_reload_or_restart() {
     local action=$1 answer old_error new_error deadline=$((SECONDS + 30))
     # A reload through the API reports its result. With ACLs, no token on this host has the right to request one.

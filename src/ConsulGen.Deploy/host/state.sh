@@ -51,6 +51,8 @@ end_run() {
     trap - EXIT
     trap '' HUP INT TERM PIPE
     print_collected_errors
+    # A successful change leaves no undo_archive. So if this run has written one that still exists, its change has
+    # failed.
     if [[ -e $undo_archive && $has_saved_undo ]]; then roll_back_failed_change; fi
     if [[ $upgraded_from ]]; then abandon_lock 'the upgrade has failed'; fi
     release_lock_if_held

@@ -21,7 +21,7 @@
 
 declare -A undo_notes=() # what read_undo_notes has read
 
-# Paths in the archive start with "./", and are relative to root.
+# Writes undo_archive, and sets has_saved_undo. Paths in the archive start with "./", and are relative to root.
 save_undo_archive() {
     local path notes=$STATE_DIR/$unit.new/list
     local archived=(".$STATE_DIR" ".$notes")
@@ -90,6 +90,7 @@ print_safety_state() {
     done
 }
 
+# Sets holds_restart_lock, healthy_before and changed_checks from undo_notes.
 restore_safety_state() {
     local seconds name
     holds_restart_lock=${undo_notes[holds_lock]-}
@@ -118,6 +119,7 @@ extract_old_files() {
     done < <(tar --quoting-style=literal -tf "$undo_archive" | sort -u)
     local extract=(tar -C "$root/" --no-recursion --no-unquote -xpf "$undo_archive")
     (umask 022 && "${extract[@]}" "${directories[@]}") || return
+    # This extracts ./etc/a.hcl as ./etc/.a.hcl.new. The flag S leaves the targets of symbolic links unchanged.
     (umask 022 && "${extract[@]}" --transform 's|[^/]*$|.&.new|S' "${names[@]}") || return
     sync_paths "${staged_files[@]}"
     for i in "${!names[@]}"; do

@@ -15,6 +15,7 @@ validate_firewall() {
 # Refuses a first installation that replaces the agent's CA with an unrelated one, which would cut the agent off.
 validate_ca() {
     local path=${conf[ca_file]-}
+    # installed[node] is empty if the host has no record, as before its first installation.
     if [[ -s $path && ! ${installed[node]-} && ! ${option[force]-} ]] && contains "$path" "${changed_files[@]}"; then
         # The new file must contain one of the old certificates. The first base64 line identifies a certificate, because
         # it contains the serial number.
@@ -27,7 +28,9 @@ validate_ca() {
 validate_configuration() {
     local path output program=$binary copy=$work_dir/config
     [[ $config_dir ]] || return 0
+    # If this run is about to link another binary, validate with that one.
     if [[ ${kind_of[$binary]-} == link ]]; then program=$binary-$version; fi
+    # Skip the test if the right binary isn't here yet, or if the running agent needs no reload or restart.
     if [[ $needs_binary || ! -x $program || ($process && $required_action == none) ]]; then
         return 0
     fi

@@ -127,7 +127,11 @@ class Api:
         self._transports.sort(key=lambda other: other is transport)
 
     def send(self, *requests: Request) -> list[Response]:
-        """Sends the requests in one round trip. Raises ApiError only if it reaches no agent's machine."""
+        """Sends the requests in one round trip. Raises ApiError only if it reaches no agent's machine.
+
+        If Consul rejects the login's token, the request is repeated with the login's fallback token, if there is one.
+        An agent that fails becomes the last choice for later requests.
+        """
         if not requests:
             return []
         transport = self.transport
@@ -183,7 +187,7 @@ class Api:
         parts = [questions[start : start + MAX_AUTHORIZATIONS] for start in range(0, len(names), MAX_AUTHORIZATIONS)]
         responses = self.send_with_any_token(*(call("POST", "internal/acl/authorize", body=part) for part in parts))
         for response in responses:
-            if not response.ok and response.status != 401:  # ACLs are off.
+            if not response.ok and response.status != 401:  # 401 means that ACLs are off.
                 raise ApiError(f"{self.transport.name}: can't ask for the rights of the token: {response}")
         answers = [answer for response in responses if response.ok for answer in response.body]
         denied = [answer.get("Segment", "") for answer in answers if not answer["Allow"]]
@@ -196,6 +200,10 @@ class Api:
         responses: Sequence[Response],
         is_accepted: Callable[[Response], bool],
     ) -> list[Any]:
+        """Returns the bodies, with None for a 404. Raises ApiError for a response that isn't accepted.
+
+        If the operator's own token lacks a right, it raises a plain DeployError, because waiting doesn't help.
+        """
         for request, response in zip(requests, responses):
             if not is_accepted(response):
                 text = f"{name}: {request.method} {request.path} failed: {response}"
@@ -222,7 +230,7 @@ def is_answer(response: Response) -> bool:
 
 
 def is_agent_failure(response: Response) -> bool:
-    """Whether another agent may do better."""
+    """Whether the agent doesn't answer (status 0), or can't reach a leader. Another agent may do better."""
     if response.status != 500:
         return response.status == 0
     return any(text in str(response.body) for text in AGENT_FAILURES)

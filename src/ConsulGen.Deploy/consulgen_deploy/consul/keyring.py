@@ -20,6 +20,7 @@ class Keyring:
     has_silent_members: bool = False  # The error is that live members haven't answered.
 
     def lacks(self, key: str) -> bool:
+        """Whether gossip is encrypted, and this key isn't in the keyring."""
         return bool(self.keys) and key not in self.keys
 
     def describe_difference(self, key: str) -> str:
@@ -49,7 +50,8 @@ def read_keyring(api: Api, asks_members: bool) -> Keyring:
         if response.ok:
             pools = response.body
             keys = {key for pool in pools for key in pool["Keys"]}
-            return Keyring(keys, all(pool["Keys"].get(key) == pool["NumNodes"] for pool in pools for key in keys))
+            is_complete = all(pool["Keys"].get(key) == pool["NumNodes"] for pool in pools for key in keys)
+            return Keyring(keys, is_complete)
         silence = describe_silent_members(str(response.body))
         error = silence or f"The keyring can't be read: {response}"
     text = api.transport.read_file(agent["DebugConfig"]["DataDir"] + "/serf/local.keyring")

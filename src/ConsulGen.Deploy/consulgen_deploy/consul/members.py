@@ -106,7 +106,7 @@ def is_alive(members: Members, name: str) -> bool:
 def describe_membership(host: Host, members: Members) -> str:
     """Returns why the agent isn't the member that the bundle says. Empty if it is."""
     member = members.get(host.node.lower())
-    if not host.listed:
+    if not host.listed:  # Servers don't list the agents of network segments and partitions.
         return ""
     if member is None:
         return f"{host.name} is not a member of {host.datacenter}"

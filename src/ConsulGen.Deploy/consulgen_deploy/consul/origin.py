@@ -13,6 +13,8 @@ from typing import Any, NamedTuple
 
 from .api import Request, call
 
+# The groups are the fields of `Origin`, in order. The last three can be empty. An example is "consulgen-origin dc2
+# 0a1b2c3d prod 1.21.4 SECRETS-ID 10.0.0.1,10.0.0.2 dc1;".
 PATTERN = r"consulgen-origin ([\w.-]+) ([0-9a-f]{8}) ([\w.-]+) (\d+\.\d+\.\d+) ([\w-]*) ([\da-f.:,]*) ([\w.-]*);"
 
 

@@ -36,6 +36,7 @@ def read_record(side: Side, peer: Side) -> Json:
 
 
 def has_dialed(record: Json) -> bool:
+    """Whether the record is the dialer's. Only that side has the addresses of its peer's servers."""
     return bool(record.get("PeerServerAddresses"))
 
 
@@ -71,6 +72,7 @@ def read_wrong_imports(importer: Side, exporter: Side, only: Set[str] | None = N
 
 
 def read_exports(exporter: Side, importer: Side) -> set[str]:
+    """Returns the names of the services that the exporter's `exported-services` entry gives the importer."""
     [entry] = exporter.api.read(call("GET", "config/exported-services/default"))
     names = set()
     for service in (entry or {}).get("Services") or []:
@@ -96,6 +98,9 @@ def establish(acceptor: Side, dialer: Side, meta: Mapping[str, str]) -> None:
     """Connects the two sides with a new peering token.
 
     It disturbs no live link, and keeps the imports. The link works a few seconds later.
+
+    If a side has an old peering that has ended, or that has the other direction, this deletes that peering and raises
+    ApiError. The caller must then try again.
     """
     for side, peer in ((acceptor, dialer), (dialer, acceptor)):
         record = read_record(side, peer)

@@ -73,7 +73,7 @@ def is_peer(server: Host | HostRecord, peer: Peer) -> bool:
     """Whether the peer is this server. Its node ID stays the same if somebody moves it to another address."""
     if isinstance(server, HostRecord) and server.node_id == peer.id:
         return True
-    if server.raft:
+    if server.raft:  # Without a known Raft address, only the node name can tell.
         return peer.address == server.raft
     return server.is_server and peer.node.lower() == server.node.lower()
 

@@ -63,6 +63,7 @@ def list_protections(agent: Json) -> set[str]:
         "encrypt_verify_outgoing": has_key and config["EncryptVerifyOutgoing"],
         "verify_outgoing": config.get("VerifyOutgoing"),
         "verify_server_hostname": config.get("VerifyServerHostname"),
+        # Only a server has Raft statistics. In phase 3, TLS verifies incoming connections.
         "tls.internal_rpc.verify_incoming": "raft" in agent["Stats"] and describe_security(agent)["tls"] == 3,
         "tls.https.verify_incoming": https.get("VerifyIncoming") or config.get("VerifyIncomingHTTPS"),
         "tls.grpc.verify_incoming": sides and grpc.get("VerifyIncoming"),

@@ -35,6 +35,8 @@ def list_hosts(variables: Variables, kind: str) -> list[str]:
     `kind` is "machines" for the first play, which gets the bundle's machines, or "affected" for the second play, which
     gets the changed and failed ones.
     """
+    # "syntax" is Ansible's --syntax-check, and "subset" is --limit. `consulgen_launcher` is set if the `consulgen`
+    # command has started the playbook.
     if context.CLIARGS.get("syntax"):
         return []
     if kind == "affected" and variables.get("consulgen_launcher"):  # `consulgen` already has the result.
@@ -89,6 +91,7 @@ def run_engine(action: Any, variables: Variables) -> dict[str, Any]:
             raise DeployError(f"Can't decrypt {path}: {error}") from None
 
     def get_variable(name: str) -> object:
+        """Returns the variable with its templates filled in, except for shell commands, which stay as they are."""
         value = variables.get(name)
         return value if value is None or name in SHELL_COMMANDS else render_value(action._templar, value)
 

@@ -164,7 +164,8 @@ def create_connection(task: Any, play_context: Any, variables: dict[str, Any], t
     play_context.set_attributes_from_plugin(connection)
     set_options("connection", connection)
     if connection.transport == "ssh":
-        # Otherwise a command waits forever if its machine is cut off. The first value wins, so the team's does.
+        # Without keepalives, a command waits forever if its machine is cut off. ssh uses the first value of an option,
+        # so the team's own ServerAliveInterval wins.
         arguments = connection.get_option("ssh_common_args") or ""
         connection.set_option("ssh_common_args", f"{arguments} -oServerAliveInterval=15")
     set_options("shell", connection._shell)
@@ -311,6 +312,7 @@ class AnsibleShell:
 
     @contextlib.contextmanager
     def _connected(self) -> Iterator[None]:
+        """Reserves the connection for this thread, and turns Ansible's errors into Unreachable."""
         with self._lock:
             try:
                 yield

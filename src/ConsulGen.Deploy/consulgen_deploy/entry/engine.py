@@ -23,8 +23,10 @@ from ..workflows import Workflow, choose_workflow
 
 
 def run_command(bundle: Bundle, options: Options, environment: Environment) -> Result:
+    """Runs the command, and also sends its result to the operator. A DeployError becomes a part of the result."""
     try:
         workflow = choose_workflow(bundle, options)
+        # A workflow without phases that change something always runs in check mode.
         options = replace(options, is_check=options.is_check or not workflow.change)
         environment = apply_limit(bundle, options, environment)
         result = run_with_log(Run(bundle, options, environment), workflow)
@@ -39,6 +41,7 @@ def run_command(bundle: Bundle, options: Options, environment: Environment) -> R
 def run_with_log(run: Run, workflow: Workflow) -> Result:
     """Runs the workflow, and logs its requests. The default log is deleted again if the run succeeds."""
     options = run.options
+    # In check mode, there is a log only if the operator has asked for one.
     path = options.log or ("" if options.is_check else options.default_log)
     with open_log(path, run.facts.hide_secrets) as is_open:
         LOG.info("%s of %s has started", options.command, run.contract.name)
@@ -55,6 +58,7 @@ def run_with_log(run: Run, workflow: Workflow) -> Result:
 
 
 def run_workflow(run: Run, workflow: Workflow) -> Result:
+    """Inspects the cluster, and changes it once confirmed, except in check mode. Always releases the locks."""
     is_complete = False
     try:
         inspect_cluster(run, workflow)

@@ -47,7 +47,7 @@ class Channel:
     def exchange(self, line: bytes) -> str:
         """Sends the line, and returns the output up to its answer.
 
-        After a ConnectionError or TimeoutError, it is closed.
+        After a ConnectionError or TimeoutError, the channel is closed.
         """
         unsent = memoryview(line)
         received = bytearray()
@@ -75,7 +75,7 @@ class Channel:
     def _read(self, descriptor: int) -> bytes:
         """Reads one of the two outputs, and returns the data only if that is standard output.
 
-        Raises ConnectionError at its end.
+        Raises ConnectionError at the end of standard output.
         """
         data = os.read(descriptor, BLOCK_SIZE)
         if descriptor == self._stdout:

@@ -49,5 +49,6 @@ class ClientTokens:
         return self._transport.read_file(path)
 
     def _choose_token(self, request: Request) -> Request:
+        """Returns the request with a client's token if it asks about that client's node, and otherwise unchanged."""
         node = request.path.rpartition("/")[2] if request.path.startswith(NODE_PATHS) else ""
         return replace(request, token=self._tokens.get(node, request.token))

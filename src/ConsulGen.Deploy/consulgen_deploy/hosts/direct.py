@@ -66,6 +66,7 @@ class DirectTransport:
         self._renewal = renewal
         self._tls = create_tls_context(ca) if self._url.scheme == "https" else None
         self._trusted = "the CA in your copy of the secrets" if ca else "CONSUL_CACERT, or else the system's CAs"
+        # Without TLS, tokens must stay on this machine, unless the caller allows HTTP.
         if not self._tls and self._url.scheme != "unix" and not (allows_http or is_loopback(self._url.hostname or "")):
             raise DeployError(f"{url} would send tokens without encryption. Use https:// in `deploy.api`.")
         user, _, password = os.environ.get("CONSUL_HTTP_AUTH", "").partition(":")
@@ -73,6 +74,7 @@ class DirectTransport:
         self._headers = {"Authorization": f"Basic {credentials}"} if user else {}
 
     def send(self, requests: list[Request]) -> list[Response]:
+        """Also updates `served_certificate`. If the connection fails, each unanswered request gets status 0."""
         responses: list[Response] = []
         connection = self._connect()
         try:
@@ -131,6 +133,7 @@ def create_tls_context(ca: str) -> ssl.SSLContext:
         "key": variable("CONSUL_CLIENT_KEY"),
     }
     try:
+        # If the cluster's CA is given, trust only that one, and ignore CONSUL_CACERT and CONSUL_CAPATH.
         context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT) if ca else relay.create_tls_context({"ca": files["ca"]})
         context.check_hostname = True
         if ca:

@@ -40,6 +40,7 @@ def select_machines(pattern: str, ansible: Names, own: Names) -> set[str]:
 
 def split_pattern(pattern: str) -> list[str]:
     """Returns the terms, with the lines of each @FILE. A colon separates them only if there is no comma."""
+    # The regex splits at colons and spaces outside of brackets: "web[0:2]:!db" has the parts "web[0:2]" and "!db".
     parts = pattern.split(",") if "," in pattern else re.findall(r"(?:\[[^\]]*\]|[^\s:])+", pattern)
     terms = []
     for part in map(str.strip, parts):

@@ -142,6 +142,7 @@ echo "$2" >>/var/lib/consulgen/programs
 sync "${2%/*}" /var/lib/consulgen/programs /var/lib/consulgen
 """
 
+# Its arguments are the uploaded file and the destination.
 COPY_SNAPSHOT = 'umask 077 && mkdir -p "${2%/*}" && cp "$1" "$2" || { rm -f "$2"; exit 1; }'
 
 # Red Hat Enterprise Linux 8 has only platform-python.
@@ -193,6 +194,7 @@ class ShellMachine:
         self._await("its connection", self._start_relay, INSTALLER_SECONDS)
 
     def _start_relay(self) -> None:
+        """Starts a relay unless one is alive. `_channel` is None afterwards if the shell can't keep one running."""
         with self._channel_lock:
             try:
                 if self._channel and self._channel.is_alive():
@@ -209,6 +211,7 @@ class ShellMachine:
         is_tunnel = request["operation"] == "serve_tunnel"
         send = partial(self._send_to_relay, request)
         output = send() if is_tunnel else self._await(RELAY_TASKS.get(operation, "its disk"), send, DATA_SECONDS)
+        # The answer is the first word after the last ANSWER marker. Masking it again with the same key unmasks it.
         masked = base64.b64decode(output.rpartition(ANSWER)[2].split()[0])
         answer: dict[str, Any] = json.loads(mask(masked, request["mask_key"]))
         if "disk_error" in answer:
@@ -262,6 +265,7 @@ class ShellMachine:
                 raise Unreachable(f"{self._shell.name} is unreachable: {describe_ssh_error(str(error))}") from None
 
     def _run_relay_once(self, modules: list[str], request: dict[str, Any]) -> str:
+        """Starts a relay for only this request, and returns its output. Raises NoPython or another DeployError."""
         name = self._shell.name
         result = self._shell.run(self._relay_command, format_start(modules, request))
         if result.exit_code == NOT_FOUND:
@@ -278,6 +282,8 @@ class ShellMachine:
         self._copy(COPY_SNAPSHOT, source, destination)
 
     def _copy(self, script: str, source: Path, destination: str, *arguments: str) -> None:
+        """Uploads the file, and runs the script with the uploaded path, the destination, and the other arguments."""
+
         def copy() -> CommandResult:
             with self._shell.upload(source) as uploaded:
                 return self._shell.run(shlex.join(["sh", "-c", script, "sh", uploaded, destination, *arguments]))

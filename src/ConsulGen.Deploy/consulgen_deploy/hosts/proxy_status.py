@@ -1,4 +1,4 @@
-"""What install.sh has learned from the admin port of an Envoy. host/proxies.sh writes these lines."""
+"""What install.sh has learned from the admin port of an Envoy. host/envoy.sh writes these lines."""
 
 from __future__ import annotations
 
@@ -88,6 +88,8 @@ def parse_proxies(values: dict[str, list[str]]) -> dict[str, ProxyStatus]:
 
     proxies = {}
     for line in values.get("proxy", []):
+        # For example: "web.service connected InvocationID=3f2a listener_manager.lds=2, 9191 21000". Without rejected
+        # updates, the fourth word is "-".
         unit, state, invocation, rejected, *missing = line.split()
         proxies[unit] = ProxyStatus(
             unit=unit,

@@ -61,7 +61,7 @@ class Lock:
         self.holder = holder
         self.run_id: str = holder.get("run", "")[:8]
         self.replaces_others = False  # After a restore, the KV store has the lock of the time of its snapshot.
-        self._loss = ""
+        self._loss = ""  # why the lock was lost. Empty until then.
 
     def require(self) -> None:
         """Raises LockLost if the lock was lost. It asks no server."""
@@ -112,6 +112,7 @@ class Relay:
 
     def unlock(self) -> None:
         """Releases the lock of this run. The lock of another run stays."""
+        # Each request needs an operation, so this one reads /dev/null.
         self._ask("read_file", "release", self._lock.holder, {"path": os.devnull})
 
     def send(self, requests: list[Request]) -> list[Response]:
@@ -126,6 +127,7 @@ class Relay:
         """Sends the parts that its copy lacks. Raises LockLost if another run has changed that copy."""
         versions = list_versions(parts)
         newer = {name: part for name, part in parts.items() if versions[name] != self._versions.get(name)}
+        # `verify_lock` passes no parts, and needs the request only for its checks.
         if newer or not parts:
             conflicts = self._run("write_state", parts=newer, known=self._versions, run=self._lock.run_id)
             if conflicts:
@@ -183,6 +185,7 @@ class Relay:
         return dict(self._run("try_snapshot", path=path, user=user, config=config, token=token, paths=paths))
 
     def _run(self, operation: str, **arguments: Any) -> Any:
+        """Returns the operation's result, and renews the lock if this relay has taken it. Raises LockLost."""
         self._lock.require()
         answer = self._ask(operation, "keep" if self._has_lock else "", self._lock.holder, arguments)
         if "locked_by" in answer:
@@ -205,6 +208,7 @@ class Relay:
 
 
 def list_versions(parts: Parts) -> dict[str, list[Any]]:
+    """Returns the serial number and the run of each part of the deployment state."""
     return {name: [part["serial"], part["run"]] for name, part in parts.items()}
 
 

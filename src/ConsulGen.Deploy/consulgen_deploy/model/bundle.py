@@ -81,6 +81,7 @@ class HostSettings:
             backup_max_age=int(get("backup_max_age") or 0),
             firewall=get("firewall"),
             apps=sorted({name for name, _ in get_pairs("app_file")}),
+            # The service's ID is the rest of a `proxy` line after its first three words.
             proxies=[line.split(" ", 3)[3] for line in lists.get("proxy", [])],
             sources={target: reference for reference, target in get_pairs("source")},
         )

@@ -153,6 +153,7 @@ class AcceptedRisk:
     until: str = ""  # the last day, such as 2027-01-31
 
     def covers(self, name: str, hosts: Sequence[Host], today: str) -> bool:
+        """Whether this entry accepts the named risk for all of these hosts, and hasn't expired."""
         if self.name != name or (self.until and self.until < today):
             return False
         return not self.hosts or all(host.name in self.hosts for host in hosts)

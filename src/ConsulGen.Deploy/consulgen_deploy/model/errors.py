@@ -15,9 +15,9 @@ class ProblemKind(str, enum.Enum):
 
     OTHER = "other"
     WRONG_SECRETS = "wrong-secrets"  # The cluster has other secrets than the directory.
-    FAILING_CHECK = "failing-check"  # It passed before the change.
+    FAILING_CHECK = "failing-check"  # A health check fails that passed before the change.
     UNKNOWN_HEALTH = "unknown-health"  # Nothing shows whether a changed host works.
-    REJECTED_UPDATE = "rejected-update"  # of a proxy. Waiting doesn't help.
+    REJECTED_UPDATE = "rejected-update"  # A proxy has rejected an update. Waiting doesn't help.
 
 
 @dataclass(frozen=True)

@@ -124,6 +124,7 @@ class Options:
 
     def format_rotation(self, name: str) -> str:
         """Returns the command that rotates this secret, for a shell."""
+        # `consulgen secrets` takes the secrets directory as -o, and the other commands take it as --secrets.
         words = ["-o" if word == "--secrets" else word for word in shlex.split(self.inventory_arguments)]
         return shlex.join(["consulgen", "secrets", *words, "--rotate", name])
 
@@ -165,6 +166,7 @@ def parse_flag(name: str, value: object) -> bool:
 
 
 def parse_names(_: str, value: object) -> frozenset[str]:
+    """Accepts a list, or a text with commas or spaces, such as "web1,web2"."""
     names = value if isinstance(value, (list, tuple)) else re.split(r"[,\s]+", str(value))
     return frozenset(str(name) for name in names if name)
 

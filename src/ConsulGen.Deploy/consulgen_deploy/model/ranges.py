@@ -7,6 +7,7 @@ from collections.abc import Iterable
 from typing import NamedTuple
 
 SHORTEST_RANGE = 3
+# Splits a name at its last number: "dc1-web07a" gives "dc1-web", "07" and "a".
 LAST_NUMBER = re.compile(r"(.*?)([0-9]*)([^0-9]*)")
 
 
@@ -22,8 +23,8 @@ class NumberedName(NamedTuple):
     def parse(cls, name: str) -> NumberedName:
         match = LAST_NUMBER.fullmatch(name)
         if match is None or not match[2]:
-            return cls(name, "", -1, "")
-        return cls(match[1], match[3], int(match[2]), match[2])
+            return cls(prefix=name, suffix="", number=-1, digits="")
+        return cls(prefix=match[1], suffix=match[3], number=int(match[2]), digits=match[2])
 
     def continues(self, names: list[NumberedName]) -> bool:
         """Whether this is the next name of the range with these names."""

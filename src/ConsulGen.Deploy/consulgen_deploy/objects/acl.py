@@ -191,6 +191,7 @@ def find_remote_owners(wanted: Json, primary: str) -> dict[str, str]:
 
 
 def fingerprint_replicated(kind: str, stored: Json) -> str:
+    """Returns a fingerprint that is the same in each datacenter that has replicated the object's rights."""
     return fingerprint([find_id(stored), stored["Hash"] if kind == "policy" else list_links(stored)])
 
 
@@ -201,6 +202,7 @@ def read_losses_of_users(
 
     Consul deletes a policy although tokens link to it. `tokens` and `roles` are those of the primary datacenter.
     """
+    # Consul has these policies and roles, and the bundle no longer does.
     old = [item for item in items if item.wanted is None and item.live is not None and item.kind != "token"]
     if not old:
         return {}
@@ -222,11 +224,13 @@ def read_losses_of_users(
 
     losses = {}
     for item in old:
+        # This is the key that list_links gives a link to the item.
         link = f"Roles[{item.name}]" if item.kind == "role" else f"Policies[{item.name}]"
         subject = f"The {item.kind} {item.name}"
         users = [user for user, links in links_by_user.items() if link in links]
         if users:
             losses[item.key] = Loss(IN_USE, f"{subject} is still used by {list_names(users)}")
+        # An object that has an owner, such as a host's policy, isn't assumed to have unseen users.
         elif unreachable and not scope.state.owners.get(item.prune_name):
             losses[item.key] = Loss(UNKNOWN_USE, f"{subject} may be used by local tokens in {list_names(unreachable)}")
     return losses

@@ -10,6 +10,7 @@ from ..consul.api import Json
 
 # A quoted string, one of three kinds of comments, a bare word, or a brace. The parser ignores all other characters.
 RULE_WORD = re.compile(r'"(?:[^"\\]|\\.)*"|#[^\n]*|//[^\n]*|/\*.*?\*/|[\w-]+|[{}]', re.DOTALL)
+# Matches a field such as Rules[key "a"] or Rules[key_prefix "a"], with the resource `key` and the name `a`.
 RULE_PATH = re.compile(r'Rules\[(?P<resource>\w+?)(?:_prefix)? "(?P<name>.*)"\]')
 RESOURCES_WITHOUT_NAME = ("acl", "keyring", "mesh", "operator", "peering")
 

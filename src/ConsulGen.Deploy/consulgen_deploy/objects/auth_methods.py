@@ -42,7 +42,9 @@ class AuthMethods(ObjectKind):
             scope.api.require(call("GET", "acl/auth-methods"))  # If the token lacks a right, this error names it.
             raise ApiError(f"{scope.api.transport.name}: can't list the auth methods: {listed}")
         pairs = match_by_name(scope, KIND, wanted, listed.body or [])
-        return [item for name, found in pairs for item in read_method(scope, name, wanted.get(name), bool(found))]
+        return [
+            item for name, found in pairs for item in read_method(scope, name, wanted.get(name), exists=bool(found))
+        ]
 
     def before_changes(self, scope: Scope) -> None:
         """Notes that ConsulGen manages these methods. No host owns them, so their owner is empty."""

@@ -29,7 +29,7 @@ class AutopilotSettings(ObjectKind):
     def expects_changes(self, scope: ScopeView) -> bool:
         """Whether the datacenter keeps its data, and the inventory's settings have changed since the last run."""
         keeps_servers = any(host.is_server and host not in scope.empty_hosts for host in scope.hosts)
-        was_running = keeps_servers or bool(scope.state.origin)
+        was_running = keeps_servers or bool(scope.state.origin)  # Only a deployed datacenter has an origin.
         return was_running and not scope.is_limited and scope.state.autopilot != read_settings(scope)
 
     def read(self, scope: Scope) -> list[Item]:

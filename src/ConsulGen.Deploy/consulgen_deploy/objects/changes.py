@@ -118,12 +118,12 @@ class Change:
 
     @property
     def is_revoked(self) -> bool:
-        """Whether it brings back access that somebody else has taken away."""
+        """Whether the change brings back access that somebody else has taken away."""
         return self.verb is Verb.CREATE and self.is_foreign
 
     @property
     def accessor(self) -> str:
-        """The accessor ID of the token that it deletes. Empty for other changes."""
+        """The accessor ID of the token that the change deletes. Empty for other changes."""
         return self.item.accessor if self.is_removal else ""
 
     def __str__(self) -> str:
@@ -147,6 +147,7 @@ class WriteResult:
     pending: dict[str, str] = field(default_factory=dict)  # what a person must do first, by the object's prune name
 
     def add(self, other: WriteResult) -> None:
+        """Adds the other result's changes and rejections, but not what is pending."""
         self.made += other.made
         self.rejections += other.rejections
         self.refused += other.refused
@@ -179,5 +180,7 @@ def send_changes(api: Api, changes: Sequence[Change]) -> WriteResult:
         if not made and is_agent_failure(first_response):
             raise ApiError(rejections[0])
         if len(failed) == len(remaining):
-            return WriteResult(made, rejections, [change for change, response in failed if is_refusal(response)])
+            return WriteResult(
+                made, rejections, refused=[change for change, response in failed if is_refusal(response)]
+            )
         remaining = [change for change, _ in failed]

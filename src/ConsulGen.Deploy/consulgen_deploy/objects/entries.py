@@ -66,6 +66,7 @@ class ConfigEntries(ObjectKind):
         return bool(read_entries(scope.bundle, scope.datacenter))
 
     def read(self, scope: Scope) -> list[Item]:
+        """Returns an item for each entry that the bundle has, or that the deployment state knows."""
         # A secondary gets its entries by replication. It can still have records from its time as a primary.
         if scope.datacenter in scope.cluster.secondaries:
             return []
@@ -87,12 +88,16 @@ class ConfigEntries(ObjectKind):
 
         return [
             complete_entry_item(
-                item, wanted.get((item.name, item.qualifier)), stored.get(item.key), item.key in unreadable
+                item,
+                wanted.get((item.name, item.qualifier)),
+                stored.get(item.key),
+                is_unreadable=item.key in unreadable,
             )
             for item in items
         ]
 
     def fingerprint_intent(self, fields: Json) -> str:
+        """Returns a fingerprint that ignores empty fields, the fields that Consul sets, and spelling."""
         kept = {path: value for path, value in fields.items() if value and not fold(path).endswith(DEFAULTED_KEYS)}
         return fingerprint_fields({path: normalize(value) for path, value in kept.items()})
 
@@ -219,4 +224,5 @@ def list_fields(entry: Json) -> Json:
 def normalize(value: object) -> object:
     """Returns one spelling of a value. Consul turns 90s into 1m30s, and changes the case of protocols and methods."""
     text = str(value).lower()
-    return count_seconds(text) if re.fullmatch(r"(\d+(\.\d+)?(ms|[hms]))+", text) else text
+    is_duration = re.fullmatch(r"(\d+(\.\d+)?(ms|[hms]))+", text)  # such as 1m30s or 0.5s
+    return count_seconds(text) if is_duration else text

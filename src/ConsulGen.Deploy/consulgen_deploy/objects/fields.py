@@ -68,12 +68,14 @@ def flatten_list(items: Sequence[object], path: str, is_free: bool) -> Json:
 
 
 def is_default_tenancy(key: str, value: object) -> bool:
+    """Whether the field only states a default: the namespace or partition "default", or the type "consul"."""
     return (fold(key), value) in (("namespace", "default"), ("partition", "default"), ("type", "consul"))
 
 
 @functools.cache
 def fold(path: str) -> str:
     """Returns the path in lower case and without underscores, as Consul ignores both. Names in brackets stay."""
+    # For example, Sources[My_App].Legacy_ID becomes sources[My_App].legacyid.
     return re.sub(r"(\[.*?\])|[^[]+", lambda match: match[1] or match[0].replace("_", "").lower(), path)
 
 
@@ -110,6 +112,7 @@ def format_live_value(path: str, value: object) -> str:
     if value in (None, "", {}) or isinstance(value, (int, float)):
         return format_value(value)
     # SHOWN lists a key of the free map Config as config.KEY, and any other field by its last name.
+    # For example, config[protocol] becomes config.protocol, and sources[web].action becomes action.
     key = re.sub(r"^config\[(\w+)\]$", r"config.\1", path).replace("_", "")
     if not key.startswith("config."):
         key = re.sub(r"\[.*?\]", "", key).rpartition(".")[2]

@@ -35,6 +35,7 @@ class Keys(ObjectKind):
         return any(scope.read_json("kv.json").values())
 
     def read(self, scope: Scope) -> list[Item]:
+        """Returns an item for each wanted or known key, except for existing keys with `once: true`."""
         tables = scope.read_json("kv.json")
         once = tables.get("once", {})
         wanted = {**tables.get("managed", {}), **once}
@@ -71,7 +72,7 @@ class Keys(ObjectKind):
 def create_key_item(name: str, text: str | None, stored: Json | None, respects_locks: bool) -> Item:
     """Returns the item for the bundle's value and Consul's key. Each of them is None if it doesn't exist."""
     item = Item(KIND, name)
-    index = stored["ModifyIndex"] if stored else 0
+    index = stored["ModifyIndex"] if stored else 0  # With the index 0, a check-and-set only creates the key.
     if stored:
         item = replace(
             item,
@@ -105,6 +106,7 @@ def read_keys(api: Api, names: Sequence[str]) -> Json:
 
 
 def create_read_transactions(prefixes: Mapping[str, list[str]], single_key_verb: str) -> list[Request]:
+    """Returns requests that read the groups of `group_by_prefix`. A lone key is read with `single_key_verb`."""
     operations = []
     for prefix, names in prefixes.items():
         verb = single_key_verb if names == [prefix] else "get-tree"
@@ -124,7 +126,7 @@ def group_by_prefix(names: Sequence[str]) -> dict[str, list[str]]:
     for length in range(max(map(len, names), default=0), 0, -1):
         groups: dict[str, list[str]] = {}
         for name in names:
-            shortest = name.find("/") + 1 or len(name)
+            shortest = name.find("/") + 1 or len(name)  # the top-level directory, or else the whole name
             groups.setdefault(name[: max(length, shortest)], []).append(name)
         reads = [group for group in groups.values() if len(group) >= MIN_GROUP]
         reads += [[name] for group in groups.values() if len(group) < MIN_GROUP for name in group]

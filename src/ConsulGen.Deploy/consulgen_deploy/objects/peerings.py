@@ -107,6 +107,7 @@ def repair(scope: Scope, name: str) -> None:
     """
     own = Side(scope.datacenter, scope.api)
     peer = Side(name, scope.apis[name])
+    # This is Consul's record of the peering, not the deployment state's. It is empty for a new peering.
     record = peering.read_record(own, peer)
     dials = read_roles(scope)[name] == "dial"
     # An adopted peering can have the other direction. Establishing it again would delete it, so first give it time.
@@ -132,7 +133,10 @@ def repair(scope: Scope, name: str) -> None:
 
 
 def establish_link(scope: Scope, own: Side, peer: Side, dials: bool) -> None:
-    """Creates both sides of the peering, and waits for the link. Raises ApiError."""
+    """Creates both sides of the peering, and waits for the link. Raises ApiError.
+
+    It first saves the deployment state, with an intent for the peer's side.
+    """
     # Record the peer's side as well. Otherwise, the peer's datacenter would take it for somebody else's peering.
     scope.states[peer.name].intents[f"{KIND}:{own.name}"] = ObjectRecord(stored=Peerings().fingerprint_intent({}))
     scope.save_state()

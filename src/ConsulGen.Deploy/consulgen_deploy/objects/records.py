@@ -5,6 +5,8 @@ run last wrote or adopted. If Consul has something else, somebody else has chang
 
 A run can be killed during a write. So it first saves an intent, with the value that it is about to write. The next
 comparison turns the intent into a record if Consul has that value.
+
+A "derived" object is one that ConsulGen needs for its own agents, and so repairs without --adopt.
 """
 
 from __future__ import annotations
@@ -39,15 +41,16 @@ def compare_and_record(scope: Scope, kind: ObjectKind, just_written: Set[str] = 
     errors = []
     for item in kind.read(scope):
         if not item.missing_right:
-            settle_intent(scope.state, kind, item, item.key in just_written)
+            settle_intent(scope.state, kind, item, is_just_written=item.key in just_written)
             decision = (
                 decide_about_old_object(scope, item) if item.wanted is None else decide_about_wanted_object(scope, item)
             )
             record_decision(scope, item, decision)
             if decision.change:
                 changes.append(decision.change)
+        # In the other cases, the token may not read the object. Only a release works then, as it needs no request.
         elif item.wanted is None and item.prune_name in scope.released and scope.manages(item):
-            changes.append(Change(Verb.RELEASE, item, None))
+            changes.append(Change(Verb.RELEASE, item, request=None))
         elif item.wanted is not None or scope.manages(item):
             errors.append(
                 f"The token may not read the {item.kind} {item.name}, so its state is unknown. The token needs "
@@ -59,11 +62,15 @@ def compare_and_record(scope: Scope, kind: ObjectKind, just_written: Set[str] = 
 
 
 def settle_intent(state: DatacenterState, kind: ObjectKind, item: Item, is_just_written: bool) -> None:
-    """Turns the object's intent into a record, if Consul has the intended value."""
+    """Turns the object's intent into a record, if Consul has the intended value.
+
+    Otherwise, it deletes the intent if the bundle no longer has the object, unless the object is derived.
+    """
     intent = state.intents.get(item.key)
     if intent is None:
         return
     # Consul can rewrite a body in unknown ways. But right after a check-and-set, its value is the result of that write.
+    # Only an item whose body Consul rewrites has a `source`, which is the fingerprint of that body.
     is_result_of_write = is_just_written and item.source and not item.is_partial
     if item.live is not None and (is_result_of_write or kind.fingerprint_intent(item.live) == intent.stored):
         state.record_object(item.key, ObjectRecord(item.identity, written=intent.written))
@@ -76,6 +83,7 @@ def find_record(state: DatacenterStateView, item: Item) -> ObjectRecord | None:
     if item.live is None:
         return None
     for record in state.list_object_records(item.key):
+        # A record without an identity matches any object with its key.
         if record.identity in ("", item.identity):
             return record
     return None
@@ -86,6 +94,7 @@ def is_unchanged(record: ObjectRecord, item: Item, live_fingerprint: str) -> boo
 
     An upgrade of Consul, or the deletion of a linked policy, changes an object's fields, but not its ModifyIndex.
     """
+    # A record without a value matches any value. The revision is 0 for kinds that don't compare the ModifyIndex.
     return record.stored in ("", live_fingerprint) or (item.revision != 0 and item.revision == record.revision)
 
 
@@ -96,6 +105,10 @@ def is_as_recorded(state: DatacenterStateView, item: Item) -> bool:
 
 
 def decide_creation(scope: ScopeView, item: Item) -> Change:
+    """Returns the change that creates a missing object.
+
+    The change needs --adopt if the object grants access, and somebody else has deleted it.
+    """
     record = scope.state.objects.get(item.key)
     # A record without a value is from a promotion or a restore, so Consul may never have had the object.
     has_existed = record is not None and record.stored != ""
@@ -131,10 +144,10 @@ def decide_about_wanted_object(scope: ScopeView, item: Item) -> Decision:
     is_managed = has_recorded_value or (has_wanted_value and (record is not None or item.is_derived))
     if is_managed:
         body = item.source if is_up_to_date else last_body
-        new_record = ObjectRecord(item.identity, live_fingerprint, body, item.revision)
+        new_record = ObjectRecord(item.identity, stored=live_fingerprint, written=body, revision=item.revision)
         return Decision(Change(Verb.UPDATE, item, item.write) if needs_write else None, new_record)
     if not needs_write:
-        return Decision(Change(Verb.ADOPT, item, None, is_foreign=True))
+        return Decision(Change(Verb.ADOPT, item, request=None, is_foreign=True))
     overwrite = Change(
         Verb.UPDATE,
         item,
@@ -150,6 +163,7 @@ def decide_about_wanted_object(scope: ScopeView, item: Item) -> Decision:
 def decide_about_old_object(scope: ScopeView, item: Item) -> Decision:
     """Decides about an object that the bundle lacks."""
     record = find_record(scope.state, item)
+    # Consul lacks the object, or has only somebody else's object with the same name.
     if item.live is None or not (record or item.is_derived):
         return Decision(is_gone=True)
     if item.removal is Verb.DELETE and item.prune_name in scope.released:
@@ -167,6 +181,10 @@ def decide_about_old_object(scope: ScopeView, item: Item) -> Decision:
 
 
 def record_decision(scope: Scope, item: Item, decision: Decision) -> None:
+    """Updates the object's record. If the object is gone, the state forgets it.
+
+    The operator gets a note if an object that needs --prune has vanished without that option.
+    """
     if decision.record:
         scope.state.record_object(item.key, decision.record)
     if decision.is_gone and item.key in scope.state.objects:
@@ -204,6 +222,7 @@ def record_writes(state: DatacenterState, result: WriteResult) -> None:
 
 
 def forget_object(state: DatacenterState, item: Item) -> None:
+    """Retires the object's record. For a removal that needs --prune, it also forgets the object's owner."""
     state.retire_object(item.key)
     if item.removal is Verb.DELETE:
         state.owners.pop(item.prune_name, None)

@@ -7,6 +7,7 @@ from ..consul.api import MAX_AUTHORIZATIONS, Api, Json, call
 from .acl_rules import flatten_rules
 
 # Matches a path of `flatten_rules`. Its groups are the whole subject, the resource, the name, and " intentions".
+# For Rules[service_prefix "web"], these are `service_prefix "web"`, `service`, `web`, and nothing.
 RULE = re.compile(r'Rules\[((\w+?)(?:_prefix)?(?: "(.*)")?( intentions)?)\]')
 
 

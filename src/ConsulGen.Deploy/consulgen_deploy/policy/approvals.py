@@ -35,6 +35,7 @@ def is_unused(facts: Facts, datacenter: str) -> bool:
 def is_takeover(facts: Facts, datacenter: str) -> bool:
     """Whether this run is the first to manage the running agents of an imported datacenter."""
     state = facts.state[datacenter]
+    # Recorded hosts or pools, or a state that has gone missing, show that an earlier run has managed the datacenter.
     if not facts.contract.is_imported or state.hosts or state.pools or datacenter in facts.observed.lost_states:
         return False
     has_agents = any(
@@ -71,6 +72,7 @@ def list_acceptances(facts: Facts) -> list[AcceptedRisk]:
 
 
 def find_missing_approvals(facts: Facts) -> Iterator[str]:
+    """Yields a refusal for each deployed inventory that differs from the bundle's, unless that pair is approved."""
     wanted = facts.bundle.read_source()
     for deployed in list_deployed_sources(facts):
         if deployed == wanted or compute_approval(deployed, wanted) in facts.confirmed.approvals:

@@ -44,10 +44,12 @@ def list_differences(facts: Facts, datacenter: str) -> list[Difference]:
 
 
 def list_agent_differences(facts: Facts, host: Host, status: DatacenterStatus) -> list[Difference]:
+    """Returns how the agent's membership, services, node ID and server role differ from the bundle."""
     record = facts.state.find_record(host)
 
     def describe(text: str, was_right_before: bool = True) -> Difference:
         # It is drift if an earlier deployment had made this right. Otherwise, the host just doesn't run the bundle yet.
+        # A record has a hash once the host has passed its health gate.
         is_drift = record is not None and bool(record.hash) and was_right_before
         return Difference(DifferenceKind.DRIFT if is_drift else DifferenceKind.OUTDATED, host.key, text)
 
@@ -60,7 +62,7 @@ def list_agent_differences(facts: Facts, host: Host, status: DatacenterStatus) -
         differences.append(describe(f"The catalog lacks {name} on {host.name}", had_service))
     replaced = list(describe_replaced_services(facts.observed, facts.progress, host))
     if replaced and record and record.hash == compute_host_hash(facts, host):
-        # Otherwise, the host's new files explain it.
+        # The host already has the bundle's files, so no outstanding change explains why its services differ.
         differences += map(describe, replaced)
     if status.has_other_node_id(host):
         differences.append(
@@ -79,6 +81,7 @@ def list_agent_differences(facts: Facts, host: Host, status: DatacenterStatus) -
 def list_server_problems(
     contract: Contract, observed: Observations, host: Host, status: DatacenterStatus
 ) -> Iterator[str]:
+    """Yields a sentence if the server lacks data, lacks its place in Raft, or isn't alive in the WAN pool."""
     if host in observed.missing_data:
         yield describe_missing_data(host, observed.missing_data[host])
     peer = find_peer(status.peers, host)

@@ -31,6 +31,7 @@ def find_awaited_secrets(facts: Facts, primary: str) -> dict[str, list[Host]]:
     """Returns the hosts that may still have an old value, by the secret's reference."""
     histories = facts.state[primary].secrets
     current = facts.secrets[primary].list_fingerprints()
+    # A value is settled once all hosts are known to have it.
     changed = {name for name, history in histories.items() if name in current and not history.is_settled(current[name])}
     awaited: dict[str, list[Host]] = {}
     if not changed or have_new_secrets(facts, primary):
@@ -58,6 +59,7 @@ def find_running_old_hosts(facts: Facts) -> dict[str, HostRecord]:
 
 
 def keeps_old_gossip_key(facts: Facts, datacenter: str) -> bool:
+    """Whether an old gossip key must stay in the keyring, because external agents may lack the new one."""
     return any(host.is_agent for host in facts.contract.external) and not have_new_secrets(facts, datacenter)
 
 

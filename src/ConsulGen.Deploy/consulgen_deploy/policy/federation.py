@@ -35,6 +35,7 @@ def describe_federation(contract: Contract, observed: Observations, cluster: Clu
 
 
 def compare_with_primary(contract: Contract, observed: Observations, secondary: str, primary: str) -> Iterator[str]:
+    """Yields a sentence if the secondary's managed objects or mesh CA differ from the primary's."""
     status = observed.federation[secondary]
     root = observed.federation[primary].mesh_root
     advice = "" if primary in status.unreachable else f". If this persists, restart the leader of {secondary}"
@@ -65,6 +66,7 @@ def list_stale_objects(contract: Contract, observed: Observations, secondary: st
 
 
 def describe_unexpected_datacenters(contract: Contract, state: StateView, wan_members: Members) -> Iterator[str]:
+    """Yields a sentence for each unknown datacenter in the WAN pool, whose members are named NODE.DATACENTER."""
     known = {*contract.datacenters, *state.datacenters, *(host.datacenter for host in contract.unmanaged)}
     connected = {name.rpartition(".")[2] for name, member in wan_members.items() if member.status == ALIVE}
     for name in sorted(connected - {name.lower() for name in known}):
@@ -77,7 +79,8 @@ def describe_returned_datacenters(facts: Facts, wan_members: Members) -> Iterato
     known = {*facts.contract.datacenters, *(host.datacenter for host in facts.contract.unmanaged)}
     known |= {record.datacenter for record in facts.progress.removed}
     for name, state in facts.state.datacenters.items():
-        if name.lower() in connected and name not in known and state.serial and not state.hosts:
+        was_removed = state.serial and not state.hosts  # A run has saved its state, and no host is left in it.
+        if name.lower() in connected and name not in known and was_removed:
             yield (
                 f"The datacenter {name} was removed, but is connected again. Tokens that you have revoked since then "
                 "may still work there. Stop Consul on its servers, or put it back into the inventory."
@@ -192,6 +195,7 @@ def find_unsafe_election(facts: Facts, datacenter: str) -> Iterator[str]:
 
 
 def find_missing_tokens(contract: Contract, observed: Observations, datacenter: str) -> Iterator[str]:
+    """Yields a refusal if a secondary's hosts need new tokens, and the run leaves out the primary."""
     status = observed.federation.get(datacenter)
     if status and status.missing_tokens:
         primary = contract.primary_of(datacenter)

@@ -73,6 +73,7 @@ def is_unproven(facts: Facts, host: Host) -> bool:
 
 
 def needs_change(facts: Facts, host: Host) -> bool:
+    """Whether the host needs more than new firewall rules, or must still pass the gate of an earlier change."""
     if is_unproven(facts, host):
         return True
     return find_action(facts, host) is not Action.NONE and not needs_only_firewall(facts, host)
@@ -86,6 +87,7 @@ def stays_up(facts: Facts, host: Host) -> bool:
 def list_changed_checks(observed: Observations, state: StateView, host: Host) -> list[str]:
     """Returns the services whose health checks differ from those that last passed the gate. "" stands for the node."""
     record = state.find_record(host)
+    # A host that has never passed the gate (no hash) and isn't installed has no earlier checks to compare with.
     if record is None or not (record.hash or observed.reports[host.key].is_installed):
         return []
     return [name for name, checks in host.checks.items() if checks["hash"] != record.checks.get(name)]

@@ -24,7 +24,8 @@ def find_other_inventory(facts: Facts, datacenter: str) -> Iterator[str]:
     state = facts.state[datacenter]
     status = facts.observed.datacenters.get(datacenter)
     old = [change.prune_name for change in status.changes if change.verb is Verb.DELETE] if status else []
-    if old and facts.contract.id and not state.inventory_id and state.serial:
+    was_saved_without_id = not state.inventory_id and state.serial  # The serial is 0 until a run saves the state.
+    if old and facts.contract.id and was_saved_without_id:
         yield (
             f"An inventory with the name {facts.contract.name}, but without an `id`, manages {list_names(old)}. If "
             "that is another inventory, give this one another `name`. Otherwise, deploy this change without the `id` "

@@ -39,6 +39,7 @@ def list_admitted(bundle: Bundle, host: Host, records: Iterable[HostRecord]) -> 
 def list_addresses(hosts: Iterable[Host | HostRecord]) -> tuple[str, ...]:
     """Returns the hosts' IP addresses. It leaves out names, because a firewall takes no names."""
     addresses = {address for host in hosts for address in (host.address, host.wan_address, find_ip(host.raft))}
+    # The pattern matches IPv4 and IPv6 addresses, such as 10.0.0.1 and fd00::1.
     return tuple(sorted(address for address in addresses if re.fullmatch(r"[\d.]+|[\da-f]*:[\da-f:.]+", address)))
 
 

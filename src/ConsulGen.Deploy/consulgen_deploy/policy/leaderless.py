@@ -86,6 +86,7 @@ def starts_empty(facts: Facts, datacenter: str) -> bool:
     for host in servers:
         # A first start can have been interrupted. Then the server is recorded, and its log is empty.
         record = facts.state.find_record(host)
+        # A record gets its node ID only once the server has data. (0, 0) is the term and index of an empty log.
         is_unused = record and not record.node_id and facts.observed.agents[host.key].log_position == (0, 0)
         if has_data(facts, host) and not is_unused:
             return False
@@ -93,14 +94,15 @@ def starts_empty(facts: Facts, datacenter: str) -> bool:
         return False
     if list_moved_servers(facts, datacenter) and not facts.is_restoring(datacenter):
         return False
+    # An old server with a recorded node ID once had data.
     has_lost_data = list_emptied_servers(facts, datacenter) or any(record.node_id for record in old_servers)
     return not has_lost_data or facts.accepts_loss(datacenter)
 
 
 def has_lost_all_data(facts: Facts, datacenter: str) -> bool:
-    """Whether no server has its old data.
+    """Whether no server has its old data. An unreachable or unmanaged server counts as having it.
 
-    Servers that start with empty directories at a boot form a new cluster by themselves.
+    Such a datacenter can still have a leader: servers that boot with empty directories form a new cluster.
     """
     servers = facts.contract.servers_in(datacenter)
     others = [*facts.contract.unmanaged_servers_in(datacenter), *list_old_servers_with_data(facts, datacenter)]
@@ -111,6 +113,7 @@ def has_lost_all_data(facts: Facts, datacenter: str) -> bool:
 def find_empty_cluster(facts: Facts, datacenter: str) -> Iterator[str]:
     """Yields a refusal if the datacenter has a leader, but all of its servers have started without their data."""
     status = facts.observed.datacenters.get(datacenter)
+    # The origin is a key in the KV store. If it matches the state's, the datacenter has its own data back.
     was_restored_by_hand = status and status.origin and status.origin.id == facts.state[datacenter].origin
     if not has_lost_all_data(facts, datacenter) or was_restored_by_hand or (status and facts.accepts_loss(datacenter)):
         return
@@ -156,20 +159,21 @@ def find_leaderless_refusals(facts: Facts, datacenter: str) -> Iterator[str]:
     expected = list_expected_voters(facts, datacenter)
     intact = [host for host in servers if host.votes and has_data(facts, host)]
     others = [*facts.contract.unmanaged_servers_in(datacenter), *list_old_servers_with_data(facts, datacenter)]
-    lost = list_emptied_servers(facts, datacenter)
+    emptied = list_emptied_servers(facts, datacenter)
     moved = list_moved_servers(facts, datacenter)
     lacks_quorum = expected and len(intact) + len(others) < compute_quorum(len(expected))
     if moved and (lacks_quorum or not intact):
         yield describe_move(facts.options, datacenter, moved)
     elif lacks_quorum:
-        yield describe_lost_quorum(facts, datacenter, lost, len(intact) + len(others), len(expected))
+        yield describe_lost_quorum(facts, datacenter, emptied, intact=len(intact) + len(others), expected=len(expected))
     elif not intact and not facts.contract.unmanaged_servers_in(datacenter):
         yield (
             f"No server of {datacenter} in the inventory has data. Keep one old server in the inventory, and remove "
             "it in a second deployment."
         )
-    for host in lost:
-        if not facts.observed.agents[host.key].error:
+    for host in emptied:
+        is_running = not facts.observed.agents[host.key].error
+        if is_running:
             yield (
                 f"{host.name} runs without its data, and could elect a server that lacks acknowledged writes. Stop "
                 f"Consul there. If {facts.bundle.settings_of(host).data_dir} is on a volume, mount it."
@@ -198,6 +202,7 @@ def describe_stuck_leader(name: str, datacenter: str) -> str:
 
 
 def describe_lost_quorum(facts: Facts, datacenter: str, lost: Sequence[Host], intact: int, expected: int) -> str:
+    """Returns the refusal if only `intact` of `expected` voters have data. `lost` are the emptied servers."""
     text = "".join(
         f"{host.name} had data, but {facts.bundle.settings_of(host).data_dir} has none now. " for host in lost
     )
@@ -244,6 +249,7 @@ def list_expired_servers(facts: Facts, datacenter: str) -> list[Host]:
 
 
 def find_long_outage(facts: Facts, datacenter: str) -> Iterator[str]:
+    """Yields a refusal if the datacenter has no leader, and some servers were off for too long to start."""
     expired = (
         list_expired_servers(facts, datacenter) if is_leaderless(facts.contract, facts.observed, datacenter) else []
     )

@@ -36,7 +36,8 @@ def may_remove(facts: Facts, record: HostRecord) -> bool:
     """Whether the operator has confirmed the removal of the old host, and this run may do it."""
     if facts.selection.is_limited or not facts.covers(record.datacenter):
         return False
-    if not record.machine:  # --prune-all never removes a server that ConsulGen didn't install.
+    is_foreign_server = not record.machine
+    if is_foreign_server:  # --prune-all never removes a server that ConsulGen didn't install.
         return record.name in facts.confirmed.prune
     return facts.options.prune_all or bool(list_prune_names(record.key) & facts.confirmed.prune)
 
@@ -60,12 +61,13 @@ def may_delete(facts: Facts, change: Change) -> bool:
         return False
     owner = find_owner(facts.state, change)
     names = {change.prune_name} | (list_prune_names(owner) if owner else set())
-    is_confirmed = (
+    is_covered_by_prune_all = (
         facts.options.prune_all
         and not change.is_changed
         and not is_owned_by_omitted(facts.state, facts.selection, change)
     )
-    return change.verb is Verb.EXPIRE or is_confirmed or bool(names & facts.confirmed.prune)
+    # EXPIRE deletes the old value of a rotated token, which needs no confirmation.
+    return change.verb is Verb.EXPIRE or is_covered_by_prune_all or bool(names & facts.confirmed.prune)
 
 
 def is_owned_by_omitted(state: StateView, selection: Selection, change: Change) -> bool:
@@ -91,11 +93,13 @@ def list_leftovers(facts: Facts) -> list[Leftover]:
     old_hosts = [record for record in facts.old_hosts if facts.selection.is_limited or facts.covers(record.datacenter)]
     for record in old_hosts:
         text = f"The host {record.key} is left over"
-        if not record.machine:
+        is_foreign_server = not record.machine  # ConsulGen didn't install this server.
+        if is_foreign_server:
             text = f"{record.name} is a server of {record.datacenter}, but is not in the inventory"
         # If a host in another datacenter has the same name, the advice names the datacenter too.
         has_namesake = any(f"{name}/{record.name}" in facts.contract.hosts for name in facts.contract.datacenters)
-        name = record.key if has_namesake and record.machine and record.key not in facts.contract.hosts else record.name
+        needs_key = has_namesake and not is_foreign_server and record.key not in facts.contract.hosts
+        name = record.key if needs_key else record.name
         difference = Difference(DifferenceKind.OLD_HOST, record.key, text)
         leftovers.append(Leftover(difference, name, may_remove(facts, record)))
     names = {record.key: leftover.name for record, leftover in zip(old_hosts, leftovers)}
@@ -105,7 +109,9 @@ def list_leftovers(facts: Facts) -> list[Leftover]:
         if may_delete(facts, change) or not is_owned_by_omitted(facts.state, facts.selection, change):
             name = names.get(find_owner(facts.state, change), change.prune_name)
             is_confirmed = may_delete(facts, change)
-            leftovers.append(Leftover(describe_change(change), name, is_confirmed, change.verb is Verb.DELETE))
+            leftovers.append(
+                Leftover(describe_change(change), name, is_confirmed, needs_confirmation=change.verb is Verb.DELETE)
+            )
     return leftovers
 
 

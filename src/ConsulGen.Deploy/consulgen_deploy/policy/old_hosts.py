@@ -77,6 +77,7 @@ def list_machine_names(facts: Facts, record: HostRecord) -> list[str]:
 
     The list is empty if the run has nothing to remove from the host's machine.
     """
+    # A record without a machine is a server that ConsulGen didn't install.
     if not record.machine or facts.contract.is_external:
         return []
     # The hosts of the bundle that have the old host's Ansible name now.

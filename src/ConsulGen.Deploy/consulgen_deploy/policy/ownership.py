@@ -117,5 +117,6 @@ def describe_unconfirmed(facts: Facts, datacenter: str, changes: Sequence[Change
 
 
 def describe_conflicts(facts: Facts, datacenter: str, changes: Sequence[Change]) -> Iterator[str]:
+    """Yields the refusals for locked keys, and for unconfirmed adoptions and losses."""
     yield from describe_locks(facts, changes)
     yield from describe_unconfirmed(facts, datacenter, changes)

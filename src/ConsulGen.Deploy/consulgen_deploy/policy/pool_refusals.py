@@ -22,6 +22,7 @@ from .pools import (
 
 
 def find_missing_pool_confirmation(facts: Facts, datacenter: str) -> Iterator[str]:
+    """Yields a refusal if a pool of servers was never deployed, and nobody has confirmed that it is new."""
     is_confirmed = facts.confirmed.new_cluster or facts.is_restoring(datacenter)
     if is_new_pool_cluster(facts, datacenter) and not is_confirmed:
         yield (
@@ -32,6 +33,7 @@ def find_missing_pool_confirmation(facts: Facts, datacenter: str) -> Iterator[st
 
 
 def find_pool_refusals(facts: Facts, datacenter: str) -> Iterator[str]:
+    """Yields a refusal if the pools' datacenter doesn't answer, or if the change would get ahead of their machines."""
     pools = list_pools(facts.contract, datacenter)
     if pools and datacenter not in facts.observed.connected_datacenters:
         yield f"Can't reach any agent in {datacenter}, because ConsulGen doesn't use SSH for pools. Set `deploy.api`."
@@ -55,6 +57,7 @@ def find_old_machines(facts: Facts, pool: Pool) -> Iterator[str]:
     primary = facts.observed.datacenters.get(facts.contract.primary_of(pool.datacenter))
     expiring = [change.name for change in primary.changes if change.verb is Verb.EXPIRE] if primary else []
     # The old value of a server pool's bootstrap token is listed under the name "management".
+    # Only a pool of servers has a size.
     tokens = [
         name for name in expiring if f"tokens.json#{name}" in pool.secrets or (pool.size and name == "management")
     ]

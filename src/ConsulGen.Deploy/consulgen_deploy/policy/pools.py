@@ -35,7 +35,8 @@ def is_in_pool(pool: Pool, member: Member, node_meta: NodeMeta) -> bool:
     meta = node_meta.get(member.name.lower(), {})
     if POOL_KEY in meta or SEGMENT_KEY in meta:
         return meta.get(POOL_KEY) == pool.name
-    return member.name.lower().startswith(pool.prefix.lower()) and member.is_server == bool(pool.size)
+    is_server_pool = bool(pool.size)
+    return member.name.lower().startswith(pool.prefix.lower()) and member.is_server == is_server_pool
 
 
 def list_machine_meta(pool: Pool, members: Members, node_meta: NodeMeta) -> list[Mapping[str, str]]:
@@ -49,7 +50,7 @@ def compute_secrets_version(facts: Facts, pool: Pool) -> str:
 
 
 def shares_names(contract: Contract, pool: Pool) -> bool:
-    """Whether a node name can fit both this pool and another one."""
+    """Whether a node name can fit both this pool and another one of the same role (servers or clients)."""
     others = [
         other
         for other in list_pools(contract, pool.datacenter)
@@ -120,7 +121,7 @@ def list_pool_tasks(facts: Facts) -> Iterator[str]:
             continue
         servers = [member for member in status.members.values() if member.is_server and member.status == ALIVE]
         old = [server.name for server in servers if not is_in_pool(pool, server, status.node_meta)]
-        if old and pool.size:
+        if old and pool.size:  # Only a pool of servers has a size.
             yield (
                 f"Replace the old servers {list_names(old)} one at a time. {describe_store_update(pool)}. Then start a "
                 "machine from the new image, wait for `consul-ready` on it, and run `consul leave` on one old server."
@@ -148,6 +149,7 @@ def is_new_pool_cluster(facts: Facts, datacenter: str) -> bool:
 
     Servers that boot without others form a new cluster by themselves, also after all earlier ones were lost.
     """
-    is_known = facts.state[datacenter].serial or datacenter in facts.observed.lost_states
+    has_saved_state = bool(facts.state[datacenter].serial)
+    is_known = has_saved_state or datacenter in facts.observed.lost_states
     is_known = is_known or facts.contract.is_imported
     return facts.contract.server_pool is not None and facts.observed.is_available(datacenter) and not is_known

@@ -74,7 +74,10 @@ def find_missing_confirmations(facts: Facts) -> Iterator[str]:
 
 
 def find_unfinished_command(facts: Facts, datacenter: str) -> Iterator[str]:
-    """Yields a refusal if an interrupted `recover` or `restore` must finish first."""
+    """Yields a refusal if an interrupted `recover` or `restore` must finish first.
+
+    It also refuses a run with --limit that includes a lost server.
+    """
     command = facts.state[datacenter].unfinished
     text = describe_unfinished(facts.state, datacenter)
     if command == "recover" and not facts.is_restoring(datacenter):
@@ -95,7 +98,10 @@ def describe_unfinished(state: StateView, datacenter: str) -> str:
 
 
 def find_wrong_agents(facts: Facts, datacenter: str) -> Iterator[str]:
-    """Yields a refusal if the run reaches no agent, or if an agent has other ports or data than the inventory says."""
+    """Yields a refusal if the run reaches no agent, or if an agent has other ports or data than the inventory says.
+
+    It also refuses to replace a datacenter's only server with one that can't start beside it.
+    """
     if datacenter not in facts.observed.connected_datacenters:
         if facts.contract.clients_in(datacenter):
             yield (
@@ -113,8 +119,10 @@ def find_wrong_agents(facts: Facts, datacenter: str) -> Iterator[str]:
         if host.datacenter != datacenter or agent is None:
             continue
         runs = host.is_agent and report.action is not Action.START
+        # An inspection has no `cluster` if ConsulGen hasn't installed the agent yet.
         if runs and agent.error and not facts.observed.inspections[host.key].cluster:
             yield f"{host.name} runs, but its API doesn't answer: {agent.error}. Set the `ports` that it uses."
+        # An `occupant` is another agent that has this host's service unit. find_foreign_agent checks that case.
         if agent.leader and not report.has_data and not report.occupant:
             data_dir = facts.bundle.settings_of(host).data_dir
             yield f"{host.name} runs, but {data_dir} has no data. Set the `data_dir` that it uses."
@@ -168,7 +176,7 @@ def find_wrong_secrets(facts: Facts, datacenter: str) -> Iterator[str | Problem]
         yield from outdated
         return
     with_leader = [agent for agent in list_agents(facts.observed, datacenter) if agent.leader]
-    if cluster.is_guest:
+    if cluster.is_guest:  # Another team runs the servers, so the operator supplies the token.
         needs_token = bool(facts.bundle.read_acl(cluster)) and not facts.logins[datacenter].token
         if needs_token or any(agent.is_denied or agent.token is TokenStatus.REJECTED for agent in with_leader):
             problem = "rejects the token" if facts.logins[datacenter].token else "needs a token"
@@ -180,6 +188,7 @@ def find_wrong_secrets(facts: Facts, datacenter: str) -> Iterator[str | Problem]
     is_starting = any(facts.observed.reports[host.key].has_initial_token for host in facts.compared_hosts)
     if with_leader and not is_starting and all(agent.token is TokenStatus.REJECTED for agent in with_leader):
         yield Problem(describe_rejected_token(facts.contract, facts.options, datacenter), ProblemKind.WRONG_SECRETS)
+    # No run has saved a state (its serial is 0), and ConsulGen has installed none of the inspected agents.
     is_takeover = not state.serial and not any(inspection.cluster for inspection in facts.observed.inspections.values())
     # New servers of a pool have the key of the secret store, which is the old one at the start of a rotation.
     if is_takeover and not facts.contract.server_pool and lacks_gossip_key(facts, datacenter):
@@ -199,6 +208,7 @@ def describe_rejected_token(contract: Contract, options: Options, datacenter: st
 
 
 def find_unknown_names(facts: Facts) -> Iterator[str]:
+    """Yields a refusal if --prune or --release names something that this cluster never had."""
     # Only if the run has read all datacenters does it know all objects.
     if not all(facts.observed.is_available(name) for name in facts.contract.datacenters):
         return
@@ -219,6 +229,7 @@ def find_unconfirmed_removals(facts: Facts) -> Iterator[str]:
         unconfirmed = [leftover for leftover in list_leftovers(facts) if not leftover.is_confirmed]
         if unconfirmed:
             yield describe_leftovers(facts.options, unconfirmed)
+    # The rest concerns a partial run, which may be unable to remove an old host that blocks a new one.
     if not facts.selection.is_limited and not facts.selection.omitted_datacenters:
         return
     for host in facts.compared_hosts:

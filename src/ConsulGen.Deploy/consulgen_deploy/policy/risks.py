@@ -49,6 +49,7 @@ def list_risks(facts: Facts, datacenter: str) -> Iterator[tuple[str, Sequence[Ho
     if old_primary:
         text = f"{datacenter} would become the primary datacenter in place of {old_primary}. It lacks the keys, local "
         yield PRIMARY_CHANGED, servers, f"{text}tokens and auth methods that only {old_primary} has. {COPIES_LOSE}"
+    # Only a running server reports its security settings.
     running = [
         host for host in servers if host.key in facts.observed.agents and facts.observed.agents[host.key].security
     ]

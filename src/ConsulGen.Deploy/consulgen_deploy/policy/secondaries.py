@@ -40,7 +40,8 @@ def list_unsaved_secondaries(facts: Facts, cluster: Cluster) -> list[str]:
 
 
 def may_have_data(facts: Facts, secondary: str) -> bool:
-    is_recorded = bool(facts.state[secondary].serial)
+    """Whether the secondary has existed before this run, and doesn't start empty. Unknown counts as yes."""
+    is_recorded = bool(facts.state[secondary].serial)  # The serial is 0 until a run saves the state.
     if not facts.covers(secondary):
         # The primary's servers have a copy of the secondary's state. If they have no state at all, it is unknown.
         return is_recorded or not facts.state[facts.contract.primary_of(secondary)].serial

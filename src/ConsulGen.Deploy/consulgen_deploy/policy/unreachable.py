@@ -53,10 +53,12 @@ def find_stranded_hosts(facts: Facts) -> Iterator[str]:
     """
     if facts.selection.is_limited or OLD_MACHINES in facts.options.accept:
         return
+    # Only a server that has had data has a node ID in its record.
     leaving = {record.address for record in facts.old_hosts if record.is_server and record.node_id}
     names = []
     for host in (host for host in facts.selection.hosts if host.is_agent and host.key not in facts.observed.reports):
         record = facts.state.find_record(host)
+        # `servers` are the addresses that the host's firewall admits, and `fenced` are those that it blocks.
         if record is None or not (record.servers or record.fenced):
             continue
         staying = set(list_server_addresses(facts.contract, host.datacenter))
@@ -79,6 +81,7 @@ def find_unseen_attempts(facts: Facts) -> Iterator[str]:
     for host in facts.selection.hosts:
         attempt = facts.state.find_attempt(host)
         record = facts.state.find_record(host)
+        # Only an unreachable host counts, if it has an open attempt, and has passed an earlier gate (it has a hash).
         if host.key in facts.observed.reports or not attempt or attempt.is_rolled_back or not (record and record.hash):
             continue
         others = [other for other in facts.compared_hosts if other.datacenter == host.datacenter]

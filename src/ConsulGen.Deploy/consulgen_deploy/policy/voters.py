@@ -1,4 +1,7 @@
-"""Decides which servers have Raft data, and which of them should be voters."""
+"""Decides which servers have Raft data, and which of them should be voters.
+
+A server's record has a `node_id` only once the server has had data.
+"""
 
 from __future__ import annotations
 
@@ -34,9 +37,11 @@ def has_data(facts: Facts, server: Host) -> bool:
     """
     inspection = facts.observed.inspections.get(server.key)
     report = facts.observed.reports.get(server.key)
+    # With an `occupant`, the data belongs to another agent. The data of a lost server has been given up.
     if inspection is None or not inspection.has_data or (report and report.occupant) or facts.state.is_lost(server):
         return False
     record = facts.state.find_record(server)
+    # If either node ID is unknown, the data counts as the server's own.
     return record is None or not record.node_id or inspection.node_id in ("", record.node_id)
 
 

@@ -150,6 +150,7 @@ class Launcher(Operator):
         """Sends an event, and returns the answer. That is empty if the launcher has ended."""
         self._send(event, **values)
         answer = self._receive()
+        # A request to stop can arrive before the answer. Remember it for `wants_to_stop`, and read on.
         if "stop" in answer:
             self._is_stopped = True
             answer = self._receive()

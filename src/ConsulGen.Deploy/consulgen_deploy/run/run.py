@@ -93,6 +93,7 @@ class Run:
         known = dict.fromkeys([*self.selection.datacenters, *self.state.datacenters])
         datacenters = [name for name in known if self.facts.covers(name)]
         for name in datacenters:
+            # The serial is 0 until a run has saved the datacenter's state.
             if self.state[name].serial:  # In an existing state, another version of ConsulGen counts as a change.
                 self.state[name].written_by = self.bundle.version
         changed = [name for name in datacenters if to_json(self.state[name]) != self._saved_json.get(name)]
@@ -114,6 +115,7 @@ class Run:
 
     @property
     def has_saved_state(self) -> bool:
+        """Whether this run has saved a change of the deployment state, or has tried to."""
         return any(state.run == self.run_id for state in self.state.datacenters.values())
 
     def verify_lock(self) -> None:

@@ -47,6 +47,11 @@ class DiskStore:
         self._write_to_most(Relay.verify_lock)
 
     def _write_to_most(self, function: Callable[[Relay], None]) -> None:
+        """Calls the function for all servers. Raises Unreachable if errors leave fewer than a majority.
+
+        Old servers don't count for the majority, and their errors are ignored. LockLost is always raised.
+        """
+
         def write(relay: Relay) -> str:
             try:
                 function(relay)
@@ -91,7 +96,10 @@ class KvStore:
         self._slot = 0  # The chunks of a new state never overwrite those of the current one.
 
     def read_head(self) -> dict[str, Any]:
-        """Returns the head of the state, which is empty if no run has written one."""
+        """Returns the head of the state, which is empty if no run has written one.
+
+        It also remembers the head's ModifyIndex, which `save` needs for its check-and-set.
+        """
         [items] = self._api.read(call("GET", "kv/{}/state?consistent", self._prefix))
         head, self._head_index = (decode_value(items[0]), items[0]["ModifyIndex"]) if items else ({}, 0)
         return head if isinstance(head, dict) else {}
@@ -108,7 +116,7 @@ class KvStore:
             self._api.read(call("PUT", "kv/{}/state", self._prefix, body={**head, "place": "disks"}))
 
     def load(self, head: dict[str, Any]) -> Parts:
-        """Returns the parts of the state, or none if it isn't here.
+        """Returns the parts of the state, or none if it isn't here. Remembers the head and slot for later saves.
 
         Raises DeployError if somebody else has written it.
         """
@@ -156,7 +164,7 @@ class KvStore:
         self._slot = slot
 
     def _write_chunks(self, text: str, slot: int) -> dict[str, Any]:
-        """Returns the head that makes these chunks the state."""
+        """Replaces the slot's chunks with the text. Returns their head, which the caller must still write."""
         requests = [call("DELETE", "kv/{}/state/{}/?recurse", self._prefix, str(slot))]
         for number, start in enumerate(range(0, len(text), CHUNK_LENGTH)):
             chunk = text[start : start + CHUNK_LENGTH]
@@ -171,6 +179,7 @@ class KvStore:
         if not lock or lock[0].get("Session") != self._session:
             self._lock.lose(f"{self._prefix}/lock in the KV store is no longer held by this run")
         head = self.read_head()
+        # The head must be the one that this run has loaded, or one that it has written since.
         if head != self._head and head.get("run") != self._lock.run_id:
             self._lock.lose(f"Another run has changed {self._prefix}/state in the KV store")
 
