@@ -106,6 +106,7 @@ def choose_snapshot(connections: Connections) -> Snapshot:
     if not servers:
         raise DeployError(f"No server of {datacenter} is reachable. If they are gone, put new ones into the inventory.")
     if os.path.isfile(name):
+        # Prefer a server that already has Consul. Only the inspection of such a server names a cluster.
         installed = [host for host in servers if facts.observed.inspections[host.key].cluster]
         return Snapshot(datacenter, (installed or servers)[0], os.path.abspath(name), is_local=True)
     backups = read_backups(connections, datacenter, with_copies=bool(name))

@@ -208,9 +208,7 @@ class Secrets:
         return {name: self.find_lineage(name) for name in names}
 
     def compute_version(self, references: list[str]) -> str:
-        """Returns the version of these secrets, as in the document that `consulgen secrets --show` prints for
-        a pool.
-        """
+        """Returns the version of these secrets, as `consulgen secrets --show` prints it for a pool."""
         hashes = "\n".join(self._find_hash(reference) for reference in references)
         return hash_text(hashes)[:12]
 

@@ -63,6 +63,7 @@ def decide_gossip_key(facts: Facts, datacenter: str, is_final: bool) -> Iterator
     """Yields the step that starts a rotation of the gossip key, or goes on with the rotation of an earlier run."""
     lacks_key = lacks_gossip_key(facts, datacenter)
     is_rotating = len(facts.observed.datacenters[datacenter].keyring.keys) > 1
+    # With several keys, an earlier run can have stopped halfway. The first try of this run goes on with that rotation.
     if not lacks_key and (is_final or not is_rotating):
         return
     if not may_change_keyring(facts, datacenter):
@@ -70,6 +71,7 @@ def decide_gossip_key(facts: Facts, datacenter: str, is_final: bool) -> Iterator
 
     last_step = find_last_key_step(facts, datacenter)
     uses_old_key = facts.state[datacenter].gossip_key != fingerprint_gossip_key(facts, datacenter)
+    # With pools, the operator confirms each step. Without them, `last_step` allows the whole rotation.
     may_switch = last_step is KeyStep.REMOVE_OLD or (last_step is KeyStep.USE and uses_old_key)
     if lacks_key or may_switch or STORE_HAS_BOTH_KEYS in facts.options.accept:
         title = "Use the new gossip key" if last_step is KeyStep.USE else "Install the gossip key"

@@ -177,6 +177,8 @@ def adopt_restored_data(run: Run, datacenter: str, left_over: set[str]) -> None:
     run.state[datacenter].inventory_id = run.contract.id
     run.state[datacenter].primary = origin.primary if origin else ""
     run.save_state(repairs_copies=True)
+    # A snapshot from the datacenter's time as a secondary lacks the mark that the ACLs are bootstrapped. Until that is
+    # set, anybody could get a management token.
     if find_old_primary(run.facts, datacenter) and run.logins[datacenter].token:
         run.connections.retry("ACL bootstrap to be disabled", lambda: close_bootstrap(run.connections.apis[datacenter]))
     brought_back = list_removals(run.facts, datacenter) - left_over

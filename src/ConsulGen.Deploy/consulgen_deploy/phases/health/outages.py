@@ -32,7 +32,7 @@ def await_spare_instances(connections: Connections, hosts: Sequence[Host], resta
 
 
 def read_healthy_services(connections: Connections, datacenter: str, agents: Sequence[Host]) -> set[str]:
-    """Returns the names of the agents' healthy services, without Consul's agent_checks. Raises TimedOut."""
+    """Returns the names of the agents' healthy services, without the service `consul`. Raises TimedOut."""
     attempts = read_attempts(connections, datacenter, agents).values()
     return {name for attempt in attempts for name in attempt.healthy_services} - {"", "consul"}
 

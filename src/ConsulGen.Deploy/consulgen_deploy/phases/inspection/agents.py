@@ -81,7 +81,10 @@ def observe_old_servers(run: Run, datacenter: str) -> list[AgentStatus]:
 
 
 def read_agent(connections: Connections, datacenter: str, api: Api, election_seconds: float) -> AgentStatus:
-    """Returns the status of the API's agent, after waiting up to `election_seconds` for a leader. Raises ApiError."""
+    """Returns the status of the API's agent, after waiting up to `election_seconds` for a leader. Raises ApiError.
+
+    If the agent accepts only an older management token, the API's login switches to that one: see `log_in`.
+    """
     clock = connections.clock
     deadline = clock.seconds() + election_seconds
     while True:

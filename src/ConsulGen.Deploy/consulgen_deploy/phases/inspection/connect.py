@@ -93,6 +93,7 @@ def lock_contacts(run: Run, contacts: Sequence[Host]) -> None:
     reachable = [host for host in contacts if host.key not in run.observed.unreachable]
 
     # Each run locks the same agent first. Otherwise, two concurrent runs could each get some locks, and both fail.
+    # The lock has no holder in a run that changes nothing.
     rounds = [reachable[:1], reachable[1:]] if run.lock.holder else [reachable]
     for hosts in rounds:
         outcomes = run.connections.for_each(hosts, lambda host: lock_and_inspect(run.connections, host))
@@ -223,6 +224,7 @@ def lock_old_servers(run: Run) -> None:
 
     They can have a newer state than the servers that stay, and they count for the quorum until they are removed.
     """
+    # A record has no machine if ConsulGen didn't install the server.
     records = [
         record
         for record in run.facts.old_hosts

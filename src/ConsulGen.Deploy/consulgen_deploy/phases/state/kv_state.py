@@ -32,6 +32,7 @@ def load_kv_state(run: Run, datacenter: str, leader: str = "") -> None:
     cluster = run.contract.cluster_of(datacenter)
     store = create_kv_store(run, datacenter)
     is_on_disks = any(run.contract.servers_in(name) for name in cluster.datacenters)
+    # The lock has no holder in a run that changes nothing.
     if not is_on_disks and datacenter not in run.stores and run.lock.holder:
         try:
             store.lock(leader)
@@ -81,6 +82,7 @@ def merge_kv_state(run: Run, cluster: Cluster, store: KvStore, is_on_disks: bool
 
 
 def has_any_state(state: StateView, cluster: Cluster) -> bool:
+    """Whether a run has ever saved a state for one of the cluster's datacenters. Until then, a serial number is 0."""
     return any(state[name].serial for name in cluster.datacenters)
 
 
@@ -102,6 +104,7 @@ def verify_cluster_identity(run: Run, datacenter: str) -> None:
 
 
 def create_kv_store(run: Run, datacenter: str) -> KvStore:
+    """Returns the store in this datacenter's KV store, with the keys that sign the state. It sends no request."""
     secrets = run.secrets[datacenter]
     key = secrets.get(STATE_KEY) if secrets.has(STATE_KEY) else ""
     store = KvStore(run.connections.apis[datacenter], run.contract.name, key, run.lock, run.options)
@@ -109,6 +112,7 @@ def create_kv_store(run: Run, datacenter: str) -> KvStore:
     # A cluster's first signing key finds a state without a signature. `import --hosts` creates the secrets in advance,
     # so that also holds until their first run has taken over the servers.
     servers = [run.observed.inspections[host.key] for host in run.facts.list_reachable_servers(datacenter)]
+    # A server's inspection names no cluster if ConsulGen didn't install it.
     is_takeover = bool(servers) and all(server.has_data and not server.cluster for server in servers)
     store.accepts_unsigned = secrets.is_first or (run.contract.is_imported and is_takeover)
     return store
