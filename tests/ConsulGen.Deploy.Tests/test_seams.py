@@ -261,11 +261,11 @@ class Mutations(unittest.TestCase):
         self.notices("policy.approvals.list_deployed_sources", lambda facts: [], "that the planner blocks")
 
     def test_without_the_check_of_the_serial_number(self) -> None:
-        self.notices("hosts.relay.list_conflicts", lambda *_: [], "has overwritten a state", first_seed=48)
+        self.notices("hosts.relay.list_conflicts", lambda *_: [], "has overwritten a state", first_seed=98)
 
     def test_without_the_rule_for_unknown(self) -> None:
         broken_promise = "wasn't changed, and doesn't work now"
-        self.notices("policy.refusals.find_tokens_in_use", lambda facts: [], broken_promise, first_seed=77)
+        self.notices("policy.refusals.find_tokens_in_use", lambda facts: [], broken_promise, first_seed=85)
 
     def test_without_the_records_of_values(self) -> None:
         self.notices("objects.records.is_unchanged", lambda *_: True, "value of others", first_seed=6)

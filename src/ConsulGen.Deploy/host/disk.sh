@@ -47,6 +47,7 @@ try_to_write() {
     elif [[ $output != *$'written\n' ]]; then
         output=${output%$'\n'}
         write_error=${output##*: } # The message ends with the cause, such as "Read-only file system".
+        write_error=${write_error:-"$1 has failed"}
     fi
     [[ ! $write_error ]]
 }

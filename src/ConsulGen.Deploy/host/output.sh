@@ -109,7 +109,8 @@ hide_edited_values() {
     local structure="^-[][:space:]{},[]*\$|^-[[:space:]]*[a-z_]+ [{]\$|$setting(true|false|[[{]),?\$"
     IFS= read -r line && echo "$line" # The first line starts with "-" too, but only names the file.
     while IFS= read -r line; do
-        if [[ $line != -* || $line =~ $harmless || $line =~ $structure ]]; then
+        # The path of a URL can be a secret, as that of a webhook is.
+        if [[ $line != -* || ($line =~ $harmless && $line != *://?*/*) || $line =~ $structure ]]; then
             printf '%s\n' "$line"
         elif [[ $line =~ ($setting)[^=] ]]; then
             printf '%s\n' "${BASH_REMATCH[1]}(hidden)"

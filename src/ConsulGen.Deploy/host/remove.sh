@@ -37,7 +37,8 @@ remove_host() {
     sync_paths "$state_dir" "$old_data_dir" /etc/systemd/system/*.wants
 }
 
-# Moves Consul's data to DATA_DIR.removed-XXXXXX, so that no agent starts with it, and deletes the secrets in it.
+# Moves Consul's data to DATA_DIR.removed-XXXXXX, so that no agent starts with it, and deletes the agent's own secrets.
+# A server's Raft data stays, with the tokens and CA keys in it, because it can be the last copy.
 move_data_aside() {
     local aside
     [[ $old_data_dir ]] || return 0

@@ -6,14 +6,17 @@
 #   proxy     An Envoy proxy restarts, which counts as affecting all services.
 #   reload    The agent loads other health checks. That affects the services in changed_checks.
 #
+# A datacenter has two restart locks: one for all servers, and one for all clients. A lock is a lease: it expires unless
+# its holder renews it. export_conf has the cluster's facts from `consulgen export`, such as the number of voters.
+#
 # cluster.sh reads the servers and the catalog, and restart_lock.sh has the locks. A function that returns false has put
 # the reason into `obstacle`.
 #
 # Globals read: conf (install.conf), installed (the record of the last run), option (the command line),
 #   process (PID:START_TIME of the running service), changed_checks, export_conf, has_service_manager, healthy_before,
-#   healthy_instances, holds_restart_lock, lock_index, other_instances, raft_servers, role, running_version, undo_notes,
-#   version
-# Globals set: obstacle (why the host must wait), other_lease_start, other_lock_holder, service, service_manager
+#   healthy_instances, holds_restart_lock, lock_index, other_instances, raft_servers, role, running_version, reply,
+#   undo_notes (what an unfinished change has noted for its rollback), version
+# Globals set: obstacle (why the host must wait), other_lease_start, other_lock_holder
 
 readonly QUEUE_SECONDS=360 # how long to wait for other hosts. That is enough to see the lease of a dead host end.
 
@@ -48,7 +51,8 @@ acquire_lock_and_await_other_role() {
     other_lease_start=''
     other_lock_holder=''
     while acquire_lock $deadline; do
-        # In the middle of a change, the other role has already seen this host's lock, and doesn't count on this host.
+        # This host has passed the check before. A host of the other role that came later has read this host's lock,
+        # so it doesn't count on this host's services.
         if [[ $is_interrupting ]]; then return 0; fi
         retry $ELECTION_SECONDS read_other_lock || return 1
         if [[ ! $other_lock_holder ]] || can_spare_services "$act"; then return 0; fi
@@ -67,6 +71,7 @@ can_spare_host() {
     confirm_lock || return 1
     can_spare_services "$act" || return 1
     if [[ $role == server && $act == restart ]]; then
+        # The latest write of the lock serves as the test write.
         has_quorum_without_agent "$lock_index" || return 1
     fi
     renew_lock
@@ -110,7 +115,7 @@ can_spare_services() {
 
 # Succeeds if the other voters form a quorum. Autopilot calls a dead server healthy for some seconds, so a voter counts
 # only if it has replicated the recent write with the given Raft index.
-# Autopilot later drops a dead server, so the export says how many voters there should be.
+# Autopilot later drops a dead server, so export_conf says how many voters there should be.
 has_quorum_without_agent() {
     local fresh_index=$1 expected_voters=${export_conf[voters]}
     local status is_healthy index name voters=0 others=0 is_healthy_voter=''
@@ -125,7 +130,7 @@ has_quorum_without_agent() {
             others=$((others + 1))
         fi
     done <<<"$raft_servers"
-    # A server that contributes nothing may stop whenever the others can write without it.
+    # If this server is a healthy voter, compute the quorum from the expected number of voters, which is stricter.
     if [[ $is_healthy_voter ]] && ((voters < expected_voters)); then voters=$expected_voters; fi
     obstacle="the quorum is $((voters / 2 + 1)) of $voters servers, and only $others would be left"
     ((others > voters / 2))

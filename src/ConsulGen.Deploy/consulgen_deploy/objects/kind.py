@@ -1,6 +1,10 @@
 """The interface for one kind of object in Consul, such as prepared queries. table.py lists the implementations.
 
 A kind only reads and writes its objects. records.py decides what to do with each object, for all kinds in the same way.
+
+The deployment state knows an object by its key: its prune name (KIND:NAME), plus a qualifier if several objects can
+share that name. `objects` has what runs have written, `intents` what a run was about to write, and `former_objects`
+the earlier records.
 """
 
 import abc
@@ -96,7 +100,7 @@ class ObjectKind(abc.ABC):
     names: tuple[str, ...]  # the KIND in `--prune KIND:NAME`. One class has several if it reads them together.
     plural: str  # for the titles of steps
     stage = Stage.AFTER_SERVERS
-    # If false, a run doesn't wait for Consul to accept a rejected change. It only tries again after its deletions.
+    # If true, a run retries a write that Consul rejects. If false, it retries it only after the run's deletions.
     retries_rejections = True
 
     @abc.abstractmethod
@@ -111,7 +115,10 @@ class ObjectKind(abc.ABC):
         """
 
     def fingerprint_intent(self, fields: Json) -> str:
-        """Returns a fingerprint that is the same for a value of the bundle, and for what Consul makes of it."""
+        """Returns a fingerprint that Consul's defaults and normalization don't change.
+
+        A kind overrides this if Consul returns other fields than the run has written.
+        """
         return fingerprint_fields(fields)
 
     def expects_changes(self, scope: ScopeView) -> bool:

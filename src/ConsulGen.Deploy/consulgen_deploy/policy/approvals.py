@@ -29,7 +29,8 @@ def compute_approval(deployed: str, wanted: str) -> str:
 
 def is_unused(facts: Facts, datacenter: str) -> bool:
     """Whether the datacenter starts empty, and no deployment has ever been completed there."""
-    return is_new_datacenter(facts, datacenter) and not facts.state[datacenter].origin
+    has_completed_deployment = bool(facts.state[datacenter].origin)
+    return is_new_datacenter(facts, datacenter) and not has_completed_deployment
 
 
 def is_takeover(facts: Facts, datacenter: str) -> bool:
@@ -45,7 +46,7 @@ def is_takeover(facts: Facts, datacenter: str) -> bool:
 
 
 def list_sources_by_datacenter(facts: Facts) -> dict[str, list[str]]:
-    """Returns the sources that each datacenter may run: those of its hosts, oldest first, then those of its pools."""
+    """Returns the sources that might be running in each datacenter: its hosts', oldest first, and then its pools'."""
     sources = {}
     for name in facts.selection.datacenters:
         if not is_unused(facts, name) and not is_takeover(facts, name):
@@ -65,7 +66,7 @@ def list_deployed_sources(facts: Facts) -> list[str]:
 def list_acceptances(facts: Facts) -> list[AcceptedRisk]:
     """Returns the inventory's accepted risks that still count.
 
-    One without `until` ends once the inventory is deployed.
+    One without `until` ends once the inventory is deployed. This function doesn't compare `until` with today's date.
     """
     is_deployed = list_deployed_sources(facts) == [facts.bundle.read_source()]
     return [risk for risk in facts.contract.accepted_risks if risk.until or not is_deployed]
@@ -108,7 +109,7 @@ def is_inventory_unknown(facts: Facts, datacenter: str) -> bool:
     has_servers = any(
         facts.observed.inspections[host.key].has_data for host in facts.list_reachable_servers(datacenter)
     )
-    # An existing policy that needs no adoption has ConsulGen's label. So a run has written it, and its state is lost.
+    # A policy or role that exists and isn't foreign was written by an earlier run.
     status = facts.observed.datacenters.get(datacenter)
     changes = status.list_changes("policy", "role") if status else []
     has_objects = any(change.verb is not Verb.CREATE and not change.is_foreign for change in changes)
@@ -118,11 +119,12 @@ def is_inventory_unknown(facts: Facts, datacenter: str) -> bool:
 def find_unknown_inventory(facts: Facts, datacenter: str) -> Iterator[str]:
     """Yields a refusal if the inventory that the datacenter runs is unknown.
 
-    A restore into new machines can't have a record, so it uses the inventory that it is given.
+    A new datacenter runs no inventory, so it passes. That includes new machines that a snapshot is restored into.
     """
     if UNKNOWN_INVENTORY in facts.options.accept or is_new_datacenter(facts, datacenter):
         return
     advice = f"Review it with --check --diff. To deploy it, add {facts.options.format_accept(UNKNOWN_INVENTORY)}."
+    # A run that asks its operator for confirmation shows the takeover in its preview instead.
     if is_takeover(facts, datacenter) and not facts.options.asks:
         yield f"This run takes over the agents of {datacenter}, so there is no earlier inventory to plan from. {advice}"
     elif is_inventory_unknown(facts, datacenter):

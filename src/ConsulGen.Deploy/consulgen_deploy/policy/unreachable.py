@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from ..model.contract import name_hosts
+from ..model.contract import Host, name_hosts
 from ..model.errors import list_names
 from ..model.options import OLD_MACHINES, OUTAGE
 from ..model.state import abbreviate_accessor
@@ -13,6 +13,11 @@ from .host_actions import list_changed_checks
 from .install_options import list_server_addresses
 from .leftovers import may_delete
 from .pool_refusals import list_machines_of_removed_pools
+
+
+def is_unreachable(facts: Facts, host: Host) -> bool:
+    """Whether the host has sent this run no report. That includes the hosts that the run hasn't asked."""
+    return host.key not in facts.observed.reports
 
 
 def find_tokens_in_use(facts: Facts) -> Iterator[str]:
@@ -25,10 +30,9 @@ def find_tokens_in_use(facts: Facts) -> Iterator[str]:
         return
     names = {abbreviate_accessor(change.accessor): change.name for change in deleted}
     omitted = [host for host in facts.contract.hosts.values() if host.datacenter in facts.selection.omitted_datacenters]
-    unmanaged = [host for host in facts.contract.unmanaged if not host.managed]  # external.py protects external hosts.
-    candidates = [
-        host for host in (*facts.selection.hosts, *omitted, *unmanaged) if host.key not in facts.observed.reports
-    ]
+    # `contract.unmanaged` also lists the external hosts, whose `managed` is true. external.py protects those.
+    unmanaged = [host for host in facts.contract.unmanaged if not host.managed]
+    candidates = [host for host in (*facts.selection.hosts, *omitted, *unmanaged) if is_unreachable(facts, host)]
     records = [record for record in map(facts.state.find_record, candidates) if record and names.keys() & record.tokens]
     if records:
         tokens = sorted({names[token] for record in records for token in record.tokens if token in names})
@@ -53,10 +57,10 @@ def find_stranded_hosts(facts: Facts) -> Iterator[str]:
     """
     if facts.selection.is_limited or OLD_MACHINES in facts.options.accept:
         return
-    # Only a server that has had data has a node ID in its record.
+    # A server without a node ID has never started, so no host depends on it.
     leaving = {record.address for record in facts.old_hosts if record.is_server and record.node_id}
     names = []
-    for host in (host for host in facts.selection.hosts if host.is_agent and host.key not in facts.observed.reports):
+    for host in (host for host in facts.selection.hosts if host.is_agent and is_unreachable(facts, host)):
         record = facts.state.find_record(host)
         # `servers` are the addresses that the host's firewall admits, and `fenced` are those that it blocks.
         if record is None or not (record.servers or record.fenced):
@@ -81,12 +85,14 @@ def find_unseen_attempts(facts: Facts) -> Iterator[str]:
     for host in facts.selection.hosts:
         attempt = facts.state.find_attempt(host)
         record = facts.state.find_record(host)
-        # Only an unreachable host counts, if it has an open attempt, and has passed an earlier gate (it has a hash).
-        if host.key in facts.observed.reports or not attempt or attempt.is_rolled_back or not (record and record.hash):
+        has_passed_earlier_gate = bool(record and record.hash)
+        if not is_unreachable(facts, host) or not has_passed_earlier_gate or not attempt or attempt.is_rolled_back:
             continue
         others = [other for other in facts.compared_hosts if other.datacenter == host.datacenter]
         changing = {name for other in others for name in list_changed_checks(facts.observed, facts.state, other)}
-        if attempt.select_healthy(list_changed_checks(facts.observed, facts.state, host)) & changing:
+        # These services were healthy on the host before the attempt changed their checks.
+        possibly_broken = attempt.select_healthy(list_changed_checks(facts.observed, facts.state, host))
+        if possibly_broken & changing:
             yield (
                 f"An earlier run has changed the health checks of {host.name}, and hasn't seen them pass. Make that "
                 f"host reachable. To change others anyway, add {facts.options.format_accept(OUTAGE)}."

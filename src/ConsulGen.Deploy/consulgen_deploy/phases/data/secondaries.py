@@ -27,12 +27,13 @@ from ..step import Step
 
 
 def observe_secondaries(run: Run) -> None:
-    """Observes each federation, and finds out which secondaries need a snapshot, and what they would lose."""
+    """Observes and reports each federation, and records which secondaries need a snapshot and what they would lose."""
     for cluster in run.contract.clusters:
         observe_settled_federation(run, cluster)
         if cluster.secondaries and run.observed.is_available(cluster.primary_datacenter):
-            # Read the keyring again. Only now does the run know whether it can ask the members of all datacenters.
+            # A keyring request goes to all datacenters. Read it again, now that the run knows which of them answer.
             observe_keyring(run, cluster.primary_datacenter)
+        carry_over_confirmations(run, cluster)
         record_unsaved_secondaries(run, cluster)
         for name in cluster.secondaries:
             if name in run.observed.federation and run.observed.is_available(name):
@@ -44,23 +45,28 @@ def observe_secondaries(run: Run) -> None:
                 run.operator.show(f"{text}.")
 
 
-def record_unsaved_secondaries(run: Run, cluster: Cluster) -> None:
+def carry_over_confirmations(run: Run, cluster: Cluster) -> None:
+    """Counts the losses that the operator of an interrupted run has confirmed as confirmed for this run too."""
     state = run.state[cluster.primary_datacenter]
     # An earlier run has recorded these secondaries, so its operator has confirmed their losses. That doesn't hold in a
     # promotion, because a secondary can have replicated more from the old primary since then.
     if not find_old_primary(run.facts, cluster.primary_datacenter):
         run.confirmed = replace(run.confirmed, secondaries={*run.confirmed.secondaries, *state.unsaved_secondaries})
-    state.unsaved_secondaries = list_unsaved_secondaries(run.facts, cluster)
+
+
+def record_unsaved_secondaries(run: Run, cluster: Cluster) -> None:
+    run.state[cluster.primary_datacenter].unsaved_secondaries = list_unsaved_secondaries(run.facts, cluster)
 
 
 def observe_secondary(run: Run, name: str, primary: str) -> None:
     """Adds to the secondary's status which objects it would lose, and which tokens it lacks."""
     status = run.observed.federation[name]
     if name in run.state[primary].unsaved_secondaries:
-        losses = run.connections.retry(
+        endangered = run.connections.retry(
             f"{name} to answer", lambda: read_endangered_objects(run.connections, name, primary)
         )
-        status = replace(status, foreign_objects=losses)
+        status = replace(status, foreign_objects=endangered)
+    # A run without the primary can't create tokens, so the secondary must have them already.
     if primary in run.selection.omitted_datacenters and accepts_token(run.observed, name):
         status = replace(status, missing_tokens=read_missing_tokens(run.connections, name))
     run.observe(replace(run.observed, federation={**run.observed.federation, name: status}))
@@ -88,7 +94,8 @@ def describe_restarts(facts: Facts, secondary: str) -> str:
 def save_secondary(run: Run, name: str) -> None:
     """Saves a snapshot of the secondary, and marks its servers for a restart. From then on, it may copy its primary."""
     api = run.connections.apis[name]
-    if not run.observed.is_available(name):  # The secondary has missed a rotation of the management token.
+    # The secondary has a leader. If the run still can't read it, it has missed a rotation of the management token.
+    if not run.observed.is_available(name):
         api.login = Login(read_accepted_older_token(run.connections, name, api))
     save_snapshot(run, name, f"{name}-before-replication-{run.run_id}")
     api.login = run.logins[name]
@@ -105,7 +112,7 @@ def save_secondary(run: Run, name: str) -> None:
 
 
 def read_endangered_objects(connections: Connections, secondary: str, primary: str) -> list[str]:
-    """Returns the unmanaged objects that the secondary would lose, or get with other content, as KIND:NAME.
+    """Returns the foreign objects that the secondary would lose, or get with other content, as KIND:NAME.
 
     Raises ApiError.
     """
