@@ -472,6 +472,17 @@ class Restores(Case):
         self.succeeds(self.story.deploy(generation=4))
         self.succeeds(self.story.restore(generation=4, snapshot=backup), "deleted token management")
 
+    def test_an_error_does_not_pass_for_the_absence_of_a_retired_token(self) -> None:
+        self.succeeds(self.story.deploy(generation=4))
+        answer = StoreCall.answer
+
+        def hide_absence(call: StoreCall) -> Answer:
+            status, body = answer(call)
+            return (500, "rpc error") if body == "ACL not found" else (status, body)
+
+        with mock.patch.object(StoreCall, "answer", hide_absence):
+            self.fails(self.story.deploy(generation=4), "can't tell whether a token exists")
+
     def test_a_removed_host_loses_its_token_again(self) -> None:
         self.succeeds(self.story.deploy(commits.ONE_MORE_CLIENT))
         backup = self.story.run_backup()

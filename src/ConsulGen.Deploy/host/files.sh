@@ -74,7 +74,10 @@ read_secrets() {
             read_text "$host_dir/secrets/$name" value
         fi
         value=${value%$'\n'}
-        if [[ ! $value || $value == *[[:cntrl:]]* ]]; then missing+=" $name"; fi
+        if [[ ! $value ]]; then missing+=" $name"; fi
+        if [[ $value == *[[:cntrl:]]* ]]; then
+            fail "the secret $name has a control character. Save it as one line, without a Windows line ending."
+        fi
         # Escape backslashes and quotes for JSON.
         value=${value//\\/\\\\}
         if [[ $value ]]; then secrets[$name]=${value//\"/\\\"}; fi

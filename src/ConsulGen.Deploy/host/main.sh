@@ -26,15 +26,15 @@ main() {
     detect_service_manager
     check_requirements
     begin_run
+    refuse_secrets_of_other_host
+    refuse_wrong_machine
     if restarts_only_when_safe; then cluster_token=$(read_newest_agent_token); fi
     # An undo archive means that an earlier run didn't finish. check, proxies and --dry-run leave it in place.
     if [[ -e $undo_archive && ! $write_error && $subcommand != @(check|proxies) && ! ${option[dry-run]-} ]]; then
         roll_back_interrupted_run
     fi
-    refuse_secrets_of_other_host
     read_record
     refuse_other_cluster
-    refuse_wrong_machine
     select_agent_api installed
     if [[ $write_error ]]; then
         run_without_disk

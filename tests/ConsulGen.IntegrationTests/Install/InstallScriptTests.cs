@@ -259,6 +259,28 @@ public sealed class InstallScriptTests : IDisposable
     }
 
     [ConditionalFact(Needs.LinuxHost)]
+    public void files_of_another_host_leave_an_interrupted_run_alone()
+    {
+        Assert.Equal(0, _host.Install().ExitCode);
+        _host.Write("/var/lib/consulgen/consul.undo", "");
+        _host.AddSecret("secrets.conf", "host=inventory/dc1/server1\n");
+
+        Assert.Equal(1, _host.Install().ExitCode);
+        Assert.True(File.Exists(_host.Root + "/var/lib/consulgen/consul.undo"));
+    }
+
+    [ConditionalFact(Needs.LinuxHost)]
+    public void a_secret_with_a_windows_line_ending_is_not_called_missing()
+    {
+        _host.AddSecret("secrets/gossip_key", "key\r\n");
+
+        var ran = _host.Install();
+
+        Assert.Equal(1, ran.ExitCode);
+        Assert.Contains("the secret gossip_key has a control character", ran.Error, StringComparison.Ordinal);
+    }
+
+    [ConditionalFact(Needs.LinuxHost)]
     public void check_shows_nothing_of_a_file_that_it_did_not_write()
     {
         _host.Write(Config, "encrypt = \"old-key\"\n");

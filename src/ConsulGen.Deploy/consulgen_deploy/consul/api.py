@@ -5,7 +5,7 @@ Each method sends all of its requests in one round trip, because a round trip ov
 
 from __future__ import annotations
 
-from collections.abc import Callable, Sequence
+from collections.abc import Callable, Iterable, Sequence
 from dataclasses import dataclass, replace
 from typing import Any, NamedTuple, Protocol
 from urllib.parse import quote
@@ -174,6 +174,15 @@ class Api:
         """Returns the bodies like `require`, but retries rejected requests without a token. A 404 gives None."""
         name = self.transport.name
         return self._take_bodies(name, requests, self.send_with_any_token(*requests), is_answer)
+
+    def read_tokens(self, secrets: Iterable[str]) -> list[Json | None]:
+        """Returns the token of each secret, or None if Consul says that it has none. Raises ApiError otherwise."""
+        name = self.transport.name
+        responses = self.send(*(call("GET", "acl/token/self", token=secret) for secret in secrets))
+        for response in responses:
+            if response.status not in (200, 401, 403, 404):  # 401 means that ACLs are off.
+                raise ApiError(f"{name}: can't tell whether a token exists: {response}")
+        return [response.body if response.ok else None for response in responses]
 
     def read_missing_rights(self, resource: str, names: Sequence[str]) -> dict[str, str]:
         """Returns the missing ACL rule for each name that the token may not read. Raises ApiError.

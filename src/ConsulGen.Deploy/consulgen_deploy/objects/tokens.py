@@ -121,12 +121,8 @@ def leave_out_imported_tokens(scope: Scope, wanted: Json, accessors: set[str], l
         name: scope.secrets.resolve(wanted["tokens"][name]) for name in derived if derived[name] not in accessors
     }
     candidates = [name for name, value in missing.items() if has_unmanaged_tokens or value == scope.api.login.token]
-    responses = scope.api.send(*(call("GET", "acl/token/self", token=missing[name]) for name in candidates))
-    imported = {
-        name
-        for name, response in zip(candidates, responses)
-        if response.ok and response.body["AccessorID"] != derived[name]
-    }
+    stored = scope.api.read_tokens(missing[name] for name in candidates)
+    imported = {name for name, token in zip(candidates, stored) if token and token["AccessorID"] != derived[name]}
     tokens = {name: token for name, token in wanted["tokens"].items() if name not in imported}
     grants = [*tokens.values(), *wanted.get("roles", {}).values(), wanted.get(ANONYMOUS_NAME) or {}]
     unused = {policy for name in imported for policy in wanted["tokens"][name].get("policies", [])}
@@ -136,20 +132,19 @@ def leave_out_imported_tokens(scope: Scope, wanted: Json, accessors: set[str], l
 
 
 def read_accessors(api: Api, secrets: Sequence[str]) -> set[str]:
-    """Returns the accessor IDs of those of the tokens that exist."""
-    responses = api.send(*(call("GET", "acl/token/self", token=secret) for secret in secrets if secret))
-    return {response.body["AccessorID"] for response in responses if response.ok}
+    """Returns the accessor IDs of those of the tokens that exist. Raises ApiError."""
+    return {token["AccessorID"] for token in api.read_tokens(filter(None, secrets)) if token}
 
 
 def read_lost_rights(api: Api, name: str, previous: str, new: Json) -> tuple[Loss, ...]:
-    """Returns a loss if a rotation replaces an imported token with one that has fewer rights.
+    """Returns a loss if a rotation replaces an imported token with one that has fewer rights. Raises ApiError.
 
     `previous` is the secret of the imported token, and `new` is the body of the token that replaces it.
     """
-    [old] = api.send(call("GET", "acl/token/self", token=previous))
-    if not old.ok or list_links(old.body).keys() <= list_links(new).keys():
+    [old] = api.read_tokens([previous])
+    if old is None or list_links(old).keys() <= list_links(new).keys():
         return ()
-    links = [link["Name"] for key in ("Policies", "Roles") for link in old.body.get(key) or []]
+    links = [link["Name"] for key in ("Policies", "Roles") for link in old.get(key) or []]
     rights = list_names(links) or "its identities"
     return (Loss(TOKENS_REPLACED, f"The token {name} replaces a token that gets its permissions from {rights}"),)
 

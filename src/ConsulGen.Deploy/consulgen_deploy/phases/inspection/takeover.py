@@ -76,12 +76,10 @@ def read_missing_token_rights(connections: Connections, datacenter: str) -> dict
         if token.get("owner", cluster.primary_datacenter).partition("/")[0] == datacenter
         and facts.secrets[datacenter].resolve_accessor(token) not in managed
     }
-    responses = api.send(*(call("GET", "acl/token/self", token=secret) for secret in secrets.values()))
+    tokens = api.read_tokens(secrets.values())
     required: dict[str, dict[str, Json]] = {}  # the rights that the bundle needs, by the token's secret
-    for (name, secret), response in zip(secrets.items(), responses):
-        if response.status not in (200, 401, 403, 404):
-            raise ApiError(f"Can't read the token {name}: {response}")
-        if response.ok and response.body["AccessorID"] != derive_accessor(secret):
+    for (name, secret), token in zip(secrets.items(), tokens):
+        if token and token["AccessorID"] != derive_accessor(secret):
             required.setdefault(secret, {}).update(list_required_rights(acl, acl["tokens"][name]))
     missing = read_missing_rights(api, required)
     return {name: missing[secret] for name, secret in secrets.items() if missing.get(secret)}
