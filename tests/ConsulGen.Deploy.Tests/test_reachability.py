@@ -2,6 +2,8 @@
 
 import socket
 import unittest
+from contextlib import AbstractContextManager
+from unittest import mock
 
 from consulgen_deploy.hosts import relay
 
@@ -10,6 +12,26 @@ from test_stories import Case
 
 
 class Reachability(Case):
+    def changing_web1(self, **fields: bool) -> AbstractContextManager[object]:
+        """The bundle's contract has these values for web1."""
+        return mock.patch.dict(vars(self.story.load(commits.BASE).contract.hosts["dc1/web1"]), fields)
+
+    def test_an_agent_in_a_network_segment_is_not_tried(self) -> None:
+        self.story.find_machine("web1").drops_new_connections = True
+        with self.changing_web1(listed=False):
+            self.succeeds(self.story.deploy())
+
+    def test_an_optional_host_that_is_switched_off_during_the_run_has_no_closed_port(self) -> None:
+        def switch_off(address: str) -> bool:
+            self.story.fail("off", "web1")
+            return True
+
+        machine = self.story.find_machine("web1")
+        with self.changing_web1(optional=True), mock.patch.object(machine, "can_connect", switch_off):
+            with mock.patch.object(self.story, "_check_success"):  # The simulator expects each host to run.
+                outcomes = self.story.deploy()
+        self.succeeds(outcomes)
+        self.assertIn("web1", " ".join(outcomes.result.pending))
     def test_a_closed_gossip_port_fails_each_run_until_it_is_open(self) -> None:
         machine = self.story.find_machine("web1")
         machine.drops_new_connections = True

@@ -105,7 +105,7 @@ delete_saved_tokens() {
 # Removes the files and units that the host no longer needs, and writes the changed files.
 change_files() {
     local path dropped_units
-    dropped_units=$(subtract_lines "${installed[extra_unit]-}" "${conf[extra_unit]-}")
+    dropped_units=$(subtract_units "${installed[extra_unit]-}" "${conf[extra_unit]-}")
     release_units dedicated "$dropped_units"
     for path in "${removed_files[@]}"; do
         remove_file_and_restore_original "$path"

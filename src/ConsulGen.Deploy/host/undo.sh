@@ -62,7 +62,7 @@ print_undo_notes() {
     if [[ $has_service_manager && ! $process && $old_service_manager == systemd ]]; then
         if systemctl is-enabled "$old_service" &>/dev/null; then echo is_enabled=1; fi
     fi
-    print_setting new_unit "$(subtract_lines "${conf[extra_unit]-}" "${installed[extra_unit]-}")"
+    print_setting new_unit "$(subtract_units "${conf[extra_unit]-}" "${installed[extra_unit]-}")"
     while read -r name _; do
         if [[ $name && ${stale_units[$name]-} ]]; then echo "old_unit=$name"; fi
     done <<<"${installed[extra_unit]-}"

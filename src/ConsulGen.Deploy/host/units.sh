@@ -150,6 +150,16 @@ subtract_lines() {
     grep -vFx -e "$lines_to_omit" <<<"$lines" || true
 }
 
+# Prints the "NAME KIND" lines of the first list that the second lacks. They are from the record and install.conf.
+# The unit of another kind of firewall counts as another unit, because only the old one can remove the old rules.
+subtract_units() {
+    local units=$1 units_to_omit=$2
+    if [[ ${installed[firewall]-} != "${conf[firewall]-}" ]]; then
+        units_to_omit=${units_to_omit/"$unit-firewall.service dedicated"/}
+    fi
+    subtract_lines "$units" "$units_to_omit"
+}
+
 # Stops the dedicated units, or restarts the shared units, of a list of "NAME KIND" lines.
 # Call it for dedicated units before their files are removed, and for shared units afterwards.
 release_units() {

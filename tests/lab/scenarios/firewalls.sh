@@ -1,5 +1,5 @@
 # shellcheck shell=bash source=common.sh
-# Each kind of firewall is reloaded, restarted, flushed and stopped. It starts with firewalls.yml.
+# Each kind of firewall is reloaded, restarted, flushed, replaced and stopped. It starts with firewalls.yml.
 . "${BASH_SOURCE[0]%/*}/common.sh"
 
 is_open() { timeout 2 bash -c ": <>/dev/tcp/$1/8500" 2>/dev/null; } # HOST
@@ -32,6 +32,12 @@ fails 'ufw-init flush-all' deploy
 on server2 '/lib/ufw/ufw-init flush-all && ufw --force enable' >/dev/null
 succeeds deploy
 is_closed server1 server2 server3
+
+change 'from ufw to nftables' 's/firewall: ufw }/firewall: nftables }/'
+on server2 'nft list table inet consul' >/dev/null
+change 'and back' 's/firewall: nftables }/firewall: ufw }/'
+on server2 '! nft list tables | grep consul'
+is_closed server2
 
 title 'a stop on purpose'
 on server1 'systemctl stop consul-firewall && systemctl reload nftables'
