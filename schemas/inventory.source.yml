@@ -44,7 +44,7 @@ properties:
   imported:
     description: >-
       True if the cluster ran before ConsulGen. `secrets` then only takes over its secrets, ACL objects don't turn the
-      preset `acl` on, and the bundle's README doesn't start a new cluster.
+      security block `acl` on, and the bundle's README doesn't start a new cluster.
     type: [boolean, "null"]
     default: false
   name:

@@ -98,7 +98,7 @@ internal sealed class UncheckedChanges(Compilation? old, Compilation next, Topol
             ["services", "check", ..] => "Only the application knows whether this check passes.",
             ["services", "tags"] => "A proxy takes its routes from these tags, and ConsulGen doesn't read them.",
             ["templates", ..] => "ConsulGen can't tell what your own template does.",
-            _ => "No rule judges all that this change can do.",
+            _ => "The plan can't judge all that this change can do.",
         };
 
     private IEnumerable<UncheckedChange> ForUnknownAnswers()

@@ -122,6 +122,7 @@ public sealed class InstallExportTests : SecretsFixture
         Assert.Equal((0, ""), (ran.ExitCode, ran.Error));
         var mode = File.GetUnixFileMode(Scratch["packed/server1.tgz"]);
         Assert.Equal(UnixFileMode.UserRead | UnixFileMode.UserWrite, mode);
+        Assert.Equal("*\n", File.ReadAllText(Scratch["packed/.gitignore"]));
     }
 
     /// <summary>With <c>--restart-when-safe</c>, a reload takes the lock if one of these lines is new.</summary>
