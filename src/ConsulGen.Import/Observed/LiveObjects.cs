@@ -371,6 +371,8 @@ public sealed partial class LiveObjects(ApiReader read, string? directory)
     private bool HasSecret(Value value) =>
         value switch
         {
+            // The `PrivateKey` of this kind of entry is the path of a file.
+            MapValue map when map.Text("Kind") == "file-system-certificate" => map.Entries.Any(e => HasSecret(e.Value)),
             MapValue map => map.Entries.Any(e =>
                 (SecretNames.IsName(e.Key) && e.Value is ScalarValue { Kind: ScalarKind.String }) || HasSecret(e.Value)
             ),

@@ -66,6 +66,19 @@ public sealed class ImportObjectsTests
         Assert.Equal(names.Length, inventory.Files.Keys.Distinct(StringComparer.OrdinalIgnoreCase).Count());
     }
 
+    [Theory]
+    [InlineData("file-system-certificate", "/etc/site/key", 1)]
+    [InlineData("file-system-certificate", "-----BEGIN EC PRIVATE KEY-----", 0)]
+    [InlineData("inline-certificate", "planted", 0)]
+    public void a_certificate_is_imported_only_if_its_key_is_a_path(string kind, string key, int objects)
+    {
+        var json = $$"""[{"Kind": "{{kind}}", "Name": "site", "Certificate": "/etc/cert", "PrivateKey": "{{key}}"}]""";
+
+        var inventory = Import(($"config/{kind}?dc=dc1", json));
+
+        Assert.Equal(objects, inventory.Objects);
+    }
+
     [Fact]
     public void a_description_loses_the_mark_of_consulgen()
     {
