@@ -32,6 +32,7 @@ class Reachability(Case):
                 outcomes = self.story.deploy()
         self.succeeds(outcomes)
         self.assertIn("web1", " ".join(outcomes.result.pending))
+
     def test_a_closed_gossip_port_fails_each_run_until_it_is_open(self) -> None:
         machine = self.story.find_machine("web1")
         machine.drops_new_connections = True

@@ -15,7 +15,7 @@ from unittest import mock
 from consulgen_deploy.commands import backups, pool_restore
 from consulgen_deploy.commands.history import merge_histories
 from consulgen_deploy.consul import members, settings
-from consulgen_deploy.consul.api import Response, call
+from consulgen_deploy.consul.api import Api, Login, Response, call
 from consulgen_deploy.consul.origin import Origin, call_origin
 from consulgen_deploy.hosts import machines, relay_data
 from consulgen_deploy.model import errors, secrets
@@ -104,7 +104,8 @@ class Tokens(Case):
         def answer(request):
             return Response(200 if request.token == "theirs" else 403, {"AccessorID": "random"})
 
-        api, found = mock.Mock(send=lambda *calls: map(answer, calls)), mock.Mock(resolve=lambda token: token["value"])
+        api = Api([mock.Mock(send=lambda calls: list(map(answer, calls)))], Login(""))
+        found = mock.Mock(resolve=lambda token: token["value"])
         found.resolve_accessor = lambda token: derive_accessor(token["value"])
         tokens = {"a": {"value": "theirs", "policies": ["dns", "web"]}, "b": {"value": "new", "policies": ["web"]}}
         wanted = {"tokens": tokens, "policies": {"dns": {}, "web": {}, "billing": {}}}
@@ -114,7 +115,7 @@ class Tokens(Case):
 
     def test_replacing_a_token_of_others_needs_a_confirmation_only_if_it_loses_a_right(self):
         def list_risks(*policies):
-            api = mock.Mock(send=lambda _: [Response(200, create_links({"policies": policies}))])
+            api = mock.Mock(read_tokens=lambda _: [create_links({"policies": policies})])
             losses = read_lost_rights(api, "web", "previous", create_links({"policies": ["dns"]}))
             return [loss.risk for loss in losses]
 

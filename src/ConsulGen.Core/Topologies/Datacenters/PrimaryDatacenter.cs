@@ -38,6 +38,13 @@ public static class PrimaryDatacenter
     }
 
     /// <summary>
+    /// Those of <see cref="FindAuthoritative"/> that have agents, from which rules take the version and the settings.
+    /// An inventory with <c>deploy.api</c> needn't list any.
+    /// </summary>
+    public static ImmutableArray<Datacenter> FindJudgeable(Topology topology) =>
+        FindAuthoritative(topology).RemoveAll(datacenter => datacenter.Agents.IsEmpty);
+
+    /// <summary>
     /// All datacenters in the order in which their servers start. The primary is first, because the others copy from
     /// it.
     /// </summary>
