@@ -19,6 +19,24 @@ public sealed class AdviceTests
     }
 
     [Fact]
+    public void entries_without_any_agent_are_unchecked_until_the_servers_are_listed()
+    {
+        const string Entries = """
+            consul: { version: 1.21.4 }
+            deploy: { api: "https://consul.example.org:8501" }
+            config_entries: [{ kind: service-defaults, name: web, protocl: http }]
+            datacenters:
+              dc1:
+            """;
+
+        var alone = Inputs.Findings(Entries + " {}");
+        var listed = Inputs.Findings(Entries + " { servers: { hosts: { s: { address: 10.0.0.1, managed: false } } } }");
+
+        Assert.Contains("can't check whether they accept", Assert.Single(alone).Message, StringComparison.Ordinal);
+        Assert.Contains(listed, finding => finding.Message.Contains("protocl", StringComparison.Ordinal));
+    }
+
+    [Fact]
     public void the_servers_of_a_pool_keep_leaving_until_a_hook_retires_them()
     {
         var inventory = Cases

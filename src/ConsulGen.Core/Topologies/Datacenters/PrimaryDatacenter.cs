@@ -41,7 +41,7 @@ public static class PrimaryDatacenter
     /// Those of <see cref="FindAuthoritative"/> that have agents, from which rules take the version and the settings.
     /// An inventory with <c>deploy.api</c> needn't list any.
     /// </summary>
-    public static ImmutableArray<Datacenter> FindJudgeable(Topology topology) =>
+    public static ImmutableArray<Datacenter> FindWithAgents(Topology topology) =>
         FindAuthoritative(topology).RemoveAll(datacenter => datacenter.Agents.IsEmpty);
 
     /// <summary>

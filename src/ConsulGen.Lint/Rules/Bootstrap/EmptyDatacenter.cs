@@ -6,16 +6,27 @@ internal sealed class EmptyDatacenter : LintRule
 {
     public override void Check(Topology topology, Report report)
     {
+        var hasUncheckedEntries = topology.Agents.IsEmpty && !topology.ConfigEntries.IsEmpty;
         // listener-without-backend reports load balancers without agents.
         foreach (
             var datacenter in topology.Datacenters.Where(d =>
                 !d.Agents.Any() && d.LoadBalancers.All(b => b.Listeners.IsEmpty)
             )
         )
-            report(
-                datacenter.Span,
-                $"{datacenter.Name} has no servers and no clients, so ConsulGen generates no files for it.",
-                $"Add hosts to `servers` or `clients`, or remove {datacenter.Name}."
-            );
+        {
+            if (hasUncheckedEntries)
+                report(
+                    datacenter.Span,
+                    $"{datacenter.Name} has no servers and no clients, so ConsulGen can't check whether they accept "
+                        + "the configuration entries.",
+                    "Add hosts to `servers`. If somebody else runs them, give them `managed: false`."
+                );
+            else
+                report(
+                    datacenter.Span,
+                    $"{datacenter.Name} has no servers and no clients, so ConsulGen generates no files for it.",
+                    $"Add hosts to `servers` or `clients`, or remove {datacenter.Name}."
+                );
+        }
     }
 }

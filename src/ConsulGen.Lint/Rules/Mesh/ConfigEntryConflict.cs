@@ -27,7 +27,7 @@ public sealed class ConfigEntryConflict : LintRule
                     report
                 );
         CheckAgainstBootstrap(topology, report);
-        foreach (var datacenter in topology.ConfigEntries.IsEmpty ? [] : PrimaryDatacenter.FindJudgeable(topology))
+        foreach (var datacenter in topology.ConfigEntries.IsEmpty ? [] : PrimaryDatacenter.FindWithAgents(topology))
             Check(
                 topology.EntriesIn(datacenter.Name).OrderBy(e => e.Order).Select(e => e.Body),
                 datacenter.Agents[0],

@@ -8,7 +8,7 @@ internal sealed class ConfigEntryMissing : LintRule
 {
     public override void Check(Topology topology, Report report)
     {
-        foreach (var datacenter in topology.ConfigEntries.IsEmpty ? [] : PrimaryDatacenter.FindJudgeable(topology))
+        foreach (var datacenter in topology.ConfigEntries.IsEmpty ? [] : PrimaryDatacenter.FindWithAgents(topology))
         {
             var agent = datacenter.Agents[0];
             var own = topology.EntriesIn(datacenter.Name).Select(entry => new EntryFields(entry.Body)).ToList();

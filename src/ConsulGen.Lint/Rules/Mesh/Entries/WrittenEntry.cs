@@ -17,7 +17,7 @@ internal sealed record WrittenEntry(Agent Agent, EntryFields Fields, string Refu
                     yield return new WrittenEntry(agent, new EntryFields(entry), "The agent doesn't start");
         if (topology.ConfigEntries.IsEmpty)
             yield break;
-        foreach (var datacenter in PrimaryDatacenter.FindJudgeable(topology))
+        foreach (var datacenter in PrimaryDatacenter.FindWithAgents(topology))
         {
             // Any server can become leader, so all of them must support the entry.
             var oldest = (datacenter.Servers.IsEmpty ? datacenter.Clients : datacenter.Servers).MinBy(a => a.Version)!;
