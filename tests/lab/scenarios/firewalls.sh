@@ -5,6 +5,17 @@
 is_open() { timeout 2 bash -c ": <>/dev/tcp/$1/8500" 2>/dev/null; } # HOST
 is_closed() { for host; do ! is_open "$host" || return; done; }
 
+# Gives server2 another firewall, together with an address on which its agent can't listen.
+fail_to_switch() { # OLD NEW
+    title "a switch from $1 to $2 is rolled back"
+    cp "$INVENTORY" "$HOME/good.yml"
+    edit "s/firewall: $1 }/firewall: $2, agent: { addresses: { dns: 10.9.9.9 } } }/"
+    fails 'the old files are back' deploy
+    on server2 'systemctl is-active --quiet consul'
+    is_closed server2
+    cp "$HOME/good.yml" "$INVENTORY"
+}
+
 on server2 'ufw allow 22/tcp && ufw --force enable && systemctl start ufw' >/dev/null
 change 'first start'
 is_closed server1 server2 server3
@@ -33,8 +44,13 @@ on server2 '/lib/ufw/ufw-init flush-all && ufw --force enable' >/dev/null
 succeeds deploy
 is_closed server1 server2 server3
 
+fail_to_switch ufw nftables
+on server2 '! nft list tables | grep consul'
 change 'from ufw to nftables' 's/firewall: ufw }/firewall: nftables }/'
 on server2 'nft list table inet consul' >/dev/null
+fail_to_switch nftables ufw
+on server2 'nft list table inet consul && systemctl is-enabled consul-firewall' >/dev/null
+on server2 'systemctl is-active --quiet consul-firewall-watch'
 change 'and back' 's/firewall: nftables }/firewall: ufw }/'
 on server2 '! nft list tables | grep consul'
 is_closed server2
