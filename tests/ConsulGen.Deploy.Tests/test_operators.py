@@ -80,6 +80,14 @@ class Copies(Case):
         self.fails(self.story.deploy(command="status", is_check=True), "--rotate dc1.web2.agent")
         self.succeeds(self.story.deploy(generation=6))
 
+    def test_a_token_with_the_same_accessor_but_another_secret_counts_as_deleted(self) -> None:
+        tokens = self.story.world.datacenters["dc1"].log.store.tokens
+        accessor = next(key for key, token in tokens.items() if token["Description"].startswith("dc1.web2.agent"))
+        tokens[accessor] = {**tokens[accessor], "SecretID": "another", "ModifyIndex": 10**6}
+        for _ in range(2):
+            self.fails(self.story.deploy(), "--rotate dc1.web2.agent", "Nothing was changed")
+        self.succeeds(self.story.deploy(generation=6))
+
 
 class Decisions(unittest.TestCase):
     def test_a_rotation_back_to_an_earlier_value_is_newer(self) -> None:

@@ -6,7 +6,7 @@ secret, and the two values of a rotated token are two separate tokens in Consul.
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
 from dataclasses import replace
 
 from ..consul.api import Api, Json, call
@@ -30,6 +30,8 @@ def read_token_items(scope: Scope, wanted: Json, listed: Sequence[Json], login: 
     wanted: the tokens of acl.json, by name. listed: the tokens in Consul. login: the accessor ID of the run's token.
     """
     unmatched = {abbreviate_accessor(token["AccessorID"]): token for token in listed}
+    for qualifier in read_recreated_tokens(scope, wanted, unmatched):
+        del unmatched[qualifier]  # The bundle's token was deleted, and this is another one.
 
     def match_token(name: str, accessor: str, body: Json | None = None, is_derived: bool = False) -> Item:
         """Takes the token out of `unmatched`, and returns its item. Without a body, the run deletes the token."""
@@ -78,6 +80,22 @@ def read_token_items(scope: Scope, wanted: Json, listed: Sequence[Json], login: 
         if qualifier and qualifier not in handled:
             items.append(match_token(name, qualifier))
     return items
+
+
+def read_recreated_tokens(scope: Scope, wanted: Json, listed: Mapping[str, Json]) -> set[str]:
+    """Returns the qualifiers of the bundle's tokens that have another secret in Consul. Raises ApiError.
+
+    Somebody can delete a token, and give its accessor ID to a new one. That changes the ModifyIndex, so only the
+    secrets of tokens with a new index are decrypted and tried. `listed` has the tokens in Consul, by their qualifiers.
+    """
+    secrets = {}
+    for name, token in wanted.items():
+        qualifier = abbreviate_accessor(scope.secrets.resolve_accessor(token))
+        record = scope.state.objects.get(Item("token", name, qualifier).key)
+        if record and qualifier in listed and listed[qualifier]["ModifyIndex"] != record.revision:
+            secrets[qualifier] = scope.secrets.resolve(token)
+    stored = scope.api.read_tokens(secrets.values())
+    return {qualifier for qualifier, token in zip(secrets, stored) if token is None}
 
 
 def list_anonymous_items(scope: ScopeView, wanted: Json | None, listed: Sequence[Json]) -> list[Item]:
