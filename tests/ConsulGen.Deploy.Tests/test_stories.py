@@ -122,6 +122,20 @@ class Deployments(Case):
     def test_a_retired_management_token_gets_a_locked_out_run_in(self) -> None:
         self.succeeds(self.story.deploy(generation=4), "created the new management token", "deleted token management")
 
+    def test_an_error_about_the_present_or_a_retired_management_token_restarts_no_server(self) -> None:
+        answer = StoreCall.answer
+
+        def fail_for_known_tokens(call: StoreCall) -> Answer:
+            status, body = answer(call)
+            return (500, "rpc error") if isinstance(body, dict) and "AccessorID" in body else (status, body)
+
+        with mock.patch.object(StoreCall, "answer", fail_for_known_tokens):
+            for generation in (0, 4):
+                outcomes = self.story.deploy(generation=generation)
+                self.fails(outcomes, "can't verify the token", "rpc error", "Nothing was changed")
+            self.fails(self.story.deploy(command="status", is_check=True), "can't verify the token")
+        self.succeeds(self.story.deploy(generation=4))
+
     def test_older_secrets_must_be_accepted(self) -> None:
         self.succeeds(self.story.deploy(generation=1))
         self.story.delete_kv()

@@ -27,7 +27,7 @@ from ..objects.changes import Change
 class TokenStatus(enum.Enum):
     """What an agent says about the management token."""
 
-    UNKNOWN = "unknown"  # The run has no token, or the agent knows no leader.
+    UNKNOWN = "unknown"  # The run has no token, or the agent knows no leader or can't answer.
     ACLS_OFF = "off"
     ACCEPTED = "accepted"
     REJECTED = "rejected"
@@ -40,6 +40,7 @@ class AgentStatus:
     error: str = ""  # why the agent's API doesn't answer. Empty if it answers.
     leader: str = ""  # the ADDRESS:PORT of the leader. Empty if the agent knows none.
     token: TokenStatus = TokenStatus.UNKNOWN
+    token_error: str = ""  # why the agent can't say whether it accepts the token, although it knows a leader
     is_denied: bool = False  # The agent requires a token that the run doesn't have.
     is_elsewhere: bool = False  # The agent belongs to another datacenter, and only forwards the requests.
     is_server: bool = False  # The agent runs as a server of this datacenter. Only then are the fields below set.

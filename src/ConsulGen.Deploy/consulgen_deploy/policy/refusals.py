@@ -26,7 +26,7 @@ from .promotion import find_promotion_refusals
 from .risks import find_risks
 from .secrets import FETCH_SECRETS, describe_other_cluster, find_outdated_secrets, is_other_cluster
 from .takeover import find_tokens_without_rights
-from .tokens import list_agents
+from .tokens import describe_token_error, list_agents
 from .trust import find_lost_trust, find_skipped_ca_step
 from .unreachable import find_stranded_hosts, find_tokens_in_use, find_unseen_attempts
 
@@ -37,6 +37,7 @@ def find_refusals(facts: Facts) -> Iterator[str | Problem]:
         yield from find_unfinished_command(facts, datacenter)
         yield from find_wrong_agents(facts, datacenter)
         yield from find_wrong_secrets(facts, datacenter)
+        yield from find_unverified_token(facts, datacenter)
         yield from find_other_inventory(facts, datacenter)
         yield from find_risks(facts, datacenter)
         yield from find_leaderless_refusals(facts, datacenter)
@@ -184,9 +185,11 @@ def find_wrong_secrets(facts: Facts, datacenter: str) -> Iterator[str | Problem]
             return
     elif with_leader and not cluster.management_token and all(agent.is_denied for agent in with_leader):
         yield f"{datacenter} needs a token. To turn ACLs off, deploy `default_policy: allow` first."
-    # After an interrupted first start, the servers still have the token in a file, and may not have created it yet.
-    is_starting = any(facts.observed.reports[host.key].has_initial_token for host in facts.compared_hosts)
-    if with_leader and not is_starting and all(agent.token is TokenStatus.REJECTED for agent in with_leader):
+    if (
+        with_leader
+        and not is_creating_token(facts)
+        and all(agent.token is TokenStatus.REJECTED for agent in with_leader)
+    ):
         yield Problem(describe_rejected_token(facts.contract, facts.options, datacenter), ProblemKind.WRONG_SECRETS)
     # No run has saved a state (its serial is 0), and ConsulGen has installed none of the inspected agents.
     is_takeover = not state.serial and not any(inspection.cluster for inspection in facts.observed.inspections.values())
@@ -194,6 +197,18 @@ def find_wrong_secrets(facts: Facts, datacenter: str) -> Iterator[str | Problem]
     if is_takeover and not facts.contract.server_pool and lacks_gossip_key(facts, datacenter):
         text = f"{datacenter} uses a different gossip key. Import its key with `consulgen secrets --from`."
         yield Problem(text, ProblemKind.WRONG_SECRETS)
+
+
+def find_unverified_token(facts: Facts, datacenter: str) -> Iterator[str]:
+    """Yields a refusal if errors hide whether the token exists. The run would restart the servers to create it."""
+    error = describe_token_error(facts, datacenter)
+    if error and not is_creating_token(facts):
+        yield f"{error}. Check the servers' logs, and try again."
+
+
+def is_creating_token(facts: Facts) -> bool:
+    """Whether servers have the management token in a file, and may not have created it yet: a start was interrupted."""
+    return any(facts.observed.reports[host.key].has_initial_token for host in facts.compared_hosts)
 
 
 def describe_rejected_token(contract: Contract, options: Options, datacenter: str) -> str:

@@ -86,6 +86,20 @@ def skips_acl_objects(facts: Facts, datacenter: str) -> bool:
     return has_acl_objects and not accepts_token(facts.observed, datacenter)
 
 
+def describe_token_error(facts: Facts, datacenter: str) -> str:
+    """Returns a message if only errors keep the run from reading the ACL objects of a primary. Otherwise it is empty.
+
+    While ACLs are being turned on, errors are normal: the leader may not have ACLs yet.
+    """
+    agents = list_agents(facts.observed, datacenter)
+    errors = [agent.token_error for agent in agents if agent.token_error]
+    if not errors or not facts.contract.is_primary(datacenter) or not skips_acl_objects(facts, datacenter):
+        return ""
+    if any(agent.token is TokenStatus.ACLS_OFF for agent in agents):
+        return ""
+    return f"{datacenter} can't verify the token with which ConsulGen logs in. {errors[0]}"
+
+
 def list_token_obstacles(facts: Facts, datacenter: str) -> list[str]:
     """Returns a sentence if the run must wait for the management token to work.
 

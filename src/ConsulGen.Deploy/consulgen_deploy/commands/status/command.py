@@ -16,6 +16,7 @@ from ...phases.inspection.federation import observe_settled_federation
 from ...phases.inspection.object_status import create_scope
 from ...phases.servers.replicas import CATCH_UP_SECONDS, read_missing_data
 from ...phases.state.kv_state import load_kv_state
+from ...policy.tokens import describe_token_error
 from ...run.run import Run
 from .catalog_status import read_lasting_mismatches, read_silent_peerings
 from .formatting import create_status_json, format_status, list_status_notes
@@ -96,6 +97,8 @@ def observe_leader(run: Run, datacenter: str, member_count: int) -> LeaderAnswer
         if not api.login.is_given:  # The test needs the right to register a service, which a given token may lack.
             answers = replace(answers, mesh_ca=read_mesh_ca(api))
 
+        if token_error := describe_token_error(run.facts, datacenter):
+            return replace(answers, error=token_error)
         scope = create_scope(run, datacenter)
         answers = replace(answers, acl_changes=compare_and_record(scope, AclObjects()))
         answers = replace(

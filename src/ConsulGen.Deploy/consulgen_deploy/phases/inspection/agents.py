@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import contextlib
 from collections.abc import Mapping
+from dataclasses import replace
 
 from ...consul import settings
 from ...consul.api import ANONYMOUS, Api, call
@@ -92,26 +93,30 @@ def read_agent(connections: Connections, datacenter: str, api: Api, election_sec
         if response.status == 0:
             return AgentStatus(error=str(response))
         leader = response.body if response.ok else ""
-        if leader or clock.seconds() >= deadline:
+        status = AgentStatus(leader=leader)
+        if leader and api.login.token:
+            try:
+                status = replace(status, token=log_in(connections, datacenter, api))
+            except ApiError as error:  # For example, the agent hasn't noticed yet that its leader is gone.
+                status = replace(status, token_error=str(error))
+        if (leader and not status.token_error) or clock.seconds() >= deadline:
             break
         clock.sleep(0.5)
 
-    token = log_in(connections, datacenter, api) if leader and api.login.token else TokenStatus.UNKNOWN
     [agent] = api.send_with_any_token(call("GET", "agent/self"))
     if not agent.ok:
         # A token that the operator has given doesn't need the right to read the agent's settings.
-        has_valid_given_token = api.login.is_given and token is TokenStatus.ACCEPTED
-        return AgentStatus(leader=leader, token=token, is_denied=agent.status == 403 and not has_valid_given_token)
+        has_valid_given_token = api.login.is_given and status.token is TokenStatus.ACCEPTED
+        return replace(status, is_denied=agent.status == 403 and not has_valid_given_token)
     is_elsewhere = agent.body["Config"]["Datacenter"].lower() != datacenter.lower()
     if is_elsewhere or "raft" not in agent.body["Stats"]:
-        return AgentStatus(leader=leader, token=token, is_elsewhere=is_elsewhere)
+        return replace(status, is_elsewhere=is_elsewhere)
 
     config = settings.flatten_config(agent.body)
     ca_file = config.get("CAFile")
     authorities = parse_certificates(api.transport.read_file(ca_file)) if ca_file else []
-    return AgentStatus(
-        leader=leader,
-        token=token,
+    return replace(
+        status,
         is_server=True,
         security=settings.describe_security(agent.body),
         ca_keys={certificate.key for certificate in authorities},
@@ -125,7 +130,7 @@ def read_agent(connections: Connections, datacenter: str, api: Api, election_sec
 
 
 def log_in(connections: Connections, datacenter: str, api: Api) -> TokenStatus:
-    """Returns what the agent says about the management token.
+    """Returns what the agent says about the management token. Raises ApiError.
 
     If the agent rejects it, but accepts an older management token, the API's login switches to that one. That happens
     during a rotation, and after a restore.
@@ -134,6 +139,8 @@ def log_in(connections: Connections, datacenter: str, api: Api) -> TokenStatus:
     [response] = api.send(call("GET", "acl/token/self"))
     status = TOKEN_STATUSES.get(response.status, TokenStatus.UNKNOWN)
     is_primary = facts.contract.is_primary(datacenter)
+    if status is TokenStatus.UNKNOWN and is_primary:  # A secondary can't answer while it needs its lost primary.
+        raise ApiError(f"{api.transport.name}: can't tell whether a token exists: {response}")
     primary = facts.contract.primary_of(datacenter)
     # In a promotion, a secondary gets a rotated token only once its servers have restarted. Their health gates need a
     # working token before that.
@@ -152,11 +159,12 @@ def log_in(connections: Connections, datacenter: str, api: Api) -> TokenStatus:
 
 
 def read_accepted_older_token(connections: Connections, datacenter: str, api: Api) -> str:
-    """Returns an earlier management token that the agent accepts. Empty if there is none."""
+    """Returns an earlier management token that the agent accepts. Empty if there is none. Raises ApiError."""
     facts = connections.facts
     secrets = facts.secrets[datacenter]
     previous = secrets.find_previous(facts.contract.cluster_of(datacenter).management_token)
     for token in filter(None, [previous, *list_pool_tokens(facts), *secrets.list_retired_tokens()]):
-        if api.send(call("GET", "acl/token/self", token=token))[0].ok:
+        [stored] = api.read_tokens([token])
+        if stored:
             return token
     return ""

@@ -6,7 +6,7 @@
 from collections.abc import Sequence
 from dataclasses import replace
 
-from ...consul.api import Api, call
+from ...consul.api import Api
 from ...consul.federation import read_mesh_root, read_unreachable, require_signing
 from ...model.contract import Cluster, Host
 from ...model.errors import ApiError, DeployError, TimedOut
@@ -145,7 +145,7 @@ def read_foreign_objects(connections: Connections, datacenter: str) -> dict[str,
 
 
 def read_missing_tokens(connections: Connections, datacenter: str) -> list[str]:
-    """Returns the references of the tokens that the datacenter's hosts would get, and that it doesn't know."""
+    """Returns the references of the tokens that the datacenter's hosts would get, but it lacks. Raises ApiError."""
     facts = connections.facts
     secrets = facts.secrets[datacenter]
     tokens = facts.bundle.list_token_references(facts.contract.cluster_of(datacenter))
@@ -156,10 +156,8 @@ def read_missing_tokens(connections: Connections, datacenter: str) -> list[str]:
             if record is None or abbreviate_accessor(secrets.find_accessor(reference)) not in record.tokens:
                 new.add(reference)
     references = sorted(new)
-    responses = connections.apis[datacenter].send(
-        *(call("GET", "acl/token/self", token=secrets.get(reference)) for reference in references)
-    )
-    return [reference for reference, response in zip(references, responses) if not response.ok]
+    stored = connections.apis[datacenter].read_tokens(secrets.get(reference) for reference in references)
+    return [reference for reference, token in zip(references, stored) if token is None]
 
 
 def await_links(run: Run, cluster: Cluster) -> None:
