@@ -80,13 +80,15 @@ class Copies(Case):
         self.fails(self.story.deploy(command="status", is_check=True), "--rotate dc1.web2.agent")
         self.succeeds(self.story.deploy(generation=6))
 
-    def test_a_token_with_the_same_accessor_but_another_secret_counts_as_deleted(self) -> None:
+    def test_a_token_with_the_same_accessor_but_another_secret_is_named(self) -> None:
         tokens = self.story.world.datacenters["dc1"].log.store.tokens
         accessor = next(key for key, token in tokens.items() if token["Description"].startswith("dc1.web2.agent"))
         tokens[accessor] = {**tokens[accessor], "SecretID": "another", "ModifyIndex": 10**6}
         for _ in range(2):
-            self.fails(self.story.deploy(), "--rotate dc1.web2.agent", "Nothing was changed")
-        self.succeeds(self.story.deploy(generation=6))
+            self.fails(self.story.deploy(), "dc1.web2.agent was replaced", accessor, "Nothing was changed")
+        self.fails(self.story.deploy(command="status", is_check=True), accessor)
+        del tokens[accessor]
+        self.succeeds(self.story.deploy(adopt={"token:dc1.web2.agent"}))
 
 
 class Decisions(unittest.TestCase):

@@ -134,6 +134,12 @@ class Deployments(Case):
                 outcomes = self.story.deploy(generation=generation)
                 self.fails(outcomes, "can't verify the token", "rpc error", "Nothing was changed")
             self.fails(self.story.deploy(command="status", is_check=True), "can't verify the token")
+            self.story.fail("stopped", "server1")
+            self.story.fail("stopped", "server2")
+            self.story.wait(20)
+            outcomes = self.story.deploy()
+            self.fails(outcomes, "can't verify the token")
+            self.assertNotIn("restarted", outcomes.text)
         self.succeeds(self.story.deploy(generation=4))
 
     def test_older_secrets_must_be_accepted(self) -> None:

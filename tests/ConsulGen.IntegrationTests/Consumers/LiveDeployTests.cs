@@ -126,7 +126,7 @@ public sealed class LiveDeployTests(ITestOutputHelper log)
     public void each_firewall_survives_other_tools_or_is_reported(string version) =>
         Run("firewalls", version, inventoryName: "firewalls");
 
-    [ConditionalTheory(Needs.Lab)]
+    [ConditionalTheory(Needs.Lab, "jq")]
     [ConsulSince("1.7.3")]
     public void own_acl_objects_are_created_repaired_and_deleted(string version) =>
         Run("acl", version, inventoryName: "acl");

@@ -37,17 +37,14 @@ says 'created policy billing' 'updated policy find' 'updated role operators' 'up
 
 title 'a token is created again with its accessor ID, but another secret'
 token=$(api server1 acl/tokens | jq -c '.[] | select(.Description == "ci (consulgen prod)")')
-api server1 "acl/token/$(jq -r .AccessorID <<<"$token")" -X DELETE >/dev/null
+accessor=$(jq -r .AccessorID <<<"$token")
+api server1 "acl/token/$accessor" -X DELETE >/dev/null
 api server1 acl/token -X PUT -d "$(jq -c '{AccessorID, Description, Policies, Roles}' <<<"$token")" >/dev/null
-fails 'The token ci is missing' apply
-says '--rotate ci'
-fails 'already in use' apply --adopt token:ci
-rotate --rotate ci
-succeeds apply
+fails 'The token ci was replaced' apply
+says "Its accessor ID is $accessor"
+api server1 "acl/token/$accessor" -X DELETE >/dev/null
+succeeds apply --adopt token:ci
 eventually can_write server2 billing/a "$(show_secret ci)"
-rotate --drop-previous ci
-succeeds apply
-says 'deleted token ci'
 
 title 'a foreign role has our name'
 api server1 acl/role -X PUT -d '{"Name": "Readers"}' >/dev/null

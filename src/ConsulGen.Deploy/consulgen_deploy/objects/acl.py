@@ -35,6 +35,7 @@ from .tokens import (
     leave_out_imported_tokens,
     list_anonymous_items,
     read_token_items,
+    verify_changed_tokens,
 )
 
 KINDS = ("token", "role", "policy")  # in the order of deletion: tokens go before what they use
@@ -69,6 +70,7 @@ class AclObjects(ObjectKind):
         wanted = leave_out_imported_tokens(
             scope, wanted, {token["AccessorID"] for token in tokens}, login["AccessorID"]
         )
+        verify_changed_tokens(scope, wanted["tokens"], tokens)
         items = [
             *read_policy_items(scope, wanted["policies"], policies),
             *list_role_items(scope, wanted.get("roles", {}), roles or []),

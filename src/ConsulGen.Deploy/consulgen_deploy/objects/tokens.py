@@ -6,11 +6,11 @@ secret, and the two values of a rotated token are two separate tokens in Consul.
 
 from __future__ import annotations
 
-from collections.abc import Mapping, Sequence
+from collections.abc import Sequence
 from dataclasses import replace
 
 from ..consul.api import Api, Json, call
-from ..model.errors import ApiError, list_names
+from ..model.errors import ApiError, DeployError, list_names
 from ..model.options import TOKENS_REPLACED
 from ..model.secrets import derive_accessor
 from ..model.state import ObjectRecord, abbreviate_accessor
@@ -30,8 +30,6 @@ def read_token_items(scope: Scope, wanted: Json, listed: Sequence[Json], login: 
     wanted: the tokens of acl.json, by name. listed: the tokens in Consul. login: the accessor ID of the run's token.
     """
     unmatched = {abbreviate_accessor(token["AccessorID"]): token for token in listed}
-    for qualifier in read_recreated_tokens(scope, wanted, unmatched):
-        del unmatched[qualifier]  # The bundle's token was deleted, and this is another one.
 
     def match_token(name: str, accessor: str, body: Json | None = None, is_derived: bool = False) -> Item:
         """Takes the token out of `unmatched`, and returns its item. Without a body, the run deletes the token."""
@@ -82,20 +80,28 @@ def read_token_items(scope: Scope, wanted: Json, listed: Sequence[Json], login: 
     return items
 
 
-def read_recreated_tokens(scope: Scope, wanted: Json, listed: Mapping[str, Json]) -> set[str]:
-    """Returns the qualifiers of the bundle's tokens that have another secret in Consul. Raises ApiError.
+def verify_changed_tokens(scope: Scope, wanted: Json, listed: Sequence[Json]) -> None:
+    """Raises DeployError if somebody has deleted one of the bundle's tokens, and given its accessor ID to another one.
 
-    Somebody can delete a token, and give its accessor ID to a new one. That changes the ModifyIndex, so only the
-    secrets of tokens with a new index are decrypted and tried. `listed` has the tokens in Consul, by their qualifiers.
+    That changes the ModifyIndex, so only the secrets of tokens with a new index are decrypted and tried. After a
+    restore or a promotion, the records have no index, and the tokens are trusted.
     """
-    secrets = {}
+    revisions = {token["AccessorID"]: token["ModifyIndex"] for token in listed}
+    changed = {}
     for name, token in wanted.items():
-        qualifier = abbreviate_accessor(scope.secrets.resolve_accessor(token))
-        record = scope.state.objects.get(Item("token", name, qualifier).key)
-        if record and qualifier in listed and listed[qualifier]["ModifyIndex"] != record.revision:
-            secrets[qualifier] = scope.secrets.resolve(token)
-    stored = scope.api.read_tokens(secrets.values())
-    return {qualifier for qualifier, token in zip(secrets, stored) if token is None}
+        accessor = scope.secrets.resolve_accessor(token)
+        record = scope.state.objects.get(Item("token", name, abbreviate_accessor(accessor)).key)
+        if record and record.revision and accessor in revisions and revisions[accessor] != record.revision:
+            changed[name] = accessor
+    stored = scope.api.read_tokens(scope.secrets.resolve(wanted[name]) for name in changed)
+    errors = [
+        f"The token {name} was replaced outside ConsulGen by one with an unknown secret. Delete that token in Consul, "
+        f"and try again. Its accessor ID is {changed[name]}."
+        for name, token in zip(changed, stored)
+        if token is None
+    ]
+    if errors:
+        raise DeployError(*errors)
 
 
 def list_anonymous_items(scope: ScopeView, wanted: Json | None, listed: Sequence[Json]) -> list[Item]:

@@ -6,12 +6,14 @@ primary accepts its replication token. So a run first saves a snapshot of it. Un
 mesh CA.
 """
 
+import contextlib
 from collections.abc import Iterator
 from dataclasses import replace
 from functools import partial
 
 from ...consul.api import Login
 from ...model.contract import Cluster, name_hosts
+from ...model.errors import ApiError
 from ...policy.facts import Facts
 from ...policy.federation import describe_federation, reports_leader
 from ...policy.secondaries import find_old_primary, list_unsaved_secondaries
@@ -68,7 +70,8 @@ def observe_secondary(run: Run, name: str, primary: str) -> None:
         status = replace(status, foreign_objects=endangered)
     # A run without the primary can't create tokens, so the secondary must have them already.
     if primary in run.selection.omitted_datacenters and accepts_token(run.observed, name):
-        status = replace(status, missing_tokens=read_missing_tokens(run.connections, name))
+        missing = run.connections.retry(f"{name} to answer", lambda: read_missing_tokens(run.connections, name))
+        status = replace(status, missing_tokens=missing)
     run.observe(replace(run.observed, federation={**run.observed.federation, name: status}))
 
 
@@ -96,7 +99,8 @@ def save_secondary(run: Run, name: str) -> None:
     api = run.connections.apis[name]
     # The secondary has a leader. If the run still can't read it, it has missed a rotation of the management token.
     if not run.observed.is_available(name):
-        api.login = Login(read_accepted_older_token(run.connections, name, api))
+        with contextlib.suppress(ApiError):  # The snapshot then fails, which the operator can accept.
+            api.login = Login(read_accepted_older_token(run.connections, name, api))
     save_snapshot(run, name, f"{name}-before-replication-{run.run_id}")
     api.login = run.logins[name]
     for server in run.contract.servers_in(name):

@@ -13,7 +13,7 @@ from ...consul.raft import find_peer, read_peers
 from ...hosts.installer import InstallOptions
 from ...hosts.report import Action
 from ...model.contract import Host, name_hosts
-from ...model.errors import DeployError, TimedOut
+from ...model.errors import ApiError, DeployError, TimedOut
 from ...model.options import LONG_OUTAGE
 from ...policy.approvals import find_missing_approvals
 from ...policy.facts import Facts
@@ -23,7 +23,7 @@ from ...policy.install_options import create_apply_options
 from ...policy.leaderless import is_leaderless, is_new_datacenter, list_expired_servers, starts_empty
 from ...policy.old_hosts import list_replaced_hosts
 from ...policy.refusals import find_missing_confirmations, find_unconfirmed_removals, find_wrong_secrets
-from ...policy.tokens import needs_initial_token
+from ...policy.tokens import describe_token_error, needs_initial_token
 from ...policy.voters import has_data
 from ...run.connections import Connections, require_all
 from ...run.run import Run
@@ -206,7 +206,10 @@ def diagnose_missing_leader(run: Run, datacenter: str) -> list[str]:
 
 
 def observe_agents_and_status(run: Run, datacenter: str) -> None:
+    """Raises ApiError until the new leader answers, also about the management token."""
     observe_agents(run, datacenter)
+    if token_error := describe_token_error(run.facts, datacenter):
+        raise ApiError(token_error)
     observe_datacenter_status(run, datacenter)
 
 
