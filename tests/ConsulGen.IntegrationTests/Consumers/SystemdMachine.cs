@@ -26,7 +26,7 @@ internal static class SystemdMachine
         directory.Write("story", story);
         directory.Write("said", "");
         directory.Write("root/empty", "");
-        const string Own = "--mount --pid --cgroup --net --uts --ipc --propagation private --fork --kill-child";
+        const string Own = "--mount --pid --net --uts --ipc --propagation private --fork --kill-child";
         var ran = Run.Program(
             "unshare",
             [

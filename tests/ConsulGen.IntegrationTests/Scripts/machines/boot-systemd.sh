@@ -20,7 +20,13 @@ cp -r "$work"/bundles/* "$work/story" root
 mount -t proc proc proc
 mount --rbind /sys sys
 umount -l sys/fs/cgroup
+# systemd deletes the empty control groups below its own, so it must not see those of a lab that runs beside it.
+# lab.sh removes a group with this name once its process is gone.
+read -r outer_pid _ </proc/self/stat
 mount -t cgroup2 none sys/fs/cgroup
+mkdir -p "sys/fs/cgroup/consulgen-lab-$outer_pid"
+echo $$ >"sys/fs/cgroup/consulgen-lab-$outer_pid/cgroup.procs"
+umount sys/fs/cgroup
 mount -t tmpfs tmpfs run
 mount -t tmpfs tmpfs dev
 mkdir dev/{pts,shm}
@@ -38,5 +44,5 @@ printf '%s\n' '[Unit]' DefaultDependencies=no Wants=sysinit.target After=sysinit
     StandardOutput=append:/out/said StandardError=inherit >etc/systemd/system/story.service
 pivot_root . old
 umount -l /old
-exec env -i container=test PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin /usr/lib/systemd/systemd \
-    --system --unit=story.service
+exec env -i container=test PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin unshare --cgroup sh -c \
+    'mount -t cgroup2 none /sys/fs/cgroup && exec /usr/lib/systemd/systemd --system --unit=story.service'
