@@ -5,6 +5,7 @@ import unittest
 from contextlib import AbstractContextManager
 from unittest import mock
 
+from consulgen_deploy.consul.api import Api, Request, Response
 from consulgen_deploy.hosts import relay
 
 from simulator import commits
@@ -15,6 +16,19 @@ class Reachability(Case):
     def changing_web1(self, **fields: bool) -> AbstractContextManager[object]:
         """The bundle's contract has these values for web1."""
         return mock.patch.dict(vars(self.story.load(commits.BASE).contract.hosts["dc1/web1"]), fields)
+
+    def test_one_lost_answer_about_the_gossip_keys_is_no_difference(self) -> None:
+        send = Api.send_with_any_token
+        failures = [Response(500, "4/5 nodes reported success")]
+
+        def lose_one_answer(api: Api, *requests: Request) -> list[Response]:
+            if failures and any(request.path.endswith("operator/keyring") for request in requests):
+                return [failures.pop()]
+            return send(api, *requests)
+
+        with mock.patch.object(Api, "send_with_any_token", lose_one_answer):
+            self.succeeds(self.story.deploy(is_check=True))
+        self.assertEqual(failures, [])
 
     def test_an_agent_in_a_network_segment_is_not_tried(self) -> None:
         self.story.find_machine("web1").drops_new_connections = True

@@ -47,6 +47,9 @@ def read_keyring(api: Api, asks_members: bool) -> Keyring:
     silence = ""
     if asks_members:
         [response] = api.send_with_any_token(call("GET", "operator/keyring"))
+        # The request spreads by gossip, so even a healthy member misses one now and then (seen with 1.21.4).
+        if SILENT_MEMBERS.search(str(response.body)):
+            [response] = api.send_with_any_token(call("GET", "operator/keyring"))
         if response.ok:
             pools = response.body
             keys = {key for pool in pools for key in pool["Keys"]}
