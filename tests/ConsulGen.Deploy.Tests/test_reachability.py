@@ -27,8 +27,10 @@ class Reachability(Case):
             return send(api, *requests)
 
         with mock.patch.object(Api, "send_with_any_token", lose_one_answer):
-            self.succeeds(self.story.deploy(is_check=True))
+            outcomes = self.story.deploy(is_check=True)
+        self.succeeds(outcomes)
         self.assertEqual(failures, [])
+        self.assertNotIn("didn't answer", outcomes.text)
 
     def test_an_agent_in_a_network_segment_is_not_tried(self) -> None:
         self.story.find_machine("web1").drops_new_connections = True
