@@ -18,7 +18,7 @@ internal sealed class EmptyDatacenter : LintRule
                 report(
                     datacenter.Span,
                     $"{datacenter.Name} has no servers and no clients, so ConsulGen can't check whether they accept "
-                        + "the configuration entries.",
+                        + $"the configuration entries.",
                     "Add hosts to `servers`. If somebody else runs them, give them `managed: false`."
                 );
             else
