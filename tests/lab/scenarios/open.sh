@@ -7,7 +7,10 @@ change 'first start' '/server[23]:/d' '/^\(firewall\|backup\|acl\|tls\)/d' '/^co
 
 change 'a reload' 's/rack: a/rack: b/'
 says 'Reload server1' 'Reload web1' 'Reload web2' 'Reload far1'
-on web1 '! journalctl -u consul | grep -i "caught.*hangup"'
+# Consul 1.7 logs a hangup for a reload through its API too, so only systemd's log shows whether it got a signal.
+on web1 '! journalctl -t systemd | grep "Reloading consul"'
+on web1 'systemctl reload consul'
+eventually on web1 'journalctl -t systemd | grep -q "Reloading consul"'
 
 title 'files that Consul validates, but does not load'
 cp "$INVENTORY" "$HOME/good.yml"
