@@ -32,7 +32,7 @@ public sealed class AdviceTests
         var alone = Inputs.Findings(Entries + " {}");
         var listed = Inputs.Findings(Entries + " { servers: { hosts: { s: { address: 10.0.0.1, managed: false } } } }");
 
-        Assert.Contains("can't check whether they accept", Assert.Single(alone).Message, StringComparison.Ordinal);
+        Assert.Contains("can't check whether Consul accepts", Assert.Single(alone).Message, StringComparison.Ordinal);
         Assert.Contains(listed, finding => finding.Message.Contains("protocl", StringComparison.Ordinal));
     }
 

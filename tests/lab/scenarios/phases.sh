@@ -2,9 +2,6 @@
 # Turns on TLS and then ACLs with the phases of `consulgen transition`, while a client writes.
 . "${BASH_SOURCE[0]%/*}/common.sh"
 
-# With these releases, two phases of TLS need a second deployment. docs/encryption.md describes that limit.
-hides_reloaded_settings() { grep -qE 'version: 1\.([0-9]|1[0-4]|15\.[0-8]|16\.[0-4]|17\.[01])\b' "$INVENTORY"; }
-
 turn_on() { # KIND
     local phase
     cp "$INVENTORY" "$HOME/goal.yml" && echo "$1: {}" >>"$HOME/goal.yml"
@@ -13,14 +10,7 @@ turn_on() { # KIND
     for phase in "$HOME/$1"/*.yml; do
         title "$1 ${phase##*/}"
         cp "$phase" "$INVENTORY"
-        if [[ $phase == */tls/[23]-* ]] && hides_reloaded_settings; then
-            fails 'runs with tls settings that differ' deploy
-            succeeds deploy
-            says 'Restart server1'
-            cp "$INVENTORY" "$HOME/deployed.yml"
-        else
-            follow_plan
-        fi
+        follow_plan
     done
 }
 

@@ -81,10 +81,11 @@ def read_token_items(scope: Scope, wanted: Json, listed: Sequence[Json], login: 
 
 
 def verify_changed_tokens(scope: Scope, wanted: Json, listed: Sequence[Json]) -> None:
-    """Raises DeployError if somebody has deleted one of the bundle's tokens, and given its accessor ID to another one.
+    """Checks that the bundle's tokens still have their secrets in Consul. Raises DeployError or ApiError.
 
-    That changes the ModifyIndex, so only the secrets of tokens with a new index are decrypted and tried. After a
-    restore or a promotion, the records have no index, and the tokens are trusted.
+    Somebody can delete a token, and give its accessor ID to a new one. That changes the ModifyIndex, so only the
+    secrets of tokens with a new index are decrypted and tried. After a restore or a promotion, the records have no
+    index, and the tokens are trusted.
     """
     revisions = {token["AccessorID"]: token["ModifyIndex"] for token in listed}
     changed = {}

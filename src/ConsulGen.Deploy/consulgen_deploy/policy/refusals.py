@@ -207,7 +207,7 @@ def find_unverified_token(facts: Facts, datacenter: str) -> Iterator[str]:
 
 
 def is_creating_token(facts: Facts) -> bool:
-    """Whether servers have the management token in a file, and may not have created it yet: a start was interrupted."""
+    """Whether an interrupted first start has left the management token in a server's file. Consul may lack it."""
     return any(facts.observed.reports[host.key].has_initial_token for host in facts.compared_hosts)
 
 

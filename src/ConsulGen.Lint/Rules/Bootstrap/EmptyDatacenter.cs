@@ -17,8 +17,8 @@ internal sealed class EmptyDatacenter : LintRule
             if (hasUncheckedEntries)
                 report(
                     datacenter.Span,
-                    $"{datacenter.Name} has no servers and no clients, so ConsulGen can't check whether they accept "
-                        + $"the configuration entries.",
+                    $"{datacenter.Name} has no servers and no clients, so ConsulGen can't check whether Consul "
+                        + $"accepts the configuration entries.",
                     "Add hosts to `servers`. If somebody else runs them, give them `managed: false`."
                 );
             else

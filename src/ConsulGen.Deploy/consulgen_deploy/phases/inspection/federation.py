@@ -145,7 +145,7 @@ def read_foreign_objects(connections: Connections, datacenter: str) -> dict[str,
 
 
 def read_missing_tokens(connections: Connections, datacenter: str) -> list[str]:
-    """Returns the references of the tokens that the datacenter's hosts would get, but it lacks. Raises ApiError."""
+    """Returns the references of the hosts' new tokens that the datacenter doesn't have. Raises ApiError."""
     facts = connections.facts
     secrets = facts.secrets[datacenter]
     tokens = facts.bundle.list_token_references(facts.contract.cluster_of(datacenter))

@@ -206,7 +206,7 @@ def diagnose_missing_leader(run: Run, datacenter: str) -> list[str]:
 
 
 def observe_agents_and_status(run: Run, datacenter: str) -> None:
-    """Raises ApiError until the new leader answers, also about the management token."""
+    """Observes the agents, and then the datacenter. Raises ApiError without a leader, or if the token is unverified."""
     observe_agents(run, datacenter)
     if token_error := describe_token_error(run.facts, datacenter):
         raise ApiError(token_error)
