@@ -123,11 +123,12 @@ public static class Planner
         return [.. found.SelectMany(risks => risks)];
 
         void Run(RiskRule rule, List<Risk> risks) =>
-            check(rule, (level, span, message, help, hosts, issue, users) =>
+            check(rule, (level, span, message, help, hosts, issue, users, headline) =>
                 risks.Add(
                     new Risk(rule.Name, level, span, text.Format(message), help, [.. hosts.Distinct()])
                     {
                         Issue = issue,
+                        Headline = headline is null ? null : text.Format(headline),
                         Users = [.. (users ?? []).Distinct().Select(one => one with { Name = text.Format(one.Name) })],
                     }
                 )
@@ -222,6 +223,9 @@ public sealed record ChangePlan(TopologyChange Change, ImmutableArray<Risk> Risk
     /// <summary>The branch that has changed the inventory since <see cref="Base"/>, or null if none has.</summary>
     public string? NewerBranch { get; init; }
 
+    /// <summary>Whether there is something to deploy or to review. A new warning of <c>lint</c> alone isn't.</summary>
+    public bool HasChanges => !Changes.IsEmpty || !Unchecked.IsEmpty;
+
     public bool HasManualTasks => !Before.IsEmpty || !After.IsEmpty;
 
     /// <summary>
@@ -234,43 +238,14 @@ public sealed record ChangePlan(TopologyChange Change, ImmutableArray<Risk> Risk
         {
             if (Verdict == Verdict.Blocked)
                 return Severity.Error;
-            if (IsDeletion || !Unchecked.IsEmpty || !NewWarnings.IsEmpty || Stages.Any(s => s.StopsWrites))
+            if (Decision is { Verdict: >= Verdict.NotChecked, IsAccepted: false })
                 return Severity.Warning;
             return Risks.Where(r => RiskCatalog.All[r.Rule].ManualTask is null).Max(r => (Severity?)r.Severity);
         }
     }
 
-    public Verdict Verdict
-    {
-        get
-        {
-            if (!Errors.IsEmpty || Risks.Any(r => r.Severity == Severity.Error))
-                return Verdict.Blocked;
-            if (!Unchecked.IsEmpty)
-                return Verdict.NotChecked;
-            if (HasManualTasks)
-                return Verdict.ManualTasks;
-            if (Changes.IsEmpty)
-                return Verdict.NoChange;
-            return Verdict.Safe;
-        }
-    }
-}
+    /// <summary>The verdict with its worst cause.</summary>
+    public Decision Decision => Decision.FromPlan(this);
 
-/// <summary>Whether and how a change can be applied.</summary>
-public enum Verdict
-{
-    NoChange,
-
-    /// <summary>The deployment applies it.</summary>
-    Safe,
-
-    /// <summary>A person must also do something.</summary>
-    ManualTasks,
-
-    /// <summary>No rule judges a part of it.</summary>
-    NotChecked,
-
-    /// <summary>It would break the running cluster, or the new inventory has errors.</summary>
-    Blocked,
+    public Verdict Verdict => Decision.Verdict;
 }

@@ -104,7 +104,7 @@ internal static class PlanCommand
             return ExitCode.Ok;
         if (plans.Exists(plan => plan.HasManualTasks))
             return ExitCode.ManualTasks;
-        return plans.Exists(plan => plan.Verdict != Verdict.NoChange) ? ExitCode.SafeChange : ExitCode.Ok;
+        return plans.Exists(plan => plan.HasChanges) ? ExitCode.SafeChange : ExitCode.Ok;
     }
 
     private static List<InventoryChange> ReadFiles(List<string> paths, CliContext context)

@@ -35,7 +35,7 @@ internal sealed record PlanGate(ChangePlan? Plan, ImmutableArray<string>? Approv
         return plans.Find(plan => plan is { Verdict: Verdict.Blocked }) is { } blocked
             ? new PlanGate(blocked, null)
             : new PlanGate(
-                plans.Find(plan => plan is { Verdict: not Verdict.NoChange } or { HighestSeverity: Severity.Warning }),
+                plans.Find(plan => plan is { Verdict: not Verdict.NoChange }),
                 [.. sources.Select(inventory.Source!.ComputeApproval)]
             );
 

@@ -1,7 +1,7 @@
 namespace ConsulGen.Core.Text;
 
 /// <summary>Puts phrases together into sentences.</summary>
-public static class Sentences
+public static partial class Sentences
 {
     /// <summary>Makes the first character of a phrase upper case.</summary>
     public static string Capitalize(this string phrase) =>
@@ -16,4 +16,14 @@ public static class Sentences
             phrases = [.. phrases.Take(MaxItems - 1), $"{phrases.Count - MaxItems + 1} more"];
         return phrases.Count < 2 ? string.Concat(phrases) : $"{string.Join(", ", phrases[..^1])} and {phrases[^1]}";
     }
+
+    /// <summary>The first sentence of a text, with its period. A period between backticks doesn't end it.</summary>
+    public static string First(string text)
+    {
+        var sentence = FirstSentence().Match(text);
+        return sentence.Success ? sentence.Value : text;
+    }
+
+    [GeneratedRegex(@"^(`[^`]*`|[^`])*?\.(?= )")]
+    private static partial Regex FirstSentence();
 }

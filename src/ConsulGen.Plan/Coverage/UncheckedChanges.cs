@@ -27,7 +27,7 @@ internal sealed class UncheckedChanges(Compilation? old, Compilation next, Topol
     public ImmutableArray<UncheckedChange> Find()
     {
         if (change.IsTakeover)
-            return [new UncheckedChange("the imported cluster", UnknownHosts, SourceSpan.None)];
+            return [new UncheckedChange("the takeover of the running cluster", UnknownHosts, SourceSpan.None)];
         var open = change.Differences.Where(difference => !IsJudged(difference, change)).ToList();
         var findings = ForFindings().ToList();
         // The gate is for the review, and does nothing to the cluster.

@@ -17,9 +17,6 @@ public abstract class RiskRule : DocumentedRule
     /// <summary>Whether its warning is about something that users lose.</summary>
     public virtual bool InterruptsServices => false;
 
-    /// <summary>What its errors mean. Continues "this change would".</summary>
-    public virtual string BlockingEffect => "break the running cluster";
-
     /// <summary>The keys whose harm it looks for, as in <see cref="Difference.Key"/>, with those below them.</summary>
     public virtual ImmutableArray<string> JudgedKeys => [];
 
@@ -43,7 +40,8 @@ public abstract class RiskRule : DocumentedRule
         string help,
         IEnumerable<string> hosts,
         KnownIssue? issue = null,
-        IEnumerable<ConsulUser>? users = null
+        IEnumerable<ConsulUser>? users = null,
+        string? headline = null
     );
 }
 
@@ -93,6 +91,9 @@ public sealed record Risk(
 {
     /// <summary>The bug of Consul that the risk is about, if any.</summary>
     public KnownIssue? Issue { get; init; }
+
+    /// <summary>The sentence for the plan's heading. Null for the first sentence of the message.</summary>
+    public string? Headline { get; init; }
 
     /// <summary>Who is affected. Empty if it is about the cluster itself.</summary>
     public ImmutableArray<ConsulUser> Users { get; init; } = [];

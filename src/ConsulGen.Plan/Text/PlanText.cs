@@ -9,7 +9,7 @@ namespace ConsulGen.Plan;
 /// <param name="Note">What follows the message: <c>help</c>, or the reason of an acceptance. Null for nothing.</param>
 public sealed record PlanFinding(string Label, Finding Finding, (string Name, string Text)? Note)
 {
-    /// <summary>Whether it names who is affected. A plan leads with these findings.</summary>
+    /// <summary>Whether it names who is affected.</summary>
     public bool NamesUsers { get; init; }
 }
 
@@ -19,74 +19,36 @@ public static class PlanText
     /// <summary>With more datacenters in one line, hosts are only counted.</summary>
     private const int MaxDatacenters = 2;
 
-    private const string AcceptedSentence = "Risky, but you have accepted the risk.";
-
     /// <summary>The name of a value in JSON, such as <c>no-change</c>.</summary>
     public static string Describe<T>(T value)
         where T : struct, Enum => JsonNamingPolicy.KebabCaseLower.ConvertName(value.ToString());
 
-    /// <summary>How much care a plan needs that isn't blocked, such as "Safe."</summary>
-    public static string Judgment(ChangePlan plan)
-    {
-        var caution = DescribeCaution(plan);
-        if (plan.Unchecked.IsEmpty)
-            return caution ?? "Safe.";
-        return $"{caution} Not checked: you must review a part of this change yourself.".TrimStart();
-    }
-
-    private static string? DescribeCaution(ChangePlan plan)
-    {
-        var warnings = plan
-            .Risks.Where(r => r.Severity == Severity.Warning)
-            .Select(r => RiskCatalog.All[r.Rule])
-            .ToList();
-        if (plan.Accepted.Any(a => a.Risk.Severity == Severity.Error))
-            return AcceptedSentence;
-        if (plan.Stages.Any(s => s.StopsWrites))
-            return "Causes an outage: writes fail while a server is down.";
-        if (warnings.Exists(r => r.InterruptsServices))
-            return "Can interrupt your services. Read the warnings first.";
-        if (warnings.Exists(r => r.ManualTask is null) || !plan.NewWarnings.IsEmpty)
-            return "Read the warnings first.";
-        return plan.Accepted.Any(a => a.Risk.Severity == Severity.Warning) ? AcceptedSentence : null;
-    }
-
-    /// <summary>The first line.</summary>
+    /// <summary>The first line: the verdict with its worst cause, or else with what deploys the change.</summary>
     public static string Sentence(ChangePlan plan)
     {
-        var judgment = Judgment(plan);
-        var task = "deploys this change";
-        if (plan.Change.IsTakeover)
-            task = "takes over the running cluster";
-        else if (plan.Change.Old.Datacenters.IsEmpty)
-            task = "starts a new cluster";
-        return plan.Verdict switch
-        {
-            _ when plan.IsDeletion => "The inventory was deleted, but its cluster keeps running.",
-            Verdict.NoChange when !IsRoutine(plan) => $"{judgment} No host or object changes.",
-            Verdict.NoChange => plan.Base is null ? "Nothing changes." : $"No change since {plan.Base}.",
-            Verdict.Blocked when !plan.Errors.IsEmpty =>
-                $"Blocked: the new inventory has {Quantity.Format(plan.Errors.Length, "error")}.",
-            Verdict.Blocked => $"Blocked: this change would {DescribeBlockingEffects(plan)}.",
-            _ when plan.Deployment is null => judgment,
-            _ when NeedsOwnTools(plan) =>
-                $"{judgment} Your tools install the hosts, and `consulgen apply` does the rest.",
-            _ when plan.HasManualTasks =>
-                $"{judgment} `consulgen apply` {task}, and you must also do something by hand.",
-            _ => $"{judgment} `consulgen apply` {task}.",
-        };
+        var heading = plan.Decision.Heading;
+        if (plan is { Verdict: Verdict.NoChange, Base: not null })
+            return $"No change since {plan.Base}.";
+        if (!IsRoutine(plan) || plan.Deployment is null)
+            return heading;
+        if (plan.HasManualTasks)
+            return $"{heading} {DescribeFirstTask(plan)}";
+        if (NeedsOwnTools(plan))
+            return $"{heading} Your tools install the hosts, and `consulgen apply` does the rest.";
+        var task = plan.Change.Old.Datacenters.IsEmpty ? "starts a new cluster" : "deploys this change";
+        return $"{heading} `consulgen apply` {task}.";
     }
 
-    private static string DescribeBlockingEffects(ChangePlan plan) =>
-        Sentences.List(
-            from risk in plan.Risks
-            where risk.Severity == Severity.Error
-            select RiskCatalog.All[risk.Rule].BlockingEffect
-        );
+    private static string DescribeFirstTask(ChangePlan plan)
+    {
+        List<string> tasks = [.. plan.Before, .. plan.After];
+        var number = tasks.Count == 1 ? "Manual step" : $"The first of {tasks.Count} manual steps,";
+        var timing = plan.Before.IsEmpty ? "after" : "before";
+        return $"{number} {timing} the deployment: {Sentences.First(tasks[0])}";
+    }
 
     /// <summary>Whether a reviewer has no warning and no accepted risk to read.</summary>
-    public static bool IsRoutine(ChangePlan plan) =>
-        plan.HighestSeverity is null or Severity.Info && plan.Accepted.All(a => a.Risk.Severity == Severity.Info);
+    public static bool IsRoutine(ChangePlan plan) => plan.Verdict < Verdict.NotChecked;
 
     /// <summary>The size of each datacenter, and whether the old inventory can be trusted.</summary>
     public static IEnumerable<string> Summary(ChangePlan plan)
@@ -125,31 +87,39 @@ public static class PlanText
             .Risks.Where(r => RiskCatalog.All[r.Rule].ManualTask is null || plan.Verdict == Verdict.Blocked)
             .ToList();
         foreach (var risk in risks.Where(r => !r.Users.IsEmpty))
-            yield return WithHelp(ToFinding(risk, 0)) with { NamesUsers = true };
+            yield return WithHelp(ToFinding(risk)) with { NamesUsers = true };
         var others = risks
             .Where(r => r.Users.IsEmpty)
             .GroupBy(r => (r.Rule, r.Severity, r.Span, gist.Extract(r.Message)))
-            .Select(same => ToFinding(same.First(), same.Count() - 1));
+            .Select(same => ToFinding(Merge([.. same])));
         foreach (var finding in plan.Errors.Concat(others).Concat(plan.NewWarnings).OrderByDescending(f => f.Severity))
             yield return WithHelp(finding);
         foreach (var (risk, reason, until) in plan.Accepted)
         {
             var note = ("accepted because", until is null ? reason : $"{reason} (until {until})");
             var label = "accepted " + Describe(risk.Severity);
-            yield return new PlanFinding(label, ToFinding(risk, 0), note) { NamesUsers = !risk.Users.IsEmpty };
+            yield return new PlanFinding(label, ToFinding(risk), note) { NamesUsers = !risk.Users.IsEmpty };
         }
 
         static PlanFinding WithHelp(Finding finding) =>
             new(Describe(finding.Severity), finding, finding.Help is null ? null : ("help", finding.Help));
 
-        static Finding ToFinding(Risk risk, int more) =>
-            new(
-                risk.Rule,
-                risk.Severity,
-                risk.Span,
-                risk.Message + (more == 0 ? "" : $" The same applies in {Quantity.Format(more, "more place")}."),
-                risk.Help
-            );
+        static Finding ToFinding(Risk risk) => new(risk.Rule, risk.Severity, risk.Span, risk.Message, risk.Help);
+    }
+
+    /// <summary>Whether "Who is affected" comes first. An error in the inventory or the cluster is worse.</summary>
+    public static bool LeadsWithUsers(List<PlanFinding> findings) =>
+        findings.Exists(finding => finding.NamesUsers)
+        && !findings.Exists(finding => finding is { NamesUsers: false, Finding.Severity: Severity.Error });
+
+    /// <summary>Turns risks that differ only in their hosts and numbers into one.</summary>
+    private static Risk Merge(List<Risk> similar)
+    {
+        var first = similar[0];
+        var otherHosts = HostNames.Short(similar.SelectMany(risk => risk.Hosts).Except(first.Hosts), maxNames: 5);
+        if (otherHosts == "")
+            return first with { Message = string.Join(' ', similar.Select(risk => risk.Message).Distinct()) };
+        return first with { Message = $"{first.Message} The same applies to {otherHosts}." };
     }
 
     /// <summary>

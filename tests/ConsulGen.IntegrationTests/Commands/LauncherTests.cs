@@ -306,7 +306,7 @@ public sealed class LauncherTests : IDisposable
         Start();
         _scratch.Write("prod.yml", Inventory + "prometheus: { scrape_agents: true }\n");
         var first = Succeeds(Apply("--yes"));
-        Assert.Contains("Read the warnings first.", first.Out);
+        Assert.Contains("Warning: ", first.Out);
         Assert.Contains("warning scrape-unreachable-agent", first.Out);
 
         Edit("INFO", "WARN");

@@ -34,7 +34,7 @@ public sealed class AffectedUserTests
         var plan = Plan(edit);
         Assert.Empty(plan.Errors);
         Assert.Contains(shown, ListMessages(plan, Severity.Error), StringComparison.Ordinal);
-        Assert.Equal("Blocked: this change would leave a look-up without an answer.", PlanText.Sentence(plan));
+        Assert.StartsWith("Blocked: ", PlanText.Sentence(plan), StringComparison.Ordinal);
     }
 
     [Theory]
@@ -132,7 +132,7 @@ public sealed class AffectedUserTests
     public void an_unknown_answer_is_not_checked_and_no_error(string before, string edit, string subject)
     {
         var plan = Planner.CreatePlan(Compile(before), Compile(before, edit))!;
-        Assert.Equal(Verdict.NotChecked, plan.Verdict);
+        Assert.Equal(Severity.Warning, plan.HighestSeverity);
         Assert.Contains(plan.Unchecked, one => one.Subject.Contains(subject, StringComparison.Ordinal));
     }
 
@@ -165,7 +165,7 @@ public sealed class AffectedUserTests
     {
         var plan = Plan("[GET, POST] => [GET, PUT]", "50 } => 5 }");
         var comment = Comment(plan);
-        Assert.Matches("^.* Can interrupt .* Not checked.*\n\n..Who is affected..\n\n- The service `front`", comment);
+        Assert.Matches("^.* Warning: The service `front`.*\n\n..Who is affected..\n\n- The service `front`", comment);
         Assert.Matches("(?s)\"PUT\".*\"POST\".*<details>.*3 servers.*Order.*To roll back.*</details>", comment);
         var user = Assert.Single(PlanJson.Create(plan)["affected"]!.AsArray())!;
         Assert.Equal("service front", $"{user["kind"]} {user["name"]}");

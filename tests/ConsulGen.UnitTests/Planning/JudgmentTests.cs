@@ -62,7 +62,9 @@ public sealed class JudgmentTests
     public void what_no_rule_judges_is_not_checked(string edit, string shown)
     {
         var plan = Plan(edit);
-        Assert.Contains("Not checked", PlanText.Judgment(plan), StringComparison.Ordinal);
+        // Some of these values also get a warning.
+        plan = plan with { Risks = [], NewWarnings = [] };
+        Assert.StartsWith("Not checked: ", PlanText.Sentence(plan), StringComparison.Ordinal);
         Assert.Contains(shown, Print(plan), StringComparison.Ordinal);
         Assert.Equal("not-checked", $"{PlanJson.Create(plan)["verdict"]}");
 
@@ -91,7 +93,8 @@ public sealed class JudgmentTests
         var plan = Plan(edit);
         Assert.Contains($"warning {risk}", Print(plan), StringComparison.Ordinal);
         Assert.Equal(Severity.Warning, plan.HighestSeverity);
-        Assert.NotEqual("Safe.", PlanText.Judgment(Plan(edit, $"risks: [{{ accept: {risk}, reason: a test }}]")));
+        Assert.Equal("warning", $"{PlanJson.Create(plan)["verdict"]}");
+        Assert.False(PlanText.IsRoutine(Plan(edit, $"risks: [{{ accept: {risk}, reason: a test }}]")));
     }
 
     [Theory]
@@ -219,7 +222,7 @@ public sealed class JudgmentTests
     public void the_first_inventory_of_an_imported_cluster_takes_it_over()
     {
         var text = Print(Planner.CreatePlan(null, SecuredCluster.Compile("imported: true"))!);
-        Assert.Contains("takes over", text, StringComparison.Ordinal);
+        Assert.Contains("takeover", text, StringComparison.Ordinal);
         Assert.DoesNotMatch("new.cluster|new server", text);
     }
 

@@ -22,9 +22,10 @@ public sealed class PlanMarkdownTests : IDisposable
 
     [Theory]
     [InlineData("Restart web[1:3] with `a *b* <c>`.", "Restart web[1:3] with `a *b* <c>`.")]
-    [InlineData("Ask @someone", "`Ask @someone`")]
-    [InlineData("Open www.example.org", "`Open www.example.org`")]
-    [InlineData("Open [this](that)", "`Open [this](that)`")]
+    [InlineData("Ask @someone", "Ask `@someone`")]
+    [InlineData("Open www.example.org", "Open `www.example.org`")]
+    [InlineData("Open [this](that)", "Open `[this](that)`")]
+    [InlineData("Review key a/b_c, and \\`<b>`.", "Review key `a/b_c`, and `\\<b>`.")]
     [InlineData("Run `a` <b> `c", "``Run `a` <b> `c``")]
     [InlineData("1. Restart", "`1. Restart`")]
     public void only_plain_words_stay_outside_code_spans(string text, string expected) =>

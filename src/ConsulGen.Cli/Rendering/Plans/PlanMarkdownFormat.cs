@@ -11,19 +11,21 @@ internal sealed class PlanMarkdownFormat(TextWriter output)
     {
         var icon = plan.Verdict switch
         {
-            Verdict.NoChange when PlanText.IsRoutine(plan) => "",
+            Verdict.NoChange => "",
+            Verdict.Safe or Verdict.ManualTasks => "✅ ",
             Verdict.Blocked => "⛔ ",
-            _ when PlanText.IsRoutine(plan) => "✅ ",
             _ => "⚠️ ",
         };
-        output.Write($"## {icon}{PlanText.Sentence(plan)}\n");
+        output.Write($"## {icon}{Markdown.Sentence(PlanText.Sentence(plan))}\n");
         var findings = PlanText.Findings(plan).ToList();
         var affected = findings.FindAll(finding => finding.NamesUsers);
         var sizes = PlanText.UnchangedSizes(plan).ToList();
         var news = PlanText.Summary(plan).Except(sizes).Select(Bullet);
         var others = news.Concat(findings.Where(finding => !finding.NamesUsers).SelectMany(Describe));
+        var usersLead = PlanText.LeadsWithUsers(findings);
+        WriteSection(null, usersLead ? [] : others);
         WriteSection("**Who is affected**", affected.SelectMany(Describe));
-        WriteSection(affected.Count > 0 ? "**Also note**" : null, others);
+        WriteSection("**Also note**", usersLead ? others : []);
         WriteSection("**Not checked**", Fence("diff", PlanTextFormat.Describe(plan.Unchecked)));
         WriteSection("**Changes**", Fence("diff", PlanTextFormat.Describe(plan.Changes)));
         WriteSection("**Before**", plan.Before.Select(Bullet));

@@ -73,8 +73,7 @@ internal sealed class PlanTextFormat(bool color, TextWriter output)
     }
 
     /// <summary>The line above a preview, such as "Safe."</summary>
-    public void WriteJudgment(ChangePlan plan) =>
-        WriteVerdict(plan, plan.Verdict == Verdict.Blocked ? PlanText.Sentence(plan) : PlanText.Judgment(plan));
+    public void WriteJudgment(ChangePlan plan) => WriteVerdict(plan, plan.Decision.Heading);
 
     /// <summary>What a command that deploys shows before it asks.</summary>
     /// <param name="plan">Null if the inventory is the deployed one, or if that isn't known.</param>
@@ -101,15 +100,18 @@ internal sealed class PlanTextFormat(bool color, TextWriter output)
             _ when PlanText.IsRoutine(plan) => "32;1",
             _ => "33;1",
         };
-        output.WriteLine(_text.Paint(sentence, tone));
+        output.WriteLine(_text.Paint(SafeText.Sanitize(sentence), tone));
     }
 
     private void WriteFindings(ChangePlan plan)
     {
         var findings = PlanText.Findings(plan).ToList();
         var affected = findings.FindAll(finding => finding.NamesUsers);
+        var others = findings.FindAll(finding => !finding.NamesUsers);
+        var usersLead = PlanText.LeadsWithUsers(findings);
+        WriteFindings(null, usersLead ? [] : others);
         WriteFindings("Who is affected", affected);
-        WriteFindings(affected.Count > 0 ? "Other findings" : null, findings.FindAll(finding => !finding.NamesUsers));
+        WriteFindings("Other findings", usersLead ? others : []);
     }
 
     private void WriteFindings(string? heading, List<PlanFinding> findings)

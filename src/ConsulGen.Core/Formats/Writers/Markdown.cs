@@ -19,27 +19,33 @@ public static class Markdown
     }
 
     /// <summary>
-    /// Plain words stay text, with their code between backticks. If anything else could become markup, a link or a
-    /// mention, the whole sentence is a code span.
+    /// Plain words stay text, with their code between backticks. A word that could become markup, a link or a mention
+    /// becomes a code span. If the backticks aren't in clear pairs, the whole sentence does.
     /// </summary>
     public static string Sentence(string text)
     {
-        var parts = text.Split('`');
-        var isPlain =
-            parts.Length % 2 == 1
-            && Regex.IsMatch(text, "^([`A-Za-z]|[0-9]+ [a-z])")
-            // Such a backtick is part of a user's value, and would end the code span around it.
-            && !Regex.IsMatch(text, @"``|\w`\w")
-            && !text.Any(char.IsControl)
-            && parts.Where((_, i) => i % 2 == 0).All(IsPlain);
-        return isPlain ? text : Code(text);
+        // Such a backtick is part of a user's value, and would end the code span around it.
+        var hasStrayBacktick = text.Count(c => c == '`') % 2 == 1 || Regex.IsMatch(text, @"``|\w`\w");
+        var mayStartBlock = !Regex.IsMatch(text, "^([`A-Za-z]|[0-9]+ [a-z])");
+        if (hasStrayBacktick || mayStartBlock || text.Any(char.IsControl))
+            return Code(text);
+        return Regex.Replace(text, "(`[^`]*`|[^ `])+", word => MarkWord(word.Value));
     }
 
-    private static bool IsPlain(string words) =>
-        words.Replace(" -> ", " ", StringComparison.Ordinal)
-            .All(c => char.IsAsciiLetterOrDigit(c) || " .,:'\"()[]+-%".Contains(c, StringComparison.Ordinal))
-        && !words.Contains("](", StringComparison.Ordinal)
-        && !words.Contains("www.", StringComparison.OrdinalIgnoreCase);
+    private static string MarkWord(string word)
+    {
+        var parts = word.Split('`');
+        if (word == "->" || parts.Where((_, i) => i % 2 == 0).All(IsPlain))
+            return word;
+        var text = string.Concat(parts);
+        var name = text.TrimEnd('.', ',', ':', ';');
+        return Code(name) + text[name.Length..];
+    }
+
+    private static bool IsPlain(string word) =>
+        word.All(c => char.IsAsciiLetterOrDigit(c) || ".,:;?'\"()[]+-%".Contains(c, StringComparison.Ordinal))
+        && !word.Contains("](", StringComparison.Ordinal)
+        && !word.Contains("www.", StringComparison.OrdinalIgnoreCase);
 
     /// <summary>A code span in a table cell, where a pipe must be escaped even in code.</summary>
     public static string TableCell(string text) => Code(text).Replace("|", "\\|", StringComparison.Ordinal);

@@ -6,8 +6,6 @@ namespace ConsulGen.Plan;
 /// <summary>Compares the apps of a host by their preset, because an app can get a new name at the same time.</summary>
 internal sealed class AppStateMoved : RiskRule
 {
-    public override string BlockingEffect => "cut an application off from its data";
-
     public override void Check(TopologyChange change, Report report)
     {
         var moves =

@@ -9,8 +9,6 @@ namespace ConsulGen.Plan;
 /// <remarks>Consul's documentation "Consensus protocol, deployment table".</remarks>
 internal sealed class FailureToleranceLowered : DatacenterRisk
 {
-    public override string BlockingEffect => "let the cluster survive fewer failures";
-
     public override ImmutableArray<string> JudgedKeys => ["agent.server", "pool.size", "servers", "zone"];
 
     protected override void Check(DatacenterChange datacenter, Report report)

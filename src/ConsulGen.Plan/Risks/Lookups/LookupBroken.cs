@@ -7,8 +7,6 @@ namespace ConsulGen.Plan;
 
 internal sealed class LookupBroken : LookupRisk
 {
-    public override string BlockingEffect => "leave a look-up without an answer";
-
     public override ImmutableArray<string> JudgedKeys =>
         ["apps.registers", "apps.uses", "config_entries", "kv", "prepared_queries", "services", "uses"];
 

@@ -5,8 +5,6 @@ namespace ConsulGen.Plan;
 
 internal sealed class RotationStepSkipped : RiskRule
 {
-    public override string BlockingEffect => "skip a step of a rotation";
-
     public override void Check(TopologyChange change, Report report)
     {
         const string Help = "Restore the directory from Git. Then merge and deploy each step on its own.";

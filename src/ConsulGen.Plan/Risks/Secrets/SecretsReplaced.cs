@@ -6,8 +6,6 @@ namespace ConsulGen.Plan;
 /// <summary>Reports what <c>policy/secrets.py</c> of the engine refuses.</summary>
 internal sealed class SecretsReplaced : RiskRule
 {
-    public override string BlockingEffect => "lose secrets that the cluster uses";
-
     public override void Check(TopologyChange change, Report report)
     {
         const string Help = "Restore the directory from Git, and run `prepare`. To replace a secret, rotate it.";

@@ -1,0 +1,95 @@
+using ConsulGen.Core.Text;
+
+namespace ConsulGen.Plan;
+
+/// <summary>Whether a change can be applied, from the mildest verdict to the strictest.</summary>
+public enum Verdict
+{
+    NoChange,
+
+    /// <summary>It is safe for everything that the inventory declares, and the deployment applies it.</summary>
+    Safe,
+
+    /// <summary>It is safe, and a person must also do something.</summary>
+    ManualTasks,
+
+    /// <summary>No rule judges a part of it.</summary>
+    NotChecked,
+
+    /// <summary>It can do harm, or interrupts something for a moment. That includes an accepted risk.</summary>
+    Warning,
+
+    /// <summary>It certainly breaks the cluster or something declared, or the new inventory has errors.</summary>
+    Blocked,
+}
+
+/// <summary>A verdict with its worst cause. Each format starts with it.</summary>
+/// <param name="Cause">One sentence, which can contain text from an inventory. Empty if nothing is wrong.</param>
+public sealed record Decision(Verdict Verdict, string Cause = "")
+{
+    /// <summary>Whether the cause is an accepted risk, for which no <c>--fail-on</c> fails.</summary>
+    public bool IsAccepted { get; private init; }
+
+    /// <summary>The words with which a heading starts.</summary>
+    public string Label =>
+        Verdict switch
+        {
+            Verdict.Blocked => "Blocked",
+            Verdict.Warning => "Warning",
+            Verdict.NotChecked => "Not checked",
+            Verdict.NoChange => "No change",
+            _ => "Safe",
+        };
+
+    /// <summary>Such as "Safe." or "Blocked: The app `shop` would find no `db`."</summary>
+    public string Heading => Cause == "" ? $"{Label}." : $"{Label}: {Cause}";
+
+    /// <summary>Takes the first sentence of a message as the cause.</summary>
+    public static Decision FromMessage(Verdict verdict, string message) => new(verdict, Sentences.First(message));
+
+    /// <summary>Tries the possible causes, from the worst to the mildest.</summary>
+    internal static Decision FromPlan(ChangePlan plan)
+    {
+        if (plan.Errors is [var error, ..])
+            return FromMessage(Verdict.Blocked, error.Message);
+        var worst = plan.Risks.Where(IsCause).MaxBy(Rank);
+        if (worst is { Severity: Severity.Error })
+            return FromRisk(Verdict.Blocked, worst);
+
+        if (plan.IsDeletion)
+            return new Decision(Verdict.Warning, "The inventory was deleted, but its cluster keeps running.");
+        if (plan.Stages.FirstOrDefault(stage => stage.StopsWrites) is { } outage)
+            return new(Verdict.Warning, $"Writes in {outage.Hosts[0].Datacenter} fail while a server is down.");
+        if (worst is not null)
+            return FromRisk(Verdict.Warning, worst);
+        if (plan.NewWarnings is [var warning, ..])
+            return FromMessage(Verdict.Warning, warning.Message);
+
+        if (plan.Unchecked is [var first, .. var others])
+        {
+            var more = others.IsEmpty ? "" : $", and {Quantity.Format(others.Length, "more part")}";
+            return new Decision(Verdict.NotChecked, $"Review {first.Subject}{more}.");
+        }
+
+        if (plan.Accepted.Select(accepted => accepted.Risk).Where(IsCause).MaxBy(Rank) is { } risk)
+            return new Decision(Verdict.Warning, $"You have accepted the risk `{risk.Rule}`.") { IsAccepted = true };
+        if (plan.HasManualTasks)
+            return new Decision(Verdict.ManualTasks);
+        return new Decision(plan.Changes.IsEmpty ? Verdict.NoChange : Verdict.Safe);
+    }
+
+    private static Decision FromRisk(Verdict verdict, Risk risk) => FromMessage(verdict, risk.Headline ?? risk.Message);
+
+    /// <summary>A warning that is a task for a person does no harm once that person has done it.</summary>
+    private static bool IsCause(Risk risk) =>
+        risk.Severity == Severity.Error
+        || (risk.Severity == Severity.Warning && RiskCatalog.All[risk.Rule].ManualTask is null);
+
+    /// <summary>A broken cluster is worse than a broken look-up. The worst warning is about a known user.</summary>
+    private static (Severity Severity, bool IsWide, bool NamesUsers) Rank(Risk risk)
+    {
+        var breaksCluster = risk.Users.IsEmpty;
+        var isWide = risk.Severity == Severity.Error ? breaksCluster : RiskCatalog.All[risk.Rule].InterruptsServices;
+        return (risk.Severity, isWide, !risk.Users.IsEmpty);
+    }
+}
