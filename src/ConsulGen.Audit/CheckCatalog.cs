@@ -43,6 +43,7 @@ public static class CheckCatalog
         new FollowerLags(),
         new DiskNearlyFull(),
         new OrphanedServices(),
+        new DuplicateInstances(),
         new FailedMembers(),
         new UdpBlocked(),
         new DnsWithoutToken(),

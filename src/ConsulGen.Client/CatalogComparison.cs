@@ -1,3 +1,5 @@
+using ConsulGen.Core.Consul;
+
 namespace ConsulGen.Client;
 
 /// <summary>Compares the catalog of a datacenter with its members, and with what single agents have.</summary>
@@ -29,6 +31,26 @@ internal sealed class CatalogComparison(ApiClient client, string query, Recheck 
             return [];
         var passing = await client.Get<IReadOnlyList<ObservedCheck>>("health/state/passing" + query);
         return [.. passing.Where(c => c.ServiceId.Length > 0 && agentless.Contains(c.Node))];
+    }
+
+    /// <summary>Uses the web UI's list of nodes, because the catalog's API needs a request for each service.</summary>
+    public async Task<IReadOnlyList<SharedInstance>> ListSharedInstances(IReadOnlyList<CatalogNode> nodes)
+    {
+        if (nodes.Count < 2)
+            return [];
+        var dump = await client.Get<IReadOnlyList<NodeDump>>("internal/ui/nodes" + query);
+        return
+        [
+            .. from node in dump
+            where node.PeerName == ""
+            from service in node.Services ?? []
+            where Address.IsValid(service.Address) && !Address.IsLoopback(service.Address)
+            let namedPorts = string.Join(',', service.Ports ?? [])
+            group node.Node by (service.Service, Address.Canonical(service.Address), service.Port, namedPorts) into same
+            let names = same.Distinct().Order(StringComparer.Ordinal).ToList()
+            where names.Count > 1
+            select new SharedInstance(same.Key.Service, names),
+        ];
     }
 
     public async Task<IReadOnlyList<Mismatch>> CompareAgent(ApiClient agent, string node)

@@ -89,6 +89,7 @@ internal sealed class DatacenterReader(ClusterReader.Entry entry, string name)
             var mismatches = Compare(() => _catalog.CompareMembers(nodes.Value!, listed, nearest!.Client!), unknown);
             var agentless = Compare(() => _catalog.ListAgentlessChecks(nodes.Value!, listed), unknown);
             var atOrigin = Compare(() => FindMembersAtOrigin(listed), unknown);
+            var shared = Compare(() => _catalog.ListSharedInstances(nodes.Value!), nodes.Problem);
             var stalled = FindStalledServers((await lists).Autopilot);
             var direct = asked.FindAll(a => a is { IsServer: true, Self: not null, Problem: null });
             var missing = await CompareServers(direct);
@@ -104,6 +105,7 @@ internal sealed class DatacenterReader(ClusterReader.Entry entry, string name)
                 Mismatches = await mismatches,
                 AgentlessChecks = await agentless,
                 MembersAtOrigin = await atOrigin,
+                SharedInstances = await shared,
                 StalledServers = await stalled,
             };
         }

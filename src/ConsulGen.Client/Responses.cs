@@ -36,12 +36,17 @@ internal sealed record TemplateVariables(string Name = "");
 /// <param name="Ports">Since Consul 1.22, a service can have several.</param>
 internal sealed record ServiceInstance(
     string Id,
+    string Service = "",
     int Port = 0,
     string Address = "",
     IReadOnlyList<JsonElement>? Ports = null
 );
 
 internal sealed record NodeServices(IReadOnlyList<ServiceInstance>? Services = null);
+
+/// <summary>A node, from <c>/v1/internal/ui/nodes</c>.</summary>
+/// <param name="PeerName">Empty unless a peer has exported it.</param>
+internal sealed record NodeDump(string Node, IReadOnlyList<ServiceInstance>? Services = null, string PeerName = "");
 
 internal sealed record CheckStatus(string CheckId, string Status, string ServiceId);
 
@@ -71,6 +76,7 @@ internal sealed record AclLinks(
 [JsonSerializable(typeof(AclLinks))]
 [JsonSerializable(typeof(PolicyText))]
 [JsonSerializable(typeof(NodeServices))]
+[JsonSerializable(typeof(IReadOnlyList<NodeDump>))]
 [JsonSerializable(typeof(IReadOnlyDictionary<string, ServiceInstance>))]
 [JsonSerializable(typeof(IReadOnlyDictionary<string, CheckStatus>))]
 [JsonSerializable(typeof(IReadOnlyList<CheckStatus>))]

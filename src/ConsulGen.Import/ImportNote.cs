@@ -42,9 +42,7 @@ public sealed record ImportNote(Finding Finding, int Others)
     public static string Comment(ImmutableArray<ImportNote> notes)
     {
         var todos = notes
-            .Where(n =>
-                n.Finding is { Rule: ImportRules.Todo or ImportRules.UnknownKey } or { Severity: Severity.Error }
-            )
+            .Where(n => ImportRules.IsTodo(n.Finding.Rule) || n.Finding.Severity == Severity.Error)
             .ToList();
         var open = notes
             .Except(todos)

@@ -34,7 +34,7 @@ public sealed record Deployment(ImmutableArray<string> Prune, bool StartsCluster
         if (prune.Length > MaxNames)
             words.Add("--prune-all");
         else if (!prune.IsEmpty)
-            words.AddRange(["--prune", string.Join(',', prune)]);
+            words.AddRange(["--prune", NameList.Format(prune)]);
         if ((starts || createsSecrets) && !change.New.Deploy.HasExternalHosts)
             words.Add("--new-cluster");
         else if (prune.IsEmpty && !change.New.Deploy.HasExternalHosts && LeavesMostHostsAlone(change))

@@ -18,6 +18,8 @@ internal static class NewWarnings
         // The risks say more about a look-up that had an answer.
         var broken = change.Lookups.Where(lookup => lookup.LosesAnswer).Select(lookup => lookup.New.Span).ToHashSet();
         warnings.RemoveAll(f => f.Rule is "lookup-finds-nothing" or "lookup-denied" && broken.Contains(f.Span));
+        var lockedOut = risks.Where(risk => risk.Rule == "caller-locked-out").Select(risk => risk.Span).ToHashSet();
+        warnings.RemoveAll(f => f.Rule == "firewall-blocks-listener" && lockedOut.Contains(f.Span));
         var unseen = Subtract(warnings, old, next).ToHashSet();
         var added = ImmutableArray.CreateBuilder<Finding>();
         foreach (var warning in warnings)

@@ -251,9 +251,9 @@ internal sealed class ApplyCommand(ApplyOptions options, Workspace workspace, Cl
         if (preview.NewDatacenters.Count > 0 || workspace.SecretsUpdate.HasFirstSecrets)
             words.Add("--new-cluster");
         if (preview.Prune.Count > 0)
-            words.AddRange(["--prune", string.Join(',', preview.Prune)]);
+            words.AddRange(["--prune", NameList.Format(preview.Prune)]);
         if (preview.Adopt.Count > 0)
-            words.AddRange(preview.Adopt.Count > 20 ? ["--adopt-all"] : ["--adopt", string.Join(',', preview.Adopt)]);
+            words.AddRange(preview.Adopt.Count > 20 ? ["--adopt-all"] : ["--adopt", NameList.Format(preview.Adopt)]);
         var risks = preview.Losses.Select(l => l.Risk).Concat(preview.Takeovers.Select(_ => PlanGate.UnknownInventory));
         if (risks.Any())
             words.AddRange(["--accept", string.Join(',', risks.Union(options.AcceptedRisks))]);

@@ -145,7 +145,7 @@ internal static class LintCommand
             ?? throw new InputException(
                 File.Exists(path)
                     ? $"{path} doesn't configure an agent by itself. Name its directory."
-                    : $"{path} has no *.yml or *.yaml files, and no files of agents."
+                    : $"{path} has no inventory in *.yml or *.yaml files, and no files of agents."
             );
         if (options.Fix)
             throw new InputException($"--fix changes only inventories, and {path} has agents' files.");

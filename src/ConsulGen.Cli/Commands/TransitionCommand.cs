@@ -39,7 +39,7 @@ internal sealed class TransitionChoicesAttribute : ChoicesAttribute
 
 internal static class TransitionCommand
 {
-    /// <returns>1 if this change has no transition, or if one of its phases isn't safe.</returns>
+    /// <returns>1 if this change has no transition, or if one of its phases is blocked.</returns>
     public static int Run(TransitionOptions options, CliContext context)
     {
         if (TransitionCatalog.Find(options.Kind) is not { } transition)
@@ -82,7 +82,7 @@ internal static class TransitionCommand
             : null;
     }
 
-    /// <summary>Prints the verdict of each phase, and what blocks it.</summary>
+    /// <summary>Prints the verdict of each phase, with its errors and warnings.</summary>
     private static int Report(
         Compilation from,
         IReadOnlyList<(string Path, Compilation Phase)> phases,
@@ -97,8 +97,10 @@ internal static class TransitionCommand
             context.Out.WriteLine($"{path}  {PlanText.Describe(verdict)}");
             foreach (var error in phase.Findings.Where(f => f.Severity == Severity.Error))
                 context.Out.WriteLine($"  {error.Rule}: {error.Message} {error.Help}");
-            foreach (var risk in plan?.Risks.Where(r => r.Severity == Severity.Error) ?? [])
+            foreach (var risk in plan?.Risks.Where(r => r.Severity >= Severity.Warning) ?? [])
                 context.Out.WriteLine($"  {risk.Rule}: {phase.WithoutSecrets($"{risk.Message} {risk.Help}")}");
+            foreach (var warning in plan?.NewWarnings ?? [])
+                context.Out.WriteLine($"  {warning.Rule}: {warning.Message}");
             if (verdict == Verdict.Blocked)
                 code = ExitCode.GateFails;
             from = phase;

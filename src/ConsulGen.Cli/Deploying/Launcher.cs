@@ -77,7 +77,7 @@ internal sealed class Launcher(Workspace workspace, LauncherOptions options, Cli
     /// <summary>Prints what may be lost, and asks unless options have accepted that.</summary>
     public bool ConfirmLoss(EngineMessage question, bool isAccepted)
     {
-        string[] prune = question.Prune.Count == 0 ? [] : ["--prune", string.Join(',', question.Prune)];
+        string[] prune = question.Prune.Count == 0 ? [] : ["--prune", NameList.Format(question.Prune)];
         if (question.Prune.Count > 0)
             question.Text += $"\nThis also removes {HostNames.Short(question.Prune)}.";
         return ConfirmText(question, isAccepted, Shell.Line(["--yes", "--accept", "data-lost", .. prune]));

@@ -30,6 +30,9 @@ internal sealed class ListenerModel(LoadBalancer balancer, Listener listener, st
     /// <summary>Whether haproxy can ask the backends for their leader.</summary>
     public bool ChecksLeader => Connections.ChecksLeader(balancer, listener);
 
+    /// <summary>Whether all connections from one address go to the same agent.</summary>
+    public bool PinsCallers => balancer.PinsCallers(listener);
+
     /// <summary>Whether the inventory chooses how nginx balances.</summary>
     public bool HasOwnBalancing => Overrides(upstream: true).Entries.Any(e => NginxDirectives.IsBalancing(e.Key));
 

@@ -29,6 +29,10 @@ public static partial class OtherFileFormat
         return true;
     }
 
+    /// <summary>Whether a YAML file belongs to another tool. False for an inventory with mistakes.</summary>
+    public static bool Matches(SourceText source) =>
+        Report(source, YamlReader.Read(source, new FindingBag()), new FindingBag());
+
     /// <summary>Whether a JSON file has only keys of a Consul agent, and can't be an inventory.</summary>
     public static bool IsAgentConfig(SourceText source) =>
         YamlReader.Read(source, new FindingBag()) is { } root

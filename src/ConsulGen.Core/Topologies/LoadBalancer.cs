@@ -35,6 +35,22 @@ public sealed record LoadBalancer(string Name, string Datacenter, string Address
 
     /// <summary>Whether it accepts UDP too. haproxy can't forward UDP.</summary>
     public bool AnswersUdp(Listener listener) => listener.Name.Name == "dns" && !IsHaproxy;
+
+    /// <summary>
+    /// Whether ConsulGen sends all connections of a caller to one agent, because only that agent knows the services
+    /// that the caller has registered. False if the inventory chooses another method, or sets <c>hash</c> itself.
+    /// </summary>
+    public bool PinsCallers(Listener listener)
+    {
+        if (listener.Name.Name is not ("http" or "https"))
+            return false;
+        var directives = NginxOverrides.Find(Nginx, listener.Name, upstream: true);
+        return directives.Find("hash") is null && !directives.Entries.Any(TurnsOnMethod);
+
+        static bool TurnsOnMethod(Entry directive) =>
+            NginxDirectives.IsBalancing(directive.Key)
+            && directive.Value is not (ScalarValue { Kind: ScalarKind.Null } or ScalarValue { Text: "false" });
+    }
 }
 
 /// <summary>The values of <c>software</c>.</summary>

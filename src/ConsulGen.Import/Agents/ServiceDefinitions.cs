@@ -59,9 +59,9 @@ internal static class ServiceDefinitions
             var key = id.TrimEnd('+') is { Length: > 0 } plain ? plain : "service";
             if (entries.TryGetValue(key, out var earlier))
                 findings.Add(
-                    ImportRules.Todo,
+                    ImportRules.DuplicateServiceId,
                     earlier.KeySpan,
-                    $"The agent has another service with the ID {TruncatedText.Truncate(id)}. The inventory has only "
+                    $"The agent has another service with the ID {TruncatedText.Truncate(id)}, and registers only "
                         + "the last one.",
                     "If they run on different hosts, move each to its host. Otherwise, give each its own `id`."
                 );

@@ -14,6 +14,9 @@ public static class ImportRules
     /// <summary>A key that Consul doesn't have. The lint rule has the same name.</summary>
     public const string UnknownKey = "unknown-agent-key";
 
+    /// <summary>A service that a later one with its ID replaces. The lint rule has the same name.</summary>
+    public const string DuplicateServiceId = "duplicate-service-id";
+
     /// <summary>An unknown value or unread configuration. Lint reports it until the user deletes its comment.</summary>
     public const string Todo = "todo";
 
@@ -37,6 +40,9 @@ public static class ImportRules
 
     /// <summary>An agent that runs with <c>-dev</c>.</summary>
     public const string DevAgent = "dev-agent";
+
+    /// <summary>Whether the user must resolve such a message before the inventory can be built.</summary>
+    public static bool IsTodo(string rule) => rule is Todo or UnknownKey or DuplicateServiceId;
 
     public static Severity SeverityOf(string rule) =>
         rule switch

@@ -54,7 +54,7 @@ public sealed class AgentLinter
         foreach (var found in all)
             if (found.Rule is ConfigText.SyntaxRule or ConfigText.FormRule)
                 findings.Add(ConfigText.SyntaxRule, found.Span, found.Message, found.Help);
-            else if (found.Rule is ImportRules.UnknownKey or Limits.Rule)
+            else if (found.Rule is ImportRules.UnknownKey or ImportRules.DuplicateServiceId or Limits.Rule)
                 findings.Add(found.Rule, found.Span, found.Message, found.Help);
         foreach (var found in import.Unresolved.Where(f => f.Rule == ImportRules.Todo))
             findings.Add(ConfigText.SyntaxRule, found.Span, found.Message, "Render the template, and lint the result.");

@@ -59,6 +59,9 @@ public sealed record ObservedDatacenter(string Name)
     /// <summary>The live members whose network coordinate stays at zero. Null in an older saved file.</summary>
     public Answer<IReadOnlyList<string>>? MembersAtOrigin { get; init; }
 
+    /// <summary>The service instances that several nodes have. Null in an older saved file.</summary>
+    public Answer<IReadOnlyList<SharedInstance>>? SharedInstances { get; init; }
+
     /// <summary>The ACL tokens. In a secondary datacenter, only its local tokens.</summary>
     public required Answer<TokenList> Tokens { get; init; }
 
@@ -95,6 +98,7 @@ public sealed record ObservedDatacenter(string Name)
             Mismatches = new(Problem: problem),
             StalledServers = new(Problem: problem),
             MembersAtOrigin = new(Problem: problem),
+            SharedInstances = new(Problem: problem),
             Tokens = new(Problem: problem),
             PrivilegedTokens = new(Problem: problem),
             AuthMethods = new(Problem: problem),
@@ -105,6 +109,10 @@ public sealed record ObservedDatacenter(string Name)
             Peerings = new(Problem: problem),
         };
 }
+
+/// <summary>A service that has the same own address and port on several nodes.</summary>
+/// <param name="Nodes">At least two, in ordinal order.</param>
+public sealed record SharedInstance(string Service, IReadOnlyList<string> Nodes);
 
 /// <summary>A difference between the catalog and an agent that lasted longer than a sync takes.</summary>
 /// <param name="Name">Of a node, or the ID of a service or check.</param>

@@ -103,7 +103,8 @@ public sealed class ImportVerification
         var files = import
             .Notes.Where(n => n.Finding.Span.Exists)
             .Where(n =>
-                n.Finding.Rule is ImportRules.Todo or ImportRules.DevAgent or ImportRules.UnknownKey
+                ImportRules.IsTodo(n.Finding.Rule)
+                || n.Finding.Rule == ImportRules.DevAgent
                 || n.Finding.Severity == Severity.Error
             )
             .SelectMany(n => n.OtherFiles.Prepend(n.Finding.Span.Path));

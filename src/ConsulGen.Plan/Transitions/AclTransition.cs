@@ -82,7 +82,7 @@ internal sealed class AclTransition() : Transition("acl", "Enable ACLs")
     {
         if (next.Topology?.Agents.Any(a => a.Mesh is { HasServices: true, AllowsCallsByDefault: false }) is true)
             yield return CreateIntentions;
-        yield return "Afterwards, watch the logs until \"blocked by ACLs\" and \"Permission denied\" no longer appear.";
+        yield return CheckRegistrations;
     }
 
     private static Phase DenyPhase(Compilation next) => new("deny", next, [], [DeployWithDeny]);
@@ -98,6 +98,10 @@ internal sealed class AclTransition() : Transition("acl", "Enable ACLs")
 
     private const string SetTokens =
         "Afterwards, give each agent whose token isn't in the inventory one with `consul acl set-agent-token`.";
+
+    private const string CheckRegistrations =
+        "Afterwards, give each application its token, and let it register its services again. With the next phase, "
+        + "`consulgen apply --check` names each registration whose token won't be allowed to write it.";
 
     private const string CreateIntentions =
         "Create an intention for each call through the service mesh, because the next phase denies all others. Use "

@@ -131,22 +131,26 @@ internal sealed partial class SecurityBlockEdit
             at += SpaceAndAnchor().Match(line[at..]).Length;
         if (at > 0 && line.AsSpan(at).StartsWith("true", StringComparison.OrdinalIgnoreCase))
             return new Fix(span with { Column = at + 1, Length = "true".Length }, $"{{ {string.Join(", ", keys)} }}");
+        // The block lacks the policies and other objects of `acl`, so only the text shows whether it has keys.
         if (at > 0 && at < line.Length && line[at] == '{')
-            return new Fix(
-                span with
-                {
-                    Column = at + 2,
-                    Length = 0,
-                },
-                block.IsEmpty ? $" {string.Join(", ", keys)} " : $" {string.Join(", ", keys)},"
-            );
-        var own = block.Entries.Select(e => e.KeySpan).Where(s => ReferenceEquals(s.Source, source)).ToList();
-        if (own.Count == 0)
-            return null;
-        var first = own.MinBy(s => (s.Line, s.Column));
-        var indent = source.Line(first.Line)[..(first.Column - 1)];
-        return string.IsNullOrWhiteSpace(indent)
-            ? new Fix(first with { Length = 0 }, string.Concat(keys.Select(k => $"{k}\n{indent}")))
-            : null;
+        {
+            var isEmpty = line.AsSpan(at + 1).TrimStart().StartsWith("}", StringComparison.Ordinal);
+            var text = $" {string.Join(", ", keys)}{(isEmpty ? " " : ",")}";
+            return new Fix(span with { Column = at + 2, Length = 0 }, text);
+        }
+
+        for (var number = span.Line + 1; number <= source.LineCount; number++)
+        {
+            var content = source.Line(number).TrimStart();
+            if (content is "" or ['#', ..])
+                continue;
+            var indent = source.Line(number)[..^content.Length];
+            if (indent.Length < span.Column || content[0] == '{')
+                return null;
+            var firstKey = span with { Line = number, Column = indent.Length + 1, Length = 0 };
+            return new Fix(firstKey, string.Concat(keys.Select(key => $"{key}\n{indent}")));
+        }
+
+        return null;
     }
 }

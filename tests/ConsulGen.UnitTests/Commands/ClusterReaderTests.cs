@@ -56,6 +56,30 @@ public sealed class ClusterReaderTests : IDisposable
         Assert.Matches("udp-blocked\n.*\n +members: blocked\n", consul.Audit().Out);
     }
 
+    [Theory]
+    [InlineData("10.0.9.1", 80, "", true)]
+    [InlineData("shop.example.com", 80, "", true)]
+    [InlineData("10.0.9.1", 81, "", false)]
+    [InlineData("10.0.9.1", 80, "partner", false)]
+    [InlineData("127.0.0.1", 80, "", false)]
+    [InlineData("localhost", 80, "", false)]
+    [InlineData("", 80, "", false)]
+    public void finds_one_instance_on_two_nodes(string address, int secondPort, string secondPeer, bool isReported)
+    {
+        using var consul = new RecordedConsul();
+        consul["catalog/nodes"].AsArray().Add(consul["catalog/nodes"][0]!.DeepClone());
+        var nodes = $"[{Describe("a", 80, "")}, {Describe("b", secondPort, secondPeer)}]";
+        consul.Faults["internal/ui/nodes"] = stream => StandInServer.Send(stream, 200, nodes);
+
+        Assert.Equal(isReported, consul.Audit().Out.Contains("services: shop on a and b", StringComparison.Ordinal));
+
+        string Describe(string node, int port, string peer) =>
+            $$"""
+            {"Node":"{{node}}","PeerName":"{{peer}}",
+             "Services":[{"ID":"{{node}}","Service":"shop","Address":"{{address}}","Port":{{port}}}]}
+            """;
+    }
+
     [Fact]
     public void more_nodes_and_tokens_need_no_more_requests()
     {

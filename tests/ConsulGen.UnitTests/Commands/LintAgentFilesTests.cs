@@ -44,6 +44,17 @@ public sealed class LintAgentFilesTests : IDisposable
     }
 
     [Theory]
+    [InlineData("services: { consul: { image: hashicorp/consul } }")]
+    [InlineData("- hosts: all")]
+    [InlineData("scrape_configs: []")]
+    public void the_yaml_file_of_another_tool_does_not_hide_the_agent(string text)
+    {
+        _scratch.Write("hosts/s2/other.yml", text);
+        _scratch.Write("hosts/s2/x.hcl", "ports { http = 8600 }");
+        Assert.Contains("port-collision", Lint("hosts/s2").Out, StringComparison.Ordinal);
+    }
+
+    [Theory]
     [InlineData("hosts", "3 hosts")]
     [InlineData("hosts/s2", "1 host")]
     [InlineData("hosts/s2/consul.hcl", "1 host")]
@@ -64,6 +75,7 @@ public sealed class LintAgentFilesTests : IDisposable
     [InlineData("x.json", "{ \"logLevel\": \"debug\" }", "1:3: error config-syntax")]
     [InlineData("x.json", "{ \"log_level\": \"debug\", }", "1:25: error config-syntax")]
     [InlineData("x.json", "{ \"Name\": \"web\", \"Port\": 80 }", "1:3: error unknown-agent-key")]
+    [InlineData("x.hcl", "services = [{ name = \"a\" }, { name = \"a\" }]", "1:13: error duplicate-service-id")]
     [InlineData("a.hcl", "server = \"overridden\"", "1:10: error config-syntax")]
     public void findings_are_at_their_own_lines(string file, string text, string finding)
     {

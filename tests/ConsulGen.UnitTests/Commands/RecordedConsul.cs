@@ -15,6 +15,8 @@ internal sealed class RecordedConsul : IDisposable
     {
         var recording = File.ReadAllText(Path.Join(Cases.DirectoryPath, "audit", $"neglected-{version}.answers.json"));
         _answers = JsonNode.Parse(recording)!.AsObject().ToDictionary(a => a.Key, a => ((int)a.Value![0]!, a.Value[1]));
+        // A recording without the web UI's list of nodes gets one without services.
+        _answers.TryAdd("/v1/internal/ui/nodes?dc=dc1", (200, this["catalog/nodes"]));
         Server = new StandInServer(Answer, certificate);
         Variables = new()
         {

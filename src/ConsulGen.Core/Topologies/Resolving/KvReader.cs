@@ -34,8 +34,8 @@ internal sealed partial class KvReader(ReferencedFiles files, FindingBag finding
             $"`{entry.Key.Truncate()}` can't be the name of a key.",
             isReserved
                 ? $"Choose another prefix. Deployments keep their own data below `{ReservedPrefix}`."
-                : "Use up to 512 characters without spaces, `,`, `%` and `\\`. Don't begin with `/`, and leave out "
-                    + "`//`, `/./`, `/../` and placeholders."
+                : "Use up to 512 characters without `%` and `\\`. Don't begin with `/` or a space, or end with a "
+                    + "space. Leave out `//`, `/./`, `/../` and placeholders."
         );
         return false;
     }
@@ -86,9 +86,9 @@ internal sealed partial class KvReader(ReferencedFiles files, FindingBag finding
     }
 
     /// <summary>
-    /// Transactions accept more, but Consul 2 rejects it, or a GET redirects to another key. <c>--prune</c> splits its
-    /// names at spaces and commas.
+    /// Transactions accept more, but Consul 2 rejects it, or a GET redirects to another key. Clients change
+    /// <c>%</c> and the backslash.
     /// </summary>
-    [GeneratedRegex(@"^(?!/)(?!.*(//|\$\{))[^\s,%\\]{1,512}\z")]
+    [GeneratedRegex(@"^(?![/ ])(?!.*(//|\$\{))([^\s%\\]| ){1,512}(?<! )\z")]
     private static partial Regex Name();
 }

@@ -10,6 +10,7 @@ import shlex
 from collections.abc import Callable, Iterable, Mapping, Sequence, Set
 from dataclasses import dataclass, field, fields
 from typing import Any, Optional
+from urllib.parse import unquote
 
 from .apps import AppKind
 from .errors import DeployError
@@ -112,7 +113,8 @@ class Options:
 
     def format_option(self, name: str, values: Iterable[str] = ()) -> str:
         """Returns an option as the operator must write it. Without values, it is a flag."""
-        text = ",".join(values)
+        text = join_names(values)
+        text = shlex.quote(text) if text else ""
         if self.launcher:
             return f"--{name.replace('_', '-')} {text}".strip()
         return f"-e consulgen_{name}={text or 'true'}"
@@ -165,9 +167,14 @@ def parse_flag(name: str, value: object) -> bool:
     return text in ("true", "yes", "1")
 
 
+def join_names(names: Iterable[str]) -> str:
+    """Returns a text for parse_names, as NameList.cs does."""
+    return ",".join(name.replace("%", "%25").replace(",", "%2C").replace(" ", "%20") for name in names)
+
+
 def parse_names(_: str, value: object) -> frozenset[str]:
-    """Accepts a list, or a text with commas or spaces, such as "web1,web2"."""
-    names = value if isinstance(value, (list, tuple)) else re.split(r"[,\s]+", str(value))
+    """Accepts a list, or a text with commas or spaces, such as "web1,web2". There, %2C and %20 are part of a name."""
+    names = value if isinstance(value, (list, tuple)) else map(unquote, re.split(r"[,\s]+", str(value)))
     return frozenset(str(name) for name in names if name)
 
 

@@ -229,9 +229,11 @@ def find_unknown_names(facts: Facts) -> Iterator[str]:
         return
     names = list_unknown_names(facts)
     if names:
+        names_key = any(name.startswith("key:") for name in (*facts.options.prune, *facts.options.release))
+        hint = " In the name of a key, write a comma as %2C, and a space as %20." if names_key else ""
         yield (
             f"{facts.contract.name} never had {list_names(names)}. Check the names and the cluster, and remove these "
-            f"from {facts.options.format_option('release' if facts.options.release else 'prune', ['NAMES'])}."
+            f"from {facts.options.format_option('release' if facts.options.release else 'prune', ['NAMES'])}.{hint}"
         )
 
 

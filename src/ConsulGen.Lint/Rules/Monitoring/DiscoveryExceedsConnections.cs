@@ -16,10 +16,10 @@ internal sealed class DiscoveryExceedsConnections : LintRule
             );
             // One blocking query for each service, and one for the list.
             var needed = jobs.Sum(job => 1 + job.Answer.Instances.DistinctBy(instance => instance.Name).Count());
-            // With HTTPS, requests share a connection. A load balancer spreads connections over its agents.
+            // With HTTPS, requests share a connection.
             var exceeded = Connections
                 .Find(datacenter, monitoring, ConnectionPurpose.Discovery)
-                .FirstOrDefault(c => c.Port == "http" && needed > c.Limit * (c.Via?.Listener.Backends.Length ?? 1));
+                .FirstOrDefault(c => c.Port == "http" && needed > c.Limit * CountAgents(c));
             if (exceeded is { Agent: var agent })
                 report(
                     exceeded.LimitSetting?.Span.SpanOr(agent) ?? monitoring.Jobs[0].Span,
@@ -30,4 +30,8 @@ internal sealed class DiscoveryExceedsConnections : LintRule
                 );
         }
     }
+
+    /// <summary>The number of agents that share the connections of one caller.</summary>
+    private static int CountAgents(Connection connection) =>
+        connection.Via is var (balancer, listener) && !balancer.PinsCallers(listener) ? listener.Backends.Length : 1;
 }

@@ -20,8 +20,8 @@ internal sealed class ServiceAddressUnusable : LintRule
                     report(
                         defined.Agent.SpanOf(address),
                         $"Other hosts can't use this service, because {problem}.",
-                        "Remove `address`, so that the service gets the agent's address. Or write only an IP address "
-                            + "or a DNS name that other hosts can reach."
+                        "Write only an IP address or a DNS name that other hosts can reach. For the host's own "
+                            + "address, write `address: \"${address}\"`."
                     );
                 else if (
                     forwarders[defined.Agent.Datacenter].FirstOrDefault() is { } forwarder

@@ -7,7 +7,7 @@ kv:
   /first: a
   a//b: a
   a/../b: a
-  with space: a
+  "last space ": a
   ${datacenter}/a: a
   app/db-password: harmless
   neither: { once: true }

@@ -192,6 +192,10 @@ public sealed partial class Feature
     /// <remarks>docs, upgrade to specific versions, 1.7.</remarks>
     public static readonly Feature UnknownJsonFieldsRejected = new("1.7.0");
 
+    /// <summary>Agents know the <c>ports</c> of a service. Earlier ones answer with the port 0 for it.</summary>
+    /// <remarks>github.com/hashicorp/consul issue 23815.</remarks>
+    public static readonly Feature NamedPorts = new("1.22.0");
+
     /// <summary>SRV records name a service's own address, even if it is the address of the node.</summary>
     /// <remarks>github.com/hashicorp/consul pull request 6792 and issue 7360; run with 1.7.3 and 1.21.4.</remarks>
     public static readonly Feature SrvNamesServiceAddress = new("1.7.0");

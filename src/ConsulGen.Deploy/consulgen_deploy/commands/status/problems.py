@@ -9,7 +9,7 @@ from ...consul.members import FAILED, Members, describe_membership
 from ...model.answer import Answer
 from ...model.contract import Host, Pool, name_hosts
 from ...model.errors import DeployError, Problem, Unreachable, list_names
-from ...model.options import Options
+from ...model.options import Options, join_names
 from ...objects.changes import Change, Verb
 from ...policy.contacts import list_contacts
 from ...policy.differences import describe_missing_data, list_servers_with_backups
@@ -177,7 +177,7 @@ def find_acl_problems(options: Options, changes: Sequence[Change]) -> Iterator[s
     """
     revoked = [change for change in changes if change.is_revoked]
     if revoked:
-        adoption = options.format_command("apply", "--adopt", ",".join(change.prune_name for change in revoked))
+        adoption = options.format_command("apply", "--adopt", join_names(change.prune_name for change in revoked))
         lines = [*(f"{change}." for change in revoked[:5]), *advise_rotations(options, revoked)]
         yield "\n".join([*lines, f"If the deletion was a mistake, run: {adoption}"])
 
