@@ -10,6 +10,10 @@ public sealed partial class ValueText(params ImmutableArray<Compilation> compila
     /// <summary>Writes a value for a report, without secrets and control characters.</summary>
     public string Format(Value value) => SafeText.Sanitize(Write(value));
 
+    /// <summary>The lines of a string, without secrets. Any other value is one line.</summary>
+    public string[] SplitLines(Value value) =>
+        value is ScalarValue scalar && !IsHidden(value) ? Hide(scalar.Text).TrimEnd().Split('\n') : [Format(value)];
+
     /// <summary>Removes secrets and control characters from any text.</summary>
     public string Format(string text) => SafeText.Sanitize(Hide(text));
 

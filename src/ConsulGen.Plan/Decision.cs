@@ -1,4 +1,5 @@
 using ConsulGen.Core.Text;
+using ConsulGen.Core.Topologies;
 
 namespace ConsulGen.Plan;
 
@@ -51,7 +52,7 @@ public sealed record Decision(Verdict Verdict, string Cause = "")
     internal static Decision FromPlan(ChangePlan plan)
     {
         if (plan.Errors is [var error, ..])
-            return FromMessage(Verdict.Blocked, error.Message);
+            return FromError(error, plan.Change.New);
         var worst = plan.Risks.Where(IsCause).MaxBy(Rank);
         if (worst is { Severity: Severity.Error })
             return FromRisk(Verdict.Blocked, worst);
@@ -78,10 +79,20 @@ public sealed record Decision(Verdict Verdict, string Cause = "")
         return new Decision(plan.Changes.IsEmpty ? Verdict.NoChange : Verdict.Safe);
     }
 
+    /// <summary>A finding has a line, but usually doesn't say which hosts get that line.</summary>
+    public static Decision FromError(Finding error, Topology topology)
+    {
+        var cause = Sentences.First(error.Message);
+        var hosts = HostLines.FindHosts(topology, error.Span).Select(host => host.Name).ToList();
+        if (hosts.Count == 0 || hosts.Exists(cause.Split(' ', ',', '.').Contains))
+            return new Decision(Verdict.Blocked, cause);
+        return new Decision(Verdict.Blocked, $"{cause.TrimEnd('.')} (on {HostNames.Short(hosts, maxNames: 3)}).");
+    }
+
     private static Decision FromRisk(Verdict verdict, Risk risk) => FromMessage(verdict, risk.Headline ?? risk.Message);
 
     /// <summary>A warning that is a task for a person does no harm once that person has done it.</summary>
-    private static bool IsCause(Risk risk) =>
+    internal static bool IsCause(Risk risk) =>
         risk.Severity == Severity.Error
         || (risk.Severity == Severity.Warning && RiskCatalog.All[risk.Rule].ManualTask is null);
 

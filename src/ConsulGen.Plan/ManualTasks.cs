@@ -140,7 +140,7 @@ internal static class ManualTasks
 
     private static IEnumerable<string> ForPermissions(TopologyChange change) =>
         from holder in RightsChange.Find(change)
-        where holder is { Old: not null, New.App.Preset.ReloadsForPermissions: true }
+        where holder is { Relation: Relation.Same, New.App.Preset.ReloadsForPermissions: true }
         group holder.Place by holder.New.App!.Name into hosts
         select $"Reload {hosts.Key} on {HostNames.Short(hosts)}. Its permissions change.";
 

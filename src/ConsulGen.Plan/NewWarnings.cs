@@ -15,28 +15,52 @@ internal static class NewWarnings
     )
     {
         var warnings = next.Findings.Where(f => f.Severity == Severity.Warning).ToList();
-        // The risks say more about a look-up that had an answer.
-        var broken = change.Lookups.Where(lookup => lookup.LosesAnswer).Select(lookup => lookup.New.Span).ToHashSet();
-        warnings.RemoveAll(f => f.Rule is "lookup-finds-nothing" or "lookup-denied" && broken.Contains(f.Span));
-        var lockedOut = risks.Where(risk => risk.Rule == "caller-locked-out").Select(risk => risk.Span).ToHashSet();
-        warnings.RemoveAll(f => f.Rule == "firewall-blocks-listener" && lockedOut.Contains(f.Span));
-        var unseen = Subtract(warnings, old, next).ToHashSet();
+        // The risks say more about a look-up that had an answer, and about any other line that they block.
+        var broken = change.Pairs.BrokenLookups.Select(lookup => lookup.New.Span);
+        var blocked = risks.Where(risk => risk.Severity == Severity.Error).Select(risk => risk.Span);
+        var reported = broken.Concat(blocked).ToHashSet();
+        warnings.RemoveAll(warning => reported.Contains(warning.Span) && !IsKnownBug(warning));
+        warnings.RemoveAll(warning => risks.Exists(risk => Repeats(warning, risk)));
+        var unseen = Subtract(warnings, old, change).ToHashSet();
+        var spread = ListSpreadLines(change);
         var added = ImmutableArray.CreateBuilder<Finding>();
         foreach (var warning in warnings)
         {
-            if (next.LintSettings.Rules[warning.Rule] is KnownBadRelease)
+            if (IsKnownBug(warning))
                 added.AddRange(ListNewBugs(warning, old?.Topology, next.Topology!, risks));
-            else if (unseen.Contains(warning))
+            else if (unseen.Contains(warning) || spread.Contains(warning.Span))
                 added.Add(warning);
         }
 
         return added.ToImmutable();
+
+        bool IsKnownBug(Finding warning) => next.LintSettings.Rules[warning.Rule] is KnownBadRelease;
+    }
+
+    /// <summary>Whether a warning is about the setting whose effect a risk reports.</summary>
+    private static bool Repeats(Finding warning, Risk risk) =>
+        (warning.Rule, risk.Rule) switch
+        {
+            ("firewall-blocks-listener", "caller-locked-out") => warning.Span == risk.Span,
+            ("acl-rule-narrows", "rights-lost") or ("policy-writes-state", "rights-widened") =>
+                risk.Message.Contains($"\"{warning.Span.Text.Trim('"')}\"", StringComparison.Ordinal),
+            ("registration-denied", "lookup-broken" or "registration-right-lost") =>
+                risk.Message.Contains($"register `{warning.Span.Text.Trim('"')}`", StringComparison.Ordinal),
+            _ => false,
+        };
+
+    /// <summary>The lines that reach a group for the first time. An old warning about one is new for it.</summary>
+    private static HashSet<SourceSpan> ListSpreadLines(TopologyChange change)
+    {
+        var lookups = change.Pairs.Lookups.Where(lookup => lookup.Effect == LookupEffect.NewAndEmpty);
+        var settings = change.Differences.Where(one => one is { Old: null, New: not null, NewHost: not null });
+        return [.. lookups.Select(lookup => lookup.New.Span), .. settings.Select(setting => setting.Span)];
     }
 
     /// <summary>Leaves out the findings that the old inventory has too, also if it suppresses them.</summary>
-    public static IEnumerable<Finding> Subtract(IEnumerable<Finding> findings, Compilation? old, Compilation next)
+    public static IEnumerable<Finding> Subtract(IEnumerable<Finding> findings, Compilation? old, TopologyChange change)
     {
-        var gist = new MessageGist(old?.Topology, next.Topology);
+        var gist = new MessageGist(change);
         var earlier = old is null ? [] : old.Findings.Concat(old.Suppressed).DistinctBy(f => (f.Span, f.Message));
         var known = earlier.CountBy(f => (f.Rule, gist.Extract(f.Message))).ToDictionary();
         foreach (var finding in findings)
@@ -66,19 +90,28 @@ internal static class NewWarnings
     }
 }
 
-/// <summary>Reduces a message to what stays the same if it is about other hosts, or about more of them.</summary>
-internal sealed partial class MessageGist(params Topology?[] topologies)
+/// <summary>Reduces a message to what stays the same with other hosts, with more of them, or after a rename.</summary>
+internal sealed partial class MessageGist(TopologyChange change)
 {
     private static readonly string[] Fillers = ["and", "other", "hosts", "agents", "servers", "clients", "has", "have"];
 
     private HashSet<string> Skipped =>
         field ??= [
             .. Fillers,
-            .. topologies.OfType<Topology>().SelectMany(t => t.Hosts).SelectMany(h => new[] { h.Name, h.Datacenter }),
+            .. change.Old.Hosts.Concat(change.New.Hosts).SelectMany(host => new[] { host.Name, host.Datacenter }),
+            .. ListRenames(change.Pairs.Instances, instance => instance.Id),
+            .. ListRenames(change.Pairs.Apps, instance => instance.App.Name),
         ];
 
     public string Extract(string message) =>
         string.Join(' ', Word().Matches(message).Select(m => m.Value).Where(word => !Skipped.Contains(word)));
+
+    private static IEnumerable<string> ListRenames<T>(IEnumerable<Pair<T>> pairs, Func<T, string> getName)
+        where T : class =>
+        from pair in pairs
+        where pair.IsSuccession && getName(pair.Old) != getName(pair.New)
+        from name in new[] { getName(pair.Old!), getName(pair.New!) }
+        select name;
 
     /// <summary>Numbers and versions aren't words.</summary>
     [GeneratedRegex(@"\w*[A-Za-z]([\w.-]*\w)?")]

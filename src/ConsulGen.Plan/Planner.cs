@@ -23,6 +23,7 @@ public static class Planner
         if (errors.Any(error => next.LintSettings.Rules[error.Rule] is not (LintRule or CustomRule)))
             return new(new TopologyChange(old?.Topology ?? topology, topology, [], []), []) { Errors = errors };
 
+        // 1. Pair the things of both inventories, and list their differences.
         var canBuild = old?.HasErrors is not true && !next.HasErrors && !settings.Others.Values.Any(c => c.HasErrors);
         var comparingBundle = settings.CommittedBundle is { } committed && old is not null && !next.HasErrors
             ? Task.Run(() => new BundleDifference(committed, old, next))
@@ -30,37 +31,28 @@ public static class Planner
         var (change, objects) = Compare(old, topology, settings, canBuild);
         var bundle = comparingBundle?.GetAwaiter().GetResult();
         change = bundle?.AddTo(change) ?? change;
-        var text = old is null ? new ValueText(next) : new ValueText(old, next);
-        // The order of a takeover depends on what the hosts run today.
-        var stages = next.HasErrors || change.IsTakeover ? [] : Schedule.Create(change, objects);
-        ImmutableArray<RiskAcceptance> acceptances =
-        [
-            .. next.Inventory?.Risks ?? [],
-            .. settings.AcceptedRisks.Select(risk => new RiskAcceptance(risk, [], "--accept", null)),
-        ];
-        var earlier = old?.Inventory?.Risks ?? [];
-        var found = FindRisks(settings, text, (rule, report) => rule.Check(change, report));
-        var (risks, accepted) = AcceptedRisks.Split(found, acceptances, earlier, settings.Today);
-        // The order of a blocked change would only repeat its errors.
-        if (!next.HasErrors && !risks.Any(r => r.Severity == Severity.Error))
-        {
-            found.AddRange(FindRisks(settings, text, (rule, report) => rule.Check(change, stages, report)));
-            // A cluster can be several changes behind, so only a review knows which change an acceptance is for.
-            if (old is { IsDeployedSource: false })
-                found.AddRange(new AcceptanceUnused().Find(change, [.. found]));
-            (risks, accepted) = AcceptedRisks.Split(found, acceptances, earlier, settings.Today);
-        }
 
+        // 2. Order the deployment. The order of a takeover depends on what the hosts run today.
+        var stages = next.HasErrors || change.IsTakeover ? [] : Schedule.Create(change, objects);
+
+        // 3. Judge the pairs and the order, and list what no rule has judged.
+        var text = old is null ? new ValueText(next) : new ValueText(old, next);
+        var (risks, accepted) = Judge(old, next, change, stages, settings, text);
+        List<Risk> found = [.. risks, .. accepted.Select(one => one.Risk)];
         var unexplained = new UnexplainedChanges(change, text).Find(bundle, settings.DeployedBy).ToList();
+        var newWarnings = NewWarnings.Find(old, next, found, change);
+        var notJudged = new UncheckedChanges(old, next, change, text);
         var plan = new ChangePlan(change, risks)
         {
             Errors = errors,
             OldErrors = [.. old?.Findings.Where(f => f.Severity == Severity.Error) ?? []],
-            NewWarnings = NewWarnings.Find(old, next, found, change),
+            NewWarnings = newWarnings,
             Accepted = accepted,
             Changes = ChangeList.Create(change, objects, text, settings.Hosts),
-            Unchecked = next.HasErrors ? [] : [.. unexplained, .. new UncheckedChanges(old, next, change, text).Find()],
+            Unchecked = next.HasErrors ? [] : [.. unexplained, .. notJudged.Find(risks, newWarnings)],
         };
+
+        // 4. Decide. Only a plan that isn't blocked says how to deploy it.
         if (plan.Verdict == Verdict.Blocked)
             return plan;
         var deployed = old?.Source?.Text;
@@ -106,12 +98,43 @@ public static class Planner
         foreach (var (name, running) in settings.Others)
             change = change.ReplaceDatacenter(name, TopologyDifference.Compare(running.Topology!, next, canBuild));
         var objects = new ClusterObjects(change);
-        change = change with
-        {
-            Differences = [.. new HostDifferences(change).List(), .. new ClusterDifferences(change, objects).List()],
-            Lookups = [.. LookupChange.Find(change)],
-        };
+        change = change with { Pairs = new Pairs(change) };
+        IEnumerable<Difference> differences =
+        [
+            .. new HostDifferences(change).List(),
+            .. ServiceDifferences.List(change),
+            .. new ClusterDifferences(change, objects).List(),
+        ];
+        change = change with { Differences = [.. differences] };
         return (change, objects);
+    }
+
+    private static (ImmutableArray<Risk> Remaining, ImmutableArray<AcceptedRisk> Accepted) Judge(
+        Compilation? old,
+        Compilation next,
+        TopologyChange change,
+        ImmutableArray<Stage> stages,
+        PlanSettings settings,
+        ValueText text
+    )
+    {
+        ImmutableArray<RiskAcceptance> acceptances =
+        [
+            .. next.Inventory?.Risks ?? [],
+            .. settings.AcceptedRisks.Select(risk => new RiskAcceptance(risk, [], "--accept", null)),
+        ];
+        var earlier = old?.Inventory?.Risks ?? [];
+        var found = FindRisks(settings, text, (rule, report) => rule.Check(change, report));
+        var risks = AcceptedRisks.Split(found, acceptances, earlier, settings.Today);
+        // The order of a blocked change would only repeat its errors.
+        if (next.HasErrors || risks.Remaining.Any(risk => risk.Severity == Severity.Error))
+            return risks;
+
+        found.AddRange(FindRisks(settings, text, (rule, report) => rule.Check(change, stages, report)));
+        // A cluster can be several changes behind, so only a review knows which change an acceptance is for.
+        if (old is { IsDeployedSource: false })
+            found.AddRange(new AcceptanceUnused().Find(change, [.. found]));
+        return AcceptedRisks.Split(found, acceptances, earlier, settings.Today);
     }
 
     /// <summary>Runs the rules in parallel, and returns their risks in the order of the rules.</summary>

@@ -9,6 +9,12 @@ namespace ConsulGen.Core.Topologies;
 /// <param name="Datacenter">The one that defines it for itself. Null if it is for all.</param>
 public sealed record ConfigEntry(string Kind, string Name, MapValue Body, string? Datacenter = null)
 {
+    /// <summary>Identifies it in a cluster. Consul ignores the case of names.</summary>
+    public string Id => $"{Kind}/{Name.ToLowerInvariant()}{string.Concat(Tenancy.Options(Body))}";
+
+    /// <summary>Its <see cref="Body"/> with one spelling for each key. The values keep their positions.</summary>
+    public MapValue Normalize() => EntryKeys.Instance.Normalize(Body, Kind + ".");
+
     /// <summary>
     /// The order in which entries must be written, from 1 to 7. Each kind follows the kinds that it can name.
     /// </summary>

@@ -38,6 +38,13 @@ public sealed record ServiceCheck(string Id, MapValue Definition, SourceSpan Spa
                     checks[i].Span
                 );
     }
+
+    /// <summary>Lists the checks in an agent's own configuration. Their ID is their name by default.</summary>
+    /// <param name="serviceId">Null for the checks of the node, which count for each of its services.</param>
+    public static IEnumerable<ServiceCheck> FromAgent(Agent agent, string? serviceId) =>
+        from check in AgentDefinitions.ChecksOf(agent.Config)
+        where (check.Text("service_id") ?? "") == (serviceId ?? "")
+        select new ServiceCheck(check.Text("id") ?? check.Text("name") ?? "", check, check.Span);
 }
 
 /// <summary>A service on a machine without an agent. An agent on another machine registers and checks it.</summary>

@@ -33,7 +33,7 @@ public sealed class Topology
         _distinct = new(() => Topologies.DistinctAgents.Filter(Agents, a => a.DeclaredServices));
         _distinctConfigs = new(() => Topologies.DistinctAgents.Filter(DistinctAgents, _ => MapValue.Empty));
         _definitions = new(() => AgentDefinitions.FromAgent(DistinctAgents));
-        _allEntries = new(() => [.. ConfigEntries, .. ConfigEntry.FindBootstrapped(Datacenters)]);
+        _allEntries = new(() => [.. ConfigEntries, .. BootstrappedEntries ?? FindBootstrapped()]);
         _usesMesh = new(() =>
             !AllConfigEntries.IsEmpty
             || Definitions.Any(d => d.Services.Any(DefinitionKeys.IsInMesh))
@@ -157,6 +157,42 @@ public sealed class Topology
     /// <summary><see cref="ConfigEntries"/>, then the entries in <c>config_entries.bootstrap</c> of servers.</summary>
     public ImmutableArray<ConfigEntry> AllConfigEntries => _allEntries.Value;
 
+    /// <summary>The entries that a datacenter has. The leader writes a bootstrap entry only if it is missing.</summary>
+    public IEnumerable<ConfigEntry> LiveEntriesIn(string datacenter)
+    {
+        var written = EntriesIn(datacenter).ToList();
+        var bootstrapped = AllConfigEntries.Skip(ConfigEntries.Length);
+        var own = bootstrapped.Where(entry => (entry.Datacenter ?? datacenter) == datacenter);
+        return written.Concat(own.ExceptBy(written.Select(entry => entry.Id), entry => entry.Id));
+    }
+
+    /// <summary>
+    /// This topology as it runs after it has replaced another one. Consul never updates or deletes a bootstrap entry,
+    /// so the old ones stay, and only those with a new name are added.
+    /// </summary>
+    public Topology AfterReplacing(Topology old)
+    {
+        var kept = old.FindBootstrapped().ToList();
+        var wanted = FindBootstrapped().ToList();
+        if (kept.Count == 0 && wanted.Count == 0)
+            return this;
+        var existing = old.AllConfigEntries.Select(entry => (entry.Id, entry.Datacenter));
+        var added = wanted.ExceptBy(existing, entry => (entry.Id, entry.Datacenter));
+        return Copy(Datacenters, bootstrapped: [.. kept, .. added]);
+    }
+
+    /// <summary>Null if Consul has exactly the bootstrap entries of the servers' configuration.</summary>
+    private IEnumerable<ConfigEntry>? BootstrappedEntries { get; init; }
+
+    private IEnumerable<ConfigEntry> FindBootstrapped()
+    {
+        if (!AreSeparate)
+            return ConfigEntry.FindBootstrapped(Datacenters);
+        return from datacenter in Datacenters
+               from entry in ConfigEntry.FindBootstrapped([datacenter])
+               select entry with { Datacenter = datacenter.Name };
+    }
+
     /// <summary>The keys of the KV store, by datacenter, and in each in ordinal order of keys.</summary>
     public ImmutableArray<KvPair> KvPairs { get; init; } = [];
 
@@ -256,7 +292,8 @@ public sealed class Topology
         ImmutableArray<Datacenter> datacenters,
         IReadOnlyDictionary<string, ImmutableArray<ExpandedFile>>? files = null,
         TemplateSet? templates = null,
-        AclDefinitions? acl = null
+        AclDefinitions? acl = null,
+        IEnumerable<ConfigEntry>? bootstrapped = null
     ) =>
         new(Name, datacenters)
         {
@@ -270,6 +307,7 @@ public sealed class Topology
             InventoryPath = InventoryPath,
             Header = Header,
             ConfigEntries = ConfigEntries,
+            BootstrappedEntries = bootstrapped ?? BootstrappedEntries,
             KvPairs = KvPairs,
             PreparedQueries = PreparedQueries,
             CustomFiles = files ?? CustomFiles,

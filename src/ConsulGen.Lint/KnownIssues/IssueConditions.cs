@@ -61,7 +61,7 @@ public static class IssueConditions
         agent
             .Settings.At("uses", "services")
             .ListItems<ScalarValue>()
-            .Any(name => LookupTarget.Parse(TargetKind.Service, name.Text, agent.Datacenter).Tag != "");
+            .Any(name => LookupTarget.Parse(TargetKind.Service, name.Text, agent.Datacenter).Tags != TagSet.Empty);
 
     public static IEnumerable<MapValue> UpstreamsOf(Agent agent) =>
         ServicesOf(agent).SelectMany(DefinitionKeys.UpstreamsOf);

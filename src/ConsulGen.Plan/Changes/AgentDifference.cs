@@ -66,6 +66,8 @@ internal sealed class AgentDifference(Topology oldTopology, Topology newTopology
         CollectText("host", old.Name, next.Name);
         CollectText("managed", old.IsManaged ? "true" : "false", next.IsManaged ? "true" : "false");
         CollectText("wan_address", old.WanAddress, next.WanAddress);
+        if (old.Tls.IsOn && next.Tls.IsOn)
+            CollectText("certificates", NameIssuer(old), NameIssuer(next));
         CollectText("zone", old.Zone, next.Zone);
         foreach (var (key, before, after) in HostServiceFiles.Compare(old, oldTopology, next, newTopology))
             pairs.Add((key, ValueOf(before), ValueOf(after)));
@@ -126,6 +128,8 @@ internal sealed class AgentDifference(Topology oldTopology, Topology newTopology
         if (!IsSame(before, after))
             yield return new("systemd", before, after, ChangeClass.Restart) { Note = "follows from the other changes" };
     }
+
+    private static string NameIssuer(Agent agent) => agent.HasExternalCertificates ? "external" : "from ConsulGen";
 
     private static ListValue? CertificateNamesOf(Agent agent, Topology topology) =>
         topology.RequiredSecrets.ClusterOf(agent).FindCertificate(agent) is { } certificate

@@ -1,4 +1,5 @@
 using ConsulGen.Core.Bundles;
+using ConsulGen.Core.Consul;
 using ConsulGen.Core.Formats;
 using ConsulGen.Core.Topologies;
 
@@ -17,7 +18,7 @@ internal sealed record ClusterObject(string Type, string Scope, string Name, str
     public bool IsDerived { get; init; }
 
     /// <summary>Whether it is a key that a deployment only creates.</summary>
-    public bool IsCreatedOnce { get; init; }
+    public bool IsCreatedOnce => KvPair is { IsCreatedOnce: true };
 
     /// <summary>What an ACL object allows, such as <c>service "web": write</c>.</summary>
     public ImmutableArray<string> Rights { get; init; } = [];
@@ -27,6 +28,15 @@ internal sealed record ClusterObject(string Type, string Scope, string Name, str
 
     /// <summary>The definition of an entry, service, query or auth method, or the value of a key.</summary>
     public MapValue Body { get; init; } = MapValue.Empty;
+
+    /// <summary>An entry in the author's spelling, as the bundle has it. Null for other types.</summary>
+    public MapValue? WrittenBody { get; init; }
+
+    /// <summary>Null unless it is a key.</summary>
+    public KvPair? KvPair { get; init; }
+
+    /// <summary>Computes what a token, a role or a policy allows in effect. Null for other types.</summary>
+    public Func<Authorizer>? ResolveRights { get; init; }
 }
 
 /// <summary>The objects in Consul that differ between two topologies.</summary>
@@ -57,6 +67,12 @@ internal sealed partial class ClusterObjects(TopologyChange change)
     /// <summary>Whether the deployment creates or updates objects of this type.</summary>
     public bool Writes(string type) => Changes.Any(c => c.New?.Type == type);
 
+    /// <summary>Names an entry, such as <c>service-defaults web in dc2</c>.</summary>
+    public static string Describe(ConfigEntry entry) =>
+        $"{entry.Kind} {NameOf(entry)}"
+        + string.Concat(Tenancy.Options(entry.Body).Select(option => $", {option[1..].Replace('=', ' ')}"))
+        + (entry.Datacenter is { } own ? $" in {own}" : "");
+
     private static string FindScope((ClusterObject? Old, ClusterObject? New) pair) => (pair.New ?? pair.Old)!.Scope;
 
     private static ImmutableArray<(ClusterObject?, ClusterObject?)> Compare(TopologyChange change)
@@ -78,7 +94,7 @@ internal sealed partial class ClusterObjects(TopologyChange change)
                 pair is not ({ } a, { } b)
                 || !a.Rights.SequenceEqual(b.Rights)
                 || !a.Links.SequenceEqual(b.Links)
-                || !ValueComparison.AreEqual(a.Body, b.Body)
+                || !ValueComparison.AreEqual(a.WrittenBody ?? a.Body, b.WrittenBody ?? b.Body)
             select pair,
         ];
 
@@ -131,17 +147,16 @@ internal sealed partial class ClusterObjects(TopologyChange change)
 
     private static IEnumerable<ClusterObject> List(Topology topology, HashSet<AclToken> skipped) =>
         [
-            .. topology.RequiredSecrets.Acl.SelectMany(acl => List(acl, skipped)),
+            .. topology.RequiredSecrets.Acl.SelectMany(acl => List(acl, new TokenResolver(acl, topology), skipped)),
             .. topology.ConfigEntries.Select(entry => new ClusterObject(
                 Entry,
                 entry.Datacenter ?? "",
-                $"{entry.Kind} {NameOf(entry)}"
-                    + string.Concat(Tenancy.Options(entry.Body).Select(o => $", {o[1..].Replace('=', ' ')}"))
-                    + (entry.Datacenter is { } own ? $" in {own}" : ""),
+                Describe(entry),
                 $"entry:{entry.Kind}/{NameOf(entry)}"
             )
             {
-                Body = entry.Body,
+                Body = entry.Normalize(),
+                WrittenBody = entry.Body,
             }),
             .. topology.ExternalServices.Select(external => new ClusterObject(
                 ExternalService,
@@ -160,7 +175,7 @@ internal sealed partial class ClusterObjects(TopologyChange change)
                 Body = MapValue
                     .Derived(("once", ScalarValue.From(true)), ("value", ScalarValue.From(pair.Value)))
                     .Without(pair.IsCreatedOnce ? "" : "once"),
-                IsCreatedOnce = pair.IsCreatedOnce,
+                KvPair = pair,
             },
             .. from query in topology.PreparedQueries
             let name = AddDatacenter(query.Name, query.Datacenter, topology)
@@ -173,7 +188,7 @@ internal sealed partial class ClusterObjects(TopologyChange change)
     private static string AddDatacenter(string name, string datacenter, Topology topology) =>
         topology.Datacenters.Length > 1 ? $"{name} in {datacenter}" : name;
 
-    private static IEnumerable<ClusterObject> List(AclObjects acl, HashSet<AclToken> skipped)
+    private static IEnumerable<ClusterObject> List(AclObjects acl, TokenResolver resolver, HashSet<AclToken> skipped)
     {
         var rules = acl.Policies.ToDictionary(p => p.Name, p => Rule().Matches(p.Rules).Select(Describe).ToList());
         foreach (var (name, access) in AclDefinitions.BuiltInPolicies)
@@ -192,6 +207,7 @@ internal sealed partial class ClusterObjects(TopologyChange change)
             yield return new ClusterObject(Token, acl.Primary, token.Name, "token:" + token.Name)
             {
                 Owner = owner,
+                ResolveRights = () => resolver.Resolve(token),
                 Links = [.. token.Policies, .. token.Roles],
                 // The same words for every host, so that their tokens share one line.
                 Rights = [.. rights.Select(r => owner is null ? r : NameOwnNode(r, owner))],
@@ -204,6 +220,7 @@ internal sealed partial class ClusterObjects(TopologyChange change)
                 IsDerived = !policy.Span.Exists,
                 Owner = owners.GetValueOrDefault(policy.Name),
                 Rights = [.. rules[policy.Name]],
+                ResolveRights = () => resolver.Resolve(new AclToken(policy.Name) { Policies = [policy.Name] }),
                 Body = Description(policy.Span.Exists ? policy.Purpose : ""),
             };
         foreach (var role in definitions.Roles)
@@ -211,6 +228,7 @@ internal sealed partial class ClusterObjects(TopologyChange change)
             {
                 Rights = [.. RightsOf(roles[role.Name])],
                 Links = [.. roles[role.Name].Policies],
+                ResolveRights = () => resolver.Resolve(roles[role.Name]),
                 Body = Description(role.Description),
             };
         foreach (var (datacenter, name, _, body) in definitions.AuthMethods)
@@ -225,6 +243,26 @@ internal sealed partial class ClusterObjects(TopologyChange change)
                 .Policies.Concat(token.Roles.SelectMany(r => roles.GetValueOrDefault(r)?.Policies ?? []))
                 .SelectMany(policy => rules.GetValueOrDefault(policy) ?? [])
                 .Distinct();
+    }
+
+    /// <summary>The rights that one object has in effect, and that another lacks.</summary>
+    public static IEnumerable<string> ListExtraRights(ClusterObject item, ClusterObject other)
+    {
+        if (item.ResolveRights?.Invoke() is not { } rights || other.ResolveRights?.Invoke() is not { } otherRights)
+            yield break;
+        foreach (var resource in rights.Resources.Union(otherRights.Resources))
+        {
+            var access = rights.FindRule(resource) ?? Access.Deny;
+            var otherAccess = otherRights.FindRule(resource);
+            if (otherAccess == Access.Deny)
+                access = rights.GetAccess(resource);
+            var followsService = resource.Kind == "intention" && access != Access.Write;
+            if (followsService || access <= (otherAccess ?? Access.Deny))
+                continue;
+            var subject = resource is { IsPrefix: true, Label: "" } ? $"all {resource.Kind}s" : $"{resource}";
+            var right = $"{subject}: {PlanText.Describe(access)}";
+            yield return item.Owner is null ? right : NameOwnNode(right, item.Owner);
+        }
     }
 
     private static string NameOwnNode(string right, Agent owner) =>

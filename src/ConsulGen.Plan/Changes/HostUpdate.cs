@@ -78,7 +78,7 @@ internal sealed class HostUpdates(Topology before, Topology after, bool withFile
 
     /// <summary>No file of the bundle shows a takeover, another program or certificate, or a secret's value.</summary>
     private static bool IsOutsideBundle(KeyChange key) =>
-        key.Path is "certificate" or "managed" or "software"
+        key.Path is "certificate" or "certificates" or "managed" or "software"
         || key.Path.StartsWith("consul.", StringComparison.Ordinal)
         || key.Old?.HoldsSecret is true
         || key.New?.HoldsSecret is true;

@@ -126,6 +126,8 @@ public static class KeyEffects
                 "the deployment replaces the host's files. Preview it with `apply --check --diff`"
             ),
             "managed" => new(ChangeClass.NoEffect, "ConsulGen stops managing the host, and deletes nothing there"),
+            "certificates" when after.HasExternalCertificates => new(ChangeClass.NoEffect, "your own tool renews them"),
+            "certificates" => new(ChangeClass.Reload, "the deployment replaces the CA, the certificate and its key"),
             "backup.after" when next is not null => new(ChangeClass.NoEffect, "a new command, which runs as root"),
             "backup" when next is null => new(ChangeClass.NoEffect, "backups stop; saved snapshots stay"),
             "dns_forward" when next is null => new(ChangeClass.NoEffect, "the host stops resolving Consul's names"),

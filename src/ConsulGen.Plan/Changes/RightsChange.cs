@@ -6,29 +6,17 @@ namespace ConsulGen.Plan;
 
 /// <summary>A holder of the new inventory that is new, or whose rules change.</summary>
 /// <param name="Old">Null for a new holder.</param>
-internal sealed record RightsChange(TokenHolder? Old, TokenHolder New)
+internal sealed record RightsChange(TokenHolder? Old, TokenHolder New, Relation Relation)
 {
     /// <summary>The name of its host, or else of its primary datacenter.</summary>
     public string Place => New.Agent?.Name ?? New.Primary;
 
-    /// <summary>Compares the clusters that have ACLs before and after a change.</summary>
-    public static IEnumerable<RightsChange> Find(TopologyChange change)
-    {
-        foreach (var cluster in change.New.Effects.Rights.Holders.GroupBy(holder => holder.Primary))
-        {
-            var running = change.OldOf(cluster.Key);
-            var primaries = running.RequiredSecrets.Acl.Select(acl => acl.Primary).ToList();
-            // A secondary datacenter that becomes the primary keeps its copies.
-            if ((primaries.Contains(cluster.Key) ? cluster.Key : primaries.FirstOrDefault()) is not { } primary)
-                continue;
-            foreach (var next in cluster)
-            {
-                var old = running.Effects.Rights.Find(primary, next.Id);
-                if (old is null || !old.Rights.Grants.SequenceEqual(next.Rights.Grants))
-                    yield return new RightsChange(old, next);
-            }
-        }
-    }
+    /// <summary>Lists the pairs of holders whose rules differ, and all holders that get a new token.</summary>
+    public static IEnumerable<RightsChange> Find(TopologyChange change) =>
+        from pair in change.Pairs.Holders
+        where pair.New is not null
+        where pair.Relation != Relation.Same || !pair.Old!.Rights.Grants.SequenceEqual(pair.New!.Rights.Grants)
+        select new RightsChange(pair.Old, pair.New!, pair.Relation);
 
     /// <summary>Whether a resource is the node, the agent or the sessions of the holder's own host.</summary>
     public static bool IsOwnNode(AclResource resource, TokenHolder holder) =>

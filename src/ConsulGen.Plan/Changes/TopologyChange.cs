@@ -22,8 +22,15 @@ public sealed record TopologyChange(
     /// <summary>All that the authors of the two inventories have written differently.</summary>
     public ImmutableArray<Difference> Differences { get; init; } = [];
 
-    /// <summary>The look-ups of the new inventory, each with its old answer.</summary>
-    public ImmutableArray<LookupChange> Lookups { get; init; } = [];
+    /// <summary>What runs after the deployment: the new topology, with the entries that Consul keeps.</summary>
+    internal Topology Result => field ??= New.AfterReplacing(Old);
+
+    /// <summary>The predecessor of each host, instance, app, token, look-up and key.</summary>
+    internal Pairs Pairs
+    {
+        get => field ??= new Pairs(this);
+        init;
+    }
 
     /// <inheritdoc cref="PlanSettings.Secrets"/>
     public ImmutableArray<SecretsChange> Secrets { get; init; } = [];
@@ -242,6 +249,7 @@ public sealed record KeyChange(string Path, Value? Old, Value? New, ChangeClass 
         Class == ChangeClass.NoEffect
         && Path.Split('.')
             is ["ansible_name" or "managed" or "optional" or "os_family" or "ssh" or "uses" or "zone", ..]
+                or ["certificates"]
                 or ["apps", _, "registers" or "uses", ..]
                 or ["consul", "install" or "sha256" or "version", ..];
 

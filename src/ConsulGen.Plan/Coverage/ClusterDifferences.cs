@@ -1,4 +1,3 @@
-using ConsulGen.Core.Consul;
 using ConsulGen.Core.Formats;
 
 namespace ConsulGen.Plan;
@@ -6,7 +5,8 @@ namespace ConsulGen.Plan;
 /// <summary>Lists the differences that belong to no host: objects in Consul, networks, and Prometheus.</summary>
 internal sealed class ClusterDifferences(TopologyChange change, ClusterObjects objects)
 {
-    public IEnumerable<Difference> List() => [.. ForObjects(), .. ForNetworks(), .. ForTemplates(), .. ForPrometheus()];
+    public IEnumerable<Difference> List() =>
+        [.. ForObjects(), .. ForEntries(), .. ForNetworks(), .. ForTemplates(), .. ForPrometheus()];
 
     /// <summary>In a new cluster, nothing depends on an object yet.</summary>
     private IEnumerable<Difference> ForObjects() =>
@@ -25,13 +25,12 @@ internal sealed class ClusterDifferences(TopologyChange change, ClusterObjects o
     {
         return item.Type switch
         {
-            ClusterObjects.Entry =>
-                from field in Difference.CompareFields(Respell(old), Respell(next))
-                select Create($"config_entries.{new EntryFields(item.Body).Kind}.{field.Key}", field.Old, field.New),
-            ClusterObjects.ExternalService => HostDifferences.ForService(item.Name, old, next),
+            // These have more than one spelling, so they are compared in their normal form.
+            ClusterObjects.Entry or ClusterObjects.ExternalService => [],
             ClusterObjects.Query => Split("prepared_queries"),
             ClusterObjects.AuthMethod => Split("acl.auth_methods"),
-            ClusterObjects.Key => [Create("kv", old?["value"], next?["value"])],
+            ClusterObjects.Key =>
+                [Create("kv", old?["value"], next?["value"]) with { KvPair = item.KvPair, Span = item.KvPair!.Span }],
             ClusterObjects.Peer => [Create("federation", old, next)],
             ClusterObjects.Role => [Create("acl.roles", old, next)],
             ClusterObjects.Policy when !item.IsDerived => [Create("acl.policies", old, next)],
@@ -48,12 +47,20 @@ internal sealed class ClusterDifferences(TopologyChange change, ClusterObjects o
     private bool IsApiToken(string name) =>
         change.Old.AclDefinitions.ApiTokens.Concat(change.New.AclDefinitions.ApiTokens).Any(one => one.Name == name);
 
-    /// <summary>The fields of an entry in snake case, without its kind and name.</summary>
-    private static MapValue Respell(MapValue? entry)
+    private IEnumerable<Difference> ForEntries()
     {
-        var naming = JsonNamingPolicy.SnakeCaseLower;
-        var fields = (entry?.Entries ?? []).Select(one => one with { Key = naming.ConvertName(one.Key) });
-        return MapValue.Sorted(fields).Without("kind", "name");
+        return from pair in change.Pairs.Entries
+               let entry = (pair.New ?? pair.Old)!
+               let old = pair.Old?.Normalize()
+               let next = pair.New?.Normalize()
+               from field in Difference.CompareFields(old?.Without("kind", "name"), next?.Without("kind", "name"))
+               select Create($"config_entries.{entry.Kind}.{field.Key}", field.Old, field.New) with
+               {
+                   Type = ClusterObjects.Entry,
+                   Name = ClusterObjects.Describe(entry),
+                   OldOwner = old,
+                   NewOwner = next,
+               };
     }
 
     private IEnumerable<Difference> ForNetworks()

@@ -21,7 +21,7 @@ public sealed record Difference(string Key, string Name, Value? Old, Value? New)
     /// <summary>The type of the object, such as <c>prepared query</c>. Empty for a setting.</summary>
     public string Type { get; init; } = "";
 
-    /// <summary>Null for a new host, and for a difference that belongs to no host.</summary>
+    /// <summary>The predecessor of the host. Null without one, and for a difference that belongs to no host.</summary>
     public Host? OldHost { get; init; }
 
     /// <summary>Null for a removed host, and for a difference that belongs to no host.</summary>
@@ -36,7 +36,20 @@ public sealed record Difference(string Key, string Name, Value? Old, Value? New)
     /// <summary>Its position in the new inventory, or else in the old one. It can be none.</summary>
     public SourceSpan Span { get; init; } = (New ?? Old)?.Span ?? SourceSpan.None;
 
+    /// <summary>The key of the KV store that has the value, or had it. Null for other differences.</summary>
+    internal KvPair? KvPair { get; init; }
+
+    /// <summary>How the service or the app that has the value relates to its predecessor.</summary>
+    internal Relation Relation { get; init; }
+
+    /// <summary>The <see cref="Name"/> of a query or an ACL object, without the datacenter that follows it.</summary>
+    public string ObjectName => Name.Split(' ')[0];
+
     public Host? Host => NewHost ?? OldHost;
+
+    /// <summary>Whether it is a setting of a host that joins a running datacenter, and replaces no other.</summary>
+    internal bool IsOnAddedHost(TopologyChange change) =>
+        OldHost is null && NewHost is { } host && change.Datacenter(host.Datacenter) is { IsLive: true };
 
     /// <summary>The texts in the new value that the old one lacks.</summary>
     public IEnumerable<string> AddedTexts => (New?.Texts() ?? []).Except(Old?.Texts() ?? []);
@@ -54,15 +67,30 @@ public sealed record Difference(string Key, string Name, Value? Old, Value? New)
     /// <summary>Turns the change of a map, or of a list of checks, into one for each value in it.</summary>
     internal static IEnumerable<(string Path, Value? Old, Value? New)> Split(string path, Value? old, Value? next)
     {
-        var areChecks = path.EndsWith(".checks", StringComparison.Ordinal);
-        if (areChecks && (old, next) is (ListValue was, ListValue becomes) && was.Items.Length == becomes.Items.Length)
-            return was.Items.Zip(becomes.Items).SelectMany(check => Split(path, check.First, check.Second));
+        if (path.EndsWith(".checks", StringComparison.Ordinal))
+            return SplitChecks(path, old.ListItems<MapValue>(), next.ListItems<MapValue>());
         if (old is not (null or MapValue) || next is not (null or MapValue))
             return [(path, old, next)];
         // An empty map can turn something on, as in `sidecar_service: {}`.
         if (old is MapValue { IsEmpty: true } && next is null)
             return [(path, old, next)];
         return CompareFields(old as MapValue, next as MapValue).SelectMany(f => Split($"{path}.{f.Key}", f.Old, f.New));
+    }
+
+    /// <summary>A new or a removed check is a difference as a whole. Each value of a new one is one too.</summary>
+    internal static IEnumerable<(string Path, Value? Old, Value? New)> SplitChecks(
+        string path,
+        IEnumerable<MapValue> old,
+        IEnumerable<MapValue> next
+    )
+    {
+        foreach (var pair in Pairs.PairChecks(old, next))
+        {
+            if (!pair.IsSuccession)
+                yield return (path, pair.Old, pair.New);
+            foreach (var (key, before, after) in pair.New is null ? [] : CompareFields(pair.Old, pair.New))
+                yield return ($"{path}.{key}", before, after);
+        }
     }
 
     /// <summary>The keys whose values differ between two maps.</summary>

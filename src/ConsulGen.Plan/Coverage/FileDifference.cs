@@ -18,7 +18,8 @@ internal static class FileDifference
     public static ImmutableArray<string> Describe(List<Difference> keys, TopologyChange change, ValueText text)
     {
         var host = keys[0].NewHost!;
-        var oldFiles = ReadFiles(keys[0].OldHost, change.OldOf(host.Datacenter));
+        var machine = change.Pairs.Hosts.Find(host);
+        var oldFiles = ReadFiles(machine.Relation == Relation.Same ? machine.Old : null, change.OldOf(host.Datacenter));
         var newFiles = ReadFiles(host, change.New);
         var lines = new List<string>();
         foreach (var path in oldFiles.Keys.Union(newFiles.Keys))
@@ -35,11 +36,11 @@ internal static class FileDifference
     }
 
     /// <summary>The first lines, without secrets and control characters.</summary>
-    public static ImmutableArray<string> Shorten(List<string> lines, ValueText text)
+    public static ImmutableArray<string> Shorten(List<string> lines, ValueText text, int maxLines = MaxLines)
     {
-        var shown = lines.Take(MaxLines).Select(line => text.FormatFileLine(line).Truncate(MaxLineLength));
-        if (lines.Count > MaxLines)
-            shown = shown.Append($"@ and {Quantity.Format(lines.Count - MaxLines, "more line")}");
+        var shown = lines.Take(maxLines).Select(line => text.FormatFileLine(line).Truncate(MaxLineLength));
+        if (lines.Count > maxLines)
+            shown = shown.Append($"@ and {Quantity.Format(lines.Count - maxLines, "more line")}");
         return [.. shown];
     }
 

@@ -8,73 +8,84 @@ namespace ConsulGen.Plan;
 /// <summary>Lists the differences of hosts. It leaves out the values that ConsulGen derives from others.</summary>
 internal sealed class HostDifferences(TopologyChange change)
 {
-    private readonly List<(Host? Old, Host? New, ImmutableArray<KeyChange> Keys)> _hosts =
-    [
-        .. change.Agents.Select(agent => ((Host?)agent.Old, (Host?)agent.New, agent.Keys)),
-        .. change.LoadBalancers.Select(balancer => ((Host?)balancer.Old, (Host?)balancer.New, balancer.Keys)),
-    ];
+    /// <summary>The keys of an agent that are compared as apps, service instances and checks instead.</summary>
+    private static readonly string[] PairedKeys = ["apps", "check", "checks", "service", "services"];
 
-    /// <summary>The lines of both inventories that apply to a host that stays.</summary>
-    private HashSet<SourceSpan> SharedLines => field ??= FindSharedLines();
+    private IEnumerable<Host> KeptHosts =>
+        change.Old.Hosts.Where(host => change.Pairs.Hosts.FindSuccessor(host) is not null);
+
+    /// <summary>The lines of the old inventory that apply to a host that stays.</summary>
+    private HashSet<SourceSpan> KeptLines =>
+        field ??= [.. HostLines.List(KeptHosts).Select(origin => origin.Span)];
 
     public IEnumerable<Difference> List()
     {
-        foreach (var (old, next, keys) in _hosts)
-        {
-            var differences = old is null || next is null ? ForWholeHost(old, next) : ForKeptHost(old, next, keys);
-            foreach (var difference in differences.Concat(ForApps(old as Agent, next as Agent)))
-                yield return difference with { OldHost = old, NewHost = next };
-        }
-    }
-
-    /// <summary>Compares two definitions of a service. One of them can be null.</summary>
-    public static IEnumerable<Difference> ForService(string id, MapValue? old, MapValue? next)
-    {
-        var written = Difference.Split("", old, next).Where(value => !IsDerived(value.Old, value.New));
-        foreach (var (path, before, after) in written)
-        {
-            var key = path
-                .Replace(".connect.sidecar_service.", ".", StringComparison.Ordinal)
-                .Replace(".checks", ".check", StringComparison.Ordinal);
-            yield return new("services" + key, $"services.{id}{path}", before, after)
-            {
-                OldOwner = old,
-                NewOwner = next,
-            };
-        }
+        var agents = change.Pairs.Agents.SelectMany(agent => ForKeptHost(agent.Old!, agent.Agent, agent.Keys));
+        var balancers = change
+            .LoadBalancers.Where(balancer => balancer is { Old: not null, New: not null })
+            .SelectMany(balancer => ForKeptHost(balancer.Old!, balancer.New!, balancer.Keys));
+        var added = change.Hosts.Where(host => host.Update == HostUpdate.Add).Select(host => host.Host);
+        var removed = change.Hosts.Where(host => host.Update == HostUpdate.Remove).Select(host => host.Host);
+        return [.. agents, .. balancers, .. added.SelectMany(ForAddedHost), .. removed.SelectMany(ForRemovedHost)];
     }
 
     private static IEnumerable<Difference> ForKeptHost(Host old, Host next, ImmutableArray<KeyChange> keys)
     {
-        var blocks = keys.Where(key => !key.KeepsValue).ToLookup(key => key.Path.Split('.')[0]);
-        var settings = blocks
-            .Where(block => block.Key != "apps")
-            .SelectMany(block => block)
-            .Where(key => !key.Path.StartsWith("services.", StringComparison.Ordinal))
+        if (keys.IsEmpty)
+            return [];
+        var settings = keys
+            .Where(key => !key.KeepsValue && !PairedKeys.Contains(key.Path.Split('.')[0]))
             .SelectMany(key => ForSetting(key.Path, key.Old, key.New, old, next));
-        return blocks.Contains("services") ? settings.Concat(ForServices(old as Agent, next as Agent)) : settings;
+        return settings.Concat(ForNodeChecks(old, next)).Select(one => one with { OldHost = old, NewHost = next });
     }
 
-    /// <summary>The host itself, and those of its lines that it shares with no host that stays.</summary>
-    private IEnumerable<Difference> ForWholeHost(Host? old, Host? next)
+    /// <summary>The host itself, and those of its lines that it neither inherits nor shares with its group.</summary>
+    private IEnumerable<Difference> ForAddedHost(Host host)
     {
-        var host = (next ?? old)!;
-        var name = $"{(old is null ? "the new" : "the removed")} {(host is Agent ? "agent" : "proxy")}";
-        var lines = old is null ? ListNewLines(host) : ListRemovedLines(host);
-        var own = lines.Where(line => !SharedLines.Contains(line.Span));
-        return own.Prepend(new Difference(host.Role.Key, name, null, null) { Span = host.Span });
+        yield return DescribeHost("the new", host) with { NewHost = host };
+        var pair = change.Pairs.Hosts.Find(host);
+        if (pair.IsSuccession && host is Agent)
+            yield break;
+        var precedent = pair.Old is null ? [] : ListWrittenLines(pair.Old, change.OldOf(host.Datacenter));
+        var own = ListWrittenLines(host, change.New).Where(line => !change.Pairs.Hosts.IsInherited(line.Span));
+        foreach (var line in own)
+            if (!precedent.Any(old => old.Name == line.Name && HasSameValue(old, line)))
+                yield return line with { NewHost = host };
+
+        bool HasSameValue(Difference old, Difference next) =>
+            ValueComparison.AreEqual(old.New, next.New)
+            || ValueComparison.AreEqual(HostPairs.Transfer(old.New!, pair.Old!, host), next.New);
     }
 
-    private IEnumerable<Difference> ListNewLines(Host host)
+    private IEnumerable<Difference> ForRemovedHost(Host host)
+    {
+        var lines = ListRemovedLines(host).Where(line => !KeptLines.Contains(line.Span));
+        return lines.Prepend(DescribeHost("the removed", host)).Select(line => line with { OldHost = host });
+    }
+
+    private static Difference DescribeHost(string adjective, Host host) =>
+        new(host.Role.Key, $"{adjective} {(host is Agent ? "agent" : "proxy")}", null, null) { Span = host.Span };
+
+    private static IEnumerable<Difference> ListWrittenLines(Host host, Topology topology)
     {
         IEnumerable<Entry> entries =
         [
-            .. (host as Agent)?.DeclaredConfig.Entries ?? [],
+            .. (host as Agent)?.DeclaredConfig.Without(PairedKeys).Entries ?? [],
             .. host.Settings.Without("ssh").Entries,
-            new Entry("files", SourceSpan.None, AgentDifference.FilesOf(change.New, host)),
+            new Entry("files", SourceSpan.None, AgentDifference.FilesOf(topology, host)),
         ];
         var settings = entries.SelectMany(entry => ForSetting(entry.Key, null, entry.Value, null, host));
-        return change.Old.Datacenters.IsEmpty ? settings : settings.Concat(ForServices(null, host as Agent));
+        return settings.Concat(ForNodeChecks(null, host));
+    }
+
+    private static IEnumerable<Difference> ForNodeChecks(Host? old, Host next)
+    {
+        var before = ListChecks(old).Select(check => (MapValue)HostPairs.Transfer(check, old!, next));
+        return from check in Difference.SplitChecks("check", before, ListChecks(next))
+               select new Difference("agent." + check.Path, check.Path, check.Old, check.New);
+
+        static IEnumerable<MapValue> ListChecks(Host? host) =>
+            host is Agent agent ? ServiceCheck.FromAgent(agent, serviceId: null).Select(one => one.Definition) : [];
     }
 
     /// <summary>With its watches and own files, a host can do work for the whole cluster.</summary>
@@ -106,66 +117,7 @@ internal sealed class HostDifferences(TopologyChange change)
         }
     }
 
-    private static IEnumerable<Difference> ForServices(Agent? old, Agent? next) =>
-        Difference
-            .CompareFields(IndexServices(old), IndexServices(next))
-            .SelectMany(service => ForService(service.Key, service.Old as MapValue, service.New as MapValue));
-
-    private static MapValue IndexServices(Agent? agent) =>
-        MapValue.Derived((agent?.Services ?? []).Select(service => (service.Id, (Value)service.Definition)));
-
-    private static IEnumerable<Difference> ForApps(Agent? old, Agent? next)
-    {
-        foreach (var (name, before, after) in Difference.CompareFields(IndexApps(old), IndexApps(next)))
-        {
-            if (before is null || after is null)
-            {
-                var span = (after is null ? old : next)!.Apps.First(app => app.Name == name).Span;
-                yield return new Difference("apps", $"apps.{name}", before, after) { Span = span };
-                continue;
-            }
-
-            foreach (var (key, was, becomes) in Difference.CompareFields((MapValue)before, (MapValue)after))
-                yield return new Difference($"apps.{key}", $"apps.{name}.{key}", was, becomes);
-        }
-    }
-
-    /// <summary>An Envoy follows from its service and the key <c>envoy</c>.</summary>
-    private static MapValue? IndexApps(Agent? agent) =>
-        agent is null or { Apps.IsEmpty: true }
-            ? null
-            : MapValue.Derived(
-                from app in agent.Apps
-                where app.Preset != AppPreset.Envoy
-                select (app.Name, (Value)app.HideTexts())
-            );
-
-    private HashSet<SourceSpan> FindSharedLines()
-    {
-        var lines = new HashSet<SourceSpan>();
-        var visited = new HashSet<Value>();
-        var kept = _hosts.Where(host => host.Old is not null && host.New is not null);
-        foreach (var host in kept.SelectMany(host => new[] { host.Old!, host.New! }))
-        {
-            lines.UnionWith(host.CustomFiles.Select(file => file.Source.Span));
-            Add(host.Settings);
-            Add((host as Agent)?.DeclaredConfig);
-            Add((host as Agent)?.DeclaredServices);
-        }
-
-        return lines;
-
-        void Add(Value? value)
-        {
-            if (value is null || !visited.Add(value))
-                return;
-            lines.Add(value.Span);
-            foreach (var entry in (value as MapValue)?.Entries ?? [])
-                Add(entry.Value);
-        }
-    }
-
-    private static bool IsDerived(Value? old, Value? next) =>
+    public static bool IsDerived(Value? old, Value? next) =>
         old?.Span.Exists is not true && next?.Span.Exists is not true;
 
     /// <summary>Whether the author sets an agent's key.</summary>

@@ -24,11 +24,13 @@ internal sealed class UncheckedChanges(Compilation? old, Compilation next, Topol
         .Rules.SelectMany(rule => rule.JudgedKeys, (rule, key) => (Key: key, Rule: rule))
         .ToLookup(judge => judge.Key, judge => judge.Rule);
 
-    public ImmutableArray<UncheckedChange> Find()
+    /// <param name="risks">Those that aren't accepted. What they or the warnings report isn't repeated.</param>
+    public ImmutableArray<UncheckedChange> Find(ImmutableArray<Risk> risks, ImmutableArray<Finding> warnings)
     {
         if (change.IsTakeover)
             return [new UncheckedChange("the takeover of the running cluster", UnknownHosts, SourceSpan.None)];
-        var open = change.Differences.Where(difference => !IsJudged(difference, change)).ToList();
+        var reported = new ReportedCauses(change, risks, warnings);
+        var open = change.Differences.Where(one => !IsJudged(one, change) && !reported.Includes(one)).ToList();
         var findings = ForFindings().ToList();
         // The gate is for the review, and does nothing to the cluster.
         var gate = old is null || old.IsDeployedSource ? [] : new GateChanges(old, next).Find();
@@ -36,8 +38,8 @@ internal sealed class UncheckedChanges(Compilation? old, Compilation next, Topol
         [
             .. ForHosts(open.Where(difference => difference.Host is not null)),
             .. ForCluster(open.Where(difference => difference.Host is null)),
-            .. ForUnknownAnswers(),
-            .. ForNewInstances(),
+            .. ForUnknownAnswers().Where(answer => !reported.Includes(answer.Span)),
+            .. ForLostTags(),
             .. ForDeployment(),
             .. findings,
             .. gate.ExceptBy(findings.Select(finding => finding.Subject), setting => setting.Subject),
@@ -75,15 +77,18 @@ internal sealed class UncheckedChanges(Compilation? old, Compilation next, Topol
         from difference in differences
         group difference by (difference.Type, Reason: Explain(difference)) into same
         let subject = $"{same.Key.Type} {HostNames.Short(same.Select(one => one.Name).Distinct())}".TrimStart()
-        select new UncheckedChange(text.Format(subject), same.Key.Reason, same.First().Span);
+        select new UncheckedChange(text.Format(subject), text.Format(same.Key.Reason), same.First().Span);
 
-    private static string Explain(Difference difference) =>
+    private string Explain(Difference difference) =>
         difference.Key.Split('.') switch
         {
             ["acl", "auth_methods", ..] => "ConsulGen can't tell what this means for those who log in with it.",
             ["acl" or "federation" or "prepared_queries", ..] => "The inventory may not show all that depends on it.",
             ["agent", "primary_gateways" or "retry_join" or "retry_join_wan" or "start_join" or "start_join_wan"] =>
                 "It names something outside the inventory. A mistake shows only when an agent starts again.",
+            ["apps", "name"] =>
+                "With its new name, the app gets another directory and another token. Its unit must use those.",
+            ["certificates"] => "The inventory doesn't show whether all hosts and callers trust the other CA.",
             ["apps"] or ["clients"] => "The inventory doesn't show which jobs or data must move away first.",
             ["config_entries", ..] =>
                 "ConsulGen checks that Consul accepts this entry, but not all that it does to your traffic.",
@@ -91,49 +96,62 @@ internal sealed class UncheckedChanges(Compilation? old, Compilation next, Topol
             ["files", ..] => "ConsulGen can't tell what your own file does.",
             ["firewall" or "networks"] or ["prometheus", "address"] =>
                 "The firewalls let in a public or a wider network, and the inventory doesn't show who is in it.",
-            ["kv"] => "Only the applications that read it know which values work.",
+            ["kv"] => ExplainKey(difference),
             ["managed"] => UnknownHosts,
             ["nginx" or "supervisor" or "systemd", ..] => "ConsulGen can't tell whether this override is harmless.",
             ["prometheus", ..] => "It can make Prometheus drop samples, or scrape other targets.",
-            ["services", "check", ..] => "Only the application knows whether this check passes.",
+            ["services", "port"] when difference.Relation == Relation.Addition =>
+                "This new instance gets requests for the running ones, which have another port.",
+            ["services" or "agent", "check", ..] => "Only the application knows whether this check passes.",
             ["services", "tags"] => "A proxy takes its routes from these tags, and ConsulGen doesn't read them.",
             ["templates", ..] => "ConsulGen can't tell what your own template does.",
             _ => "The plan can't judge all that this change can do.",
         };
 
+    private string ExplainKey(Difference difference)
+    {
+        if (difference.New is null)
+            return "The deployment deletes it. The inventory shows no app that may still read it.";
+        var readers = KeyReaders.FindDeclared(change, difference.KvPair!).Select(lookup => lookup.New);
+        var reason = difference.Old is null
+            ? "A running application reads this new key, and only that application knows what it changes."
+            : "Only the applications that read it know which values work.";
+        return reason + LookupRisk.DescribeUsers(readers);
+    }
+
     private IEnumerable<UncheckedChange> ForUnknownAnswers()
     {
         const string Reason = "The inventory doesn't show whether it finds anything after this change.";
-        var found = change.Lookups.Where(lookup => lookup.New.Answer.Outcome == Outcome.Found);
+        var found = change.Pairs.Lookups.Where(lookup => lookup.New.Answer.Outcome == Outcome.Found);
         var answeredSomewhere = found.Select(lookup => lookup.New.Span).ToHashSet();
-        return from lookup in change.Lookups
-               where lookup.TouchesUnknownAnswer()
+        return from lookup in change.Pairs.Lookups
+               where lookup.Effect == LookupEffect.Unknown
                // All datacenters inherit a new query, key or job, although only some of them may need it.
                let isInherited = lookup.Old is null && lookup.New.Hosts.Count == 0
                where !isInherited || !answeredSomewhere.Contains(lookup.New.Span)
-               group lookup.New by lookup.New.Target.Describe(change.New) into same
+               group lookup.New by lookup.New.Describe(change.New) into same
                let reason = text.Format(Reason + LookupRisk.DescribeUsers(same))
                select new UncheckedChange(text.Format(same.Key), reason, same.First().Span);
     }
 
-    /// <summary>A new instance that is unlike all running ones may be another program with the same name.</summary>
-    private IEnumerable<UncheckedChange> ForNewInstances()
+    /// <summary>A team that has declared no <c>uses</c> can still have programs that look up a tag.</summary>
+    private IEnumerable<UncheckedChange> ForLostTags()
     {
-        const string Reason = "It gets requests for the running instances, which have another port, or a health check.";
-        foreach (var (_, name, running, instances) in ServiceChange.Find(change))
+        const string Reason = "No instance keeps it, so a program that still looks it up finds nothing.";
+        // The rules about look-ups judge the tags that scrape jobs and proxies search.
+        var searches = change.Pairs.Lookups.Select(lookup => lookup.Old?.Target);
+        var searched = searches.Where(target => target?.Kind == TargetKind.Tag).Select(target => target!.Name).ToList();
+        foreach (var service in ServiceChange.Find(change).Where(service => service.New.Count > 0))
         {
-            var hosts = running.Select(instance => instance.Agent.Name).ToHashSet();
-            var added = instances.FindAll(instance => !hosts.Contains(instance.Agent.Name));
-            if (added.Count == 0)
+            var lost = service.ListLostTags().Except(searched).Where(tag => !LookupDegraded.ConfiguresProxy(tag));
+            var tags = lost.Where(tag => !service.BreaksLookup(change, tag)).ToList();
+            if (tags.Count == 0)
                 continue;
-            var known = running.Concat(instances.Where(instance => hosts.Contains(instance.Agent.Name))).ToList();
-            var ports = known.Select(instance => instance.Port).ToHashSet();
-            var allHaveChecks = known.TrueForAll(HasCheck);
-            if (added.Find(one => !ports.Contains(one.Port) || (allHaveChecks && !HasCheck(one))) is { } unlike)
-                yield return new UncheckedChange(text.Format($"new instance of {name}"), Reason, unlike.Span);
+            var names = Sentences.List(tags.Select(tag => $"`{tag.Truncate()}`"));
+            var subject = $"the removed {(tags.Count > 1 ? "tags" : "tag")} {names} of `{service.Name.Truncate()}`";
+            var span = service.Old.First(instance => instance.Tags.Contains(tags[0])).Span;
+            yield return new UncheckedChange(text.Format($"{subject} in {service.Datacenter}"), Reason, span);
         }
-
-        static bool HasCheck(ServiceInstance instance) => !AgentDefinitions.ChecksOf(instance.Definition).IsEmpty;
     }
 
     /// <summary>The keys that decide which cluster a deployment changes, and with which secrets.</summary>
@@ -165,7 +183,7 @@ internal sealed class UncheckedChanges(Compilation? old, Compilation next, Topol
     private IEnumerable<UncheckedChange> ForFindings()
     {
         var unknown = next.Findings.Concat(next.Suppressed).Where(finding => finding.Rule == NewerConsul.Rule);
-        foreach (var finding in NewWarnings.Subtract(unknown, old, next))
+        foreach (var finding in NewWarnings.Subtract(unknown, old, change))
             yield return new UncheckedChange("a key or value of a newer Consul", finding.Message, finding.Span);
 
         // A team that already ignores a warning has decided that it doesn't matter.
@@ -173,7 +191,7 @@ internal sealed class UncheckedChanges(Compilation? old, Compilation next, Topol
             finding.Rule != NewerConsul.Rule
             && (finding.Severity == Severity.Error || (old is not null && !HasReported(old, finding.Rule)))
         );
-        foreach (var finding in NewWarnings.Subtract(hidden, old, next).DistinctBy(finding => finding.Rule))
+        foreach (var finding in NewWarnings.Subtract(hidden, old, change).DistinctBy(finding => finding.Rule))
             yield return new UncheckedChange($"the ignored rule {finding.Rule}", finding.Message, finding.Span);
 
         static bool HasReported(Compilation inventory, string rule) =>

@@ -22,9 +22,13 @@ public abstract class RiskRule : DocumentedRule
 
     /// <summary>
     /// Whether it has judged a difference in one of its <see cref="JudgedKeys"/>: if neither it nor a related rule
-    /// reports anything, the difference is safe.
+    /// reports anything, the difference is safe. By default, it has looked only at hosts that have a predecessor.
     /// </summary>
-    public virtual bool Judges(Difference difference, TopologyChange change) => true;
+    public virtual bool Judges(Difference difference, TopologyChange change) =>
+        ClearsAddedHosts || !difference.IsOnAddedHost(change);
+
+    /// <summary>Whether it judges its keys on an added host too, or they do harm only if they change.</summary>
+    protected virtual bool ClearsAddedHosts => false;
 
     /// <summary>Checks the difference between the inventories.</summary>
     public virtual void Check(TopologyChange change, Report report) { }
@@ -55,16 +59,6 @@ internal abstract class DatacenterRisk : RiskRule
     }
 
     protected abstract void Check(DatacenterChange datacenter, Report report);
-}
-
-internal static class RemainingUsers
-{
-    /// <summary>A sentence that lists who still uses a name, after a space. Empty if nothing uses it.</summary>
-    public static string Describe(IEnumerable<NameReference> references, string name)
-    {
-        var users = references.Where(r => r.Name.Text == name).Select(r => r.Owner.ToString()).Distinct().ToList();
-        return users.Count == 0 ? "" : $" It is still used by {HostNames.Short(users)}.";
-    }
 }
 
 internal static class AgentChangeExtensions

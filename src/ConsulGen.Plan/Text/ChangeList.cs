@@ -20,7 +20,7 @@ public enum DifferenceKind
 /// <param name="Effect">Such as <c>restart</c>. Can be empty.</param>
 public sealed record Change(DifferenceKind Kind, string Type, ImmutableArray<string> Names, string Title, string Effect)
 {
-    /// <summary>Keys with their changed values, without secrets.</summary>
+    /// <summary>Keys with their changed values, without secrets. A value can have several lines.</summary>
     public ImmutableArray<(string Key, string Value)> Details { get; init; } = [];
 
     /// <summary>The names for <c>--prune</c> of objects in Consul, such as <c>entry:mesh/mesh</c>.</summary>
@@ -51,6 +51,7 @@ internal sealed class ChangeList(TopologyChange change, ValueText text)
                 .. list.ForHosts(change.Hosts),
                 .. list.ForServices(),
                 .. list.ForObjects(objects),
+                .. list.ForKeysWithOnce(),
                 .. list.ForSecrets(),
                 .. list.ForPrometheus(),
                 .. list.ForHeader(),
@@ -157,11 +158,11 @@ internal sealed class ChangeList(TopologyChange change, ValueText text)
                 .Select(keys => (text.Format(HostNames.Short(keys, MaxVariants)), keys.Key.Value)),
         ];
 
-    /// <summary>Services that lose instances.</summary>
+    /// <summary>Running services that gain or lose instances.</summary>
     private IEnumerable<Change> ForServices() =>
         from service in ServiceChange.Find(change)
         let left = service.New.Count
-        where left < service.Old.Count
+        where left != service.Old.Count
         let place = change.Datacenters.Length > 1 ? $" in {service.Datacenter}" : ""
         let effect = $"{service.Old.Count} -> {Quantity.Format(left, "instance")}{place}"
         group text.Format(service.Name) by (left, Effect: effect) into names
@@ -181,7 +182,7 @@ internal sealed class ChangeList(TopologyChange change, ValueText text)
         : pair.New is null ? DifferenceKind.Removed
         : DifferenceKind.Changed
         let details = pair.New is null ? [] : MergeKeys(Compare("", pair.Old?.Body ?? MapValue.Empty, item.Body))
-        let effect = pair.New is null ? "deleted" : DescribeRights(pair.Old?.Rights, item)
+        let effect = pair.New is null ? "deleted" : DescribeRights(pair.Old, item)
         group (item, details) by (kind, item.Type, effect, string.Concat(details)) into items
         let names = items.Select(i => text.Format(i.item.Name))
         select Create(items.Key.kind, items.Key.Type, names, text.Format(items.Key.effect)) with
@@ -193,17 +194,37 @@ internal sealed class ChangeList(TopologyChange change, ValueText text)
     private static Change Create(DifferenceKind kind, string type, IEnumerable<string> names, string effect) =>
         new(kind, type, [.. names], $"{type} {HostNames.Short(names, MaxVariants + 1)}", effect);
 
-    private string DescribeRights(ImmutableArray<string>? old, ClusterObject item)
+    /// <summary>The bundle has these changes, but a deployment doesn't touch such a key if it exists.</summary>
+    private IEnumerable<Change> ForKeysWithOnce() =>
+        from pair in change.Pairs.Keys
+        where pair is { Old: not null, Relation: not Relation.Replacement } && (pair.New ?? pair.Old).IsCreatedOnce
+        let hasOtherValue = pair.New is not null && pair.New.Value != pair.Old!.Value
+        where hasOtherValue || pair.Old!.IsCreatedOnce != pair.New?.IsCreatedOnce
+        let effect = hasOtherValue ? "the new value isn't written" : "Consul keeps its current value"
+        group text.Format(pair.Old!.Key) by effect into keys
+        select Create(DifferenceKind.Changed, ClusterObjects.Key, keys.Distinct(), $"{keys.Key}, because of `once`");
+
+    private string DescribeRights(ClusterObject? old, ClusterObject item)
     {
-        if (old is not { } before)
-            return HostNames.Short(item.Rights);
+        if (old is null)
+            return IsTokenOfNewHost(item) ? "for the new hosts" : HostNames.Short(item.Rights);
+        if (item.WrittenBody is not null && ValueComparison.AreEqual(old.Body, item.Body))
+            return "another spelling of the same entry";
+        var gained = ClusterObjects.ListExtraRights(item, old).ToList();
+        var lost = ClusterObjects.ListExtraRights(old, item).ToList();
+        if (item.ResolveRights is not null && gained.SequenceEqual(lost))
+            return "the same effective rights";
         // A deployment doesn't change a token that the cluster had before its takeover.
         var mayBeImported = change.New.IsImported && item.Type == ClusterObjects.Token && item.Name != "anonymous";
         return JoinLists(
-            (mayBeImported ? "needs" : "gains", HostNames.Short(item.Rights.Except(before))),
-            (mayBeImported ? "no longer needs" : "loses", HostNames.Short(before.Except(item.Rights)))
+            (mayBeImported ? "needs" : "gains", HostNames.Short(gained.Except(lost))),
+            (mayBeImported ? "no longer needs" : "loses", HostNames.Short(lost.Except(gained)))
         );
     }
+
+    private bool IsTokenOfNewHost(ClusterObject item) =>
+        item is { Type: ClusterObjects.Token, Owner: { } owner }
+        && change.Pairs.Hosts.FindOldPath(owner, Relation.Same) != owner.BundlePath;
 
     private IEnumerable<(string, string)> Compare(string prefix, MapValue old, MapValue next) =>
         from key in old.Entries.Concat(next.Entries).Select(e => e.Key).Distinct()
@@ -222,7 +243,8 @@ internal sealed class ChangeList(TopologyChange change, ValueText text)
             return key.Note;
         if (key.Note is null)
             return DescribeValues(key);
-        return $"{DescribeValues(key)} ({key.Note})";
+        var values = DescribeValues(key);
+        return values.Contains('\n', StringComparison.Ordinal) ? $"({key.Note})\n{values}" : $"{values} ({key.Note})";
     }
 
     private string DescribeValues(KeyChange key)
@@ -233,13 +255,12 @@ internal sealed class ChangeList(TopologyChange change, ValueText text)
             return Short(key.New);
         if (key is { Old: SecretValue secret, New: SecretValue next } && secret.Name == next.Name)
             return $"{Source(change.Old, secret)} -> {Source(change.New, secret)}";
+        if (ValueDifference.Describe(key.Old, key.New, text) is [_, ..] lines)
+            return string.Join('\n', lines);
         if (key is { Old: ListValue old, New: ListValue now })
         {
             var removed = Only(old, key.Ports.Old, now, key.Ports.New);
             var added = Only(now, key.Ports.New, old, key.Ports.Old);
-            if (removed.Count == added.Count)
-                for (var i = 0; i < added.Count; i++)
-                    (removed[i], added[i]) = SkipCommonStart(removed[i], added[i]);
             var items = JoinLists(("+", ListItems(added)), ("-", ListItems(removed)));
             return items == "" ? "the same items" : items;
         }

@@ -82,7 +82,7 @@ public static class PlanText
     /// <summary>Risks that are a task for a person are left out, unless they block the plan.</summary>
     public static IEnumerable<PlanFinding> Findings(ChangePlan plan)
     {
-        var gist = new MessageGist(plan.Change.Old, plan.Change.New);
+        var gist = new MessageGist(plan.Change);
         var risks = plan
             .Risks.Where(r => RiskCatalog.All[r.Rule].ManualTask is null || plan.Verdict == Verdict.Blocked)
             .ToList();

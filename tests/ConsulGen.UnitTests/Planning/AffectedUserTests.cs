@@ -16,7 +16,7 @@ public sealed class AffectedUserTests
     [InlineData("sql1:", "`writer.query.consul` in east finds nothing (1 -> 0 instances)")]
     [InlineData("sql1:", "The key `store/database` names it.")]
     [InlineData("sql, tags: [primary] => sql, tags: [main]", "has the tag `main`")]
-    [InlineData("canary1:", "The service `front` calls it.")]
+    [InlineData("canary1:", "The service `front` on front[1:4] calls it.")]
     [InlineData("track == next => track == nxt", "The subset `next` of `cart`")]
     [InlineData("destination_name: cart => destination_name: carts", "no service `carts`")]
     [InlineData(", connect: { sidecar_service: {} } => ", "`cart` has no sidecar")]
@@ -26,9 +26,10 @@ public sealed class AffectedUserTests
     [InlineData("tags: [prod] => tags: [live]", "`prod.queue.service.consul`")]
     [InlineData("pool: {}, traits: [cache] => pool: {}", "`memcached.service.consul` in west")]
     [InlineData("cache: { service:", "no such prepared query")]
-    [InlineData("store/limits:", "The app `store` uses it.")]
+    [InlineData("store/limits:", "The app `store` on front[1:4] uses it.")]
+    [InlineData("50 } => 50, }", "isn't valid JSON. The app `store` on front[1:4] uses it.")]
     [InlineData("[find, store] => [find]", "lacks `read` on `key \"store/limits\"`")]
-    [InlineData("node_prefix: { \"\": read },  => ", "lacks `read` on the nodes of `sql`")]
+    [InlineData("node_prefix: { \"\": read },  => ", "lacks `read` on the nodes of the instances")]
     public void a_lookup_that_loses_its_answer_blocks(string edit, string shown)
     {
         var plan = Plan(edit);
@@ -46,7 +47,7 @@ public sealed class AffectedUserTests
     [InlineData("writer.query => writers.query", "The key `store/database` names it.")]
     [InlineData("95, service_subset: stable }, { weight: 5 => 5, service_subset: stable }, { weight: 95", "95%")]
     [InlineData("tags: [metrics] => tags: [pci]", "no longer finds `cart`. The scrape job `apps` uses it.")]
-    [InlineData("traefik.enable=true,  => ", "The app `traefik` uses it.")]
+    [InlineData("traefik.enable=true,  => ", "The app `traefik` on edge1 uses it.")]
     [InlineData("edge1:", "The app `traefik` loses its access")]
     [InlineData("jobs:", "no longer scrapes `cart` and `front`")]
     [InlineData("ledger/: write => ledger/: write, ledger/n: read", "The app `ledger` will lose `write`")]
@@ -89,7 +90,6 @@ public sealed class AffectedUserTests
     [InlineData("store/wait: => vault/core/lock:", "The app `vault` keeps its own data in the key")]
     [InlineData("\"\": write => db: write", "not on each of its own hosts")]
     [InlineData(", once: true => ", "loses `once`")]
-    [InlineData("50 } => 50, }", "isn't valid JSON. The app `store` uses it.")]
     [InlineData("{ after: [upload, \"${file}\"] } => true", "no longer run `backup.after`")]
     [InlineData("10.1.7.1, => 10.1.7.1, agent: { log_json: true },", "ledger on ledger1 will lose its sessions")]
     public void any_other_loss_is_a_warning(string edit, string shown)
@@ -123,8 +123,6 @@ public sealed class AffectedUserTests
     }
 
     [Theory]
-    [InlineData(AddNomad, "queue1:", "`prod.queue.service.consul`")]
-    [InlineData(AddAdmin, "queue1:", "`prod.queue.service.consul`")]
     [InlineData(UnknownFilter, "canary1:", "the subset `next` of `cart`")]
     [InlineData(AddNomad, "monitor1:", "the removed agent")]
     [InlineData("edge1:", "10.1.3.2, => 10.1.3.2, agent: { retry_join: [consul.example.org] },", "retry_join")]

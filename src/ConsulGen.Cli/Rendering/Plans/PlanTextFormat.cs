@@ -25,7 +25,8 @@ internal sealed class PlanTextFormat(bool color, TextWriter output)
             yield return $"{sign} {change.Title.PadRight(width)}  {change.Effect}".TrimEnd();
             var keyWidth = ColumnWidth(change.Details.Select(d => d.Key));
             foreach (var (key, value) in change.Details)
-                yield return $"    {key.PadRight(keyWidth)}  {value}";
+                foreach (var (index, line) in value.Split('\n').Index())
+                    yield return $"    {(index == 0 ? key : "").PadRight(keyWidth)}  {line}";
         }
     }
 

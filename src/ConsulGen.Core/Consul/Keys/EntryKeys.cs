@@ -86,6 +86,32 @@ public sealed class EntryKeys
                 : field;
     }
 
+    /// <summary>Gives each known key its name in snake case, at any depth. Other keys stay as they are.</summary>
+    /// <param name="prefix">As for <see cref="GetChildren"/>.</param>
+    public MapValue Normalize(MapValue fields, string prefix)
+    {
+        var entries = fields.Entries.Select(field => Normalize(field, prefix));
+        return MapValue.Sorted(entries.DistinctBy(field => field.Key), fields.Origin);
+    }
+
+    private Entry Normalize(Entry field, string prefix)
+    {
+        var naming = JsonNamingPolicy.SnakeCaseLower;
+        var key = GetChildren(prefix).FirstOrDefault(known => IsSpelling(field.Key, naming.ConvertName(known.Name)));
+        if (key is null)
+            return field.Key is "Kind" or "Name" ? field with { Key = naming.ConvertName(field.Key) } : field;
+        var value = field.Value switch
+        {
+            MapValue map when key.Type == "map<string,object>" => map.Select(entry => NormalizeChild(entry.Value)),
+            ListValue list => list.With([.. list.Items.Select(NormalizeChild)]),
+            _ => NormalizeChild(field.Value),
+        };
+        return field with { Key = naming.ConvertName(key.Name), Value = value };
+
+        Value NormalizeChild(Value child) =>
+            child is MapValue map && key.ChildPrefix is { } childPrefix ? Normalize(map, childPrefix) : child;
+    }
+
     private static EntryKeys Read()
     {
         using var stream = Resources.Open("config-entry-keys.json");

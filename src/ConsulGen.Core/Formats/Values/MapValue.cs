@@ -113,6 +113,10 @@ public sealed class MapValue : Value
         return value;
     }
 
+    /// <summary>Sets one key. The result is sorted, and keeps the origin.</summary>
+    public MapValue With(string key, Value value) =>
+        Sorted(Without(key).Entries.Add(new Entry(key, SourceSpan.None, value)), Origin);
+
     public MapValue Without(params ReadOnlySpan<string> keys)
     {
         var removed = 0;

@@ -6,6 +6,9 @@ namespace ConsulGen.Core.Formats;
 public readonly record struct Origin(SourceSpan Span, string Level)
 {
     public static Origin Derived => new(SourceSpan.None, "derived");
+
+    /// <summary>Whether it is in a trait, which hosts of unrelated groups can share.</summary>
+    public bool IsTrait => Level?.StartsWith("trait ", StringComparison.Ordinal) is true;
 }
 
 /// <summary>A scalar, list, map or secret reference, from the inventory or derived from it.</summary>

@@ -37,6 +37,10 @@ public sealed partial class YamlReader
         _parser = new Parser(_scanner);
     }
 
+    /// <summary>Whether it is one of the other exceptions that the parser throws for some malformed text.</summary>
+    internal static bool IsErrorWithoutPosition(Exception e) =>
+        e is InvalidOperationException or ArgumentException or IndexOutOfRangeException or OverflowException;
+
     /// <summary>The root mapping. Null if the text isn't a YAML mapping, which the findings explain.</summary>
     public static YamlMapping? Read(SourceText source, FindingBag findings)
     {
@@ -71,10 +75,9 @@ public sealed partial class YamlReader
             reader.ReportSyntax(e.Start, e.InnerException?.Message ?? e.Message);
             return null;
         }
-        catch (Exception e)
-            when (e is InvalidOperationException or ArgumentException or IndexOutOfRangeException or OverflowException)
+        catch (Exception e) when (IsErrorWithoutPosition(e))
         {
-            // The parser throws these for some malformed text, without a position. The scanner's position is close.
+            // The scanner's position is close.
             reader.ReportSyntax(
                 reader._scanner.CurrentPosition,
                 "A bracket, brace or quote isn't closed, here or above"

@@ -1,3 +1,5 @@
+using ConsulGen.Core.Consul;
+
 namespace ConsulGen.Core.Topologies;
 
 /// <summary>How a look-up ends.</summary>
@@ -7,6 +9,14 @@ public enum Outcome
 
     /// <summary>The answer depends on something that the inventory doesn't show.</summary>
     Unknown,
+
+    /// <summary>
+    /// The inventory gives no answer, but something outside of it may, such as Nomad or an unmanaged host.
+    /// </summary>
+    OutsideInventory,
+
+    /// <summary>Instances fit, but the tokens of their apps aren't allowed to register them.</summary>
+    Unregistered,
 
     /// <summary>The token isn't allowed to read the answer.</summary>
     Denied,
@@ -34,7 +44,7 @@ public sealed class Answer(Outcome outcome, string reason = "")
 
     public string Reason => reason;
 
-    /// <summary>The instances in the answer. For an unknown answer, those that could be in it.</summary>
+    /// <summary>The instances in the answer. If none is found, those that could be in it.</summary>
     public IReadOnlyList<ServiceInstance> Instances { get; init; } = [];
 
     /// <summary>The service that was searched. Empty for other targets.</summary>
@@ -47,7 +57,13 @@ public sealed class Answer(Outcome outcome, string reason = "")
     public bool HasFailedOver { get; private init; }
 
     /// <summary>Whether the inventory shows that the user gets nothing.</summary>
-    public bool IsEmpty => outcome is not (Outcome.Found or Outcome.Unknown);
+    public bool IsEmpty => outcome is not (Outcome.Found or Outcome.Unknown or Outcome.OutsideInventory);
+
+    /// <summary>Whether the inventory gives no answer. Unlike <see cref="IsEmpty"/>, it ignores all doubt.</summary>
+    public bool IsMissingFromInventory => outcome is not (Outcome.Found or Outcome.Unknown);
+
+    /// <summary>What a token must be allowed to access. Null unless the answer is denied or unregistered.</summary>
+    public AclResource? DeniedResource { get; init; }
 
     /// <summary>The answer of a look-up that tries other targets if this answer is empty.</summary>
     internal Answer AddFailovers(List<Answer> failovers)
@@ -55,10 +71,12 @@ public sealed class Answer(Outcome outcome, string reason = "")
         var chosen = this;
         if (outcome != Outcome.Found)
             chosen = failovers.Find(other => other.Outcome == Outcome.Found) ?? this;
-        if (chosen.IsEmpty)
+        if (chosen.IsMissingFromInventory)
             chosen = failovers.Find(other => other.Outcome == Outcome.Unknown) ?? this;
-        return new Answer(chosen.Outcome, chosen.Reason)
+        var isInDoubt = chosen.IsEmpty && failovers.Exists(other => other.Outcome == Outcome.OutsideInventory);
+        return new Answer(isInDoubt ? Outcome.OutsideInventory : chosen.Outcome, chosen.Reason)
         {
+            DeniedResource = chosen.DeniedResource,
             Instances = chosen.Instances,
             Service = Service,
             Failovers = failovers,

@@ -14,6 +14,7 @@ public sealed class Catalog
     private static readonly StringComparer IgnoreCase = StringComparer.OrdinalIgnoreCase;
 
     private readonly Topology _topology;
+    private readonly Dictionary<string, List<ServiceInstance>> _all = new(IgnoreCase);
     private readonly Dictionary<string, ILookup<string, ServiceInstance>> _byName = new(IgnoreCase);
     private readonly Dictionary<string, ILookup<string, ServiceInstance>> _sidecars = new(IgnoreCase);
 
@@ -25,7 +26,8 @@ public sealed class Catalog
         _topology = topology;
         foreach (var datacenter in topology.Datacenters)
         {
-            List<ServiceInstance> instances = [.. ListDefined(datacenter), .. ListRegisteredByApps(datacenter)];
+            _all[datacenter.Name] = [.. ListDefined(datacenter), .. ListRegisteredByApps(datacenter)];
+            var instances = _all[datacenter.Name].FindAll(instance => Tenancy.IsDefault(instance.Definition));
             var sidecars = instances.Where(instance => instance.SidecarFor is not null);
             _byName[datacenter.Name] = instances.ToLookup(instance => instance.Name, IgnoreCase);
             _sidecars[datacenter.Name] = sidecars.ToLookup(sidecar => sidecar.SidecarFor!, IgnoreCase);
@@ -46,6 +48,9 @@ public sealed class Catalog
 
     /// <summary>Whether Nomad, or the owner of an unmanaged host, can register any service on the agent.</summary>
     public static bool CanRunAnyService(Agent agent) => !agent.IsManaged || agent.Apps.Any(app => app.Preset.RunsJobs);
+
+    /// <summary>All instances of a datacenter, also those in other namespaces and partitions.</summary>
+    public IReadOnlyList<ServiceInstance> ListInstances(string datacenter) => _all.GetValueOrDefault(datacenter) ?? [];
 
     /// <summary>A datacenter's instances by service, without the sidecars and the servers.</summary>
     public IEnumerable<IGrouping<string, ServiceInstance>> ListServices(string datacenter) =>
@@ -81,21 +86,25 @@ public sealed class Catalog
     private static IEnumerable<ServiceInstance> ListDefined(Datacenter datacenter)
     {
         foreach (var server in datacenter.Servers)
-            yield return new ServiceInstance(ServerService, server, MapValue.Empty);
+            yield return new ServiceInstance(ServerService, server, MapValue.Empty) { IsDerived = true };
 
         var external = datacenter.External.ToLookup(one => one.Agent.Name, one => one.Service.Definition);
         foreach (var defined in AgentDefinitions.FromAgent(datacenter.Agents))
         {
             var agent = defined.Agent;
             // The agents of Topology.AsRegistered have their external services already.
-            foreach (var service in defined.Services.Union(external[agent.Name]).Where(Tenancy.IsDefault))
+            foreach (var service in defined.Services.Union(external[agent.Name]))
             {
                 if (service.Text("name") is not { } name)
                     continue;
                 var destination = service.Map("proxy").Text("destination_service_name");
-                var instance = new ServiceInstance(name, agent, service) { SidecarFor = destination };
+                var instance = new ServiceInstance(name, agent, service)
+                {
+                    SidecarFor = destination,
+                    IsExternal = external[agent.Name].Contains(service),
+                };
                 yield return instance;
-                if (service.At("connect", "sidecar_service") is MapValue or ListValue)
+                if (service.At("connect", "sidecar_service") is MapValue or ListValue && Tenancy.IsDefault(service))
                     yield return CreateSidecar(instance);
             }
         }
@@ -106,12 +115,12 @@ public sealed class Catalog
     {
         var sidecar = service.Definition.Map("connect").Map("sidecar_service");
         var definition = MapValue.Derived(
-            ("id", service.Id.Service + "-sidecar-proxy"),
+            ("id", service.Id + "-sidecar-proxy"),
             ("meta", Inherit("meta")),
             ("tags", Inherit("tags"))
         );
         var name = sidecar.Text("name") ?? service.Name + "-sidecar-proxy";
-        return new ServiceInstance(name, service.Agent, definition) { SidecarFor = service.Name };
+        return new ServiceInstance(name, service.Agent, definition) { SidecarFor = service.Name, IsDerived = true };
 
         Value Inherit(string key) =>
             (DefinitionKeys.IsSet(sidecar, key) ? sidecar : service.Definition)[key] ?? MapValue.Empty;

@@ -37,6 +37,13 @@ public sealed record ConsulUser(UserKind Kind, string Name)
     /// <summary>The token of all requests that have none.</summary>
     public static ConsulUser Anonymous { get; } = new(UserKind.Token, "anonymous");
 
+    /// <summary>Whether it has no name of its own.</summary>
+    public bool IsNamedAfterHosts => Kind is UserKind.Hosts or UserKind.Watch;
+
+    /// <summary>Names a program or a watch after a few of its hosts.</summary>
+    public static ConsulUser FromHosts(UserKind kind, IEnumerable<Host> hosts) =>
+        new(kind, HostNames.Short(hosts.Select(host => host.Name), maxNames: 3));
+
     /// <summary>Names the user in the middle of a sentence, such as "the app `shop`".</summary>
     public override string ToString()
     {

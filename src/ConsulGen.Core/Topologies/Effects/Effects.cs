@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using ConsulGen.Core.Formats;
 
 namespace ConsulGen.Core.Topologies;
 
@@ -38,6 +39,16 @@ public sealed class Effects
 
     /// <summary>Which callers the firewalls let through to which listeners.</summary>
     public Connections Reach => Connections.ForTopology(_topology);
+
+    /// <summary>The protocol with which proxies speak to a service. Null for the default, <c>tcp</c>.</summary>
+    /// <remarks>Consul's documentation "Service defaults configuration entry".</remarks>
+    public ScalarValue? FindProtocol(string datacenter, string service)
+    {
+        var entries = ServiceMesh.ForTopology(_topology).EntriesIn(datacenter);
+        var own = entries.Find("service-defaults", service);
+        var source = own.Has("protocol") ? own : entries.ProxyDefaults.In("config");
+        return source["protocol"] as ScalarValue;
+    }
 
     /// <summary>Which calls the services of a datacenter accept.</summary>
     public Intentions IntentionsIn(Datacenter datacenter) =>

@@ -23,13 +23,8 @@ public sealed class Intentions
                 : null,
             null
         );
-        foreach (var entry in reported.EntriesIn(datacenter.Name))
-            Add(new EntryFields(entry.Body), isWritten: true);
-        // The leader writes bootstrap entries only if they don't exist yet.
-        foreach (var server in reported.Agents.Where(a => a.IsServer))
-            if (server.BootstrapEntries is { } entries)
-                foreach (var entry in entries.Items.OfType<MapValue>())
-                    Add(new EntryFields(entry), isWritten: false);
+        foreach (var entry in reported.LiveEntriesIn(datacenter.Name))
+            Add(new EntryFields(entry.Body));
     }
 
     /// <summary>The services that have an intention between them. A name can be <c>*</c>.</summary>
@@ -47,7 +42,7 @@ public sealed class Intentions
         return _default;
     }
 
-    private void Add(EntryFields entry, bool isWritten)
+    private void Add(EntryFields entry)
     {
         if (entry.Kind != "service-intentions")
             return;
@@ -58,8 +53,7 @@ public sealed class Intentions
                 continue;
             var key = (entry.Text("name"), source.Text("name"));
             var isClear =
-                isWritten
-                && !_written.ContainsKey(key)
+                !_written.ContainsKey(key)
                 && !entry.Has("jwt")
                 && !source.Has("sameness_group")
                 && Tenancy.IsDefault(entry.Map)

@@ -32,6 +32,12 @@ public sealed record Lookup(LookupKind Kind, ConsulUser User, string Datacenter,
 {
     public Answer Answer { get; init; } = Answer.Unknown;
 
+    /// <summary>
+    /// The denial that follows from the token's policies in the inventory, or null if they allow the look-up. It isn't
+    /// the <see cref="Answer"/> if the token also has policies that the inventory doesn't show.
+    /// </summary>
+    public Answer? Denial { get; init; }
+
     /// <summary>The hosts that ask. Empty if any host can.</summary>
     public IReadOnlyList<Host> Hosts { get; init; } = [];
 
@@ -43,6 +49,42 @@ public sealed record Lookup(LookupKind Kind, ConsulUser User, string Datacenter,
 
     /// <summary>The part of the user's calls that splitters send to this target, above 0 and up to 1.</summary>
     public double Share { get; init; } = 1;
+
+    /// <summary>Whether its user asks through DNS: a program on a host, or the reader of a key with a name.</summary>
+    public bool UsesDns => User.Kind is UserKind.Hosts or UserKind.Key;
+
+    /// <summary>Names it in the middle of a sentence, such as "`primary.db.service.consul`".</summary>
+    public string Describe(Topology topology) =>
+        Target.Describe(topology, viaApi: User.Kind is UserKind.App or UserKind.Watch);
+
+    /// <summary>The best way to ask that the inventory gives its user on a host.</summary>
+    public WayToAsk FindWayToAsk(Host host)
+    {
+        if (host is not Agent { IsManaged: true } agent)
+            return WayToAsk.Unknown;
+        if (User.Kind == UserKind.App)
+            return HttpApi.FromAgent(agent) is null ? WayToAsk.None : WayToAsk.Port;
+        if (!UsesDns)
+            return WayToAsk.Unknown;
+        if (!agent.Ports.Dns.IsOpen)
+            return WayToAsk.None;
+        var isResolver = agent.Ports.Dns.Number == DnsService.StandardPort;
+        return isResolver || agent.DnsForward is not null ? WayToAsk.Resolver : WayToAsk.Port;
+    }
+}
+
+/// <summary>How a program reaches the agent of its host.</summary>
+public enum WayToAsk
+{
+    /// <summary>The inventory doesn't configure the host's agent, or the agent itself asks.</summary>
+    Unknown,
+    None,
+
+    /// <summary>The agent's port is open. For DNS, the team can have its own resolver in front of it.</summary>
+    Port,
+
+    /// <summary>The host's resolver leads to the agent.</summary>
+    Resolver,
 }
 
 /// <summary>What a <see cref="LookupTarget"/> names.</summary>
@@ -57,7 +99,7 @@ public enum TargetKind
     /// <summary>All services with a tag.</summary>
     Tag,
 
-    /// <summary>One key, or all keys below a name that ends with a slash.</summary>
+    /// <summary>One key, or all keys with a prefix.</summary>
     Key,
     Node,
 }
@@ -66,7 +108,11 @@ public enum TargetKind
 /// <param name="Datacenter">The datacenter that answers, or that imports the service from <see cref="Peer"/>.</param>
 public sealed record LookupTarget(TargetKind Kind, string Name, string Datacenter)
 {
-    public string Tag { get; init; } = "";
+    /// <summary>An instance must have all of them. Only a watch can ask for more than one.</summary>
+    public TagSet Tags { get; init; } = TagSet.Empty;
+
+    /// <summary>Whether it asks for all keys that start with its name.</summary>
+    public bool IsPrefix { get; init; }
 
     public string Subset { get; init; } = "";
 
@@ -75,15 +121,25 @@ public sealed record LookupTarget(TargetKind Kind, string Name, string Datacente
     /// <summary>Whether a proxy asks for a prepared query, which then returns only proxies.</summary>
     public bool IsForProxy { get; init; }
 
+    /// <summary>Whether it asks for a key, alone or among others.</summary>
+    public bool Includes(KvPair pair)
+    {
+        if (Kind != TargetKind.Key || Datacenter != pair.Datacenter)
+            return false;
+        return IsPrefix ? pair.Key.StartsWith(Name, StringComparison.Ordinal) : pair.Key == Name;
+    }
+
     /// <summary>Parses <c>[TAG.]NAME[@DATACENTER]</c>. Only a service has a tag, and that can contain dots.</summary>
     /// <param name="datacenter">The default.</param>
     public static LookupTarget Parse(TargetKind kind, string text, string datacenter)
     {
-        var at = kind == TargetKind.Key ? -1 : text.LastIndexOf('@');
+        if (kind == TargetKind.Key)
+            return new LookupTarget(kind, text, datacenter) { IsPrefix = text.EndsWith('/') };
+        var at = text.LastIndexOf('@');
         var name = at < 0 ? text : text[..at];
         var target = new LookupTarget(kind, name, at < 0 ? datacenter : text[(at + 1)..]);
         var dot = kind == TargetKind.Service ? name.LastIndexOf('.') : -1;
-        return dot < 0 ? target : target with { Tag = name[..dot], Name = name[(dot + 1)..] };
+        return dot < 0 ? target : target with { Tags = new([name[..dot]]), Name = name[(dot + 1)..] };
     }
 
     /// <summary>Parses a DNS name without its domain, such as <c>primary.db.service.dc2</c>.</summary>
@@ -99,15 +155,16 @@ public sealed record LookupTarget(TargetKind Kind, string Name, string Datacente
         var kind = Enum.Parse<TargetKind>(labels[marker], ignoreCase: true);
         // The form of RFC 2782 is _NAME._TAG, where _tcp stands for no tag.
         if (labels[..marker] is [['_', .. var service], ['_', .. var tag]])
-            return new LookupTarget(kind, service, datacenter) { Tag = tag == "tcp" ? "" : tag };
+            return new LookupTarget(kind, service, datacenter) { Tags = tag == "tcp" ? TagSet.Empty : new([tag]) };
         return Parse(kind, string.Join('.', labels[..marker]), datacenter);
     }
 
     /// <summary>Names the look-up in the middle of a sentence, such as "`primary.db.service.consul`".</summary>
-    public string Describe(Topology topology)
+    /// <param name="viaApi">Whether the user asks through the API, so that a DNS name would mislead.</param>
+    internal string Describe(Topology topology, bool viaApi)
     {
         var domain = topology.Agents.IsEmpty ? "consul" : DnsService.DomainOf(topology.Agents[0]);
-        var name = (Tag == "" ? Name : $"{Tag}.{Name}").Truncate();
+        var name = FullName.Truncate();
         var peer = Peer == "" ? "" : $" of the peer `{Peer.Truncate()}`";
         return Kind switch
         {
@@ -115,7 +172,29 @@ public sealed record LookupTarget(TargetKind Kind, string Name, string Datacente
             TargetKind.Mesh => $"the upstream `{name}`{peer}",
             TargetKind.Tag => $"the search for the tag `{name}`",
             TargetKind.Key => $"a request for the key `{name}`",
+            TargetKind.Service when viaApi => $"a request for the service `{name}`",
+            TargetKind.Query when viaApi => $"a request for the prepared query `{name}`",
             _ => $"`{name}.{Kind.ToString().ToLowerInvariant()}.{domain}`",
         };
     }
+
+    /// <summary>The name after its tags, such as <c>primary.db</c>.</summary>
+    public string FullName => string.Join('.', [.. Tags.Items, Name]);
+}
+
+/// <summary>Tags without an order. Two sets are equal if they have the same tags.</summary>
+public sealed record TagSet
+{
+    public TagSet(IEnumerable<string> tags) =>
+        Items = [.. tags.Where(tag => tag != "").Distinct().Order(StringComparer.Ordinal)];
+
+    public static TagSet Empty { get; } = new([]);
+
+    public ImmutableArray<string> Items { get; }
+
+    public bool Equals(TagSet? other) => other is not null && Items.SequenceEqual(other.Items);
+
+    public override int GetHashCode() => HashCode.Combine(Items.FirstOrDefault());
+
+    public override string ToString() => string.Join(", ", Items);
 }

@@ -19,7 +19,7 @@ internal sealed partial class LookupFinder(Topology topology, Datacenter datacen
 
     private readonly List<Lookup> _lookups = [];
     private readonly MeshEntries _entries = ServiceMesh.ForTopology(topology).EntriesIn(datacenter.Name);
-    private readonly Dictionary<string, Authorizer> _readRights = [];
+    private readonly Dictionary<(string Rules, bool HasUnknownRights), TokenHolder> _readRights = [];
 
     public static ImmutableArray<Lookup> Find(Topology topology)
     {
@@ -167,7 +167,7 @@ internal sealed partial class LookupFinder(Topology topology, Datacenter datacen
         {
             var (kind, names, rights) = same.First().Key;
             List<Host> hosts = [.. same.SelectMany(list => list)];
-            var user = app is null ? NameAfterHosts(UserKind.Hosts, hosts) : new ConsulUser(UserKind.App, app);
+            var user = app is null ? ConsulUser.FromHosts(UserKind.Hosts, hosts) : new ConsulUser(UserKind.App, app);
             foreach (var name in names.ListItems<ScalarValue>().Where(name => !name.HasPlaceholders))
             {
                 if (hosts[0].Pool?.HasStandIns(name.Text) is true)
@@ -181,16 +181,16 @@ internal sealed partial class LookupFinder(Topology topology, Datacenter datacen
     }
 
     /// <summary>
-    /// One object for all tokens with the same rules for services, nodes and keys. Many tokens differ only in the rule
-    /// for their own agent. Null if the rights are unknown.
+    /// One holder for all tokens with the same rules for services, nodes and keys. Many tokens differ only in the rule
+    /// for their own agent. Null without a holder.
     /// </summary>
-    private Authorizer? ShareReadRights(TokenHolder? holder)
+    private TokenHolder? ShareReadRights(TokenHolder? holder)
     {
-        if (holder is not { HasUnknownRights: false, Rights: var rights })
+        if (holder is not { Rights: var rights })
             return null;
         var resources = rights.Resources.Where(resource => resource.Kind is "service" or "node" or "key");
         var rules = string.Join('\n', resources.Select(resource => $"{resource} {rights.GetAccess(resource)}"));
-        return _readRights.GetOrAdd(rules, _ => rights);
+        return _readRights.GetOrAdd((rules, holder.HasUnknownRights), _ => holder);
     }
 
     private void AddPresets()
@@ -245,29 +245,41 @@ internal sealed partial class LookupFinder(Topology topology, Datacenter datacen
     {
         var watches =
             from agent in datacenter.Agents
-            from watch in agent.Config["watches"].ListItems<MapValue>()
-            let name = (watch["service"] ?? watch["key"] ?? watch["prefix"]) as ScalarValue
-            where name is not null && watch["peer"] is null
-            let kind = watch["service"] is null ? TargetKind.Key : TargetKind.Service
-            from tag in watch["tag"]?.Texts().DefaultIfEmpty("") ?? [""]
-            let target = new LookupTarget(kind, name.Text, watch.Text("datacenter") ?? datacenter.Name) { Tag = tag }
-            group (Host)agent by (target, name.Span);
+            from watch in agent.Watches
+            let fields = watch.Definition
+            let name = (fields["service"] ?? fields["key"] ?? fields["prefix"]) as ScalarValue
+            where name is not null && fields["peer"] is null
+            let holder = watch.HasToken ? null : topology.Effects.Rights.FindDefault(agent)
+            group (Host)agent by (Target: ReadTarget(fields, name.Text), name.Span, holder);
         foreach (var hosts in watches)
         {
-            var (target, span) = hosts.Key;
-            var user = NameAfterHosts(UserKind.Watch, hosts);
-            Add(new Lookup(LookupKind.Watch, user, datacenter.Name, target, span) { Hosts = [.. hosts] });
+            var (target, span, holder) = hosts.Key;
+            var user = ConsulUser.FromHosts(UserKind.Watch, hosts);
+            Add(new Lookup(LookupKind.Watch, user, datacenter.Name, target, span) { Hosts = [.. hosts] }, holder);
         }
     }
 
-    private static ConsulUser NameAfterHosts(UserKind kind, IEnumerable<Host> hosts) =>
-        new(kind, HostNames.Short(hosts.Select(host => host.Name), maxNames: 3));
+    /// <remarks>api/watch/funcs.go. Consul's client drops the first slash of a key.</remarks>
+    private LookupTarget ReadTarget(MapValue watch, string name)
+    {
+        var place = watch.Text("datacenter") ?? datacenter.Name;
+        if (watch["service"] is not null)
+            return new LookupTarget(TargetKind.Service, name, place) { Tags = new(watch["tag"]?.Texts() ?? []) };
+        return new LookupTarget(TargetKind.Key, name.TrimStart('/'), place) { IsPrefix = watch["key"] is null };
+    }
 
     private Lookup Create(LookupKind kind, ConsulUser user, TargetKind targetKind, string name, SourceSpan span) =>
         new(kind, user, datacenter.Name, new LookupTarget(targetKind, name, datacenter.Name), span);
 
-    private void Add(Lookup lookup, Authorizer? rights = null) =>
-        _lookups.Add(lookup with { Answer = resolver.Resolve(lookup.Target, datacenter.Name, rights) });
+    /// <param name="holder">Null if the user can read everything, or if the inventory doesn't show its token.</param>
+    private void Add(Lookup lookup, TokenHolder? holder = null)
+    {
+        var answer = resolver.Resolve(lookup.Target, datacenter.Name, holder?.Rights);
+        var denial = answer.Outcome == Outcome.Denied ? answer : null;
+        if (holder is { HasUnknownRights: true })
+            answer = resolver.Resolve(lookup.Target, datacenter.Name, rights: null);
+        _lookups.Add(lookup with { Answer = answer, Denial = denial });
+    }
 
     /// <summary>A whole name. After one of the excluded signs, it is only the end of a template or a pattern.</summary>
     [GeneratedRegex(@"(?<![\w.}>*%$\\-])(?<host>\w[\w.-]*)(:(?<port>[0-9]{1,5})\b)?")]

@@ -8,6 +8,8 @@ namespace ConsulGen.Core.Topologies;
 /// <remarks>agent/dns.go and agent/consul/prepared_query_endpoint.go of Consul 1.22.7.</remarks>
 internal sealed class LookupResolver(Topology topology)
 {
+    private const string Gateway = "terminating-gateway";
+
     private static readonly StringComparer IgnoreCase = StringComparer.OrdinalIgnoreCase;
 
     private readonly Dictionary<(LookupTarget, string, Authorizer?), Answer> _answers = [];
@@ -34,9 +36,9 @@ internal sealed class LookupResolver(Topology topology)
         {
             TargetKind.Query => ResolveQuery(target, datacenter, rights),
             TargetKind.Tag => ResolveTag(target.Name, datacenter),
-            TargetKind.Key => ResolveKey(target.Name, datacenter, rights),
+            TargetKind.Key => ResolveKey(target, datacenter, rights),
             TargetKind.Node => ResolveNode(target.Name, datacenter),
-            _ => Search(target, origin, SelectTag(target.Tag), rights),
+            _ => Search(target, origin, SelectTags(target.Tags), rights),
         };
     }
 
@@ -74,7 +76,7 @@ internal sealed class LookupResolver(Topology topology)
         var failover = new EntryFields(definition.Map("failover"));
         var failovers = ListFailovers(local, failover).Select(SearchIn).ToList();
         if (failover.Has("nearest_n") && !InventoryScope.ShowsAllDatacenters(topology))
-            failovers.Add(Answer.Unknown);
+            failovers.Add(new Answer(Outcome.OutsideInventory, "the inventory has no other datacenter"));
         return SearchIn(local).AddFailovers(failovers);
 
         Answer SearchIn(LookupTarget place) => Search(place, datacenter.Name, selection, rights);
@@ -107,17 +109,18 @@ internal sealed class LookupResolver(Topology topology)
     private Answer ResolveTag(string tag, Datacenter datacenter)
     {
         var all = Catalog.ListServices(datacenter.Name).SelectMany(instances => instances);
-        var matches = all.ToLookup(instance => instance.HasTag(tag, StringComparer.Ordinal));
+        var matches = all.Where(IsRegistered).ToLookup(instance => instance.HasTag(tag, StringComparer.Ordinal));
         if (matches.Contains(true))
             return new Answer(Outcome.Found) { Instances = [.. matches[true]] };
-        if (matches.Contains(null) || Catalog.MayHaveUndeclared(datacenter.Name, service: null))
-            return Answer.Unknown;
-        return new Answer(Outcome.UndeclaredService, "no service of the inventory has this tag");
+        var isInDoubt = matches.Contains(null) || Catalog.MayHaveUndeclared(datacenter.Name, service: null);
+        var outcome = isInDoubt ? Outcome.OutsideInventory : Outcome.UndeclaredService;
+        return new Answer(outcome, "no service of the inventory has this tag");
     }
 
-    private Answer ResolveKey(string key, Datacenter datacenter, Authorizer? rights)
+    private Answer ResolveKey(LookupTarget target, Datacenter datacenter, Authorizer? rights)
     {
-        var isPrefix = key.EndsWith('/');
+        var key = target.Name;
+        var isPrefix = target.IsPrefix;
         var named = isPrefix
             ? topology.KvPairs.Where(p => p.Key.StartsWith(key, StringComparison.Ordinal))
             : _keys[key];
@@ -127,17 +130,19 @@ internal sealed class LookupResolver(Topology topology)
             var resource = new AclResource("key", key, isPrefix);
             var mustList = isPrefix && datacenter.Servers.Any(server => server.Acl.ChecksKeyLists);
             if (mustList && rights.GetAccess(new AclResource("key", key)) < Access.List)
-                return new Answer(Outcome.Denied, $"the token lacks `list` on `{resource.ToString().Truncate()}`");
+                return Deny(resource, "list");
             // Consul silently leaves out the keys below a prefix that the token can't read.
             var parts = rights.Resources.Where(resource.Includes).Append(resource);
             if (parts.All(part => rights.GetAccess(part) == Access.Deny))
                 return Deny(resource);
+            if (pairs.Count > 0 && !pairs.Exists(pair => rights.CanRead("key", pair.Key)))
+                return Deny(new AclResource("key", pairs[0].Key));
         }
 
         if (pairs.Count == 0)
             return new Answer(Outcome.UndeclaredObject, "the inventory doesn't set it");
         // A key with `once` belongs to the application as soon as it exists.
-        return pairs.Exists(pair => pair.IsCreatedOnce) ? Answer.Unknown : new Answer(Outcome.Found);
+        return pairs.TrueForAll(pair => pair.IsCreatedOnce) ? Answer.Unknown : new Answer(Outcome.Found);
     }
 
     private static Answer ResolveNode(string name, Datacenter datacenter) =>
@@ -167,32 +172,52 @@ internal sealed class LookupResolver(Topology topology)
         if (instances.Exists(instance => instance.App is not null || !instance.Agent.IsManaged))
             return new Answer(Outcome.Unknown) { Service = service, Instances = instances };
         if (instances.Count > 0)
-            return new Answer(Outcome.NoMatch, $"`{shown}` has no sidecar") { Service = service };
+        {
+            var mayHaveGateway = MayHaveUndeclaredGateway(service, datacenter);
+            return Miss(mayHaveGateway ? Outcome.OutsideInventory : Outcome.NoMatch, $"`{shown}` has no sidecar");
+        }
+
         if (rights is not null && !CanReadAnyNode(rights))
             return Deny(new AclResource("node", "", IsPrefix: true));
-        if (Catalog.MayHaveUndeclared(datacenter, service))
-            return new Answer(Outcome.Unknown) { Service = service };
-        if (Catalog.Declares(service))
-            return new Answer(Outcome.NoMatch, $"`{shown}` has no instance in {datacenter}") { Service = service };
-        return new Answer(Outcome.UndeclaredService, $"the inventory has no service `{shown}`") { Service = service };
+        var isInDoubt = Catalog.MayHaveUndeclared(datacenter, service);
+        var outcome = Catalog.Declares(service) ? Outcome.NoMatch : Outcome.UndeclaredService;
+        var reason = outcome == Outcome.NoMatch
+            ? $"`{shown}` has no instance in {datacenter}"
+            : $"the inventory has no service `{shown}`";
+        return Miss(isInDoubt ? Outcome.OutsideInventory : outcome, reason);
+
+        Answer Miss(Outcome outcome, string reason) => new(outcome, reason) { Service = service };
     }
 
-    private static Answer Select(string service, List<ServiceInstance> all, Selection selection, Authorizer? rights)
+    private bool IsRegistered(ServiceInstance instance) => !topology.Effects.Rights.DeniesRegistration(instance);
+
+    private Answer Select(string service, List<ServiceInstance> all, Selection selection, Authorizer? rights)
     {
         var matches = all.ToLookup(instance => selection.Test(instance));
         var visible = matches[true].Where(instance => rights is null || CanRead(rights, instance)).ToList();
-        if (visible.Count > 0)
-            return new Answer(Outcome.Found) { Service = service, Instances = visible };
+        var registered = visible.FindAll(IsRegistered);
+        if (registered.Count > 0)
+            return new Answer(Outcome.Found) { Service = service, Instances = registered };
         if (matches.Contains(null))
             return new Answer(Outcome.Unknown) { Service = service, Instances = [.. matches[null]] };
+        if (visible is [{ App: { } app } denied, ..])
+            return new(Outcome.Unregistered, $"the app `{app.Name}` may not register `{denied.Name.Truncate()}`")
+            {
+                Service = service,
+                Instances = visible,
+                DeniedResource = new AclResource("service", denied.Name),
+            };
         if (matches[true].FirstOrDefault() is not { } hidden)
             return new(Outcome.NoMatch, $"no instance of `{service.Truncate()}` {selection.Text}")
             {
                 Service = service,
             };
-        return rights!.CanRead("service", hidden.Name)
-            ? new Answer(Outcome.Denied, $"the token lacks `read` on the nodes of `{service.Truncate()}`")
-            : Deny(new AclResource("service", hidden.Name));
+        if (!rights!.CanRead("service", hidden.Name))
+            return Deny(new AclResource("service", hidden.Name));
+        return new Answer(Outcome.Denied, "the token lacks `read` on the nodes of the instances")
+        {
+            DeniedResource = new AclResource("node", hidden.Agent.NodeName),
+        };
     }
 
     private Answer SearchPeer(LookupTarget target, string origin, Selection selection)
@@ -200,7 +225,7 @@ internal sealed class LookupResolver(Topology topology)
         var sides = PeeringSide.Find(topology);
         var peering = sides.FirstOrDefault(side => side.Local.Name == origin && side.Peer.Name == target.Peer);
         if (peering is null)
-            return Answer.Unknown;
+            return new Answer(Outcome.OutsideInventory, $"the inventory has no peer `{target.Peer.Truncate()}`");
         if (!peering.Imports(target.Name, topology))
             return new Answer(Outcome.Unreachable, $"{target.Peer} doesn't export `{target.Name.Truncate()}`");
         return Search(target with { Datacenter = target.Peer, Peer = "" }, target.Peer, selection, rights: null);
@@ -210,29 +235,31 @@ internal sealed class LookupResolver(Topology topology)
     private List<ServiceInstance> FindMeshEndpoints(string service, string datacenter)
     {
         var proxies = Catalog.FindInMesh(datacenter, service).ToList();
-        return proxies.Count == 0 && HasGateway(service, datacenter) ? [.. Catalog.Find(datacenter, service)] : proxies;
+        if (proxies.Count > 0)
+            return proxies;
+        var hasGateway = ListGateways(service, datacenter).Any(gateway => Catalog.Find(datacenter, gateway).Any());
+        return hasGateway ? [.. Catalog.Find(datacenter, service)] : [];
     }
 
     /// <summary>A gateway can register itself, and something else can write its entry.</summary>
-    private bool HasGateway(string service, string datacenter)
+    private bool MayHaveUndeclaredGateway(string service, string datacenter)
     {
-        const string Kind = "terminating-gateway";
         var entries = ServiceMesh.ForTopology(topology).EntriesIn(datacenter);
-        var gateways = Catalog.ListServices(datacenter).Where(one => one.First().Definition.Text("kind") == Kind);
-        if (gateways.Any(gateway => entries.Find(Kind, gateway.Key).Map.IsEmpty))
-            return true;
-        return entries
-            .FindAll(Kind)
-            .Where(entry => entry.Items("services").Select(linked => linked.Text("name")).Any(Covers))
-            .Select(entry => entry.Text("name"))
-            .Any(gateway => Catalog.Find(datacenter, gateway).Any() || MayRegisterItself(gateway));
-
-        bool Covers(string linked) => linked == MeshTarget.AnyService || IgnoreCase.Equals(linked, service);
+        var gateways = Catalog.ListServices(datacenter).Where(one => one.First().Definition.Text("kind") == Gateway);
+        return gateways.Any(gateway => entries.Find(Gateway, gateway.Key).Map.IsEmpty)
+            || ListGateways(service, datacenter).Any(MayRegisterItself);
 
         bool MayRegisterItself(string gateway) =>
             Catalog.MayHaveUndeclared(datacenter, gateway)
             || (!Catalog.Declares(gateway) && !InventoryScope.RestrictsRegistration(topology));
     }
+
+    /// <summary>The names of the terminating gateways whose entries link a service.</summary>
+    private IEnumerable<string> ListGateways(string service, string datacenter) =>
+        from entry in ServiceMesh.ForTopology(topology).EntriesIn(datacenter).FindAll(Gateway)
+        from linked in entry.Items("services")
+        where linked.Text("name") == MeshTarget.AnyService || IgnoreCase.Equals(linked.Text("name"), service)
+        select entry.Text("name");
 
     /// <summary>The datacenter with this name, if a user in the origin can reach it.</summary>
     private Datacenter? FindDatacenter(string name, string origin) =>
@@ -240,13 +267,17 @@ internal sealed class LookupResolver(Topology topology)
             ? null
             : topology.Datacenters.FirstOrDefault(datacenter => IgnoreCase.Equals(datacenter.Name, name));
 
-    private Answer DescribeUnreachable(string datacenter, string origin) =>
-        InventoryScope.ShowsAllDatacenters(topology)
-            ? new Answer(Outcome.Unreachable, $"{origin} isn't federated with a datacenter `{datacenter.Truncate()}`")
-            : Answer.Unknown;
+    private Answer DescribeUnreachable(string datacenter, string origin)
+    {
+        var outcome = InventoryScope.ShowsAllDatacenters(topology) ? Outcome.Unreachable : Outcome.OutsideInventory;
+        return new Answer(outcome, $"{origin} isn't federated with a datacenter `{datacenter.Truncate()}`");
+    }
 
-    private static Answer Deny(AclResource resource) =>
-        new(Outcome.Denied, $"the token lacks `read` on `{resource.ToString().Truncate()}`");
+    private static Answer Deny(AclResource resource, string access = "read") =>
+        new(Outcome.Denied, $"the token lacks `{access}` on `{resource.ToString().Truncate()}`")
+        {
+            DeniedResource = resource,
+        };
 
     private static bool CanRead(Authorizer rights, ServiceInstance instance) =>
         rights.CanRead("service", instance.Name) && rights.CanRead("node", instance.Agent.NodeName);
@@ -254,8 +285,19 @@ internal sealed class LookupResolver(Topology topology)
     private static bool CanReadAnyNode(Authorizer rights) =>
         rights.AllowsByDefault || rights.Grants.Allowing().Any(grant => grant.Kind == "node");
 
-    private static Selection SelectTag(string tag) =>
-        new(instance => tag == "" ? true : instance.HasTag(tag, IgnoreCase), $"has the tag `{tag.Truncate()}`");
+    private static Selection SelectTags(TagSet tags)
+    {
+        var names = Sentences.List(tags.Items.Select(tag => $"`{tag.Truncate()}`"));
+        return new Selection(Test, tags.Items.Length > 1 ? $"has the tags {names}" : $"has the tag {names}");
+
+        bool? Test(ServiceInstance instance)
+        {
+            bool? matches = true;
+            foreach (var tag in tags.Items)
+                matches &= instance.HasTag(tag, IgnoreCase);
+            return matches;
+        }
+    }
 
     private static Selection SelectForQuery(MapValue query)
     {
@@ -265,7 +307,7 @@ internal sealed class LookupResolver(Topology topology)
         var serviceMeta = query.Map("service_meta");
         var nodeMeta = query.Map("node_meta");
         if (tags is [[not '!', ..] only] && serviceMeta.IsEmpty && nodeMeta.IsEmpty)
-            return SelectTag(only);
+            return SelectTags(new([only]));
         return new Selection(Test, "has the tags and the metadata of the query");
 
         bool? Test(ServiceInstance instance)

@@ -68,6 +68,25 @@ public sealed class Rights
             ? FindAnonymous(agent.Acl.Primary)
             : null;
 
+    /// <summary>The anonymous token, if the agent uses it for requests without a token. Otherwise null.</summary>
+    public TokenHolder? FindDefault(Agent agent) =>
+        agent is { IsManaged: true, Acl: { IsOn: true, HasDefaultToken: false, GetsTokensFromApi: false } }
+            ? FindAnonymous(agent.Acl.Primary)
+            : null;
+
+    /// <summary>
+    /// Whether the inventory's policies keep an app from registering an instance. False for the agent's own services,
+    /// and for Nomad's jobs, which have tokens of their own.
+    /// </summary>
+    /// <param name="orUnknown">Also counts a token with more policies than the inventory shows.</param>
+    public bool DeniesRegistration(ServiceInstance instance, bool orUnknown = false)
+    {
+        if (instance.App is not { Preset.RunsJobs: false } app || FindForApp(instance.Agent, app) is not { } holder)
+            return false;
+        var isDenied = holder.Rights.GetAccess(new AclResource("service", instance.Name)) < Access.Write;
+        return isDenied && (orUnknown || !holder.HasUnknownRights);
+    }
+
     /// <summary>Whether a rule lets a holder register a service, and the holder has no <c>registers</c>.</summary>
     /// <param name="service">Null for any service.</param>
     internal bool CanRegister(string? service) =>

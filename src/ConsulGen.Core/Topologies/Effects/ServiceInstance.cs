@@ -13,8 +13,33 @@ public sealed record ServiceInstance(string Name, Agent Agent, MapValue Definiti
     /// <summary>The service for which it is a sidecar. Null if it is no sidecar.</summary>
     public string? SidecarFor { get; init; }
 
-    /// <summary>Identifies it in its datacenter, also across two inventories.</summary>
-    public (string Host, string Service) Id => (Agent.Name, Definition.Text("id") ?? Name);
+    /// <summary>Whether it runs on a machine without an agent, so that its agent only registers it.</summary>
+    public bool IsExternal { get; init; }
+
+    /// <summary>Whether Consul derives it: from a server, or from the <c>sidecar_service</c> of a service.</summary>
+    public bool IsDerived { get; init; }
+
+    /// <summary>Its ID on its agent.</summary>
+    public string Id => Definition.Text("id") ?? Name;
+
+    /// <summary>Its health checks, from <c>check</c>, <c>checks</c> and those of its agent that name it.</summary>
+    public List<ServiceCheck> ListChecks() =>
+        [.. ServiceCheck.FromService(Definition), .. ServiceCheck.FromAgent(Agent, serviceId: Id)];
+
+    /// <summary>Its definition in one spelling: with an <c>id</c>, and with all checks in <c>checks</c>.</summary>
+    /// <remarks>The values keep their positions.</remarks>
+    public MapValue Normalize()
+    {
+        var ofAgent = ServiceCheck.FromAgent(Agent, Id).Select(check => check.Definition.Without("service_id"));
+        var definition = Definition["id"] is null ? Definition.With("id", Id) : Definition;
+        if (definition.At("connect", "sidecar_service") is MapValue sidecar)
+        {
+            var connect = definition.Map("connect").With("sidecar_service", CollectChecks(sidecar, []));
+            definition = definition.With("connect", connect);
+        }
+
+        return CollectChecks(definition, ofAgent);
+    }
 
     public int? Port => Definition.Number("port");
 
@@ -46,6 +71,13 @@ public sealed record ServiceInstance(string Name, Agent Agent, MapValue Definiti
         var actual = Agent.Config.Map("node_meta")[key];
         var isAddedByConsul = key.StartsWith("consul-", StringComparison.Ordinal);
         return actual is null && (isAddedByConsul || !Agent.IsManaged) ? null : Compare(actual, value);
+    }
+
+    private static MapValue CollectChecks(MapValue service, IEnumerable<MapValue> others)
+    {
+        ImmutableArray<Value> checks = [.. AgentDefinitions.ChecksOf(service), .. others];
+        var rest = service.Without("check", "checks");
+        return checks.IsEmpty ? rest : rest.With("checks", new ListValue(checks) { Origin = checks[0].Origin });
     }
 
     private bool? Compare(Value? actual, string expected) =>

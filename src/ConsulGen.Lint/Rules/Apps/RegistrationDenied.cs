@@ -1,4 +1,3 @@
-using ConsulGen.Core.Consul;
 using ConsulGen.Core.Text;
 using ConsulGen.Core.Topologies;
 
@@ -9,21 +8,20 @@ internal sealed class RegistrationDenied : LintRule
 {
     public override void Check(Topology topology, Report report)
     {
-        foreach (var agent in topology.Agents)
-            foreach (var app in agent.Apps.Where(app => !app.Settings.Map("registers").IsEmpty))
-                if (topology.Effects.Rights.FindForApp(agent, app) is { HasUnknownRights: false } holder)
-                    Check(app, holder, report);
-    }
-
-    private static void Check(App app, TokenHolder holder, Report report)
-    {
-        foreach (var (service, span, _) in app.Settings.Map("registers").Entries)
-            if (holder.Rights.GetAccess(new AclResource("service", service)) != Access.Write)
-                report(
-                    span,
-                    $"{holder.User.ToString().Capitalize()} can't register `{service.Truncate()}`, because its token "
-                        + $"lacks `write` on this service.",
-                    $"Give {holder.User} a policy with this right, in `policies`. `registers` grants nothing."
-                );
+        if (topology.Agents.All(agent => agent.Apps.IsEmpty))
+            return;
+        var effects = topology.Effects;
+        var instances = topology.Datacenters.SelectMany(datacenter => effects.Catalog.ListInstances(datacenter.Name));
+        foreach (var instance in instances.Where(instance => effects.Rights.DeniesRegistration(instance)))
+        {
+            var app = instance.App!;
+            var user = new ConsulUser(UserKind.App, app.Name);
+            report(
+                app.Settings.Map("registers").Find(instance.Name)?.KeySpan ?? app.Span,
+                $"{user.ToString().Capitalize()} can't register `{instance.Name.Truncate()}`, because its token "
+                    + $"lacks `write` on this service.",
+                $"Give {user} a policy with this right, in `policies`. `registers` grants nothing."
+            );
+        }
     }
 }

@@ -29,6 +29,8 @@ internal static class EmptyLookups
             {
                 // A proxy without routes, or a Nomad client with a list of servers, works as it should.
                 LookupKind.Preset => false,
+                // Another rule reports a watch without a token.
+                LookupKind.Watch when lookup.Answer.Outcome == Outcome.Denied => false,
                 // The finding is at the subset, and not at each of its callers.
                 LookupKind.Upstream when calledSubsets.Contains(lookup.Target) => false,
                 // A router can have a name without instances, if its routes match all real requests.
@@ -42,7 +44,7 @@ internal static class EmptyLookups
     public static string Describe(Lookup lookup, Topology topology)
     {
         var place = topology.Datacenters.Length > 1 && lookup.Hosts.Count > 0 ? $" from {lookup.Datacenter}" : "";
-        return $"{lookup.Target.Describe(topology).Capitalize()} finds nothing{place}, because {lookup.Answer.Reason}.";
+        return $"{lookup.Describe(topology).Capitalize()} finds nothing{place}, because {lookup.Answer.Reason}.";
     }
 
     /// <summary>The help for a service that the inventory lacks.</summary>

@@ -15,7 +15,7 @@ internal sealed class LookupFindsNothing : LintRule
         foreach (var lookup in owners.Where(lookup => HasEmptyFailover(lookup.Answer)).DistinctBy(one => one.Span))
             report(
                 lookup.Span,
-                $"The failover of {lookup.Target.Describe(topology)} finds nothing, because "
+                $"The failover of {lookup.Describe(topology)} finds nothing, because "
                     + $"{lookup.Answer.Failovers[0].Reason}.",
                 "Add an instance there, or change the targets in `failover`."
             );

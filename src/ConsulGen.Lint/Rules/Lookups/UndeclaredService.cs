@@ -12,7 +12,7 @@ internal sealed class UndeclaredService : LintRule
         foreach (var lookup in EmptyLookups.Find(topology).Where(l => l.Answer.Outcome == Outcome.UndeclaredService))
             report(
                 lookup.Span,
-                $"{lookup.Target.Describe(topology).Capitalize()} finds only what programs register themselves, "
+                $"{lookup.Describe(topology).Capitalize()} finds only what programs register themselves, "
                     + $"because {lookup.Answer.Reason}.",
                 EmptyLookups.SuggestService(lookup, topology)
             );

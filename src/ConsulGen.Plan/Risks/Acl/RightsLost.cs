@@ -21,16 +21,17 @@ internal sealed class RightsLost : RiskRule
 
     public override void Check(TopologyChange change, Report report)
     {
+        var blocked = ListBlockedRights(change).ToLookup(right => right.User);
         var losses =
             from holder in RightsChange.Find(change)
-            where holder.Old is not null && !holder.New.HasUnknownRights
-            let lost = Sentences.List(ListLost(holder))
+            where holder.Old is not null
+            let lost = Sentences.List(ListLost(holder, blocked[holder.New.User]))
             where lost != ""
             group holder by (Rights: lost, IsAnonymous: holder.New.User == ConsulUser.Anonymous);
         foreach (var holders in losses)
         {
             var users = holders.Select(holder => holder.New.User).Distinct().ToList();
-            var (old, next) = holders.First();
+            var (old, next, _) = holders.First();
             var message = $"{Sentences.List(users).Capitalize()} will lose {holders.Key.Rights}.";
             var help = "Check that these rights are no longer used. The rule with the longest prefix wins, and a list "
                 + "of policies replaces an inherited one.";
@@ -48,7 +49,20 @@ internal sealed class RightsLost : RiskRule
         ReportRemovedLogins(change, report);
     }
 
-    private static IEnumerable<string> ListLost(RightsChange holder)
+    /// <summary>The losses that other rules block, because something declared needs them.</summary>
+    private static IEnumerable<BlockedRight> ListBlockedRights(TopologyChange change)
+    {
+        var toRead =
+            from lookup in change.Pairs.BrokenLookups
+            where lookup.LostRight is not null
+            select new BlockedRight(lookup.New.User, lookup.LostRight!.DeniedResource!, Access.Read);
+        var toRegister =
+            from instance in RegistrationRightLost.Find(change)
+            select new BlockedRight(new(UserKind.App, instance.App!.Name), new("service", instance.Name), Access.Write);
+        return toRead.Union(toRegister);
+    }
+
+    private static IEnumerable<string> ListLost(RightsChange holder, IEnumerable<BlockedRight> blocked)
     {
         var old = holder.Old!;
         var after = holder.New.Rights;
@@ -60,7 +74,8 @@ internal sealed class RightsLost : RiskRule
             var followsService = resource.Kind == "intention" && before.FindRule(resource) != Access.Write;
             var followsNodeName =
                 RightsChange.IsOwnNode(resource, old) && !RightsChange.IsOwnNode(resource, holder.New);
-            if (after.GetAccess(resource) < access && !followsService && !followsNodeName)
+            var isBlocked = blocked.Any(right => right.Access == access && resource.Includes(right.Resource));
+            if (after.GetAccess(resource) < access && !followsService && !followsNodeName && !isBlocked)
                 yield return holder.Describe(resource, access);
         }
     }
@@ -68,13 +83,10 @@ internal sealed class RightsLost : RiskRule
     /// <summary>Those who log in are outside the inventory, so they remain when their binding rule is gone.</summary>
     private static void ReportRemovedLogins(TopologyChange change, Report report)
     {
-        var rights = change.New.Effects.Rights;
-        var remaining = rights.Holders.Where(holder => holder.User.Kind == UserKind.AuthMethod).ToList();
         var removed =
-            from login in change.Old.Effects.Rights.Holders
-            where login.User.Kind == UserKind.AuthMethod && rights.FindAnonymous(login.Primary) is not null
-            where !remaining.Exists(other => other.Id == login.Id || IsRenamed(login, other))
-            group login by login.User;
+            from pair in change.Pairs.Holders
+            where pair is { Old.User.Kind: UserKind.AuthMethod, New: null }
+            group pair.Old! by pair.Old!.User;
         foreach (var logins in removed)
         {
             var grants = logins.SelectMany(login => login.Rights.Grants);
@@ -88,9 +100,6 @@ internal sealed class RightsLost : RiskRule
                 users: [logins.Key]
             );
         }
-
-        static bool IsRenamed(TokenHolder old, TokenHolder next) =>
-            old.User == next.User && old.Rights.Grants.SequenceEqual(next.Rights.Grants);
     }
 
     /// <summary>
@@ -104,4 +113,6 @@ internal sealed class RightsLost : RiskRule
         var own = policies.Except(others.SelectMany(grant => grant.Policies, (_, policy) => policy.Text));
         return own.Intersect(change.New.AclDefinitions.Policies.Select(policy => policy.Name)).Any();
     }
+
+    private sealed record BlockedRight(ConsulUser User, AclResource Resource, Access Access);
 }

@@ -13,6 +13,8 @@ internal sealed class TokensLostAtRestart : DatacenterRisk
 
     public override ImmutableArray<string> JudgedKeys => ["agent.acl.enable_token_persistence"];
 
+    protected override bool ClearsAddedHosts => true;
+
     protected override void Check(DatacenterChange datacenter, Report report)
     {
         if (!datacenter.KeptServers.Any(s => s.Old is { } old && old.Acl.DeniesByDefault))

@@ -7,7 +7,7 @@ namespace ConsulGen.Plan;
 /// A reload drops tokens that are no longer in the files (<c>agent/token/persistence.go</c>). Only tokens that were set
 /// over the API survive, with <c>enable_token_persistence</c>.
 /// </summary>
-internal sealed class TokensRemoved : DatacenterRisk
+internal sealed class TokensRemoved : RiskRule
 {
     private static readonly ImmutableArray<string> Keys =
     [
@@ -27,22 +27,31 @@ internal sealed class TokensRemoved : DatacenterRisk
             "services.token",
         ];
 
-    protected override void Check(DatacenterChange datacenter, Report report)
+    protected override bool ClearsAddedHosts => true;
+
+    public override void Check(TopologyChange change, Report report)
+    {
+        foreach (var datacenter in change.Datacenters)
+            Check(datacenter, change.Pairs, report);
+    }
+
+    private static void Check(DatacenterChange datacenter, Pairs pairs, Report report)
     {
         if (!datacenter.KeptServers.Any(s => s is { Old.Acl.DeniesByDefault: true, New.Acl.DeniesByDefault: true }))
             return;
         ReportLost((old, next) => old.Acl.HasToken && !next.Acl.HasToken, "the node and its services");
-        ReportLost(
-            (old, next) =>
-                next.Acl.HasToken
-                && next.Acl.ServicesWithoutToken.Except(old.Acl.ServicesWithoutToken)
-                    .Any(id => old.Services.Any(s => s.Id == id)),
-            "services from files"
-        );
+        var withLostToken = pairs.Instances.Where(LosesToken).Select(pair => pair.New!.Agent.BundlePath).ToHashSet();
+        ReportLost((_, next) => next.Acl.HasToken && withLostToken.Contains(next.BundlePath), "services from files");
+
+        static bool LosesToken(Pair<ServiceInstance> pair) =>
+            pair.IsSuccession && LacksToken(pair.New) && !LacksToken(pair.Old);
+
+        static bool LacksToken(ServiceInstance instance) =>
+            instance.Agent.Acl.ServicesWithoutToken.Contains(instance.Id);
 
         void ReportLost(Func<Agent, Agent, bool> loses, string registered)
         {
-            var agents = datacenter.Agents.FindKept(loses);
+            var agents = pairs.AgentsIn(datacenter).FindKept(loses);
             if (agents is not [{ New: { } first }, ..])
                 return;
             var mayHaveOne = agents.TrueForAll(a => a.New?.Acl.PersistsTokens is true);

@@ -54,7 +54,7 @@ internal sealed class CallerLockedOut : RiskRule
     private static void ReportClosedPorts(TopologyChange change, ILookup<string, Host> vacated, Report report)
     {
         var closed =
-            from host in change.Hosts
+            from host in change.Hosts.Concat(ListReplacements(change))
             from caller in host.Keys.SelectMany(key => key.LockedOut)
             where !vacated.Contains(caller.Source)
             group (host.Host, caller.Port) by (caller.Source, caller.IsPrometheus);
@@ -83,9 +83,14 @@ internal sealed class CallerLockedOut : RiskRule
         }
     }
 
+    private static IEnumerable<HostChange> ListReplacements(TopologyChange change) =>
+        from agent in change.Pairs.Agents
+        where agent.Update == HostUpdate.Add
+        select new HostChange(agent.Agent, agent.Update, agent.Keys);
+
     private static void ReportNewListeners(TopologyChange change, Report report)
     {
-        var agents = change.Agents.Where(agent => agent is { IsSame: false, Old: not null, New.Firewall: not null });
+        var agents = change.Pairs.Agents.Where(agent => agent is { IsSame: false, New.Firewall: not null });
         foreach (var same in agents.GroupBy(agent => Sentences.List(ListUselessListeners(agent, change.New))))
             if (same.Key != "")
                 report(

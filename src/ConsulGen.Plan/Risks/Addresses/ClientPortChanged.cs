@@ -22,11 +22,22 @@ internal sealed class ClientPortChanged : RiskRule
             "agent.ports.https",
         ];
 
+    /// <summary>Nothing uses the ports of an added host yet. But its own addresses can expose them.</summary>
+    public override bool Judges(Difference difference, TopologyChange change) =>
+        difference.Key.Split('.') switch
+        {
+            _ when base.Judges(difference, change) => true,
+            [_, "addresses", var port] => !Listening.IsOpen((Agent)difference.NewHost!, port),
+            [_, "client_addr"] => !Ports.Any(port => Listening.IsOpen((Agent)difference.NewHost!, port)),
+            _ => true,
+        };
+
     public override void Check(TopologyChange change, Report report)
     {
-        foreach (var datacenter in change.Datacenters)
+        var datacenters = change.Datacenters.Select(one => one with { Agents = [.. change.Pairs.AgentsIn(one)] });
+        foreach (var datacenter in datacenters)
             ReportLoopbackClosed(datacenter, report);
-        foreach (var datacenter in change.Datacenters)
+        foreach (var datacenter in datacenters)
             foreach (var port in Ports)
             {
                 ReportLocalOnly(datacenter, port, report);
@@ -36,6 +47,7 @@ internal sealed class ClientPortChanged : RiskRule
                         && a.Old.Ports[port].IsOpen
                         && a.Old.Ports[port] != a.New.Ports[port]
                         && HasPort(a, port)
+                        && !(port == "dns" && change.Pairs.LosesDns(a.New))
                     )
                     .ToList();
                 if (agents is not [var first, ..])

@@ -11,6 +11,8 @@ internal sealed class LoadBalancerMoved : RiskRule
     public override ImmutableArray<string> JudgedKeys =>
         ["listeners", "load_balancers", "shares_machine_with", "software", "vip"];
 
+    protected override bool ClearsAddedHosts => true;
+
     public override void Check(TopologyChange change, Report report)
     {
         ReportLastSpare(change, report);

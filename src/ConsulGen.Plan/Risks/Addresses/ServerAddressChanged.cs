@@ -11,6 +11,8 @@ internal sealed class ServerAddressChanged : DatacenterRisk
 {
     public override ImmutableArray<string> JudgedKeys => ["address", "agent.advertise_addr", "agent.bind_addr"];
 
+    protected override bool ClearsAddedHosts => true;
+
     protected override void Check(DatacenterChange datacenter, Report report)
     {
         var servers = datacenter.KeptServers.FindKept((old, next) => old.AdvertisedAddress != next.AdvertisedAddress);

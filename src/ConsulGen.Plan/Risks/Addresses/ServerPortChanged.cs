@@ -12,6 +12,8 @@ internal sealed class ServerPortChanged : DatacenterRisk
 
     public override ImmutableArray<string> JudgedKeys => ["agent.ports.serf_lan", "agent.ports.server"];
 
+    protected override bool ClearsAddedHosts => true;
+
     protected override void Check(DatacenterChange datacenter, Report report)
     {
         var servers = datacenter.KeptServers.Where(s => Moved(s).Any()).ToList();

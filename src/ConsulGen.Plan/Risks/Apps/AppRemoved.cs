@@ -37,16 +37,17 @@ internal sealed class AppRemoved : RiskRule
         {
             var services = change.OldOf(datacenter.Name).Effects.Catalog.ListServices(datacenter.Name);
             var registering = services.SelectMany(all => all, (_, instance) => instance.App?.Name).ToHashSet();
-            var remaining = ListApps(datacenter.New!);
-            var keptHosts = datacenter.New!.Agents.Select(agent => agent.Name).ToHashSet();
-            foreach (var hosts in ListApps(datacenter.Old!).Where(app => !registering.Contains(app.Key)))
+            var apps = change.Pairs.Apps.Where(pair => pair.Old?.Agent.Datacenter == datacenter.Name);
+            foreach (var pairs in apps.GroupBy(pair => pair.Old!.App.Name).Where(app => !registering.Contains(app.Key)))
             {
-                var left = remaining[hosts.Key].Select(one => one.Agent).ToList();
-                var gone = hosts.Select(one => one.Agent.Name).Except(left.Select(agent => agent.Name)).ToList();
-                var losesMost = 2 * left.Count < hosts.Count() && left.TrueForAll(agent => agent.Pool is null);
+                var before = pairs.Count(pair => pair.Relation != Relation.Addition);
+                var left = pairs.Select(pair => pair.New?.Agent).OfType<Agent>().ToList();
+                var removed = pairs.Where(pair => pair.New is null).Select(pair => pair.Old!.Agent).ToList();
+                var gone = removed.ConvertAll(agent => agent.Name);
+                var losesMost = 2 * left.Count < before && left.TrueForAll(agent => agent.Pool is null);
                 // On a host that stays, the program can still be running.
-                var mayStillRun = left.Count < hosts.Count() && gone.Exists(keptHosts.Contains);
-                var app = hosts.First().App;
+                var mayStillRun = removed.Exists(agent => change.Pairs.Hosts.FindSuccessor(agent) is not null);
+                var app = pairs.First().Old!.App;
                 if (!(losesMost || mayStillRun) || IsRetired(app, change))
                     continue;
                 var user = new ConsulUser(UserKind.App, app.Name);
@@ -54,7 +55,7 @@ internal sealed class AppRemoved : RiskRule
                     Severity.Warning,
                     app.Span,
                     $"{user.ToString().Capitalize()} loses its access to Consul on {HostNames.Short(gone)} "
-                        + $"({hosts.Count()} -> {Quantity.Format(left.Count, "host")} in {datacenter.Name}).",
+                        + $"({before} -> {Quantity.Format(left.Count, "host")} in {datacenter.Name}).",
                     "Check that the application no longer needs to run there, and stop it first.",
                     gone,
                     users: [user]
@@ -69,10 +70,4 @@ internal sealed class AppRemoved : RiskRule
 
     private static bool Defines(Topology topology, string policy) =>
         topology.AclDefinitions.Policies.Any(one => one.Name == policy);
-
-    private static ILookup<string, (Agent Agent, App App)> ListApps(Datacenter datacenter) =>
-        datacenter
-            .Agents.SelectMany(agent => agent.Apps, (agent, app) => (Agent: agent, App: app))
-            .Where(one => one.App.Preset != AppPreset.Envoy)
-            .ToLookup(one => one.App.Name);
 }

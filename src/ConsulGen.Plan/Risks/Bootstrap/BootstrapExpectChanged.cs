@@ -10,6 +10,8 @@ internal sealed class BootstrapExpectChanged : DatacenterRisk
 {
     public override ImmutableArray<string> JudgedKeys => ["agent.bootstrap_expect"];
 
+    protected override bool ClearsAddedHosts => true;
+
     protected override void Check(DatacenterChange datacenter, Report report)
     {
         // A derived value follows the number of servers, and needs no warning.

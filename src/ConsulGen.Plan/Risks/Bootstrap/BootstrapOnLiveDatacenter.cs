@@ -11,6 +11,8 @@ internal sealed class BootstrapOnLiveDatacenter : RiskRule
 {
     public override ImmutableArray<string> JudgedKeys => ["agent.bootstrap"];
 
+    protected override bool ClearsAddedHosts => true;
+
     public override void Check(TopologyChange change, Report report)
     {
         foreach (var datacenter in change.Datacenters.Where(d => d.IsLive))

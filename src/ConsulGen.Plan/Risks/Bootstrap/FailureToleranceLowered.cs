@@ -11,6 +11,8 @@ internal sealed class FailureToleranceLowered : DatacenterRisk
 {
     public override ImmutableArray<string> JudgedKeys => ["agent.server", "pool.size", "servers", "zone"];
 
+    protected override bool ClearsAddedHosts => true;
+
     protected override void Check(DatacenterChange datacenter, Report report)
     {
         var old = Voters.QuorumOf(datacenter.Old);

@@ -11,6 +11,8 @@ internal sealed class MinQuorumOutdated : DatacenterRisk
 {
     public override ImmutableArray<string> JudgedKeys => ["agent.autopilot.min_quorum"];
 
+    protected override bool ClearsAddedHosts => true;
+
     protected override void Check(DatacenterChange datacenter, Report report)
     {
         if (datacenter is not { Old.Servers: { IsEmpty: false }, New.Servers: { IsEmpty: false } servers })

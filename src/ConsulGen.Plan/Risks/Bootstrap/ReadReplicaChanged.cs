@@ -11,6 +11,8 @@ internal sealed class ReadReplicaChanged : DatacenterRisk
 {
     public override ImmutableArray<string> JudgedKeys => ["agent.non_voting_server", "agent.read_replica"];
 
+    protected override bool ClearsAddedHosts => true;
+
     protected override void Check(DatacenterChange datacenter, Report report)
     {
         var servers = datacenter

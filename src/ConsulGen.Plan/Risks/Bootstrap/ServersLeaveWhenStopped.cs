@@ -11,6 +11,8 @@ internal sealed class ServersLeaveWhenStopped : DatacenterRisk
 {
     public override ImmutableArray<string> JudgedKeys => ["agent.leave_on_terminate", "agent.skip_leave_on_interrupt"];
 
+    protected override bool ClearsAddedHosts => true;
+
     protected override void Check(DatacenterChange datacenter, Report report)
     {
         var servers = datacenter.KeptServers.FindKept((old, next) => next.Stop.Leaves && !old.Stop.Leaves);

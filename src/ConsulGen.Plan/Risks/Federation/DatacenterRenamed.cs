@@ -7,6 +7,8 @@ internal sealed class DatacenterRenamed : RiskRule
 {
     public override ImmutableArray<string> JudgedKeys => ["agent.datacenter"];
 
+    protected override bool ClearsAddedHosts => true;
+
     public override void Check(TopologyChange change, Report report)
     {
         foreach (var servers in RenamedDatacenters.Find(change))

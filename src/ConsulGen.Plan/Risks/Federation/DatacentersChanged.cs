@@ -56,9 +56,11 @@ internal sealed class DatacentersChanged : RiskRule
     }
 
     /// <summary>A peer usually has the name of its datacenter.</summary>
-    private static string DescribeUsers(Topology topology, string name) =>
-        RemainingUsers.Describe(
-            NameReference.Find(topology, NameKind.Datacenter).Concat(NameReference.Find(topology, NameKind.Peer)),
-            name
-        );
+    private static string DescribeUsers(Topology topology, string name)
+    {
+        NameKind[] kinds = [NameKind.Datacenter, NameKind.Peer];
+        var references = kinds.SelectMany(kind => NameReference.Find(topology, kind));
+        var owners = references.Where(one => one.Name.Text == name).Select(one => $"{one.Owner}").Distinct().ToList();
+        return owners.Count == 0 ? "" : $" It is still used by {HostNames.Short(owners)}.";
+    }
 }

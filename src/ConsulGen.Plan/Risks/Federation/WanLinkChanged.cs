@@ -13,6 +13,8 @@ internal sealed class WanLinkChanged : RiskRule
     public override ImmutableArray<string> JudgedKeys =>
         ["agent.advertise_addr_wan", "agent.ports.serf_wan", "wan_address"];
 
+    protected override bool ClearsAddedHosts => true;
+
     public override void Check(TopologyChange change, Report report)
     {
         var live = change.Datacenters.Where(d => d.StaysLive).ToList();

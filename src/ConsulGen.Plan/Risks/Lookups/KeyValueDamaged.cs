@@ -1,4 +1,5 @@
 using ConsulGen.Core.Consul;
+using ConsulGen.Core.Formats;
 using ConsulGen.Core.Text;
 using ConsulGen.Core.Topologies;
 
@@ -10,21 +11,17 @@ internal sealed class KeyValueDamaged : RiskRule
 
     public override void Check(TopologyChange change, Report report)
     {
-        var running = change.Datacenters.SelectMany(datacenter =>
-            change.OldOf(datacenter.Name).KvPairs.Where(pair => pair.Datacenter == datacenter.Name)
-        );
         var damaged =
-            from next in change.New.KvPairs
-            join old in running on (next.Datacenter, next.Key) equals (old.Datacenter, old.Key)
-            let damage = FindDamage(old, next)
+            from pair in change.Pairs.Keys
+            let damage = pair.IsSuccession ? FindDamage(pair.Old, pair.New) : null
             where damage is not null
-            group next by (next.Key, damage.Value);
+            group pair.New! by (pair.New!.Key, damage);
         foreach (var pairs in damaged)
         {
-            var (key, (effect, help)) = pairs.Key;
-            var readers = pairs.SelectMany(pair => FindReaders(pair, change.New)).ToList();
+            var (key, (effect, help, isUnreadable)) = pairs.Key;
+            var readers = pairs.SelectMany(pair => KeyReaders.FindDeclared(change, pair), (_, one) => one.New).ToList();
             report(
-                Severity.Warning,
+                isUnreadable && readers.Count > 0 ? Severity.Error : Severity.Warning,
                 pairs.First().Span,
                 $"The key `{key.Truncate()}` {effect}.{LookupRisk.DescribeUsers(readers)}",
                 help,
@@ -34,19 +31,29 @@ internal sealed class KeyValueDamaged : RiskRule
         }
     }
 
-    private static (string Effect, string Help)? FindDamage(KvPair old, KvPair next)
+    private static Damage? FindDamage(KvPair old, KvPair next)
     {
         if (next.IsCreatedOnce)
             return null;
         if (old.IsCreatedOnce)
-            return ("loses `once`, so the deployment overwrites its current value", "Keep `once: true`.");
+            return new("loses `once`, so the deployment overwrites its current value", "Keep `once: true`.");
         if (old.Value == next.Value)
             return null;
-        if (IsJsonDocument(old.Value) && !IsJsonDocument(next.Value))
-            return ("had a value in JSON, but its new value isn't valid JSON", "Correct the value.");
+        const string AskReaders = "Check that its readers accept the value.";
         if (DescribeType(old.Value) is { } type && DescribeType(next.Value) != type)
-            return ($"had {type} as its value, but the new one is none", "Check that its readers accept the value.");
-        return null;
+            return new Damage($"had {type} as its value, but the new value isn't {type}", AskReaders);
+
+        var before = DocumentSyntax.Classify(old.Value);
+        var after = DocumentSyntax.Classify(next.Value);
+        return (before, after) switch
+        {
+            (DocumentKind.Json, not DocumentKind.Json) => DescribeUnreadable("JSON"),
+            (DocumentKind.Yaml, DocumentKind.Invalid) => DescribeUnreadable("YAML"),
+            _ => null,
+        };
+
+        static Damage DescribeUnreadable(string format) =>
+            new($"had a value in {format}, but its new value isn't valid {format}", "Correct the value.", true);
     }
 
     /// <summary>Null for other text. That includes a number with a dot, which can be a version.</summary>
@@ -59,24 +66,7 @@ internal sealed class KeyValueDamaged : RiskRule
         return GoDuration.Seconds(text) is null ? null : "a duration";
     }
 
-    private static IEnumerable<Lookup> FindReaders(KvPair pair, Topology topology) =>
-        from lookup in topology.Effects.Lookups
-        where lookup.Target.Kind == TargetKind.Key && lookup.Target.Datacenter == pair.Datacenter
-        let name = lookup.Target.Name
-        where name == pair.Key || (name.EndsWith('/') && pair.Key.StartsWith(name, StringComparison.Ordinal))
-        select lookup;
-
-    /// <summary>A number or a word is JSON too, but its readers don't take it for that.</summary>
-    private static bool IsJsonDocument(string text)
-    {
-        try
-        {
-            using var document = JsonDocument.Parse(text);
-            return document.RootElement.ValueKind is JsonValueKind.Object or JsonValueKind.Array;
-        }
-        catch (JsonException)
-        {
-            return false;
-        }
-    }
+    /// <param name="Effect">Continues "The key `shop/limit`".</param>
+    /// <param name="IsUnreadable">Whether a program that could parse the old value certainly fails.</param>
+    private sealed record Damage(string Effect, string Help, bool IsUnreadable = false);
 }

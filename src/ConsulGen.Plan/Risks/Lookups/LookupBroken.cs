@@ -10,41 +10,73 @@ internal sealed class LookupBroken : LookupRisk
     public override ImmutableArray<string> JudgedKeys =>
         ["apps.registers", "apps.uses", "config_entries", "kv", "prepared_queries", "services", "uses"];
 
+    protected override LookupEffect JudgedEffect => LookupEffect.Broken;
+
     /// <summary>Only a look-up can depend on a new key, query or service.</summary>
     public override bool Judges(Difference difference, TopologyChange change) =>
         difference.Key.Split('.') switch
         {
-            ["kv"] => difference.OldOwner is null,
+            ["kv"] => difference.Old is null && !HasRunningReader(difference.KvPair!, change),
             ["prepared_queries", ..] => difference.OldOwner is null || IsRetiredQuery(difference, change),
             ["services", ..] => difference.OldOwner is null && !GivesAccessToHost(difference),
             ["config_entries", ..] => IsEntryOfNewOrRemovedService(difference, change),
-            _ => true,
+            ["uses", ..] or ["apps", "registers" or "uses"] => true,
+            _ => false,
         };
 
     protected override Loss? FindLoss(LookupChange lookup, TopologyChange change)
     {
-        if (!lookup.LosesAnswer)
-            return null;
-        var old = lookup.Old!.Answer;
-        var next = lookup.New.Answer;
-        var hadInstances = old.Outcome == Outcome.Found && old.Instances.Count > 0;
-        var count = hadInstances ? $" ({old.Instances.Count} -> 0 instances)" : "";
+        const string OrRemove = "If nobody needs the answer any more, remove the look-up too.";
+        if (lookup.LostWay is { } way)
+            return new Loss($"can't be looked up, because {way}", $"Keep this setting on these hosts. {OrRemove}");
+        var next = lookup.LostRight ?? lookup.New.Answer;
         var keep = next.Outcome switch
         {
-            Outcome.Denied => "Keep this right.",
+            Outcome.Denied or Outcome.Unregistered => "Keep this right.",
+            Outcome.OutsideInventory =>
+                "Keep an instance that fits. If Nomad or another app registers it now, declare that in `registers`.",
             Outcome.UndeclaredObject or Outcome.Unreachable => "Keep what it asks for.",
             _ => "Keep or add an instance that fits.",
         };
-        return new Loss(
-            $"finds nothing{count}, because {next.Reason}",
-            $"{keep} If nobody needs the answer any more, remove the look-up too."
-        );
+        return new Loss("finds nothing", $"{keep} {OrRemove}", next.Reason);
     }
 
-    protected override Severity ChooseSeverity(Lookup lookup) =>
-        lookup.Kind is LookupKind.Query or LookupKind.Upstream or LookupKind.Subset or LookupKind.Use
-            ? Severity.Error
-            : Severity.Warning;
+    protected override Severity ChooseSeverity(Lookup lookup, TopologyChange change)
+    {
+        var isCertain = lookup.Kind switch
+        {
+            // Nobody may use a name in a value, and an app can work without what its preset looks up.
+            LookupKind.KeyValue or LookupKind.Preset => false,
+            // A job searches all datacenters.
+            LookupKind.ScrapeJob => !change.Pairs.Lookups.Select(other => other.New).Any(HasTargets),
+            _ => true,
+        };
+        return isCertain ? Severity.Error : Severity.Warning;
+
+        bool HasTargets(Lookup other) => other.User == lookup.User && other.Answer.Outcome == Outcome.Found;
+    }
+
+    protected override string? WriteHeadline(List<Lookup> lookups, TopologyChange change)
+    {
+        var worst = lookups.MaxBy(lookup => (ChooseSeverity(lookup, change), lookup.Hosts.Count > 0))!;
+        var user = NameUsers(lookups.OrderBy(lookup => lookup != worst))[0].Capitalize();
+        var name = $"`{worst.Target.FullName.Truncate()}`";
+        var place = change.Datacenters.Length > 1 ? $" in {worst.Target.Datacenter.Truncate()}" : "";
+        var loss = worst.Target.Kind switch
+        {
+            _ when worst.Kind == LookupKind.Query => "would find nothing",
+            _ when worst.Kind == LookupKind.KeyValue => $"names {name}, which would find nothing",
+            TargetKind.Key => $"would lose the key {name}",
+            TargetKind.Query => $"would get no answer from the prepared query {name}",
+            TargetKind.Tag => $"would find no service with the tag {name}",
+            _ when worst.Target.Subset != "" => $"would find no `{worst.Target.Subset.Truncate()}` of {name}",
+            _ => $"would find no {name}",
+        };
+        return $"{user} {loss}{place}.";
+    }
+
+    private static bool HasRunningReader(KvPair key, TopologyChange change) =>
+        KeyReaders.FindDeclared(change, key).Any(reader => reader.Old is not null);
 
     /// <summary>A check can run any command. Whoever reaches an upstream can call it as the service.</summary>
     private static bool GivesAccessToHost(Difference difference) =>
@@ -54,8 +86,7 @@ internal sealed class LookupBroken : LookupRisk
     /// <summary>Whether a query is removed, and the old inventory had declared who uses it.</summary>
     private static bool IsRetiredQuery(Difference difference, TopologyChange change)
     {
-        // With several datacenters, the name is followed by one of them.
-        var name = difference.Name.Split(' ')[0];
+        var name = difference.ObjectName;
         var users = change.Old.Effects.Lookups.Where(lookup => lookup.Kind != LookupKind.Query);
         return difference.NewOwner is null
             && users.Any(u => u.Target.Kind == TargetKind.Query && u.Target.Name == name);

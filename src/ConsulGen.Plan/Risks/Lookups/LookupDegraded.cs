@@ -7,6 +7,8 @@ namespace ConsulGen.Plan;
 
 internal sealed class LookupDegraded : LookupRisk
 {
+    private static readonly StringComparer IgnoreCase = StringComparer.OrdinalIgnoreCase;
+
     /// <summary>The tags with which databases mark the one instance that takes writes.</summary>
     private static readonly string[] LeaderTags = ["leader", "master", "primary"];
 
@@ -27,6 +29,8 @@ internal sealed class LookupDegraded : LookupRisk
             "services.tags",
         ];
 
+    protected override LookupEffect JudgedEffect => LookupEffect.Answered;
+
     public override bool Judges(Difference difference, TopologyChange change) =>
         difference.Key.Split('.') switch
         {
@@ -34,28 +38,25 @@ internal sealed class LookupDegraded : LookupRisk
             ["prepared_queries", ..] =>
                 difference.NewOwner is { HasPlaceholders: false } query && IsDeclared(query.Text("service"), change),
             ["config_entries", _, var field] => IsRoutingJudged(field, difference, change),
-            _ => true,
+            ["agent", "node_meta", ..] or ["services", "meta", ..] or ["prometheus", "jobs", "tag"] => true,
+            _ => false,
         };
 
     protected override Loss? FindLoss(LookupChange lookup, TopologyChange change)
     {
         var old = lookup.Old!.Answer;
         var next = lookup.New.Answer;
-        if (old.Outcome != Outcome.Found || next.IsEmpty)
-            return null;
         if (lookup.New.Target.Kind == TargetKind.Tag)
             return FindLostServices(lookup, change);
-        if (next.Outcome != Outcome.Found)
-            return null;
         return FindFailover(old, next)
             ?? FindOtherSelection(lookup, change)
             ?? FindSecondLeader(old, next)
-            ?? FindOverload(lookup)
+            ?? FindOverload(lookup, change)
             ?? FindClosedPort(lookup);
     }
 
     /// <summary>Traefik and Fabio take their routes from such tags.</summary>
-    private static bool ConfiguresProxy(string tag) =>
+    public static bool ConfiguresProxy(string tag) =>
         tag.StartsWith("traefik.", StringComparison.Ordinal) || tag.StartsWith("urlprefix-", StringComparison.Ordinal);
 
     private static bool IsDeclared(string? service, TopologyChange change) =>
@@ -85,15 +86,18 @@ internal sealed class LookupDegraded : LookupRisk
 
     private static Loss? FindLostServices(LookupChange lookup, TopologyChange change)
     {
-        var remaining = lookup.New.Answer.Instances.ToLookup(instance => instance.Name, instance => instance.Id);
+        var remaining = lookup.New.Answer.Instances.ToLookup(instance => instance.Name, InstanceKey.From);
         var lost = new List<string>();
-        foreach (var service in lookup.Old!.Answer.Instances.GroupBy(one => one.Name, one => one.Id))
+        foreach (var service in lookup.Old!.Answer.Instances.GroupBy(one => one.Name))
         {
-            var running = change.New.Effects.Catalog.Find(lookup.New.Target.Datacenter, service.Key).Select(i => i.Id);
-            var untagged = service.Except(remaining[service.Key]).Intersect(running).Select(id => id.Host).ToList();
+            var successors = service.Select(change.Pairs.FindSuccessor).OfType<ServiceInstance>();
+            var untagged = successors.Select(InstanceKey.From).Except(remaining[service.Key]).Select(key => key.Host);
+            // Other rules report a service that is removed, or that may no longer register.
+            if (successors.All(instance => change.New.Effects.Rights.DeniesRegistration(instance)))
+                continue;
             if (!remaining.Contains(service.Key))
                 lost.Add($"`{service.Key.Truncate()}`");
-            else if (untagged.Count > 0)
+            else if (untagged.Any())
                 lost.Add($"`{service.Key.Truncate()}` on {HostNames.Short(untagged)}");
         }
 
@@ -108,13 +112,17 @@ internal sealed class LookupDegraded : LookupRisk
                 $"loses its own instances, and fails over to {DescribeHosts(next.Instances)}",
                 "Check that these instances can take the requests. Or keep a local one."
             );
-        if (!next.HasFailedOver && !old.HasFailedOver && CanFailOver(old) && !CanFailOver(next))
+        var losesKnownTarget = Loses(other => !other.IsMissingFromInventory);
+        var losesAnyTarget = Loses(other => !other.IsEmpty);
+        if (!next.HasFailedOver && !old.HasFailedOver && (losesKnownTarget || losesAnyTarget))
             return new Loss("can no longer fail over", "Keep `failover`, and an instance in one of its targets.");
         return null;
 
+        bool Loses(Func<Answer, bool> counts) => CanFailOver(old, counts) && !CanFailOver(next, counts);
+
         // A list that all datacenters inherit can name the datacenter itself.
-        static bool CanFailOver(Answer answer) =>
-            answer.Failovers.Any(other => !other.IsEmpty && !other.Instances.SequenceEqual(answer.Instances));
+        static bool CanFailOver(Answer answer, Func<Answer, bool> counts) =>
+            answer.Failovers.Any(other => counts(other) && !other.Instances.SequenceEqual(answer.Instances));
     }
 
     /// <summary>Finds instances that enter or leave the answer, although they stay as they are.</summary>
@@ -123,31 +131,41 @@ internal sealed class LookupDegraded : LookupRisk
         const string Help = "Check that its users expect these instances. Or keep its tags, its filter and its rights.";
         var old = lookup.Old!.Answer;
         var next = lookup.New.Answer;
-        if (lookup.Old.Target != lookup.New.Target || old.HasFailedOver || next.HasFailedOver)
+        var asksForOther = lookup.Old.Target != lookup.New.Target && lookup.New.Kind != LookupKind.Query;
+        if (asksForOther || old.HasFailedOver || next.HasFailedOver)
             return null;
-        if (FindUnchanged(next, old, change.OldOf(lookup.New.Datacenter)) is [_, ..] entered)
+        if (FindUnchanged(next, old, change.Pairs.FindPredecessor) is [_, ..] entered)
             return new Loss($"will return {DescribeHosts(entered)}, which it didn't select before", Help);
-        if (FindUnchanged(old, next, change.New) is [_, ..] left)
+        if (FindUnchanged(old, next, change.Pairs.FindSuccessor) is [_, ..] left)
             return new Loss($"no longer selects {DescribeHosts(left)}", Help);
         return null;
     }
 
     /// <summary>The instances of one answer that the other lacks, although the other's catalog has them.</summary>
-    private static List<ServiceInstance> FindUnchanged(Answer one, Answer other, Topology otherTopology)
+    /// <param name="findTwin">Finds the same instance in the other inventory.</param>
+    private static List<ServiceInstance> FindUnchanged(
+        Answer one,
+        Answer other,
+        Func<ServiceInstance, ServiceInstance?> findTwin
+    )
     {
-        var missing = one.Instances.ExceptBy(other.Instances.Select(i => i.Id), instance => instance.Id).ToList();
-        if (missing.Count == 0)
-            return [];
-        var all = otherTopology.Effects.Catalog.Find(missing[0].Agent.Datacenter, missing[0].Name).ToLookup(i => i.Id);
-        return missing.FindAll(instance => all[instance.Id].Any(twin => LookupChange.HaveSameLabels(twin, instance)));
+        var selected = other.Instances.Select(InstanceKey.From).ToHashSet();
+        return
+        [
+            .. from instance in one.Instances
+            let twin = findTwin(instance)
+            where twin is not null && !selected.Contains(InstanceKey.From(twin))
+            where LookupChange.DescribeLabels(twin) == LookupChange.DescribeLabels(instance)
+            select instance,
+        ];
     }
 
     private static Loss? FindSecondLeader(Answer old, Answer next)
     {
         if (old.Instances is not [var leader] || next.Instances.Count < 2)
             return null;
-        var shared = leader.Tags.Where(one => next.Instances.All(instance => instance.Tags.Contains(one)));
-        if (shared.Intersect(LeaderTags).FirstOrDefault() is not { } tag)
+        var shared = leader.Tags.Where(one => next.Instances.All(instance => instance.HasTag(one, IgnoreCase) is true));
+        if (shared.Intersect(LeaderTags, IgnoreCase).FirstOrDefault() is not { } tag)
             return null;
         return new Loss(
             $"finds more than one `{tag}`: {DescribeHosts(next.Instances)}",
@@ -156,7 +174,7 @@ internal sealed class LookupDegraded : LookupRisk
     }
 
     /// <summary>A canary that gets up to half of the calls is an ordinary step of a rollout.</summary>
-    private static Loss? FindOverload(LookupChange lookup)
+    private static Loss? FindOverload(LookupChange lookup, TopologyChange change)
     {
         const double RoundingError = 1e-9;
         var next = lookup.New;
@@ -165,8 +183,13 @@ internal sealed class LookupDegraded : LookupRisk
             return null;
         const string Help = "Check that these instances can handle the requests.";
         var instances = Quantity.Format(next.Answer.Instances.Count, "instance");
+        // service-capacity-lost reports the whole service, with its users.
+        if (ServiceCapacityLost.LosesMost(change, next.Answer.Instances[0]))
+            return null;
         if (lookup.Old!.Target == next.Target && lookup.Old.Share == next.Share)
             return new Loss($"loses most of its instances ({lookup.Old.Answer.Instances.Count} -> {instances})", Help);
+        if (next.Kind is not (LookupKind.Upstream or LookupKind.Subset))
+            return null;
         var percent = (int)Math.Round(next.Share * 100);
         return percent > 50 ? new Loss($"gets {percent}% of the calls with {instances}", Help) : null;
     }

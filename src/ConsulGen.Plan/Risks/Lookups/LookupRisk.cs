@@ -8,44 +8,56 @@ internal abstract class LookupRisk : RiskRule
 {
     public sealed override bool InterruptsServices => true;
 
+    /// <summary>Which look-ups it gets.</summary>
+    protected abstract LookupEffect JudgedEffect { get; }
+
     public sealed override void Check(TopologyChange change, Report report)
     {
         var losses =
-            from lookup in change.Lookups
-            where lookup.Old is not null
+            from lookup in change.Pairs.Lookups
+            where lookup.Effect == JudgedEffect
             // Look-ups with the same answers have the same loss, which is computed once.
             let question = (lookup.New.Kind, lookup.New.Target, lookup.New.Port, lookup.New.Share, lookup.OldLoad)
-            group lookup by (question, lookup.Old!.Answer, lookup.New.Answer) into same
+            let answers = (lookup.Old!.Answer, lookup.New.Answer)
+            group lookup by (question, answers, lookup.LostWay, lookup.LostRight) into same
             let loss = FindLoss(same.First(), change)
             where loss is not null
             from lookup in same
-            group lookup.New by (Subject: lookup.New.Target.Describe(change.New), Loss: loss);
-        foreach (var lookups in losses)
+            group lookup by loss;
+        foreach (var changes in losses)
         {
-            var (subject, loss) = lookups.Key;
+            var loss = changes.Key;
+            var lookups = changes.Select(lookup => lookup.New).ToList();
+            var targets = lookups.OrderBy(lookup => !lookup.UsesDns).DistinctBy(lookup => lookup.Target.FullName);
+            var names = Sentences.List(targets.Select(lookup => lookup.Describe(change.New)));
+            var subject = targets.Count() > 1 ? $"each of {names}" : names;
+            var reason = loss.Reason is null ? "" : $"{CountLost(changes)}, because {loss.Reason}";
+            var pronoun = targets.Count() > 1 ? "them" : "it";
             var datacenters = Sentences.List(lookups.Select(lookup => lookup.Target.Datacenter.Truncate()));
             var place = change.Datacenters.Length > 1 ? $" in {datacenters}" : "";
             report(
-                lookups.Max(ChooseSeverity),
-                lookups.First().Span,
-                $"{subject.Capitalize()}{place} {loss.Effect}.{DescribeUsers(lookups)}",
+                lookups.Max(lookup => ChooseSeverity(lookup, change)),
+                lookups[0].Span,
+                $"{subject.Capitalize()}{place} {loss.Effect}{reason}.{DescribeUsers(lookups, pronoun)}",
                 loss.Help,
                 lookups.SelectMany(lookup => lookup.Hosts.Select(host => host.Name).DefaultIfEmpty(lookup.Datacenter)),
-                users: lookups.Select(lookup => lookup.User)
+                users: lookups.Select(lookup => lookup.User),
+                headline: WriteHeadline(lookups, change)
             );
         }
     }
 
     /// <summary>Sentences such as " The key `shop/database` names it.", each after a space. Can be empty.</summary>
-    public static string DescribeUsers(IEnumerable<Lookup> lookups)
+    public static string DescribeUsers(IEnumerable<Lookup> lookups, string pronoun = "it")
     {
         var text = new StringBuilder();
         // The target already names a query or a subset.
         var others = lookups.Where(lookup => lookup.Kind is not (LookupKind.Query or LookupKind.Subset));
-        foreach (var users in others.GroupBy(ChooseVerb, lookup => lookup.User))
+        foreach (var alike in others.GroupBy(ChooseVerb))
         {
-            var verb = users.Distinct().Count() == 1 ? users.Key + "s" : users.Key;
-            text.Append(CultureInfo.InvariantCulture, $" {Sentences.List(users).Capitalize()} {verb} it.");
+            var users = NameUsers(alike);
+            var verb = users.Count == 1 ? alike.Key + "s" : alike.Key;
+            text.Append(CultureInfo.InvariantCulture, $" {Sentences.List(users).Capitalize()} {verb} {pronoun}.");
         }
 
         return text.ToString();
@@ -55,7 +67,35 @@ internal abstract class LookupRisk : RiskRule
     /// <returns>Null if its user loses nothing that this rule reports.</returns>
     protected abstract Loss? FindLoss(LookupChange lookup, TopologyChange change);
 
-    protected virtual Severity ChooseSeverity(Lookup lookup) => Severity.Warning;
+    protected virtual Severity ChooseSeverity(Lookup lookup, TopologyChange change) => Severity.Warning;
+
+    /// <summary>See <see cref="Risk.Headline"/>.</summary>
+    protected virtual string? WriteHeadline(List<Lookup> lookups, TopologyChange change) => null;
+
+    /// <summary>Names each user once, such as "the app `shop` on web[1:3]".</summary>
+    protected static List<string> NameUsers(IEnumerable<Lookup> lookups)
+    {
+        var names = new List<string>();
+        foreach (var user in lookups.GroupBy(one => one.User.IsNamedAfterHosts ? new(one.User.Kind, "") : one.User))
+        {
+            var hosts = user.SelectMany(lookup => lookup.Hosts, (_, host) => host.Name).Distinct();
+            var place = HostNames.Short(hosts, maxNames: 3);
+            if (user.Key.IsNamedAfterHosts)
+                names.Add($"{user.Key with { Name = place }}");
+            else
+                names.Add(place == "" ? $"{user.Key}" : $"{user.Key} on {place}");
+        }
+
+        return names;
+    }
+
+    /// <summary>Such as " (2 -> 0 instances)". Empty unless all look-ups had the same number.</summary>
+    private static string CountLost(IEnumerable<LookupChange> lookups)
+    {
+        var answers = lookups.Select(lookup => lookup.Old!.Answer);
+        var counts = answers.Select(answer => answer.Outcome == Outcome.Found ? answer.Instances.Count : 0);
+        return counts.Distinct().ToList() is [> 0 and var count] ? $" ({count} -> 0 instances)" : "";
+    }
 
     private static string ChooseVerb(Lookup lookup) =>
         lookup.Kind switch
@@ -66,5 +106,6 @@ internal abstract class LookupRisk : RiskRule
         };
 
     /// <param name="Effect">Continues "`db.service.consul`".</param>
-    protected sealed record Loss(string Effect, string Help);
+    /// <param name="Reason">Why nothing is found, to follow "because". Null if something is.</param>
+    protected sealed record Loss(string Effect, string Help, string? Reason = null);
 }

@@ -34,9 +34,9 @@ internal sealed class EnvoyRestartRequired : RiskRule
     }
 
     private static IEnumerable<(MapValue Old, MapValue New)> FindKeptProxies(AgentChange agent) =>
-        from old in agent.Old?.Services ?? []
+        from old in agent.Old?.AllServices ?? []
         where DefinitionKeys.HasProxy(old.Definition)
-        join next in agent.New?.Services ?? [] on old.Id equals next.Id
+        join next in agent.New?.AllServices ?? [] on old.Id equals next.Id
         where DefinitionKeys.HasProxy(next.Definition)
         select (FindConfig(old.Definition), FindConfig(next.Definition));
 

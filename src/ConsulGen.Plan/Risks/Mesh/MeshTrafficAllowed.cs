@@ -34,7 +34,7 @@ internal sealed class MeshTrafficAllowed : RiskRule
     {
         // Both have the new default, because protection-removed reports a change of that.
         var were = new Intentions(change.OldOf(datacenter.Name), datacenter.New!);
-        var are = change.New.Effects.IntentionsIn(datacenter.New!);
+        var are = change.Result.Effects.IntentionsIn(datacenter.New!);
         foreach (var (called, caller) in are.Pairs.Union(were.Pairs))
         {
             if (change.RemovesService(called) || change.RemovesService(caller))

@@ -43,7 +43,7 @@ internal sealed class MeshTrafficDenied : RiskRule
             var users = same.Select(denial => new ConsulUser(UserKind.Service, denial.Call.Caller)).Distinct().ToList();
             var callers = users.Select(u => u.Name == MeshTarget.AnyService ? "services without an upstream" : $"{u}");
             report(
-                Severity.Warning,
+                same.Any(denial => denial.IsCertain) ? Severity.Error : Severity.Warning,
                 first.Span,
                 $"{Sentences.List(callers).Capitalize()} will lose access to "
                     + $"{first.Requests}`{first.Call.Called.Truncate()}` "
@@ -59,16 +59,16 @@ internal sealed class MeshTrafficDenied : RiskRule
     {
         var running = change.OldOf(datacenter.Name);
         var were = running.Effects.IntentionsIn(datacenter.Old!);
-        var are = change.New.Effects.IntentionsIn(datacenter.New!);
+        var are = change.Result.Effects.IntentionsIn(datacenter.New!);
         // Configuration entries are written after the agents have restarted.
         var meanwhile = new Intentions(running, datacenter.New!);
         foreach (var call in ListCalls(datacenter, change, were.Pairs.Union(are.Pairs)))
         {
-            var before = were.For(call.Caller, call.WasCalled);
+            var before = were.For(call.WasCaller, call.WasCalled);
             var after = are.For(call.Caller, call.Called);
             var allowed = SampleRequest.ListFor(before, after).FindAll(request => before.Decide(request) is true);
             var lost = allowed.FindAll(request => after.Decide(request) is false);
-            var isLate = after.Allows is true && meanwhile.For(call.Caller, call.WasCalled).Allows is false;
+            var isLate = after.Allows is true && meanwhile.For(call.WasCaller, call.WasCalled).Allows is false;
             if (lost.Count == 0 && !(isLate && allowed.Count > 0))
                 continue;
 
@@ -88,7 +88,10 @@ internal sealed class MeshTrafficDenied : RiskRule
 
             var span = (isLate ? before.Source : after.Source ?? before.Source)?.Span ?? LocateDefault(datacenter);
             var requests = after.Permissions.IsEmpty ? "" : $"{SampleRequest.Describe(lost)} of ";
-            yield return new Denial(call, datacenter.Name, requests, reason, help, span);
+            // If the inventory has no intention for a call, the team may keep one elsewhere.
+            var hasIntention = (before.Source ?? after.Source) is not null;
+            var isCertain = call.Hosts.Count > 0 && after.Allows is false && hasIntention;
+            yield return new Denial(call, datacenter.Name, requests, reason, help, span, isCertain);
         }
     }
 
@@ -99,9 +102,10 @@ internal sealed class MeshTrafficDenied : RiskRule
         IEnumerable<(string Called, string Caller)> intentions
     )
     {
-        foreach (var (old, next) in change.Lookups.Where(lookup => lookup.New.Kind == LookupKind.Upstream))
+        var answered = change.Pairs.Lookups.Where(lookup => lookup.Effect != LookupEffect.Broken);
+        foreach (var (old, next) in answered.Where(lookup => lookup.New.Kind == LookupKind.Upstream))
             if (old is not null && next.Target.Peer == "" && next.Target.Datacenter == datacenter.Name)
-                yield return new Call(next.User.Name, NameService(next), NameService(old), next.Hosts);
+                yield return new(next.User.Name, NameService(next), old.User.Name, NameService(old), next.Hosts);
 
         var directCallers = FindDirectCallers(datacenter.New!, change.New);
         var catalog = change.New.Effects.Catalog;
@@ -111,7 +115,7 @@ internal sealed class MeshTrafficDenied : RiskRule
                 ? directCallers.Count > 0 || datacenter.New!.Agents.Any(Catalog.CanRunAnyService)
                 : directCallers.Contains(caller) || !catalog.Declares(caller);
             if (needsNoUpstream && !change.RemovesService(caller) && !change.RemovesService(called))
-                yield return new Call(caller, called, called, []);
+                yield return new Call(caller, called, caller, called, []);
         }
 
         static string NameService(Lookup lookup) =>
@@ -143,17 +147,26 @@ internal sealed class MeshTrafficDenied : RiskRule
             : $"consul intention create {caller} {called}";
     }
 
+    /// <param name="WasCaller">The old name of the caller.</param>
     /// <param name="WasCalled">The service that got the calls before. It differs if a route changes.</param>
-    private sealed record Call(string Caller, string Called, string WasCalled, IReadOnlyList<Host> Hosts);
+    private sealed record Call(
+        string Caller,
+        string Called,
+        string WasCaller,
+        string WasCalled,
+        IReadOnlyList<Host> Hosts
+    );
 
     /// <param name="Requests">Such as "`POST /v1/*` of ". Empty for all requests.</param>
     /// <param name="Reason">The end of the sentence. Can be empty.</param>
+    /// <param name="IsCertain">Whether an upstream of the inventory loses all of its calls.</param>
     private sealed record Denial(
         Call Call,
         string Datacenter,
         string Requests,
         string Reason,
         string Help,
-        SourceSpan Span
+        SourceSpan Span,
+        bool IsCertain
     );
 }

@@ -11,6 +11,8 @@ internal sealed class SidecarPortsMove : RiskRule
     public override ImmutableArray<string> JudgedKeys =>
         ["agent.ports.sidecar_max_port", "agent.ports.sidecar_min_port"];
 
+    protected override bool ClearsAddedHosts => true;
+
     public override void Check(TopologyChange change, Report report)
     {
         if (!change.Old.UsesMesh)

@@ -35,6 +35,7 @@ internal sealed class UpstreamChanged : RiskRule
         var losses =
             from difference in change.Differences
             where difference is { Key: Key, OldOwner: not null, NewOwner: not null, NewHost: not null }
+            where difference.OldHost is not null
             let caller = DefinitionKeys.SidecarOf(difference.OldOwner!)?.Service ?? difference.Name
             from old in difference.Old.ListItems<MapValue>()
             let effect = DescribeLoss(caller, old, difference, change)
@@ -57,7 +58,7 @@ internal sealed class UpstreamChanged : RiskRule
         var listener = NameListener(old);
         var target = NameTarget(old);
         var called = old.Text("destination_name") ?? "";
-        if (change.RemovesService(called))
+        if (change.RemovesService(called) || change.Pairs.BrokenLookups.Exists(IsThisUpstream))
             return null;
         if (upstreams.Find(next => NameListener(next) == listener) is { } kept)
             return NameTarget(kept) == target
@@ -68,10 +69,12 @@ internal sealed class UpstreamChanged : RiskRule
 
         var datacenter = change.Datacenter(difference.OldHost!.Datacenter)!;
         var before = change.OldOf(datacenter.Name).Effects.IntentionsIn(datacenter.Old!).For(caller, called);
-        var after = change.New.Effects.IntentionsIn(datacenter.New ?? datacenter.Old!).For(caller, called);
+        var after = change.Result.Effects.IntentionsIn(datacenter.New ?? datacenter.Old!).For(caller, called);
         var isRetired = before.Source is not null && after.Allows is false;
         var isPlainService = old["destination_type"] is null && old["destination_peer"] is null;
         return isRetired && isPlainService ? null : $"loses its upstream to {target} on {listener}";
+
+        bool IsThisUpstream(LookupChange lookup) => lookup.Old!.Span == old["destination_name"]?.Span;
     }
 
     private static string NameListener(MapValue upstream) =>

@@ -10,14 +10,14 @@ internal sealed record OwnedData(ConsulUser Owner, AclResource Resource, Access 
     /// <summary>Keys belong to the remaining holders whose rules name them for writing.</summary>
     public static List<OwnedData> Find(TopologyChange change)
     {
-        var remaining = change.New.Effects.Rights.Holders.Select(holder => holder.User).ToHashSet();
+        var remaining = change.Pairs.Holders.Where(pair => pair.IsSuccession);
         var keys =
-            from holder in change.Old.Effects.Rights.Holders.DistinctBy(holder => (holder.User, holder.Rights))
-            where remaining.Contains(holder.User)
+            from pair in remaining.DistinctBy(pair => (pair.New!.User, pair.Old!.Rights))
+            let holder = pair.Old!
             from resource in holder.Rights.Resources
             where resource is { Kind: "key", CoversAll: false } && holder.Rights.FindRule(resource) == Access.Write
             // People and CI jobs write keys so that others read them.
-            select new OwnedData(holder.User, resource, holder.App is null ? Access.Write : Access.Read);
+            select new OwnedData(pair.New!.User, resource, holder.App is null ? Access.Write : Access.Read);
         var services =
             from name in change.Old.Effects.Catalog.Names.Where(change.New.Effects.Catalog.Declares)
             select new OwnedData(new(UserKind.Service, name), new AclResource("service", name), Access.Write);

@@ -11,9 +11,12 @@ internal sealed class PortExposed : RiskRule
 
     public override void Check(TopologyChange change, Report report)
     {
-        var hadFirewalls = change.Old.Hosts.Any(h => h.IsManaged)
-            && change.Old.Hosts.All(h => !h.IsManaged || h.Firewall is not null);
-        var agents = change.Agents.Select(a => Describe(a.Old, a.New, a.Keys, hadFirewalls));
+        var hadFirewalls = change.Old.Agents.Any(agent => agent is { IsServer: true, Firewall: not null });
+        var added =
+            from pair in change.New.Agents.Select(change.Pairs.Hosts.Find)
+            where !pair.IsSuccession
+            select Describe(pair.Old, pair.New, [], hadFirewalls);
+        var agents = change.Pairs.Agents.Select(a => Describe(a.Old, a.New, a.Keys, hadFirewalls)).Concat(added);
         var balancers = change.LoadBalancers.Select(b => Describe(b.Old, b.New, b.Keys, hadFirewalls));
         foreach (var exposed in agents.Concat(balancers).OfType<Exposure>().GroupBy(e => e.Effect))
             report(

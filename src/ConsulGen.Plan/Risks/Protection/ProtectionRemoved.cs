@@ -93,8 +93,12 @@ internal sealed class ProtectionRemoved : RiskRule
         FromAllowList("http_config.allow_write_http_from", "accept writes from any address."),
         FromAllowList("serf_lan_allowed_cidrs", "accept gossip from any address."),
         FromAllowList("serf_wan_allowed_cidrs", "accept WAN gossip from any address."),
-        new(["consul"], Loses(a => a.Install is { Systemd: true, HasSandbox: true }), "run without systemd's sandbox."),
-        new(["consul"], Gains(a => a.Install.User == "root" || a.Install.Group == "root"), "run as root."),
+        new(
+            ["consul.sandbox", "consul.service_manager"],
+            Loses(a => a.Install is { Systemd: true, HasSandbox: true }),
+            "run without systemd's sandbox."
+        ),
+        new(["consul.user", "consul.group"], Gains(RunsAsRoot), "run as root."),
         new(
             ["consul"],
             Loses(a => a.Install.Source["sha256"] is not null),
@@ -111,7 +115,6 @@ internal sealed class ProtectionRemoved : RiskRule
             Gains(a => a.ActiveBackup?.Dir.Split('/') is ["", "tmp" or "run" or "dev", ..]),
             "save snapshots in a directory that a reboot empties."
         ),
-        new(["services"], LosesHealthCheck, "lose a health check. A failed instance can then count as healthy."),
         new(["backup"], (old, next) => next.IsServer && LosesBackups(old, next), "save or keep fewer snapshots."),
         new(
             ["backup"],
@@ -148,15 +151,20 @@ internal sealed class ProtectionRemoved : RiskRule
     public override void Check(TopologyChange change, Report report)
     {
         foreach (var datacenter in change.Datacenters.Where(d => d.Old is not null))
-            CheckAgents(datacenter, report);
+            CheckAgents(datacenter, change, report);
+        ReportLostChecks(change, report);
     }
 
-    private static void CheckAgents(DatacenterChange datacenter, Report report)
+    private static void CheckAgents(DatacenterChange datacenter, TopologyChange change, Report report)
     {
         var changed = datacenter.Agents.Where(a => a.New is not null && !a.IsSame).ToList();
         foreach (var protection in Protections)
         {
-            var agents = changed.FindAll(agent => IsLost(protection, agent, datacenter.Old!));
+            var agents = changed.FindAll(agent =>
+                change.Pairs.Hosts.Find(agent.Agent).Old is Agent predecessor
+                    ? protection.IsLost(predecessor, agent.Agent)
+                    : IsMissing(protection, agent.Agent, datacenter.Old!, change.Pairs.Hosts)
+            );
             if (agents.Count > 0)
                 report(
                     Severity.Warning,
@@ -168,13 +176,52 @@ internal sealed class ProtectionRemoved : RiskRule
         }
     }
 
-    /// <summary>A new agent is compared with each running one that has its role.</summary>
-    private static bool IsLost(Protection protection, AgentChange agent, Datacenter running)
+    /// <summary>
+    /// An agent without a predecessor is compared with the running ones. A host of another group is no excuse for its
+    /// own setting, but what it inherits together with all of them is no loss.
+    /// </summary>
+    private static bool IsMissing(Protection protection, Agent agent, Datacenter running, HostPairs pairs)
     {
-        if (agent.Old is not null)
-            return protection.IsLost(agent.Old, agent.Agent);
-        var peers = agent.Agent.IsServer ? running.Servers : running.Clients;
-        return agent.Agent.IsManaged && !peers.IsEmpty && peers.All(peer => protection.IsLost(peer, agent.Agent));
+        if (!agent.IsManaged)
+            return false;
+        var peers = agent.IsServer || running.Clients.IsEmpty ? running.Servers : running.Clients;
+        var settings = protection.Keys.Select(key => FindSetting(agent, key));
+        if (settings.Any(setting => setting is { Span.Exists: true } && !pairs.IsInherited(setting.Span)))
+            return running.Servers.Concat(peers).Any(IsProtected);
+        return !peers.IsEmpty && peers.All(IsProtected);
+
+        bool IsProtected(Agent peer) => protection.IsLost(peer, agent);
+    }
+
+    private static Value? FindSetting(Agent agent, string key) =>
+        key.Split('.') switch
+        {
+            ["consul", .. var path] => agent.Install.Source.At(path),
+            ["services"] => agent.DeclaredServices,
+            var path => agent.Config.At(path) ?? agent.Settings.At(path),
+        };
+
+    private static void ReportLostChecks(TopologyChange change, Report report)
+    {
+        var losses =
+            from pair in change.Pairs.Instances
+            where pair is { Old.App: null, New.App: null } && pair.New.ListChecks().Count < pair.Old.ListChecks().Count
+            where !ServiceSpread.Spreads(pair, change)
+            group pair.New! by pair.New!.Name;
+        foreach (var instances in losses)
+        {
+            var user = new ConsulUser(UserKind.Service, instances.Key);
+            var hosts = instances.Select(instance => instance.Agent).DistinctBy(agent => agent.BundlePath).ToList();
+            report(
+                Severity.Warning,
+                instances.First().Span,
+                $"{user.ToString().Capitalize()} on {PlanText.Describe(hosts, change)} will lose a health check. A "
+                    + "failed instance can then count as healthy.",
+                Help,
+                hosts.Select(host => host.Name),
+                users: [user]
+            );
+        }
     }
 
     private static Func<Agent, Agent, bool> Loses(Func<Agent, bool> has) => (old, next) => has(old) && !has(next);
@@ -205,16 +252,10 @@ internal sealed class ProtectionRemoved : RiskRule
     private static IEnumerable<string> BlockedEndpoints(Agent agent) =>
         agent.Config.At("http_config", "block_endpoints").ListItems<ScalarValue>().Select(item => item.Text);
 
+    private static bool RunsAsRoot(Agent agent) => agent.Install.User == "root" || agent.Install.Group == "root";
+
     private static bool SharesUpstream(Agent agent) =>
-        !agent.Services.SelectMany(one => DefinitionKeys.UpstreamsOf(one.Definition)).All(UpstreamChanged.IsLocal);
-
-    private static bool LosesHealthCheck(Agent old, Agent next)
-    {
-        var services = old.Services.Join(next.Services, s => s.Id, s => s.Id, (before, after) => (before, after));
-        return services.Any(service => CountChecks(service.after) < CountChecks(service.before));
-
-        static int CountChecks(Service service) => AgentDefinitions.ChecksOf(service.Definition).Length;
-    }
+        !agent.AllServices.SelectMany(one => DefinitionKeys.UpstreamsOf(one.Definition)).All(UpstreamChanged.IsLocal);
 
     /// <summary>Whether backups stop, become less than half as frequent, or reach back less than half as far.</summary>
     private static bool LosesBackups(Agent old, Agent next)

@@ -61,7 +61,8 @@ internal sealed class RightsWidened : RiskRule
         if (changed.Count == 0)
             return;
         var data = OwnedData.Find(change);
-        var running = change.Old.Effects.Rights.Holders.ToLookup(GroupWithPeers, holder => holder.Rights);
+        var oldHolders = change.Old.Effects.Rights.Holders;
+        var running = oldHolders.DistinctBy(one => (one.User, one.Rights)).ToLookup(GroupWithPeers);
         var gains =
             from holder in changed
             let gained = Sentences.List(ListNotable(holder, running[GroupWithPeers(holder.New)], data))
@@ -70,7 +71,7 @@ internal sealed class RightsWidened : RiskRule
         foreach (var holders in gains)
         {
             var users = holders.Select(holder => holder.New.User);
-            var (old, next) = holders.First();
+            var (old, next, _) = holders.First();
             report(
                 Severity.Warning,
                 next.Span.Exists ? next.Span : old!.Span,
@@ -85,17 +86,19 @@ internal sealed class RightsWidened : RiskRule
     /// <summary>An app is like the same app on other hosts. A token or a role is like all others.</summary>
     private static string GroupWithPeers(TokenHolder holder) => holder.App?.Name ?? "";
 
-    /// <param name="peers">The old rights of similar holders.</param>
+    /// <param name="peers">Similar holders of the old inventory.</param>
     private static IEnumerable<string> ListNotable(
         RightsChange holder,
-        IEnumerable<Authorizer> peers,
+        IEnumerable<TokenHolder> peers,
         List<OwnedData> data
     )
     {
         var next = holder.New;
-        var before = holder.Old?.Rights;
-        // One more person in a role, or one more host of an app, is routine.
-        var isRoutine = before is null && peers.Any(peer => ListGains(peer, next, []).Count == 0);
+        // A token with another name can belong to another person.
+        var isNewToken = holder.Relation == Relation.Replacement && next.User.Kind == UserKind.Token;
+        var before = isNewToken ? null : holder.Old?.Rights;
+        // One more person in a role is routine. A peer with more rights, such as an administrator, is no precedent.
+        var isRoutine = before is null && peers.Any(peer => HaveSameRights(peer, next));
         var foreign = data.FindAll(one => one.IsForeignTo(next));
         var broad = new List<AclResource>();
         foreach (var (resource, access) in ListGains(before, next, foreign.Select(one => one.Resource)))
@@ -115,6 +118,9 @@ internal sealed class RightsWidened : RiskRule
                 yield return right;
         }
     }
+
+    private static bool HaveSameRights(TokenHolder one, TokenHolder other) =>
+        ListGains(one.Rights, other, []).Count == 0 && ListGains(other.Rights, one, []).Count == 0;
 
     /// <summary>The rights that are higher than before, without those that the holder needs to run at all.</summary>
     /// <param name="probes">More resources to compare, besides those that have a rule.</param>

@@ -47,6 +47,12 @@ internal sealed class BehaviorChanged : RiskRule
             "First fix the checks that `/v1/health/state/warning` lists."
         ),
         new(
+            ["dns_config.only_passing"],
+            (old, _) => old.Config.Map("dns_config").Flag("only_passing") is true,
+            "return instances with a warning in DNS answers, such as a replica whose check for the primary warns.",
+            "First check that the instances in `/v1/health/state/warning` can take requests."
+        ),
+        new(
             ["dns_config.allow_stale"],
             (_, next) => next.Config.Map("dns_config").Flag("allow_stale") is false,
             "send all DNS queries to the leader. Lookups then fail while there is no leader.",
@@ -172,14 +178,21 @@ internal sealed class BehaviorChanged : RiskRule
 
     /// <summary>The inventory doesn't show whether another recursor answers.</summary>
     public override bool Judges(Difference difference, TopologyChange change) =>
-        difference.Key != "agent.recursors" || !difference.RemovedTexts.Any();
+        difference.Key switch
+        {
+            "agent.recursors" => !difference.RemovedTexts.Any(),
+            "dns_forward" => true,
+            _ => base.Judges(difference, change),
+        };
 
     public override void Check(TopologyChange change, Report report)
     {
         foreach (var datacenter in change.Datacenters)
             foreach (var loss in Losses)
             {
-                var agents = datacenter.Agents.Where(a => Affects(loss, a)).ToList();
+                var agents = change.Pairs.AgentsIn(datacenter).Where(a => Affects(loss, a)).ToList();
+                if (loss.Keys is ["dns_forward"])
+                    agents.RemoveAll(agent => change.Pairs.LosesDns(agent.Agent));
                 if (agents is [var first, ..])
                     report(
                         Severity.Warning,

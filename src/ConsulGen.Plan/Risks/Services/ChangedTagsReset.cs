@@ -19,8 +19,8 @@ internal sealed class ChangedTagsReset : RiskRule
         var services =
             from agent in change.Agents
             where agent is { Update: HostUpdate.Reload or HostUpdate.Restart }
-            from service in agent.New!.Services.Where(MayChange)
-            where agent.Old!.Services.Any(s => s.Id == service.Id && MayChange(s))
+            from service in agent.New!.AllServices.Where(MayChange)
+            where agent.Old!.AllServices.Any(s => s.Id == service.Id && MayChange(s))
             group (Agent: agent, Service: service) by service.Definition["enable_tag_override"]!.Span;
         foreach (var group in services)
         {

@@ -20,13 +20,17 @@ internal sealed partial class CheckMismatched : RiskRule
         var checks = AgentDefinitions.ChecksOf(next);
         // The deployment waits for the checks, so it notices a port on which nothing listens.
         if (difference.Key == "services.port")
-            return checks.Any(ChecksOwnPort);
-
-        var oldChecks = AgentDefinitions.ChecksOf(old).Select(MoveToNewPort).ToList();
-        var added = checks.Where(check => !oldChecks.Exists(one => ValueComparison.AreEqual(one, check))).ToList();
-        if (added.Count > 0 && checks.Length == oldChecks.Count + added.Count)
-            return added.TrueForAll(ChecksOwnPort);
-        return difference.Old is not null && ValueComparison.AreEqual(MoveToNewPort(difference.Old), difference.New);
+            return checks.Any(ChecksOwnPort) && !MayBeOtherProgram(difference, change);
+        return difference switch
+        {
+            // protection-removed reports a service with fewer checks.
+            { Key: "services.check", New: null } => checks.Length < AgentDefinitions.ChecksOf(old).Length,
+            // Only the application knows whether it has a URL.
+            { Key: "services.check", New: MapValue added } => added["tcp"] is not null && ChecksOwnPort(added),
+            { Key: "services.check.tcp", Old: null } => ChecksOwnPort(MapValue.Derived(("tcp", difference.New!))),
+            { Old: { } before } => ValueComparison.AreEqual(MoveToNewPort(before), difference.New),
+            _ => false,
+        };
 
         bool ChecksOwnPort(MapValue check) => ParseTarget(check) is { } target && target.Port == next.Number("port");
 
@@ -58,6 +62,17 @@ internal sealed partial class CheckMismatched : RiskRule
             );
     }
 
+    /// <summary>Whether an instance is added on a host of its own, with a port that no running one gets.</summary>
+    private static bool MayBeOtherProgram(Difference port, TopologyChange change)
+    {
+        if (port.Relation != Relation.Addition)
+            return false;
+        var running = change.Pairs.Instances.Where(pair => pair.IsSuccession).Select(pair => pair.New!);
+        return !running
+            .Where(instance => instance.Name == port.NewOwner!.Text("name"))
+            .Any(instance => instance.Port == port.NewOwner!.Number("port") || instance.Agent == port.NewHost);
+    }
+
     private static string? DescribeMismatch(Difference difference)
     {
         var old = difference.OldOwner;
@@ -75,7 +90,7 @@ internal sealed partial class CheckMismatched : RiskRule
         // A service can offer its health on a port of its own, so only a check that has left the service counts.
         var oldPort = old?.Number("port");
         var hasLeft = before.Exists(target => target.Port == oldPort) && !after.Exists(target => target.Port == port);
-        var neighbors = (agent?.Services ?? []).Select(service => service.Definition.Number("port"));
+        var neighbors = (agent?.AllServices ?? []).Select(service => service.Definition.Number("port"));
         foreach (var target in after.Where(target => target.Port != port))
             if (hasLeft || target.Port == oldPort || IsCopied(target))
                 return $"has the port {port}, but its check connects to port {target.Port}";

@@ -4,7 +4,10 @@ using ConsulGen.Core.Topologies;
 
 namespace ConsulGen.Plan;
 
-/// <summary>See <see cref="AddedCheck"/>. The deployment reloads all clients at once.</summary>
+/// <summary>
+/// A new check is critical until it has run, and its instances aren't in DNS for that time. A check that keeps its ID
+/// keeps its state during a reload (tried with 1.10.11 and 1.18.2). The deployment reloads all clients at once.
+/// </summary>
 internal sealed class ChecksStartCritical : RiskRule
 {
     public override ImmutableArray<string> JudgedKeys => ["services.check.id", "services.check.status"];
@@ -12,35 +15,79 @@ internal sealed class ChecksStartCritical : RiskRule
     public override void Check(TopologyChange change, Report report)
     {
         CheckSidecars(change, report);
-        foreach (var datacenter in change.Datacenters)
+        var gaps = change.Pairs.Instances.Select(FindGap).OfType<Gap>().ToList();
+        if (gaps.Count == 0)
+            return;
+        var critical = gaps.Select(gap => InstanceKey.From(gap.Instance)).ToHashSet();
+        var lookups = change.Pairs.Lookups.Select(lookup => lookup.New).Where(LosesAllInstances).ToList();
+        var serious = gaps
+            .GroupBy(gap => (gap.Instance.Agent.Datacenter, gap.Instance.Name))
+            .Where(service => IsMajority([.. service], change) || FindUsers(lookups, service).Any())
+            .SelectMany(service => service);
+        foreach (var alike in serious.GroupBy(gap => gap.IsOfNode ? gap.Check.Id : gap.Instance.Name))
+            ReportGaps([.. alike], [.. FindUsers(lookups, alike)], change, report);
+
+        // Prometheus also scrapes critical instances.
+        bool LosesAllInstances(Lookup lookup) =>
+            lookup is { Kind: not LookupKind.ScrapeJob, Answer: { Outcome: Outcome.Found, Instances.Count: > 0 } }
+            && lookup.Answer.Instances.Select(InstanceKey.From).All(critical.Contains);
+    }
+
+    /// <summary>A new machine, such as one of a pool, passes its checks before an old one is removed.</summary>
+    private static Gap? FindGap(Pair<ServiceInstance> pair)
+    {
+        if (pair is not { Relation: Relation.Same, Old: { } old, New: { Agent.Pool: null } next })
+            return null;
+        var ofNode = ServiceCheck.FromAgent(next.Agent, serviceId: null);
+        if (FindAdded(ServiceCheck.FromAgent(old.Agent, serviceId: null), ofNode) is { } nodeCheck)
+            return new Gap(next, nodeCheck, IsOfNode: true);
+        return FindAdded(old.ListChecks(), next.ListChecks()) is { } check ? new(next, check, IsOfNode: false) : null;
+
+        ServiceCheck? FindAdded(IEnumerable<ServiceCheck> before, IEnumerable<ServiceCheck> after)
         {
-            var instances = (datacenter.Old?.Agents ?? [])
-                .SelectMany(a => a.Services.Select(s => s.Name).Distinct())
-                .CountBy(n => n)
-                .ToDictionary();
-            var beginning = datacenter
-                .Agents.Where(a => a.Class == ChangeClass.Reload && a.Old?.Datacenter == a.New?.Datacenter)
-                .SelectMany(a => AddedCheck.Find(a).DistinctBy(c => c.Service).Select(c => (Agent: a, Check: c)))
-                .GroupBy(c => c.Check.Service)
-                .Where(g => g.Count() * 2 > instances[g.Key]);
-            foreach (var service in beginning)
-            {
-                var (agent, check) = service.First();
-                report(
-                    Severity.Warning,
-                    check.Check.Span.Exists ? check.Check.Span : agent.SpanOf("services"),
-                    $"The service {service.Key} in {datacenter.Name} gets a check with a new ID (`{check.Check.Id}`) "
-                        + $"on {AgentCount.Describe([.. service.Select(s => s.Agent)], "agent")}. A new check starts "
-                        + "as critical, so these instances disappear from DNS until the check passes."
-                        + (check.Interval is { } interval ? $" Its first run is within {interval}." : ""),
-                    change.New.Deploy.HasExternalHosts
-                        ? "Set `status: passing` on the check. Or install the hosts with `--restart-when-safe`, which "
-                            + "reloads one client at a time."
-                        : "Set `status: passing` on the check. Or deploy to some agents at a time, with `--limit`.",
-                    service.Select(s => s.Agent.Name)
-                );
-            }
+            var ids = before.Select(one => one.Id);
+            var known = ids.Concat(ids.Select(id => $"{HostPairs.Transfer(id, old.Agent, next.Agent)}"));
+            var added = after.Where(one => !known.Contains(one.Id));
+            return added.FirstOrDefault(one => one.Definition.Text("status") is not ("passing" or "warning"));
         }
+    }
+
+    /// <param name="gaps">All of one service in one datacenter.</param>
+    private static bool IsMajority(List<Gap> gaps, TopologyChange change)
+    {
+        var datacenter = gaps[0].Instance.Agent.Datacenter;
+        var running = change.OldOf(datacenter).Effects.Catalog.Find(datacenter, gaps[0].Instance.Name);
+        return 2 * gaps.Count > running.Count();
+    }
+
+    private static IEnumerable<Lookup> FindUsers(List<Lookup> lookups, IEnumerable<Gap> gaps)
+    {
+        var instances = gaps.Select(gap => InstanceKey.From(gap.Instance)).ToHashSet();
+        return lookups.Where(lookup => instances.Contains(InstanceKey.From(lookup.Answer.Instances[0])));
+    }
+
+    private static void ReportGaps(List<Gap> gaps, List<Lookup> lookups, TopologyChange change, Report report)
+    {
+        var (instance, check, isOfNode) = gaps[0];
+        var services = gaps.Select(gap => gap.Instance.SidecarFor ?? gap.Instance.Name).Distinct().ToList();
+        var names = Sentences.List(services.Select(name => $"`{name.Truncate()}`"));
+        var hosts = gaps.Select(gap => gap.Instance.Agent).DistinctBy(agent => agent.BundlePath).ToList();
+        var interval = check.Definition.Text("interval") ?? "10s";
+        var firstRun = check.Definition["ttl"] is null ? $" Its first run is within {interval}." : "";
+        var slowly = change.New.Deploy.HasExternalHosts
+            ? "install the hosts with `--restart-when-safe`, which reloads one client at a time"
+            : "deploy to some agents at a time, with `--limit`";
+        report(
+            Severity.Warning,
+            check.Span.Exists ? check.Span : instance.Span,
+            $"{names} on {PlanText.Describe(hosts, change)} will be missing from DNS until a new check passes."
+                + LookupRisk.DescribeUsers(lookups, services.Count > 1 ? "them" : "it")
+                + $" The {(isOfNode ? "node's " : "")}check `{check.Id.Truncate()}` has a new ID, so it starts as "
+                + $"critical.{firstRun}",
+            "Set `status: passing` on the check." + (hosts.Count > 1 ? $" Or {slowly}." : ""),
+            hosts.Select(host => host.Name),
+            users: [.. services.Select(name => new ConsulUser(UserKind.Service, name)), .. lookups.Select(l => l.User)]
+        );
     }
 
     /// <summary>
@@ -49,10 +96,17 @@ internal sealed class ChecksStartCritical : RiskRule
     /// </summary>
     private static void CheckSidecars(TopologyChange change, Report report)
     {
-        var changed = ListDefaults(change.New, change.Old).Concat(ListDefaults(change.Old, change.New)).ToList();
+        List<ConfigEntry> changed =
+        [
+            .. from pair in change.Pairs.Entries
+            let entry = (pair.New ?? pair.Old)!
+            where entry.Kind is "proxy-defaults" or "service-defaults"
+            where !ValueComparison.AreEqual(pair.Old?.Normalize(), pair.New?.Normalize())
+            select entry,
+        ];
         var sidecars =
-            from agent in changed.Count == 0 ? [] : change.Agents
-            from service in agent.New is null ? [] : agent.Old?.Services ?? []
+            from agent in changed.Count == 0 ? [] : change.Pairs.Agents
+            from service in agent.Old!.AllServices
             let sidecar = service.Definition.At("connect", "sidecar_service") as MapValue
             where sidecar is not null && !AgentDefinitions.ChecksOf(sidecar).Any(c => c.Text("status") == "passing")
             let used = DefinitionKeys.UpstreamsOf(service.Definition).Select(u => u.Text("destination_name"))
@@ -69,11 +123,8 @@ internal sealed class ChecksStartCritical : RiskRule
                 "Before this change, deploy a check with `status: passing` for each sidecar. `envoy: true` adds one.",
                 affected.Select(s => s.Host).Distinct()
             );
-
-        static IEnumerable<ConfigEntry> ListDefaults(Topology topology, Topology except) =>
-            topology.ConfigEntries.Where(entry =>
-                entry.Kind is "proxy-defaults" or "service-defaults"
-                && !except.ConfigEntries.Any(other => ValueComparison.AreEqual(entry.Body, other.Body))
-            );
     }
+
+    /// <summary>A running instance that is critical until a new check has passed.</summary>
+    private sealed record Gap(ServiceInstance Instance, ServiceCheck Check, bool IsOfNode);
 }

@@ -15,19 +15,30 @@ internal sealed class ServiceCapacityLost : RiskRule
 
     public override void Check(TopologyChange change, Report report)
     {
-        foreach (var (datacenter, name, old, next) in ServiceChange.Find(change))
+        foreach (var service in ServiceChange.Find(change).Where(LosesMost))
         {
-            // service-removed reports a service without instances.
-            if (next.Count == 0 || 2 * next.Count >= old.Count || next.Exists(one => one.Agent.Pool is not null))
-                continue;
+            var (datacenter, name, old, next) = service;
+            var lookups = change.Pairs.Lookups.Select(lookup => lookup.New);
+            var users = lookups.Where(lookup => lookup.Answer.Instances.Take(1).Any(service.Includes)).ToList();
             report(
                 Severity.Warning,
                 next[0].Agent.Span,
-                $"The service {name} will go from {old.Count} instances to {next.Count} in {datacenter}.",
+                $"The service {name} will go from {old.Count} instances to {next.Count} in {datacenter}."
+                    + LookupRisk.DescribeUsers(users),
                 "Check that the remaining instances can handle all requests.",
                 old.Select(instance => instance.Agent.Name),
-                users: [new(UserKind.Service, name)]
+                users: [new(UserKind.Service, name), .. users.Select(lookup => lookup.User)]
             );
         }
     }
+
+    /// <summary>Whether this rule reports the service of an instance.</summary>
+    public static bool LosesMost(TopologyChange change, ServiceInstance instance) =>
+        ServiceChange.Find(change).Any(service => service.Includes(instance) && LosesMost(service));
+
+    /// <summary>service-removed reports a service without instances. A pool can have any number of them.</summary>
+    private static bool LosesMost(ServiceChange service) =>
+        service.New.Count > 0
+        && 2 * service.New.Count < service.Old.Count
+        && service.New.TrueForAll(instance => instance.Agent.Pool is null);
 }

@@ -10,34 +10,26 @@ internal sealed class ServiceUnreachable : RiskRule
 
     public override void Check(TopologyChange change, Report report)
     {
-        foreach (var datacenter in change.Datacenters)
-            foreach (
-                var instances in datacenter
-                    .Agents.SelectMany(a => FindUnreachable(a).Select(s => (Service: s, Agent: a)))
-                    .GroupBy(s => s.Service.Name)
-            )
-            {
-                var (service, first) = instances.First();
-                var agents = instances.Select(i => i.Agent).Distinct().ToList();
-                report(
-                    Severity.Warning,
-                    first.SpanOf($"services.{service.Id}.address"),
-                    $"The service {service.Name} in {datacenter.Name} gets the address "
-                        + $"{service.Definition.Text("address")} on {AgentCount.Describe(agents, "agent")}. Callers "
-                        + "on other hosts would connect to themselves.",
-                    "Remove `address` from the service. The default is the agent's address.",
-                    agents.Select(a => a.Name),
-                    users: [new(UserKind.Service, service.Name)]
-                );
-            }
+        var services =
+            from pair in change.Pairs.Instances
+            where pair is { Old: not null, New.IsExternal: false } && IsLocalOnly(pair.New) && !IsLocalOnly(pair.Old)
+            group pair.New! by pair.New!.Name;
+        foreach (var instances in services)
+        {
+            var address = instances.First().Definition["address"]!;
+            var hosts = instances.Select(instance => instance.Agent).ToList();
+            report(
+                Severity.Warning,
+                address.Span,
+                $"The service {instances.Key} gets the address {address} on {PlanText.Describe(hosts, change)}. "
+                    + "Callers on other hosts would connect to themselves.",
+                "Remove `address` from the service. The default is the agent's address.",
+                hosts.Select(host => host.Name),
+                users: [new(UserKind.Service, instances.Key)]
+            );
+        }
     }
 
-    private static IEnumerable<Service> FindUnreachable(AgentChange agent) =>
-        agent is not { Old: { } old, New: { } next } || agent.Keys.IsEmpty
-            ? []
-            : next.Services.Where(s =>
-                ServiceAddress.IsLocalOnly(next, s.Definition)
-                && old.Services.FirstOrDefault(o => o.Id == s.Id) is { } before
-                && !ServiceAddress.IsLocalOnly(old, before.Definition)
-            );
+    private static bool IsLocalOnly(ServiceInstance instance) =>
+        ServiceAddress.IsLocalOnly(instance.Agent, instance.Definition);
 }

@@ -25,6 +25,7 @@ internal sealed partial class SettingsDisagree : RiskRule
             select (Disagreement: disagreement, difference.Span, Host: difference.Host?.Name);
         var everywhere = List(change.New)
             .ExceptBy(List(change.Old).Select(old => old.Disagreement), next => next.Disagreement)
+            .Concat(ForSessions(change))
             .Concat(ForKeys(change))
             .Select(one => (one.Disagreement, one.Span, Host: (string?)null));
         foreach (var same in added.Concat(everywhere).GroupBy(one => one.Disagreement))
@@ -42,20 +43,24 @@ internal sealed partial class SettingsDisagree : RiskRule
             ["services", ..] => ForService(owner, host as Agent)
                 .Select(text => new Disagreement(new(UserKind.Service, owner.Text("name") ?? ""), text)),
             ["acl", "auth_methods", ..] => ForAuthMethod(owner)
-                .Select(text => new Disagreement(new(UserKind.AuthMethod, difference.Name), text)),
+                .Select(text => new Disagreement(new(UserKind.AuthMethod, difference.ObjectName), text)),
             _ => [],
         };
 
     private static IEnumerable<(Disagreement Disagreement, SourceSpan Span)> List(Topology topology) =>
-        [.. ForScrapeJobs(topology), .. ForSessions(topology), .. ForStateOfApps(topology)];
+        [.. ForScrapeJobs(topology), .. ForStateOfApps(topology)];
 
     /// <summary>The rules for sessions name nodes, so they must follow the hosts' names.</summary>
-    private static IEnumerable<(Disagreement Disagreement, SourceSpan Span)> ForSessions(Topology topology) =>
-        from holder in topology.Effects.Rights.Holders
-        where holder is { Agent.Pool: null, HasUnknownRights: false }
-        where holder.Rights.Resources.Any(one => one.Kind == "session" && holder.Rights.FindRule(one) == Access.Write)
-        where holder.Rights.GetAccess(new AclResource("session", holder.Agent!.NodeName)) < Access.Write
+    private static IEnumerable<(Disagreement Disagreement, SourceSpan Span)> ForSessions(TopologyChange change) =>
+        from pair in change.Pairs.Holders
+        where LacksOwnSessions(pair.New) && !LacksOwnSessions(pair.Old)
+        let holder = pair.New!
         select (new Disagreement(holder.User, "may create sessions, but not on each of its own hosts"), holder.Span);
+
+    private static bool LacksOwnSessions(TokenHolder? holder) =>
+        holder is { Agent.Pool: null, HasUnknownRights: false, Rights: var rights }
+        && rights.Resources.Any(resource => resource.Kind == "session" && rights.FindRule(resource) == Access.Write)
+        && rights.GetAccess(new AclResource("session", holder.Agent.NodeName)) < Access.Write;
 
     private static IEnumerable<(Disagreement Disagreement, SourceSpan Span)> ForStateOfApps(Topology topology) =>
         from agent in topology.KvPairs.IsEmpty ? [] : topology.Agents
@@ -80,7 +85,7 @@ internal sealed partial class SettingsDisagree : RiskRule
 
         if (agent is null || Catalog.CanRunAnyService(agent) || !agent.Apps.All(app => app.Preset == AppPreset.Envoy))
             yield break;
-        var ids = agent.Services.SelectMany(one => new[] { one.Id, one.Id + "-sidecar-proxy" });
+        var ids = agent.AllServices.SelectMany(one => new[] { one.Id, one.Id + "-sidecar-proxy" });
         foreach (var check in AgentDefinitions.ChecksOf(service).Where(check => check["alias_node"] is null))
             if (check.Text("alias_service") is { } alias && !ids.Contains(alias))
                 yield return $"has a check that follows `{alias.Truncate()}`, but its host has no such service";
@@ -123,13 +128,36 @@ internal sealed partial class SettingsDisagree : RiskRule
 
     private static IEnumerable<(Disagreement Disagreement, SourceSpan Span)> ForKeys(TopologyChange change)
     {
-        var gone = change.Old.Hosts.Select(host => host.Address).ToHashSet();
-        gone.ExceptWith(change.New.Hosts.Select(host => host.Address));
-        return from pair in gone.Count == 0 ? [] : change.New.KvPairs
-               from address in DottedNumbers().Matches(pair.Value).Select(match => match.Value)
-               where gone.Contains(address) && !pair.IsCreatedOnce
-               let text = $"names {address}, which no host keeps"
-               select (new Disagreement(new(UserKind.Key, pair.Key), text), pair.Span);
+        var vacated = ListVacatedAddresses(change).ToLookup(one => one.Address);
+        return from pair in vacated.Count == 0 ? [] : change.Pairs.Keys
+               where pair.New is { IsCreatedOnce: false }
+               from match in AddressAndPort().Matches(pair.New!.Value)
+               let address = match.Groups["address"].Value
+               from former in vacated[address].Where(one => one.AnswersOn(match.Groups["port"].Value)).Take(1)
+               // A key that gets the address in the same change means its new owner.
+               where pair.Old?.Value.Contains(address, StringComparison.Ordinal) is true || !IsInUse(address)
+               let text = $"names {address}, which {former.Owner} no longer has"
+               select (new Disagreement(new(UserKind.Key, pair.New!.Key), text), pair.New!.Span);
+
+        bool IsInUse(string address) => change.New.Hosts.Any(host => host.Address == address);
+    }
+
+    /// <summary>The addresses that a host or a service leaves, also if another host gets them.</summary>
+    private static IEnumerable<VacatedAddress> ListVacatedAddresses(TopologyChange change)
+    {
+        var addresses = change.New.Hosts.Select(host => host.Address).ToHashSet();
+        foreach (var host in change.Old.Hosts)
+        {
+            var moves = change.Pairs.Hosts.FindSuccessor(host) is { } next && next.Address != host.Address;
+            if (moves || !addresses.Contains(host.Address))
+                yield return new VacatedAddress(host.Address, Port: null, host.Name);
+        }
+
+        foreach (var pair in change.Pairs.Instances)
+            if (pair.IsSuccession && GetAddress(pair.Old) != GetAddress(pair.New))
+                yield return new VacatedAddress(GetAddress(pair.Old), pair.Old.Port, $"`{pair.Old.Name.Truncate()}`");
+
+        static string GetAddress(ServiceInstance one) => one.Definition.Text("address") ?? one.Agent.Address;
     }
 
     [GeneratedRegex(@"(?<=^traefik\..*\.loadbalancer\.server\.port=)[0-9]{1,5}$", RegexOptions.RightToLeft)]
@@ -141,8 +169,14 @@ internal sealed partial class SettingsDisagree : RiskRule
     [GeneratedRegex(@"^[\w|-]+$")]
     private static partial Regex PlainNames();
 
-    [GeneratedRegex("[0-9.]+")]
-    private static partial Regex DottedNumbers();
+    [GeneratedRegex("(?<address>[0-9.]+)(:(?<port>[0-9]+))?")]
+    private static partial Regex AddressAndPort();
+
+    /// <param name="Port">Null for all ports.</param>
+    private sealed record VacatedAddress(string Address, int? Port, string Owner)
+    {
+        public bool AnswersOn(string port) => port == "" || Port is null || port == $"{Port}";
+    }
 
     /// <param name="Text">Continues a sentence that starts with the user.</param>
     private sealed record Disagreement(ConsulUser User, string Text);

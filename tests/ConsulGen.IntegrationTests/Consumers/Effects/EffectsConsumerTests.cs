@@ -19,7 +19,9 @@ public sealed class EffectsConsumerTests(ITestOutputHelper output)
             Assert.False(compilation.HasErrors, string.Join('\n', compilation.Findings.Select(Inputs.Show)) + yaml);
             var topology = compilation.Topology!;
             cluster.Load(topology);
+            CompareRegistrations(topology, cluster);
             CompareLookups(topology, cluster);
+            CompareWatches(topology, cluster.Agents, ConsulBinaries.Path(version));
             CompareRoutes(topology, cluster.Agents);
             CompareRights(topology, cluster);
             CompareIntentions(topology, cluster.Agents);
@@ -28,7 +30,7 @@ public sealed class EffectsConsumerTests(ITestOutputHelper output)
         }
 
         var kinds = _answers.ToLookup(answer => answer.Kind, answer => answer.Consul);
-        foreach (var kind in (string[])["API", "DNS", "intention", "key", "right", "route"])
+        foreach (var kind in (string[])["API", "DNS", "intention", "key", "registration", "right", "route", "watch"])
         {
             var negative = kinds[kind].Count(answer => answer is "" or "False");
             output.WriteLine($"{kind}: {kinds[kind].Count()} answers, of which {negative} are empty or denied");
@@ -36,10 +38,50 @@ public sealed class EffectsConsumerTests(ITestOutputHelper output)
         }
     }
 
+    /// <summary>The instances that Consul accepts are in the answers to all later look-ups.</summary>
+    private void CompareRegistrations(Topology topology, LoadedCluster cluster)
+    {
+        foreach (var instance in topology.Effects.Catalog.ListInstances("dc1").Where(one => one.App is not null))
+        {
+            var model = !topology.Effects.Rights.DeniesRegistration(instance);
+            var consul = cluster.TryRegister(instance, cluster.Secrets["dc1.s1.app-" + instance.App!.Name]);
+            _answers.Add(("registration", instance.Name, $"{model}", $"{consul}"));
+        }
+    }
+
+    /// <summary><c>consul watch</c> runs the code of an agent's watches, and prints the first answer.</summary>
+    private void CompareWatches(Topology topology, LoopbackAgents agents, string consul)
+    {
+        var lookups = topology.Effects.Lookups.Where(lookup => lookup.Kind == LookupKind.Watch);
+        foreach (var (watch, lookup) in topology.Agents[0].Watches.Zip(lookups))
+        {
+            var fields = watch.Definition.Without("args").Entries;
+            var flags = fields.SelectMany(field => field.Value.Texts(), (field, text) => $"-{field.Key}={text}");
+            var question = string.Join(' ', flags);
+            // A watch of a key repeats a denied request forever.
+            var key = watch.Definition.Text("key");
+            if (key is not null && agents.Send("dc1", "GET", $"/v1/kv/{key}", null, null).Status == 403)
+            {
+                _answers.Add(("watch", question, $"{lookup.Answer.Outcome}", nameof(Outcome.Denied)));
+                continue;
+            }
+
+            var result = Run.Program(consul, ["watch", $"-http-addr={agents.AddressOf("dc1")}:8500", .. flags]);
+            Assert.True(result.ExitCode == 0, result.Error);
+            var answer = JsonNode.Parse(result.Out);
+            var hasKeys = answer is JsonObject or JsonArray { Count: > 0 };
+            if (watch.Type == "service")
+                _answers.Add(("watch", question, Describe(lookup.Answer), ListAddresses(answer)));
+            else
+                _answers.Add(("watch", question, $"{lookup.Answer.Outcome == Outcome.Found}", $"{hasKeys}"));
+        }
+    }
+
     private void CompareLookups(Topology topology, LoadedCluster cluster)
     {
         var agents = cluster.Agents;
-        foreach (var lookup in topology.Effects.Lookups.Where(lookup => lookup.Target.Kind != TargetKind.Mesh))
+        var lookups = topology.Effects.Lookups.Where(lookup => lookup.Kind != LookupKind.Watch);
+        foreach (var lookup in lookups.Where(lookup => lookup.Target.Kind != TargetKind.Mesh))
         {
             var target = lookup.Target;
             var token = lookup.User.Kind == UserKind.App ? cluster.Secrets["dc1.s1.app-reader"] : LoopbackAgents.Root;
@@ -57,7 +99,7 @@ public sealed class EffectsConsumerTests(ITestOutputHelper output)
 
     private static string AskDns(LookupTarget target, LoopbackAgents agents)
     {
-        var name = $"{target.Tag}.{target.Name}.{target.Kind}.{target.Datacenter}.consul".TrimStart('.');
+        var name = $"{target.FullName}.{target.Kind}.{target.Datacenter}.consul";
         var result = Run.Program("dig", ["+short", "+tcp", "-p", "8600", "@" + agents.AddressOf("dc1"), name]);
         Assert.Equal(0, result.ExitCode);
         return Sort(result.Lines);
@@ -67,7 +109,7 @@ public sealed class EffectsConsumerTests(ITestOutputHelper output)
     {
         var path = target.Kind == TargetKind.Query
             ? $"query/{target.Name}/execute?connect={target.IsForProxy}"
-            : $"health/service/{target.Name}?{(target.Tag == "" ? "" : "tag=" + target.Tag)}";
+            : $"health/service/{target.Name}?{string.Join('&', target.Tags.Items.Select(tag => "tag=" + tag))}";
         var (status, body) = agents.Send("dc1", "GET", $"/v1/{path}&dc={target.Datacenter}", null, token);
         Assert.True(status == 200, $"{path}: {status} {body}");
         var answer = JsonNode.Parse(body);

@@ -51,6 +51,24 @@ internal sealed class LoadedCluster : IDisposable
         WriteAcl(topology.RequiredSecrets.Acl.Single());
     }
 
+    /// <summary>Registers a service with the server of dc1, as an app would. False if its token is refused.</summary>
+    public bool TryRegister(ServiceInstance instance, string token)
+    {
+        var body = Json(new { instance.Name, instance.Tags });
+        var (status, answer) = Agents.Send("dc1", "PUT", "/v1/agent/service/register", body, token);
+        Assert.True(status is 200 or 403, answer);
+        if (status == 403)
+            return false;
+
+        // The server has another name and address than the inventory's, so the instance moves to such a node.
+        Agents.Call("dc1", "agent/service/deregister/" + instance.Name, "");
+        var node = instance.Agent.Name;
+        var service = new { Service = instance.Name, instance.Tags };
+        Agents.Call("dc1", "catalog/register", Json(new { Node = node, instance.Agent.Address, Service = service }));
+        _undo.Push(() => Agents.Call("dc1", "catalog/deregister", Json(new { Node = node })));
+        return true;
+    }
+
     public void Dispose() => Agents.Dispose();
 
     private void Register(Agent client)

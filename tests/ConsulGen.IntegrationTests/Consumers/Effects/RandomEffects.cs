@@ -1,6 +1,6 @@
 namespace ConsulGen.Tests.Consumers;
 
-/// <summary>Writes inventories with random services, look-ups, rights and intentions, in two datacenters.</summary>
+/// <summary>Writes inventories with random services, look-ups, watches, rights and intentions.</summary>
 internal sealed class RandomEffects(int seed)
 {
     /// <summary>Some are prefixes of others, so that ACL rules overlap.</summary>
@@ -50,6 +50,11 @@ internal sealed class RandomEffects(int seed)
                   policies: [{{{Pick(Policies)}}}, {{{Pick("discover", "p3")}}}]
                   uses: { {{{WriteUses()}}}, keys: [{{{string.Join(", ", Keys)}}}] }
                 vault: {}
+                writer:
+                  user: writer
+                  policies: [{{{Pick(Policies)}}}, {{{Pick(Policies)}}}]
+                  registers: { {{{Some([.. Services, "data"], name => $"{name}: {{ tags: [{Some(Tags)}] }}")}}} }
+              agent: { watches: [{{{WriteServiceWatch()}}}, {{{WriteServiceWatch()}}}, {{{WriteKeyWatch()}}}] }
               hosts: { s1: { address: 10.1.0.100 } }
             clients: { hosts: { {{{WriteHosts("a", 1)}}} } }
           dc2:
@@ -95,6 +100,16 @@ internal sealed class RandomEffects(int seed)
             .Range(0, 4)
             .Select(_ => Pick("", Pick(Tags) + ".") + Pick([.. Services, "DB", "db-sidecar-proxy"]) + Pick("", "@dc2"));
         return $"services: [{string.Join(", ", services)}], queries: [{Some(Queries, one => one + Pick("", "@dc2"))}]";
+    }
+
+    private string WriteServiceWatch() =>
+        $"{{ type: service, service: {Pick([.. Services, "DB", "data"])}, tag: [{Some(Tags)}], "
+        + $"datacenter: {Pick("dc1", "dc2")}, args: [/bin/true] }}";
+
+    private string WriteKeyWatch()
+    {
+        var prefix = $"keyprefix, prefix: {Pick("shop", "shop/", "/shop/h", "shopp", "other")}";
+        return $"{{ type: {Pick(prefix, prefix, $"key, key: {Pick([.. Keys, "shop/"])}")}, args: [/bin/true] }}";
     }
 
     private string WritePolicy()

@@ -1,0 +1,36 @@
+using ConsulGen.Core.Formats;
+using ConsulGen.Core.Text;
+using ConsulGen.Core.Topologies;
+
+namespace ConsulGen.Plan;
+
+/// <summary>Finds the places in an inventory that apply to hosts.</summary>
+internal static class HostLines
+{
+    /// <summary>The origins of all keys and values that the author has written for these hosts.</summary>
+    public static IEnumerable<Origin> List(IEnumerable<Host> hosts) =>
+        hosts.SelectMany(ListBlocks).Distinct().SelectMany(ListOrigins);
+
+    /// <summary>The hosts that have the key or the value at a position.</summary>
+    public static IEnumerable<Host> FindHosts(Topology topology, SourceSpan span)
+    {
+        var blocks = topology.Hosts.SelectMany(ListBlocks).Distinct();
+        var matching = blocks.Where(block => ListOrigins(block).Any(origin => origin.Span == span)).ToHashSet();
+        return span.Exists ? topology.Hosts.Where(host => ListBlocks(host).Any(matching.Contains)) : [];
+    }
+
+    /// <summary>The hosts of a group share these objects.</summary>
+    private static IEnumerable<Value> ListBlocks(Host host)
+    {
+        Value[] ofAgent = host is Agent agent ? [agent.DeclaredConfig, agent.DeclaredServices, agent.Install.Source] : [];
+        return [host.Settings, .. ofAgent, .. host.CustomFiles.Select(file => file.Source)];
+    }
+
+    private static IEnumerable<Origin> ListOrigins(Value value)
+    {
+        var entries = (value as MapValue)?.Entries ?? [];
+        var keys = entries.Select(entry => entry.Value.Origin with { Span = entry.KeySpan });
+        var children = entries.Select(entry => entry.Value).Concat(value.ListItems<Value>());
+        return [value.Origin, .. keys, .. children.SelectMany(ListOrigins)];
+    }
+}

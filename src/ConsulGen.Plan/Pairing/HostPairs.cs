@@ -1,0 +1,144 @@
+using ConsulGen.Core.Formats;
+using ConsulGen.Core.Inventories;
+using ConsulGen.Core.Text;
+using ConsulGen.Core.Topologies;
+
+namespace ConsulGen.Plan;
+
+/// <summary>
+/// The predecessor of each host: the same machine, or else a removed host that did the same work, or else a running
+/// host of its group.
+/// </summary>
+internal sealed partial class HostPairs
+{
+    private readonly Dictionary<string, Pair<Host>> _byNewPath = [];
+    private readonly Dictionary<string, Host> _successors = [];
+    private readonly Dictionary<Host, SortedSet<string>> _work = new(ReferenceEqualityComparer.Instance);
+
+    public HostPairs(TopologyChange change)
+    {
+        List<Pair<Host>> machines =
+        [
+            .. change.Agents.Select(agent => new Pair<Host>(agent.Old, agent.New, Relation.Same)),
+            .. change.LoadBalancers.Select(balancer => new Pair<Host>(balancer.Old, balancer.New, Relation.Same)),
+        ];
+        foreach (var pair in machines.Where(pair => pair is { Old: not null, New: not null }))
+            Add(pair);
+
+        var running = machines.Select(pair => pair.Old).OfType<Host>().ToLookup(host => (host.Datacenter, host.Role));
+        var added = machines.Where(pair => pair.Old is null).Select(pair => pair.New!);
+        foreach (var hosts in added.GroupBy(host => (host.Datacenter, host.Role)))
+            foreach (var pair in PairAddedHosts([.. running[hosts.Key]], hosts).Where(pair => pair.New is not null))
+                Add(pair);
+    }
+
+    private HashSet<SourceSpan> InheritedLines => field ??= FindInheritedLines();
+
+    /// <summary>Whether a line of the new inventory is on a level that has running hosts.</summary>
+    public bool IsInherited(SourceSpan line) => InheritedLines.Contains(line);
+
+    /// <param name="next">A host of the new inventory.</param>
+    public Pair<Host> Find(Host next) =>
+        _byNewPath.GetValueOrDefault(next.BundlePath) ?? new(null, next, Relation.None);
+
+    /// <summary>The path of a new host's predecessor, if they have this relation. Otherwise null.</summary>
+    public string? FindOldPath(Host next, Relation relation)
+    {
+        var pair = Find(next);
+        // Any predecessor of a host can have the model for one more thing on it.
+        return pair.Relation == relation || relation == Relation.Addition ? pair.Old?.BundlePath : null;
+    }
+
+    /// <summary>The same machine in the new inventory, or the host that replaces it. Null if there is none.</summary>
+    public Host? FindSuccessor(Host old) => _successors.GetValueOrDefault(old.BundlePath);
+
+    /// <summary>The value that an old host would have with the name and the address of another one.</summary>
+    public static Value Transfer(Value value, Host old, Host next) =>
+        ReplaceWord(ReplaceWord(value, old.Address, next.Address), old.Name, next.Name);
+
+    /// <summary>Replaces a name or an address in all strings, unless it is only a part of a longer one.</summary>
+    public static Value ReplaceWord(Value value, string? old, string? next)
+    {
+        if (string.IsNullOrEmpty(old) || next is null || old == next)
+            return value;
+        var word = $"(?<![A-Za-z0-9]){Regex.Escape(old)}(?![A-Za-z0-9])";
+        return value.ReplaceStrings(text =>
+            text.Contains(old, StringComparison.Ordinal) ? Regex.Replace(text, word, _ => next) : text
+        );
+    }
+
+    /// <summary>A trait counts only if servers and clients have it, so that it is the datacenter's.</summary>
+    private HashSet<SourceSpan> FindInheritedLines()
+    {
+        var hosts = _byNewPath.Values.Where(pair => pair.Relation == Relation.Same).Select(pair => pair.New!).ToList();
+        var ofLevels = HostLines.List(hosts).Where(origin => !origin.IsTrait);
+        var ofServers = HostLines.List(hosts.Where(host => host.Role == Role.Server));
+        var ofClients = HostLines.List(hosts.Where(host => host.Role == Role.Client));
+        return [.. ofLevels.Concat(ofServers.Intersect(ofClients)).Select(origin => origin.Span)];
+    }
+
+    private void Add(Pair<Host> pair)
+    {
+        _byNewPath[pair.New!.BundlePath] = pair;
+        if (pair.IsSuccession)
+            _successors[pair.Old.BundlePath] = pair.New;
+    }
+
+    /// <summary>All of these hosts have the same datacenter and role.</summary>
+    private List<Pair<Host>> PairAddedHosts(List<Host> running, IEnumerable<Host> added)
+    {
+        var matcher = new Matcher<Host>(running, added);
+        var removed = running.FindAll(host => FindSuccessor(host) is null);
+        // What all hosts that stay have, such as a node exporter, says nothing about a pair.
+        var kept = removed.Count == 0 ? [] : running.FindAll(host => FindSuccessor(host) is not null);
+        var counts = kept.SelectMany(ListWork).CountBy(item => item);
+        var common = counts.Where(item => item.Value == kept.Count).Select(item => item.Key).ToHashSet();
+
+        MatchRemoved(NameKind, CompareSettings);
+        MatchRemoved(NameGroup, CompareWork);
+        MatchRemoved(JoinWork, CompareSettings);
+        MatchRemoved(host => host.Role, CountOwnWork);
+        matcher.Match(Relation.Addition, host => (NameNewGroup(host), JoinWork(host)), NameKind, CompareSettings);
+        matcher.Match(Relation.Addition, NameNewGroup, NameGroup, CompareWork);
+        return matcher.ToPairs();
+
+        void MatchRemoved(Func<Host, object> key, Func<Host, Host, int> similarity) =>
+            matcher.Match(Relation.Replacement, old => FindSuccessor(old) is null ? key(old) : null, key, similarity);
+
+        int CountOwnWork(Host old, Host next) => ListWork(old).Intersect(ListWork(next)).Except(common).Count() - 1;
+
+        object NameKind(Host host) => (NameGroup(host), JoinWork(host));
+    }
+
+    /// <summary>A group can get another name, which the hosts that stay in it show.</summary>
+    private string NameNewGroup(Host old) => NameGroup(FindSuccessor(old) ?? old);
+
+    /// <summary>Clients outside of <c>groups</c> are a group if their names differ only in numbers.</summary>
+    private static string NameGroup(Host host) =>
+        host is Agent { IsServer: false } client ? client.Group ?? Digits().Replace(client.Name, "#") : host.Role.Key;
+
+    private string JoinWork(Host host) => string.Join('\n', ListWork(host));
+
+    /// <summary>The names of what a host runs and uses.</summary>
+    private SortedSet<string> ListWork(Host host) =>
+        _work.GetOrAdd(host, _ =>
+        {
+            var services = (host as Agent)?.AllServices.Select(service => $"service {service.Name}") ?? [];
+            var apps = (host as Agent)?.Apps.Select(app => $"app {app.Preset.Name} {app.User}") ?? [];
+            var uses = host.Settings.Map("uses").Texts().Select(name => $"uses {name}");
+            return new([.. services, .. apps, .. uses], StringComparer.Ordinal);
+        });
+
+    private int CompareWork(Host old, Host next) => ListWork(old).Count(ListWork(next).Contains);
+
+    private static int CompareSettings(Host old, Host next) =>
+        Similarity.Count(
+            next.Name.Contains(old.Name, StringComparison.Ordinal),
+            ValueComparison.AreEqual(old.Settings, next.Settings),
+            ValueComparison.AreEqual((old as Agent)?.DeclaredConfig, (next as Agent)?.DeclaredConfig),
+            ValueComparison.AreEqual((old as Agent)?.DeclaredServices, (next as Agent)?.DeclaredServices)
+        );
+
+    [GeneratedRegex("[0-9]+")]
+    private static partial Regex Digits();
+}

@@ -1,0 +1,51 @@
+using ConsulGen.Core.Text;
+using ConsulGen.Core.Topologies;
+
+namespace ConsulGen.Plan;
+
+internal sealed class KeyDeleted : RiskRule
+{
+    public override bool InterruptsServices => true;
+
+    public override void Check(TopologyChange change, Report report)
+    {
+        var deleted =
+            from pair in change.Pairs.Keys
+            where pair is { Old.IsCreatedOnce: false, Relation: not Relation.Same }
+            let key = pair.Old!
+            where !change.Pairs.BrokenLookups.Exists(lookup => lookup.New.Target.Includes(key))
+            let readers = FindReaders(key, change)
+            where readers.Count > 0 || !IsRetired(key, change)
+            group (Key: key, Readers: readers) by Sentences.List(readers);
+        foreach (var keys in deleted)
+        {
+            var names = keys.Select(one => one.Key.Key).Distinct().ToList();
+            var (noun, pronoun) = names.Count > 1 ? ("keys", "them") : ("key", "it");
+            var readers = keys.Key == "" ? "A program" : keys.Key.Capitalize();
+            report(
+                Severity.Warning,
+                keys.First().Key.Span,
+                $"The {noun} {Sentences.List(names.Select(name => $"`{name.Truncate()}`"))} will be deleted. "
+                    + $"{readers} may still read {pronoun}.",
+                "Check that nothing reads it. To rename a key, keep both names until all its readers have moved.",
+                keys.Select(one => one.Key.Datacenter),
+                users: [.. names.Select(name => new ConsulUser(UserKind.Key, name)), .. keys.First().Readers]
+            );
+        }
+    }
+
+    private static List<ConsulUser> FindReaders(KvPair key, TopologyChange change)
+    {
+        var declared = KeyReaders.FindDeclared(change, key).Select(lookup => lookup.New.User);
+        return [.. declared.Union(KeyReaders.FindAllowedApps(change, key).Select(holder => holder.User))];
+    }
+
+    /// <summary>Whether the key had declared readers, and the change removes all of these apps.</summary>
+    private static bool IsRetired(KvPair key, TopologyChange change)
+    {
+        var lookups = change.OldOf(key.Datacenter).Effects.Lookups.Where(lookup => lookup.Target.Includes(key));
+        var readers = lookups.Select(lookup => lookup.User.Name).ToHashSet();
+        var keptApps = change.Pairs.Apps.Where(pair => pair.IsSuccession).Select(pair => pair.Old!.App.Name);
+        return readers.Count > 0 && !readers.Overlaps(keptApps);
+    }
+}

@@ -1,0 +1,125 @@
+namespace ConsulGen.Tests.Planning;
+
+/// <summary>
+/// Three laws of the verdict, over the cases of <c>plan</c>, the examples of all risks, and <c>verdicts.txt</c>. It
+/// tries every fifth change, and all of them with <c>CONSULGEN_ALL_LAWS=1</c>.
+/// </summary>
+/// <remarks><c>law-exceptions.txt</c> has each exception with its reason. One that isn't required fails too.</remarks>
+public sealed class LawTests
+{
+    private static readonly bool TriesAll = Environment.GetEnvironmentVariable("CONSULGEN_ALL_LAWS") == "1";
+
+    private static readonly HashSet<string> Exceptions =
+        [.. File.ReadLines(Repository.PathOf("tests/ConsulGen.IntegrationTests/Planning/law-exceptions.txt"))];
+
+    private static readonly Lazy<List<Example>> Examples = new(ReadExamples);
+
+    private readonly List<string> _problems = [];
+    private int _comparisons;
+
+    [ConditionalFact(Needs.Time)]
+    public void something_unrelated_in_both_inventories_does_not_weaken_the_verdict()
+    {
+        foreach (var example in Examples.Value.Where(example => example.Verdict > Verdict.Safe))
+            foreach (var edit in LawEdits.Unrelated)
+                Compare(example, edit, Apply(edit, example.Old), Apply(edit, example.New), IsAsStrict);
+        AssertNoProblem();
+    }
+
+    [ConditionalFact(Needs.Time)]
+    public void a_harmless_change_or_a_rename_does_not_weaken_the_verdict()
+    {
+        foreach (var example in Examples.Value.Where(example => example.Verdict > Verdict.Safe))
+            foreach (var edit in LawEdits.Harmless.Concat(LawEdits.Spellings))
+                Compare(example, edit, example.Old, Apply(edit, example.New), IsAsStrict, "beside");
+        AssertNoProblem();
+    }
+
+    [ConditionalFact(Needs.Time)]
+    public void another_spelling_has_the_same_verdict()
+    {
+        foreach (var example in Examples.Value)
+            foreach (var edit in LawEdits.Spellings)
+            {
+                Compare(example, edit, Apply(edit, example.Old), Apply(edit, example.New), IsSame);
+                var unchanged = example with { New = example.Old, Verdict = Verdict.Safe };
+                Compare(unchanged, edit, Apply(edit, example.Old), example.Old, IsSame, "only");
+            }
+
+        AssertNoProblem();
+    }
+
+    private static bool IsAsStrict(Verdict plain, Verdict edited) => edited >= plain;
+
+    private static bool IsSame(Verdict plain, Verdict edited) => edited == plain;
+
+    private void Compare(
+        Example example,
+        Action<JsonObject> edit,
+        string old,
+        string next,
+        Func<Verdict, Verdict, bool> obeys,
+        string relation = "with"
+    )
+    {
+        var isUnchanged = old == example.Old && next == example.New;
+        if (isUnchanged || Plan(old, next) is not { } plan)
+            return;
+        _comparisons++;
+        var name = $"{example.Name}, {relation} {edit.Method.Name}";
+        var isObeyed = obeys(example.Verdict, GetVerdict(plan));
+        if (isObeyed && Exceptions.Contains(name))
+            _problems.Add($"{name}: needs no exception");
+        if (!isObeyed && !Exceptions.Contains(name))
+            _problems.Add($"{name}: {example.Verdict} -> {plan.Decision.Heading}");
+    }
+
+    private void AssertNoProblem()
+    {
+        Assert.True(_problems.Count == 0, $"Of {_comparisons} comparisons:\n{string.Join('\n', _problems)}");
+        Assert.True(_comparisons > Examples.Value.Count, $"Only {_comparisons} edited inventories were valid.");
+    }
+
+    private static string Apply(Action<JsonObject> edit, string yaml)
+    {
+        var inventory = InventoryJson.Parse(yaml);
+        edit(inventory);
+        return inventory.ToYaml();
+    }
+
+    /// <summary>Null if one of the inventories has errors, which would block any change.</summary>
+    private static ChangePlan? Plan(string old, string next)
+    {
+        var before = RiskPage.Compile("old.yml", old);
+        var after = RiskPage.Compile("new.yml", next);
+        return before.HasErrors || after.HasErrors ? null : Planner.CreatePlan(before, after);
+    }
+
+    /// <summary>All green verdicts count as one.</summary>
+    private static Verdict GetVerdict(ChangePlan plan) => PlanText.IsRoutine(plan) ? Verdict.Safe : plan.Verdict;
+
+    private static List<Example> ReadExamples()
+    {
+        IEnumerable<Example> all =
+        [
+            .. from name in Cases.All("plan")
+            let change = Cases.Change("plan", name)
+            select new Example($"case {name}", change.Old, change.New),
+            .. from rule in RiskCatalog.All.Keys
+            let page = RiskPage.Of(rule)
+            select new Example($"page {rule}", page.Old, page.New),
+            .. VerdictCase.All.Values.Select(one => new Example(one.Name, one.Old, one.New)),
+        ];
+        return
+        [
+            .. from example in all.Where((_, index) => TriesAll || index % 5 == 0)
+            let old = InventoryJson.Parse(example.Old).ToYaml()
+            let next = InventoryJson.Parse(example.New).ToYaml()
+            let plan = Plan(old, next)
+            where plan is not null
+            select new Example(example.Name, old, next, GetVerdict(plan)),
+        ];
+    }
+
+    private sealed record Example(string Name, string Old, string New, Verdict Verdict = Verdict.Safe);
+}
