@@ -5,7 +5,18 @@ using ConsulGen.Core.Topologies;
 namespace ConsulGen.Plan;
 
 /// <summary>An app on one host.</summary>
-internal sealed record AppInstance(Agent Agent, App App);
+internal sealed record AppInstance(Agent Agent, App App)
+{
+    /// <summary>Whether both belong to one cluster of Vault or Patroni: they share their keys or a service.</summary>
+    public bool SharesStateWith(AppInstance other)
+    {
+        if (App.Preset != other.App.Preset || App.Preset.Owned.IsEmpty)
+            return false;
+        var prefix = App.FindStatePrefix(Agent);
+        var sharesKeys = !string.IsNullOrEmpty(prefix) && prefix == other.App.FindStatePrefix(other.Agent);
+        return sharesKeys || App.ServiceNames.Intersect(other.App.ServiceNames).Any();
+    }
+}
 
 /// <summary>
 /// Settles which thing of the new inventory follows which of the old one. Rules judge these pairs, and never search for
@@ -162,9 +173,9 @@ internal sealed class Pairs
         }
 
         matcher.Match(Relation.Replacement, one => one.App.Name, similarity: Compare);
-        MatchOnHosts(Relation.Addition, app => app.Name);
         // The members of one cluster of Vault or Patroni belong together in any group.
-        matcher.Match(Relation.Addition, one => one.App.Preset, similarity: CountSharedState);
+        matcher.Match(Relation.Addition, one => one.App.Preset, similarity: CompareMembers);
+        MatchOnHosts(Relation.Addition, app => app.Name);
         return matcher.ToPairs();
 
         void MatchOnHosts(Relation relation, Func<App, object> key) =>
@@ -177,8 +188,8 @@ internal sealed class Pairs
 
         static int Compare(AppInstance old, AppInstance next) => CountEqualFields(old.App.Settings, next.App.Settings);
 
-        static int CountSharedState(AppInstance old, AppInstance next) =>
-            old.App.Preset.Owned.Count(state => state.Locate(old.App) == state.Locate(next.App)) - 1;
+        static int CompareMembers(AppInstance old, AppInstance next) =>
+            old.SharesStateWith(next) ? Compare(old, next) : -1;
 
         static IEnumerable<AppInstance> ListApps(Datacenter? datacenter) =>
             from agent in datacenter?.Agents ?? []

@@ -25,7 +25,13 @@ internal static class LawEdits
 
     private static void AddNomad(JsonObject inventory) => AddClient(inventory).Child("apps", "nomad-client");
 
-    private static void MarkAsImported(JsonObject inventory) => inventory["imported"] = true;
+    private static void MarkAsImported(JsonObject inventory)
+    {
+        inventory["imported"] = true;
+        // In an imported inventory, objects alone don't turn on the preset.
+        if (inventory["acl"] is JsonObject acl)
+            acl["default_policy"] ??= "deny";
+    }
 
     private static void AddLaxHost(JsonObject inventory)
     {

@@ -24,7 +24,7 @@ public sealed class AffectedUserTests
     [InlineData("[1:2] => [1:1]", "`replica.pg.service.consul`")]
     [InlineData("scope: pg => scope: pg, register_service: false", "no service `pg`")]
     [InlineData("tags: [prod] => tags: [live]", "`prod.queue.service.consul`")]
-    [InlineData("pool: {}, traits: [cache] => pool: {}", "`memcached.service.consul` in west")]
+    [InlineData("pool: {}, traits: [cache] => pool: {}", "`memcached` has no instance in west")]
     [InlineData("cache: { service:", "no such prepared query")]
     [InlineData("store/limits:", "The app `store` on front[1:4] uses it.")]
     [InlineData("50 } => 50, }", "isn't valid JSON. The app `store` on front[1:4] uses it.")]
@@ -164,7 +164,8 @@ public sealed class AffectedUserTests
         var plan = Plan("[GET, POST] => [GET, PUT]", "50 } => 5 }");
         var comment = Comment(plan);
         Assert.Matches("^.* Warning: The service `front`.*\n\n..Who is affected..\n\n- The service `front`", comment);
-        Assert.Matches("(?s)\"PUT\".*\"POST\".*<details>.*3 servers.*Order.*To roll back.*</details>", comment);
+        Assert.Matches("(?s)- [^\n]*\"POST\".*[+] [^\n]*\"PUT\"", comment);
+        Assert.Matches("(?s)<details>.*3 servers.*Order.*To roll back.*</details>", comment);
         var user = Assert.Single(PlanJson.Create(plan)["affected"]!.AsArray())!;
         Assert.Equal("service front", $"{user["kind"]} {user["name"]}");
         Assert.Contains($"{user["message"]}", comment, StringComparison.Ordinal);

@@ -44,7 +44,7 @@ public sealed class JudgmentTests
     [InlineData("templates: { consul.service: consul.service.liquid }", "+ # our line")]
     [InlineData("templates: { bind-address.socket: bind-address.socket.liquid }", "+ # our line")]
     [InlineData("templates: { alerts.yml: alerts.yml.liquid }", "? templates.alerts.yml")]
-    [InlineData("prometheus: { global: { sample_limit: 1 } }", "? prometheus.global.sample_limit")]
+    [InlineData("prometheus: { global: { sample_limit: 5000 } }", "? prometheus.global.sample_limit")]
     [InlineData(
         "prometheus: { jobs: { a: { tag: a, relabel_configs: [{ action: drop }] } } }\nservices: { a: { tags: [a] } }",
         "a.relabel_configs"
@@ -52,7 +52,7 @@ public sealed class JudgmentTests
     [InlineData("consul: { binary: /opt/bin/consul }", "? consul.binary")]
     [InlineData("nginx: { deny: all }", "deny all;")]
     [InlineData("files: { x: { dest: /etc/cron.d/x, text: hello } }", ":/etc/cron.d/x\n  + hello")]
-    [InlineData("agent: { gossip_lan: { probe_timeout: 1ms } }", "? gossip_lan.probe_timeout")]
+    [InlineData("agent: { gossip_lan: { probe_timeout: 400ms } }", "? gossip_lan.probe_timeout")]
     [InlineData("clients: { hosts: { db1: { address: 10.0.2.1, systemd: { Service: { User: x } } } } }", "+ User=x")]
     [InlineData("clients: { services: { web: { address: 10.9.9.9 } } }", "? services.web.address")]
     [InlineData("acl: { api_tokens: { app: null } }", "? token app")]
@@ -62,8 +62,8 @@ public sealed class JudgmentTests
     public void what_no_rule_judges_is_not_checked(string edit, string shown)
     {
         var plan = Plan(edit);
-        // Some of these values also get a warning.
-        plan = plan with { Risks = [], NewWarnings = [] };
+        // A newer Consul also gets a warning.
+        plan = plan with { Risks = plan.Risks.RemoveAll(risk => risk.Rule == "upgrade-to-unknown-release") };
         Assert.StartsWith("Not checked: ", PlanText.Sentence(plan), StringComparison.Ordinal);
         Assert.Contains(shown, Print(plan), StringComparison.Ordinal);
         Assert.Equal("not-checked", $"{PlanJson.Create(plan)["verdict"]}");

@@ -37,6 +37,9 @@ public sealed record App(string Name, SourceSpan Span, AppPreset Preset, MapValu
     public IEnumerable<string> Groups =>
         Preset.GroupBy is { } key ? [$"app:{Name}", $"app:{Name}:{Settings.Text(key)}"] : [$"app:{Name}"];
 
+    /// <summary>The services that it registers itself.</summary>
+    public IEnumerable<string> ServiceNames => AppService.FromApp(this).Select(service => service.Name);
+
     /// <summary>The key prefix of its data. Null if its preset has none, and empty for another storage.</summary>
     public string? FindStatePrefix(Agent agent) =>
         Preset.StatePrefix?.Render(Variables(agent, false), Escapes.ForPath(".hcl"), null).Text;

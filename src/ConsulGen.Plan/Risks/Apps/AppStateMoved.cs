@@ -27,6 +27,5 @@ internal sealed class AppStateMoved : RiskRule
 
     /// <summary>An added app that shares neither keys nor a service with the running ones splits nothing.</summary>
     private static bool StartsOtherCluster(Pair<AppInstance> pair) =>
-        pair.Relation == Relation.Addition
-        && pair.New!.App.Preset.Owned.All(state => state.Locate(pair.Old!.App) != state.Locate(pair.New.App));
+        pair.Relation == Relation.Addition && !pair.New!.SharesStateWith(pair.Old!);
 }

@@ -60,15 +60,18 @@ internal sealed class MeshTrafficDenied : RiskRule
         var running = change.OldOf(datacenter.Name);
         var were = running.Effects.IntentionsIn(datacenter.Old!);
         var are = change.Result.Effects.IntentionsIn(datacenter.New!);
-        // Configuration entries are written after the agents have restarted.
+        // The deployment writes entries after the agents have restarted. The leader writes bootstrap entries earlier.
         var meanwhile = new Intentions(running, datacenter.New!);
+        var bootstrapped = change.Result.AllConfigEntries.Except(change.New.ConfigEntries)
+            .SelectMany(entry => new EntryFields(entry.Body).Items("sources"), (_, source) => source.Map);
         foreach (var call in ListCalls(datacenter, change, were.Pairs.Union(are.Pairs)))
         {
             var before = were.For(call.WasCaller, call.WasCalled);
             var after = are.For(call.Caller, call.Called);
             var allowed = SampleRequest.ListFor(before, after).FindAll(request => before.Decide(request) is true);
             var lost = allowed.FindAll(request => after.Decide(request) is false);
-            var isLate = after.Allows is true && meanwhile.For(call.WasCaller, call.WasCalled).Allows is false;
+            var isWritten = after.Allows is true && !bootstrapped.Contains(after.Source);
+            var isLate = isWritten && meanwhile.For(call.WasCaller, call.WasCalled).Allows is false;
             if (lost.Count == 0 && !(isLate && allowed.Count > 0))
                 continue;
 
