@@ -38,9 +38,16 @@ public sealed record Agent(string Name, string Datacenter, string Address, Sourc
     public ImmutableArray<Service> Services { get; init; } = [];
 
     /// <summary>Its <see cref="Services"/>, and those in <c>agent.service</c> and <c>agent.services</c>.</summary>
-    public IEnumerable<Service> AllServices =>
-        from definition in AgentDefinitions.FromAgent(this).Services
-        select new Service(DefinitionKeys.IdOf(definition)?.Text ?? "", definition);
+    public IEnumerable<Service> AllServices
+    {
+        get
+        {
+            if ((Config["service"] ?? Config["services"]) is null)
+                return Services;
+            var definitions = AgentDefinitions.FromAgent(this).Services;
+            return definitions.Select(one => new Service(DefinitionKeys.IdOf(one)?.Text ?? "", one));
+        }
+    }
 
     /// <summary>The services that the catalog shows without a namespace or partition in the request.</summary>
     internal IEnumerable<string> ListedServiceNames =>

@@ -61,10 +61,12 @@ internal sealed record LookupChange(Lookup? Old, Lookup New)
         }
     }
 
-    /// <summary>An entry of <c>uses</c> can make way for one about something that the inventory lacks.</summary>
+    /// <summary>An entry of <c>uses</c> only describes what a program does, and programs write keys too.</summary>
+    private bool MayBeOutsideInventory =>
+        New.Kind is LookupKind.Use or LookupKind.Preset || New.Target.Kind == TargetKind.Key;
+
     private bool UsesOtherName =>
-        New.Kind is LookupKind.Use or LookupKind.Preset
-        && !string.Equals(Old?.Target.Name, New.Target.Name, StringComparison.OrdinalIgnoreCase);
+        MayBeOutsideInventory && !string.Equals(Old?.Target.Name, New.Target.Name, StringComparison.OrdinalIgnoreCase);
 
     /// <summary>The part of the user's calls that each instance gets, from 0 to 1. It is 0 without instances.</summary>
     public static double ComputeLoad(Lookup lookup) =>
@@ -80,10 +82,8 @@ internal sealed record LookupChange(Lookup? Old, Lookup New)
 
     private LookupEffect DecideForNewLookup()
     {
-        // A new entry of `uses` only describes what a program does already.
-        var isDescription = New.Kind is LookupKind.Use or LookupKind.Preset || New.Target.Kind == TargetKind.Key;
         var isUnknown = New.Answer.Outcome is Outcome.Unknown or Outcome.OutsideInventory or Outcome.UndeclaredService;
-        if (isUnknown && !isDescription)
+        if (isUnknown && !MayBeOutsideInventory)
             return LookupEffect.Unknown;
         return New.Answer.IsEmpty ? LookupEffect.NewAndEmpty : LookupEffect.None;
     }

@@ -97,7 +97,7 @@ internal sealed partial class HostPairs
         MatchRemoved(NameKind, CompareSettings);
         MatchRemoved(NameGroup, CompareWork);
         MatchRemoved(JoinWork, CompareSettings);
-        MatchRemoved(host => host.Role, CountOwnWork);
+        MatchRemoved(host => host.Role, CountHints);
         matcher.Match(Relation.Addition, host => (NameNewGroup(host), JoinWork(host)), NameKind, CompareSettings);
         matcher.Match(Relation.Addition, NameNewGroup, NameGroup, CompareWork);
         return matcher.ToPairs();
@@ -105,7 +105,11 @@ internal sealed partial class HostPairs
         void MatchRemoved(Func<Host, object> key, Func<Host, Host, int> similarity) =>
             matcher.Match(Relation.Replacement, old => FindSuccessor(old) is null ? key(old) : null, key, similarity);
 
-        int CountOwnWork(Host old, Host next) => ListWork(old).Intersect(ListWork(next)).Except(common).Count() - 1;
+        int CountHints(Host old, Host next)
+        {
+            var sharedWork = ListWork(old).Intersect(ListWork(next)).Except(common).Count();
+            return sharedWork + Similarity.RequireAny(HasNameOf(old, next));
+        }
 
         object NameKind(Host host) => (NameGroup(host), JoinWork(host));
     }
@@ -131,9 +135,12 @@ internal sealed partial class HostPairs
 
     private int CompareWork(Host old, Host next) => ListWork(old).Count(ListWork(next).Contains);
 
+    /// <summary>Such as <c>fra-web1</c> after <c>web1</c>.</summary>
+    private static bool HasNameOf(Host old, Host next) => next.Name.Contains(old.Name, StringComparison.Ordinal);
+
     private static int CompareSettings(Host old, Host next) =>
         Similarity.Count(
-            next.Name.Contains(old.Name, StringComparison.Ordinal),
+            HasNameOf(old, next),
             ValueComparison.AreEqual(old.Settings, next.Settings),
             ValueComparison.AreEqual((old as Agent)?.DeclaredConfig, (next as Agent)?.DeclaredConfig),
             ValueComparison.AreEqual((old as Agent)?.DeclaredServices, (next as Agent)?.DeclaredServices)

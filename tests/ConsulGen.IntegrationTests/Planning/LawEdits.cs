@@ -17,7 +17,9 @@ internal static class LawEdits
 
     private static void AddAdminToken(JsonObject inventory)
     {
-        if (inventory["acl"]?.GetValueKind() is JsonValueKind.Object or JsonValueKind.True)
+        if (inventory["acl"]?.GetValueKind() == JsonValueKind.True)
+            inventory.Child("acl")["default_policy"] = "deny";
+        if (inventory["acl"] is JsonObject)
             inventory.Child("acl", "api_tokens", "zz-admin")["policies"] = new JsonArray("global-management");
     }
 
@@ -89,7 +91,7 @@ internal static class LawEdits
         RenameKeys(policies, name => "z" + name);
     }
 
-    /// <summary>Another log level, a new key, other names for all groups, and a new client.</summary>
+    /// <summary>Another log level, a new key, and a new client.</summary>
     private static void DoChores(JsonObject inventory)
     {
         inventory.Child("agent")["log_level"] = "WARN";
@@ -171,12 +173,16 @@ internal static class LawEdits
         return host;
     }
 
-    /// <summary>The other clients move into a group, so that the new one inherits nothing from them.</summary>
+    /// <summary>Settings of all clients move into a group with them, so that the new one inherits none.</summary>
     private static JsonObject AddGroup(JsonObject inventory)
     {
         var datacenter = inventory.ListChildren("datacenters")[0];
-        if (datacenter.Take("clients") is JsonObject former)
+        if (datacenter.Child("clients").Any(entry => entry.Key is not ("groups" or "hosts")))
+        {
+            var former = datacenter.Take("clients");
             datacenter.Child("clients", "groups")["clients"] = former;
+        }
+
         return datacenter.Child("clients", "groups", "zz");
     }
 

@@ -98,8 +98,10 @@ public sealed class EntryKeys
     {
         var naming = JsonNamingPolicy.SnakeCaseLower;
         var key = GetChildren(prefix).FirstOrDefault(known => IsSpelling(field.Key, naming.ConvertName(known.Name)));
+        if (field.Key is "Kind" or "Name" or "Namespace" or "Partition")
+            return field with { Key = naming.ConvertName(field.Key) };
         if (key is null)
-            return field.Key is "Kind" or "Name" ? field with { Key = naming.ConvertName(field.Key) } : field;
+            return field;
         var value = field.Value switch
         {
             MapValue map when key.Type == "map<string,object>" => map.Select(entry => NormalizeChild(entry.Value)),

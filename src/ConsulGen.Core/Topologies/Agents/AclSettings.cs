@@ -37,7 +37,7 @@ public readonly struct AclSettings(Agent agent)
     public IEnumerable<string> ServicesWithoutToken =>
         HasServiceToken
             ? []
-            : agent.Services.Where(s => !DefinitionKeys.IsSet(s.Definition, "token")).Select(s => s.Id);
+            : agent.AllServices.Where(s => !DefinitionKeys.IsSet(s.Definition, "token")).Select(s => s.Id);
 
     public bool HasDnsToken => HasDefaultToken || DnsTokenKey is not null && IsSet(_acl.At("tokens", "dns"));
 

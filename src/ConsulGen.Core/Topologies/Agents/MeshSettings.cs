@@ -36,7 +36,7 @@ public readonly struct MeshSettings(Agent agent)
         (_connect.Flag("enabled") ?? agent.Version.Has(Feature.ConnectByDefault)) || agent.Automatic.IssuesCertificates;
 
     /// <summary>Whether one of the agent's services uses the mesh.</summary>
-    public bool HasServices => agent.Services.Any(s => DefinitionKeys.IsInMesh(s.Definition));
+    public bool HasServices => agent.AllServices.Any(s => DefinitionKeys.IsInMesh(s.Definition));
 
     /// <summary>
     /// Whether the agent's proxies accept calls without an intention. Its own configuration decides, also on clients

@@ -69,7 +69,7 @@ internal sealed class CallersChangeAgent : RiskRule
         public bool EndsPinning => New.Backends.Length > 1 && !Change.Balancer.PinsCallers(New) && !HasOwnHash;
 
         public bool StopsClosingConnections =>
-            New.Backends.Length > 1 && Old.Backends.All(ClosesConnections) && !New.Backends.All(ClosesConnections);
+            New.Backends.Length > 1 && Old.Backends.Any(ClosesConnections) && CountKeeping(New) > CountKeeping(Old);
 
         /// <summary>nginx and HAProxy have different hash functions.</summary>
         public bool MovesCallers =>
@@ -83,6 +83,8 @@ internal sealed class CallersChangeAgent : RiskRule
 
         private static IEnumerable<string> ListEndpoints(Listener listener) =>
             listener.Backends.Select(agent => Listening.EndpointFromOutside(agent, listener.Name.Name));
+
+        private static int CountKeeping(Listener listener) => listener.Backends.Count(one => !ClosesConnections(one));
 
         private static bool ClosesConnections(Agent agent)
         {

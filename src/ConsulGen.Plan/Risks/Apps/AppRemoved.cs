@@ -64,10 +64,13 @@ internal sealed class AppRemoved : RiskRule
         }
     }
 
-    /// <summary>Whoever removes an app together with its policy means to.</summary>
-    private static bool IsRetired(App app, TopologyChange change) =>
-        app.Grant.Policies.Any(policy => Defines(change.Old, policy.Text) && !Defines(change.New, policy.Text));
-
-    private static bool Defines(Topology topology, string policy) =>
-        topology.AclDefinitions.Policies.Any(one => one.Name == policy);
+    /// <summary>Whoever removes an app together with the rules of its policy means to.</summary>
+    private static bool IsRetired(App app, TopologyChange change)
+    {
+        var names = app.Grant.Policies.Select(policy => policy.Text);
+        var remaining = change.New.AclDefinitions.Policies;
+        return change
+            .Old.AclDefinitions.Policies.Where(policy => names.Contains(policy.Name))
+            .Any(policy => !remaining.Any(other => other.Name == policy.Name || other.Rules == policy.Rules));
+    }
 }

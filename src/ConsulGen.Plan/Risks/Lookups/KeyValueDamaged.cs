@@ -45,9 +45,11 @@ internal sealed class KeyValueDamaged : RiskRule
 
         var before = DocumentSyntax.Classify(old.Value);
         var after = DocumentSyntax.Classify(next.Value);
+        // Readers that move to another key can also move to another format.
+        var meansJson = old.Key == next.Key || next.Value.TrimStart() is ['{' or '[', ..];
         return (before, after) switch
         {
-            (DocumentKind.Json, not DocumentKind.Json) => DescribeUnreadable("JSON"),
+            (DocumentKind.Json, not DocumentKind.Json) when meansJson => DescribeUnreadable("JSON"),
             (DocumentKind.Yaml, DocumentKind.Invalid) => DescribeUnreadable("YAML"),
             _ => null,
         };

@@ -18,11 +18,15 @@ internal sealed class SidecarPortsMove : RiskRule
         if (!change.Old.UsesMesh)
             return;
         CheckEnvoys(change, report);
+        CheckStoppedEnvoys(change, report);
         var moved =
-            from agent in change.Datacenters.SelectMany(d => d.Agents)
-            where agent is { Old.Services.Length: > 0, New.Services.Length: > 0 }
-            from service in FindMoved(WithAutomaticPort(agent.Old), WithAutomaticPort(agent.New)).Take(1)
-            group (agent.Name, service.Definition["connect"]!.Span) by service.Id;
+            from pair in ListKeptProxies(change)
+            let before = FindAutomaticPosition(pair.Old!)
+            let after = FindAutomaticPosition(pair.New!)
+            where before >= 0 && after >= 0 && before != after
+            group pair.New! by pair.New!.Agent.BundlePath into host
+            let first = host.First()
+            group (first.Agent.Name, first.Definition["connect"]!.Span) by first.Id;
         foreach (var service in moved)
             report(
                 Severity.Warning,
@@ -56,16 +60,41 @@ internal sealed class SidecarPortsMove : RiskRule
             );
     }
 
-    private static IEnumerable<Service> FindMoved(List<Service> old, List<Service> next)
+    /// <summary>The unit of an Envoy is named after the ID of its service in <c>services</c>.</summary>
+    private static void CheckStoppedEnvoys(TopologyChange change, Report report)
     {
-        var positions = old.Index().ToLookup(s => s.Item.Id, s => s.Index);
-        return next.Where((service, position) => positions[service.Id].Any(p => p != position));
+        var stopped =
+            from pair in ListKeptProxies(change)
+            where HasUnit(pair.Old!.Agent, pair.Old.Id) && pair.New!.Agent.HasEnvoy
+            where !HasUnit(pair.New!.Agent, pair.Old!.Id)
+            group pair.New! by pair.New!.Name;
+        foreach (var instances in stopped)
+            report(
+                Severity.Warning,
+                instances.First().Span,
+                $"The running Envoy of `{instances.Key.Truncate()}` stops, and drops its connections.",
+                "To avoid that, keep the service in `services`, with its ID.",
+                instances.Select(instance => instance.Agent.Name)
+            );
+
+        static bool HasUnit(Agent agent, string id) => agent.HasEnvoy && agent.Services.Any(one => one.Id == id);
     }
 
-    private static List<Service> WithAutomaticPort(Agent? agent) =>
-        [
-            .. (agent?.Services ?? [])
-                .Where(s => s.Definition.At("connect", "sidecar_service") is MapValue proxy && proxy["port"] is null)
-                .OrderBy(s => Slug.Create(s.Id) + ".", StringComparer.Ordinal),
-        ];
+    private static IEnumerable<Pair<ServiceInstance>> ListKeptProxies(TopologyChange change) =>
+        from pair in change.Pairs.Instances
+        where pair.Relation == Relation.Same
+        where DefinitionKeys.HasProxy(pair.Old!.Definition) && DefinitionKeys.HasProxy(pair.New!.Definition)
+        select pair;
+
+    /// <summary>Which of its agent's automatic ports a sidecar gets, from 0. It is -1 for a fixed port.</summary>
+    private static int FindAutomaticPosition(ServiceInstance instance)
+    {
+        var agent = instance.Agent;
+        var inMainFile = agent.AllServices.Skip(agent.Services.Length);
+        var inOwnFiles = agent.Services.OrderBy(service => Slug.Create(service.Id) + ".", StringComparer.Ordinal);
+        return inMainFile.Concat(inOwnFiles).Where(HasAutomaticPort).ToList().FindIndex(one => one.Id == instance.Id);
+
+        static bool HasAutomaticPort(Service service) =>
+            service.Definition.At("connect", "sidecar_service") is MapValue proxy && proxy["port"] is null;
+    }
 }

@@ -12,7 +12,7 @@ internal sealed class EnvoyTooOld : RiskRule
     public override void Check(TopologyChange change, Report report)
     {
         foreach (var datacenter in change.Datacenters)
-            foreach (var agents in datacenter.Agents.Where(HasProxies).GroupBy(a => (a.Old?.Version, a.New?.Version)))
+            foreach (var agents in ListWithProxies(datacenter, change).GroupBy(a => (a.Old?.Version, a.New?.Version)))
             {
                 if (
                     agents.Key is not ({ } old, { } next)
@@ -35,6 +35,6 @@ internal sealed class EnvoyTooOld : RiskRule
             }
     }
 
-    private static bool HasProxies(AgentChange change) =>
-        change is { Old: not null, New: { } agent } && agent.Mesh.HasServices;
+    private static IEnumerable<AgentChange> ListWithProxies(DatacenterChange datacenter, TopologyChange change) =>
+        change.Pairs.AgentsIn(datacenter).Where(agent => agent.Agent.Mesh.HasServices);
 }
