@@ -21,6 +21,8 @@ internal static class NewWarnings
         var reported = broken.Concat(blocked).ToHashSet();
         warnings.RemoveAll(warning => reported.Contains(warning.Span) && !IsKnownBug(warning));
         warnings.RemoveAll(warning => risks.Exists(risk => Repeats(warning, risk)));
+        // The plan lists these as not checked.
+        warnings.RemoveAll(warning => warning.Rule == NewerConsul.Rule);
         var unseen = Subtract(warnings, old, change).ToHashSet();
         var spread = ListSpreadLines(change);
         var added = ImmutableArray.CreateBuilder<Finding>();
