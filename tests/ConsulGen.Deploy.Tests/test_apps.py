@@ -110,7 +110,9 @@ class Apps(Case):
         found = ServiceDefinition(port=1, address="", tags=["primary"], checks={"own": "ttl", "ours": "tcp"})
         self.assertEqual(list_changed_fields(wanted, found, {"own": "ttl", "ours": "tcp"}), [])
         self.assertEqual(list_changed_fields(wanted, {**found, "checks": {}}, {}), ["check ours"])
-        with self.reporting("check", "registered_service web\nregistered_check ttl service:web"):
+        service = 'registration {"service_id": "web", "service": "web"}'
+        check = 'registration {"service_id": "web", "check_id": "service:web", "check_type": "ttl"}'
+        with self.reporting("check", f"{service}\n{check}"):
             self.assertIn("(check service:web). An application uses this ID", self.story.deploy(is_check=True).text)
 
     def test_an_app_that_keeps_its_old_permissions_needs_a_reload(self) -> None:

@@ -88,7 +88,8 @@ class Objects(Case):
     def test_a_token_stays_while_a_service_is_registered_with_it(self) -> None:
         old = next(token for token in self.store.tokens.values() if "web1.agent" in token["Description"])
         self.succeeds(self.story.deploy(generation=2))
-        with self.reporting("check", f"registered {derive_accessor(old['SecretID'])[:13]} job-1"):
+        job = {"service_id": "job-1", "service": "job", "token": derive_accessor(old["SecretID"])[:13]}
+        with self.reporting("check", f"registration {json.dumps(job)}"):
             self.fails(self.story.deploy(generation=3, changed=True), "job-1 on web1", "Nothing was changed")
         self.succeeds(self.story.deploy(generation=3), "deleted token")
 

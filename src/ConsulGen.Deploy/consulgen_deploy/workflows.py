@@ -49,6 +49,7 @@ from .phases.inspection.datacenters import observe_datacenters, report_weak_serv
 from .phases.inspection.host_reports import observe_hosts, skip_unchanged_hosts
 from .phases.inspection.reachability import observe_reachability
 from .phases.inspection.refusals import refuse_unsafe_deployment
+from .phases.inspection.registrations import observe_registrations
 from .phases.inspection.takeover import observe_imported_tokens, observe_protections
 from .phases.servers.elections import decide_primary_elections, decide_secondary_elections
 from .phases.servers.replicas import decide_final_replica_repairs, decide_replica_repairs, observe_replicas
@@ -97,6 +98,7 @@ DEPLOY = Workflow(
         record_returned_primaries,
         report_unrecorded_objects,
         observe_secondaries,
+        observe_registrations,
         refuse_unsafe_deployment,
         observe_reachability,
     ],
@@ -163,6 +165,7 @@ RESTORE = Workflow(
         record_returned_primaries,
         report_unrecorded_objects,
         observe_secondaries,
+        observe_registrations,
         refuse_unsafe_deployment,
         mark_old_servers_lost,
     ],

@@ -26,7 +26,10 @@ run_check() {
         manual_repairs=$(list_dns_failure)
     fi
     report_each broken "$manual_repairs"
-    if [[ ${option[porcelain]-} ]]; then report_registrations; fi
+    if [[ ${option[porcelain]-} ]]; then
+        report_registrations
+        report_default_tokens
+    fi
     report_blocked_gossip
     report_each fence "$(list_fenced_addresses)" 'fenced off from '
     if [[ $has_differences ]]; then

@@ -6,6 +6,10 @@
 run_remove() {
     use_installed_service_or_exit
     if [[ ${option[dry-run]-} ]]; then
+        if [[ ${option[porcelain]-} ]]; then
+            report_registrations
+            report_own_addresses
+        fi
         report_summary 'would be removed'
     else
         remove_host
@@ -38,7 +42,8 @@ remove_host() {
 }
 
 # Moves Consul's data to DATA_DIR.removed-XXXXXX, so that no agent starts with it, and deletes the agent's own secrets.
-# A server's Raft data stays, with the tokens and CA keys in it, because it can be the last copy.
+# A server's Raft data stays, with the tokens and CA keys in it, because it can be the last copy. So do the
+# definitions that applications have registered.
 move_data_aside() {
     local aside
     [[ $old_data_dir ]] || return 0
@@ -46,7 +51,8 @@ move_data_aside() {
     aside=$(mktemp -d "$root$old_data_dir.removed-XXXXXX")
     move_data "$old_data_dir" "${aside#"$root"}"
     # These files contain the gossip key and tokens.
-    rm -rf "$aside"/{serf/*.keyring,acl-tokens.json,auto-config.json,services,checks}
+    rm -rf "$aside"/{serf/*.keyring,acl-tokens.json,auto-config.json}
+    delete_registration_tokens "$aside"
     report data_moved "${aside#"$root"}" "$node: its data is in ${aside#"$root"}"
 }
 

@@ -118,7 +118,7 @@ class Runs:
         run.observe(
             replace(
                 run.observed,
-                reports={f"dc1/{NODE}": mock.Mock(registrations={})},
+                reports={f"dc1/{NODE}": mock.Mock(registrations=[])},
                 connected_datacenters=self.datacenters,
             )
         )

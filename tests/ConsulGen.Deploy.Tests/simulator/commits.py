@@ -147,7 +147,9 @@ FEDERATED = [
 ]
 SWITCHED = replace(THREE_DATACENTERS, primary="dc2")
 PROMOTED = replace(SWITCHED, left_out="dc1")
-ALL_VARIANTS = [*VARIANTS, *FEDERATED, SWITCHED, PROMOTED]
+RENAMED_CLIENT = replace(BASE, clients=("web1", "web2", "app3"))  # after ONE_MORE_CLIENT
+SECOND_SERVICE = replace(BASE, has_second_service=True)
+ALL_VARIANTS = [*VARIANTS, *FEDERATED, SWITCHED, PROMOTED, RENAMED_CLIENT, SECOND_SERVICE]
 
 
 def describe_hosts(names: tuple[str, ...], network: int) -> dict[str, Any]:

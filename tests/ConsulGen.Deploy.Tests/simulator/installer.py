@@ -2,9 +2,12 @@
 
 from __future__ import annotations
 
+import json
 from dataclasses import dataclass, field
 
 from consulgen_deploy.hosts.machines import CommandResult
+from consulgen_deploy.model.secrets import derive_accessor
+from consulgen_deploy.model.state import abbreviate_accessor
 
 from .machine import Firewall, Machine, Unit
 from .model import BrokenPromise, Installation
@@ -148,7 +151,16 @@ class SimulatedMachine(Machine):
             self.unmounted.clear()
             if not self.units and not conf.get("is_reused", [""])[0]:
                 self.state, self.lock = {}, {}
-        return ["installed yes", "summary done"]
+        return ["installed yes", "summary done", *self._list_registrations(unit)]
+
+    def _list_registrations(self, unit: Unit) -> list[str]:
+        data = self.data.get(unit.installed.get("data_dir"))
+        lines = []
+        for service_id, service in data.external_services.items() if data else []:
+            fields = {"service_id": service_id, "service": service["Service"], "address": service.get("Address") or ""}
+            token = abbreviate_accessor(derive_accessor(service["Token"])) if service.get("Token") else ""
+            lines.append(f"registration {json.dumps({**fields, 'token': token})}")
+        return lines
 
     def _run_firewall(self, request: Request, unit: Unit | None) -> None:
         assert unit
@@ -200,14 +212,13 @@ class SimulatedMachine(Machine):
 
     def _describe_unit(self, request: Request, unit: Unit, changed: list[str], is_alone: bool) -> None:
         installed, wanted, lines = unit.installed, request.wanted, request.lines
-        lines.append("installed yes")
+        lines += ["installed yes", *self._list_registrations(unit)]
         if installed.get("data_dir") in self.data:
             lines.append("has_data yes")
         elif unit.had_data:
             lines.append("had_data yes")
         if unit.agent:
             lines.append(f"running {unit.agent.host.version}")
-            lines += [f"registered_service {one['Service']}" for one in unit.agent.data.external_services.values()]
         elif wanted.host.is_agent:
             lines += [f"{key} {wanted.get('unit')} is stopped" for key in ("problem", "drift")]
         if installed.initial_token:

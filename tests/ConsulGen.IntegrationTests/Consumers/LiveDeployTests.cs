@@ -68,6 +68,19 @@ public sealed class LiveDeployTests(ITestOutputHelper log)
     public void peerings_are_established_and_repaired(string version) =>
         Run("peering", version, inventoryName: "peering");
 
+    [ConditionalTheory(Needs.Lab, "jq")]
+    [ConsulSince("1.21.4")]
+    public void services_that_register_themselves_survive(string version) =>
+        Run("registrations", version, inventoryName: "registrations");
+
+    [ConditionalTheory(Needs.Lab, "jq", "haproxy")]
+    [ConsulSince("1.21.4")]
+    public void a_caller_registers_and_deregisters_through_a_load_balancer(string version)
+    {
+        var scenario = Repository.PathOf("tests/lab/scenarios/balanced-registrations.sh");
+        log.WriteLine(Lab.Run("ha-lb", Lab.Example("ha-lb", version), $"bash {Shell.Word(scenario)}"));
+    }
+
     [ConditionalTheory(Needs.Lab, "chromium", "node", "certutil")]
     [ConsulSince("1.21.4")]
     public void the_web_ui_opens_after_a_login(string version) => Run("ui", version, inventoryName: "ui");

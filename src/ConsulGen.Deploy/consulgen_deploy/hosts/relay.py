@@ -325,8 +325,17 @@ def send(connection: http.client.HTTPConnection, request: Json, headers: Dict[st
     except ValueError:
         return [response.status, text]
     if request["fields"] and isinstance(value, list):
-        value = [{name: item.get(name) for name in request["fields"]} for item in value]
+        value = [select_fields(item, request["fields"]) for item in value]
     return [response.status, value, response.getheader("X-Consul-Results-Filtered-By-ACLs") == "true"]
+
+
+def select_fields(item: Dict[str, Any], names: List[str]) -> Dict[str, Any]:
+    """Returns these fields of an item. "SecretHash" identifies a token's secret, as hash_token of install.sh does."""
+    selected = {name: item.get(name) for name in names}
+    if "SecretHash" in names and item.get("SecretID") not in (None, "", "<hidden>"):
+        digits = hashlib.sha256(f"accessor of {item['SecretID']}".encode()).hexdigest()
+        selected["SecretHash"] = f"{digits[:8]}-{digits[8:12]}"
+    return selected
 
 
 # --- Snapshots and copies of data ---

@@ -3,12 +3,14 @@
 from __future__ import annotations
 
 import enum
+import json
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, replace
 from typing import NamedTuple
 
 from ..model.answer import Answer
 from .proxy_status import ProxyStatus, parse_proxies
+from .registrations import Registration
 
 
 class Action(enum.Enum):
@@ -59,9 +61,10 @@ class Report:
     members_without_udp: Sequence[str]  # from `log`: the members that have answered a probe only over TCP
 
     # What applications have registered through the agent's API:
-    registrations: Mapping[str, Sequence[str]]  # the IDs of services and checks, by the accessor ID of their token
-    registered_services: Sequence[str]  # their names
-    registered_checks: Mapping[str, str]  # the type of each check, by its ID
+    registrations: Sequence[Registration]
+    default_token: str  # The agent uses it for those without a token. It is hashed like theirs, and empty for none.
+    new_default_token: str  # the same, once the agent has the bundle's files
+    own_addresses: Sequence[str]  # from `remove --dry-run`: the machine's name, IP addresses and container networks
 
     # What differs from the bundle:
     changed_files: Sequence[str]
@@ -88,6 +91,16 @@ class Report:
     old_files_archive: str  # where a takeover has archived the original files
     moved_data: str  # where install.sh has moved the agent's data
 
+    @property
+    def registered_services(self) -> set[str]:
+        """The names of the services in `registrations`."""
+        return {one.service for one in self.registrations if not one.check_id}
+
+    @property
+    def registered_checks(self) -> dict[str, str]:
+        """The type of each check in `registrations` that has one, by its ID."""
+        return {one.check_id: one.check_type for one in self.registrations if one.check_type}
+
     def after_reset(self) -> Report:
         """Returns what a lost server will report once `install.sh reset` has moved its data aside."""
         problems = ["it was lost, and starts without its old data"]
@@ -110,11 +123,6 @@ def parse_report(output: str) -> Report:
 
     def get_last(key: str) -> str:
         return values.get(key, [""])[-1]
-
-    registered_checks = {}
-    for line in values.get("registered_check", []):
-        check_type, _, check_id = line.partition(" ")
-        registered_checks[check_id] = check_type
 
     blocked_gossip = None
     if "blocked_gossip" in values:
@@ -142,9 +150,10 @@ def parse_report(output: str) -> Report:
         proxies=parse_proxies(values),
         blocked_gossip=blocked_gossip,
         members_without_udp=values.get("without_udp", []),
-        registrations=group_by_first_word(values.get("registered", [])),
-        registered_services=values.get("registered_service", []),
-        registered_checks=registered_checks,
+        registrations=[Registration(**json.loads(line)) for line in values.get("registration", [])],
+        default_token=get_last("default_token"),
+        new_default_token=get_last("new_default_token"),
+        own_addresses=values.get("own_address", []),
         changed_files=values.get("change", []),
         removed_files=values.get("remove", []),
         diff=values.get("diff", []),

@@ -17,6 +17,10 @@ LOAD_BALANCER = "load_balancer"
 # Two values of Host.security["tls"]:
 CERTIFICATES_PHASE = 1  # The agent has certificates, but doesn't use them for outgoing connections yet.
 OUTGOING_TLS_PHASE = 2
+# The values of Host.security["acl"]:
+ACLS_OFF = 0
+ACLS_ALLOW = 1  # `default_policy: allow`
+ACLS_DENY = 2
 
 # The keys in `node_meta` with which a pool's machine tells the hash of its files, that of its secrets, and its pool:
 FILES_KEY = "consulgen-files"

@@ -13,6 +13,7 @@ from ..hosts.report import Action
 from ..model.contract import Host
 from ..model.errors import DeployError, count
 from ..model.options import DATA_LOST
+from ..phases.health.instances import read_single_instance_warnings
 from ..phases.inspection.apps import read_app_leaders
 from ..phases.inspection.datacenters import observe_datacenter
 from ..phases.inspection.sessions import read_session_warnings
@@ -30,6 +31,7 @@ from ..policy.leftovers import list_leftovers
 from ..policy.lost import list_hosts_with_wrong_fences
 from ..policy.observations import Observations
 from ..policy.ownership import list_adoptions, list_all_losses
+from ..policy.registrations import describe_frozen_registrations, list_registration_warnings
 from ..policy.secondaries import describe_losses
 from ..run.connections import Connections
 from ..run.run import Run
@@ -38,6 +40,7 @@ from ..run.run import Run
 def confirm_deployment(run: Run, phases: Sequence[Phase]) -> bool:
     """Returns whether the run may go on. Raises DeployError if the cluster changes while the operator decides."""
     if not run.options.is_check and not run.options.launcher:
+        run.result.notes += list_registration_warnings(run.facts)  # The playbook shows no preview.
         return True
     preview = create_preview(run.connections, phases)
     if run.options.is_check:
@@ -133,6 +136,8 @@ def create_preview(connections: Connections, phases: Sequence[Phase]) -> dict[st
             *list_side_effects(facts.observed),
             *describe_handovers(facts.options, read_app_leaders(connections, restarting)),
             *read_session_warnings(connections, restarting),
+            *read_single_instance_warnings(connections, restarting),
+            *(f"Warning: {text}" for text in list_registration_warnings(facts)),
         ],
         "takeovers": [name for name in facts.selection.datacenters if is_takeover(facts, name)],
         "new_datacenters": [name for name in facts.selection.datacenters if is_new_datacenter(facts, name)],
@@ -188,6 +193,7 @@ def list_all_differences(facts: Facts) -> list[Difference]:
         if facts.observed.reports[host.key].action is Action.NONE:
             faults = (proxy.describe_fault() for proxy in facts.observed.reports[host.key].proxies.values())
             texts += [f"{host.name}: {fault}" for fault in faults if fault]
+        texts += describe_frozen_registrations(facts, host)
         if is_unproven(facts, host):
             texts.append(f"{host.name} hasn't passed its health checks since its last change")
         if host in facts.observed.blocked_gossip:

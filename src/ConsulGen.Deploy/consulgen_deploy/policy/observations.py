@@ -22,6 +22,7 @@ from ..model.apps import App
 from ..model.contract import Host
 from ..model.state import HostRecord
 from ..objects.changes import Change
+from ..objects.permissions import Permissions
 
 
 class TokenStatus(enum.Enum):
@@ -125,6 +126,22 @@ class Snapshot:
         return self.path if self.is_local else f"{self.server.name}:{self.path}"
 
 
+@dataclass(frozen=True)
+class OldAgent:
+    """An agent that the bundle no longer has, as the run has found it on its machine."""
+
+    report: Report  # the answer of `install.sh remove --dry-run`
+    machine_stays: bool  # A host of the bundle has this machine, so its applications keep running.
+
+
+@dataclass(frozen=True)
+class AccessStatus:
+    """What a datacenter has allowed before the run."""
+
+    phase: int  # that of its most permissive server, such as ACLS_ALLOW
+    permissions: Permissions  # It has no tokens if they couldn't be read.
+
+
 def api_agent_key(datacenter: str) -> str:
     """Returns the key in `Observations.agents` for the agent behind `deploy.api`, which has no host name."""
     return f"{datacenter}/"
@@ -155,6 +172,11 @@ class Observations:
     copied_states: Set[str] = frozenset()  # These primaries have their state on disks, and a copy in the KV store.
     # The names of the keys and other objects that a server lacks, although another server has them.
     missing_data: Mapping[Host, Sequence[str]] = field(default_factory=dict)
+
+    # For the services that applications have registered: see registrations.py.
+    old_agents: Mapping[str, OldAgent] = field(default_factory=dict)  # the reachable ones, by their record's ID
+    unselected_reports: Mapping[Host, Report] = field(default_factory=dict)  # only if a token there can lose a right
+    access: Mapping[str, AccessStatus] = field(default_factory=dict)  # by each datacenter that has registrations
 
     # Only for a cluster that ran before ConsulGen:
     protections: Mapping[Host, Set[str]] = field(default_factory=dict)  # the security settings of each running agent

@@ -2,15 +2,15 @@
 
 from collections.abc import Iterator, Sequence
 
-from ..consul.members import ALIVE
 from ..model.errors import list_names
-from ..model.options import IN_USE, UNKNOWN_USE, Options
+from ..model.options import UNKNOWN_USE, Options
 from ..model.state import abbreviate_accessor
-from ..objects.changes import Change, Item, Loss, Verb
-from ..objects.services import KIND as SERVICE
+from ..objects.changes import Change, Loss, Verb
+from ..objects.permissions import may_take_write_right
 from .facts import Facts
 from .leftovers import find_owner, select_changes
 from .observations import Observations
+from .registrations import list_registration_losses, list_unchecked_members
 
 # ConsulGen creates these tokens for its own purposes, and nobody registers services with them.
 SHARED_TOKENS = ("management", "prometheus", "snapshots")
@@ -25,53 +25,30 @@ def list_losses(facts: Facts, changes: Sequence[Change]) -> list[Loss]:
     """Returns what others would lose through the changes that the run would make."""
     selected = select_changes(facts, changes, deletes=True)
     losses = [loss for change in selected if change.verb is not Verb.RELEASE for loss in change.item.losses]
-    return losses + [loss for change in selected if change.accessor for loss in find_registrations(facts, change)]
+    return losses + [loss for change in selected if change.accessor for loss in find_unknown_use(facts, change)]
 
 
 def list_all_losses(facts: Facts) -> list[Loss]:
     statuses = [status for name, status in facts.observed.datacenters.items() if not facts.is_restoring(name)]
-    return list(dict.fromkeys(loss for status in statuses for loss in list_losses(facts, status.changes)))
+    of_objects = dict.fromkeys(loss for status in statuses for loss in list_losses(facts, status.changes))
+    return [*of_objects, *list_registration_losses(facts)]
 
 
-def find_registrations(facts: Facts, token: Change) -> Iterator[Loss]:
-    """Yields a loss if applications may have registered services with a token that the run deletes.
-
-    An agent keeps the token with which a service was registered through its API. If that is deleted, the catalog keeps
-    the service's last health for good. Consul's API doesn't show these tokens, but the agent's disk does.
-    """
-    users = []
-    for host in facts.compared_hosts:
-        for name in facts.observed.reports[host.key].registrations.get(abbreviate_accessor(token.accessor), []):
-            # The run itself registers the inventory's external services again, with the new token.
-            if Item(SERVICE, name, host.name).key not in facts.state[host.datacenter].objects:
-                users.append(f"{name} on {host.name}")
-    if users:
-        advice = "Register them again with another token"
-        yield Loss(IN_USE, f"The old token {token.name} was used to register {list_names(users)}. {advice}")
-        return
-
-    # The tokens of hosts and pools have a dot in their name, and only that host or pool uses them.
-    if "." in token.name or token.name in SHARED_TOKENS or find_owner(facts.state, token):
-        return
-    unchecked = list_unchecked_members(facts)
-    if unchecked or not facts.compared_hosts:
-        where = list_names(unchecked) or "any agent"
-        yield Loss(UNKNOWN_USE, f"Consul can't tell whether the old token {token.name} is in use on {where}")
-
-
-def list_unchecked_members(facts: Facts) -> list[str]:
-    """Returns the live members whose disks the run hasn't seen.
+def find_unknown_use(facts: Facts, token: Change) -> Iterator[Loss]:
+    """Yields a loss if a token that the run deletes can have registered services on agents that the run can't read.
 
     An omitted datacenter doesn't count, because it must not keep the operator from revoking a token.
     """
-    checked = {(host.datacenter, host.node.lower()) for host in facts.compared_hosts}
-    checked |= {(record.datacenter, record.node.lower()) for record in facts.old_hosts}
-    return [
-        member.name
-        for datacenter, status in facts.observed.datacenters.items()
-        for name, member in status.members.items()
-        if member.status == ALIVE and (datacenter, name) not in checked
-    ]
+    # The tokens of hosts and pools have a dot in their name, and only that host or pool uses them.
+    if "." in token.name or token.name in SHARED_TOKENS or find_owner(facts.state, token):
+        return
+    used = {one.token for report in facts.observed.reports.values() for one in report.registrations}
+    if abbreviate_accessor(token.accessor) in used:  # It is certainly in use, which registrations.py reports.
+        return
+    unchecked = list_unchecked_members(facts, facts.observed.datacenters)
+    if unchecked or not facts.compared_hosts:
+        where = list_names(unchecked) or "any agent"
+        yield Loss(UNKNOWN_USE, f"Consul can't tell whether the old token {token.name} is in use on {where}")
 
 
 def describe_locks(facts: Facts, changes: Sequence[Change]) -> Iterator[str]:
@@ -111,7 +88,13 @@ def describe_unconfirmed(facts: Facts, datacenter: str, changes: Sequence[Change
         option = options.format_option("adopt", names) if len(names) <= 20 else options.format_option("adopt_all")
         advice = [*advise_rotations(facts.options, foreign), f"To let ConsulGen manage these objects, add {option}"]
         yield "\n".join(advice if options.is_check else lines + advice)
-    for loss in list_losses(facts, changes):
+    yield from describe_unaccepted(facts, list_losses(facts, changes))
+
+
+def describe_unaccepted(facts: Facts, losses: Sequence[Loss]) -> Iterator[str]:
+    """Yields a refusal for each of the losses that neither an option nor the preview has confirmed."""
+    options = facts.options
+    for loss in losses:
         if loss.risk not in options.accept and loss not in facts.confirmed.losses:
             yield f"{loss.text}. To go on anyway, add {options.format_accept(loss.risk)}."
 
@@ -120,3 +103,6 @@ def describe_conflicts(facts: Facts, datacenter: str, changes: Sequence[Change])
     """Yields the refusals for locked keys, and for unconfirmed adoptions and losses."""
     yield from describe_locks(facts, changes)
     yield from describe_unconfirmed(facts, datacenter, changes)
+    # If the run has only now got a leader, it hasn't seen these changes before.
+    if any(change.accessor or may_take_write_right(change) for change in changes):
+        yield from describe_unaccepted(facts, list_registration_losses(facts))

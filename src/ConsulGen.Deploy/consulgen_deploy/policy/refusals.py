@@ -20,9 +20,10 @@ from .leftovers import describe_leftovers, list_leftovers, list_unknown_names
 from .lost import find_unfenced_servers
 from .observations import TokenStatus, api_agent_key
 from .old_hosts import list_replaced_hosts
-from .ownership import describe_unconfirmed
+from .ownership import describe_unaccepted, describe_unconfirmed
 from .pool_refusals import find_missing_pool_confirmation, find_pool_refusals
 from .promotion import find_promotion_refusals
+from .registrations import list_registration_losses
 from .risks import find_risks
 from .secrets import FETCH_SECRETS, describe_other_cluster, find_outdated_secrets, is_other_cluster
 from .takeover import find_tokens_without_rights
@@ -58,6 +59,7 @@ def find_missing_confirmations(facts: Facts) -> Iterator[str]:
     """Yields the reasons that stop a real run, but are only notes in a run with --check."""
     for datacenter, status in facts.observed.datacenters.items():
         yield from describe_unconfirmed(facts, datacenter, status.changes)
+    yield from describe_unaccepted(facts, list_registration_losses(facts))
     for datacenter in facts.selection.datacenters:
         yield from find_unconfirmed_empty_start(facts, datacenter)
         yield from find_long_outage(facts, datacenter)

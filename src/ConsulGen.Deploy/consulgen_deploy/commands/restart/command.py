@@ -108,7 +108,7 @@ def confirm_restart(run: Run, phases: Sequence[Phase]) -> bool:
         *(f"  {number}. {title}" for number, title in enumerate(titles, start=1)),
         *describe_handovers(run.options, run.observed.app_leaders),
         *read_session_warnings(run.connections, run.facts.compared_hosts),
-        *read_single_instance_warnings(run.connections),
+        *read_single_instance_warnings(run.connections, run.facts.compared_hosts),
     ]
     run.result.pending += describe_skipped_pools(run.contract, run.selection)
     return not titles or ask_operator(run, {"text": "\n".join(lines), "is_check": run.options.is_check})

@@ -33,10 +33,11 @@ def read_instances(api: Api, services: Sequence[str]) -> dict[str, list[str]]:
     }
 
 
-def read_single_instance_warnings(connections: Connections) -> Iterator[str]:
-    """Yields a warning for each selected host that has all healthy instances of a service. Raises TimedOut."""
+def read_single_instance_warnings(connections: Connections, restarting: Sequence[Host]) -> Iterator[str]:
+    """Yields a warning for each of these hosts that has all healthy instances of a service. Raises TimedOut."""
     facts = connections.facts
-    for datacenter, hosts in group_by_datacenter(host for host in facts.compared_hosts if host.is_agent).items():
+    agents = [host for host in restarting if host.is_agent and facts.observed.is_available(host.datacenter)]
+    for datacenter, hosts in group_by_datacenter(agents).items():
         names = {
             name for host in hosts for name in [*host.services, *facts.observed.reports[host.key].registered_services]
         }

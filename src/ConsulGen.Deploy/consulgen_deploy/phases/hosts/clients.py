@@ -4,7 +4,8 @@ The hosts of a batch change at the same time, and must pass their health gate be
 batches have single hosts, the canaries, so that a bad change breaks as little as possible.
 """
 
-from collections.abc import Iterator, Sequence
+from collections import Counter
+from collections.abc import Iterator, Mapping, Sequence
 from functools import partial
 
 from ...hosts.report import Action
@@ -13,7 +14,6 @@ from ...policy.facts import Facts
 from ...policy.host_actions import find_action, is_new, list_changed_checks, needs_change, needs_own_step, stays_up
 from ...policy.install_options import create_apply_options
 from ...policy.old_hosts import list_replaced_hosts
-from ...policy.selection import Selection
 from ...run.connections import Connections
 from ...run.run import Run
 from ..health.checks import list_tested_checks, read_attempts
@@ -22,6 +22,8 @@ from ..step import Step
 from .host_changes import change_hosts
 from .removal import decide_removal
 from .stale_nodes import decide_node_repairs
+
+RESTART_PERCENT = 20  # This share of a service's hosts may restart at once, as in RestartBatches.cs.
 
 
 def decide_primary_gateways(facts: Facts) -> Iterator[Step]:
@@ -81,12 +83,12 @@ def order_batches(facts: Facts, hosts: Sequence[Host]) -> list[list[Host]]:
 
     # Replacing an old agent interrupts its services, like a restart. All other agents can start at once.
     replacing = [host for host in starting if list_replaced_hosts(facts, host)]
-    batches += group_by_batch(facts.selection, replacing)
+    batches += group_by_batch(facts, replacing)
     batches.append([host for host in starting if host not in replacing])
 
     # The restart of a proxy interrupts a service just as the restart of its agent does.
     batches += [[host] for host in restarting_proxy if host.is_server]
-    batches += group_by_batch(facts.selection, restarting + [host for host in restarting_proxy if not host.is_server])
+    batches += group_by_batch(facts, restarting + [host for host in restarting_proxy if not host.is_server])
 
     balancers = [host for host in hosts if not host.is_agent]
     batches += [[host] for host in balancers if find_action(facts, host) is not Action.START]
@@ -120,12 +122,47 @@ def split_off_canaries(facts: Facts, hosts: Sequence[Host]) -> list[list[Host]]:
     return [*([host] for host in first_of_role.values()), canaries, others]
 
 
-def group_by_batch(selection: Selection, hosts: Sequence[Host]) -> list[list[Host]]:
-    """Groups the hosts by `Host.batch`. The generator has chosen these batches so that each service stays up."""
+def group_by_batch(facts: Facts, hosts: Sequence[Host]) -> list[list[Host]]:
+    """Groups the hosts by `Host.batch`. The generator has chosen these batches so that each service stays up.
+
+    It doesn't know the services that applications register, so these can split a batch.
+    """
     batches: dict[tuple[int, int], list[Host]] = {}
     for host in hosts:
-        batches.setdefault((selection.datacenters.index(host.datacenter), host.batch), []).append(host)
-    return [batches[position] for position in sorted(batches)]
+        batches.setdefault((facts.selection.datacenters.index(host.datacenter), host.batch), []).append(host)
+    limits = {name: find_restart_limits(facts, name) for name in {host.datacenter for host in hosts}}
+    ordered = [batches[position] for position in sorted(batches)]
+    return [part for batch in ordered for part in split_batch(facts, batch, limits[batch[0].datacenter])]
+
+
+def list_services(facts: Facts, host: Host) -> set[str]:
+    """Returns the names of the services in the host's files, and of those that applications have registered there."""
+    return {*host.services, *facts.observed.reports[host.key].registered_services}
+
+
+def find_restart_limits(facts: Facts, datacenter: str) -> dict[str, int]:
+    """Returns how many hosts may restart at once, for each service that an application has registered."""
+    hosts = [host for host in facts.compared_hosts if host.datacenter == datacenter]
+    host_counts = Counter(name for host in hosts for name in list_services(facts, host))
+    registered = {name for host in hosts for name in facts.observed.reports[host.key].registered_services}
+    return {name: max(1, host_counts[name] * RESTART_PERCENT // 100) for name in registered}
+
+
+def split_batch(facts: Facts, batch: Sequence[Host], limits: Mapping[str, int]) -> Iterator[list[Host]]:
+    """Yields parts of the batch, in which no service has more hosts than its limit."""
+    waiting = list(batch)
+    while waiting:
+        part, later = [], []
+        restarting: Counter[str] = Counter()
+        for host in waiting:
+            services = list_services(facts, host) & limits.keys()
+            if all(restarting[name] < limits[name] for name in services):
+                part.append(host)
+                restarting.update(services)
+            else:
+                later.append(host)
+        yield part
+        waiting = later
 
 
 def find_verb(facts: Facts, batch: Sequence[Host]) -> str:
