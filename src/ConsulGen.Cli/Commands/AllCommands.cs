@@ -13,6 +13,7 @@ internal static class AllCommands
         Command<AuditOptions>(AuditCommand.Run),
         Command<InitOptions>(InitCommand.Run),
         Command<ImportOptions>(ImportCommand.Run),
+        Command<CheckOptions>(CheckCommand.Run),
         Command<LintOptions>(LintCommand.Run),
         Command<PlanOptions>(PlanCommand.Run),
         Command<SecretsOptions>(SecretsCommand.Run),

@@ -1,6 +1,5 @@
 using CommandLine;
 using ConsulGen.Core.Bundles;
-using ConsulGen.Core.Formats;
 using ConsulGen.Core.Text;
 
 namespace ConsulGen.Cli.Commands;
@@ -37,34 +36,13 @@ internal static class BuildCommand
     {
         context.Progress.Begin("Checking the inventory");
         _ = Task.Run(BundleBuilder.LoadTemplates);
+        var paths = options.Inventories.DefaultIfEmpty(DiskSpelling.Correct(CommandOptions.DefaultInventory));
+        var inventories = new InventoryLoader(paths, options.Profile, context).LoadAll();
+        InventoryLoader.RequireDistinctNames(inventories);
         var exitCode = ExitCode.Ok;
-        foreach (var (path, compilation) in CompileAll(options, context))
+        foreach (var (path, compilation) in inventories)
             exitCode = Math.Max(exitCode, Build(path, compilation, options, context));
         return exitCode;
-    }
-
-    /// <summary>Compiles each inventory once. An incomplete base is replaced by those that extend it.</summary>
-    /// <exception cref="InputException">One can't be read, or two would overwrite each other's bundle.</exception>
-    private static List<(string Path, Compilation Inventory)> CompileAll(BuildOptions options, CliContext context)
-    {
-        var found = new List<(string Path, Compilation Inventory)>();
-        foreach (var path in options.Inventories.DefaultIfEmpty(DiskSpelling.Correct(CommandOptions.DefaultInventory)))
-        {
-            var input = InventoryInput.Read(path, context);
-            var compilation = InventoryCompiler.Compile(input, new CompileOptions { Profile = options.Profile });
-            found.AddRange(BaseInventory.Expand(path, compilation, options.Inventories, context));
-        }
-
-        var distinct = found.DistinctBy(one => LinkPolicy.NameOf(one.Path)).ToList();
-        foreach (var paths in distinct.GroupBy(one => one.Inventory.Topology?.Name, one => one.Path))
-        {
-            if (paths.Key is not null && paths.Count() > 1)
-                throw new InputException(
-                    $"{string.Join(" and ", paths)} would write the same bundle, {paths.Key}. Give each its own `name`."
-                );
-        }
-
-        return distinct;
     }
 
     private static int Build(string path, Compilation compilation, BuildOptions options, CliContext context)
@@ -83,65 +61,34 @@ internal static class BuildCommand
         if (options.Output.Length == 0)
             throw new InputException("--output is empty. To write to this directory, use --output .");
 
-        LinkPolicy.Check(options.Output);
-        context.Progress.Begin(options.Check ? "Comparing file" : "Building file");
-        var writer = new BundleWriter(options.Output, context.Progress.Count);
-        if (!options.Check)
-            return Write(writer, bundle, options, context);
-
-        var secrets = new SecretsArguments(compilation.Topology!, path);
-        SecretsInGit.NoteOtherDirectory(secrets, context);
-        var checkingSecrets = Task.Run(() =>
-            SecretsInGit.IsCommitted(secrets.Directory, path)
-                ? SecretsChecker.CheckAgainstInventory(secrets.Topology, new LocalDirectory(secrets.Directory))
-                : []
-        );
-        var changes = writer.Compare(bundle);
-        // An equal manifest has this version, and parsing a large one takes time.
-        if (!changes.IsUpToDate)
-            VersionPin.Check(Target(options, bundle), options.AllowDowngrade);
-        var problems = checkingSecrets.GetAwaiter().GetResult();
-        if (problems.Count == 0)
-            return Check(path, changes, bundle, options, context);
-        foreach (var problem in SecretsReport.DescribeProblems(problems))
-            context.Out.WriteLine(problem);
-        context.Note($"{secrets.Directory} is out of date. Run: {secrets.FormatPrepareCommand(options.Output)}");
-        return ExitCode.GateFails;
+        return options.Check
+            ? Check(new SecretsArguments(compilation.Topology!, path), bundle, options, context)
+            : Write(bundle, options, context);
     }
 
-    private static int Check(
-        string path,
-        BundleChanges changes,
-        Bundle bundle,
-        BuildOptions options,
-        CliContext context
-    )
+    private static int Check(SecretsArguments secrets, Bundle bundle, BuildOptions options, CliContext context)
     {
-        foreach (var change in changes.Changes)
-            context.Out.WriteLine($"{Word(change.Kind),-8} {Target(options, bundle)}/{change.Path}");
-        if (changes.IsUpToDate)
+        var check = new GeneratedFilesCheck(secrets, options.Output, options.AllowDowngrade, context);
+        if (check.FindOutdated(bundle) is not { } outdated)
         {
             context.Note($"{Target(options, bundle)} is up to date.");
             return ExitCode.Ok;
         }
 
-        List<string> command = ["consulgen", "build", path];
-        if (options.Output != CommandOptions.DefaultOutput)
-            command.AddRange("-o", options.Output);
-        var advice = "Run";
-        if (changes.ListForeignFiles().Count > 0)
-        {
-            advice = "No build wrote the foreign files. To delete them, run";
-            command.Add("--force");
-        }
-
-        var count = Quantity.Format(changes.Changes.Length, "file differs", "files differ");
-        context.Note($"{Target(options, bundle)} is out of date: {count}. {advice}: {Shell.Line([.. command])}");
+        foreach (var line in outdated.Details)
+            context.Out.WriteLine(line);
+        context.Out.Flush();
+        // Without details, --quiet would leave no reason.
+        if (!context.IsQuiet || outdated.Details.IsEmpty)
+            context.Error.WriteLine($"{outdated.Message} {outdated.Help}");
         return ExitCode.GateFails;
     }
 
-    private static int Write(BundleWriter writer, Bundle bundle, BuildOptions options, CliContext context)
+    private static int Write(Bundle bundle, BuildOptions options, CliContext context)
     {
+        LinkPolicy.Check(options.Output);
+        context.Progress.Begin("Building file");
+        var writer = new BundleWriter(options.Output, context.Progress.Count);
         VersionPin.Check(Target(options, bundle), options.AllowDowngrade);
         var changes = writer.Write(bundle, options.Force);
         var foreign = changes.ListForeignFiles();

@@ -15,7 +15,7 @@ internal sealed class CommittedFiles(GitRevision git, string output)
     {
         if (change.Old?.Topology is not { } old)
             return null;
-        var directory = git.OpenDirectory(LocalPath.Join(output, old.Name), change.InventoryPath);
+        var directory = OpenOldDirectory(LocalPath.Join(output, old.Name), change);
         return directory?.Paths.Contains(Manifest.FileName) is true ? directory : null;
     }
 
@@ -27,9 +27,7 @@ internal sealed class CommittedFiles(GitRevision git, string output)
         var inventory = change.InventoryPath;
         var directory = new SecretsArguments(topology, inventory).Directory;
         var old = change.Old?.Topology;
-        var oldFiles = old is null
-            ? null
-            : git.OpenDirectory(new SecretsArguments(old, inventory).Directory, inventory);
+        var oldFiles = old is null ? null : OpenOldDirectory(new SecretsArguments(old, inventory).Directory, change);
         var isCommitted = SecretsInGit.IsCommitted(directory, inventory);
         foreach (var cluster in topology.RequiredSecrets.Clusters)
         {
@@ -46,6 +44,15 @@ internal sealed class CommittedFiles(GitRevision git, string output)
                 select file;
             yield return new(cluster, path, SecretIndex.TryParse(oldText ?? ""), index) { DeletedFiles = [.. deleted] };
         }
+    }
+
+    /// <summary>Opens a directory of the old commit, also if it has moved together with the inventory.</summary>
+    private GitDirectory? OpenOldDirectory(string path, InventoryChange change)
+    {
+        var directory = git.OpenDirectory(path, change.InventoryPath);
+        if (directory is null || directory.Paths.Any() || change.OldPath == change.InventoryPath)
+            return directory;
+        return git.OpenDirectory(change.FindPathBeforeMove(path), change.InventoryPath);
     }
 
     /// <summary>Whether both have a datacenter in common. Their directory changes with <c>federation</c>.</summary>

@@ -36,7 +36,10 @@ internal static class ExplainCommand
 
     /// <summary>The rules, risks and checks.</summary>
     public static IEnumerable<string> PageNames =>
-        RuleCatalog.All.Keys.Concat(RiskCatalog.All.Keys).Union(CheckCatalog.All.Select(c => c.Name));
+        RuleCatalog
+            .All.Keys.Concat(RiskCatalog.All.Keys)
+            .Concat(GateRule.All.Select(rule => rule.Name))
+            .Union(CheckCatalog.All.Select(c => c.Name));
 
     public static int Run(ExplainOptions options, CliContext context)
     {
@@ -47,6 +50,7 @@ internal static class ExplainCommand
         var page = FindCustomPage(options.Rule, options.Inventory, context)
             ?? RuleCatalog.Page(options.Rule)
             ?? RiskCatalog.Page(options.Rule)
+            ?? GateRule.Find(options.Rule)?.Page
             ?? CheckCatalog.Page(options.Rule);
         if (page is not null)
         {
@@ -132,6 +136,10 @@ internal static class ExplainCommand
         context.Out.WriteLine("Risks of `plan`: what a change does to a running cluster");
         foreach (var risk in RiskCatalog.Rules)
             Write(risk.Name, FindingText.Describe(risk.Severity), risk.Title);
+        context.Out.WriteLine();
+        context.Out.WriteLine("Rules of `check`: other problems of a pull request");
+        foreach (var rule in GateRule.All)
+            Write(rule.Name, FindingText.Describe(rule.Severity), rule.Title);
         context.Out.WriteLine();
         context.Out.WriteLine("Checks of `audit`: problems that only a running cluster shows");
         foreach (var check in CheckCatalog.WithOwnPage)

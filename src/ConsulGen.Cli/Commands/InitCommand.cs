@@ -74,8 +74,9 @@ internal static class InitCommand
         }
 
         context.Note($"Created {path} with Consul {VersionText}, the maintained release. {ConsulVersion.Tested}");
-        context.Note("Put your hosts into it. Then start the cluster:");
-        context.Note("  " + Shell.Line("consulgen", "apply", path));
+        context.Note("Put your hosts into it. Then generate their files, and check the result:");
+        context.Note("  " + Shell.Line("consulgen", "build", path));
+        context.Note("  " + Shell.Line("consulgen", "check", path));
         return ExitCode.Ok;
     }
 }

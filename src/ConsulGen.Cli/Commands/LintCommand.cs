@@ -63,15 +63,7 @@ internal static class LintCommand
         var inventories = new List<Compilation>();
         if (isComplete)
             isComplete = ForEach(options, context, inventories.Add);
-        var compilations = new List<Compilation>();
-        var reported = new HashSet<(string, int, int, string)>();
-        foreach (var inventory in inventories.Select(one => one.CompareWith(inventories)))
-        {
-            // Report a mistake in a shared file only once.
-            var findings = inventory.Findings.RemoveAll(f => reported.Contains(Identify(f)));
-            reported.UnionWith(findings.Where(f => f.Span.Exists).Select(Identify));
-            compilations.Add(inventory with { Findings = findings });
-        }
+        var compilations = FindingReport.RemoveRepeated(inventories.Select(one => one.CompareWith(inventories)));
 
         // A baseline can't hide that an inventory can't be read.
         if (!isComplete || options.Baseline is null || compilations.Any(c => c.Topology is null))
@@ -89,15 +81,13 @@ internal static class LintCommand
         return ExitCode.Ok;
     }
 
-    private static (string, int, int, string) Identify(Finding finding) =>
-        (finding.Span.Path, finding.Span.Line, finding.Span.Column, finding.Message);
-
     /// <summary>
     /// Runs the action for each inventory. False if an inventory can't be read. The others are still checked.
     /// </summary>
     private static bool ForEach(LintOptions options, CliContext context, Action<Compilation> action)
     {
         var isComplete = true;
+        var loader = new InventoryLoader(options.Inventories, options.Profile, context);
         var done = new HashSet<string>(StringComparer.Ordinal);
         foreach (var path in options.Inventories)
         {
@@ -111,9 +101,7 @@ internal static class LintCommand
 
                 if (options.ConsulVersion is not null)
                     throw new InputException($"--consul-version is for agents' files. In {path}, set consul.version.");
-                var input = InventoryInput.Read(path, context);
-                var compilation = InventoryCompiler.Compile(input, new CompileOptions { Profile = options.Profile });
-                foreach (var found in BaseInventory.Expand(path, compilation, options.Inventories, context))
+                foreach (var found in loader.Load(path))
                     if (done.Add(LinkPolicy.NameOf(found.Path)))
                         action(found.Inventory);
             }

@@ -18,7 +18,7 @@ internal static class PathArguments
     public static void Resolve(CommandOptions options)
     {
         // There, a pattern also matches the deleted files of the revision, which only the command can read.
-        var keepsPatterns = options is PlanOptions { Base: not null };
+        var keepsPatterns = options is PlanningOptions { Base: not null };
         foreach (var property in options.GetType().GetProperties())
         {
             var argumentName = property.GetCustomAttribute<ValueAttribute>()?.MetaName;

@@ -9,7 +9,7 @@ namespace ConsulGen.Cli.Commands;
 [Example("consulgen plan --base HEAD prod.yml")]
 [CommandGroup("Check and build")]
 [Verb("plan", HelpText = "Show what a change does, whether it is safe, and how to apply it.")]
-internal sealed class PlanOptions : CommandOptions
+internal sealed class PlanOptions : PlanningOptions
 {
     [Value(
         0,
@@ -19,38 +19,9 @@ internal sealed class PlanOptions : CommandOptions
     )]
     public IEnumerable<string> Inventories { get; set; } = [];
 
-    [Option("base", MetaValue = "REV", HelpText = "Compare with this Git commit, or with a branch's merge base.")]
-    public string? Base { get; set; }
-
-    [Option('o', "output", Default = DefaultOutput, MetaValue = "DIR", HelpText = "For --base: it has the bundles.")]
-    public string Output { get; set; } = DefaultOutput;
-
     [PlanFormatChoices]
     [Option("format", Default = "text", HelpText = "text, markdown or json.")]
     public string Format { get; set; } = "text";
-
-    [Option(
-        "detailed-exitcode",
-        HelpText = "0 no change, 3 a deployment applies it, 4 you must also do something by hand, 1 blocked."
-    )]
-    public bool DetailedExitCode { get; set; }
-
-    [Option(
-        "today",
-        MetaValue = "DATE",
-        HelpText = "Check on this date, such as 2027-01-31, whether acceptances and certificates have expired."
-    )]
-    public string? Today { get; set; }
-
-    [Option(
-        "fail-on",
-        Default = Severity.Error,
-        HelpText = "Exit with 1 at this severity: error, warning or info. \"Not checked\" counts as a warning."
-    )]
-    public Severity FailOn { get; set; }
-
-    [Option("color", Default = ColorMode.Auto, HelpText = ColorHelp)]
-    public ColorMode Color { get; set; }
 }
 
 internal sealed class PlanFormatChoicesAttribute : ChoicesAttribute
@@ -66,22 +37,19 @@ internal static class PlanCommand
     {
         if (!Formats.Contains(options.Format))
             return context.RefuseFormat(options.Format, Formats);
-        if (options.Today is { } today && !DateOnly.TryParseExact(today, "yyyy-MM-dd", out _))
-            throw new InputException($"\"{today}\" is not a date such as 2027-01-31.");
-        if (options.Output.Length == 0)
-            throw new InputException("--output is empty. For bundles in this directory, use --output .");
+        options.Validate();
         _ = Task.Run(BundleBuilder.LoadTemplates);
         List<string> paths = [.. options.Inventories];
-        var git = options.Base is { } revision ? new GitRevision(revision, usesMergeBase: true) : null;
+        var git = options.Base is { } revision ? new GitRevision(revision) : null;
         var pairs = git is null ? ReadFiles(paths, context) : InventoryChange.FromGit(git, paths, context);
         var isList = options.Base is not null && (paths.Count > 1 || paths.Exists(PathPattern.IsPattern));
         isList |= pairs.Count > 1;
         if (isList && options.Format == "json")
             throw new InputException("--format json needs a single inventory.");
         var skipped = git is null ? [] : new SkippedClusters(git, pairs, options.Output).Find(paths);
-        foreach (var message in skipped.Values)
-            WriteSkippedCluster(message, options, context);
-        pairs.RemoveAll(pair => pair is { New: null, Old.Topology: { } old } && skipped.ContainsKey(old.Name));
+        foreach (var problem in skipped.Values)
+            WriteSkippedCluster(problem, options, context);
+        pairs.RemoveAll(pair => SkippedClusters.IsAmong(pair, skipped));
         var plans = new List<ChangePlan?>();
         foreach (var pair in pairs)
         {
@@ -96,7 +64,7 @@ internal static class PlanCommand
         return skipped.Count > 0 ? ExitCode.GateFails : ChooseExitCode([.. plans.OfType<ChangePlan>()], options);
     }
 
-    private static int ChooseExitCode(List<ChangePlan> plans, PlanOptions options)
+    public static int ChooseExitCode(List<ChangePlan> plans, PlanningOptions options)
     {
         if (plans.Exists(plan => plan.Verdict == Verdict.Blocked || plan.HighestSeverity >= options.FailOn))
             return ExitCode.GateFails;
@@ -109,11 +77,17 @@ internal static class PlanCommand
 
     private static List<InventoryChange> ReadFiles(List<string> paths, CliContext context)
     {
-        if (paths.Count is 0 or > 2 || paths is [InventoryInput.DefaultPath])
+        var hasDefault = File.Exists(InventoryInput.DefaultPath);
+        var lacksNew = paths is [InventoryInput.DefaultPath] || (paths.Count == 1 && !hasDefault);
+        if (paths.Count is 0 or > 2 || lacksNew)
+        {
+            var command = Shell.Line(["consulgen", "plan", "--base", "HEAD", .. paths.Where(path => path != "-")]);
             throw new InputException(
-                "Name the old and the new inventory, or use --base REV. To compare an inventory with the running "
-                    + "cluster, run: consulgen apply --check"
+                $"Name the old and the new inventory. To compare with your last commit, run `{command}`. To compare "
+                    + "with the running cluster, use `consulgen apply --check`."
             );
+        }
+
         var path = paths.ElementAtOrDefault(1) ?? InventoryInput.DefaultPath;
         var (old, next) = InventoryPair.Compile(paths[0], path, context);
         return [new InventoryChange(path, old, next)];
@@ -121,7 +95,7 @@ internal static class PlanCommand
 
     /// <param name="git">Null if the old inventory is a file.</param>
     /// <returns>Null if an inventory can't be read.</returns>
-    private static ChangePlan? CreatePlan(InventoryChange pair, GitRevision? git, PlanOptions options)
+    public static ChangePlan? CreatePlan(InventoryChange pair, GitRevision? git, PlanningOptions options)
     {
         if (pair.New is null)
             return Planner.CreateForDeletion(pair.Old!);
@@ -138,14 +112,13 @@ internal static class PlanCommand
         return plan is null ? null : plan with { Base = pair.Commit, NewerBranch = pair.NewerBranch };
     }
 
-    private static void WriteSkippedCluster(string message, PlanOptions options, CliContext context)
+    private static void WriteSkippedCluster(GateProblem problem, PlanOptions options, CliContext context)
     {
-        const string Title = "Blocked: a cluster has left the gate.";
-        var text = SafeText.Sanitize(message);
+        var text = SafeText.Sanitize($"{problem.Message} {problem.Help}");
         if (options.Format == "markdown")
-            context.Out.Write($"\n## ⛔ {Title}\n\n{Markdown.Sentence(text)}\n");
+            context.Out.Write($"\n## ⛔ {problem.Heading}\n\n{Markdown.Sentence(text)}\n");
         else
-            (options.Format == "json" ? context.Error : context.Out).Write($"{Title}\n  {text}\n");
+            (options.Format == "json" ? context.Error : context.Out).Write($"{problem.Heading}\n  {text}\n");
     }
 
     /// <param name="plan">Null if an inventory can't be read.</param>

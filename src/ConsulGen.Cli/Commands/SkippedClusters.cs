@@ -10,24 +10,29 @@ internal sealed class SkippedClusters(GitRevision git, List<InventoryChange> cha
 {
     private readonly List<InventoryChange> _listed = changes.FindAll(change => change.New is not null);
 
-    /// <summary>Returns a message for each of these clusters, by the name of its bundle.</summary>
+    /// <summary>Returns a problem for each of these clusters, by the name of its bundle.</summary>
     /// <param name="patterns">The job's paths and patterns.</param>
-    public SortedDictionary<string, string> Find(List<string> patterns)
+    public SortedDictionary<string, GateProblem> Find(List<string> patterns)
     {
-        var messages = new SortedDictionary<string, string>(StringComparer.Ordinal);
+        var problems = new SortedDictionary<string, GateProblem>(StringComparer.Ordinal);
         foreach (var bundle in Directory.Exists(output) ? Directory.GetDirectories(output) : [])
         {
             var name = Path.GetFileName(bundle);
             foreach (var pattern in patterns.Where(PathPattern.IsPattern))
-                if (!IsListed(name) && FindInventory(name, pattern) is { } path && Explain(name, path) is { } message)
-                    messages[name] = message;
+                if (!IsListed(name) && FindInventory(name, pattern) is { } path && Explain(name, path) is { } problem)
+                    problems[name] = problem;
         }
 
         foreach (var deleted in changes.Where(change => change.New is null))
-            if (deleted.Old!.Topology?.Name is { } name && Explain(name, deleted.InventoryPath) is { } message)
-                messages[name] = message;
-        return messages;
+            if (deleted.Old!.Topology?.Name is { } name && Explain(name, deleted.InventoryPath) is { } problem)
+                problems[name] = problem;
+        return problems;
     }
+
+    /// <summary>Whether a change only looks like a deletion, because its cluster is one of these.</summary>
+    /// <param name="skipped">The result of <see cref="Find"/>.</param>
+    public static bool IsAmong(InventoryChange change, SortedDictionary<string, GateProblem> skipped) =>
+        change is { New: null, Old.Topology: { } old } && skipped.ContainsKey(old.Name);
 
     /// <summary>The paths that give an inventory the same name: a directory, and a file of each extension.</summary>
     private static string[] ListForms(string path)
@@ -66,17 +71,25 @@ internal sealed class SkippedClusters(GitRevision git, List<InventoryChange> cha
 
     /// <summary>Says how the cluster has left the job, and what to do.</summary>
     /// <returns>Null if the job checks the cluster, or if both its inventory and its bundle are gone.</returns>
-    private string? Explain(string name, string inventory)
+    private GateProblem? Explain(string name, string inventory)
     {
         var forms = ListForms(inventory);
         if (IsListed(name) || _listed.Exists(change => forms.Contains(change.InventoryPath)))
             return null;
         if (forms.FirstOrDefault(HasYaml) is { } moved)
-            return $"The inventory of {name} is now `{moved}`, which this job doesn't check. Add it to the job's list.";
+            return new(
+                GateRule.ClusterSkipped,
+                $"The inventory of {name} is now `{moved}`, which this job doesn't check.",
+                "Add it to the job's list."
+            );
         var bundle = LocalPath.Join(output, name);
         if (EarlierBuilds.ReadManifests(bundle).Count == 0)
             return null;
-        return $"`{inventory}` is gone, but its bundle stays. If it has moved, add its new path to the job's list. "
-            + $"If you have retired the cluster, delete `{bundle}` too.";
+        return new(
+            GateRule.ClusterSkipped,
+            $"`{inventory}` is gone, but its bundle stays.",
+            "If it has moved, add its new path to the job's list. "
+                + $"If you have retired the cluster, delete `{bundle}` too."
+        );
     }
 }

@@ -9,15 +9,25 @@ internal static class VersionPin
     /// <exception cref="DeployException">A newer ConsulGen has written the bundle.</exception>
     public static void Check(string directory, bool allowsDowngrade)
     {
+        if (FindConflict(directory, allowsDowngrade) is { } conflict)
+            throw new DeployException($"{conflict.Message} {conflict.Advice}");
+    }
+
+    /// <returns>Null if this version may replace the bundle.</returns>
+    public static Conflict? FindConflict(string directory, bool allowsDowngrade)
+    {
+        const string Update = "Update ConsulGen.";
         foreach (var manifest in EarlierBuilds.ReadManifests(directory))
         {
             var versions = $"ConsulGen {manifest.Version} has written {directory}, and this is {Manifest.OwnVersion}";
             if (manifest.Format > Manifest.OwnFormat)
-                throw new DeployException($"{versions}, which can't read its manifest. Update ConsulGen.");
+                return new($"{versions}, which can't read its manifest.", Update);
             if (manifest.IsFromNewerVersion && !allowsDowngrade)
-                throw new DeployException(
-                    $"{versions}. Update ConsulGen. To go back to this version on purpose, add --allow-downgrade."
-                );
+                return new($"{versions}.", $"{Update} To go back to this version on purpose, add --allow-downgrade.");
         }
+
+        return null;
     }
+
+    public sealed record Conflict(string Message, string Advice);
 }

@@ -9,15 +9,29 @@ namespace ConsulGen.Cli;
 /// Reads inventories from a commit, with the files that they name. It follows links inside the repository. Every method
 /// throws <see cref="InputException"/> if Git can't answer, so that a missing file always means a new inventory.
 /// </summary>
-/// <param name="usesMergeBase">Whether a branch stands for the commit at which the work tree left it. A commit or a tag
-/// is always read exactly, or a rollback would show no change.</param>
-internal sealed class GitRevision(string revision, bool usesMergeBase = false)
+/// <param name="revision">A branch stands for the commit at which the work tree left it. A commit or a tag is read
+/// exactly, or a rollback would show no change.</param>
+internal sealed class GitRevision(string revision, Profile profile = Profile.Default)
 {
     /// <summary>For the root of each repository: the commit to read, and the one that the revision names.</summary>
     private readonly Dictionary<string, (string Read, string Named)> _commits = [];
 
+    private readonly Dictionary<string, Compilation?> _compiled = [];
+
+    /// <summary>The set of rules for the old inventories, which the new ones must share.</summary>
+    public Profile Profile => profile;
+
+    /// <summary>Whether a position is in a file of a commit, and not in one of the work tree.</summary>
+    public static bool IsInCommit(SourceSpan span) => span.Source is { } file && file.Path != file.Location;
+
+    /// <summary>Whether the commit has this file or directory.</summary>
+    public bool Has(string path) => Find(path).Header is [_, "blob" or "tree", _];
+
     /// <returns>Null if the commit has no such file or directory.</returns>
-    public Compilation? Compile(string path)
+    public Compilation? Compile(string path) =>
+        _compiled.GetOrAdd(Path.GetFullPath(path), _ => Compile(path, new CompileOptions { Profile = profile }));
+
+    private Compilation? Compile(string path, CompileOptions options)
     {
         if (Read(path) is not var (isDirectory, bytes))
             return null;
@@ -37,7 +51,7 @@ internal sealed class GitRevision(string revision, bool usesMergeBase = false)
             UnmergedFiles = InventoryInput.UnmergedFilesAmong(path, nested),
             AnsibleDirectories = InventoryInput.AnsibleDirectoriesAmong(files),
         };
-        return InventoryCompiler.Compile(input);
+        return InventoryCompiler.Compile(input, options);
     }
 
     /// <returns>Null if the directory isn't in the repository of the inventory.</returns>
@@ -67,12 +81,13 @@ internal sealed class GitRevision(string revision, bool usesMergeBase = false)
         var (read, named) = FindCommits(path);
         if (read == named)
             return null;
-        return new GitRevision(revision).Compile(path)?.Source?.Text == old?.Source?.Text ? null : revision;
+        var newest = new GitRevision(named).Compile(path, new CompileOptions { Lint = false });
+        return newest?.Source?.Text == old?.Source?.Text ? null : revision;
     }
 
-    /// <summary>Compiles each YAML file that the work tree lacks, after its directory if that is gone too.</summary>
+    /// <summary>Lists each YAML file that the work tree lacks, after its directory if that is gone too.</summary>
     /// <param name="path">Any path in the repository.</param>
-    public IEnumerable<Compilation?> CompileDeleted(string path)
+    public IEnumerable<string> ListDeleted(string path)
     {
         var files = Git(path, "", "ls-tree", "-r", "-z", "--name-only", FindCommits(path).Read)
             .Output.Split('\0')
@@ -83,7 +98,7 @@ internal sealed class GitRevision(string revision, bool usesMergeBase = false)
             .ToList();
         var directories = files.Select(InventoryInput.DirectoryOf).Distinct().Where(d => !DiskSpelling.Exists(d));
         // A directory of several inventories isn't valid as one.
-        return directories.Select(Compile).Where(one => one is { HasErrors: false }).Concat(files.Select(Compile));
+        return directories.Where(directory => Compile(directory) is { HasErrors: false }).Concat(files);
     }
 
     private bool MayBeInventory(string file)
@@ -129,10 +144,14 @@ internal sealed class GitRevision(string revision, bool usesMergeBase = false)
             ? ToSource(path, bytes)
             : throw Unreadable(path, "The commit has no such file.");
 
-    private SourceText ToSource(string path, byte[] bytes) =>
-        bytes.Length > Limits.Bytes
-            ? throw InputFile.TooLarge($"{revision}:{path}", Limits.Bytes)
-            : new SourceText($"{revision}:{path}", InputFile.Decode($"{revision}:{path}", bytes)) { Location = path };
+    private SourceText ToSource(string path, byte[] bytes)
+    {
+        var directory = LinkPolicy.IsBelow(Path.GetFullPath(path), Path.GetFullPath(".")) ? "." : RootOf(path);
+        var name = "old/" + LocalPath.GetRelativePath(directory, path);
+        if (bytes.Length > Limits.Bytes)
+            throw InputFile.TooLarge(name, Limits.Bytes);
+        return new SourceText(name, InputFile.Decode(name, bytes)) { Location = path };
+    }
 
     /// <summary>The names in a directory. Empty if it isn't one.</summary>
     private string[] List(string path) =>
@@ -182,7 +201,7 @@ internal sealed class GitRevision(string revision, bool usesMergeBase = false)
         {
             var named = ParseCommit(path, revision)
                 ?? throw new InputException($"There is no revision {revision}. {SuggestFetch(path)}");
-            if (usesMergeBase && IsBranch(path))
+            if (IsBranch(path))
                 return (FindMergeBase(path, named), named);
             CheckUnambiguous(path);
             return (named, named);

@@ -1,3 +1,4 @@
+using ConsulGen.Core.Inventories;
 using ConsulGen.Core.Topologies;
 
 namespace ConsulGen.Cli;
@@ -13,6 +14,9 @@ internal sealed record InventoryChange(string InventoryPath, Compilation? Old, C
     /// <summary>The branch that has changed the inventory since that commit, or null if none has.</summary>
     public string? NewerBranch { get; private init; }
 
+    /// <summary>The path of the old version, which differs after a move.</summary>
+    public string OldPath { get; private init; } = InventoryPath;
+
     /// <summary>Pairs the inventories on disk with those of a revision, also if their files were renamed.</summary>
     /// <param name="patterns">Paths, which can have <c>*</c> and <c>?</c>.</param>
     /// <exception cref="InputException">Git can't answer, or an inventory can't be read.</exception>
@@ -25,8 +29,10 @@ internal sealed record InventoryChange(string InventoryPath, Compilation? Old, C
             .Select(Path.TrimEndingDirectorySeparator)
             .SelectMany(git.Expand)
             .ToList();
+        var loader = new InventoryLoader(paths, git.Profile, context);
         var changes = paths
-            .SelectMany(path => Read(path, paths, git, context))
+            .Distinct()
+            .SelectMany(path => Read(path, loader, git))
             .DistinctBy(change => Path.GetFullPath(change.InventoryPath))
             .ToList();
         foreach (var added in changes.FindAll(change => change.Old is null))
@@ -41,7 +47,11 @@ internal sealed record InventoryChange(string InventoryPath, Compilation? Old, C
         });
     }
 
-    private static IEnumerable<InventoryChange> Read(string path, List<string> all, GitRevision git, CliContext context)
+    /// <summary>Returns where a directory was, if it has moved together with the inventory.</summary>
+    public string FindPathBeforeMove(string directory) =>
+        Path.GetFullPath(Path.Combine(OldPath, Path.GetRelativePath(InventoryPath, directory)));
+
+    private static IEnumerable<InventoryChange> Read(string path, InventoryLoader loader, GitRevision git)
     {
         if (!DiskSpelling.Exists(path) && git.Compile(path) is { } deleted)
         {
@@ -51,8 +61,7 @@ internal sealed record InventoryChange(string InventoryPath, Compilation? Old, C
             yield break;
         }
 
-        var compilation = InventoryCompiler.Compile(InventoryInput.Read(path, context));
-        foreach (var found in BaseInventory.Expand(path, compilation, all, context))
+        foreach (var found in loader.Load(path))
         {
             var old = git.Compile(found.Path);
             yield return new InventoryChange(found.Path, old, found.Inventory)
@@ -68,13 +77,25 @@ internal sealed record InventoryChange(string InventoryPath, Compilation? Old, C
     {
         if (added.New!.Topology is not { } topology)
             return;
-        var deleted = changes.Where(change => change.New is null).Select(change => change.Old).ToList();
-        var old = deleted.Find(one => one!.Topology?.Name == topology.Name)
-            ?? deleted.Concat(git.CompileDeleted(added.InventoryPath)).FirstOrDefault(IsContinued);
-        if (old is null)
+        var deleted = changes.FindAll(change => change.New is null).ConvertAll(change => change.InventoryPath);
+        var oldPath = deleted.Find(HasSameName) ?? FindInWholeRepository();
+        if (oldPath is null)
             return;
-        changes[changes.IndexOf(added)] = added with { Old = old };
+        var old = git.Compile(oldPath);
+        changes[changes.IndexOf(added)] = added with { Old = old, OldPath = oldPath };
         changes.RemoveAll(change => change.New is null && ReferenceEquals(change.Old, old));
+
+        // A deleted directory with one inventory can be read as an inventory too, so the best match counts.
+        string? FindInWholeRepository() =>
+            deleted
+                .Concat(git.ListDeleted(added.InventoryPath))
+                .Where(path => IsContinued(git.Compile(path)))
+                .OrderByDescending(HasSameName)
+                .ThenByDescending(path => Path.GetFileName(path) == Path.GetFileName(added.InventoryPath))
+                .ThenBy(path => Path.GetFileName(path) == Inventory.UsualDirectory)
+                .FirstOrDefault();
+
+        bool HasSameName(string path) => git.Compile(path)?.Topology?.Name == topology.Name;
 
         bool IsContinued(Compilation? one) =>
             one?.Topology is { } other

@@ -5,8 +5,9 @@ namespace ConsulGen.Cli;
 /// <summary>Expands <c>*</c> and <c>?</c> as a Unix shell does, because the shells of Windows don't.</summary>
 internal static class PathPattern
 {
-    /// <summary>Whether the path has wildcards, and no file has this very name.</summary>
-    public static bool IsPattern(string path) => path.AsSpan().ContainsAny('*', '?') && !Path.Exists(path);
+    /// <summary>Whether the path has wildcards.</summary>
+    /// <remarks>A file with this very name is just one match. Otherwise, it could hide all others from a job.</remarks>
+    public static bool IsPattern(string path) => path.AsSpan().ContainsAny('*', '?');
 
     /// <summary>Returns the matching paths in ordinal order, or the pattern itself if there are none.</summary>
     /// <param name="listMore">Returns a directory's names that count besides those on disk.</param>

@@ -5,7 +5,6 @@ name: consul
 
 consul:
   version: @@@@@                      # the Consul release that you run
-                                      # ConsulGen ran with 1.7.3, 1.21.4 and a development build of 2.1
   # binary: /usr/local/bin/consul
   # config_dir: /etc/consul.d
   # service_manager: systemd          # or supervisor

@@ -4,7 +4,6 @@ name: consul-test
 
 consul:
   version: @@@@@                      # the Consul release that you run
-                                      # ConsulGen ran with 1.7.3, 1.21.4 and a development build of 2.1
 
 lint:
   ignore:

@@ -5,7 +5,6 @@ name: consul
 
 consul:
   version: @@@@@                      # the Consul release that you run
-                                      # ConsulGen ran with 1.7.3, 1.21.4 and a development build of 2.1
   service_manager: supervisor
 
 supervisor:                           # supervisor's own settings

@@ -24,6 +24,24 @@ internal static class FindingReport
         return findings.Exists(f => f.Severity >= options.FailOn) ? ExitCode.GateFails : ExitCode.Ok;
     }
 
+    /// <summary>Keeps a mistake in a shared file only for the first inventory that has it.</summary>
+    public static List<Compilation> RemoveRepeated(IEnumerable<Compilation> inventories)
+    {
+        var compilations = new List<Compilation>();
+        var reported = new HashSet<FindingKey>();
+        foreach (var inventory in inventories)
+        {
+            var findings = inventory.Findings.RemoveAll(f => reported.Contains(Identify(f)));
+            reported.UnionWith(findings.Where(f => f.Span.Exists).Select(Identify));
+            compilations.Add(inventory with { Findings = findings });
+        }
+
+        return compilations;
+    }
+
+    private static FindingKey Identify(Finding finding) =>
+        new(finding.Span.Path, finding.Span.Line, finding.Span.Column, finding.Message);
+
     private static string Summary(List<Finding> findings)
     {
         var counts = findings
@@ -32,4 +50,6 @@ internal static class FindingReport
             .Select(g => Quantity.Format(g.Count(), FindingText.Describe(g.Key)));
         return string.Join(", ", counts);
     }
+
+    private sealed record FindingKey(string Path, int Line, int Column, string Message);
 }

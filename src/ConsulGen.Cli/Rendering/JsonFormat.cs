@@ -8,12 +8,18 @@ internal sealed class JsonFormat : IFindingsFormat
     public void Write(IReadOnlyList<Compilation> compilations, TextWriter output) => JsonText.Write(output, json =>
         {
             json.WriteStartObject();
-            json.WriteStartArray("findings");
-            foreach (var finding in compilations.SelectMany(c => c.Findings))
-                Write(finding, json);
-            json.WriteEndArray();
+            WriteFindings(compilations, json);
             json.WriteEndObject();
         });
+
+    /// <summary>Writes the property <c>findings</c>.</summary>
+    public static void WriteFindings(IEnumerable<Compilation> compilations, Utf8JsonWriter json)
+    {
+        json.WriteStartArray("findings");
+        foreach (var finding in compilations.SelectMany(c => c.Findings))
+            Write(finding, json);
+        json.WriteEndArray();
+    }
 
     private static void Write(Finding finding, Utf8JsonWriter json)
     {

@@ -70,9 +70,11 @@ internal readonly record struct Region(int Line, int Column, int EndColumn)
 /// </summary>
 internal static class ReportPath
 {
-    /// <summary>Relative to the current directory if possible, because jobs run at the top of a repository.</summary>
+    /// <summary>Relative to the top of the current repository if possible, or else to the current directory.</summary>
     public static string Plain(string path)
     {
+        if (Path.Exists(path) && LinkPolicy.WorkTreeOf(".") is { } root && LinkPolicy.IsBelow(path, root))
+            return LocalPath.GetRelativePath(root, path);
         var plain = WithoutDots(path);
         var currentDirectory = LocalPath.GetFullPath(".") + '/';
         return plain.StartsWith(currentDirectory, StringComparison.Ordinal) ? plain[currentDirectory.Length..] : plain;

@@ -13,7 +13,9 @@ internal sealed class SarifFormat(int maxResults = 25_000) : IFindingsFormat
         var shown =
             all.Count <= maxResults ? all : [.. all.OrderByDescending(r => r.Finding.Severity).Take(maxResults)];
         ImmutableArray<string> rules = [.. shown.Select(r => r.Finding.Rule).Distinct().Order(StringComparer.Ordinal)];
-        var known = compilations.SelectMany(c => c.LintSettings.Rules.Values).ToLookup(rule => rule.Name);
+        var lintRules = compilations.SelectMany(c => c.LintSettings.Rules.Values);
+        DocumentedRule[] documented = [.. lintRules, .. RiskCatalog.Rules, .. GateRule.All];
+        var known = documented.ToLookup(rule => rule.Name);
         var driver = new JsonObject
         {
             ["name"] = "consulgen",
@@ -34,7 +36,7 @@ internal sealed class SarifFormat(int maxResults = 25_000) : IFindingsFormat
         JsonText.Write(output, report);
     }
 
-    private static JsonObject Describe(RuleDescriptor rule)
+    private static JsonObject Describe(DocumentedRule rule)
     {
         var page = rule.Page;
         return new JsonObject

@@ -21,6 +21,8 @@ internal abstract class CommandOptions
 
     protected const string DowngradeHelp = "Go on although a newer ConsulGen has written the bundle or the cluster.";
 
+    protected const string ProfileHelp = "Set of rules: default, dev or production.";
+
     protected const string ColorHelp = "auto, always or never. NO_COLOR also disables colors.";
 
     [Option('q', "quiet", HelpText = "Hide progress and summaries.")]
@@ -39,12 +41,13 @@ internal abstract class CommonOptions : CommandOptions
 {
     [Option(
         "fail-on",
+        MetaValue = "SEVERITY",
         Default = Severity.Error,
         HelpText = "Exit with 1 for findings of this severity: error, warning or info."
     )]
     public Severity FailOn { get; set; }
 
-    [Option("profile", Default = Profile.Default, HelpText = "Set of rules: default, dev or production.")]
+    [Option("profile", Default = Profile.Default, HelpText = ProfileHelp)]
     public Profile Profile { get; set; }
 
     [Option("color", Default = ColorMode.Auto, HelpText = ColorHelp)]

@@ -42,8 +42,9 @@ internal sealed record HostProgram(string Name, string Hosts, string Purpose)
         if (RaftReplay.IsProtected(agent))
             yield return (
                 unit + RaftReplay.UnitSuffix,
-                "A socket that answers one request while the server starts. Without it, this version of Consul can "
-                    + "lose configuration entries at each start."
+                "Works around a bug in this version of Consul. A starting server asks its own API for its address "
+                    + "before that API is up, and can then lose configuration entries. This Unix socket answers "
+                    + $"instead. It opens no port, and only `{user}` and root can use it."
             );
         if (agent.Pool is not null)
             yield return ($"{unit}-boot", "Runs as root at boot. It fetches the secrets, and starts the agent.");

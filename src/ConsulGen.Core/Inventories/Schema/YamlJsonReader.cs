@@ -11,13 +11,11 @@ internal sealed class YamlJsonReader : JsonReader, IJsonLineInfo
 {
     private readonly List<YamlNode> _nodes = [];
     private readonly Dictionary<YamlNode, YamlScalar> _keys = new(ReferenceEqualityComparer.Instance);
-    private readonly YamlNode _root;
-    private Dictionary<YamlNode, YamlMapping>? _mappings;
+    private readonly Dictionary<YamlNode, YamlMapping> _mappings = new(ReferenceEqualityComparer.Instance);
     private readonly IEnumerator<(JsonToken Token, object? Value, YamlNode Node)> _tokens;
 
     public YamlJsonReader(YamlNode root)
     {
-        _root = root;
         _tokens = Tokens(root).GetEnumerator();
         DateParseHandling = DateParseHandling.None;
         MaxDepth = null;
@@ -35,13 +33,8 @@ internal sealed class YamlJsonReader : JsonReader, IJsonLineInfo
     /// <summary>The key of a value. Null for the root and for list items.</summary>
     public YamlScalar? KeyOf(YamlNode node) => _keys.GetValueOrDefault(node);
 
-    public YamlMapping? MappingOf(YamlNode key)
-    {
-        _mappings ??= Mappings(_root)
-            .SelectMany(m => m.Entries, (m, e) => (e.Key, Mapping: m))
-            .ToDictionary(e => (YamlNode)e.Key, e => e.Mapping);
-        return _mappings.GetValueOrDefault(key);
-    }
+    /// <summary>The first mapping with this key. The parts of a range share their keys.</summary>
+    public YamlMapping? MappingOf(YamlNode key) => _mappings.GetValueOrDefault(key);
 
     public override bool Read()
     {
@@ -71,6 +64,7 @@ internal sealed class YamlJsonReader : JsonReader, IJsonLineInfo
                 yield return (JsonToken.StartObject, null, node);
                 foreach (var (key, value) in isHosts ? WithoutAlikeHosts(mapping) : mapping.Entries)
                 {
+                    _mappings.TryAdd(key, mapping);
                     yield return (JsonToken.PropertyName, key.Text, key);
                     _keys[value] = key;
                     foreach (var token in Tokens(value, key.Text == "hosts"))
@@ -95,14 +89,6 @@ internal sealed class YamlJsonReader : JsonReader, IJsonLineInfo
             host.Value is YamlMapping { Entries: [{ Key.Text: "address", Value: YamlScalar address }] }
             && CoreSchema.Resolve(address).Kind == ScalarKind.String;
     }
-
-    private static IEnumerable<YamlMapping> Mappings(YamlNode node) =>
-        node switch
-        {
-            YamlMapping mapping => mapping.Entries.SelectMany(e => Mappings(e.Value)).Prepend(mapping),
-            YamlSequence sequence => sequence.Items.SelectMany(Mappings),
-            _ => [],
-        };
 
     private static (JsonToken Token, object? Value, YamlNode Node) Token(YamlScalar scalar)
     {

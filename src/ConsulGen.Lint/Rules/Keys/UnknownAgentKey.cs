@@ -26,8 +26,10 @@ internal sealed class UnknownAgentKey : LintRule
         if (AgentKeys.Instance.ResolveAlias(visit.Prefix, visit.Entry.Key) is not null)
             return false;
         var names = AgentKeys.Instance.GetChildren(visit.Prefix).Select(k => k.Name);
-        var close = Suggestion.For(visit.Entry.Key, names);
-        var isTypo = close is not null && Suggestion.IsTypo(visit.Entry.Key, close);
+        var respelled = names.FirstOrDefault(name => HasSameLetters(name, visit.Entry.Key));
+        var close = respelled ?? Suggestion.For(visit.Entry.Key, names);
+        var isTypo = respelled is not null || (close is not null && Suggestion.IsTypo(visit.Entry.Key, close));
+        var isSure = respelled is not null || Suggestion.IsSure(visit.Entry.Key, close, names);
         if (close is not null && string.Equals(close, visit.Entry.Key, StringComparison.OrdinalIgnoreCase))
             report(
                 visit.Entry.KeySpan,
@@ -42,11 +44,15 @@ internal sealed class UnknownAgentKey : LintRule
                 $"Consul refuses to start, because `{visit.Name}` is not a configuration key.",
                 ReplacedKeys.ReplacementFor(visit.Name)
                     ?? (close is not null ? $"Did you mean `{close}`?" : SuggestOtherPath(visit)),
-                Suggestion.IsSure(visit.Entry.Key, close, names) ? visit.Rename(close!) : null,
+                isSure ? visit.Rename(close!) : null,
                 mayBeNew: isNewerConsul && !isTypo
             );
         return false;
     }
+
+    /// <summary>Whether a key is a name as Consul's API spells it, such as <c>EnableTagOverride</c>.</summary>
+    private static bool HasSameLetters(string name, string key) =>
+        name.Replace("_", "", StringComparison.Ordinal).Equals(key, StringComparison.OrdinalIgnoreCase);
 
     /// <summary>Suggests another place or a longer name for the key.</summary>
     private static string SuggestOtherPath(AgentKeyWalk.Visit visit)

@@ -34,7 +34,7 @@ internal sealed class MeshRemoved : RiskRule
             return;
         report(
             Severity.Warning,
-            datacenter.KeptServers.First().SpanOf("connect"),
+            datacenter.KeptServers.FirstOrDefault()?.SpanOf("connect") ?? datacenter.New!.Span,
             $"{datacenter.Name} will disable the service mesh, but services on {AgentCount.Describe(left, "agent")} "
                 + "still use it. Their proxies get no new certificates, and calls will fail.",
             "First remove the services from the mesh, callers before the services that they call. Disable the mesh in "

@@ -1,0 +1,91 @@
+using CommandLine;
+using ConsulGen.Core.Bundles;
+using ConsulGen.Core.Inventories;
+
+namespace ConsulGen.Cli.Commands;
+
+[Example("consulgen check")]
+[Example("consulgen check --base origin/main")]
+[Example("consulgen check prod.yml --base HEAD --no-bundle --format markdown")]
+[CommandGroup("Check and build")]
+[Verb("check", HelpText = "Run lint, build --check and plan, and give one verdict.")]
+internal sealed class CheckOptions : PlanningOptions
+{
+    [Value(
+        0,
+        MetaName = "INVENTORY",
+        HelpText = "Files, directories or patterns. Default: inventory.yml and 'inventories/*.yml'."
+    )]
+    public IEnumerable<string> Inventories { get; set; } = [];
+
+    [CheckFormatChoices]
+    [Option("format", Default = "text", HelpText = "text, markdown, json, sarif, github, gitlab or junit.")]
+    public string Format { get; set; } = "text";
+
+    [Option(
+        "reports",
+        MetaValue = "DIR",
+        HelpText = "Also write comment.md, check.json, check.sarif, gitlab.json and junit.xml to DIR."
+    )]
+    public string? Reports { get; set; }
+
+    [Option("no-bundle", HelpText = "Don't compare the bundles, because you don't commit them.")]
+    public bool NoBundle { get; set; }
+
+    [Option("profile", Default = Profile.Default, HelpText = ProfileHelp)]
+    public Profile Profile { get; set; }
+
+    [Option("baseline", MetaValue = "FILE", HelpText = "Hide findings of lint that are in this file, except errors.")]
+    public string? Baseline { get; set; }
+
+    [Option("allow-downgrade", HelpText = DowngradeHelp)]
+    public bool AllowDowngrade { get; set; }
+}
+
+internal sealed class CheckFormatChoicesAttribute : ChoicesAttribute
+{
+    public override IEnumerable<string> Names => GateFormats.Names;
+}
+
+internal static class CheckCommand
+{
+    private const string UsualPattern = Inventory.UsualDirectory + "/*.yml";
+
+    public static int Run(CheckOptions options, CliContext context)
+    {
+        if (!GateFormats.Names.Contains(options.Format))
+            return context.RefuseFormat(options.Format, GateFormats.Names);
+        var reports = options.Reports is { } directory ? ReportDirectory.Prepare(directory) : null;
+        options.Validate();
+        context = context with { CustomFile = options.Baseline };
+        context.Progress.Begin("Checking the inventories");
+        _ = Task.Run(BundleBuilder.LoadTemplates);
+
+        var git = options.Base is { } revision ? new GitRevision(revision, options.Profile) : null;
+        var patterns = options.Inventories.Any() ? [.. options.Inventories] : ListDefaultPatterns(git);
+        var gate = new Gate(options, git, context);
+        var result = gate.Run(patterns);
+
+        GateFormats.Write(options.Format, result, context.UseColor(options.Color), context.Out);
+        reports?.Write(result);
+        return gate.ChooseExitCode(result);
+    }
+
+    /// <summary>The usual places that have an inventory, before or after the change.</summary>
+    /// <exception cref="InputException">There is none.</exception>
+    private static List<string> ListDefaultPatterns(GitRevision? git)
+    {
+        var patterns = new List<string>();
+        var file = DiskSpelling.Correct(InventoryInput.DefaultPath);
+        if (Path.Exists(file) || git?.Has(file) is true)
+            patterns.Add(file);
+        var matches = git?.Expand(UsualPattern) ?? PathPattern.Expand(UsualPattern);
+        if (matches is not [UsualPattern])
+            patterns.Add(UsualPattern);
+        if (patterns.Count > 0)
+            return patterns;
+        throw new InputException(
+            $"This directory has no {file} and no {UsualPattern}. Name an inventory, or create one with: consulgen init"
+        );
+    }
+}

@@ -1,0 +1,49 @@
+using CommandLine;
+using ConsulGen.Core.Text;
+
+namespace ConsulGen.Cli.Commands;
+
+/// <summary>The options that <c>plan</c> and <c>check</c> share.</summary>
+internal abstract class PlanningOptions : CommandOptions
+{
+    [Option("base", MetaValue = "REV", HelpText = "Compare with this Git commit, or with a branch's merge base.")]
+    public string? Base { get; set; }
+
+    [Option('o', "output", Default = DefaultOutput, MetaValue = "DIR", HelpText = "Directory of the bundles.")]
+    public string Output { get; set; } = DefaultOutput;
+
+    [Option(
+        "detailed-exitcode",
+        HelpText = "0 no change, 3 a deployment applies it, 4 you must also do something by hand, 1 blocked."
+    )]
+    public bool DetailedExitCode { get; set; }
+
+    [Option(
+        "today",
+        MetaValue = "DATE",
+        HelpText = "Check on this date, such as 2027-01-31, whether acceptances and certificates have expired."
+    )]
+    public string? Today { get; set; }
+
+    [Option(
+        "fail-on",
+        MetaValue = "SEVERITY",
+        Default = Severity.Error,
+        HelpText = "Exit with 1 at this severity: error, warning or info. \"Not checked\" counts as a warning."
+    )]
+    public Severity FailOn { get; set; }
+
+    [Option("color", Default = ColorMode.Auto, HelpText = ColorHelp)]
+    public ColorMode Color { get; set; }
+
+    /// <exception cref="InputException">An option has a wrong value.</exception>
+    public void Validate()
+    {
+        if (Today is { } today && !DateOnly.TryParseExact(today, "yyyy-MM-dd", out _))
+            throw new InputException($"\"{today}\" is not a date such as 2027-01-31.");
+        if (Output.Length == 0)
+            throw new InputException("--output is empty. For bundles in this directory, use --output .");
+        if (Base is "")
+            throw new InputException("--base is empty. Name a commit or a branch, such as origin/main.");
+    }
+}

@@ -1,0 +1,83 @@
+using ConsulGen.Core.Text;
+
+namespace ConsulGen.Cli;
+
+/// <summary>A compiled inventory, with its path as the user has written it.</summary>
+internal sealed record LoadedInventory(string Path, Compilation Inventory);
+
+/// <summary>
+/// Compiles the inventories of a command line, each one once. It replaces an incomplete base by the inventories that
+/// extend it, because a pattern such as <c>inventories/*.yml</c> also matches bases.
+/// </summary>
+/// <param name="paths">All inventories of the command line.</param>
+internal sealed class InventoryLoader(IEnumerable<string> paths, Profile profile, CliContext context)
+{
+    private readonly Dictionary<string, Compilation> _compiled = [];
+
+    /// <summary>Refuses inventories that would overwrite each other's bundle.</summary>
+    /// <exception cref="InputException">Two of them have the same name.</exception>
+    public static void RequireDistinctNames(IEnumerable<LoadedInventory> inventories)
+    {
+        foreach (var paths in inventories.GroupBy(loaded => loaded.Inventory.Topology?.Name, loaded => loaded.Path))
+        {
+            if (paths.Key is not null && paths.Count() > 1)
+                throw new InputException(
+                    $"{string.Join(" and ", paths)} would write the same bundle, {paths.Key}. Give each its own `name`."
+                );
+        }
+    }
+
+    /// <exception cref="InputException">An inventory can't be read.</exception>
+    public List<LoadedInventory> LoadAll() =>
+        [.. paths.SelectMany(Load).DistinctBy(loaded => LinkPolicy.NameOf(loaded.Path))];
+
+    /// <summary>Returns the inventory, or those that extend it if it is an incomplete base.</summary>
+    /// <exception cref="InputException">It can't be read.</exception>
+    public List<LoadedInventory> Load(string path)
+    {
+        var own = Compile(path, InventoryInput.Read(path, context));
+        if (!own.Inventory.IsIncomplete || !File.Exists(path))
+            return [own];
+        var children = ListCandidates(path).SelectMany(CompileIfExtending).Where(c => Extends(c, path)).ToList();
+        var found = children.FindAll(child =>
+            !child.Inventory.IsIncomplete || !children.Exists(other => Extends(other, child.Path))
+        );
+        if (found.Count == 0)
+            return [own];
+        context.Note($"{path} is only a base. It stands for {string.Join(", ", found.Select(f => f.Path))}.");
+        return found;
+    }
+
+    private static bool Extends(LoadedInventory child, string path) =>
+        child.Inventory.Bases.Any(file => LinkPolicy.NameOf(file.Location) == LinkPolicy.NameOf(path));
+
+    private LoadedInventory Compile(string path, InventoryFiles input) =>
+        new(path, _compiled.GetOrAdd(path, _ => InventoryCompiler.Compile(input, new() { Profile = profile })));
+
+    /// <summary>The inventories that can extend a base: those of the command line, and the files beside it.</summary>
+    private IEnumerable<string> ListCandidates(string path)
+    {
+        var siblings = Directory
+            .EnumerateFiles(InventoryInput.DirectoryOf(path), "*", new EnumerationOptions())
+            .Where(InventoryInput.IsPartOfDirectory)
+            .Select(file => LocalPath.Join(Path.GetDirectoryName(path), Path.GetFileName(file)))
+            .Order(StringComparer.Ordinal);
+        // A pipe can be read only once.
+        var named = paths.Where(other => Directory.Exists(other) || (File.Exists(other) && InputFile.IsFile(other)));
+        return named.Concat(siblings).DistinctBy(LinkPolicy.NameOf);
+    }
+
+    private IEnumerable<LoadedInventory> CompileIfExtending(string candidate)
+    {
+        try
+        {
+            var input = InventoryInput.Read(candidate, context);
+            var mayExtend = input.Sources.Any(s => s.Text.Contains("extends", StringComparison.Ordinal));
+            return mayExtend ? [Compile(candidate, input)] : [];
+        }
+        catch (InputException)
+        {
+            return [];
+        }
+    }
+}

@@ -1,0 +1,28 @@
+using ConsulGen.Core.Text;
+
+namespace ConsulGen.Cli;
+
+/// <summary>Something outside of the inventory that blocks the gate, such as an outdated bundle.</summary>
+/// <param name="Advice">How to fix it. It ends with a colon if a <see cref="Command"/> follows.</param>
+internal sealed record GateProblem(GateRule Rule, string Message, string Advice)
+{
+    private const int MaxDetails = 10;
+
+    /// <summary>A line for a shell that fixes it, or null if there is none.</summary>
+    public string? Command { get; init; }
+
+    /// <summary>A line for each file or secret.</summary>
+    public ImmutableArray<string> Details { get; init; } = [];
+
+    public string Heading => $"Blocked: {char.ToLowerInvariant(Rule.Title[0])}{Rule.Title[1..]}.";
+
+    public string Help => Command is null ? Advice : $"{Advice} {Command}";
+
+    /// <summary>The first details, and the number of the others.</summary>
+    public IEnumerable<string> ShortDetails =>
+        Details.Length <= MaxDetails + 1
+            ? Details
+            : Details.Take(MaxDetails).Append($"And {Details.Length - MaxDetails} more.");
+
+    public Finding ToFinding() => new(Rule.Name, Severity.Error, SourceSpan.None, Message, Help);
+}
