@@ -28,7 +28,6 @@ internal sealed class AuditOptions : CommandOptions
 
     [Option(
         "fail-on",
-        MetaValue = "SEVERITY",
         MetaValue = "LEVEL",
         Default = "error",
         HelpText = "Exit with 1 for findings of this severity: error, warning or info. You can add ,not-checked."

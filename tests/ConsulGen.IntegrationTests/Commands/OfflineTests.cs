@@ -45,6 +45,7 @@ public class OfflineTests
 
     [ConditionalTheory(Needs.Namespaces, "bash")]
     [InlineData("build inventories/production.yml --check")]
+    [InlineData("check inventories/production.yml")]
     public void builds_the_committed_bundle_without_a_network(string command)
     {
         var line = $"cd '{Repository.Root}' && exec {Tool.Command} {command}";

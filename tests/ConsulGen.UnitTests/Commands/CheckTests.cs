@@ -1,0 +1,295 @@
+using System.Diagnostics.CodeAnalysis;
+using System.Xml.Linq;
+
+namespace ConsulGen.Tests.Commands;
+
+/// <summary><c>check</c> gives one verdict for the inventories, their bundles and their plans.</summary>
+[Collection(CurrentDirectory.Name)]
+[SuppressMessage("Globalization", "CA1307", Justification = "xunit compares text ordinally.")]
+public sealed class CheckTests : IDisposable
+{
+    private const string Shop = "inventories/shop.yml";
+
+    private const string Inventory = """
+        consul: { version: 2.1.0 }
+        gossip: true
+        tls: true
+        acl: true
+        datacenters:
+          dc1:
+            servers: { hosts: { "s[1:3]": { address: "10.0.0.[1:3]" } } }
+            clients:
+              services: { db: { port: 5432 } }
+              uses: { services: [db] }
+              hosts: { "web[1:2]": { address: "10.0.1.[1:2]" } }
+
+        """;
+
+    private readonly ScratchDirectory _repository = new();
+
+    public CheckTests() => _repository.Write(Shop, Inventory);
+
+    public void Dispose() => _repository.Dispose();
+
+    [Fact]
+    public void a_bundle_is_required_unless_the_command_says_otherwise()
+    {
+        Assert.Matches("(?s)^Blocked.*--no-bundle.*consulgen build " + Shop, Consulgen(1, "check"));
+        Assert.StartsWith("No plan", Consulgen(0, "check --no-bundle"));
+        Assert.False(Directory.Exists(_repository["output"]));
+
+        Consulgen(0, "build " + Shop);
+        Assert.StartsWith("No plan", Consulgen(0, "check --fail-on warning"));
+        Edit("5432", "5433");
+        Assert.Matches("(?s)^Blocked.*changed +output/shop/.*service-db.hcl", Consulgen(1, "check"));
+    }
+
+    [Fact]
+    public void both_usual_places_are_checked_and_the_worst_verdict_comes_first()
+    {
+        _repository.Write("inventory.yml", Inventory.Replace("10.0.", "10.1."));
+        Edit("1:3", "1:4");
+        Assert.Matches(
+            $"^Blocked: 1 of 2 inventories.\n  {Shop}: Blocked.*\n  inventory.yml: No plan",
+            Consulgen(1, "check --no-bundle")
+        );
+
+        File.Delete(_repository["inventory.yml"]);
+        File.Delete(_repository[Shop]);
+        Assert.Contains("consulgen init", Consulgen(2, "check"));
+    }
+
+    [ConditionalFact(Needs.Unix)]
+    public void a_file_with_the_name_of_the_pattern_hides_no_inventory()
+    {
+        _repository.Write("inventories/*.yml", "name: decoy\n" + Inventory.Replace("10.0.", "10.1."));
+        Edit("1:3", "1:4");
+        Assert.Contains("even-server-count", Consulgen(1, "check --no-bundle inventories/*.yml"));
+    }
+
+    [Fact]
+    public void the_commands_that_init_suggests_pass()
+    {
+        var suggested = Regex.Matches(Consulgen(0, "init"), "(?<=  consulgen ).*").Select(match => match.Value);
+        Assert.StartsWith("No plan", suggested.Select(command => Consulgen(0, command)).ToList()[^1]);
+    }
+
+    [Fact]
+    public void plan_with_one_inventory_suggests_the_last_commit() =>
+        Assert.Contains($"`consulgen plan --base HEAD {Shop}`", Consulgen(2, "plan " + Shop));
+
+    [Fact]
+    public void a_typo_beside_a_range_is_a_finding()
+    {
+        Edit("0.[1:3]\" }", "0.[1:3]\" }, s1: { zoen: a }");
+        Assert.Contains("error unknown-key", Consulgen(1, "check"));
+    }
+
+    [Fact]
+    public void lint_fixes_the_spelling_of_consuls_api()
+    {
+        Edit("port: 5432", "Port: 5432, EnableTagOverride: false");
+        Consulgen(0, "lint --fix " + Shop);
+        Assert.Contains("{ port: 5432, enable_tag_override: false }", File.ReadAllText(_repository[Shop]));
+    }
+
+    [Fact]
+    public void a_baseline_hides_warnings_but_no_errors()
+    {
+        Edit("gossip: true", "");
+        Assert.StartsWith("Warning", Consulgen(1, "check --no-bundle --fail-on warning"));
+        Consulgen(0, $"lint {Shop} --baseline lint.json --write-baseline");
+        Consulgen(0, "check --no-bundle --fail-on warning --baseline lint.json");
+
+        Edit("1:3", "1:4");
+        Consulgen(0, $"lint {Shop} --baseline lint.json --write-baseline");
+        Assert.StartsWith("Blocked", Consulgen(1, "check --no-bundle --baseline lint.json"));
+    }
+
+    [Fact]
+    public void a_failed_run_leaves_no_earlier_verdict()
+    {
+        Consulgen(0, "check --no-bundle --reports out");
+        _repository.Write(Shop, "datacenters: [");
+        Consulgen(2, "check --reports out");
+        Assert.StartsWith("## ⛔ Blocked", File.ReadAllText(_repository["out/comment.md"]));
+        Consulgen(2, "check missing.yml --reports out");
+        Assert.Empty(Directory.GetFiles(_repository["out"]));
+    }
+
+    [Fact]
+    public void a_base_and_the_inventory_that_extends_it_share_one_compilation()
+    {
+        string[] paths = [_repository.Write("inventories/base.yml", "ui: true"), _repository[Shop]];
+        Edit("gossip:", "extends: base.yml\ngossip:");
+        var context = new CliContext(TextReader.Null, TextWriter.Null, TextWriter.Null);
+        var loader = new InventoryLoader(paths, Profile.Default, context);
+        Assert.Same(loader.Load(paths[0]).Single().Inventory, loader.Load(paths[1]).Single().Inventory);
+    }
+
+    [Theory]
+    [InlineData(1)]
+    [InlineData(3)]
+    [InlineData(100)]
+    public void a_comment_fits_and_has_each_verdict(int count)
+    {
+        var next = Inputs.Compile($"{Inventory}kv: {{ key: {new string('ü', 30)} }}");
+        var plan = Planner.CreatePlan(Inputs.Compile(Inventory), next)!;
+        plan = plan with { Changes = [.. Enumerable.Repeat(plan.Changes[0], 3000)] };
+        var results = Enumerable.Range(0, count).Select(i => new InventoryResult($"{i}.yml", next) { Plan = plan });
+
+        var comment = GateComment.Create(new GateResult(results));
+
+        Assert.InRange(Encoding.UTF8.GetByteCount(comment), 60_000, 65_000);
+        Assert.Equal(count, Regex.Count(comment, @"(?m)^(Inventory:|- \S+) `\d+\.yml`"));
+        Assert.Equal(Regex.Count(comment, "(?m)^```diff$"), Regex.Count(comment, "(?m)^```$"));
+        Assert.EndsWith("The job's log has all of it.**\n", comment);
+    }
+
+    [ConditionalFact("git")]
+    public async Task one_run_gives_the_log_the_annotations_and_all_reports()
+    {
+        Consulgen(0, "build " + Shop);
+        Commit();
+        Edit("{ db:", "{ other:");
+
+        var log = Consulgen(1, "check --base HEAD --format github --reports out");
+
+        Assert.StartsWith("Blocked", log);
+        Assert.Contains($"\n::error file={Shop},line=10,", log);
+        Assert.All(Directory.GetFiles(_repository["out"]).Select(File.ReadAllText).Append(log), report =>
+        {
+            Assert.Contains("lookup-broken", report);
+            Assert.Contains("bundle-outdated", report);
+        });
+        Assert.Equal(2, XDocument.Load(_repository["out/junit.xml"]).Descendants("failure").Count());
+        var schema = await NJsonSchema.JsonSchema.FromJsonAsync(DocPage.Text("schemas/check.schema.json"));
+        Assert.Empty(schema.Validate(await File.ReadAllTextAsync(_repository["out/check.json"])));
+    }
+
+    [ConditionalFact("git")]
+    public void a_position_in_the_base_starts_with_old_and_is_annotated_in_the_work_tree()
+    {
+        Edit("uses: { services: [db] }", "");
+        Commit();
+        Edit("{ db:", "{ other:");
+
+        var log = Consulgen(0, "check --no-bundle --format github --base " + Git("rev-parse", "HEAD").Trim());
+
+        Assert.Contains($"\nold/{Shop}:9:", log);
+        Assert.Matches($@"::warning file={Shop},line=1,.*\(old/{Shop}:9\)", log);
+    }
+
+    [ConditionalTheory("git")]
+    [InlineData("default")]
+    [InlineData("production")]
+    public void with_a_base_only_new_warnings_count(string profile)
+    {
+        var check = $"check --no-bundle --base HEAD --fail-on warning --detailed-exitcode --profile {profile}";
+        Commit();
+        Edit("[db]", "[db, missing]");
+        Assert.StartsWith("Warning", Consulgen(1, check));
+        Commit();
+        Assert.Matches("(?s)^No change.*lookup-finds-nothing", Consulgen(0, check));
+        Edit("1:2", "1:3");
+        Assert.StartsWith("Safe", Consulgen(3, check));
+    }
+
+    [ConditionalFact("git")]
+    public void an_inventory_that_is_gone_or_was_unreadable_has_a_verdict()
+    {
+        const string Check = "check --base HEAD --format github --reports out";
+        Consulgen(0, "build " + Shop);
+        Commit();
+        File.Delete(_repository[Shop]);
+        Assert.Matches("(?s)^Blocked.*title=cluster-skipped", Consulgen(1, Check));
+        Directory.Delete(_repository["output"], recursive: true);
+        Assert.Matches("(?s)^Warning.*title=review-required", Consulgen(0, Check));
+
+        _repository.Write(Shop, "datacenters: [");
+        Commit();
+        _repository.Write(Shop, Inventory);
+        Assert.Matches("(?s)^Blocked.*title=base-unreadable", Consulgen(2, Check));
+    }
+
+    [ConditionalFact("git")]
+    public void a_move_of_everything_is_no_change_and_hides_no_new_secrets()
+    {
+        Consulgen(0, $"prepare {Shop} --new-cluster");
+        File.Delete(_repository["secrets/shop/.gitignore"]);
+        Commit();
+        Directory.CreateDirectory(_repository["infra"]);
+        Git("mv", "inventories", "output", "secrets", "infra");
+        Assert.StartsWith("No change", Consulgen(0, "check --base HEAD", "infra"));
+
+        Directory.Delete(_repository["infra/secrets"], recursive: true);
+        Consulgen(0, $"prepare {Shop} --new-cluster", "infra");
+        Assert.Contains("error secrets-replaced", Consulgen(1, "check --base HEAD", "infra"));
+    }
+
+    [ConditionalFact("git")]
+    public void the_pattern_that_ignores_a_missing_file_is_named()
+    {
+        _repository.Write(".gitignore", "*.json\n!manifest.json\n");
+        Consulgen(0, "build " + Shop);
+        Commit();
+        Git("clean", "-qfX");
+        Assert.Contains("because of the pattern `*.json` at `.gitignore:1`. ", Consulgen(1, "check"));
+        Assert.Contains("`.gitignore:1`", Consulgen(1, "build --check " + Shop));
+    }
+
+    [ConditionalTheory(Needs.Unix, "git")]
+    [InlineData(Shop)]
+    [InlineData("out/comment.md")]
+    [InlineData("output/shop/manifest.json")]
+    [InlineData("output/shop/README.md")]
+    [InlineData("secrets/shop/index.json")]
+    [InlineData("secrets/shop/ca.pem")]
+    public void a_link_neither_shows_nor_overwrites_a_file_outside_of_the_repository(string path)
+    {
+        const string Planted = """{"format": 1, "consulgen": "99.0.0-planted", "name": "planted", "planted": []}""";
+        using var outside = new ScratchDirectory();
+        Consulgen(0, $"prepare {Shop} --new-cluster");
+        File.Delete(_repository["secrets/shop/.gitignore"]);
+        Commit();
+        Directory.CreateDirectory(_repository["out"]);
+        File.Delete(_repository[path]);
+        File.CreateSymbolicLink(_repository[path], outside.Write("private", Planted));
+
+        var ran = CurrentDirectory.Run(_repository.Path, "check", "--base", "HEAD", "--reports", "out");
+
+        var reports = string.Concat(Directory.GetFiles(_repository["out"]).Select(File.ReadAllText));
+        Assert.InRange(ran.ExitCode, ExitCode.Ok, ExitCode.Usage);
+        Assert.DoesNotContain("planted", ran.Out + ran.Error + reports);
+        Assert.Equal(Planted, File.ReadAllText(outside["private"]));
+    }
+
+    private string Consulgen(int exitCode, string arguments, string directory = "")
+    {
+        var result = CurrentDirectory.Run(_repository[directory], arguments.Split(' '));
+        Assert.True(result.ExitCode == exitCode, $"{arguments}: {result}");
+        return result.Out + result.Error;
+    }
+
+    private void Edit(string old, string next)
+    {
+        var text = File.ReadAllText(_repository[Shop]);
+        Assert.Contains(old, text);
+        _repository.Write(Shop, text.Replace(old, next));
+    }
+
+    private void Commit()
+    {
+        Git("init", "-q");
+        Git("add", "--all");
+        Git("commit", "-qm", "change");
+    }
+
+    private string Git(params string[] arguments)
+    {
+        string[] author = ["-c", "user.name=test", "-c", "user.email=test@example.org"];
+        var result = Run.Program("git", [.. author, .. arguments], directory: _repository.Path);
+        Assert.True(result.ExitCode == 0, result.Error);
+        return result.Out;
+    }
+}
