@@ -50,6 +50,7 @@ internal sealed class GeneratedFilesCheck(
     {
         if (!SecretsInGit.IsCommitted(secrets.Directory, secrets.Inventory))
             return null;
+        SecretsInGit.CheckLinks(secrets.Directory, secrets.Inventory);
         var problems = SecretsChecker.CheckAgainstInventory(secrets.Topology, new LocalDirectory(secrets.Directory));
         if (problems.Count == 0)
             return null;

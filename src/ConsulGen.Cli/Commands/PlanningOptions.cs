@@ -27,7 +27,7 @@ internal abstract class PlanningOptions : CommandOptions
 
     [Option(
         "fail-on",
-        MetaValue = "SEVERITY",
+        MetaValue = "LEVEL",
         Default = Severity.Error,
         HelpText = "Exit with 1 at this severity: error, warning or info. \"Not checked\" counts as a warning."
     )]

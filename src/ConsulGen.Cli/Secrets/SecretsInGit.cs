@@ -22,6 +22,19 @@ internal static class SecretsInGit
         return RunGit("-C", root, "ls-files", "--", $"{path}/*{SecretFiles.Index}").Length > 0;
     }
 
+    /// <summary>Keeps a stranger's pull request from making a check read the secrets of another repository.</summary>
+    /// <exception cref="InputException">A committed link in the directory leads out of the repository.</exception>
+    public static void CheckLinks(string directory, string inventory)
+    {
+        const string LinkMode = "120000";
+        var root = LinkPolicy.RepositoryOf(inventory);
+        var path = LocalPath.GetRelativePath(root, directory);
+        LinkPolicy.CheckBelow(root, directory);
+        var entries = RunGit("-C", root, "--literal-pathspecs", "ls-files", "--stage", "-z", "--", path).Split('\0');
+        foreach (var link in entries.Where(entry => entry.StartsWith(LinkMode, StringComparison.Ordinal)))
+            LinkPolicy.CheckBelow(root, LocalPath.Join(root, link.Split('\t', 2)[1]));
+    }
+
     /// <summary>Warns if the secrets aren't below the current directory, but below a parent of the inventory.</summary>
     public static void NoteOtherDirectory(SecretsArguments secrets, CliContext context)
     {

@@ -41,7 +41,7 @@ internal abstract class CommonOptions : CommandOptions
 {
     [Option(
         "fail-on",
-        MetaValue = "SEVERITY",
+        MetaValue = "LEVEL",
         Default = Severity.Error,
         HelpText = "Exit with 1 for findings of this severity: error, warning or info."
     )]

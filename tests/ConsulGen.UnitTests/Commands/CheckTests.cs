@@ -239,13 +239,13 @@ public sealed class CheckTests : IDisposable
     }
 
     [ConditionalTheory(Needs.Unix, "git")]
-    [InlineData(Shop)]
-    [InlineData("out/comment.md")]
-    [InlineData("output/shop/manifest.json")]
-    [InlineData("output/shop/README.md")]
-    [InlineData("secrets/shop/index.json")]
-    [InlineData("secrets/shop/ca.pem")]
-    public void a_link_neither_shows_nor_overwrites_a_file_outside_of_the_repository(string path)
+    [InlineData(Shop, 2)]
+    [InlineData("out/comment.md", 0)]
+    [InlineData("output/shop/manifest.json", 1)]
+    [InlineData("output/shop/README.md", 1)]
+    [InlineData("secrets/shop/index.json", 2)]
+    [InlineData("secrets/shop/ca.pem", 2)]
+    public void a_link_neither_shows_nor_overwrites_a_file_outside_of_the_repository(string path, int exitCode)
     {
         const string Planted = """{"format": 1, "consulgen": "99.0.0-planted", "name": "planted", "planted": []}""";
         using var outside = new ScratchDirectory();
@@ -255,12 +255,12 @@ public sealed class CheckTests : IDisposable
         Directory.CreateDirectory(_repository["out"]);
         File.Delete(_repository[path]);
         File.CreateSymbolicLink(_repository[path], outside.Write("private", Planted));
+        Git("add", "--all");
 
-        var ran = CurrentDirectory.Run(_repository.Path, "check", "--base", "HEAD", "--reports", "out");
+        var log = Consulgen(exitCode, "check --base HEAD --reports out");
 
         var reports = string.Concat(Directory.GetFiles(_repository["out"]).Select(File.ReadAllText));
-        Assert.InRange(ran.ExitCode, ExitCode.Ok, ExitCode.Usage);
-        Assert.DoesNotContain("planted", ran.Out + ran.Error + reports);
+        Assert.DoesNotContain("planted", log + reports);
         Assert.Equal(Planted, File.ReadAllText(outside["private"]));
     }
 

@@ -13,6 +13,13 @@ public sealed partial class DocPageTests
     [ConditionalFact("git")]
     public void the_tutorial_shows_what_its_commands_print() => shows_what_its_commands_print(Tutorial);
 
+    [Fact]
+    public void the_tutorial_ends_with_the_workflow_of_the_guide()
+    {
+        var workflow = Block().Matches(DocPage.Text(Tutorial)).Last(block => block.Groups["kind"].Value == "yaml");
+        Assert.Contains($"```yaml\n{workflow.Groups["text"]}```", DocPage.Text("docs/ci.md"), StringComparison.Ordinal);
+    }
+
     [Theory]
     [MemberData(nameof(PagesWithoutGit))]
     public void shows_what_its_commands_print(string page)

@@ -9,7 +9,7 @@ source_root=$here/../../../..
 tool=$work/infra/consulgen.git
 log=$work/log
 inventory=inventories/shop.yml
-trap 'echo "Failed in lines ${BASH_LINENO[*]}: $BASH_COMMAND"; tail -n 70 "$log" | cut -c 1-300' ERR
+trap 'echo "Failed in lines ${BASH_LINENO[*]}: $BASH_COMMAND"; tail -n 50 "$log" | cut -c 1-300' ERR
 
 write_program() { # PATH SCRIPT
     mkdir -p "$(dirname "$1")"
@@ -114,7 +114,7 @@ start_forge() {
 
 # These tests can run in a CI job themselves.
 unset {http,https,no}_proxy {HTTP,HTTPS,NO}_PROXY "${!GITHUB_@}" "${!RUNNER_@}" "${!CI_@}" "${!XDG_@}"
-export HOME=$work TMPDIR=$work/tmp
+export HOME=$work TMPDIR=$work/tmp NO_COLOR=1
 mkdir "$TMPDIR"
 git config --global user.name test
 git config --global user.email test@example.org

@@ -15,6 +15,7 @@ check_out() (
     cp "$tool/packaging/gitlab-ci.yml" included.yml
     sed -n '/^include:/,/^```/p' "$source_root/docs/ci.md" |
         sed '$d; s/project: .*/local: included.yml/; s/^ *ref:/.pin:/; /^ *file:/d' >.gitlab-ci.yml
+    git add included.yml
 )
 
 # Checks out HEAD for a merge request from topic to main, unless a test sets `event`.
