@@ -58,7 +58,8 @@ run_check() {
     while read -r pattern; do
         [[ -z $pattern ]] || options+=("$pattern")
     done <<<"${INVENTORIES-}"
-    "$program" check "${options[@]}"
+    # Some runners give each step a terminal, in which ConsulGen would redraw a line with its progress.
+    "$program" check "${options[@]}" 2>&1 | cat
 }
 
 # Always leaves a comment.md, so that an earlier "Safe" never stays above a failed job. Sets `exit_code`.
@@ -66,7 +67,7 @@ run_gate() {
     # Before `||`, bash would ignore each error within the parentheses.
     set +e
     (
-        set -e
+        set -eo pipefail
         find_program
         enter_working_directory
         find_base

@@ -114,11 +114,12 @@ internal static class PlanCommand
 
     private static void WriteSkippedCluster(GateProblem problem, PlanOptions options, CliContext context)
     {
+        var title = problem.Decision.Heading;
         var text = SafeText.Sanitize($"{problem.Message} {problem.Help}");
         if (options.Format == "markdown")
-            context.Out.Write($"\n## ⛔ {problem.Heading}\n\n{Markdown.Sentence(text)}\n");
+            context.Out.Write($"\n## ⛔ {title}\n\n{Markdown.Sentence(text)}\n");
         else
-            (options.Format == "json" ? context.Error : context.Out).Write($"{problem.Heading}\n  {text}\n");
+            (options.Format == "json" ? context.Error : context.Out).Write($"{title}\n  {text}\n");
     }
 
     /// <param name="plan">Null if an inventory can't be read.</param>

@@ -11,6 +11,10 @@ public sealed record PlanFinding(string Label, Finding Finding, (string Name, st
 {
     /// <summary>Whether it names who is affected.</summary>
     public bool NamesUsers { get; init; }
+
+    /// <summary>Labels a finding with its severity, and notes its help.</summary>
+    public static PlanFinding WithHelp(Finding finding) =>
+        new(PlanText.Describe(finding.Severity), finding, finding.Help is null ? null : ("help", finding.Help));
 }
 
 /// <summary>The sentences of a plan, which all formats share.</summary>
@@ -87,22 +91,19 @@ public static class PlanText
             .Risks.Where(r => RiskCatalog.All[r.Rule].ManualTask is null || plan.Verdict == Verdict.Blocked)
             .ToList();
         foreach (var risk in risks.Where(r => !r.Users.IsEmpty))
-            yield return WithHelp(ToFinding(risk)) with { NamesUsers = true };
+            yield return PlanFinding.WithHelp(ToFinding(risk)) with { NamesUsers = true };
         var others = risks
             .Where(r => r.Users.IsEmpty)
             .GroupBy(r => (r.Rule, r.Severity, r.Span, gist.Extract(r.Message)))
             .Select(same => ToFinding(Merge([.. same])));
         foreach (var finding in plan.Errors.Concat(others).Concat(plan.NewWarnings).OrderByDescending(f => f.Severity))
-            yield return WithHelp(finding);
+            yield return PlanFinding.WithHelp(finding);
         foreach (var (risk, reason, until) in plan.Accepted)
         {
             var note = ("accepted because", until is null ? reason : $"{reason} (until {until})");
             var label = "accepted " + Describe(risk.Severity);
             yield return new PlanFinding(label, ToFinding(risk), note) { NamesUsers = !risk.Users.IsEmpty };
         }
-
-        static PlanFinding WithHelp(Finding finding) =>
-            new(Describe(finding.Severity), finding, finding.Help is null ? null : ("help", finding.Help));
 
         static Finding ToFinding(Risk risk) => new(risk.Rule, risk.Severity, risk.Span, risk.Message, risk.Help);
     }

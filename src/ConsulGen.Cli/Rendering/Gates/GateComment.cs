@@ -26,7 +26,7 @@ internal static class GateComment
 
         var verdicts = heading + ListVerdicts(result, inventory => FormatHeading(inventory.Heading));
         if (CountBytes(verdicts) > MaxBytes / 2)
-            verdicts = heading + ListVerdicts(result, inventory => inventory.Word);
+            verdicts = heading + ListVerdicts(result, inventory => inventory.Label);
         var sections = result
             .Inventories.Where(inventory => inventory.HasDetails)
             .Select(inventory => $"\n### {FormatPath(inventory)}\n{FormatDetails(inventory)}")

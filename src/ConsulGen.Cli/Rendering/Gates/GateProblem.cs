@@ -14,7 +14,7 @@ internal sealed record GateProblem(GateRule Rule, string Message, string Advice)
     /// <summary>A line for each file or secret.</summary>
     public ImmutableArray<string> Details { get; init; } = [];
 
-    public string Heading => $"Blocked: {char.ToLowerInvariant(Rule.Title[0])}{Rule.Title[1..]}.";
+    public Decision Decision => new(Verdict.Blocked, Rule.Title + ".");
 
     public string Help => Command is null ? Advice : $"{Advice} {Command}";
 

@@ -7,16 +7,29 @@ namespace ConsulGen.Cli;
 /// <remarks>Text that could become markup is in code spans or blocks, because it can come from inventories.</remarks>
 internal sealed class PlanMarkdownFormat(TextWriter output)
 {
-    public void Write(ChangePlan plan)
-    {
-        var icon = plan.Verdict switch
+    /// <summary>The icon with a space after it, or an empty text.</summary>
+    public static string ChooseIcon(Verdict verdict) =>
+        verdict switch
         {
             Verdict.NoChange => "",
             Verdict.Safe or Verdict.ManualTasks => "✅ ",
             Verdict.Blocked => "⛔ ",
             _ => "⚠️ ",
         };
-        output.Write($"## {icon}{Markdown.Sentence(PlanText.Sentence(plan))}\n");
+
+    public void Write(ChangePlan plan)
+    {
+        output.Write($"## {ChooseIcon(plan.Verdict)}{Markdown.Sentence(PlanText.Sentence(plan))}\n");
+        WriteDetails(plan);
+    }
+
+    /// <summary>Lists findings of <c>lint</c> as a plan does.</summary>
+    public void WriteFindings(IEnumerable<Finding> findings) =>
+        WriteSection(null, findings.Select(PlanFinding.WithHelp).SelectMany(Describe));
+
+    /// <summary>Everything below the heading.</summary>
+    public void WriteDetails(ChangePlan plan)
+    {
         var findings = PlanText.Findings(plan).ToList();
         var affected = findings.FindAll(finding => finding.NamesUsers);
         var sizes = PlanText.UnchangedSizes(plan).ToList();

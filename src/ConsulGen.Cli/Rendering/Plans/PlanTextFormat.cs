@@ -10,6 +10,18 @@ internal sealed class PlanTextFormat(bool color, TextWriter output)
 
     private readonly LocationText _text = new(color);
 
+    /// <summary>Shows the lines of the new inventory below its findings. Null shows none.</summary>
+    public MaskedSource? Source { get; init; }
+
+    /// <summary>The color of a verdict, as ANSI codes.</summary>
+    public static string ChooseTone(Verdict verdict) =>
+        verdict switch
+        {
+            Verdict.Blocked => "31;1",
+            Verdict.Warning or Verdict.NotChecked => "33;1",
+            _ => "32;1",
+        };
+
     /// <summary>Each change with its sign, and its details below it.</summary>
     public static IEnumerable<string> Describe(ImmutableArray<Change> changes)
     {
@@ -61,6 +73,12 @@ internal sealed class PlanTextFormat(bool color, TextWriter output)
     public void Write(ChangePlan plan)
     {
         WriteVerdict(plan, PlanText.Sentence(plan));
+        WriteDetails(plan);
+    }
+
+    /// <summary>Everything below the first line.</summary>
+    public void WriteDetails(ChangePlan plan)
+    {
         WriteLines(PlanText.Summary(plan));
         WriteFindings(plan);
         WriteSection("Not checked", Describe(plan.Unchecked));
@@ -93,16 +111,8 @@ internal sealed class PlanTextFormat(bool color, TextWriter output)
             output.Write($"\n{SafeText.Sanitize(irreversible)}\n");
     }
 
-    private void WriteVerdict(ChangePlan plan, string sentence)
-    {
-        var tone = plan.Verdict switch
-        {
-            Verdict.Blocked => "31;1",
-            _ when PlanText.IsRoutine(plan) => "32;1",
-            _ => "33;1",
-        };
-        output.WriteLine(_text.Paint(SafeText.Sanitize(sentence), tone));
-    }
+    private void WriteVerdict(ChangePlan plan, string sentence) =>
+        output.WriteLine(_text.Paint(SafeText.Sanitize(sentence), ChooseTone(plan.Verdict)));
 
     private void WriteFindings(ChangePlan plan)
     {
@@ -122,7 +132,9 @@ internal sealed class PlanTextFormat(bool color, TextWriter output)
         foreach (var (label, finding, note) in findings)
         {
             var findingTone = TextFormat.AnsiColor(finding.Severity);
-            _text.WriteHead(finding.Span, label, findingTone, finding.Rule, finding.Message, source: null, output);
+            // A risk can be in the old inventory, whose secrets the source doesn't mask.
+            var source = RiskCatalog.All.ContainsKey(finding.Rule) ? null : Source;
+            _text.WriteHead(finding.Span, label, findingTone, finding.Rule, finding.Message, source, output);
             if (note is var (name, text))
                 _text.WriteNote(name, text, output);
         }

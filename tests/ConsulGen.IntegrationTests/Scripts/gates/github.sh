@@ -44,7 +44,7 @@ run_job() { # [INPUTS]
             >"$work/actions/$name/action.yml"
         options+=(--local-repository "$repository@${action#*@}=$work/actions/$repository")
     done < <(grep -oP 'uses: \K\S+' "$tool/action.yml")
-    [[ -d $work/job ]] || git clone -q . "$work/job"
+    [[ -d $work/job ]] || git clone -qb main . "$work/job"
     write_event
     write_workflow "${1-}"
     status=0
