@@ -14,49 +14,60 @@ call_api() { # PATH [OPTION OF CURL...]
         curl --disable --silent --show-error --fail --max-time 60 --header @- "${@:2}" "${api%/}/$1"
 }
 
-# Anyone can copy the mark, so the author counts too. Prints nothing if the job has no comment yet.
-find_comment() { # MARK
-    local user id page=1 comments previous=''
-    # GitHub's tokens for jobs and apps belong to no user. Their comments are a bot's.
-    user=$(call_api user --retry 2 2>/dev/null | jq .id) || user=null
+# Prints the ID and the author of each comment that starts with the mark, as JSON. Anyone can have copied the mark.
+list_comments() { # MARK
+    local page=1 comments previous=''
     while true; do
         comments=$(call_api "${comments_path:?}?per_page=$page_size&page=$page" --retry 2) || return
-        id=$(jq --arg mark "$1" --argjson user "$user" '
-            map(select(.body | startswith($mark)))
-            | map(select(.user // .author | if $user then .id == $user else .type == "Bot" end))
-            | .[0].id // empty' <<<"$comments") || return
         # Gitea returns all comments on each page.
-        if [[ -n $id || $comments == "$previous" || $(jq length <<<"$comments") != "$page_size" ]]; then
-            echo "$id"
-            return
-        fi
+        [[ $comments != "$previous" ]] || return 0
+        jq --arg mark "$1" '.[] | select(.body | startswith($mark)) | {id, author: (.user // .author)}' \
+            <<<"$comments" || return
+        [[ $(jq length <<<"$comments") == "$page_size" ]] || return 0
         previous=$comments
         page=$((page + 1))
     done
 }
 
+# Prints an ID, or nothing. GitHub's tokens for jobs and apps belong to no user, and their comments are a bot's.
+find_own_comment() { # COMMENTS USER-ID|null
+    jq --slurp --argjson user "$2" \
+        'map(select(.author | if $user then .id == $user else .type == "Bot" end)) | .[0].id // empty' <<<"$1"
+}
+
+save_comment() { # COMMENTS FILE
+    local user id answer options=(--header 'Content-Type: application/json' --data-binary "@$2")
+    user=$(call_api user --retry 2 2>/dev/null | jq .id) || user=null
+    id=$(find_own_comment "$1" "$user") || return
+    if [[ -n $id ]]; then
+        call_api "${comment_path:?}/$id" --request "${update_method:?}" "${options[@]}" >/dev/null
+        return
+    fi
+    answer=$(call_api "$comments_path" "${options[@]}") || return
+    [[ -n $1 ]] || return 0
+    # A token that may not ask for its user, as on Gitea without read:user, has learned that user only now.
+    user=$(jq '(.user // .author).id' <<<"$answer") || return
+    id=$(find_own_comment "$1" "$user") || return
+    [[ -z $id ]] || call_api "$comment_path/$id" --request DELETE >/dev/null
+}
+
 write_comment() {
-    local mark id newest body=${scratch:?}/comment.json
+    local mark comments newest file=${scratch:?}/comment.json
     mark="<!-- consulgen $(cksum <<<"${job_name?} ${WORKING_DIRECTORY-} ${INVENTORIES-}") -->"
-    id=$(find_comment "$mark") || return
+    comments=$(list_comments "$mark") || return
     # Most pull requests of a monorepo have nothing to do with Consul.
-    if [[ -z $id && ${exit_code:?} == 0 && $(jq -r .verdict "${reports:?}/check.json") == no-change ]]; then
+    if [[ -z $comments && ${exit_code:?} == 0 && $(jq -r .verdict "${reports:?}/check.json") == no-change ]]; then
         return 0
     fi
     printf '%s\n\n%s\n\nChecked commit %s.\n' "$mark" "$(<"$reports/comment.md")" "${head_commit?}" |
-        jq --raw-input --slurp '{body: .}' >"$body" || return
+        jq --raw-input --slurp '{body: .}' >"$file" || return
 
     newest=$(call_api "${request_path:?}" --retry 2 | jq -r '.head?.sha // .sha? // empty') || return
     if [[ -n $newest && $newest != "$head_commit" ]]; then
         log notice 'This job writes no comment, because the pull request has a newer commit.'
         return 0
     fi
-    local options=(--header 'Content-Type: application/json' --data-binary "@$body" --output /dev/null)
-    if [[ -z $id ]]; then
-        call_api "$comments_path" "${options[@]}"
-    else
-        call_api "${comment_path:?}/$id" --request "${update_method:?}" "${options[@]}"
-    fi
+    save_comment "$comments" "$file"
 }
 
 # A comment that fails doesn't change the verdict. For example, pull requests from forks can't write any.

@@ -4,8 +4,8 @@ using ConsulGen.Core.Inventories;
 
 namespace ConsulGen.Cli.Commands;
 
-[Example("consulgen check")]
-[Example("consulgen check --base origin/main")]
+[Example("consulgen check prod.yml")]
+[Example("consulgen check prod.yml --base HEAD")]
 [Example("consulgen check prod.yml --base HEAD --no-bundle --format markdown")]
 [CommandGroup("Check and build")]
 [Verb("check", HelpText = "Run lint, build --check and plan, and give one verdict.")]

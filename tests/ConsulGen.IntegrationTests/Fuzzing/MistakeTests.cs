@@ -43,7 +43,6 @@ public sealed partial class MistakeTests(ITestOutputHelper log) : IDisposable
                     crashes.TryAdd(place, $"{sameFile.Key}: {mistake}\n{wrong.Text}\n{e}");
                 }
             }
-            File.WriteAllText(Environment.GetEnvironmentVariable("MLOG") ?? "/dev/null", $"{outcomes.Count} {crashes.Count} {sameFile.Key}\n" + string.Join("\n\n", crashes.Values)); // TEMP
         }
 
         log.WriteLine(string.Join(", ", outcomes.CountBy(outcome => outcome)));
@@ -87,7 +86,6 @@ public sealed partial class MistakeTests(ITestOutputHelper log) : IDisposable
             Repository.PathOf("src/ConsulGen.Cli/Examples"),
             Repository.PathOf("tests/lab/scenarios"),
             Cases.DirectoryPath,
-            "/work/shared/cases/gate", // TEMP
         ];
         return directories.SelectMany(directory => ListFiles(directory, "*.yml")).Where(IsInventory);
     }

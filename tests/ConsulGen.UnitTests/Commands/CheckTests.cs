@@ -96,7 +96,7 @@ public sealed class CheckTests : IDisposable
     [Fact]
     public void a_baseline_hides_warnings_but_no_errors()
     {
-        Edit("gossip: true", "");
+        Edit("[db]", "[db, missing]");
         Assert.StartsWith("Warning", Consulgen(1, "check --no-bundle --fail-on warning"));
         Consulgen(0, $"lint {Shop} --baseline lint.json --write-baseline");
         Consulgen(0, "check --no-bundle --fail-on warning --baseline lint.json");

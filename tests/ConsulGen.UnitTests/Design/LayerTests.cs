@@ -36,7 +36,7 @@ public sealed partial class LayerTests
     public void uses_inside_of_a_method_and_uses_of_constants_are_found()
     {
         var reversed = ReadSources("ConsulGen.Cli", [.. Enumerable.Reverse(CliLayers)]);
-        Assert.Contains("BuildCommand uses InventoryInput", FindViolations(typeof(CliContext), reversed));
+        Assert.Contains("BuildCommand uses InventoryLoader", FindViolations(typeof(CliContext), reversed));
         Assert.Contains("BuildCommand.cs uses ExitCode", FindUsesOfConstants(reversed));
     }
 

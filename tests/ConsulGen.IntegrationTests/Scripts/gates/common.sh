@@ -64,7 +64,7 @@ move_into_subdirectory() {
 
 logs() { grep -qE -- "$1" "$log"; }
 
-never_logs() { [[ $(grep -cE -- "$1" "$log") == 0 ]]; }
+never_logs() { if logs "$1"; then return 1; fi; }
 
 has_comments() { [[ $(jq length "$work/comments.json") == "$1" ]]; }
 

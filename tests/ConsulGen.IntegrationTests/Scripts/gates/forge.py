@@ -6,7 +6,6 @@ The comments are in comments.json, and the pull request is the branch `topic` of
 import base64
 import json
 import os
-import re
 import subprocess
 from http.server import BaseHTTPRequestHandler, HTTPServer
 from pathlib import Path
@@ -14,7 +13,8 @@ from urllib.parse import parse_qs, urlsplit
 
 COMMENTS = Path("comments.json")
 BOT = {"id": 1, "type": "Bot"}
-USERS = {"job-token": BOT, "fork-token": BOT, "personal-token": {"id": 2, "type": "User"}}
+PERSON = {"id": 2, "type": "User"}
+USERS = {"job-token": BOT, "fork-token": BOT, "personal-token": PERSON, "narrow-token": PERSON}
 GITHUB = "/api/v3/repos/acme/infra"
 GITLAB = "/api/v4/projects/3/merge_requests/7"
 
@@ -26,7 +26,7 @@ class Forge(BaseHTTPRequestHandler):
         if not url.path.startswith("/api/"):
             self.serve_git(url, body)
             return
-        status, answer = self.serve_api(url, json.loads(body or "{}").get("body"))
+        status, answer = self.serve_api(url, json.loads(body or "{}").get("body", ""))
         self.send_response(status)
         self.end_headers()
         self.wfile.write(json.dumps(answer).encode())
@@ -40,7 +40,7 @@ class Forge(BaseHTTPRequestHandler):
         if user is None:
             return 401, {}
         if url.path.endswith("/user"):
-            return (403, {}) if user == BOT else (200, user)
+            return (200, user) if token == "personal-token" else (403, {})
         if url.path in (f"{GITHUB}/pulls/7", GITLAB):
             head = {"sha": subprocess.check_output(["git", "-C", "team", "rev-parse", "topic"], text=True).strip()}
             return 200, head if is_gitlab else {"head": head}
@@ -55,18 +55,19 @@ class Forge(BaseHTTPRequestHandler):
             return 403, {}
         if len(text) > 65536:
             return 422, {}
-        update = re.fullmatch(rf"(PATCH {GITHUB}/issues/comments|PUT {GITLAB}/notes)/(\d+)", self.describe())
-        if update:
-            comments[int(update[2])]["body"] = text
-        elif is_list and self.command == "POST":
-            comments.append({"id": len(comments), "body": text, "author" if is_gitlab else "user": user})
+        if is_list and self.command == "POST":
+            comment = {"id": len(comments), "author" if is_gitlab else "user": user}
+            comments.append(comment)
+        elif self.command in ("PUT" if is_gitlab else "PATCH", "DELETE"):
+            directory = f"{GITLAB}/notes" if is_gitlab else f"{GITHUB}/issues/comments"
+            comment = next(one for one in comments if url.path == f"{directory}/{one['id']}")
         else:
             return 404, {}
+        comment["body"] = text
+        if self.command == "DELETE":
+            comments.remove(comment)
         COMMENTS.write_text(json.dumps(comments))
-        return 200, {}
-
-    def describe(self):
-        return f"{self.command} {self.path}"
+        return 200, comment
 
     def serve_git(self, url, body):
         if self.headers["Authorization"] != "Basic " + base64.b64encode(b"gitlab-ci-token:job-token").decode():

@@ -61,8 +61,8 @@ test_a_blocked_change_has_its_reason_in_the_log_and_on_its_line() {
     is_blocked 'sarif: true'
     logs '\| Blocked'
     logs '::error file=inventories/shop.yml,line=12,'
-    logs 'USED actions/cache/save'
-    logs 'USED github/codeql-action/upload-sarif'
+    logs '\| USED actions/cache/save'
+    logs '\| USED github/codeql-action/upload-sarif'
     comment_says "## ⛔ Blocked.*$(git rev-parse topic)"
 }
 
@@ -112,7 +112,7 @@ test_a_job_that_cannot_find_its_base_fails() {
 test_pull_request_target_needs_the_pull_request() {
     harm && merge
     event=pull_request_target is_blocked
-    never_logs 'USED actions/cache/save'
+    never_logs '\| USED actions/cache/save'
     git checkout -q main
     event=pull_request_target fails
     logs 'The checkout does not contain the pull request'
@@ -176,6 +176,15 @@ test_each_job_has_one_comment_with_a_personal_token_too() {
     has_comments 102
 }
 
+test_a_token_that_cannot_ask_for_its_user_has_one_comment() {
+    harm
+    is_blocked 'token: narrow-token'
+    undo_harm
+    passes 'token: narrow-token'
+    comment_says 'No change'
+    has_comments 1
+}
+
 test_a_failed_comment_does_not_change_the_verdict() {
     add_host
     passes 'token: fork-token'
@@ -186,13 +195,13 @@ test_a_failed_comment_does_not_change_the_verdict() {
 
 test_the_sdk_is_only_installed_if_it_is_needed() {
     passes
-    never_logs 'USED actions/setup-dotnet|the program of the runner'
+    never_logs '\| USED actions/setup-dotnet|the program of the runner'
     touch "$work/no-sdk"
     passes "program: $work/ready/consulgen"
-    never_logs USED
+    never_logs '\| USED'
     has_builds 1
     passes
-    logs 'USED actions/setup-dotnet'
+    logs '\| USED actions/setup-dotnet'
 }
 
 test_a_whole_history_needs_no_credentials() {
