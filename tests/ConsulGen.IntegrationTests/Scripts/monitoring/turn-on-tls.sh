@@ -11,7 +11,7 @@ change_to() { # INVENTORY
     cp "$1" "$INVENTORY"
     deploy
     # As the bundle's README says.
-    sed -n '/^## Prometheus/,/^```$/ { /^for name/,+1p }' README.md |
+    sed -n '/^## Prometheus/,/^```$/ { / --show /,+1p }' README.md |
         sed "s|secrets [^ ]* --show|secrets $INVENTORY -o ~/secrets --show|" | bash -e
     send
     on prometheus 'systemctl kill -s HUP metrics'
