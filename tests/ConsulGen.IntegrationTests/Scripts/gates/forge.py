@@ -31,7 +31,7 @@ class Forge(BaseHTTPRequestHandler):
         self.end_headers()
         self.wfile.write(json.dumps(answer).encode())
 
-    do_GET = do_POST = do_PUT = do_PATCH = answer
+    do_GET = do_POST = do_PUT = do_PATCH = do_DELETE = answer
 
     def serve_api(self, url, text):
         is_gitlab = url.path.startswith("/api/v4/")
