@@ -25,11 +25,11 @@ public sealed record SecretsRequest(IExternalSecrets External, string SecretsCom
     /// <summary>The secrets to take over: another directory of secrets, single files, or agents' files.</summary>
     public IReadOnlyDirectory? From { get; init; }
 
-    /// <summary>The secrets to replace: <c>ca</c>, hosts, tokens, groups, or <see cref="All"/>.</summary>
-    public ImmutableArray<string> Rotate { get; init; } = [];
+    /// <summary>Null if the update takes no step of a rotation.</summary>
+    public RotationStep? Step { get; init; }
 
-    /// <summary>The secrets whose rotation ends, named as in <see cref="Rotate"/>.</summary>
-    public ImmutableArray<string> DropPrevious { get; init; } = [];
+    /// <summary>What takes the <see cref="Step"/>: <c>ca</c>, hosts, tokens, groups, or <see cref="All"/>.</summary>
+    public ImmutableArray<string> Names { get; init; } = [];
 
     /// <summary>Whether to record <see cref="SecretIndex.Servers"/>, for an inventory with the default name.</summary>
     public bool RecordsServers { get; init; }

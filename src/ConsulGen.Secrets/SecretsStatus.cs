@@ -16,11 +16,11 @@ public sealed record SecretsStatus(DateTime? FirstExpiry, IReadOnlyList<Unfinish
     {
         var rotations =
             from cluster in clusters
-            let entries = cluster.Store.Entries
             from secret in cluster.ListRotatable()
-            where entries.GetValueOrDefault(secret.Reference)?.Previous is not null
-            let hasNextCa = secret.Reference == SecretReference.Ca && entries.ContainsKey(SecretReference.NextCaKey)
-            select new UnfinishedRotation(cluster.Required, secret.Reference, secret.Name, hasNextCa);
+            where cluster.IsRotating(secret.Reference)
+            let hasNextCa = secret.Reference == SecretReference.Ca && cluster.HasNextCa
+            let nextStep = hasNextCa ? RotationStep.Activate : RotationStep.DropPrevious
+            select new UnfinishedRotation(cluster.Required, secret.Reference, secret.Name, nextStep);
         var expiries =
             from cluster in clusters
             from secret in cluster.Store.Entries
@@ -38,10 +38,9 @@ public sealed record SecretsStatus(DateTime? FirstExpiry, IReadOnlyList<Unfinish
 
 /// <summary>A rotated secret that still has its previous value.</summary>
 /// <param name="Name">Its short name in the cluster, such as <c>ca</c>.</param>
-/// <param name="NeedsSecondRotation">Whether the next step is <c>--rotate</c>, and not <c>--drop-previous</c>.</param>
 public sealed record UnfinishedRotation(
     ClusterSecrets Cluster,
     SecretReference Reference,
     string Name,
-    bool NeedsSecondRotation
+    RotationStep NextStep
 );

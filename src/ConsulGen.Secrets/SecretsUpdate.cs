@@ -56,6 +56,12 @@ public enum SecretAction
     /// <summary>The user has asked for a new value.</summary>
     Rotated,
 
+    /// <summary>The new CA issues the certificates.</summary>
+    Activated,
+
+    /// <summary>The new CA is removed before it has issued anything.</summary>
+    Cancelled,
+
     /// <summary>The value from before a rotation is forgotten.</summary>
     Dropped,
 

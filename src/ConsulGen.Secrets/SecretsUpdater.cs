@@ -58,20 +58,12 @@ public static class SecretsUpdater
 
         var readsAgentFiles = sources.Exists(source => source.Store.Index is null);
         var agentValues = readsAgentFiles ? request.External.ReadAgentFiles(request.From!).ToList() : null;
-        var toRotate = SecretSelector.Select(clusters, request.Rotate, one => new FullRotation(one).ListToRotate());
-        var toDrop = SecretSelector.Select(clusters, request.DropPrevious, one => new FullRotation(one).ListToDrop());
-        if (!request.Rotate.IsEmpty && toRotate.Count == 0)
-            throw new SecretsException(
-                "Nothing is left to rotate. To end a rotation that is deployed, use --drop-previous all."
-            );
-        if (!request.DropPrevious.IsEmpty && toDrop.Count == 0)
-            throw new SecretsException("No secret has a previous value.");
+        var selected = SecretSelector.Select(clusters, request).ToLookup(secret => secret.Cluster);
         return clusters.ConvertAll(cluster => new UpdateContext(cluster, request, now.UtcDateTime)
         {
             Source = sources.Find(source => source.Required == cluster.Required)?.Store,
             AgentValues = agentValues is null ? null : GroupByReference(agentValues, topology, cluster.Required),
-            ToRotate = toRotate[cluster].ToHashSet(),
-            ToDrop = toDrop[cluster].ToHashSet(),
+            Selected = selected[cluster].Select(secret => secret.Reference).ToHashSet(),
             RootDirectory = stored.Directory.Describe(),
             IsImported = topology.IsImported,
         });
@@ -96,7 +88,7 @@ public static class SecretsUpdater
     private static SecretsUpdate CreateUpdate(Topology topology, List<UpdateContext> contexts, List<UpdateLog> logs)
     {
         var kept = contexts
-            .Where(context => context.Request.Rotate.Concat(context.Request.DropPrevious).Contains(SecretsRequest.All))
+            .Where(IsStepOfAll)
             .SelectMany(context => new FullRotation(context.Cluster).DescribeKept(topology))
             .Distinct()
             .ToList();
@@ -106,14 +98,13 @@ public static class SecretsUpdater
             foreach (var (file, text) in context.Store.TakeChanges(CreateIndex(topology, context)))
                 files[context.Required.PathOf(file)] = text;
 
-        var localChanges = contexts.SelectMany(c => c.ToDrop).Count(reference => !IsKeptInCluster(reference));
         var newClusters = contexts.Where(c => c.Store.Index is null).Select(c => c.Required);
         var status = SecretsStatus.FromClusters(contexts.ConvertAll(c => c.Cluster));
         return new SecretsUpdate
         {
             Files = files,
             Changes = changes,
-            NeedsDeployment = changes.Count > localChanges,
+            NeedsDeployment = changes.Count > logs.Sum(log => log.LocalChanges),
             HasFirstSecrets = newClusters.Any(cluster => cluster.SharedValues.Count > 0 || cluster.NeedsCa),
             PlainFiles = [.. contexts.SelectMany(c => c.Store.PlainFiles.Select(c.Required.PathOf))],
             Kept = kept,
@@ -143,12 +134,14 @@ public static class SecretsUpdater
     /// <summary>Whether <c>--rotate all</c> has steps left after this update.</summary>
     private static bool RotatesAll(UpdateContext context)
     {
-        var rotation = new FullRotation(context.Cluster);
-        var hasStarted = rotation.HasStarted || context.Request.Rotate.Contains(SecretsRequest.All);
-        return hasStarted && rotation.ListToDrop().Any();
+        var cluster = context.Cluster;
+        var starts = context.Request.Step == RotationStep.Rotate && context.Request.Names.Contains(SecretsRequest.All);
+        var hasStarted = starts || new FullRotation(cluster).HasStarted;
+        return hasStarted && cluster.ListRotatable().Any(secret => cluster.IsRotating(secret.Reference));
     }
 
-    /// <summary>Whether the cluster accepts a secret's previous value until it is dropped and deployed.</summary>
-    private static bool IsKeptInCluster(SecretReference reference) =>
-        reference.IsToken || reference == SecretReference.Ca || reference == SecretReference.ManagementToken;
+    /// <summary>After <c>--rotate all</c>, the user can also take the later steps for single secrets.</summary>
+    private static bool IsStepOfAll(UpdateContext context) =>
+        context.Request.Names.Contains(SecretsRequest.All)
+        || (context.Selected.Count > 0 && new FullRotation(context.Cluster).HasStarted);
 }

@@ -24,3 +24,7 @@ class HostFunctions(unittest.TestCase):
     def test_a_write_that_fails_silently_is_a_failure(self) -> None:
         output = run_bash('source ./disk.sh; try_to_write false || echo "$write_error"')
         self.assertEqual(output, "false has failed\n")
+
+    def test_requests_to_the_agent_use_no_proxy(self) -> None:
+        setup = "source ./agent.sh; agent_api[api]=http://10.0.1.1:8500; binary=$(command -v printenv)"
+        self.assertEqual(run_bash(f"{setup}; NO_PROXY=localhost call_agent 20 NO_PROXY"), "*\n")

@@ -6,6 +6,7 @@ import json
 import shutil
 import tempfile
 import unittest
+from dataclasses import replace
 from pathlib import Path
 from unittest import mock
 
@@ -20,6 +21,7 @@ from consulgen_deploy.policy.observations import Observations
 from simulator import commits
 from simulator.history import Story
 from simulator.model import BrokenPromise
+from simulator.world import Outcomes
 from test_stories import DIRECTORY, Case
 
 
@@ -64,7 +66,7 @@ class Copies(Case):
         reverted = self.copy_secrets(0, without=("web3",))
         self.fails(self.story.deploy(secrets=reverted), "consulgen_prune=web3")
         self.succeeds(self.story.deploy(secrets=reverted, prune={"web3"}))
-        self.fails(self.story.deploy(commits.ONE_MORE_CLIENT), "An earlier run has removed")
+        self.fails(self.story.deploy(commits.ONE_MORE_CLIENT), "An earlier run has removed", "--rotate 'hosts/dc1/web3")
 
     def test_a_lost_directory_is_replaced_and_old_backups_still_fit(self) -> None:
         backup = self.story.run_backup()
@@ -90,6 +92,47 @@ class Copies(Case):
         del tokens[accessor]
         self.succeeds(self.story.deploy(adopt={"token:dc1.web2.agent"}))
 
+    def test_a_restore_repairs_a_token_with_another_secret_even_if_the_snapshot_has_that(self) -> None:
+        datacenter = self.story.world.datacenters["dc1"]
+        [token] = [one for one in datacenter.log.store.tokens.values() if "dc1.web2.agent" in one["Description"]]
+        for is_in_snapshot in (False, True):
+            backup = self.story.run_backup()
+            datacenter.log.store.tokens[token["AccessorID"]] = {**token, "SecretID": "another", "ModifyIndex": 10**6}
+            self.story.wait(5)
+            self.succeeds(self.story.restore(snapshot=self.story.run_backup() if is_in_snapshot else backup))
+            self.assertEqual(datacenter.log.store.tokens[token["AccessorID"]]["SecretID"], token["SecretID"])
+
+    def test_an_active_ca_is_not_cancelled(self) -> None:
+        self.succeeds(self.story.deploy(generation=commits.CA_ADDED))
+        self.succeeds(self.story.deploy(generation=commits.CA_ACTIVATED))
+        outcomes = self.story.deploy(generation=commits.CA_CANCELLED, accept={"older-secrets", "unknown-secrets"})
+        self.fails(outcomes, "already uses the new CA", "Nothing was changed")
+
+    def test_a_cancelled_ca_is_not_activated(self) -> None:
+        self.succeeds(self.story.deploy(generation=commits.CA_ADDED))
+        self.succeeds(self.story.deploy(generation=commits.CA_CANCELLED))
+        self.fails(self.story.deploy(generation=commits.CA_ACTIVATED), "git pull", "Nothing was changed")
+
+
+class UnmanagedHosts(Case):
+    def deploy(self, generation: int, *accepted: str) -> Outcomes:
+        """The story's own checks would take the pending work for a broken promise."""
+        options = self.story.create_apply_options(commits.UNMANAGED_CLIENT, generation, {"accept": set(accepted)})
+        options = replace(options, release={"token:dc1.web2.agent"})
+        return self.story.world.run(self.story.load(commits.UNMANAGED_CLIENT), options)
+
+    def test_a_new_ca_waits_for_them(self) -> None:
+        self.succeeds(self.deploy(commits.CA_ADDED), "doesn't manage web2", "hosts-have-new-secrets")
+        self.fails(self.deploy(commits.CA_ACTIVATED), "web2 may have missed a step", "Nothing was changed")
+        self.succeeds(self.deploy(commits.CA_ADDED, "hosts-have-new-secrets"))
+        self.succeeds(self.deploy(commits.CA_ACTIVATED), "doesn't manage web2")
+
+    def test_the_old_gossip_key_stays_for_them(self) -> None:
+        outcomes = self.deploy(1)
+        self.succeeds(outcomes, "doesn't manage web2, which may have an old value of gossip.key")
+        self.assertNotIn("removed an old gossip key", outcomes.text)
+        self.succeeds(self.deploy(1, "hosts-have-new-secrets"), "removed an old gossip key")
+
 
 class Decisions(unittest.TestCase):
     def test_a_rotation_back_to_an_earlier_value_is_newer(self) -> None:
@@ -101,16 +144,27 @@ class Decisions(unittest.TestCase):
         self.assertRaisesRegex(DeployError, "ConsulGen 7.1.0 has deployed", DatacenterState.decode, part)
 
     def test_the_ca_of_external_hosts_takes_one_step_at_a_time(self) -> None:
-        host = mock.Mock()
+        host = mock.Mock(datacenter="dc1")
         host.name = "web1"
         for settled, refusal_count in (("old", 1), ("both", 0)):
             state = DatacenterState(secrets={"ca.pem": SecretHistory(["old", "both"], settled)})
             facts = mock.MagicMock(
                 state={"dc1": state}, observed=Observations(awaited_secrets={"ca.pem": [host]}), options=Options()
             )
+            facts.contract.cluster_of.return_value.datacenters = ["dc1"]
             facts.secrets["dc1"].find_lineage.return_value = ["old", "both", "switched"]
             found = list(trust.find_skipped_ca_step(facts, mock.Mock(primary_datacenter="dc1")))
             self.assertEqual(len(found), refusal_count)
+
+    def test_a_cancel_is_no_step_that_hosts_need(self) -> None:
+        for settled in ("old", "cancelled"):
+            self.assertEqual(trust.list_steps_since(settled, ["old", "cancelled", "old", "both"]), ["both"])
+        same_ca_again = ["old", "both", "old", "both", "active"]
+        self.assertEqual(trust.list_steps_since("old", same_ca_again), ["both", "active"])
+
+    def test_a_session_uses_the_proxy_for_everything_but_the_cluster(self) -> None:
+        variables = session.bypass_proxy("https://consul.example.org:8501", {"no_proxy": "localhost"})
+        self.assertEqual(variables["NO_PROXY"], "localhost,consul.example.org")
 
     def test_a_session_without_a_token_asks_whether_acls_are_off(self) -> None:
         connections = mock.Mock(apis={"dc1": mock.Mock()}, facts=mock.Mock(logins={"dc1": Login("")}))

@@ -9,7 +9,6 @@ from __future__ import annotations
 import json
 import os
 import re
-import runpy
 import unittest
 from pathlib import Path
 from typing import Any
@@ -22,10 +21,9 @@ from consulgen_deploy.policy.approvals import compute_approval
 
 from simulator.machine import Unit
 from simulator.model import Installation
-from simulator.world import Outcomes, World
+from simulator.world import ORDER, Outcomes, World
 
 CASES = Path(os.environ["ENGINE_FIXTURES"], "plan")
-ORDER = runpy.run_path(str(Path(__file__).parents[1] / "lab/order.py"))  # The lab reads the same output.
 # The risks whose cause the engine can see in the running cluster.
 VISIBLE_RISKS = {"version-downgraded", "upgrade-skips-versions", "acl-enforced", "all-servers-replaced"}
 # The cases that don't agree, with the start of their disagreement. The test fails if one of them starts to agree.

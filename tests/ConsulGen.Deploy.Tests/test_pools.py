@@ -11,9 +11,11 @@ from unittest import mock
 from consulgen_deploy.consul.members import Member
 from consulgen_deploy.model.bundle import Bundle
 from consulgen_deploy.model.contract import POOL_KEY, Host
+from consulgen_deploy.model.errors import DeployError
 from consulgen_deploy.policy.pool_refusals import find_early_upgrade
 from consulgen_deploy.policy.pools import count_machines
 from consulgen_deploy.run.operator import Operator
+from consulgen_deploy.run.stores import KvStore
 
 from simulator import commits, history
 from simulator.pools import PoolStory, invent_events
@@ -34,6 +36,12 @@ class PoolOfServers(Case):
         self.story.replace_servers()
         self.story.back_up()
         self.fails(self.story.status(), "or its data is lost", "No backup of the deployed data")
+
+    def test_status_names_the_leader_although_the_state_is_unreadable(self) -> None:
+        with mock.patch.object(KvStore, "load", side_effect=DeployError("The state is forged.")):
+            outcomes = self.story.status()
+        self.fails(outcomes, "The state is forged", "tolerates 1 failure")
+        self.assertNotRegex(outcomes.text, "has a leader|its data is lost|No backup")
 
     def test_a_machine_without_node_meta_counts_only_if_its_name_tells_its_pool(self) -> None:
         [workers] = [pool for pool in self.story.bundle.contract.pools if not pool.size]

@@ -56,6 +56,34 @@ class BeforeAnAct(unittest.TestCase):
         self.assertEqual(decide(setup, "may_interrupt restart"), ("yes", 0))
 
 
+class StalledDisk(unittest.TestCase):
+    # Of a change, only the restart is left, which reports its time. `change_files` stands for all writes.
+    CHANGE = """
+        for name in add_missing_parents keep_old_binary archive_old_files save_undo_archive create_directories \\
+            change_agent_data change_files disable_rollback_if_upgrading; do eval "$name() { :; }"; done
+        read_process() { process=1; }
+        activate_new_files() { echo "$SECONDS restarts"; exit; }
+        fail() { echo "$SECONDS $1"; exit; }
+        interruption=restart
+        may_begin_change restart
+    """
+
+    def test_a_quick_change_restarts_even_if_its_files_have_cut_off_the_api(self) -> None:
+        setup = f"{self.CHANGE} call_cluster() {{ return 1; }}"
+        self.assertEqual(decide(setup, "apply_changes restart"), ("restarts", 0))
+
+    def test_the_restart_waits_for_the_host_that_has_taken_the_lock(self) -> None:
+        stall = """
+            change_files() { holder_of[own]=other; }
+            after_sleep() { if ((SECONDS >= 30)); then holder_of[own]=''; fi; }
+        """
+        self.assertEqual(decide(self.CHANGE + stall, "apply_changes restart"), ("restarts", 30))
+
+    def test_the_instances_are_counted_again(self) -> None:
+        stall = "change_files() { sleep 400; failing=(other/web); }"
+        self.assertIn(LAST_INSTANCE, decide(self.CHANGE + stall, "apply_changes restart")[0])
+
+
 class TwoLocks(unittest.TestCase):
     def test_a_client_waits_for_a_server_with_the_other_instance(self) -> None:
         answer, _ = decide(RENEWS_OTHER_LOCK, "may_interrupt restart")

@@ -17,16 +17,16 @@ class Reachability(Case):
         """The bundle's contract has these values for web1."""
         return mock.patch.dict(vars(self.story.load(commits.BASE).contract.hosts["dc1/web1"]), fields)
 
-    def test_one_lost_answer_about_the_gossip_keys_is_no_difference(self) -> None:
+    def test_a_few_lost_answers_about_the_gossip_keys_are_no_difference(self) -> None:
         send = Api.send_with_any_token
-        failures = [Response(500, "4/5 nodes reported success")]
+        failures = [Response(500, "4/5 nodes reported success")] * 4
 
-        def lose_one_answer(api: Api, *requests: Request) -> list[Response]:
+        def lose_answers(api: Api, *requests: Request) -> list[Response]:
             if failures and any(request.path.endswith("operator/keyring") for request in requests):
                 return [failures.pop()]
             return send(api, *requests)
 
-        with mock.patch.object(Api, "send_with_any_token", lose_one_answer):
+        with mock.patch.object(Api, "send_with_any_token", lose_answers):
             outcomes = self.story.deploy(is_check=True)
         self.succeeds(outcomes)
         self.assertEqual(failures, [])

@@ -18,7 +18,7 @@ internal static class ExampleSecrets
             return new PlanSettings();
 
         using var scratch = new ScratchDirectory();
-        var inventory = scratch.Write("prod.yml", "consul: { version: 2.1.0 }\n" + yaml);
+        var inventory = scratch.Write("example.yml", "consul: { version: 2.1.0 }\n" + yaml);
         var indexes = new List<SecretIndex?>();
         foreach (var step in oldSteps.Count > newSteps.Count ? oldSteps : newSteps)
         {
@@ -28,9 +28,14 @@ internal static class ExampleSecrets
         }
 
         var cluster = next.Topology!.RequiredSecrets.Clusters.Single();
+        var removed = ListComments(yaml, "# An earlier commit has removed ");
+        var change = new SecretsChange(cluster, "index.json", indexes[oldSteps.Count - 1], indexes[newSteps.Count - 1])
+        {
+            Returning = removed.ConvertAll(name => new SecretReference(name.TrimEnd('.'))),
+        };
         return new PlanSettings
         {
-            Secrets = [new(cluster, "index.json", indexes[oldSteps.Count - 1], indexes[newSteps.Count - 1])],
+            Secrets = [change],
             Today = ListComments(yaml, "# Today is ").SingleOrDefault()?.TrimEnd('.'),
         };
     }

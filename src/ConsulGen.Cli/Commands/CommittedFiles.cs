@@ -7,7 +7,7 @@ namespace ConsulGen.Cli.Commands;
 /// <param name="output">The directory of the bundles.</param>
 internal sealed class CommittedFiles(GitRevision git, string output)
 {
-    private const int MaxIndexBytes = 64 * 1024 * 1024;
+    private const int MaxFileBytes = 64 * 1024 * 1024;
 
     /// <summary>Finds the bundle in the old commit.</summary>
     /// <returns>Null if the old inventory has no committed bundle.</returns>
@@ -15,7 +15,9 @@ internal sealed class CommittedFiles(GitRevision git, string output)
     {
         if (change.Old?.Topology is not { } old)
             return null;
-        var directory = OpenOldDirectory(LocalPath.Join(output, old.Name), change);
+        var isElsewhere = output == CommandOptions.DefaultOutput && !Directory.Exists(output);
+        var bundles = isElsewhere ? Resolve(FindProjectDirectory(change), output) : output;
+        var directory = OpenOldDirectory(LocalPath.Join(bundles, old.Name), change);
         return directory?.Paths.Contains(Manifest.FileName) is true ? directory : null;
     }
 
@@ -25,9 +27,11 @@ internal sealed class CommittedFiles(GitRevision git, string output)
         if (change.New is not { Topology: { } topology, HasErrors: false })
             yield break;
         var inventory = change.InventoryPath;
-        var directory = new SecretsArguments(topology, inventory).Directory;
+        var arguments = new SecretsArguments(topology, inventory);
+        var project = FindProjectDirectory(change);
+        var directory = Resolve(project, arguments.Directory);
         var old = change.Old?.Topology;
-        var oldFiles = old is null ? null : OpenOldDirectory(new SecretsArguments(old, inventory).Directory, change);
+        var oldFiles = OpenOldSecrets(project, change);
         var isCommitted = SecretsInGit.IsCommitted(directory, inventory);
         foreach (var cluster in topology.RequiredSecrets.Clusters)
         {
@@ -36,13 +40,18 @@ internal sealed class CommittedFiles(GitRevision git, string output)
             var path = LocalPath.Join(directory, cluster.PathOf(SecretFiles.Index));
             if ((oldText is null && !(isCommitted && File.Exists(path))) || cluster.IsEmpty)
                 continue;
-            var index = ReadIndex(path, inventory);
-            var deleted =
-                from file in index?.ListFiles() ?? []
-                where oldFiles?.Paths.Contains(oldCluster.PathOf(file)) is true
-                where !File.Exists(Path.Join(directory, cluster.PathOf(file)))
-                select file;
-            yield return new(cluster, path, SecretIndex.TryParse(oldText ?? ""), index) { DeletedFiles = [.. deleted] };
+            var index = SecretIndex.TryParse(ReadText(path, inventory) ?? "");
+            var files = (index?.ListFiles() ?? [])
+                .Select(name => new ListedFile(name, oldCluster.PathOf(name), Resolve(directory, cluster.PathOf(name))))
+                .ToList();
+            var secrets = new SecretsChange(cluster, path, SecretIndex.TryParse(oldText ?? ""), index);
+            yield return secrets with
+            {
+                LostFiles = [.. ListLostFiles(files, oldFiles)],
+                IsFileChanged = CompareFiles(files, oldFiles, directory, inventory),
+                Returning = FindReturning(secrets, inventory),
+                SecretsCommand = (arguments with { DirectoryOption = directory }).FormatCommand("secrets"),
+            };
         }
     }
 
@@ -55,24 +64,103 @@ internal sealed class CommittedFiles(GitRevision git, string output)
         return git.OpenDirectory(change.FindPathBeforeMove(path), change.InventoryPath);
     }
 
+    /// <summary>The directory in which the team runs ConsulGen: this one, or else a parent of the inventory.</summary>
+    private string FindProjectDirectory(InventoryChange change)
+    {
+        var inventory = change.InventoryPath;
+        if (change.New is not { Topology: { Deploy.Secrets: null } topology, HasErrors: false })
+            return ".";
+        var directory = new SecretsArguments(topology, inventory).Directory;
+        if (Directory.Exists(directory) || topology.RequiredSecrets.IsEmpty)
+            return ".";
+        return SecretsInGit.ListParents(inventory).FirstOrDefault(HasSecrets, ".");
+
+        bool HasSecrets(string parent) =>
+            SecretsInGit.IsCommitted(Resolve(parent, directory), inventory)
+            || OpenOldSecrets(parent, change)?.Paths.Any() is true;
+    }
+
+    private static string Resolve(string parent, string path) =>
+        parent == "." || Path.IsPathRooted(path) ? path : LocalPath.Join(parent, path);
+
+    private GitDirectory? OpenOldSecrets(string project, InventoryChange change)
+    {
+        if (change.Old?.Topology is not { } old)
+            return null;
+        var directory = new SecretsArguments(old, change.InventoryPath).Directory;
+        if (old.Deploy.Secrets is null)
+            directory = Resolve(project, directory);
+        return OpenOldDirectory(directory, change);
+    }
+
+    /// <summary>A team can commit only the public files, or all but the CA's key.</summary>
+    private static IEnumerable<string> ListLostFiles(List<ListedFile> files, GitDirectory? oldFiles)
+    {
+        var hasPrivateFiles = files.Exists(file => file.Name == SecretFiles.StateKey && File.Exists(file.Path));
+        return from file in files
+            let wasCommitted = oldFiles?.Paths.Contains(file.OldPath) is true
+            where wasCommitted || (hasPrivateFiles && file.Name != SecretFiles.CaKey)
+            where !File.Exists(file.Path)
+            select file.Name;
+    }
+
+    /// <inheritdoc cref="SecretsChange.IsFileChanged"/>
+    private Dictionary<string, bool> CompareFiles(
+        List<ListedFile> files,
+        GitDirectory? oldFiles,
+        string directory,
+        string inventory
+    )
+    {
+        if (oldFiles is null || files.Count == 0)
+            return [];
+        // Git finds the few candidates fast. They include files that have only moved, or got another mode.
+        var candidates = git.ListChangedFiles(directory, inventory);
+        return files
+            .Where(file => oldFiles.Paths.Contains(file.OldPath) && File.Exists(file.Path))
+            .ToDictionary(file => file.Name, IsChanged);
+
+        bool IsChanged(ListedFile file) =>
+            candidates.Contains(Path.GetFullPath(file.Path))
+            && !oldFiles.Contains(new BundleFile(file.OldPath, ReadText(file.Path, inventory) ?? ""));
+    }
+
+    /// <inheritdoc cref="SecretsChange.Returning"/>
+    private List<SecretReference>? FindReturning(SecretsChange secrets, string inventory)
+    {
+        var added = secrets.Added.ToDictionary(reference => reference, reference => secrets.New!.Secrets[reference]);
+        if (added.Count == 0)
+            return [];
+        var firstCreated = added.Values.Min(entry => entry.Created);
+        var lines = git.ListRemovedLines(secrets.Path, firstCreated, inventory);
+        var removed = lines.SelectMany(line => line.Split('"')).ToHashSet();
+        var returning = secrets.Added.Where(reference => removed.Contains(added[reference].Hash)).ToList();
+        return returning.Count > 0 || git.HasHistorySince(firstCreated, inventory) ? returning : null;
+    }
+
     /// <summary>Whether both have a datacenter in common. Their directory changes with <c>federation</c>.</summary>
     private static bool Overlaps(ClusterSecrets old, ClusterSecrets next) =>
         old.Datacenters.IntersectBy(next.Datacenters.Select(one => one.Name), one => one.Name).Any();
 
-    /// <summary>Reads an index from the work tree.</summary>
-    /// <returns>Null if the file is missing or damaged, or outside of the inventory's repository.</returns>
-    private static SecretIndex? ReadIndex(string path, string inventory)
+    /// <summary>Reads a file of the work tree, with the line ends that it has in Git.</summary>
+    /// <returns>Null if the file is missing or too large, or outside of the inventory's repository.</returns>
+    private static string? ReadText(string path, string inventory)
     {
         try
         {
             // A stranger's pull request can set the path.
             LinkPolicy.CheckBelow(LinkPolicy.RepositoryOf(inventory), path);
-            var bytes = InputFile.Read(path, MaxIndexBytes, isLinkChecked: true);
-            return SecretIndex.TryParse(Encoding.UTF8.GetString(bytes));
+            var bytes = InputFile.Read(path, MaxFileBytes, isLinkChecked: true);
+            return Encoding.UTF8.GetString(bytes).Replace("\r\n", "\n", StringComparison.Ordinal);
         }
         catch (InputException)
         {
             return null;
         }
     }
+
+    /// <param name="Name">As the new index lists it.</param>
+    /// <param name="OldPath">Below the old commit's directory of secrets.</param>
+    /// <param name="Path">In the work tree, from the current directory.</param>
+    private sealed record ListedFile(string Name, string OldPath, string Path);
 }

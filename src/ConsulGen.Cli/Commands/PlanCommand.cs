@@ -53,8 +53,6 @@ internal static class PlanCommand
         var plans = new List<ChangePlan?>();
         foreach (var pair in pairs)
         {
-            if (git is not null && pair.New?.Topology is { } topology)
-                SecretsInGit.NoteOtherDirectory(new SecretsArguments(topology, pair.InventoryPath), context);
             plans.Add(CreatePlan(pair, git, options));
             Write(plans[^1], pair, isList, options, context);
         }

@@ -11,7 +11,9 @@ internal static class RepeatedOptions
     private static readonly string[] ListOptions =
     [
         "--accept",
+        "--activate",
         "--adopt",
+        "--cancel",
         "--datacenter",
         "--drop-previous",
         "--ignore",

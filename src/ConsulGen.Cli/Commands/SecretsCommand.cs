@@ -33,6 +33,12 @@ internal sealed class SecretsOptions : CommandOptions
     [Option("rotate", MetaValue = "NAME", HelpText = "Replace gossip.key, ca, a token, a host's key, or all.")]
     public string? Rotate { get; set; }
 
+    [Option("activate", MetaValue = "NAME", HelpText = "Let the new CA issue the certificates. NAME is ca or all.")]
+    public string? Activate { get; set; }
+
+    [Option("cancel", MetaValue = "NAME", HelpText = "Remove a new CA that isn't active yet. NAME is ca.")]
+    public string? Cancel { get; set; }
+
     [Option("drop-previous", MetaValue = "NAME", HelpText = "Forget the value from before --rotate. NAME can be all.")]
     public string? DropPrevious { get; set; }
 
@@ -40,7 +46,23 @@ internal sealed class SecretsOptions : CommandOptions
     public string? VaultPasswordFile { get; set; }
 
     [Option("renew-before", MetaValue = "TIME", HelpText = "Renew certificates that expire this soon. Default: 30d.")]
-    public string RenewBefore { get; set; } = $"{SecretsRequest.DefaultRenewBefore.Days}d";
+    public string? RenewBefore { get; set; }
+
+    [Option("allow-downgrade", HelpText = DowngradeHelp)]
+    public bool AllowDowngrade { get; set; }
+
+    /// <summary>The value of whichever option takes a step of a rotation.</summary>
+    public string? StepNames => Rotate ?? Activate ?? Cancel ?? DropPrevious;
+
+    public RotationStep? Step =>
+        this switch
+        {
+            { Rotate: not null } => RotationStep.Rotate,
+            { Activate: not null } => RotationStep.Activate,
+            { Cancel: not null } => RotationStep.Cancel,
+            { DropPrevious: not null } => RotationStep.DropPrevious,
+            _ => null,
+        };
 }
 
 internal static class SecretsCommand
@@ -59,10 +81,11 @@ internal static class SecretsCommand
             return compilation.Topology is null ? ExitCode.Usage : ExitCode.GateFails;
         }
 
+        VersionPin.Check(LocalPath.Join(CommandOptions.DefaultOutput, topology.Name), options.AllowDowngrade);
         // A stranger's pull request can set the path.
         if (options is { Check: true, Output: null } && UserPath.Resolve(topology.Deploy.Secrets) is { } path)
             CheckInsideRepository(path, options.Inventory);
-        if (topology.RequiredSecrets.IsEmpty && (options.Rotate ?? options.DropPrevious ?? options.Show) is null)
+        if (topology.RequiredSecrets.IsEmpty && (options.StepNames ?? options.Show) is null)
         {
             context.Note("This inventory needs no secrets. The keys gossip, tls and acl would need some.");
             return ExitCode.Ok;
@@ -81,8 +104,8 @@ internal static class SecretsCommand
             NewCluster = options.NewCluster,
             RefusesExisting = options.NewCluster,
             From = options.From is null ? null : new LocalDirectory(options.From),
-            Rotate = [.. options.Rotate?.Split(',') ?? []],
-            DropPrevious = [.. options.DropPrevious?.Split(',') ?? []],
+            Step = options.Step,
+            Names = [.. options.StepNames?.Split(',') ?? []],
             RenewBefore = renewBefore,
         };
         return Update(arguments, request, context);
@@ -140,6 +163,8 @@ internal static class SecretsCommand
 
     private static TimeSpan ParseRenewBefore(SecretsOptions options)
     {
+        if (options.RenewBefore is null)
+            return SecretsRequest.DefaultRenewBefore;
         var lifetime = SecretsRequest.CertificateLifetime;
         if (Duration.Parse(options.RenewBefore) is not { } renewBefore || renewBefore >= lifetime)
             throw new InputException(
@@ -159,10 +184,19 @@ internal static class SecretsCommand
             options.Check,
             options.Show is not null,
             options.Rotate is not null,
+            options.Activate is not null,
+            options.Cancel is not null,
             options.DropPrevious is not null,
         ];
         if (modes.Count(isSet => isSet) > 1)
-            throw new InputException("Use only one of --new-cluster, --check, --show, --rotate and --drop-previous.");
+            throw new InputException(
+                "Use only one of --new-cluster, --check, --show, --rotate, --activate, --cancel and --drop-previous."
+            );
+        var takesNewValues = options is { Check: false, Show: null, Step: null or RotationStep.Rotate };
+        if (options.From is not null && !takesNewValues)
+            throw new InputException("--from has no effect here. Use it alone, or with --new-cluster or --rotate.");
+        if (options is { RenewBefore: not null, Show: not null })
+            throw new InputException("--renew-before has no effect with --show.");
 
         // A bundle's README can't know the inventory's file, and shows this command with the bundle's name.
         if (options.Inventory != "-" && !Path.Exists(options.Inventory) && File.Exists(InventoryInput.DefaultPath))
@@ -223,9 +257,9 @@ internal static class SecretsCommand
 
     private static void PrintRotationSteps(SecretsArguments arguments, SecretsStatus status, CliContext context)
     {
-        if (status.RotatesAll)
+        if (status is { RotatesAll: true, Rotations.Count: > 0 })
         {
-            var nextStep = status.Rotations.Any(one => one.NeedsSecondRotation) ? "--rotate" : "--drop-previous";
+            var nextStep = status.Rotations.Min(rotation => rotation.NextStep).ToOption();
             context.Note("The old secrets still work. When every host and app has this step, run and deploy the next:");
             context.Note("  " + arguments.FormatCommand("secrets", nextStep, SecretsRequest.All));
             return;
@@ -234,7 +268,7 @@ internal static class SecretsCommand
         var clusters = status.Rotations.GroupBy(rotation => rotation.Cluster);
         foreach (var rotation in clusters.SelectMany(rotations => rotations.Take(SecretsReport.MaxProblems)))
         {
-            var option = rotation.NeedsSecondRotation ? "--rotate" : "--drop-previous";
+            var option = rotation.NextStep.ToOption();
             context.Note(DescribeNextStep(rotation));
             context.Note("  " + arguments.FormatCommand("secrets", option, rotation.Cluster.PathOf(rotation.Name)));
         }
@@ -243,7 +277,7 @@ internal static class SecretsCommand
     private static string DescribeNextStep(UnfinishedRotation rotation) =>
         rotation.Reference.GroupOrFile switch
         {
-            SecretFiles.Ca when rotation.NeedsSecondRotation =>
+            SecretFiles.Ca when rotation.NextStep == RotationStep.Activate =>
                 "When every host trusts both CAs, let the new one issue the certificates:",
             SecretFiles.Ca =>
                 "Hosts still trust the old CA. When all have new certificates, run this and deploy again:",

@@ -40,7 +40,7 @@ internal static class DriftList
             .. hosts,
             .. from renewal in SecretsReport.Describe(renewals)
             select new Change(DifferenceKind.Changed, "", [], renewal.Subject, renewal.Action),
-            .. preview.Differences.Where(difference => !IsExplained(difference)).Select(Describe),
+            .. DescribeAll(preview.Differences.FindAll(difference => !IsExplained(difference))),
         ];
 
         bool IsExplained(ClusterDifference difference) =>
@@ -76,6 +76,33 @@ internal static class DriftList
         var title = $"{type} {HostNames.Short(names, MaxDetails)}";
         return new Change(kind, type, [.. names], title, $"{names.Count} in all. Add --diff to see each one.");
     }
+
+    /// <summary>Many removals of one kind share a line, which still names each of them.</summary>
+    private static IEnumerable<Change> DescribeAll(List<ClusterDifference> differences)
+    {
+        foreach (var alike in differences.GroupBy(FindRemovedKind))
+        {
+            if (alike.Key is null || alike.Count() <= MaxObjects)
+            {
+                foreach (var difference in alike)
+                    yield return Describe(difference);
+                continue;
+            }
+
+            var subjects = alike.Select(difference => difference.Subject).Distinct().Order(NaturalOrder.Instance);
+            yield return new Change(DifferenceKind.Removed, "", [], HostNames.Short(subjects, int.MaxValue), alike.Key);
+        }
+    }
+
+    /// <returns>Such as "left-over token". Null if the difference is no plain removal.</returns>
+    private static string? FindRemovedKind(ClusterDifference difference) =>
+        difference switch
+        {
+            { Kind: "old-host" } => "left-over host",
+            { Kind: "object", Verb: "delete" } => $"left-over {difference.Subject.Split(':')[0]}",
+            { Kind: "object", Verb: "expire" } => "only the old value",
+            _ => null,
+        };
 
     private static Change Describe(ClusterDifference difference)
     {

@@ -176,6 +176,12 @@ internal sealed class Launcher(Workspace workspace, LauncherOptions options, Cli
                 case "wait":
                     _steps.Wait(message.Text);
                     break;
+                case "wait-end":
+                    _steps.EndWait(message.Text);
+                    break;
+                case "count":
+                    _steps.Count(message.Text);
+                    break;
                 case "line":
                     _steps.AddLine(message.Text);
                     break;

@@ -12,19 +12,30 @@ internal sealed class StepDisplay(CliContext context)
     private const int FirstPause = 15;
     private const int LongestPause = 240;
 
+    /// <summary>The seconds between two lines of a log about how many hosts are done.</summary>
+    private const int CountPause = 10;
+
     private const int StepColumn = 64;
     private const int DefaultWidth = 80;
 
     private readonly List<string> _lines = [];
     private string? _step;
     private string? _wait;
+    private string? _count;
+    private string? _loggedCount;
     private long _started;
     private long _logged;
+    private long _countLogged;
     private int _pause = FirstPause;
 
     private bool IsTerminal => context.TerminalWidth is not null && !context.IsQuiet;
 
     private int Seconds => (int)context.Clock.GetElapsedTime(_started).TotalSeconds;
+
+    private bool IsCountDue =>
+        _count is not null
+        && _count != _loggedCount
+        && context.Clock.GetElapsedTime(_countLogged).TotalSeconds >= CountPause;
 
     public void Start(string step)
     {
@@ -40,6 +51,21 @@ internal sealed class StepDisplay(CliContext context)
 
     public void Wait(string reason) => _wait = reason;
 
+    /// <summary>Several hosts can wait at once, so this keeps the reason of another one.</summary>
+    public void EndWait(string reason)
+    {
+        if (_wait == reason)
+            _wait = null;
+    }
+
+    /// <param name="text">Such as "3 of 50 hosts done". Empty when all are done.</param>
+    public void Count(string text)
+    {
+        if (_count is null)
+            _countLogged = context.Clock.GetTimestamp();
+        _count = text.Length == 0 ? null : text;
+    }
+
     public void AddLine(string line)
     {
         _wait = null;
@@ -54,12 +80,16 @@ internal sealed class StepDisplay(CliContext context)
     {
         if (IsTerminal && _step is not null)
             Draw();
+        else if (IsCountDue)
+        {
+            _loggedCount = _count;
+            _countLogged = context.Clock.GetTimestamp();
+            context.Note($"  {_count}");
+        }
         else if (_wait is not null && context.Clock.GetElapsedTime(_logged).TotalSeconds >= _pause)
         {
             _pause = Math.Min(2 * _pause, LongestPause);
             Log(_step is null ? $"  {_wait}" : $"  waiting for {Seconds} s: {_wait}");
-            if (_step is null) // Nothing says when this wait ends.
-                _wait = null;
         }
     }
 
@@ -75,6 +105,8 @@ internal sealed class StepDisplay(CliContext context)
 
         _step = null;
         _wait = null;
+        _count = null;
+        _loggedCount = null;
         _pause = FirstPause;
         _lines.Clear();
     }
@@ -92,7 +124,7 @@ internal sealed class StepDisplay(CliContext context)
         var width = context.TerminalWidth!();
         var freeColumns = (width > 20 ? width : DefaultWidth) - time.Length - 1;
         var title = $"  … {_step}";
-        var wait = _wait is null ? "" : $": {_wait}";
+        var wait = (_count is null ? "" : $": {_count}") + (_wait is null ? "" : $": {_wait}");
         // A title with many hosts must leave room for how many are done.
         var titleRoom = Math.Max(freeColumns / 2, freeColumns - wait.Length);
         if (title.Length > titleRoom)

@@ -71,6 +71,39 @@ internal sealed class GitRevision(string revision, Profile profile = Profile.Def
         return QueryGit(path, "--literal-pathspecs", "rev-list", "-1", FindCommits(path).Read, "--", relative) != "";
     }
 
+    /// <summary>The full paths of the tracked files below a directory that differ from the commit.</summary>
+    public HashSet<string> ListChangedFiles(string directory, string inventory)
+    {
+        var root = RootOf(inventory);
+        string[] diff = ["--no-optional-locks", "--literal-pathspecs", "diff", "--name-only", "--no-renames", "-z"];
+        string[] arguments = [.. diff, FindCommits(inventory).Read, "--", LocalPath.GetRelativePath(root, directory)];
+        var files = Git(inventory, "", arguments).Output.Split('\0', StringSplitOptions.RemoveEmptyEntries);
+        return [.. files.Select(file => Path.GetFullPath(Path.Join(root, file)))];
+    }
+
+    /// <summary>The lines that the commit and the earlier ones of its branch have removed from a file.</summary>
+    /// <param name="since">In UTC. It also reads the commits of the day before, because clocks differ.</param>
+    public IEnumerable<string> ListRemovedLines(string file, DateTime since, string inventory)
+    {
+        var start = Math.Max(0, ToUnixTime(since) - TimeSpan.SecondsPerDay);
+        string[] log = ["--literal-pathspecs", "log", "--first-parent", "-m", "--format=", $"--max-age={start}"];
+        string[] patch = ["--unified=0", "--text", "--no-color", "--no-ext-diff", "--no-textconv"];
+        var relative = LocalPath.GetRelativePath(RootOf(inventory), file);
+        var output = Git(inventory, "", [.. log, .. patch, FindCommits(inventory).Read, "--", relative]).Output;
+        return output.Split('\n').Where(line => line.StartsWith('-')).Select(line => line[1..]);
+    }
+
+    /// <summary>False if the history of a shallow clone starts after this time, which is in UTC.</summary>
+    public bool HasHistorySince(DateTime time, string path)
+    {
+        if (!IsShallow(path))
+            return true;
+        var before = $"--min-age={ToUnixTime(time)}";
+        return QueryGit(path, "rev-list", "-1", "--first-parent", before, FindCommits(path).Read, "--") != "";
+    }
+
+    private static long ToUnixTime(DateTime time) => Math.Max(0, (long)(time - DateTime.UnixEpoch).TotalSeconds);
+
     /// <summary>The start of the commit's hash, in the repository of a path that was compiled.</summary>
     public string Abbreviate(string path) => FindCommits(path).Read[..7];
 

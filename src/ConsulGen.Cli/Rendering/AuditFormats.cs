@@ -36,7 +36,7 @@ internal static class AuditFormats
         var settings =
             asked.Count == 0
                 ? "No settings were read."
-                : $"Settings are those of {HostNames.Short(asked.Order(StringComparer.Ordinal))}.";
+                : $"Settings are those of {HostNames.Short(asked.Order(NaturalOrder.Instance))}.";
         var scope = datacenter.Agents.Any(a =>
             ConsulVersion.Parse(a.Settings.Value?.Version ?? "")?.IsEnterprise is true
         )
@@ -68,7 +68,7 @@ internal static class AuditFormats
             : ListNames(finding.Objects);
 
     public static string ListNames(IEnumerable<string> names) =>
-        HostNames.Short(names.Select(name => name.Truncate()).Order(StringComparer.Ordinal));
+        HostNames.Short(names.Select(name => name.Truncate()).Order(NaturalOrder.Instance));
 
     public static string DescribeStep(AuditReport report, int index) =>
         $"Upgrade step {index + 1} of {report.Steps.Length}: to Consul {report.Steps[index]}";

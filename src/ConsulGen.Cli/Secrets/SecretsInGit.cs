@@ -40,15 +40,23 @@ internal static class SecretsInGit
     {
         if (secrets.Topology.Deploy.Secrets is not null || Directory.Exists(secrets.Directory))
             return;
-        if (LinkPolicy.WorkTreeOf(secrets.Inventory) is not { } root)
-            return;
-        var parents = RelativePath.ListParents(LocalPath.GetRelativePath(root, secrets.Inventory)).Append("");
-        foreach (var parent in parents.Select(parent => LocalPath.GetRelativePath(".", Path.Join(root, parent))))
+        foreach (var parent in ListParents(secrets.Inventory))
         {
             var directory = LocalPath.Join(parent, secrets.Directory);
             if (IsCommitted(directory, secrets.Inventory))
                 context.Error.WriteLine($"warning: {directory} wasn't checked. Run this command in {parent}.");
         }
+    }
+
+    /// <summary>The directories above an inventory in its repository, the nearest first.</summary>
+    /// <returns>Paths from the current directory. Empty outside of a repository.</returns>
+    public static IEnumerable<string> ListParents(string inventory)
+    {
+        if (LinkPolicy.WorkTreeOf(inventory) is not { } root)
+            return [];
+        return from parent in RelativePath.ListParents(LocalPath.GetRelativePath(root, inventory)).Append("")
+            orderby parent.Length descending
+            select LocalPath.GetRelativePath(".", Path.Join(root, parent));
     }
 
     /// <summary>Returns the update with a .gitignore that hides plain secrets, until they are encrypted.</summary>

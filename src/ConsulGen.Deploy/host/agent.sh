@@ -21,8 +21,9 @@ call_agent() {
     if [[ ! -x $program ]]; then program=${agent_api[binary]-}; fi # The change may move the binary.
     [[ ${agent_api[api]-} && -x $program ]] || return 1
     if [[ -d ${agent_api[ca]} ]]; then ca_variable=CONSUL_CAPATH; fi
+    # sudo can set http_proxy, and Consul skips a proxy only for loopback. Go prefers NO_PROXY to no_proxy.
     env CONSUL_HTTP_ADDR="${agent_api[api]}" "$ca_variable=${agent_api[ca]}" CONSUL_CLIENT_CERT="${agent_api[cert]}" \
-        CONSUL_CLIENT_KEY="${agent_api[key]}" timeout "$seconds" "$program" "${@:2}" 2>&1
+        CONSUL_CLIENT_KEY="${agent_api[key]}" NO_PROXY='*' timeout "$seconds" "$program" "${@:2}" 2>&1
 }
 
 # Prints the token with which the agent updates the catalog, or nothing if its installed files have none.

@@ -26,6 +26,7 @@ apply_changes() {
     change_files
     if [[ $has_service_manager ]]; then start_stale_units "$action"; fi
     if [[ $action ]]; then
+        require_lock_after_writes "$interruption"
         disable_rollback_if_upgrading
         activate_new_files "$action" "$started_at"
     fi
@@ -64,6 +65,7 @@ create_user() {
 stop_service_if_data_changes() {
     [[ $has_service_manager && $old_service_manager != nginx ]] || return 0 # nginx can serve other sites too.
     if is_service_moving || [[ ${option[keyring]} == reset ]]; then
+        require_lock_after_writes restart
         with_old_service control_service disable &>/dev/null || true
     fi
 }
@@ -183,6 +185,7 @@ disable_rollback_if_upgrading() {
         write_record "pending=$process restart" "unfinished_upgrade_from=$upgraded_from"
         rm -f "$undo_archive" "$state_dir/$unit.rollback"
         sync_paths "$state_dir"
+        require_lock_after_writes restart
     fi
 }
 

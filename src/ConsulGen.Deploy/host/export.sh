@@ -110,6 +110,8 @@ refuse_old_secrets() {
         [[ ${new##*,} != "${old##*,}" ]] || continue
         if [[ $old == "$new",* ]]; then # The installed value has replaced the export's.
             outdated+=", $reference"
+        elif [[ $old == *"${old##*,}",* && $new != "$old",* ]]; then # The export lacks a cancel that the host has.
+            outdated+=", $reference"
         elif [[ $new != *"${old##*,}"* ]] && ! is_host_certificate "$reference"; then
             outdated+=", $reference"
         fi

@@ -14,6 +14,7 @@ readonly LEASE_SECONDS=300
 readonly LEADER_SECONDS=10 # The leader lets the other servers go first, which saves elections.
 
 holds_restart_lock='' # whether this run has acquired the lock. Another host may have taken it over since.
+lock_written_at=0     # the value of SECONDS just before this run's last successful write of the lock
 lock_index=''         # the ModifyIndex of the key that was read last, or 0 if it doesn't exist
 lock_holder=''        # the value of that key, which is empty if the lock is free
 
@@ -41,7 +42,9 @@ read_lock() {
 # Fails if the key has changed since read_lock. The flags differ each time, because Consul skips an identical write.
 # Without a HOLDER, this frees the lock.
 write_lock() {
-    call_cluster kv put -cas -modify-index="$lock_index" -flags="$lock_index" "${export_conf[lock]}" "$@"
+    local started_at=$SECONDS
+    call_cluster kv put -cas -modify-index="$lock_index" -flags="$lock_index" "${export_conf[lock]}" "$@" || return 1
+    lock_written_at=$started_at
 }
 
 # Waits until the lock is free or its lease has ended, and takes it. If this node holds it already, renews it.
@@ -75,6 +78,14 @@ confirm_lock() {
     read_lock || return 1
     obstacle="another $role has taken the restart lock"
     [[ $lock_holder == "${export_conf[node_name]}" ]]
+}
+
+# Succeeds if another host has taken this run's lock, or could take it before a restart has ended.
+# The change can have replaced the files that the API requires. If the lock can't be read, only the time counts.
+may_have_lost_lock() {
+    [[ $holds_restart_lock ]] || return 1
+    if read_lock && [[ $lock_holder != "${export_conf[node_name]}" ]]; then return 0; fi
+    ((SECONDS - lock_written_at > LEASE_SECONDS / 3))
 }
 
 renew_lock() {

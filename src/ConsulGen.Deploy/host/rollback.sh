@@ -142,6 +142,7 @@ restore_old_service() {
     if [[ ${undo_notes[is_enabled]-} ]]; then systemctl enable "$service" &>/dev/null || true; fi
     read_process
     if [[ $process == "${undo_notes[process]}" ]]; then action=reload; fi
+    if [[ $action == restart ]]; then require_lock_after_rollback_writes; fi
     # undo_notes[process] is empty if the service was stopped before the change.
     if [[ ${undo_notes[process]} ]] && ! reload_or_restart $action >/dev/null; then
         report_failed_rollback "${undo_notes[version]}"

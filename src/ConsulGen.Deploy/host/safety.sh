@@ -150,6 +150,25 @@ may_begin_change() {
     if [[ $holds_restart_lock ]]; then note_health_before_change; fi
 }
 
+# A disk can stall for longer than a lease lasts. So call this between the last write and the act that interrupts.
+# If the lock may be lost, the host queues for it again, and repeats all checks. If they fail, the script ends.
+require_lock_after_writes() {
+    local act=$1 process
+    may_have_lost_lock || return 0
+    with_old_service read_process
+    [[ $process ]] || return 0 # A stopped agent must start in any case.
+    is_interrupting=''
+    may_interrupt "$act" || fail "the change has stalled, and isn't safe now: $obstacle. Try again later." $EXIT_PENDING
+}
+
+# The same for a rollback. If it fails, the undo archive stays for the next run.
+require_lock_after_rollback_writes() {
+    may_have_lost_lock || return 0
+    is_interrupting=''
+    may_roll_back || fail "the rollback has stalled, and $(describe_unsafe_rollback)" $EXIT_PENDING
+    select_agent_api installed
+}
+
 # The check before the rollback of the change that undo_notes describes. An agent that is down or cut off from the
 # servers always rolls back, and so does a first installation.
 may_roll_back() {

@@ -193,6 +193,8 @@ public static class KeyEffects
             return new(ChangeClass.NoEffect, $"only {(after.IsServer ? "clients" : "servers")} use it");
         if (IsTls(path) && before.Tls.IsOn != after.Tls.IsOn)
             return new(ChangeClass.Procedure, $"turning TLS {(after.Tls.IsOn ? "on" : "off")} needs a restart");
+        if (IsTls(path) && after.Tls.NeedsRestartForPhase && before.Tls.RpcPhase != after.Tls.RpcPhase)
+            return new(ChangeClass.Restart, $"Consul {after.Version} reports the new value only after a restart");
         if (before.Tls.NeedsRestartForGrpc(path))
             return new(
                 ChangeClass.Restart,

@@ -11,8 +11,27 @@ namespace ConsulGen.Plan;
 /// <param name="New">Null if it is missing, or can't be read.</param>
 public sealed record SecretsChange(ClusterSecrets Cluster, string Path, SecretIndex? Old, SecretIndex? New)
 {
-    /// <summary>The files that the change deletes, although the new index lists them.</summary>
-    public ImmutableArray<string> DeletedFiles { get; init; } = [];
+    /// <summary>The files that the change deletes or leaves out, although the new index lists them.</summary>
+    public ImmutableArray<string> LostFiles { get; init; } = [];
+
+    /// <summary>Whether the content differs, for each listed file that exists before and after the change.</summary>
+    public IReadOnlyDictionary<string, bool> IsFileChanged { get; init; } = new Dictionary<string, bool>();
+
+    /// <summary>
+    /// The <see cref="Added"/> secrets whose values an earlier commit has removed. Null if the clone lacks the commits
+    /// that would show that.
+    /// </summary>
+    public IReadOnlyList<SecretReference>? Returning { get; init; } = [];
+
+    /// <summary>The <c>consulgen secrets</c> command for this inventory, for messages.</summary>
+    public string SecretsCommand { get; init; } = "consulgen secrets";
+
+    /// <summary>The secrets that only the new index has, except those that no deployment records.</summary>
+    public IEnumerable<SecretReference> Added =>
+        from reference in New?.Secrets.Keys ?? []
+        where FindEntry(Old, reference) is null
+        where reference != SecretReference.NextCaKey && reference.GroupOrFile != SecretFiles.Retired
+        select reference;
 
     internal SourceSpan Span => new(new SourceText(Path, ""), 1, 1, 1);
 
@@ -20,6 +39,9 @@ public sealed record SecretsChange(ClusterSecrets Cluster, string Path, SecretIn
 
     /// <summary>The secrets with another value, or another previous value. Empty unless both indexes exist.</summary>
     internal List<EntryChange> Entries => field ??= [.. CompareEntries()];
+
+    /// <summary>The secrets whose file changes although the index doesn't say so, or the other way around.</summary>
+    internal List<EntryChange> ListFileMismatches() => [.. (New?.Secrets.Keys ?? []).Select(Find).Where(HasOtherFile)];
 
     internal EntryChange Find(SecretReference reference) =>
         new(reference, FindEntry(Old, reference), FindEntry(New, reference));
@@ -32,6 +54,19 @@ public sealed record SecretsChange(ClusterSecrets Cluster, string Path, SecretIn
 
     private static IndexEntry? FindEntry(SecretIndex? index, SecretReference reference) =>
         index is not null && index.Secrets.TryGetValue(reference, out var entry) ? entry : null;
+
+    private bool HasOtherFile(EntryChange entry)
+    {
+        if (entry is not { Old: { } old, New: { } next })
+            return false;
+        if (next.PreviousFile is { } previous && IsFileChanged.GetValueOrDefault(previous))
+            return true;
+        if (!IsFileChanged.TryGetValue(next.File ?? entry.Reference.GroupOrFile, out var isChanged))
+            return false;
+        // The index has a hash of each encrypted token and key of a host, which a new Vault password changes.
+        var isEncryptedAgain = old.Encrypted != next.Encrypted;
+        return entry.ReplacesValue ? !isChanged : isChanged && !isEncryptedAgain;
+    }
 
     private IEnumerable<EntryChange> CompareEntries()
     {
@@ -56,6 +91,9 @@ internal sealed record EntryChange(SecretReference Reference, IndexEntry? Old, I
 
     public bool GoesBack => ReplacesValue && Old!.IsNewerThan(New!);
 
+    /// <summary>Whether a value comes back that <c>--drop-previous</c> has removed.</summary>
+    public bool RevertsDrop => Old is { Previous: null } && New is { Previous: not null } && !ReplacesValue;
+
     public bool IsCertificate => Reference.IsIssued && !Reference.IsPrivateKey;
 
     public DifferenceKind Kind =>
@@ -75,7 +113,7 @@ internal sealed record EntryChange(SecretReference Reference, IndexEntry? Old, I
         if (Reference == SecretReference.Ca && New.Previous is not null)
             return "hosts trust the old and the new CA";
         if (Reference == SecretReference.Ca && Old.Previous is not null)
-            return "hosts trust only one CA";
+            return New.Hash == Old.Previous ? "hosts trust only the old CA again" : "hosts trust only one CA";
         if (!ReplacesValue)
             return New.Previous is null ? "the previous value is dropped" : "the previous value comes back";
         if (New.Previous == Old.Hash)

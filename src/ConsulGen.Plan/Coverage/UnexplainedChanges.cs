@@ -77,6 +77,19 @@ internal sealed class UnexplainedChanges(TopologyChange change, ValueText text)
         if (own.Count > 0)
             yield return Create(own, "Only its users know whether the new value works. It can restart agents.");
 
+        if (secrets.ListFileMismatches() is [_, ..] mismatches)
+            yield return Create(
+                mismatches,
+                "Its file and the index don't change together. A new Vault password does that, but so does a wrong "
+                    + $"merge. To tell, run `{secrets.SecretsCommand} --check --vault-password-file FILE`."
+            );
+        if (secrets.Returning is null)
+            yield return Create(
+                [.. secrets.Added.Select(secrets.Find)],
+                "This shallow clone doesn't show whether an earlier commit has removed the same value, which "
+                    + "`apply` would refuse. Run `git fetch --unshallow`."
+            );
+
         var ca = secrets.Find(SecretReference.Ca);
         if (ca is { ReplacesValue: true, Old.Previous: null, New.Previous: null })
             yield return Create([ca], "This is no step of a rotation. Check which CAs the hosts will trust.");

@@ -63,7 +63,7 @@ internal sealed class CaTransition() : Transition("ca", "Replace the CA")
                 [.. edits.New.OfType<Fix>(), .. newBlock],
                 [
                     isGenerated
-                        ? "Add `--rotate ca` to `consulgen secrets` again. It issues new certificates."
+                        ? "Add `--activate ca` to `consulgen secrets`. It issues new certificates."
                         : "First put new certificates and keys on every host, and reload the agents.",
                     "Agents use the new certificates, and still trust both CAs.",
                     .. next.Topology?.Agents.Any(a => a.Tls.NeedsRestartForGrpc("cert_file")) is true

@@ -31,10 +31,10 @@ internal sealed partial record PemFile(ImmutableArray<X509Certificate2> Certific
     public static PrivateKey ReadKey(SecretStore store, SecretReference file) =>
         Read(store, file)?.Key ?? throw store.Damaged(file, "contains no private key");
 
-    private static PemFile? Read(SecretStore store, SecretReference file)
+    /// <summary>Parses a current or previous text of the file.</summary>
+    /// <exception cref="SecretsException">The text is damaged.</exception>
+    public static PemFile Parse(SecretStore store, SecretReference file, string text)
     {
-        if (store.Get(file) is not { } text)
-            return null;
         var certificates = new List<X509Certificate2>();
         var keys = new List<PrivateKey?>();
         var blocks = 0;
@@ -56,6 +56,9 @@ internal sealed partial record PemFile(ImmutableArray<X509Certificate2> Certific
             throw store.Damaged(file);
         return new PemFile([.. certificates], keys.FirstOrDefault());
     }
+
+    private static PemFile? Read(SecretStore store, SecretReference file) =>
+        store.Get(file) is { } text ? Parse(store, file, text) : null;
 
     private static X509Certificate2? TryLoad(byte[] bytes)
     {

@@ -199,8 +199,7 @@ internal sealed class SecretStore
         var entry = Entries[reference];
         if (entry.Previous is not null)
             throw new SecretsException(
-                $"The last rotation of {Describe(reference)} isn't finished. Deploy it, and then run this command with "
-                    + $"{Shell.Line("--drop-previous", reference.Text)}."
+                $"The current value of {Describe(reference)} wasn't replaced, because its last rotation isn't finished."
             );
         var file = entry.Locate(reference).File;
         if (!reference.IsInGroup)

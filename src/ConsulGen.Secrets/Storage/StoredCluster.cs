@@ -5,6 +5,18 @@ namespace ConsulGen.Secrets;
 /// <summary>The secrets that one cluster needs, and those that it has.</summary>
 internal sealed record StoredCluster(ClusterSecrets Required, SecretStore Store)
 {
+    /// <summary>Whether hosts trust a new CA that isn't active yet.</summary>
+    public bool HasNextCa => Store.Entries.ContainsKey(SecretReference.NextCaKey);
+
+    /// <summary>Whether the CA's last step was a cancel, which returns to the value from before the rotation.</summary>
+    public bool HasCancelledCa =>
+        Store.Entries.GetValueOrDefault(SecretReference.Ca) is { Previous: null, Lineage: [.., var before, _, var now] }
+        && before == now;
+
+    /// <summary>Whether the secret still has its value from before a rotation.</summary>
+    public bool IsRotating(SecretReference reference) =>
+        Store.Entries.GetValueOrDefault(reference)?.Previous is not null;
+
     /// <summary>The secrets that can be rotated, each with the short name that the user types.</summary>
     public IEnumerable<(SecretReference Reference, string Name)> ListRotatable()
     {

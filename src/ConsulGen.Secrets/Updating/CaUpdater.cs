@@ -9,18 +9,20 @@ namespace ConsulGen.Secrets;
 /// (issue 4818 of hashicorp/consul):
 /// <list type="number">
 /// <item><c>--rotate ca</c> calls <see cref="AddNextCa"/>. Hosts then trust both CAs.</item>
-/// <item><c>--rotate ca</c> again calls <see cref="SwitchToNextCa"/>. Hosts then get new certificates.</item>
+/// <item><c>--activate ca</c> calls <see cref="ActivateNextCa"/>. Hosts then get new certificates.</item>
 /// <item><c>--drop-previous ca</c> calls <see cref="DropPreviousCa"/>. Hosts then trust only the new CA.</item>
 /// </list>
+/// Instead of the second step, <c>--cancel ca</c> calls <see cref="CancelNextCa"/>, which undoes the first.
 /// The constants <see cref="Ca"/>, <see cref="CaKey"/> and <see cref="NextCaKey"/> of <see cref="SecretReference"/> are
 /// the files <c>ca.pem</c>, <c>ca-key.pem</c> and <c>next-ca-key.pem</c>.
 /// </remarks>
 internal sealed class CaUpdater(UpdateContext context, UpdateLog log)
 {
+    public const string NotActiveError = "The old CA still issues the certificates, so you can't drop it yet.";
+
     private readonly SecretStore _store = context.Store;
 
-    /// <summary>Whether a rotation is between its first and its second step.</summary>
-    private bool HasNextCa => _store.Entries.ContainsKey(NextCaKey);
+    private bool HasNextCa => context.Cluster.HasNextCa;
 
     /// <summary>Puts the CA into the store, and returns it. Null if the CA of a running cluster is missing.</summary>
     /// <exception cref="SecretsException">The CA is wrong, lost or expired.</exception>
@@ -28,17 +30,24 @@ internal sealed class CaUpdater(UpdateContext context, UpdateLog log)
     {
         var stored = PemFile.Read(_store, Ca, CaKey);
         var offered = ReadOffered();
-        if (HasNextCa && !_store.Matches(NextCaKey, PemFile.ReadKey(_store, NextCaKey).Pem))
+        var step = context.FindStep(Ca);
+        var needsNextKey = HasNextCa && step != RotationStep.Cancel;
+        if (needsNextKey && !_store.Matches(NextCaKey, PemFile.ReadKey(_store, NextCaKey).Pem))
             throw _store.Damaged(NextCaKey, $"is not the key in {SecretFiles.Index}");
 
-        var shouldRotate = context.ShouldRotate(Ca) && !stored.Certificates.IsEmpty;
+        var shouldRotate = step == RotationStep.Rotate && !stored.Certificates.IsEmpty;
         var files = shouldRotate ? Rotate(stored, offered) : FindOrCreate(stored, offered);
         if (files is null)
             return null;
-        var ca = new CertificateAuthority(files, _store);
-        if (context.ToDrop.Contains(Ca))
-            ca = DropPreviousCa(ca);
-        ca = RenewIfDue(ca);
+        // A repeated step finds nothing left to do.
+        files = step switch
+        {
+            RotationStep.Activate when HasNextCa => ActivateNextCa(files),
+            RotationStep.Cancel when HasNextCa => CancelNextCa(files),
+            RotationStep.DropPrevious when context.Cluster.IsRotating(Ca) => DropPreviousCa(files),
+            _ => files,
+        };
+        var ca = RenewIfDue(new CertificateAuthority(files, _store));
         CheckValidity(ca);
 
         _store.Set(Ca, ca.Files.Text, ca.Validity);
@@ -49,22 +58,23 @@ internal sealed class CaUpdater(UpdateContext context, UpdateLog log)
 
     private PemFile Rotate(PemFile stored, PemFile offered)
     {
-        // If the user has replaced the files by hand, --rotate only confirms that.
-        if (FindChanged(stored) is not null)
-        {
-            log.AddChange(SecretAction.TakenOver, "CA");
-            return stored;
-        }
-
-        return HasNextCa ? SwitchToNextCa(stored) : AddNextCa(stored, offered);
+        if (FindChanged(stored) is not { } changed)
+            return AddNextCa(stored, offered);
+        // The user has replaced the files by hand, so --rotate only confirms that.
+        if (context.Source is not null && offered.Text != stored.Text)
+            throw new SecretsException(
+                $"{_store.Describe(changed)} was replaced by hand. Restore it, or leave out --from to accept it."
+            );
+        log.AddChange(SecretAction.TakenOver, "CA");
+        return stored;
     }
 
     /// <summary>Returns the certificates of both CAs with the old key. The new key is stored for step 2.</summary>
     private PemFile AddNextCa(PemFile stored, PemFile offered)
     {
-        var next = offered.Certificates.IsEmpty ? CreateCa(PrivateKey.Create()) : offered;
-        if (next.Key is null || next.Key.Pem == stored.Key?.Pem)
-            throw new SecretsException("--from needs the certificate and the key of another CA.");
+        var next = context.Source is null ? CreateCa(PrivateKey.Create()) : offered;
+        if (next.Certificates.IsEmpty || next.Key is null || next.Key.Pem == stored.Key?.Pem)
+            throw new SecretsException("--from needs ca.pem and ca-key.pem of another CA.");
         // Find out now, and not after all hosts trust it, whether this CA can issue their certificates.
         var nextCa = new CertificateAuthority(next, context.Source ?? _store);
         var trialKey = PrivateKey.Create().PublicKey;
@@ -72,7 +82,8 @@ internal sealed class CaUpdater(UpdateContext context, UpdateLog log)
             nextCa.Issue(required, trialKey, context.Now);
         _store.KeepPrevious(Ca, stored.Text);
         _store.Set(NextCaKey, next.Key.Pem);
-        log.AddChange(SecretAction.Created, "second CA", reason: "hosts will trust both, and keep their certificates");
+        var action = context.Source is null ? SecretAction.Created : SecretAction.TakenOver;
+        log.AddChange(action, "second CA", reason: "hosts will trust both, and keep their certificates");
         return stored with { Certificates = [.. stored.Certificates.Union(next.Certificates)] };
     }
 
@@ -80,25 +91,37 @@ internal sealed class CaUpdater(UpdateContext context, UpdateLog log)
     /// Returns the certificates of both CAs, the new one first, with the new key. <see cref="CertificateUpdater"/>
     /// then replaces each certificate that this key hasn't signed.
     /// </summary>
-    private PemFile SwitchToNextCa(PemFile stored)
+    private PemFile ActivateNextCa(PemFile stored)
     {
         var key = PemFile.ReadKey(_store, NextCaKey);
         if (stored.Key is not null)
             _store.KeepPrevious(CaKey, stored.Key.Pem);
         _store.Remove(NextCaKey);
-        log.AddChange(SecretAction.Rotated, "CA", reason: "the second CA issues the certificates now");
+        log.AddChange(SecretAction.Activated, "second CA", reason: "it issues the certificates now");
         return new PemFile([.. stored.Certificates.OrderByDescending(key.Matches)], key);
     }
 
-    /// <summary>Returns the CA without the old certificate, and forgets the old key.</summary>
-    private CertificateAuthority DropPreviousCa(CertificateAuthority ca)
+    /// <summary>Returns the certificates from before the rotation, and forgets the new key.</summary>
+    private PemFile CancelNextCa(PemFile stored)
     {
+        _store.CheckPrevious();
+        var previous = PemFile.Parse(_store, Ca, _store.GetPrevious(Ca) ?? throw _store.Damaged(Ca));
+        _store.DropPrevious(Ca);
+        _store.Remove(NextCaKey);
+        log.AddChange(SecretAction.Cancelled, "second CA", reason: "hosts will trust only the old one");
+        return stored with { Certificates = previous.Certificates };
+    }
+
+    /// <summary>Returns the CA without the old certificate, and forgets the old key.</summary>
+    private PemFile DropPreviousCa(PemFile stored)
+    {
+        // RotationOrder has seen only one side of an index with a merge conflict.
         if (HasNextCa)
-            throw new SecretsException(
-                $"The old CA still issues the certificates. First use {context.FormatRotateOption("ca")}."
-            );
+            throw new SecretsException(NotActiveError);
+        _store.DropPrevious(Ca);
         _store.DropPrevious(CaKey);
-        return new CertificateAuthority(ca.Files with { Certificates = ca.Chain }, _store);
+        log.AddDropped(Ca);
+        return stored with { Certificates = new CertificateAuthority(stored, _store).Chain };
     }
 
     /// <summary>Renews a generated CA before its expiry would shorten the life of new certificates.</summary>

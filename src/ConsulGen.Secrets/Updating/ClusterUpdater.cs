@@ -23,6 +23,7 @@ internal sealed class ClusterUpdater(UpdateContext context, ProblemCollector col
         MergeIndex();
         RekeyCheck.Run(_store);
         CheckIndexIsNotLost();
+        CheckSourceIsUsed();
         DropPrevious();
         UpdateRetiredTokens();
         var missing = UpdateValues();
@@ -87,18 +88,34 @@ internal sealed class ClusterUpdater(UpdateContext context, ProblemCollector col
         }
     }
 
-    /// <summary>Forgets the previous values that <c>--drop-previous</c> names.</summary>
+    /// <summary>A wrong path after <c>--from</c> must not lead to a generated value.</summary>
+    private void CheckSourceIsUsed()
+    {
+        var rotated = context.Selected.Where(context.ShouldRotate).ToList();
+        // CaUpdater checks this for the CA.
+        if (context.Source is not { } source || rotated.Count == 0 || rotated.Contains(SecretReference.Ca))
+            return;
+        if (rotated.Exists(IsOffered))
+            return;
+        var names = HostNames.Short(rotated.Select(reference => reference.Name));
+        throw new SecretsException(
+            $"{source.Directory} gives no new value for {names}. To generate one, leave out --from."
+        );
+
+        // A rotation always generates the key of a host.
+        bool IsOffered(SecretReference secret) =>
+            !secret.IsIssued && (source.Get(secret) is not null || context.AgentValues?.Contains(secret) is true);
+    }
+
+    /// <summary>Forgets the previous values that <c>--drop-previous</c> names, except that of the CA.</summary>
     private void DropPrevious()
     {
-        var dropped = context.ToDrop;
-        // Tokens that were added after the rotation of their group have no previous value.
-        var rotated = dropped.Where(key => _store.Entries.GetValueOrDefault(key)?.Previous is not null).ToList();
-        if (dropped.Count > 0 && rotated.Count == 0)
-            throw new SecretsException($"{_store.Describe(dropped.First())} has no previous value.");
-        foreach (var reference in rotated)
+        if (context.Request.Step != RotationStep.DropPrevious)
+            return;
+        foreach (var reference in context.Selected.Except([SecretReference.Ca]).Where(context.Cluster.IsRotating))
         {
             _store.DropPrevious(reference);
-            _log.AddChange(SecretAction.Dropped, "previous value", reference.Name);
+            _log.AddDropped(reference);
         }
     }
 

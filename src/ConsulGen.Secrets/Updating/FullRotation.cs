@@ -3,7 +3,7 @@ using ConsulGen.Core.Topologies;
 
 namespace ConsulGen.Secrets;
 
-/// <summary>Decides what <c>all</c> means for <c>--rotate</c> and <c>--drop-previous</c> in one cluster.</summary>
+/// <summary>Decides what <c>--rotate all</c> replaces in one cluster, and what it keeps.</summary>
 /// <remarks>
 /// The rotation has the three steps of <see cref="CaUpdater"/>. The first also replaces the gossip key, the tokens and
 /// <c>state.key</c>, and the hosts get new keys with the certificates of the second. Without a CA of ConsulGen's own,
@@ -15,22 +15,9 @@ internal sealed class FullRotation(StoredCluster cluster)
 
     public bool HasStarted => _store.Index?.RotatesAll is true;
 
-    /// <summary>The secrets that the next step replaces. Empty if only <c>--drop-previous</c> is left.</summary>
-    /// <exception cref="SecretsException">The rotation of a single secret isn't finished.</exception>
+    /// <summary>The secrets that the first step replaces.</summary>
     public IEnumerable<SecretReference> ListToRotate()
     {
-        var hasNextCa = _store.Entries.ContainsKey(SecretReference.NextCaKey);
-        if (HasStarted)
-            return hasNextCa ? [SecretReference.Ca] : [];
-        if (ListToDrop().FirstOrDefault() is { } unfinished)
-        {
-            var first = hasNextCa ? $"--rotate {cluster.Required.PathOf("ca")}, deploy again, and use " : "";
-            throw new SecretsException(
-                $"The last rotation of {_store.Describe(unfinished)} isn't finished. Deploy it, and then use "
-                    + $"{first}--drop-previous all."
-            );
-        }
-
         var values = cluster.Required.Values.Where(IsGenerated).Select(value => value.Reference);
         return ReadCa() switch
         {
@@ -40,15 +27,13 @@ internal sealed class FullRotation(StoredCluster cluster)
         };
     }
 
-    public IEnumerable<SecretReference> ListToDrop() =>
-        from secret in cluster.ListRotatable()
-        where _store.Entries.GetValueOrDefault(secret.Reference)?.Previous is not null
-        select secret.Reference;
-
     /// <summary>What an old clone or a management token gives access to, and no step replaces.</summary>
     public IEnumerable<string> DescribeKept(Topology topology)
     {
-        if (ReadCa() is { IsGenerated: false })
+        if (cluster.HasCancelledCa)
+            yield return $"the old CA remains in {_store.Describe(SecretReference.Ca)}, because you cancelled the new "
+                + $"one. Its certificates work until you replace it with --rotate {cluster.Required.PathOf("ca")}";
+        else if (!ReplacesCa() && ReadCa() is { IsGenerated: false })
             yield return $"your own CA in {_store.Describe(SecretReference.Ca)}, and so its old certificates";
         var given = cluster.Required.Values.Where(value => !IsGenerated(value)).Select(value => value.Name);
         var literal = topology.Secrets.Where(one => one.Value.Source == SecretSource.Literal).Select(one => one.Key);
@@ -58,6 +43,13 @@ internal sealed class FullRotation(StoredCluster cluster)
         yield return "the CA of the service mesh, if you use one";
         yield return "tokens that others have created. `consul acl token list` shows all tokens";
         yield return "what old snapshots hold, such as secrets in the KV store";
+    }
+
+    /// <summary>Whether the CA is in a rotation, or was until this update.</summary>
+    private bool ReplacesCa()
+    {
+        var before = _store.Index?.Secrets.AsReadOnly().GetValueOrDefault(SecretReference.Ca);
+        return before?.Previous is not null || cluster.IsRotating(SecretReference.Ca);
     }
 
     private static bool IsGenerated(RequiredValue value) =>

@@ -62,6 +62,9 @@ internal sealed class IndexMerge(SecretStore store, SecretIndex ours, SecretInde
             return null;
         if (our.Hash == their.Hash)
         {
+            // A cancelled CA has its old value again, and the cluster may have the step between.
+            if (our.Lineage.Length != their.Lineage.Length)
+                return our.IsNewerThan(their) ? our : their;
             // A side without the previous value has dropped it.
             var isOursComplete = our.ListValues(reference).All(value => store.Files.Has(value.File));
             return isOursComplete && (our.Previous is null || their.Previous is not null) ? our : their;

@@ -3,34 +3,54 @@ using ConsulGen.Core.Topologies;
 
 namespace ConsulGen.Secrets;
 
-/// <summary>Finds the secrets that the user names with <c>--rotate</c> or <c>--drop-previous</c>.</summary>
+/// <summary>A secret that the user has named for a step of a rotation.</summary>
+internal sealed record SelectedSecret(StoredCluster Cluster, SecretReference Reference)
+{
+    public bool IsCa => Reference == SecretReference.Ca;
+
+    public bool IsRotating => Cluster.IsRotating(Reference);
+}
+
+/// <summary>Finds the secrets that the user names for a step of a rotation.</summary>
 internal static class SecretSelector
 {
-    /// <param name="names">Each is a short name, a reference, a group for all its secrets, or <c>all</c>.</param>
-    /// <param name="listAll">Returns the secrets of a cluster that <c>all</c> stands for.</param>
-    /// <exception cref="SecretsException">A name is unknown or ambiguous.</exception>
-    public static ILookup<StoredCluster, SecretReference> Select(
-        List<StoredCluster> clusters,
-        ImmutableArray<string> names,
-        Func<StoredCluster, IEnumerable<SecretReference>> listAll
-    )
+    /// <summary>Each name is a short name, a reference, a group for all its secrets, or <c>all</c>.</summary>
+    /// <exception cref="SecretsException">A name is unknown or ambiguous, or the step is out of order.</exception>
+    public static List<SelectedSecret> Select(List<StoredCluster> clusters, SecretsRequest request)
     {
-        var found = names.Except([SecretsRequest.All]).SelectMany(name => Find(clusters, name)).ToList();
-        if (names.Contains(SecretsRequest.All))
-            found.AddRange(clusters.SelectMany(listAll, (cluster, reference) => (cluster, reference)));
-        return found.ToLookup(secret => secret.Cluster, secret => secret.Reference);
+        if (request.Step is not { } step)
+            return [];
+        var selected = new List<SelectedSecret>();
+        foreach (var name in request.Names)
+        {
+            var isAll = name == SecretsRequest.All;
+            var named = isAll ? ListAll(clusters) : Find(clusters, name);
+            new RotationOrder(name, named, request.SecretsCommand).Check(step);
+            selected.AddRange(isAll && step == RotationStep.Rotate ? ListFirstStepOfAll(clusters) : named);
+        }
+
+        return selected;
     }
 
-    private static List<(StoredCluster Cluster, SecretReference Reference)> Find(
-        List<StoredCluster> clusters,
-        string name
-    )
+    private static List<SelectedSecret> ListAll(List<StoredCluster> clusters) =>
+        [
+            .. from cluster in clusters
+            from secret in cluster.ListRotatable()
+            select new SelectedSecret(cluster, secret.Reference),
+        ];
+
+    private static IEnumerable<SelectedSecret> ListFirstStepOfAll(List<StoredCluster> clusters) =>
+        from cluster in clusters
+        from reference in new FullRotation(cluster).ListToRotate()
+        select new SelectedSecret(cluster, reference);
+
+    private static List<SelectedSecret> Find(List<StoredCluster> clusters, string name)
     {
         var found = (
             from cluster in clusters
             from secret in cluster.ListRotatable()
             where ListNames(secret.Reference, secret.Name).Any(n => n == name || cluster.Required.PathOf(n) == name)
-            select (Cluster: cluster, secret.Reference)
+            select new SelectedSecret(cluster, secret.Reference)
         ).ToList();
         if (found.Count == 0)
         {

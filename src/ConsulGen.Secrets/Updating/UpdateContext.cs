@@ -17,11 +17,8 @@ internal sealed record UpdateContext(StoredCluster Cluster, SecretsRequest Reque
     /// <summary>The values in agents' files below <c>--from</c>. Null if that directory has an index instead.</summary>
     public required ILookup<SecretReference, string>? AgentValues { get; init; }
 
-    /// <summary>The secrets that <c>--rotate</c> names.</summary>
-    public required IReadOnlySet<SecretReference> ToRotate { get; init; }
-
-    /// <summary>The secrets that <c>--drop-previous</c> names.</summary>
-    public required IReadOnlySet<SecretReference> ToDrop { get; init; }
+    /// <summary>The secrets that the user has named for the request's step.</summary>
+    public required IReadOnlySet<SecretReference> Selected { get; init; }
 
     /// <summary>The directory of all clusters, for messages.</summary>
     public required string RootDirectory { get; init; }
@@ -38,7 +35,10 @@ internal sealed record UpdateContext(StoredCluster Cluster, SecretsRequest Reque
     /// </summary>
     public bool MayCreateSharedSecrets => Store.Index is null ? Request.NewCluster : Source is null;
 
-    public bool ShouldRotate(SecretReference reference) => ToRotate.Contains(reference);
+    /// <summary>The step of a rotation that the user wants for this secret. Null if there is none.</summary>
+    public RotationStep? FindStep(SecretReference reference) => Selected.Contains(reference) ? Request.Step : null;
+
+    public bool ShouldRotate(SecretReference reference) => FindStep(reference) == RotationStep.Rotate;
 
     /// <summary>Such as <c>--rotate dc2/ca</c>, for messages.</summary>
     public string FormatRotateOption(string name) => Shell.Line("--rotate", Required.PathOf(name));

@@ -38,13 +38,21 @@ FORKS = {
     6: (0, (("--rotate", "gossip.key"), ("--rotate", "dc1.web2.agent"), ("--drop-previous", "dc1.web2.agent"))),
     7: (3, (("--rotate", "tokens.json"), ("--drop-previous", "tokens.json"), ("--rotate", "hosts/dc1/web1-key.pem"))),
 }
+# The steps of a new CA, in the same form. Random histories don't use them, because the model has no TLS.
+CA_ADDED, CA_ACTIVATED, CA_CANCELLED = 8, 9, 10
+COPIES = {
+    **FORKS,
+    CA_ADDED: (0, (("--rotate", "ca"),)),
+    CA_ACTIVATED: (CA_ADDED, (("--activate", "ca"),)),
+    CA_CANCELLED: (CA_ADDED, (("--cancel", "ca"),)),
+}
 
 
 def list_ancestors(generation: int) -> list[int]:
     """The generations whose values this one has, or once had."""
-    if generation not in FORKS:
+    if generation not in COPIES:
         return list(range(generation + 1))
-    parent, rotations = FORKS[generation]
+    parent, rotations = COPIES[generation]
     return [*list_ancestors(parent), generation] if rotations else [generation]
 
 
@@ -69,6 +77,7 @@ class Variant:
     has_firewall: bool = True
     has_slow_check: bool = False
     sets_autopilot: bool = False
+    unmanaged: str = ""  # a client
     breaks_check: bool = False
     breaks_agent: bool = False
     breaks_dns: bool = False  # No gate of the engine notices it, but the planner blocks it.
@@ -149,7 +158,8 @@ SWITCHED = replace(THREE_DATACENTERS, primary="dc2")
 PROMOTED = replace(SWITCHED, left_out="dc1")
 RENAMED_CLIENT = replace(BASE, clients=("web1", "web2", "app3"))  # after ONE_MORE_CLIENT
 SECOND_SERVICE = replace(BASE, has_second_service=True)
-ALL_VARIANTS = [*VARIANTS, *FEDERATED, SWITCHED, PROMOTED, RENAMED_CLIENT, SECOND_SERVICE]
+UNMANAGED_CLIENT = replace(BASE, unmanaged="web2")
+ALL_VARIANTS = [*VARIANTS, *FEDERATED, SWITCHED, PROMOTED, RENAMED_CLIENT, SECOND_SERVICE, UNMANAGED_CLIENT]
 
 
 def describe_hosts(names: tuple[str, ...], network: int) -> dict[str, Any]:
@@ -166,6 +176,8 @@ def create_inventory(variant: Variant) -> dict[str, Any]:
     servers = describe_hosts(variant.servers, 0)
     taken = {host["address"] for host in servers.values()}
     clients = {name: host for name, host in describe_hosts(variant.clients, 1).items() if host["address"] not in taken}
+    if variant.unmanaged:
+        clients[variant.unmanaged]["managed"] = False
     dc1: dict[str, Any] = {"servers": {"hosts": servers}, "clients": {"services": services, "hosts": clients}}
     if variant.has_external_service:
         dc1["external_services"] = {
@@ -251,7 +263,7 @@ def list_commands(directory: Path) -> list[list[str]]:
     for name in ("web1", "web3"):
         del everything["datacenters"]["dc1"]["clients"]["hosts"][name]
     (directory / "fewer.yml").write_text(json.dumps(everything))
-    for generation, (parent, rotations) in FORKS.items():
+    for generation, (parent, rotations) in COPIES.items():
         copy = f"{directory}/secrets{generation}"
         commands.append(["cp", f"{directory}/secrets{parent}", copy])
         commands += [[*secrets, copy, *options] for options in rotations]

@@ -225,12 +225,14 @@ class Story:
         self, installed: set[SimulatedMachine], rebooting: set[SimulatedMachine], outcomes: Outcomes
     ) -> None:
         """The operator does what the run says about a removed host that it couldn't reach: it stays off for good."""
+        removed = outcomes.list_names(r"^(.*): removed$")
+        missed = outcomes.list_names(r"data of (.*) stay on")
         for machine in installed:
             for name, unit in list(machine.units.items()):
                 is_reachable = machine.is_on and machine.has_ssh and not machine.disk_fault
                 host = unit.installed.host
-                was_missed = machine in rebooting and f"data of {host.name} stay on its disk" in outcomes.text
-                if (was_missed or not is_reachable) and f"{host.name}: removed" in outcomes.lines:
+                was_missed = machine in rebooting and host.name in missed
+                if (was_missed or not is_reachable) and host.name in removed:
                     abandon(machine, name)
 
     def fail(self, fault: str, host: str) -> SimulatedMachine | None:
@@ -337,7 +339,7 @@ class Story:
                 units = [unit for unit in machine.units.values() if unit.installed.host.key == host.key]
                 agent = units[0].agent if units else None
                 if agent is None or agent in self.before_restart or agent.data.maintenance == "consulgen restart":
-                    if f"{host.name} is off or unreachable" not in outcomes.text:
+                    if host.name not in outcomes.list_names(r"^Pending: (.*) (?:is|are) off or unreachable"):
                         raise BrokenPromise(f"restart was green, but {host.name} is down, old or in maintenance")
             self.before_restart = []
         return outcomes

@@ -16,7 +16,7 @@ from typing import TYPE_CHECKING, Any
 
 from consulgen_deploy.hosts import relay
 from consulgen_deploy.hosts.machines import CommandResult, needs_own_process
-from consulgen_deploy.model.errors import CantWrite, Unreachable
+from consulgen_deploy.model.errors import CantWrite, NoConnection, Unreachable
 from consulgen_deploy.model.state import Parts
 
 from .model import Agent, BrokenPromise, Data, Installation, RaftPeer, Store
@@ -183,7 +183,7 @@ class Machine:
         self.world.count_command()
         self.world.round_trips[kind] += 1
         if not self.is_on or not self.has_ssh:
-            raise Unreachable(f"{self.address} is unreachable: Connection timed out")
+            raise NoConnection(self.address, "Connection timed out")
         self.world.sleep(0.1 + self.delay)
 
     def _require_disk(self) -> None:

@@ -6,6 +6,8 @@ import collections
 import contextlib
 import functools
 import random
+import re
+import runpy
 from collections.abc import Callable, Iterator, Sequence
 from dataclasses import dataclass, field
 from pathlib import Path
@@ -26,6 +28,8 @@ from .datacenter import Datacenter
 from .installer import SimulatedMachine
 from .machine import Machine
 from .model import IS_BLOCKED, Agent, BrokenPromise, Installation, format_id
+
+ORDER = runpy.run_path(str(Path(__file__).parents[2] / "lab/order.py"))  # The lab reads the same output.
 
 NO_PROCESS = 2**22 + 1  # above Linux's highest process ID
 
@@ -51,6 +55,11 @@ class Outcomes:
     @property
     def text(self) -> str:
         return "\n".join(self.lines + (self.result.format() if self.result else ["killed"]))
+
+    def list_names(self, pattern: str) -> list[str]:
+        """Returns the hosts that the pattern's group matches in any line. It expands ranges such as web[1:3]."""
+        lists = re.findall(pattern, self.text, re.MULTILINE)
+        return [name for names in lists for part in names.split(", ") for name in ORDER["expand"](part)]
 
 
 class Watcher(Operator):

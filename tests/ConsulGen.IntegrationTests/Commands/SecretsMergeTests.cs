@@ -177,7 +177,7 @@ public sealed class SecretsMergeTests : SecretsFixture
         Branch("theirs", "a1 w1 w2");
         var host = Show("hosts/dc1/w2-key.pem", "dc1.w2.agent");
         Git("branch", "ours", "main");
-        foreach (var (step, keepsKey) in new[] { ("--rotate", true), ("--rotate", false), ("--drop-previous", false) })
+        foreach (var step in (string[])["--rotate", "--activate", "--drop-previous"])
         {
             Git("checkout", "-qf", "ours");
             Commit("a1 w1", step, "ca");
@@ -189,7 +189,7 @@ public sealed class SecretsMergeTests : SecretsFixture
             Assert.Equal(ca, Show("ca.pem", "ca-key.pem"));
             var merged = Show("hosts/dc1/w2-key.pem", "dc1.w2.agent");
             // The new CA signs only new keys.
-            Assert.Equal(keepsKey, host[0] == merged[0]);
+            Assert.Equal(step == "--rotate", host[0] == merged[0]);
             Assert.Equal(host[1], merged[1]);
         }
     }

@@ -137,7 +137,7 @@ public sealed class SecretsRotationTests : SecretsFixture
         Assert.Equal(reference.Contains("token", StringComparison.Ordinal), asksToDeploy);
         string[] retired = name == "management.token" ? [FindFile("retired/")] : [];
         Assert.Equal(["index.json", .. previous, .. retired], ChangedSince(files));
-        Says("has no previous value", Fail(Secured, "--drop-previous", name));
+        Says("nothing to do", Succeed(Secured, "--drop-previous", name).Error);
     }
 
     [Fact]
@@ -160,17 +160,54 @@ public sealed class SecretsRotationTests : SecretsFixture
     }
 
     [Fact]
+    public void a_forgotten_from_needs_a_cancel()
+    {
+        var (certificate, key) = CompanyCa();
+        Scratch.Write("company/ca.pem", certificate);
+        Scratch.Write("company/ca-key.pem", key);
+        string[] rotate = ["--rotate", "ca", "--from", Scratch["company"]];
+        Succeed(Secured, "--new-cluster");
+        Succeed(Secured, "--rotate", "ca");
+
+        Says("--cancel ca", Fail(Secured, rotate));
+        Says("--from has no effect", Secrets(Secured, "--activate", "ca", "--from", Scratch["company"]).Error);
+        Succeed(Secured, "--cancel", "ca");
+        Succeed(Secured, rotate);
+        Succeed(Secured, "--activate", "ca");
+        Succeed(Secured, "--drop-previous", "ca");
+
+        Assert.Equal(certificate, Read("ca.pem"));
+    }
+
+    [Fact]
+    public void a_run_that_was_killed_after_its_commit_is_finished_and_not_advanced()
+    {
+        Succeed(Secured, "--new-cluster");
+        var oldIndex = Files()["index.json"];
+        Succeed(Secured, "--rotate", "all");
+        var rotated = Files();
+        Write(".committed/index.json", rotated["index.json"]);
+        Write("index.json", oldIndex);
+
+        var again = Tool.Run("secrets", Scratch[InventoryFile], "-o", Keys, "--rotate", "all");
+
+        Assert.Equal(1, again.ExitCode);
+        Says("--activate all", again.Error);
+        Assert.Equal(rotated, Files());
+    }
+
+    [Fact]
     public void hosts_trust_a_new_ca_before_it_issues_their_certificates()
     {
         Succeed(Secured, "--new-cluster");
         var (files, old) = (Files(), Read("ca.pem"));
-        Says("--rotate ca\n", Succeed(Secured, "--rotate", "ca").Error);
+        Says("--activate ca\n", Succeed(Secured, "--rotate", "ca").Error);
         Assert.Equal(["ca.pem", "index.json", "next-ca-key.pem", FindFile("previous/")], ChangedSince(files));
         var next = Edit(Read("ca.pem"), old + "\n", "");
         Assert.Equal("", Succeed(Secured).Out);
         Says("The old CA still issues", Fail(Secured, "--drop-previous", "ca"));
 
-        Says("server1, web1, web2: another CA issued it", Succeed(Secured, "--rotate", "ca").Out);
+        Says("server1, web1, web2: another CA issued it", Succeed(Secured, "--activate", "ca").Out);
         Assert.Equal($"{next}\n{old}", Read("ca.pem"));
         Assert.Equal("dropped     previous value of ca.pem\n", Succeed(Secured, "--drop-previous", "ca").Out);
         Assert.Equal(next, Read("ca.pem"));

@@ -389,6 +389,10 @@ public sealed class SecretsTests : SecretsFixture
     [InlineData("--renew-before", "30")]
     [InlineData("--renew-before", "365d")]
     [InlineData("--rotate", "gossip")]
+    [InlineData("--activate", "gossip.key")]
+    [InlineData("--cancel", "all")]
+    [InlineData("--activate=ca", "--cancel=ca")]
+    [InlineData("--check", "--from=.")]
     [InlineData("--check", "--new-cluster")]
     public void wrong_options_are_refused(string first, string second) =>
         Assert.Equal(2, Secrets(Secured, first, second).ExitCode);

@@ -1,9 +1,11 @@
 using System.Diagnostics.CodeAnalysis;
+using ConsulGen.Tests.Consumers;
 
 namespace ConsulGen.Tests.Commands;
 
 /// <summary>The gates see the committed bundle, the committed secrets, the date, and their own settings.</summary>
-[Collection(CurrentDirectory.Name)]
+/// <remarks>They run alone, because <c>secrets</c> in other tests would obey the current directory's pin.</remarks>
+[Collection(nameof(OneAtATime))]
 [SuppressMessage("Globalization", "CA1307", Justification = "xunit compares text ordinally.")]
 public sealed class WholePullRequestTests : IDisposable
 {
@@ -11,6 +13,7 @@ public sealed class WholePullRequestTests : IDisposable
     private const string ManifestPath = "output/prod/manifest.json";
     private const string Unit = "output/prod/hosts/dc1/s1/rootfs/etc/systemd/system/consul.service";
     private const string Config = "output/prod/hosts/dc1/s1/rootfs/etc/consul.d/consul.hcl";
+    private const string Client = "clients: { hosts: { web1: { address: 10.0.1.1 } } }, ";
 
     private const string Inventory = """
         consul: { version: 2.1.0 }
@@ -116,7 +119,7 @@ public sealed class WholePullRequestTests : IDisposable
     [ConditionalFact("git")]
     public void each_step_of_a_rotation_passes_but_neither_two_steps_nor_a_revert()
     {
-        foreach (var step in (string[])["--rotate", "--rotate", "--drop-previous"])
+        foreach (var step in (string[])["--rotate", "--activate", "--drop-previous"])
         {
             Consulgen(0, $"secrets {Prod} {step} all");
             Assert.Contains("~ secret", Plan(0));
@@ -126,6 +129,98 @@ public sealed class WholePullRequestTests : IDisposable
         Assert.Contains("rotation-step-skipped", Consulgen(1, $"plan --base HEAD~2 {Prod}"));
         Git("revert", "--no-commit", "HEAD");
         Assert.Contains("go back to an older value", Plan(1));
+    }
+
+    [ConditionalFact("git")]
+    public void an_older_version_changes_no_secrets()
+    {
+        Edit(ManifestPath, Manifest.OwnVersion, "99.0.0");
+        Assert.Contains("99.0.0", Consulgen(1, $"secrets {Prod} --rotate ca"));
+        Consulgen(0, $"secrets {Prod} --rotate ca --allow-downgrade");
+    }
+
+    [ConditionalFact("git")]
+    public void a_cancel_passes_also_with_another_new_ca()
+    {
+        Consulgen(0, $"secrets {Prod} --rotate ca");
+        Commit();
+        Consulgen(0, $"secrets {Prod} --cancel ca");
+        Assert.Contains("hosts trust only the old CA again", Plan(0));
+        Consulgen(0, $"secrets {Prod} --rotate ca");
+        Plan(0);
+        Consulgen(0, $"secrets {Prod} --activate ca");
+        Assert.Contains("error rotation-step-skipped", Plan(1));
+    }
+
+    [ConditionalTheory("git")]
+    [InlineData("gossip.key")]
+    [InlineData("dc1.s1.agent")]
+    public void a_reverted_drop_is_blocked(string name)
+    {
+        Consulgen(0, $"secrets {Prod} --rotate {name}");
+        Commit();
+        Consulgen(0, $"secrets {Prod} --drop-previous {name}");
+        Commit();
+        Git("revert", "--no-commit", "HEAD");
+        Assert.Contains($"a previous value back that was dropped: {name}", Plan(1));
+    }
+
+    [ConditionalFact("git")]
+    public void a_file_and_the_index_must_change_together()
+    {
+        Consulgen(0, $"secrets {Prod} --rotate gossip.key");
+        Commit();
+        Git("checkout", "HEAD^", "--", "secrets/prod/gossip.key");
+        Assert.Contains("? secret gossip.key", Plan(1));
+        Assert.Contains("? secret gossip.key", Consulgen(0, $"plan --base HEAD^ {Prod}"));
+    }
+
+    [ConditionalFact("git")]
+    public void a_new_file_that_was_left_out_is_blocked()
+    {
+        Consulgen(0, $"secrets {Prod} --rotate ca");
+        File.Delete(_repository["secrets/prod/next-ca-key.pem"]);
+        Assert.Contains("1 lost file, such as next-ca-key.pem", Plan(1));
+    }
+
+    [ConditionalFact("git")]
+    public void the_plan_finds_the_secrets_from_another_directory()
+    {
+        string[] plan = ["plan", "--base", "HEAD", "prod.yml"];
+        Consulgen(0, $"secrets {Prod} --rotate ca");
+        Consulgen(0, $"secrets {Prod} --activate ca");
+        Assert.Contains("error rotation-step-skipped", CurrentDirectory.Run(_repository["inventories"], plan).Out);
+        Git("rm", "-rqf", "secrets");
+        Assert.Contains("error secrets-replaced", CurrentDirectory.Run(_repository["inventories"], plan).Out);
+    }
+
+    [ConditionalFact("git")]
+    public void a_reverted_removal_passes_after_the_command_of_its_plan()
+    {
+        Edit(Prod, "servers:", Client + "servers:");
+        Consulgen(0, $"prepare {Prod}");
+        Plan(0);
+        Commit();
+        Git("revert", "--no-edit", "HEAD");
+        Git("revert", "--no-commit", "HEAD");
+
+        var plan = Plan(1, "--format json");
+        Assert.Contains("removed-secrets-return", plan);
+        var help = $"{JsonNode.Parse(plan)!["risks"]![0]!["help"]}";
+        Consulgen(0, Regex.Match(help, "`consulgen (.*?)`").Groups[1].Value.Replace("'", ""));
+
+        Plan(0);
+    }
+
+    [ConditionalFact("git")]
+    public void a_secret_from_before_a_shallow_history_is_not_checked()
+    {
+        _repository.Write(".git/shallow", Git("rev-parse", "HEAD"));
+        Edit(Prod, "servers:", Client + "servers:");
+        Consulgen(0, $"prepare {Prod}");
+        Plan(0);
+        Edit("secrets/prod/index.json", "\"created\": \"20", "\"created\": \"19");
+        Assert.Contains("This shallow clone", Plan(1));
     }
 
     [ConditionalFact("git")]

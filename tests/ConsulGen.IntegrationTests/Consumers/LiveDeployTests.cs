@@ -92,6 +92,7 @@ public sealed class LiveDeployTests(ITestOutputHelper log)
     [ConditionalTheory(Needs.Lab, "faketime", "git", "jq", "openssl")]
     [ConsulSince("1.21.4", "years-renewal")]
     [ConsulSince("1.21.4", "years-leaver")]
+    [ConsulSince("1.21.4", "years-ca")]
     public void the_jobs_of_the_guides_replace_secrets(string version, string scenario) =>
         Run(scenario, version, inventoryName: "years");
 

@@ -1,5 +1,6 @@
 using System.Security.Cryptography.X509Certificates;
 using ConsulGen.Secrets;
+using static ConsulGen.Secrets.RotationStep;
 
 namespace ConsulGen.Tests.SecretUpdates;
 
@@ -51,22 +52,18 @@ public sealed class SecretsUpdaterTests
         Create();
         var oldCa = Assert.Single(ListTrustedCas());
 
-        var first = Apply(Request with { Rotate = ["ca"] });
+        var first = Apply(Step(Rotate, "ca"));
         var newCa = Assert.Single(ListTrustedCas(), ca => ca != oldCa);
         Assert.Equal([oldCa, newCa], ListTrustedCas());
         Assert.Equal(oldCa, ReadIssuer());
-        Assert.True(Assert.Single(first.Status.Rotations).NeedsSecondRotation);
-        Assert.Equal(
-            ["The old CA still issues the certificates. First use --rotate ca."],
-            Refuse(Request with { DropPrevious = ["ca"] })
-        );
+        Assert.Equal(Activate, Assert.Single(first.Status.Rotations).NextStep);
 
-        var second = Apply(Request with { Rotate = ["ca"] });
+        var second = Apply(Step(Activate, "ca"));
         Assert.Equal([newCa, oldCa], ListTrustedCas());
         Assert.Equal(newCa, ReadIssuer());
-        Assert.False(Assert.Single(second.Status.Rotations).NeedsSecondRotation);
+        Assert.Equal(DropPrevious, Assert.Single(second.Status.Rotations).NextStep);
 
-        var third = Apply(Request with { DropPrevious = ["ca"] });
+        var third = Apply(Step(DropPrevious, "ca"));
         Assert.Equal([newCa], ListTrustedCas());
         Assert.Empty(third.Status.Rotations);
         Assert.False(Stored.Directory.Has("previous"));
@@ -81,12 +78,106 @@ public sealed class SecretsUpdaterTests
     {
         Create();
         var before = Read(secret);
-        Assert.Equal(name, Assert.Single(Apply(Request with { Rotate = [name] }).Status.Rotations).Name);
+        Assert.Equal(name, Assert.Single(Apply(Step(Rotate, name)).Status.Rotations).Name);
         Assert.NotEqual(before, Read(secret));
 
-        var problem = Assert.Single(Refuse(Request with { Rotate = [name] }));
+        var problem = Assert.Single(Refuse(Step(Rotate, name)));
         Assert.Contains("isn't finished", problem, StringComparison.Ordinal);
-        Assert.Equal(endNeedsDeployment, Apply(Request with { DropPrevious = [name] }).NeedsDeployment);
+        Assert.Equal(endNeedsDeployment, Apply(Step(DropPrevious, name)).NeedsDeployment);
+    }
+
+    [Theory]
+    [InlineData("ca", Rotate, Activate)]
+    [InlineData("ca", Rotate, Cancel)]
+    [InlineData("ca", Rotate, Activate, DropPrevious)]
+    [InlineData("all", Rotate, Activate)]
+    [InlineData("all", Rotate, Activate, DropPrevious)]
+    [InlineData("tokens.json", Rotate, DropPrevious)]
+    public void a_repeated_later_step_changes_nothing(string name, params RotationStep[] steps)
+    {
+        Create();
+        foreach (var step in steps)
+            Assert.NotEmpty(Apply(Step(step, name)).Files);
+        Assert.Empty(Apply(Step(steps[^1], name)).Files);
+    }
+
+    [Theory]
+    [InlineData("ca", "wasn't replaced", "--activate ca", Rotate, Rotate)]
+    [InlineData("all", "wasn't replaced", "--activate all", Rotate, Rotate)]
+    [InlineData("ca", "wasn't replaced", "--drop-previous ca", Rotate, Activate, Rotate)]
+    [InlineData("tokens.json", "wasn't replaced", "--drop-previous tokens.json", Rotate, Rotate)]
+    [InlineData("ca", "no new CA", "--rotate ca", Activate)]
+    [InlineData("ca", "no new CA", "--rotate ca", Rotate, Cancel, Activate)]
+    [InlineData("ca", "no CA to cancel", "--rotate ca", Cancel)]
+    [InlineData("ca", "no CA to cancel", "--rotate ca", Rotate, Activate, DropPrevious, Cancel)]
+    [InlineData("ca", "already active", "--drop-previous ca", Rotate, Activate, Cancel)]
+    [InlineData("ca", "still issues", "--activate ca", Rotate, DropPrevious)]
+    [InlineData("ca", "no previous value", "--rotate ca", Rotate, Cancel, DropPrevious)]
+    [InlineData("gossip.key", "no previous value", "--rotate gossip.key", DropPrevious)]
+    public void a_step_out_of_order_names_the_right_one(
+        string name,
+        string error,
+        string next,
+        params RotationStep[] steps
+    )
+    {
+        Create();
+        foreach (var step in steps[..^1])
+            Apply(Step(step, name));
+        var problem = Assert.Single(Refuse(Step(steps[^1], name)));
+        Assert.Contains(error, problem, StringComparison.Ordinal);
+        Assert.Contains($"run: consulgen secrets {next}", problem, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void a_cancel_restores_all_files_but_the_index_even_without_the_new_key()
+    {
+        Create();
+        var before = _files.ToDictionary();
+        Apply(Step(Rotate, "ca"));
+        _files.Remove("next-ca-key.pem");
+
+        Assert.True(Apply(Step(Cancel, "ca")).NeedsDeployment);
+
+        Assert.Equal("index.json", Assert.Single(_files.Except(before)).Key);
+        Assert.Equal(before.Count, _files.Count);
+    }
+
+    [Fact]
+    public void a_merge_remembers_a_cancel()
+    {
+        Create();
+        var ours = _files["index.json"];
+        Apply(Step(Rotate, "ca"));
+        Apply(Step(Cancel, "ca"));
+        var theirs = _files["index.json"];
+        _files["index.json"] = $"<<<<<<< HEAD\n{ours}=======\n{theirs}>>>>>>> other\n";
+        Apply(Request);
+        Assert.Equal(theirs, _files["index.json"]);
+    }
+
+    [Theory]
+    [InlineData(Cancel, true)]
+    [InlineData(Activate, false)]
+    public void the_last_step_of_all_says_whether_the_old_ca_remains(RotationStep second, bool remains)
+    {
+        Create();
+        Apply(Step(Rotate, "all"));
+        Apply(Step(second, "ca"));
+        var kept = Apply(Step(DropPrevious, "all")).Kept;
+        Assert.Equal(remains, kept.Any(text => text.StartsWith("the old CA remains", StringComparison.Ordinal)));
+    }
+
+    [Theory]
+    [InlineData("ca")]
+    [InlineData("all")]
+    [InlineData("gossip.key")]
+    [InlineData("web1")]
+    public void a_directory_without_the_new_value_does_not_lead_to_a_generated_one(string name)
+    {
+        Create();
+        var problem = Assert.Single(Refuse(Step(Rotate, name) with { From = new MemoryDirectory([]) }));
+        Assert.Contains("--from", problem, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -94,13 +185,13 @@ public sealed class SecretsUpdaterTests
     {
         Create();
         var old = ListHashes();
-        var rotate = Request with { Rotate = ["all"] };
-        var drop = Request with { DropPrevious = ["all"] };
+        var rotate = Step(Rotate, "all");
+        var drop = Step(DropPrevious, "all");
 
         Assert.True(Apply(rotate).Status.RotatesAll);
         var token = Read("management.token");
         Assert.Single(Refuse(drop));
-        Apply(rotate);
+        Apply(Step(Activate, "all"));
         Assert.Equal(token, Read("management.token"));
         Assert.Contains("--drop-previous all", Assert.Single(Refuse(rotate)), StringComparison.Ordinal);
         var end = Apply(drop);
@@ -124,8 +215,8 @@ public sealed class SecretsUpdaterTests
     public void rotating_all_does_not_mistake_another_rotation_for_its_first_step()
     {
         Create();
-        Apply(Request with { Rotate = ["ca"] });
-        Assert.Contains("isn't finished", Refuse(Request with { Rotate = ["all"] })[0], StringComparison.Ordinal);
+        Apply(Step(Rotate, "ca"));
+        Assert.Contains("isn't finished", Refuse(Step(Rotate, "all"))[0], StringComparison.Ordinal);
     }
 
     [Fact]
@@ -133,7 +224,7 @@ public sealed class SecretsUpdaterTests
     {
         _topology = Compile(clients: [1], gossip: "{ key: { secret: ours } }\nsecrets: { ours: { env: GOSSIP } }");
         Create();
-        Assert.Contains("your own secrets: gossip.key", Apply(Request with { Rotate = ["all"] }).Kept);
+        Assert.Contains("your own secrets: gossip.key", Apply(Step(Rotate, "all")).Kept);
         Assert.Equal(GossipKey, Read("gossip.key"));
     }
 
@@ -150,7 +241,7 @@ public sealed class SecretsUpdaterTests
     [Fact]
     public void an_unknown_name_is_a_usage_error()
     {
-        var update = SecretsUpdater.Update(_topology, Stored, Request with { Rotate = ["gosip.key"] }, _now);
+        var update = SecretsUpdater.Update(_topology, Stored, Step(Rotate, "gosip.key"), _now);
         Assert.True(Assert.Single(update.Problems).IsUsageError);
     }
 
@@ -273,6 +364,8 @@ public sealed class SecretsUpdaterTests
             """;
         return Inputs.Compile(yaml).Topology!;
     }
+
+    private static SecretsRequest Step(RotationStep step, string name) => Request with { Step = step, Names = [name] };
 
     private static List<string> ListPaths(SecretsUpdate update) => [.. update.Files.Keys.Order(StringComparer.Ordinal)];
 

@@ -76,7 +76,7 @@ public sealed class ProgressTests : IDisposable
         foreach (var duration in new[] { 800, 20 })
         {
             steps.Start("Reload web[1:50]");
-            steps.Wait("3 of 50 hosts done");
+            steps.Wait("web3 fails the health check");
             for (var second = 0; second < duration; second++)
             {
                 _clock.Advance(1);
@@ -86,6 +86,23 @@ public sealed class ProgressTests : IDisposable
 
         var times = Regex.Matches(_screen.ToString(), @"waiting for (\d+) s").Select(line => line.Groups[1].Value);
         Assert.Equal(["15", "45", "105", "225", "465", "705", "15"], times);
+    }
+
+    [Fact]
+    public void a_log_counts_hosts_also_before_the_first_step_and_repeats_no_wait_that_has_ended()
+    {
+        var steps = new StepDisplay(new CliContext(TextReader.Null, _screen, _screen) { Clock = _clock });
+        steps.Wait("web3 fails the health check");
+        steps.EndWait("web3 fails the health check");
+        for (var done = 0; done < 60; done++)
+        {
+            steps.Count(done < 25 ? $"{done} of 25 hosts compared" : "");
+            steps.Refresh();
+            _clock.Advance(1);
+        }
+
+        var log = _screen.ToString().ReplaceLineEndings("\n");
+        Assert.Equal("  10 of 25 hosts compared\n  20 of 25 hosts compared\n", log);
     }
 
     private sealed class SlowReader(ManualClock clock) : TextReader

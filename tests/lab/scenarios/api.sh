@@ -35,6 +35,8 @@ succeeds consulgen exec "$INVENTORY" --token management -- consul snapshot save 
 title 'the keyring'
 succeeds consulgen secrets "$INVENTORY" --rotate gossip.key
 succeeds consulgen apply "$INVENTORY" --yes
+says "ConsulGen doesn't manage server1"
+succeeds consulgen apply "$INVENTORY" --yes --accept hosts-have-new-secrets
 grep -q ANSIBLE_VAULT encrypted/gossip.key
 key=$(consulgen secrets "$INVENTORY" --show gossip.key)
 [[ $(on server1 'cat /opt/consul/serf/local.keyring' | tr -d ' \n') == "[\"$key\"]" ]]

@@ -31,7 +31,7 @@ says 'Nothing was changed'
 never_says 'web2 is left over'
 fails '--accept primary-datacenter-changed' deploy --prune datacenter:dc1
 succeeds deploy --prune datacenter:dc1 --accept primary-datacenter-changed
-says 'web1: removed' 'server1: removed'
+says 'web1, web2: removed' 'server1: removed'
 [[ ! $(processes server1 web1 web2 || true) ]]
 succeeds deploy
 changed_nothing

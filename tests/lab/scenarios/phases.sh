@@ -18,6 +18,13 @@ change 'first start' '/^tls:/d' '/^acl:/d' '/^backup:/d' '/^firewall:/d' '/web2:
 cp "$INVENTORY" "$HOME/deployed.yml"
 start_writer web1
 turn_on tls
-turn_on acl
-[[ $(on web1 'curl -s -o /dev/null -w "%{http_code}" -X PUT 127.0.0.1:8500/v1/kv/anonymous') == 403 ]]
+if [[ $(consul_version) == 1.@([0-9]|10).* ]]; then
+    title 'this version needs an upgrade for ACLs'
+    echo 'acl: { default_policy: allow, tokens: null }' >>"$INVENTORY"
+    fails 'acls-need-upgrade' apply
+    says 'First upgrade the servers to Consul 1.11.0' 'Nothing was changed'
+else
+    turn_on acl
+    [[ $(on web1 'curl -s -o /dev/null -w "%{http_code}" -X PUT 127.0.0.1:8500/v1/kv/anonymous') == 403 ]]
+fi
 check_writes web1

@@ -37,7 +37,7 @@ apply
 title 'a CA rotation waits for the machines'
 rotate --rotate ca
 apply
-rotate --rotate ca
+rotate --activate ca
 fails 'takes the next step of a CA rotation' launch apply --yes
 store_secrets workers
 boot_from workers w4 10.0.1.4

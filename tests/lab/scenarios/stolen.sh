@@ -28,7 +28,7 @@ for step in --rotate --drop-previous; do
     change "$step the gossip key and the tokens"
 done
 
-for step in --rotate --rotate --drop-previous; do
+for step in --rotate --activate --drop-previous; do
     rotate $step ca
     change "$step the CA"
 done

@@ -17,11 +17,15 @@ push() { # MESSAGE
     git push -qu origin main
 }
 
-merge() { # MESSAGE: commits the work tree, checks it without the password, and deploys it
+review() { # MESSAGE: commits the work tree, and checks it without the password
     title "$1"
     push "$1"
     succeeds env -u ANSIBLE_VAULT_PASSWORD_FILE consulgen build --check staging.yml
     succeeds env -u ANSIBLE_VAULT_PASSWORD_FILE consulgen plan --base HEAD^ staging.yml
+}
+
+merge() { # MESSAGE
+    review "$1"
     run_job deploy-on-merge
 }
 
@@ -38,7 +42,7 @@ read_served_certificate() { on "$1" 'openssl s_client -connect 127.0.0.1:8501 </
 agents_serve_committed_certificates() {
     local host
     for host in "${hosts[@]}"; do
-        [[ $(read_served_certificate "$host") == "$(openssl x509 -in "secrets/staging/hosts/dc1/$host.pem")" ]]
+        [[ $(read_served_certificate "$host") == "$(openssl x509 -in "secrets/staging/hosts/"*"/$host.pem")" ]]
     done
 }
 

@@ -1,12 +1,13 @@
 # shellcheck shell=bash source=years-common.sh
 # Follows "When someone leaves" in docs/secrets.md. Afterwards, the cluster accepts nothing from the old clone.
+# It adds a second datacenter, whose client is off during the first step.
 . "${BASH_SOURCE[0]%/*}/years-common.sh"
 old=$HOME/old-secrets
 
-ask_with_token() { on server1 "curl -fs -H @- 127.0.0.1:8500/v1/$2" <<<"X-Consul-Token: $1"; } # TOKEN PATH
+ask_with_token() { on "$1" "curl -fs -H @- 127.0.0.1:8500/v1/$3" <<<"X-Consul-Token: $2"; } # HOST TOKEN PATH
 
 connects_as() { # HOST: to a server's RPC port, with the old certificate and key
-    python3 - "$old/hosts/dc1/$1" 2>/dev/null <<'PYTHON'
+    python3 - "$old/hosts/"*"/$1.pem" 2>/dev/null <<'PYTHON'
 import socket
 import ssl
 import sys
@@ -15,7 +16,7 @@ context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
 context.check_hostname = False
 context.verify_mode = ssl.CERT_NONE
 context.maximum_version = ssl.TLSVersion.TLSv1_2  # With 1.3, the handshake ends before the server has decided.
-context.load_cert_chain(f"{sys.argv[1]}.pem", f"{sys.argv[1]}-key.pem")
+context.load_cert_chain(sys.argv[1], sys.argv[1].replace(".pem", "-key.pem"))
 connection = socket.create_connection(("10.0.0.1", 8300), timeout=20)
 connection.sendall(b"\x03")  # Consul's RPCTLS
 context.wrap_socket(connection)
@@ -23,19 +24,31 @@ PYTHON
 }
 
 list_working_secrets() { # a word for each secret of the old clone that the cluster accepts or uses
-    local token host keyring served_key
+    local token host keyring served_key old_key
     for token in "${tokens[@]}"; do
-        if ask_with_token "$token" acl/token/self >/dev/null; then echo token; fi
+        for host in server1 far1; do
+            if ask_with_token $host "$token" acl/token/self >/dev/null; then echo token; fi
+        done
     done
-    keyring=$(ask_with_token "$(consulgen secrets staging.yml --show management.token)" operator/keyring)
+    keyring=$(ask_with_token server1 "$(consulgen secrets staging.yml --show management.token)" operator/keyring)
     if [[ $keyring == *"$(<"$old/gossip.key")"* ]]; then echo gossip-key; fi
     for host in "${hosts[@]}"; do
         if connects_as "$host"; then echo certificate; fi
         served_key=$(read_served_certificate "$host" | openssl x509 -noout -pubkey)
-        if [[ $served_key == "$(openssl pkey -pubout -in "$old/hosts/dc1/$host-key.pem")" ]]; then echo private-key; fi
+        old_key=$(openssl pkey -pubout -in "$old/hosts/"*"/$host-key.pem")
+        if [[ $served_key == "$old_key" ]]; then echo private-key; fi
     done
 }
 
+sed -i 's/^agent: { /&primary_datacenter: dc1, /' staging.yml
+cat >>staging.yml <<'YAML'
+  dc2:
+    servers: { hosts: { far1: { address: 10.2.0.1 } } }
+    clients: { hosts: { far2: { address: 10.2.1.1 } } }
+YAML
+hosts+=(far1 far2)
+succeeds consulgen build staging.yml
+(cd output/staging && start_hosts && copy_programs)
 succeeds consulgen secrets staging.yml --new-cluster
 start_cluster
 cp -r secrets/staging "$old"
@@ -48,7 +61,17 @@ echo another >"$HOME/.new-password"
 succeeds bash -ec "$(guide=$docs/secrets.md print_block 'sh change-password' 1)"
 ANSIBLE_VAULT_PASSWORD_FILE=$HOME/.new-password
 mapfile -t steps < <(guide=$docs/secrets.md print_block 'sh rotate-all' 1)
-for step in "${steps[@]}"; do
+stop far2
+succeeds bash -ec "${steps[0]}"
+review "${steps[0]}"
+fails 'far2 is unreachable' consulgen apply staging.yml --yes --locked
+says "miss the new gossip key, and can't join afterwards: far2" 'removed an old gossip key'
+
+title 'the client is back'
+start far2
+run_job deploy-on-merge
+
+for step in "${steps[@]:1}"; do
     succeeds bash -ec "$step"
     says 'not replaced: the CA of the service mesh'
     merge "$step"

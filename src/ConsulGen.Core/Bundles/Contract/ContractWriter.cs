@@ -41,7 +41,7 @@ internal static class ContractWriter
             ("ui", JsonLines.Format(WebUi.ListUrls(topology).Select(url => (JsonNode)url))),
             ("prometheus_discovery", PrometheusEmitter.UsesDiscovery(topology) ? "true" : "false"),
             ("pools", JsonLines.Format(topology.Pools.Select(pool => DescribePool(pool, topology)))),
-            ("hosts", JsonLines.Format(PrimaryDatacenter.First(topology).SelectMany(DescribeHosts)))
+            ("hosts", JsonLines.Format(PrimaryDatacenter.First(topology).SelectMany(d => DescribeHosts(d, topology))))
         );
     }
 
@@ -141,14 +141,19 @@ internal static class ContractWriter
         );
     }
 
-    private static IEnumerable<JsonObject> DescribeHosts(Datacenter datacenter)
+    private static IEnumerable<JsonObject> DescribeHosts(Datacenter datacenter, Topology topology)
     {
         var batches = RestartBatches.Assign(datacenter);
         foreach (var host in datacenter.Hosts.Where(h => h.Pool is null))
-            yield return Describe(host, datacenter, batches);
+            yield return Describe(host, datacenter, batches, topology);
     }
 
-    private static JsonObject Describe(Host host, Datacenter datacenter, Dictionary<string, int> batches)
+    private static JsonObject Describe(
+        Host host,
+        Datacenter datacenter,
+        Dictionary<string, int> batches,
+        Topology topology
+    )
     {
         var agent = host as Agent;
         var identity = HostIdentity.FromHost(host);
@@ -166,6 +171,7 @@ internal static class ContractWriter
             ("version", agent?.Version.ToString()),
             ("ansible_name", host.AnsibleName),
             ("managed", host.IsManaged ? null : false),
+            ("secrets", host.IsManaged ? null : ListSecrets(host, topology)),
             ("optional", host.IsOptional ? true : null),
             ("listed", isListed ? null : false),
             ("batch", agent is not null && batches.TryGetValue(host.Name, out var batch) ? batch : null),
@@ -181,6 +187,13 @@ internal static class ContractWriter
             ("definitions", agent is null || !isListed ? null : ServiceDefinitions.Describe(agent)),
             ("services", isListed && services?.Any() is true ? JsonLines.List(services.Select(s => (JsonNode)s)) : null)
         );
+    }
+
+    /// <returns>Null if the host needs none.</returns>
+    private static JsonArray? ListSecrets(Host host, Topology topology)
+    {
+        var references = topology.RequiredSecrets.For(host).Select(copy => copy.Reference.Text).Distinct().ToList();
+        return references.Count == 0 ? null : JsonLines.List(references.Select(reference => (JsonNode)reference));
     }
 
     /// <summary>How long a server can be off before it refuses to start. Null if its version has no limit.</summary>
@@ -202,16 +215,7 @@ internal static class ContractWriter
 
     /// <summary>The engine compares these with a running server's, and refuses to skip a phase.</summary>
     private static JsonObject DescribePhases(Agent server) =>
-        JsonLines.Map(("gossip", server.Gossip.Step ?? 2), ("tls", TlsPhase(server)), ("acl", AclPhase(server)));
-
-    private static int TlsPhase(Agent server)
-    {
-        if (server.Tls.VerifyIncoming(TlsSettings.Rpc) is not null)
-            return 3;
-        if (server.Tls.VerifyOutgoing(TlsSettings.Rpc) is not null)
-            return 2;
-        return server.Tls.HasCertificate(TlsSettings.Rpc) ? 1 : 0;
-    }
+        JsonLines.Map(("gossip", server.Gossip.Step ?? 2), ("tls", server.Tls.RpcPhase), ("acl", AclPhase(server)));
 
     private static int AclPhase(Agent server)
     {

@@ -29,7 +29,8 @@ internal static class RestartHash
             ("gossip_key", ScalarValue.From(agent.Gossip.HasKey)),
             ("token_replication", ScalarValue.From(agent.IsServer && agent.Acl.ReplicatesTokens))
         );
-        return new(new Content(settings + JsonWriter.Write(switches)).Hash);
+        var phase = agent.Tls.NeedsRestartForPhase ? $"TLS phase {agent.Tls.RpcPhase}" : "";
+        return new(new Content(settings + JsonWriter.Write(switches) + phase).Hash);
     }
 
     private static string Describe(Agent agent, MapValue config) =>

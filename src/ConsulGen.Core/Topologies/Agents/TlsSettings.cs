@@ -78,6 +78,25 @@ public readonly struct TlsSettings(Agent agent)
     public bool HasCertificate(string side) =>
         Find(side, "cert_file") is { IsSet: true } && Find(side, "key_file") is { IsSet: true };
 
+    /// <summary>How far RPC uses TLS: 0 not at all, 1 has a certificate, 2 verifies outgoing, 3 incoming too.</summary>
+    public int RpcPhase
+    {
+        get
+        {
+            if (VerifyIncoming(Rpc) is not null)
+                return 3;
+            if (VerifyOutgoing(Rpc) is not null)
+                return 2;
+            return HasCertificate(Rpc) ? 1 : 0;
+        }
+    }
+
+    /// <summary>
+    /// Whether another <see cref="RpcPhase"/> needs a restart. A deployment asks each server for its phase, and an old
+    /// version reports that of its start.
+    /// </summary>
+    public bool NeedsRestartForPhase => agent.IsServer && IsOn && !agent.Version.Has(Feature.ReloadedSettingsReported);
+
     /// <summary>Whether the gRPC port needs a restart for a new value of this key. Other ports reload it.</summary>
     public bool NeedsRestartForGrpc(string key) =>
         key is "cert_file" or "key_file"

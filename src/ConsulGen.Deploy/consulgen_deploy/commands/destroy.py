@@ -6,9 +6,10 @@ from functools import partial
 
 from ..model.contract import name_hosts
 from ..model.errors import DeployError, Unreachable, count
+from ..model.ranges import describe_alike
 from ..model.state import HostRecord
 from ..phases.hosts.installing import run_on_old_host
-from ..phases.hosts.removal import uninstall
+from ..phases.hosts.removal import describe_remains, show_removed, uninstall
 from ..phases.inspection.agents import observe_agents
 from ..phases.servers.snapshots import decide_snapshot
 from ..phases.state.records import record_host
@@ -42,6 +43,7 @@ def observe_installed_hosts(run: Run) -> None:
     for host in run.selection.hosts:
         record_host(run, host)
     optional = {host.key for host in run.selection.hosts if host.optional}
+    switched_off = []
 
     def is_installed(record: HostRecord) -> bool:
         try:
@@ -49,23 +51,29 @@ def observe_installed_hosts(run: Run) -> None:
         except Unreachable as error:
             if record.key not in optional:
                 raise DeployError(f"{error}. If it is gone for good, remove it with a deployment first.") from None
-            run.result.pending.append(f"{record.name} is off. When it is back, destroy the cluster again.")
+            switched_off.append(record.name)
             return False
 
     records = run.state.list_records()
-    installed = run.connections.in_parallel(is_installed, records)
+    installed = run.connections.in_parallel(run.connections.count_calls(is_installed, len(records), "asked"), records)
+    if switched_off:
+        run.result.pending.append(f"{describe_alike(switched_off, 'off')}. Run this again when all hosts are back.")
     run.observe(replace(run.observed, old_hosts=[record for record, is_there in zip(records, installed) if is_there]))
     if run.options.is_check:
         run.result.summary = f"would remove {name_hosts(run.facts.old_hosts) or 'nothing'}."
 
 
 def remove_all(run: Run, records: Sequence[HostRecord]) -> None:
-    def remove(record: HostRecord) -> None:
-        if uninstall(run, record):
-            run.progress.removed.append(record)
-            run.operator.show(f"{record.name}: removed")
+    removals = []
 
-    run.connections.in_parallel(remove, records)
+    def remove(record: HostRecord) -> None:
+        removals.append(uninstall(run, record))
+
+    try:
+        run.connections.in_parallel(run.connections.count_calls(remove, len(records), "done"), records)
+    finally:  # If one host fails, the operator must still learn where the data of the others is.
+        run.result.notes += describe_remains(removals)
+        show_removed(run, [removal.record for removal in removals if removal.was_installed])
 
 
 def summarize_removal(run: Run) -> None:

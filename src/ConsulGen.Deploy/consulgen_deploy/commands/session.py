@@ -5,9 +5,12 @@ environment.
 """
 
 import contextlib
+import os
 import re
 import tempfile
+import urllib.parse
 import uuid
+from collections.abc import Mapping
 from pathlib import Path
 
 from ..consul.api import call
@@ -58,8 +61,10 @@ def run_session(run: Run) -> None:
         if isinstance(transport, Relay):
             stack.enter_context(keep_tunnel(run.connections, datacenter, transport, directory / "api"))
             variables["CONSUL_HTTP_ADDR"] = f"unix://{directory}/api"
-        elif not run.contract.is_primary(datacenter):
-            run.operator.show(f"`deploy.api` leads to another datacenter. Pass -datacenter={datacenter} to consul.")
+        else:
+            variables.update(bypass_proxy(run.options.api, os.environ))
+            if not run.contract.is_primary(datacenter):
+                run.operator.show(f"`deploy.api` leads to another datacenter. Pass -datacenter={datacenter} to consul.")
         if run.secrets[datacenter].has("ca.pem"):
             (directory / "ca.pem").write_text(run.secrets[datacenter].get("ca.pem"), "utf-8")
             variables["CONSUL_CACERT"] = str(directory / "ca.pem")
@@ -131,3 +136,12 @@ def create_read_token(run: Run, datacenter: str, stack: contextlib.ExitStack) ->
         request = call("GET", "agent/self", token=token["SecretID"])
         run.connections.retry(f"{datacenter} to replicate the token", lambda: api.require(request), REPLICATION_SECONDS)
     return str(token["SecretID"])
+
+
+def bypass_proxy(url: str, environment: Mapping[str, str]) -> dict[str, str]:
+    """Returns the variables with which a command reaches this URL without a proxy, and all others as before."""
+    host = urllib.parse.urlsplit(url).hostname
+    exceptions = environment.get("NO_PROXY") or environment.get("no_proxy")
+    if not host or exceptions == "*":
+        return {}
+    return dict.fromkeys(["NO_PROXY", "no_proxy"], f"{exceptions},{host}" if exceptions else host)

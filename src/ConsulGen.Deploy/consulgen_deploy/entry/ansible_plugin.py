@@ -102,7 +102,7 @@ def run_engine(action: Any, variables: Variables) -> dict[str, Any]:
         options = replace(options, is_check=bool(action._task.check_mode), shows_diff=bool(action._task.diff))
         operator = Launcher(options.launcher) if options.launcher else Operator(show)
         environment = Environment(
-            machines=AnsibleMachines(action, variables, operator.show_wait),
+            machines=AnsibleMachines(action, variables, operator.waiting),
             operator=operator,
             clock=Clock(),
             decrypt=decrypt,

@@ -27,10 +27,11 @@ from ansible.playbook.play_context import PlayContext
 from ansible.plugins.loader import become_loader, connection_loader
 
 from ..hosts.channel import Channel
-from ..hosts.machines import CommandResult, Item, Machine, Outcome, ShellMachine, describe_ssh_error
-from ..model.errors import Unreachable
+from ..hosts.logins import retry_dropped_login
+from ..hosts.machines import STARTED, CommandResult, Item, Machine, Outcome, ShellMachine, ShowWait, describe_ssh_error
+from ..model.clock import Clock
+from ..model.errors import NoConnection, Unreachable
 
-STARTED = "consulgen-started"  # A command prints it first, so that sudo's messages can be told from its own.
 # Ansible's error if sudo has refused, and ssh then takes more than a second to exit, as on a busy machine.
 SLOW_EXIT = "Timeout (1s) waiting for privilege escalation"
 # With ansible-core 2.19 and later, a template that returns `omit` raises this. Earlier versions return a placeholder.
@@ -39,7 +40,7 @@ LOCAL_CONNECTIONS = ("local", "ansible.builtin.local", "ansible.legacy.local")
 
 
 class AnsibleMachines:
-    def __init__(self, action: Any, variables: dict[str, Any], show_wait: Callable[[str], None]) -> None:
+    def __init__(self, action: Any, variables: dict[str, Any], show_wait: ShowWait) -> None:
         self._action = action
         self._show_wait = show_wait
         self._passwords = find_passwords(action, variables)
@@ -212,18 +213,25 @@ class AnsibleShell:
     def _run_with_terminal(self, command: str, data: bytes) -> CommandResult:
         """Passes the input in a temporary file, so that Ansible gives the command a terminal."""
         with self._temporary_file() as path:
-            self._action._transfer_data(path, data)
+            with_login(lambda: self._action._transfer_data(path, data))
             result = self._execute(f"({command}) <{shlex.quote(path)}", b"")
         if STARTED not in result.output:
             raise Unreachable(f"{self.name}: can't become root: {result.output.strip() or result.error.strip()}")
         # Remember this only after a success, because sudo also fails while a machine shuts down.
         self._requires_tty = True
-        if result.exit_code == 0:
-            return result
-        return result._replace(error=remove_preamble(result.output).rstrip())  # A terminal mixes both streams.
+        output = remove_preamble(result.output)
+        error = "" if result.exit_code == 0 else output.rstrip()  # A terminal mixes both streams.
+        return CommandResult(result.exit_code, output, error)
 
     def open_channel(self, command: str, line: bytes) -> Channel | None:
-        """Starts a command whose input stays open. Returns None if the connection doesn't allow that.
+        """Starts a command whose input stays open. Returns None if the connection doesn't allow that."""
+        try:
+            return with_login(lambda: self._open_channel(command, line))
+        except AnsibleError as error:
+            raise NoConnection(self.name, describe_ssh_error(str(error))) from None
+
+    def _open_channel(self, command: str, line: bytes) -> Channel | None:
+        """Makes one attempt of `open_channel`. Raises AnsibleError.
 
         Ansible has no API for this. Its ssh plugin calls `_send_initial_data` once it has become root, which writes the
         input and closes it. So this function runs the command in a thread, with a replacement for that method. The
@@ -273,12 +281,12 @@ class AnsibleShell:
             raise outcome
         if SLOW_EXIT in str(outcome):
             return None
-        raise Unreachable(f"{self.name} is unreachable: {describe_ssh_error(' '.join([str(outcome), *errors]))}")
+        raise AnsibleError(" ".join([str(outcome), *errors]))
 
     @contextlib.contextmanager
     def upload(self, source: Path) -> Iterator[str]:
         with self._connected(), self._temporary_file() as path:
-            self._action._transfer_file(str(source), path)
+            with_login(lambda: self._action._transfer_file(str(source), path))
             yield path
 
     @contextlib.contextmanager
@@ -299,12 +307,12 @@ class AnsibleShell:
 
     def _execute(self, command: str, data: bytes) -> CommandResult:
         """Runs the command as Ansible's module `raw` does."""
-        result = self._action._low_level_execute_command(command, in_data=data or None)
+        result = with_login(lambda: self._action._low_level_execute_command(command, in_data=data or None))
         return CommandResult(result["rc"], result["stdout"], result["stderr"])
 
     @contextlib.contextmanager
     def _temporary_file(self) -> Iterator[str]:
-        directory = self._action._make_tmp_path()
+        directory = with_login(self._action._make_tmp_path)
         try:
             yield f"{directory}/consulgen"
         finally:
@@ -317,7 +325,12 @@ class AnsibleShell:
             try:
                 yield
             except AnsibleError as error:
-                raise Unreachable(f"{self.name} is unreachable: {describe_ssh_error(str(error))}") from None
+                raise NoConnection(self.name, describe_ssh_error(str(error))) from None
+
+
+def with_login(function: Callable[[], Outcome]) -> Outcome:
+    """Calls a function of Ansible that may have to log in first. Raises AnsibleError."""
+    return retry_dropped_login(function, AnsibleError, Clock())
 
 
 def remove_preamble(output: str) -> str:

@@ -17,12 +17,12 @@ import tarfile
 import threading
 from collections.abc import Callable, Sequence
 from concurrent.futures import Future, wait
-from contextlib import AbstractContextManager
+from contextlib import AbstractContextManager, nullcontext
 from functools import partial
 from pathlib import Path
 from typing import Any, NamedTuple, Protocol, TypeVar
 
-from ..model.errors import CantWrite, DeployError, Unreachable
+from ..model.errors import CantWrite, DeployError, NoConnection, Unreachable
 from ..model.log import LOG
 from .channel import Channel
 from .relay import ANSWER, mask
@@ -30,6 +30,8 @@ from .relay_data import DATA_OPERATIONS
 
 Item = TypeVar("Item")
 Outcome = TypeVar("Outcome")
+ShowWait = Callable[[str], AbstractContextManager[object]]  # The operator sees the text until the context ends.
+STARTED = "consulgen-started"  # A command prints it first, so that sudo's messages can be told from its own.
 # The most specific ones come first. Behind a bastion, ssh prints the cause, and then that the connection is closed.
 SSH_CAUSES = (
     r"Host key verification failed",
@@ -163,7 +165,7 @@ else:
 
 
 class ShellMachine:
-    def __init__(self, shell: Shell, show_wait: Callable[[str], None] = lambda text: None) -> None:
+    def __init__(self, shell: Shell, show_wait: ShowWait = nullcontext) -> None:
         self._shell = shell
         self._show_wait = show_wait
         self._hang = ""  # why the run sends nothing more to this machine
@@ -200,7 +202,7 @@ class ShellMachine:
                 if self._channel and self._channel.is_alive():
                     return
             except TimeoutError as error:
-                raise Unreachable(f"{self._shell.name} is unreachable: {error}") from None
+                raise NoConnection(self._shell.name, str(error)) from None
             self._channel = self._shell.open_channel(self._relay_command, format_start(["relay"], None))
 
     def run_relay(self, request: dict[str, Any]) -> dict[str, Any]:
@@ -240,8 +242,9 @@ class ShellMachine:
         threading.Thread(target=contextvars.copy_context().run, args=(run,), daemon=True).start()
         if not wait([outcome], NOTICE_SECONDS).done:
             LOG.info("%s: waiting for %s", self._shell.name, task)
-            self._show_wait(f"{self._shell.name}: waiting for {task}")
-        if not wait([outcome], seconds).done:
+            with self._show_wait(f"{self._shell.name}: waiting for {task}"):
+                wait([outcome], seconds)
+        if not outcome.done():
             self._hang = f"{self._shell.name} hangs: the run has waited {seconds / 60:.0f} minutes for {task}"
             raise Unreachable(self._hang)
         return outcome.result()
@@ -262,7 +265,7 @@ class ShellMachine:
             try:
                 return self._channel.exchange(json.dumps(request).encode() + b"\n") if self._channel else ""
             except OSError as error:
-                raise Unreachable(f"{self._shell.name} is unreachable: {describe_ssh_error(str(error))}") from None
+                raise NoConnection(self._shell.name, describe_ssh_error(str(error))) from None
 
     def _run_relay_once(self, modules: list[str], request: dict[str, Any]) -> str:
         """Starts a relay for only this request, and returns its output. Raises NoPython or another DeployError."""
@@ -328,4 +331,6 @@ def describe_ssh_error(text: str) -> str:
             return match[0]
     if "waiting for privilege escalation" in text:  # Ansible also says this if the host doesn't answer at all.
         return "Timed out waiting for SSH or sudo"
+    if STARTED in text:
+        return "The connection broke during a command"
     return text.strip().rpartition("\n")[2].strip().rstrip(".")

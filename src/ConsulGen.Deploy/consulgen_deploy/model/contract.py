@@ -86,6 +86,7 @@ class Host(NamedHost):
     wan_address: str = ""
     ansible_name: str = ""
     managed: bool = True  # The bundle has files for the host.
+    secrets: Sequence[str] = ()  # Without `managed`: the references of the secrets that its owner must install.
     optional: bool = False  # The host may be switched off during a run.
     votes: bool = True  # false for read replicas, and for the spare servers of a redundancy zone
     listed: bool = True  # A server lists the host as a member. That is false in network segments and partitions.

@@ -45,6 +45,14 @@ class Unreachable(DeployError):
     """Commands can't run on a machine."""
 
 
+class NoConnection(Unreachable):
+    """The connection to a machine has failed. Machines with the same `cause` can share a message."""
+
+    def __init__(self, machine: str, cause: str) -> None:
+        super().__init__(f"{machine} is unreachable: {cause}")
+        self.cause = cause
+
+
 class CantWrite(Unreachable):
     """A machine's disk is read-only or full, or hangs."""
 

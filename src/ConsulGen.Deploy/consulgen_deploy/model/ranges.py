@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Iterable
+from collections.abc import Collection, Iterable
 from typing import NamedTuple
 
 SHORTEST_RANGE = 3
@@ -49,3 +49,8 @@ def join_ranges(names: Iterable[str]) -> str:
         else:
             parts += [f"{name.prefix}{name.digits}{name.suffix}" for name in members]
     return ", ".join(parts)
+
+
+def describe_alike(names: Collection[str], state: str) -> str:
+    """Returns a text such as "web1 is off" or "web[1:3] are off"."""
+    return f"{join_ranges(names)} {'is' if len(names) == 1 else 'are'} {state}"

@@ -112,9 +112,8 @@ class SecretHistory:
         deployed = self.lineage[-1]
         if deployed == lineage[-1]:
             return True
-        # A rotation can return to an earlier value. So an older directory can have the deployed value in its past too.
-        is_older = lineage == self.lineage[: len(lineage)]
-        return deployed in lineage and not is_older
+        # A rotation can return to an earlier value, as a cancelled CA does. The directory must know of that return.
+        return lineage.count(deployed) >= self.lineage.count(deployed)
 
     def is_settled(self, fingerprint: str) -> bool:
         """Whether all hosts have this value, or have no value at all."""

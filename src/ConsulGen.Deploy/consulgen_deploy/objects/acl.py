@@ -12,7 +12,7 @@ from dataclasses import replace
 
 from ..consul.api import Api, Json, call
 from ..model.contract import fingerprint
-from ..model.errors import list_names
+from ..model.errors import DeployError, list_names
 from ..model.options import IN_USE, UNKNOWN_USE
 from .acl_items import (
     add_label,
@@ -32,10 +32,11 @@ from .tokens import (
     ANONYMOUS_ID,
     ANONYMOUS_NAME,
     MANAGEMENT,
+    describe_replaced_token,
     leave_out_imported_tokens,
     list_anonymous_items,
+    read_replaced_tokens,
     read_token_items,
-    verify_changed_tokens,
 )
 
 KINDS = ("token", "role", "policy")  # in the order of deletion: tokens go before what they use
@@ -70,7 +71,9 @@ class AclObjects(ObjectKind):
         wanted = leave_out_imported_tokens(
             scope, wanted, {token["AccessorID"] for token in tokens}, login["AccessorID"]
         )
-        verify_changed_tokens(scope, wanted["tokens"], tokens)
+        replaced = read_replaced_tokens(scope, wanted["tokens"], tokens)
+        if replaced and not scope.is_restoring(scope.datacenter):
+            raise DeployError(*(describe_replaced_token(name, accessor) for name, accessor in replaced.items()))
         items = [
             *read_policy_items(scope, wanted["policies"], policies),
             *list_role_items(scope, wanted.get("roles", {}), roles or []),
@@ -79,6 +82,8 @@ class AclObjects(ObjectKind):
         ]
         losses = read_losses_of_users(scope, items, tokens, roles or [])
         items = [replace(item, losses=(losses[item.key],)) if item.key in losses else item for item in items]
+        # The restore repairs these tokens. Until then, their records must not accept them, because it can still fail.
+        items = [item for item in items if item.accessor not in replaced.values()]
         old = sorted((item for item in items if item.wanted is None), key=lambda item: KINDS.index(item.kind))
         return [item for item in items if item.wanted is not None] + old
 

@@ -10,7 +10,7 @@ from collections.abc import Sequence
 from dataclasses import replace
 
 from ..consul.api import Api, Json, call
-from ..model.errors import ApiError, DeployError, list_names
+from ..model.errors import ApiError, list_names
 from ..model.options import TOKENS_REPLACED
 from ..model.secrets import derive_accessor
 from ..model.state import ObjectRecord, abbreviate_accessor
@@ -80,12 +80,12 @@ def read_token_items(scope: Scope, wanted: Json, listed: Sequence[Json], login: 
     return items
 
 
-def verify_changed_tokens(scope: Scope, wanted: Json, listed: Sequence[Json]) -> None:
-    """Checks that the bundle's tokens still have their secrets in Consul. Raises DeployError or ApiError.
+def read_replaced_tokens(scope: Scope, wanted: Json, listed: Sequence[Json]) -> dict[str, str]:
+    """Returns the accessor ID of each token of the bundle that has another secret in Consul, by name.
 
     Somebody can delete a token, and give its accessor ID to a new one. That changes the ModifyIndex, so only the
-    secrets of tokens with a new index are decrypted and tried. After a restore or a promotion, the records have no
-    index, and the tokens are trusted.
+    secrets of tokens with a new index are decrypted and tried. After a promotion, the records have no index, and the
+    tokens are trusted. Raises ApiError.
     """
     revisions = {token["AccessorID"]: token["ModifyIndex"] for token in listed}
     changed = {}
@@ -95,14 +95,32 @@ def verify_changed_tokens(scope: Scope, wanted: Json, listed: Sequence[Json]) ->
         if record and record.revision and accessor in revisions and revisions[accessor] != record.revision:
             changed[name] = accessor
     stored = scope.api.read_tokens(scope.secrets.resolve(wanted[name]) for name in changed)
-    errors = [
+    return {name: changed[name] for name, token in zip(changed, stored) if token is None}
+
+
+def describe_replaced_token(name: str, accessor: str) -> str:
+    return (
         f"The token {name} was replaced outside ConsulGen by one with an unknown secret. Delete that token in Consul, "
-        f"and try again. Its accessor ID is {changed[name]}."
-        for name, token in zip(changed, stored)
-        if token is None
-    ]
-    if errors:
-        raise DeployError(*errors)
+        f"and try again. Its accessor ID is {accessor}."
+    )
+
+
+def delete_replaced_tokens(scope: Scope) -> list[str]:
+    """Deletes the restored tokens that have an accessor ID of the bundle, but another secret. Returns their names.
+
+    The indexes of restored tokens say nothing, so it tries each secret. Raises ApiError.
+    """
+    wanted = scope.bundle.read_acl(scope.cluster).get("tokens", {})
+    if not wanted or not scope.has_token or scope.datacenter != scope.cluster.primary_datacenter:
+        return []
+    [listed] = scope.api.require(call("GET", "acl/tokens?dc={}", scope.cluster.name, fields=("AccessorID",)))
+    existing = {token["AccessorID"] for token in listed}
+    accessors = {name: scope.secrets.resolve_accessor(token) for name, token in wanted.items()}
+    names = [name for name in wanted if accessors[name] in existing]
+    stored = scope.api.read_tokens(scope.secrets.resolve(wanted[name]) for name in names)
+    replaced = [name for name, token in zip(names, stored) if token is None]
+    scope.api.require(*(call("DELETE", "acl/token/{}", accessors[name]) for name in replaced))
+    return replaced
 
 
 def list_anonymous_items(scope: ScopeView, wanted: Json | None, listed: Sequence[Json]) -> list[Item]:

@@ -33,6 +33,7 @@ from ..policy.observations import Observations
 from ..policy.ownership import list_adoptions, list_all_losses
 from ..policy.registrations import describe_frozen_registrations, list_registration_warnings
 from ..policy.secondaries import describe_losses
+from ..policy.unreachable import describe_left_out_hosts
 from ..run.connections import Connections
 from ..run.run import Run
 
@@ -133,6 +134,7 @@ def create_preview(connections: Connections, phases: Sequence[Phase]) -> dict[st
         ),
         "losses": [loss._asdict() for loss in list_all_losses(facts)],
         "side_effects": [
+            *describe_left_out_hosts(facts),
             *list_side_effects(facts.observed),
             *describe_handovers(facts.options, read_app_leaders(connections, restarting)),
             *read_session_warnings(connections, restarting),

@@ -11,7 +11,7 @@ from ..policy.facts import Facts
 from ..policy.federation import describe_returned_datacenters, describe_unexpected_datacenters
 from ..policy.gossip import lacks_gossip_key, list_pending_key_steps
 from ..policy.host_actions import describe_interrupted
-from ..policy.leftovers import describe_leftovers, list_leftovers
+from ..policy.leftovers import describe_leftovers, list_leftovers, summarize_leftovers
 from ..policy.observations import Observations
 from ..policy.pools import list_pool_tasks, list_unknown_members
 from ..policy.secondaries import describe_losses
@@ -40,7 +40,8 @@ def finish_result(run: Run, deploys: bool, is_complete: bool) -> Result:
     result.failed_machines = [
         run.machine_names[error.subject] for error in result.errors if error.subject in run.machine_names
     ]
-    result.errors = [replace(error, text=run.facts.hide_secrets(error.text)) for error in dict.fromkeys(result.errors)]
+    errors_by_text = {error.text: error for error in result.errors}
+    result.errors = [replace(error, text=run.facts.hide_secrets(text)) for text, error in errors_by_text.items()]
     result.notes = [run.facts.hide_secrets(text) for text in dict.fromkeys(result.notes)]
     result.pending = [run.facts.hide_secrets(text) for text in dict.fromkeys(result.pending)]
     return result
@@ -104,7 +105,7 @@ def report_leftovers(run: Run) -> None:
     """Reports what the cluster still has, and the bundle doesn't. That is an error, except in a run with --limit."""
     leftovers = list_leftovers(run.facts)
     if run.selection.is_limited:
-        texts = [leftover.difference.text for leftover in leftovers]
+        texts = summarize_leftovers(leftovers)
         if any(describe_keyring(run.facts, name) for name in run.observed.datacenters):
             texts.append("The gossip keyring isn't rotated")
         texts += [

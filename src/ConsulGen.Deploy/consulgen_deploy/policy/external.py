@@ -1,4 +1,4 @@
-"""Decisions about external hosts, which the team's own tools install from `consulgen export`.
+"""Decisions about external hosts, which the team's own tools install from `consulgen export`, and unmanaged hosts.
 
 A run can't see their files. So it keeps an old secret valid until the operator confirms that all hosts have the new
 one.
@@ -27,23 +27,43 @@ def have_new_secrets(facts: Facts, datacenter: str) -> bool:
     return HOSTS_HAVE_SECRETS in facts.options.accept and not facts.secrets[datacenter].has_unsaved
 
 
-def find_awaited_secrets(facts: Facts, primary: str) -> dict[str, list[Host]]:
+def find_awaited_secrets(facts: Facts) -> dict[str, list[Host]]:
     """Returns the hosts that may still have an old value, by the secret's reference."""
+    awaited: dict[str, list[Host]] = {}
+    for cluster in facts.clusters:
+        hosts = [host for host in facts.contract.unmanaged if host.datacenter in cluster.datacenters]
+        if not hosts or have_new_secrets(facts, cluster.primary_datacenter):
+            continue
+        unsettled = list_unsettled_secrets(facts, cluster.primary_datacenter)
+        if not unsettled:
+            continue
+        for host in hosts:
+            for reference in sorted(list_used_secrets(facts, host) & unsettled):
+                awaited.setdefault(reference, []).append(host)
+    return awaited
+
+
+def list_unsettled_secrets(facts: Facts, primary: str) -> set[str]:
+    """Returns the references of the secrets whose current value not all hosts are known to have."""
     histories = facts.state[primary].secrets
     current = facts.secrets[primary].list_fingerprints()
-    # A value is settled once all hosts are known to have it.
-    changed = {name for name, history in histories.items() if name in current and not history.is_settled(current[name])}
-    awaited: dict[str, list[Host]] = {}
-    if not changed or have_new_secrets(facts, primary):
-        return awaited
-    for host in facts.contract.external:
-        settings = facts.bundle.settings_of(host)
-        references = set(settings.sources.values())
-        if settings.takes_initial_token:
-            references.add(MANAGEMENT_TOKEN)
-        for reference in sorted(references & changed):
-            awaited.setdefault(reference, []).append(host)
-    return awaited
+    return {name for name, history in histories.items() if name in current and not history.is_settled(current[name])}
+
+
+def list_used_secrets(facts: Facts, host: Host) -> set[str]:
+    if not host.managed:
+        return set(host.secrets)
+    settings = facts.bundle.settings_of(host)
+    references = set(settings.sources.values())
+    if settings.takes_initial_token:
+        references.add(MANAGEMENT_TOKEN)
+    return references
+
+
+def list_awaiting_hosts(facts: Facts, datacenter: str, reference: str) -> list[Host]:
+    """Returns the hosts of this datacenter's cluster that may still have an old value of the secret."""
+    datacenters = facts.contract.cluster_of(datacenter).datacenters
+    return [host for host in facts.observed.awaited_secrets.get(reference, ()) if host.datacenter in datacenters]
 
 
 def find_running_old_hosts(facts: Facts) -> dict[str, HostRecord]:
@@ -59,7 +79,9 @@ def find_running_old_hosts(facts: Facts) -> dict[str, HostRecord]:
 
 
 def keeps_old_gossip_key(facts: Facts, datacenter: str) -> bool:
-    """Whether an old gossip key must stay in the keyring, because external agents may lack the new one."""
+    """Whether an old gossip key must stay in the keyring, because the files of agents may lack the new one."""
+    if list_awaiting_hosts(facts, datacenter, "gossip.key"):
+        return True
     return any(host.is_agent for host in facts.contract.external) and not have_new_secrets(facts, datacenter)
 
 
@@ -82,6 +104,14 @@ def describe_exports(facts: Facts, has_old_gossip_key: bool) -> Iterator[str]:
         yield (
             f"{name_hosts(hosts)} may have an old value of {list_names(sorted(awaited), 3)}. Run "
             f"`{facts.options.format_command('export', *names, '-o', 'export')}`, and install the files. {confirm}"
+        )
+    unmanaged = [host for host in facts.contract.unmanaged if not host.managed and host.key in waiting]
+    if unmanaged:
+        references = sorted({reference for host in unmanaged for reference in host.secrets if reference in awaited})
+        yield (
+            f"ConsulGen doesn't manage {name_hosts(unmanaged)}, which may have an old value of "
+            f"{list_names(references, 3)}. Give the new values to the owner: `consulgen secrets --show NAME` prints "
+            f"them. {confirm}"
         )
     if MANAGEMENT_TOKEN in facts.observed.awaited_secrets:
         yield (

@@ -98,7 +98,9 @@ def describe_next_key_step(facts: Facts, datacenter: str) -> Iterator[str]:
             f"on. {how} Then deploy again with {facts.options.format_accept(STORE_HAS_BOTH_KEYS)}."
         )
     elif step is KeyStep.USE and (has_pools(facts.contract, datacenter) or not keeps_old_gossip_key(facts, datacenter)):
-        risks = [STORE_HAS_NEW_KEY, *([HOSTS_HAVE_SECRETS] if facts.contract.is_external else [])]
+        risks = [STORE_HAS_NEW_KEY]
+        if facts.contract.is_external or keeps_old_gossip_key(facts, datacenter):
+            risks.append(HOSTS_HAVE_SECRETS)
         yield (
             "The new gossip key is used, and the old one still works. Run `consulgen secrets --drop-previous "
             f"gossip.key`, and give only the new key to the machines that boot from now on. {how} Then deploy again "

@@ -8,6 +8,7 @@ from collections.abc import Sequence
 from typing import NamedTuple
 
 from ..model.options import Options
+from ..model.ranges import join_ranges
 from ..model.state import HostRecord
 from ..model.state_view import StateView
 from ..objects.changes import Change, Verb, split_object_key
@@ -17,6 +18,8 @@ from .external import keeps_old_token
 from .facts import Facts
 from .observations import Observations
 from .selection import Selection
+
+MOST_LINES = 5  # More leftovers of one kind share a line.
 
 
 class Leftover(NamedTuple):
@@ -136,14 +139,33 @@ def may_delete_any(facts: Facts, datacenter: str, kind: ObjectKind) -> bool:
 
 
 def describe_leftovers(options: Options, leftovers: Sequence[Leftover]) -> str:
-    """Returns a line for each leftover, and the options that remove or keep them."""
-    lines = [f"{leftover.difference.text}." for leftover in leftovers]
+    """Returns lines about the leftovers, and the options that remove or keep them."""
+    lines = [f"{text}." for text in summarize_leftovers(leftovers)]
     names = dict.fromkeys(leftover.name for leftover in leftovers)
     lines.append(f"To remove them, add {options.format_option('prune', names)}")
     releasable = dict.fromkeys(leftover.name for leftover in leftovers if is_releasable(leftover))
     if releasable:
         lines.append(f"To keep the objects, add {options.format_option('release', releasable)}")
     return "\n".join(lines)
+
+
+def summarize_leftovers(leftovers: Sequence[Leftover]) -> list[str]:
+    """Returns a sentence without a period for each leftover, or for many of one kind."""
+    texts = []
+    by_kind: dict[str, list[Difference]] = {}
+    for difference in (leftover.difference for leftover in leftovers):
+        if difference.kind is DifferenceKind.OLD_HOST:
+            by_kind.setdefault("host", []).append(difference)
+        elif difference.kind is DifferenceKind.OBJECT and difference.verb == Verb.DELETE.value:
+            by_kind.setdefault(difference.subject.partition(":")[0], []).append(difference)
+        else:
+            texts.append(difference.text)
+    for alike in by_kind.values():
+        if len(alike) > MOST_LINES:
+            texts.append(f"{join_ranges(difference.subject for difference in alike)} are left over")
+        else:
+            texts += [difference.text for difference in alike]
+    return texts
 
 
 def is_releasable(leftover: Leftover) -> bool:

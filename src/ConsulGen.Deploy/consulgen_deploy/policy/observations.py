@@ -183,10 +183,9 @@ class Observations:
     # The ACL rules that imported tokens lack, by datacenter and then by the token's name.
     missing_rights: Mapping[str, Mapping[str, Sequence[str]]] = field(default_factory=dict)
 
-    # Only with `deploy.hosts: external`:
-    # The hosts that may still have a secret's old value, by the secret's reference.
+    # The external and unmanaged hosts that may still have a secret's old value, by the secret's reference.
     awaited_secrets: Mapping[str, Sequence[Host]] = field(default_factory=dict)
-    # The hosts that the bundle no longer has, and that the team hasn't stopped yet, by host key.
+    # The external hosts that the bundle no longer has, and that the team hasn't stopped yet, by host key.
     running_old_hosts: Mapping[str, HostRecord] = field(default_factory=dict)
 
     # Only for one command each:

@@ -28,7 +28,7 @@ from .risks import find_risks
 from .secrets import FETCH_SECRETS, describe_other_cluster, find_outdated_secrets, is_other_cluster
 from .takeover import find_tokens_without_rights
 from .tokens import describe_token_error, list_agents
-from .trust import find_lost_trust, find_skipped_ca_step
+from .trust import find_late_cancel, find_lost_trust, find_skipped_ca_step
 from .unreachable import find_stranded_hosts, find_tokens_in_use, find_unseen_attempts
 
 
@@ -174,7 +174,7 @@ def find_wrong_secrets(facts: Facts, datacenter: str) -> Iterator[str | Problem]
             f"{datacenter} had a deployment state, but no copy is left. Without it, old hosts and replaced secrets go "
             f"unnoticed. To rebuild it from the hosts, add {facts.options.format_accept(STATE_LOST)}."
         )
-    outdated = list(find_outdated_secrets(facts, datacenter))
+    outdated = list(find_late_cancel(facts, datacenter)) or list(find_outdated_secrets(facts, datacenter))
     if outdated:
         yield from outdated
         return

@@ -5,6 +5,7 @@ Each operator has an own copy of that directory. For each secret, both the direc
 in its own lineage.
 """
 
+import posixpath
 from collections.abc import Iterator, Sequence
 from typing import NamedTuple
 
@@ -104,8 +105,9 @@ def find_outdated_secrets(facts: Facts, datacenter: str) -> Iterator[str]:
         )
     if removed and OLDER_SECRETS not in options.accept:
         yield (
-            f"An earlier run has removed {list_names(sorted(removed))} from {datacenter}. {FETCH_SECRETS} To make the "
-            f"old values valid again, deploy with {options.format_accept(OLDER_SECRETS)}."
+            f"An earlier run has removed {list_names(sorted(removed))} from {datacenter}. {FETCH_SECRETS} "
+            f"{advise_new_values(facts, datacenter, removed)}To make the old values valid again, deploy with "
+            f"{options.format_accept(OLDER_SECRETS)}."
         )
     if unknown and UNKNOWN_SECRETS not in options.accept:
         yield (
@@ -114,6 +116,17 @@ def find_outdated_secrets(facts: Facts, datacenter: str) -> Iterator[str]:
             f"`{options.format_command('status', '--history')}`. If they are lost, or you have deleted them on "
             f"purpose, deploy with {options.format_accept(UNKNOWN_SECRETS)} to replace them."
         )
+
+
+def advise_new_values(facts: Facts, datacenter: str, removed: set[str]) -> str:
+    """Returns a sentence and a space. It is empty with the CA, whose old key a rotation would still deploy."""
+    # A certificate is replaced together with its key.
+    references = [name for name in sorted(removed) if not facts.secrets[datacenter].is_issued_certificate(name)]
+    if not references or removed & {"ca.pem", "ca-key.pem"}:
+        return ""
+    directory = facts.contract.cluster_of(datacenter).secrets
+    command = facts.options.format_rotation(",".join(posixpath.join(directory, name) for name in references))
+    return f"If you have reverted the removal, create new values with `{command}`. "
 
 
 def require_own_secrets(facts: Facts, agents: Sequence[Host]) -> None:

@@ -1,7 +1,7 @@
 """Keeps the rotation of the CA from getting ahead of some agents.
 
 A rotation has three steps: agents trust both CAs, they get certificates from the new CA, and they stop trusting the old
-one. Each step must reach all agents before the next one starts.
+one. Each step must reach all agents before the next one starts. A cancel undoes the first step.
 """
 
 from collections.abc import Iterator, Sequence
@@ -10,6 +10,7 @@ from ..model.contract import Cluster, Host, name_hosts
 from ..model.options import HOSTS_HAVE_SECRETS, OLD_MACHINES
 from ..model.secrets import Certificate, parse_certificates
 from ..model.state import HostRecord
+from .external import list_awaiting_hosts
 from .facts import Facts
 
 
@@ -69,14 +70,13 @@ def would_fail_handshake(record: HostRecord, trusted: Sequence[str], issuer: str
 
 
 def find_skipped_ca_step(facts: Facts, cluster: Cluster) -> Iterator[str]:
-    """Yields a refusal if the CA takes another step, although external hosts may lack the one before."""
+    """Yields a refusal if the CA takes another step, although external or unmanaged hosts may lack the last."""
     history = facts.state[cluster.primary_datacenter].secrets.get("ca.pem")
-    hosts = facts.observed.awaited_secrets.get("ca.pem")
+    hosts = list_awaiting_hosts(facts, cluster.primary_datacenter, "ca.pem")
     if not history or not hosts or OLD_MACHINES in facts.options.accept:
         return
     lineage = facts.secrets[cluster.primary_datacenter].find_lineage("ca.pem")
-    # The lineage has one fingerprint for each step, and `settled` is the last one that all hosts are known to have.
-    is_two_steps_ahead = history.settled in lineage[:-2]
+    is_two_steps_ahead = len(list_steps_since(history.settled, lineage)) > 1
     is_already_deployed = lineage == history.lineage
     if is_two_steps_ahead and not is_already_deployed:
         yield (
@@ -85,3 +85,46 @@ def find_skipped_ca_step(facts: Facts, cluster: Cluster) -> Iterator[str]:
             f"{facts.options.format_accept(HOSTS_HAVE_SECRETS)}. If all hosts have that step already, add "
             f"{facts.options.format_accept(OLD_MACHINES)}."
         )
+
+
+def list_steps_since(fingerprint: str, lineage: Sequence[str]) -> Sequence[str]:
+    """Returns the fingerprint of each step of ca.pem that a host with this value needs. Empty if it is unknown."""
+    if fingerprint not in lineage:
+        return []
+    position = max(index for index, value in enumerate(lineage) if value == fingerprint)
+    # A host that has missed a cancel merely trusts one more CA.
+    if is_cancelled(lineage[: position + 2]):
+        position += 1
+    return lineage[position + 1 :]
+
+
+def is_cancelled(lineage: Sequence[str]) -> bool:
+    """Whether the last step of ca.pem was a cancel, which returns to the value from before the rotation."""
+    has_returned = len(lineage) >= 3 and lineage[-1] == lineage[-3]
+    # After a cancel, adding the same CA again is a return too.
+    return has_returned and not is_cancelled(lineage[:-1])
+
+
+def find_late_cancel(facts: Facts, datacenter: str) -> Iterator[str]:
+    """Yields a refusal if the directory has cancelled a CA that a run with another copy has activated."""
+    secrets = facts.secrets[datacenter]
+    if not secrets.has("ca.pem"):
+        return
+    lineage = secrets.find_lineage("ca.pem")
+    for name in facts.contract.cluster_of(datacenter).datacenters:
+        history = facts.state[name].secrets.get("ca.pem")
+        if history and has_cancelled_active_ca(lineage, history.lineage):
+            yield (
+                f"{name} already uses the new CA, so it is too late for `--cancel ca`. Undo the cancel, and fetch the "
+                "secrets that are deployed, such as with `git pull`. If you don't want that CA, finish its rotation, "
+                "and rotate again."
+            )
+            return
+
+
+def has_cancelled_active_ca(lineage: Sequence[str], deployed: Sequence[str]) -> bool:
+    """Whether the lineages of ca.pem part where the directory has cancelled, and the cluster has gone on."""
+    for index, (own, other) in enumerate(zip(lineage, deployed)):
+        if own != other:
+            return is_cancelled(lineage[: index + 1])
+    return False

@@ -1,23 +1,81 @@
-"""Refuses a change that would break a host that the run can't reach, and so can't update."""
+"""Describes the hosts that the run can't reach, and so can't update. Refuses a change that would break one."""
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
+from typing import TypeVar
 
-from ..model.contract import Host, name_hosts
-from ..model.errors import list_names
+from ..model.contract import Host, NamedHost, name_hosts
+from ..model.errors import DeployError, NoConnection, list_names
 from ..model.options import OLD_MACHINES, OUTAGE
+from ..model.ranges import describe_alike, join_ranges
 from ..model.state import abbreviate_accessor
 from .facts import Facts
+from .federation import may_change_keyring
+from .gossip import KeyStep, find_last_key_step, has_recorded_other_key
 from .host_actions import list_changed_checks
 from .install_options import list_server_addresses
 from .leftovers import may_delete
 from .pool_refusals import list_machines_of_removed_pools
+from .trust import find_issuer, list_trusted_cas, would_fail_handshake
+
+AnyHost = TypeVar("AnyHost", bound=NamedHost)
 
 
 def is_unreachable(facts: Facts, host: Host) -> bool:
     """Whether the host has sent this run no report. That includes the hosts that the run hasn't asked."""
     return host.key not in facts.observed.reports
+
+
+def group_by_cause(errors: Sequence[tuple[AnyHost, DeployError]]) -> dict[str, list[AnyHost]]:
+    """Returns the hosts by their message. Those whose connections have failed in the same way share one."""
+    groups: dict[str, list[AnyHost]] = {}
+    by_cause: dict[str, list[AnyHost]] = {}
+    for host, error in errors:
+        if isinstance(error, NoConnection):
+            by_cause.setdefault(error.cause, []).append(host)
+        else:
+            groups.setdefault(str(error), []).append(host)
+    for cause, hosts in by_cause.items():
+        groups[describe_alike([host.name for host in hosts], f"unreachable: {cause}")] = hosts
+    return groups
+
+
+def describe_left_out_hosts(facts: Facts) -> Iterator[str]:
+    """Yields the preview's warnings about the selected hosts that the run can't reach, and what follows for them."""
+    # The load balancers of a machine share one report.
+    reached = {host.machine for host in facts.compared_hosts}
+    hosts = [host for host in facts.selection.hosts if host.machine not in reached]
+    if not hosts:
+        return
+    yield f"Warning: {describe_alike([host.name for host in hosts], 'unreachable')}, and will be left out."
+
+    agents = [host for host in hosts if host.is_agent]
+    advice = "Deploy again as soon as they are back."
+    without_key = [host.name for host in agents if is_switching_gossip_key(facts, host.datacenter)]
+    if without_key:
+        names = join_ranges(without_key)
+        yield f"Warning: Agents that are off miss the new gossip key, and can't join afterwards: {names}. {advice}"
+    without_trust = [host.name for host in agents if is_losing_trust(facts, host)]
+    if without_trust:
+        names = join_ranges(without_trust)
+        yield f"Warning: TLS will fail for agents that have missed a step of the new CA: {names}. {advice}"
+
+
+def is_switching_gossip_key(facts: Facts, datacenter: str) -> bool:
+    primary = facts.contract.primary_of(datacenter)
+    if not has_recorded_other_key(facts, primary) or not may_change_keyring(facts, primary):
+        return False
+    return find_last_key_step(facts, primary) is not KeyStep.INSTALL
+
+
+def is_losing_trust(facts: Facts, host: Host) -> bool:
+    """Whether TLS would fail between the host's old files, and the files that the bundle gives its servers."""
+    record = facts.state.find_record(host)
+    servers = facts.contract.servers_in(host.datacenter)
+    if record is None or not servers:
+        return False
+    return would_fail_handshake(record, list_trusted_cas(facts, servers[0]), find_issuer(facts, servers[0]))
 
 
 def find_tokens_in_use(facts: Facts) -> Iterator[str]:

@@ -7,14 +7,16 @@ the deployment state, the progress, or the result.
 from __future__ import annotations
 
 import contextlib
+import threading
 from collections.abc import Callable, Mapping, Sequence
 from typing import Final, TypeVar
 
 from ..consul.api import Api, Login
-from ..hosts.machines import Machine
+from ..hosts.machines import Item, Machine
 from ..hosts.relay_client import Lock, LockLost, Relay
 from ..model.contract import Host, group_by_machine
 from ..model.errors import ApiError, DeployError, Problem, TimedOut
+from ..model.log import LOG
 from ..model.state import HostRecord
 from ..policy.facts import Facts
 from .environment import Environment
@@ -75,11 +77,34 @@ class Connections:
         token = self.facts.secrets[host.datacenter].get(reference) if reference else ""
         return Api([self.relay_of(host)], Login(token))
 
-    def for_each(self, hosts: Sequence[Host], function: Callable[[Host], Outcome]) -> dict[Host, Outcome | DeployError]:
+    def count_calls(self, function: Callable[[Item], Outcome], total: int, verb: str) -> Callable[[Item], Outcome]:
+        """Wraps a function that is about to run for `total` hosts, so that the operator sees "N of M hosts VERB"."""
+        done = 0
+        lock = threading.Lock()
+
+        def call_and_count(item: Item) -> Outcome:
+            nonlocal done
+            try:
+                return function(item)
+            finally:
+                with lock:
+                    done += 1
+                    LOG.info("%d of %d hosts %s", done, total, verb)
+                    self._operator.show_count(done, total, verb)
+
+        self._operator.show_count(0, total, verb)
+        return call_and_count
+
+    def for_each(
+        self, hosts: Sequence[Host], function: Callable[[Host], Outcome], counted_as: str = ""
+    ) -> dict[Host, Outcome | DeployError]:
         """Calls the function for each host, and returns its result or its DeployError. Raises LockLost.
 
         Machines work in parallel, and the hosts of one machine work one after the other.
+        counted_as: the verb for `count_calls`. Pass one if the time grows with the number of clients.
         """
+        if counted_as:
+            function = self.count_calls(function, len(hosts), counted_as)
 
         def run_on_machine(machine_hosts: Sequence[Host]) -> dict[Host, Outcome | DeployError]:
             outcomes: dict[Host, Outcome | DeployError] = {}
@@ -112,9 +137,12 @@ class Connections:
                 obstacles = read_obstacles()
             except ApiError as error:
                 obstacles = [str(error)]
+            waited = self.clock.seconds() - start
+            is_over = not obstacles or waited > seconds
+            if shown and is_over:
+                self._operator.end_wait(self.facts.hide_secrets(shown))
             if not obstacles:
                 return
-            waited = self.clock.seconds() - start
             if waited > seconds:
                 others = "".join(f"\n  {obstacle}" for obstacle in obstacles[1:20])
                 raise TimedOut(f"{obstacles[0]}. Timed out after {seconds:.0f} s waiting for {goal}.{others}")
@@ -139,6 +167,7 @@ class Connections:
             nonlocal obstacles
             outcomes = self.for_each(list(obstacles), read_obstacle)
             obstacles = {host: str(outcome) for host, outcome in outcomes.items() if outcome}
+            self._operator.show_count(len(hosts) - len(obstacles), len(hosts), "ready")
             return list(obstacles.values())
 
         with contextlib.suppress(TimedOut):

@@ -2,17 +2,21 @@
 
 from __future__ import annotations
 
+import contextlib
 import json
 import os
 import select
 import socket
-from collections.abc import Callable
+import time
+from collections.abc import Callable, Iterator
 from dataclasses import asdict, dataclass, field
 from pathlib import Path
 from typing import Any
 
 from ..model.errors import DeployError, Problem
 from ..model.secrets import Unsaved
+
+COUNT_SECONDS = 15  # the time between two lines of the playbook about how many hosts are done
 
 
 @dataclass
@@ -44,13 +48,37 @@ class Operator:
     def __init__(self, print_line: Callable[[str], None]) -> None:
         self._print_line = print_line
         self._parent = os.getppid()
+        self._quiet_since = time.monotonic()
         self.change = ""  # a line about the plan that was confirmed, if there was one
 
     def start_step(self, title: str) -> None:
+        self._quiet_since = time.monotonic()
         self._print_line(f"> {title}")
 
     def show_wait(self, text: str) -> None:
         """Shows what the current step waits for."""
+
+    def end_wait(self, text: str) -> None:
+        """Stops showing this text of `show_wait`, unless another one has replaced it."""
+
+    @contextlib.contextmanager
+    def waiting(self, text: str) -> Iterator[None]:
+        """Shows what the current step waits for, until the context ends."""
+        self.show_wait(text)
+        try:
+            yield
+        finally:
+            self.end_wait(text)
+
+    def show_count(self, done: int, total: int, verb: str) -> None:
+        """Shows a text such as "3 of 50 hosts compared" if the work takes long, until all hosts are done."""
+        if total > 1:
+            self._show_count(f"{done} of {total} hosts {verb}" if done < total else "")
+
+    def _show_count(self, text: str) -> None:
+        if text and time.monotonic() - self._quiet_since >= COUNT_SECONDS:
+            self._quiet_since = time.monotonic()
+            self._print_line(text)
 
     def show(self, text: str) -> None:
         self._print_line(text)
@@ -101,6 +129,12 @@ class Launcher(Operator):
 
     def show_wait(self, text: str) -> None:
         self._send("wait", text=text)
+
+    def end_wait(self, text: str) -> None:
+        self._send("wait-end", text=text)
+
+    def _show_count(self, text: str) -> None:
+        self._send("count", text=text)
 
     def read_unsaved_secrets(self) -> Unsaved:
         """Returns the secrets that consulgen has created for this run.

@@ -23,9 +23,10 @@ internal sealed class SecretsReplaced : RiskRule
 
         var problems = new List<string>();
         Add("go back to an older value", entry => entry.GoesBack);
-        Add("get a value that no rotation has created", IsUnrelated);
+        Add("get a previous value back that was dropped", entry => entry.RevertsDrop);
+        Add("get a value that no rotation has created", entry => IsUnrelated(entry) && !FollowsCancel(entry));
         Add("are deleted, although the cluster needs them", entry => entry.New is null && IsShared(entry.Reference));
-        if (secrets.DeletedFiles is [var first, ..] files)
+        if (secrets.LostFiles is [var first, ..] files)
             problems.Add($"The index lists {Quantity.Format(files.Length, "lost file")}, such as {first.Truncate()}.");
         return problems;
 
@@ -34,6 +35,10 @@ internal sealed class SecretsReplaced : RiskRule
             if (secrets.Entries.FindAll(matches) is [_, ..] entries)
                 problems.Add($"These secrets {effect}: {secrets.Describe(entries.Select(entry => entry.Reference))}.");
         }
+
+        // After a cancel, the key of another new CA has no predecessor.
+        bool FollowsCancel(EntryChange entry) =>
+            entry.Reference == SecretReference.NextCaKey && secrets.Find(SecretReference.Ca).GoesForward;
 
         bool IsShared(SecretReference reference) =>
             secrets.Cluster.SharedValues.Any(value => value.Reference == reference)

@@ -101,6 +101,10 @@ public sealed partial class Feature
     /// <remarks>run with 1.6.5, which takes less, and 1.8.4; agent/structs/connect_ca.go.</remarks>
     public static readonly Feature IntermediateTtlBound = new("1.8.0");
 
+    /// <summary>/v1/agent/self reports the settings of the last reload, and not those of the agent's start.</summary>
+    /// <remarks>run with 1.7.3, which reports the old ones, and 1.22.7.</remarks>
+    public static readonly Feature ReloadedSettingsReported = new("1.15.9, 1.16.5, 1.17.2");
+
     /// <summary>A certificate's Common Name no longer counts as a host name.</summary>
     /// <remarks>CHANGELOG 1.9.0 (9036, Go 1.15); release notes of Go 1.15.</remarks>
     public static readonly Feature CommonNameIgnored = new("1.9.0");

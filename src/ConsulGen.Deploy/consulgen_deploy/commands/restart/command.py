@@ -24,6 +24,7 @@ from ...policy.apps import describe_handovers
 from ...policy.facts import Facts
 from ...policy.host_actions import describe_interrupted, list_interrupted
 from ...policy.selection import Selection
+from ...run.connections import select_successes
 from ...run.run import Run
 from .order import group_servers, has_outage, list_one_host_per_machine, list_restart_groups
 from .resume import forget_finished_restarts, list_already_restarted
@@ -71,15 +72,16 @@ def run_only_if(run: Run, hosts: Sequence[Host]) -> set[str]:
     if not condition:
         return {host.machine for host in hosts}
     outcomes = run.connections.for_each(
-        list_one_host_per_machine(hosts), lambda host: run.connections.machine_of(host).run_command(condition)
+        list_one_host_per_machine(hosts),
+        lambda host: run.connections.machine_of(host).run_command(condition),
+        counted_as="asked",
     )
-    for host, outcome in outcomes.items():
-        if isinstance(outcome, DeployError):
-            report_unreachable(run, host, outcome)
-        elif outcome.exit_code not in (0, 1):
+    report_unreachable(run, {host: error for host, error in outcomes.items() if isinstance(error, DeployError)})
+    for host, outcome in select_successes(outcomes).items():
+        if outcome.exit_code not in (0, 1):
             failure = outcome.describe_failure()
             raise DeployError(f"{host.name} can't run the condition, which must exit with 0 or 1: {failure}")
-        elif outcome.exit_code == 0:
+        if outcome.exit_code == 0:
             machines.add(host.machine)
     return machines
 

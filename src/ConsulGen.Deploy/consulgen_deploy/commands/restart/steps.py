@@ -149,7 +149,9 @@ def await_agents(run: Run, hosts: Sequence[Host]) -> None:
 
 
 def run_subcommand(run: Run, hosts: Sequence[Host], name: str) -> dict[Host, Report | DeployError]:
-    return run.connections.for_each(hosts, lambda host: run_without_files(run.connections, host, [name]))
+    return run.connections.for_each(
+        hosts, lambda host: run_without_files(run.connections, host, [name]), counted_as="done"
+    )
 
 
 def run_hook(run: Run, hosts: Sequence[Host], option: str, command: str) -> None:
@@ -162,5 +164,5 @@ def run_hook(run: Run, hosts: Sequence[Host], option: str, command: str) -> None
 
     if command:
         run.operator.show_wait(f"running the {option} command")
-        require_all(run.connections.for_each(list_one_host_per_machine(hosts), run_on_machine))
+        require_all(run.connections.for_each(list_one_host_per_machine(hosts), run_on_machine, counted_as="done"))
         run.operator.show_wait(f"the {option} command succeeded")

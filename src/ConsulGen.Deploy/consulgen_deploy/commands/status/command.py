@@ -65,9 +65,7 @@ def observe_health(run: Run, datacenter: str) -> DatacenterHealth:
     if any(agent.leader for agent in agents):
         answers = observe_leader(run, datacenter, member_count=len(members or {}))
     if run.contract.server_pool:
-        backup = read_pool_backup(
-            run.connections, run.contract.server_pool, has_leader=bool(answers.raft and answers.raft.leader)
-        )
+        backup = read_pool_backup(run.connections, run.contract.server_pool, answers.has_state)
     else:
         backup = read_server_backup(run.connections, datacenter)
     certificates = read_certificate_health(run.connections, datacenter)
@@ -79,10 +77,10 @@ def observe_leader(run: Run, datacenter: str, member_count: int) -> LeaderAnswer
     api = run.connections.apis[datacenter]
     answers = LeaderAnswers()
     try:
-        raft = read_raft_health(run.connections, datacenter, member_count)
+        answers = replace(answers, raft=read_raft_health(run.connections, datacenter, member_count))
         if run.contract.is_primary(datacenter):
             load_kv_state(run, datacenter)
-        answers = replace(answers, raft=raft)
+        answers = replace(answers, has_state=True)
 
         if run.contract.servers_in(datacenter):
             [wan_members] = api.read(call_members(wan=True))

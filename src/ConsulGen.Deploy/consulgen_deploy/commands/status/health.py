@@ -38,6 +38,7 @@ class LeaderAnswers:
     """
 
     raft: RaftHealth | None = None
+    has_state: bool = False  # The run has loaded what the KV store has of the deployment state.
     wan_members: Members = field(default_factory=dict)
     lacks_gossip_key: bool = False
     pools: Mapping[Pool, PoolStatus] = field(default_factory=dict)

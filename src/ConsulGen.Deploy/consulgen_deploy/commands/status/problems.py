@@ -229,7 +229,7 @@ def find_pool_backup_problems(pool: Pool, backup: BackupHealth) -> Iterator[str]
 
 def has_read_state(facts: Facts, health: DatacenterHealth) -> bool:
     """Whether the run has the datacenter's deployment state, from a server's disk or from the leader's KV store."""
-    return bool(facts.list_reachable_servers(health.name)) or health.answers.raft is not None
+    return bool(facts.list_reachable_servers(health.name)) or health.answers.has_state
 
 
 def list_outdated_hosts(facts: Facts, datacenter: str) -> list[Host]:
@@ -308,5 +308,4 @@ def find_secret_problems(facts: Facts, expiry_limit: str) -> Iterator[str]:
     for datacenter in facts.selection.datacenters:
         if facts.is_first_of_cluster(datacenter):
             yield from find_outdated_secrets(facts, datacenter)
-    if facts.contract.is_external:
-        yield from describe_exports(facts, has_old_gossip_key=False)
+    yield from describe_exports(facts, has_old_gossip_key=False)

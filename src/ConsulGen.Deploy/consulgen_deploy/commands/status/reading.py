@@ -127,11 +127,11 @@ def read_server_backup(connections: Connections, datacenter: str) -> BackupHealt
     return BackupHealth(Answer.NO if has_seen_all else Answer.UNKNOWN)
 
 
-def read_pool_backup(connections: Connections, pool: Pool, has_leader: bool) -> BackupHealth:
+def read_pool_backup(connections: Connections, pool: Pool, has_state: bool) -> BackupHealth:
     """Reads the key that the backup script of a pool writes once `backup.after` has copied a backup."""
     if not pool.backup_max_age:
         return BackupHealth(Answer.NO)
-    if not has_leader:
+    if not has_state:
         return BackupHealth(Answer.UNKNOWN)
     try:
         [items] = connections.apis[pool.datacenter].read(call("GET", "kv/{}", BACKUP_KEY))
@@ -185,4 +185,4 @@ def read_server_expiries(connections: Connections, server: Host) -> dict[str, st
 def read_all_proxies(connections: Connections) -> ProxyAnswers:
     facts = connections.facts
     hosts = select_with_proxies(facts.bundle, facts.selection.hosts)
-    return connections.for_each(hosts, lambda host: read_proxies(connections, host))
+    return connections.for_each(hosts, lambda host: read_proxies(connections, host), counted_as="asked")

@@ -13,7 +13,7 @@ from ...consul.members import call_members, is_alive, parse_members
 from ...model.contract import Host, name_hosts
 from ...model.errors import ApiError, DeployError, list_names
 from ...model.state import DatacenterState, ObjectRecord
-from ...objects.tokens import close_bootstrap
+from ...objects.tokens import close_bootstrap, delete_replaced_tokens
 from ...policy.apps import list_steps_after_restore
 from ...policy.facts import Facts
 from ...policy.host_actions import is_up
@@ -28,6 +28,7 @@ from ..hosts.installing import observe_server_again
 from ..inspection.agents import observe_agents
 from ..inspection.apps import require_stopped_apps
 from ..inspection.datacenters import observe_after_change
+from ..inspection.object_status import create_scope
 from ..servers.server_changes import decide_server_changes
 from ..servers.snapshots import decide_snapshot, provide_on_server
 from ..state.kv_state import create_kv_store
@@ -170,6 +171,11 @@ def adopt_restored_data(run: Run, datacenter: str, left_over: set[str]) -> None:
 
     `left_over` are the objects that were already left over before the restore. They still need --prune.
     """
+    scope = create_scope(run, datacenter)
+    replaced = run.connections.retry(f"{datacenter} to answer", lambda: delete_replaced_tokens(scope))
+    if replaced:
+        text = f"deleted token {list_names(replaced)}, which had an unknown secret in the snapshot"
+        run.show_consul_change(datacenter, text, len(replaced))
     run.connections.retry(f"{datacenter} to answer", lambda: trust_restored_objects(run, datacenter))
     observe_after_change(run, datacenter)
     origin = run.observed.datacenters[datacenter].origin

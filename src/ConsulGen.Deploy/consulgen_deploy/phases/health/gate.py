@@ -83,6 +83,7 @@ class HealthGate:
                     del self._obstacles[host]
         except ApiError as error:
             self._obstacles = {host: Problem(f"{host.name} can't be checked: {error}") for host in self._obstacles}
+        self._run.operator.show_count(len(self._reports) - len(self._obstacles), len(self._reports), "healthy")
         return [obstacle.text for obstacle in self._obstacles.values()]
 
     def _check_agent(self, host: Host, members: Members, node: Json, checks: Sequence[Check]) -> Problem | None:

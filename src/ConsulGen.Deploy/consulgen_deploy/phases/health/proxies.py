@@ -76,7 +76,8 @@ def observe_proxies(run: Run, hosts: Sequence[Host], is_early: bool) -> dict[Hos
     """Looks at the hosts' proxies once, and returns the problem of each host that has one."""
     problems = {}
     reports = {}
-    for host, outcome in run.connections.for_each(hosts, lambda host: read_proxies(run.connections, host)).items():
+    outcomes = run.connections.for_each(hosts, lambda host: read_proxies(run.connections, host), counted_as="asked")
+    for host, outcome in outcomes.items():
         if isinstance(outcome, DeployError):
             problems[host] = outcome.problems[0]
             continue

@@ -118,7 +118,9 @@ def verify_hosts(run: Run) -> None:
     touched = run.progress.changed | run.progress.applied
     changed = [host for host in run.facts.compared_hosts if host.key in touched]
     reports = {host: run.observed.reports[host.key] for host in run.facts.compared_hosts}
-    outcomes = run.connections.for_each(changed, lambda host: read_report(run.connections, host, run.facts.old_hosts))
+    outcomes = run.connections.for_each(
+        changed, lambda host: read_report(run.connections, host, run.facts.old_hosts), counted_as="compared again"
+    )
     for host, outcome in outcomes.items():
         if isinstance(outcome, DeployError):
             raise outcome
@@ -141,10 +143,12 @@ def verify_reachability(run: Run, reports: Mapping[Host, Report]) -> None:
     if blocked:
         # A report can be older than a server's new firewall rules. And one lost packet shouldn't fail the run.
         outcomes = connections.for_each(list(blocked), lambda host: read_report(connections, host, run.facts.old_hosts))
-        for host, outcome in list(outcomes.items()):
-            if host.optional and isinstance(outcome, Unreachable):  # The host was switched off during the run.
-                report_unreachable(run, host, outcome)
-                del outcomes[host], latest[host]
+        switched_off = {
+            host: error for host, error in outcomes.items() if host.optional and isinstance(error, Unreachable)
+        }
+        report_unreachable(run, switched_off)
+        for host in switched_off:
+            del outcomes[host], latest[host]
         latest.update(require_all(outcomes))
         blocked = read_blocked_gossip(connections, latest)
     for host, text in blocked.items():

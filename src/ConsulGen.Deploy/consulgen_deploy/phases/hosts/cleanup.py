@@ -99,4 +99,4 @@ def finish_servers(run: Run, servers: Sequence[Host]) -> None:
 
 def close_firewalls(run: Run, hosts: Sequence[Host]) -> None:
     staying = list_unpruned(run.facts)
-    require_all(run.connections.for_each(hosts, lambda host: load_firewall(run, host, staying)))
+    require_all(run.connections.for_each(hosts, lambda host: load_firewall(run, host, staying), counted_as="done"))

@@ -95,7 +95,7 @@ def create_fence_arguments(addresses: Sequence[str]) -> list[str]:
 
 def update_fences(run: Run, hosts: Sequence[Host]) -> None:
     """Gives each host exactly the fences that it needs. Raises DeployError, except for an unreachable client."""
-    outcomes = run.connections.for_each(hosts, lambda host: update_fence(run, host))
+    outcomes = run.connections.for_each(hosts, lambda host: update_fence(run, host), counted_as="done")
     reports = {}
     errors = []
     for host, outcome in outcomes.items():

@@ -5,7 +5,6 @@ A host that fails its gate is rolled back, and the run ends.
 
 from __future__ import annotations
 
-import threading
 from collections.abc import Mapping
 from dataclasses import replace
 
@@ -55,7 +54,9 @@ def change_hosts(run: Run, options: Mapping[Host, InstallOptions]) -> None:
     for datacenter in group_by_datacenter(passed):
         record_source(run, datacenter)
 
-    rollbacks = run.connections.for_each(list(failures), lambda host: roll_back_and_advise(run, host, failures[host]))
+    rollbacks = run.connections.for_each(
+        list(failures), lambda host: roll_back_and_advise(run, host, failures[host]), counted_as="rolled back"
+    )
     for host, outcome in rollbacks.items():
         errors.append(replace(failures[host], text=f"{failures[host].text} {outcome}"))
     if errors:
@@ -78,21 +79,14 @@ def await_gates(run: Run, reports: Mapping[Host, Report]) -> dict[Host, Problem]
 
 def apply_files(run: Run, options: Mapping[Host, InstallOptions]) -> tuple[dict[Host, Report], list[Problem]]:
     """Runs `install.sh apply` on the hosts. Returns the report of each success, and an error for each failure."""
-    done: list[Host] = []
-    progress_lock = threading.Lock()
 
     def apply(host: Host) -> Report:
         arguments = ["apply", "--keep-rollback", *options[host].to_arguments()]
-        report = run_on_host(run.connections, host, arguments, options[host].with_initial_token)
-        if len(options) > 1:
-            with progress_lock:
-                done.append(host)
-                run.operator.show_wait(f"{len(done)} of {len(options)} hosts done")
-        return report
+        return run_on_host(run.connections, host, arguments, options[host].with_initial_token)
 
     reports = {}
     errors = []
-    for host, outcome in run.connections.for_each(list(options), apply).items():
+    for host, outcome in run.connections.for_each(list(options), apply, counted_as="done").items():
         if isinstance(outcome, DeployError):
             errors.append(Problem(f"{outcome}{describe_snapshot(run.state, host)}", subject=host.key))
             attempt = run.state.find_attempt(host)

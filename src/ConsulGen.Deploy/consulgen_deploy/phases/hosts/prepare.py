@@ -114,7 +114,7 @@ def copy_binaries(run: Run, hosts: Sequence[Host]) -> None:
             run.connections.machine_of(host).copy_binary(path, checksum, run.observed.reports[host.key].needed_binary)
             run.progress.changed.add(host.key)
 
-        require_all(run.connections.for_each(list(copies), copy))
+        require_all(run.connections.for_each(list(copies), copy, counted_as="done"))
 
 
 def open_firewalls(run: Run, hosts: Sequence[Host]) -> None:
@@ -125,7 +125,8 @@ def open_firewalls(run: Run, hosts: Sequence[Host]) -> None:
         if record and record.hash and record.hash != compute_host_hash(run.facts, host):
             run.state.update_record(replace(record, hash=MIXED_FILES))
     run.save_state()
-    require_all(run.connections.for_each(hosts, lambda host: load_firewall(run, host, run.facts.old_hosts)))
+    old_hosts = run.facts.old_hosts
+    require_all(run.connections.for_each(hosts, lambda host: load_firewall(run, host, old_hosts), counted_as="done"))
     run.progress.opened_firewalls.update(host.key for host in hosts)
 
 
@@ -144,4 +145,4 @@ def admit_in_old_firewalls(run: Run, records: Sequence[HostRecord], addresses: t
         latest = run.state.find_record(record) or record
         run.state.update_record(replace(latest, admits_others=True))
     run.save_state()
-    run.connections.in_parallel(admit, records)
+    run.connections.in_parallel(run.connections.count_calls(admit, len(records), "done"), records)

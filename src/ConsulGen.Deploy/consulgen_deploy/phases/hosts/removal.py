@@ -1,15 +1,19 @@
 """Removes the hosts that the bundle no longer has from the cluster, their machines, and the deployment state."""
 
+from __future__ import annotations
+
 import contextlib
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 from functools import partial
+from typing import NamedTuple
 
 from ...consul.api import Api, call
 from ...consul.members import can_force_leave_wan, deregister_nodes
 from ...consul.raft import find_peer
 from ...model.contract import name_hosts
 from ...model.errors import ApiError, TimedOut, Unreachable, list_names
+from ...model.ranges import join_ranges
 from ...model.state import DatacenterState, HostRecord
 from ...objects.changes import split_object_key
 from ...objects.services import KIND as SERVICE
@@ -18,6 +22,7 @@ from ...policy.federation import needs_primary_for_election
 from ...policy.host_actions import is_leader
 from ...policy.leftovers import list_prune_names, may_remove
 from ...policy.old_hosts import list_replaced_hosts
+from ...policy.unreachable import group_by_cause
 from ...run.run import Run
 from ...run.stores import DiskStore
 from ..health.quorum import await_successors
@@ -26,6 +31,15 @@ from ..inspection.federation import await_primary
 from ..step import Step
 from .installing import run_on_old_host
 from .stale_nodes import forget_members
+
+
+class Removal(NamedTuple):
+    """What has happened on the machine of an old host."""
+
+    record: HostRecord
+    was_installed: bool = False
+    moved_data: str = ""  # the directory that has its data now
+    error: Unreachable | None = None  # why the machine keeps everything
 
 
 def decide_remaining_removals(facts: Facts) -> Iterator[Step]:
@@ -57,7 +71,8 @@ def remove_hosts(run: Run, records: Sequence[HostRecord]) -> None:
             prepare_quorum(run, find_removable_identity(run.facts, record))
         if record.id in run.observed.agents:
             stop_using_old_server(run, record)
-    run.connections.in_parallel(lambda record: leave_and_uninstall(run, record, record.is_server), records)
+    remove = run.connections.count_calls(partial(leave_and_uninstall, run), len(records), "done")
+    run.result.notes += describe_remains(run.connections.in_parallel(remove, records))
     # After a failed move, two old hosts can have the same name. Only the removal of the last one frees that name.
     removed_ids = {record.id for record in records}
     later = {record.key for record in run.facts.old_hosts if record.id not in removed_ids}
@@ -70,6 +85,7 @@ def remove_hosts(run: Run, records: Sequence[HostRecord]) -> None:
         forget_remote_servers(run, datacenter, agents)
     for record in records:
         forget_record(run, record)
+    show_removed(run, records)
     run.save_state()
 
 
@@ -123,32 +139,60 @@ def prepare_quorum(run: Run, record: HostRecord) -> None:
         api.send(call("DELETE", "operator/raft/peer?id={}", peer.id))
 
 
-def leave_and_uninstall(run: Run, record: HostRecord, leaves_first: bool) -> None:
+def uninstall_without_leaving(run: Run, record: HostRecord) -> None:
+    """Frees the machine of an old host in a datacenter without a leader."""
+    run.result.notes += describe_remains([leave_and_uninstall(run, record, may_leave=False)])
+
+
+def leave_and_uninstall(run: Run, record: HostRecord, may_leave: bool = True) -> Removal:
     """Stops the agent, removes its files and secrets, and moves its data aside. An unreachable machine keeps them.
 
-    `leaves_first` makes the agent leave the cluster before that. A server that merely stops still counts for the
-    quorum.
+    With `may_leave`, a server leaves the cluster before that. One that merely stops still counts for the quorum.
     """
     store = run.stores.get(record.datacenter)
     if isinstance(store, DiskStore):
         store.old_servers.pop(record.id, None)
     try:
-        if leaves_first and run_on_old_host(run.connections, record, ["remove", "--dry-run"]):
+        if may_leave and record.is_server and run_on_old_host(run.connections, record, ["remove", "--dry-run"]):
             leave_cluster(run, record)
-        uninstall(run, record)
+        return uninstall(run, record)
     except Unreachable as error:
-        run.result.notes.append(f"The files, secrets and data of {record.name} stay on its disk. {error}")
+        return Removal(record, error=error)
 
 
-def uninstall(run: Run, record: HostRecord) -> bool:
-    """Runs `install.sh remove`, and returns whether the host was installed. Raises DeployError."""
+def uninstall(run: Run, record: HostRecord) -> Removal:
+    """Runs `install.sh remove`. Raises DeployError."""
     removed = run_on_old_host(run.connections, record, ["remove"])
-    if removed:
-        name, report = removed
-        run.result.changed_machines.append(name)
-        if report.moved_data:
-            run.result.notes.append(f"The data of {record.name} is in {report.moved_data} on its machine.")
-    return removed is not None
+    if removed is None:
+        return Removal(record)
+    name, report = removed
+    run.result.changed_machines.append(name)
+    return Removal(record, was_installed=True, moved_data=report.moved_data)
+
+
+def describe_remains(removals: Sequence[Removal]) -> Iterator[str]:
+    """Yields notes about what stays on the machines. Alike hosts share one."""
+    errors = [(removal.record, removal.error) for removal in removals if removal.error]
+    for cause, records in group_by_cause(errors).items():
+        names = join_ranges(record.name for record in records)
+        disks = "its disk" if len(records) == 1 else "their disks"
+        yield f"The files, secrets and data of {names} stay on {disks}. {cause}"
+
+    by_stem: dict[str, list[Removal]] = {}
+    for removal in removals:
+        if removal.moved_data:  # Its name has a random end, as in /opt/consul.removed-1nnBYm.
+            by_stem.setdefault(removal.moved_data.rpartition("-")[0], []).append(removal)
+    for stem, alike in by_stem.items():
+        names = join_ranges(removal.record.name for removal in alike)
+        place = f"{alike[0].moved_data} on its machine" if len(alike) == 1 else f"{stem}-* on their machines"
+        yield f"The data of {names} is in {place}."
+
+
+def show_removed(run: Run, records: Sequence[HostRecord]) -> None:
+    """Shows one line for the hosts, and counts them for the summary."""
+    run.progress.removed += records
+    if records:
+        run.operator.show(f"{join_ranges(record.name for record in records)}: removed")
 
 
 def leave_cluster(run: Run, record: HostRecord) -> None:
@@ -211,7 +255,7 @@ def forget_remote_servers(run: Run, datacenter: str, records: Sequence[HostRecor
 
 
 def forget_record(run: Run, record: HostRecord) -> None:
-    """Deletes the removed host from the deployment state, and tells the operator."""
+    """Deletes the removed host from the deployment state."""
     state = run.state[record.datacenter]
     state.hosts.pop(record.id, None)
     state.attempts.pop(record.id, None)
@@ -227,5 +271,3 @@ def forget_record(run: Run, record: HostRecord) -> None:
         )
     remaining = [other for other in run.observed.old_hosts if other.id != record.id]
     run.observe(replace(run.observed, old_hosts=remaining))
-    run.progress.removed.append(record)
-    run.operator.show(f"{record.name}: removed")

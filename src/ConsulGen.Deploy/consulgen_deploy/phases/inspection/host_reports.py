@@ -1,14 +1,17 @@
 """Runs `install.sh check` on each selected host, which reports how the host differs from the bundle."""
 
+from collections.abc import Mapping
 from dataclasses import replace
 
 from ...hosts.report import Report, parse_report
 from ...model.contract import Host
 from ...model.errors import CantWrite, DeployError, Problem, Unreachable, count, list_names
+from ...model.ranges import describe_alike
 from ...policy.facts import Facts
 from ...policy.host_actions import compute_host_hash
 from ...policy.lost import list_fenced_addresses
 from ...policy.selection import Selection
+from ...policy.unreachable import group_by_cause
 from ...run.run import Run
 from ..hosts.installing import read_report
 
@@ -20,10 +23,13 @@ def observe_hosts(run: Run) -> None:
     """
     run.bundle.verify(run.selection.hosts)
     outcomes = run.connections.for_each(
-        list_hosts_to_compare(run.selection), lambda host: read_report(run.connections, host, admitted=[])
+        list_hosts_to_compare(run.selection),
+        lambda host: read_report(run.connections, host, admitted=[]),
+        counted_as="compared",
     )
     reports = {}
     bad_disks = []
+    unreachable = {}
     errors: list[str | Problem] = []
     for host, outcome in outcomes.items():
         if isinstance(outcome, Report):
@@ -33,9 +39,10 @@ def observe_hosts(run: Run) -> None:
             bad_disks.append(host.key)
             reports[host.key] = parse_report("has_data yes")
         elif isinstance(outcome, Unreachable) and not host.is_server:
-            report_unreachable(run, host, outcome)
+            unreachable[host] = outcome
         else:
             errors += outcome.problems
+    report_unreachable(run, unreachable)
     run.observe(run.observed.with_reports(reports).with_bad_disks(bad_disks))
 
     errors += describe_missing_requirements(run.facts)
@@ -77,15 +84,20 @@ def list_hosts_that_may_differ(facts: Facts) -> list[Host]:
     return [host for host in facts.selection.hosts if may_differ(host)]
 
 
-def report_unreachable(run: Run, host: Host, error: DeployError) -> None:
-    """Reports an unreachable client as an error, or as pending if it is optional.
+def report_unreachable(run: Run, errors: Mapping[Host, DeployError]) -> None:
+    """Reports unreachable clients as errors, or as pending if they are optional.
 
     In a large cluster, some clients are always down. So the run goes on with the other hosts, but it can't succeed.
     """
-    if host.optional:
-        run.result.pending.append(f"{host.name} is off or unreachable. Run this again when it is back.")
-    else:
-        run.result.add_error(f"{error}. If the host may be off, set `optional: true`.", host.key)
+    optional = [host.name for host in errors if host.optional]
+    if optional:
+        subject = "it is" if len(optional) == 1 else "they are"
+        state = describe_alike(optional, "off or unreachable")
+        run.result.pending.append(f"{state}. Run this again when {subject} back.")
+    required = [(host, error) for host, error in errors.items() if not host.optional]
+    for text, hosts in group_by_cause(required).items():
+        for host in hosts:  # Each one counts as failed, and the result has their text only once.
+            run.result.add_error(f"{text}. If a host may be off, set `optional: true`.", host.key)
 
 
 def list_hosts_to_compare(selection: Selection) -> list[Host]:

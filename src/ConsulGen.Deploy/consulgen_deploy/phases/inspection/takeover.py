@@ -43,7 +43,7 @@ def read_agent_settings(connections: Connections, hosts: Sequence[Host]) -> dict
                 return dict(response.body)
         raise ApiError("Its own tokens lack `agent:read`." if response.status == 403 else f"{response}.")
 
-    return connections.for_each(hosts, read_one) if hosts else {}
+    return connections.for_each(hosts, read_one, counted_as="asked") if hosts else {}
 
 
 def observe_imported_tokens(run: Run) -> None:

@@ -29,7 +29,7 @@ from ...run.connections import Connections, require_all
 from ...run.run import Run
 from ..hosts.host_changes import change_hosts
 from ..hosts.installing import read_log_error
-from ..hosts.removal import leave_and_uninstall
+from ..hosts.removal import uninstall_without_leaving
 from ..inspection.agents import observe_agents
 from ..inspection.datacenters import observe_after_change, observe_datacenter, observe_datacenter_status
 from ..state.records import record_intent, record_lost_data
@@ -101,7 +101,7 @@ def decide_start(facts: Facts, hosts: Sequence[Host], is_first_start: bool = Fal
     starting = [host for host in hosts if is_first_start or find_action(facts, host) is not Action.NONE]
     for host in starting:
         for record in list_replaced_hosts(facts, host):
-            uninstall = partial(leave_and_uninstall, record=record, leaves_first=False)
+            uninstall = partial(uninstall_without_leaving, record=record)
             yield Step(uninstall, f"Uninstall the old {record.name}")
         report = facts.observed.reports[host.key]
         starts_with_same_files = report.action is Action.START and not report.changed_files

@@ -46,8 +46,7 @@ def load_kv_state(run: Run, datacenter: str, leader: str = "") -> None:
     else:
         run.note_state_as_saved()
         verify_cluster_identity(run, datacenter)
-    if run.contract.is_external:
-        run.observe(replace(run.observed, awaited_secrets=find_awaited_secrets(run.facts, datacenter)))
+    run.observe(replace(run.observed, awaited_secrets=find_awaited_secrets(run.facts)))
 
 
 def merge_kv_state(run: Run, cluster: Cluster, store: KvStore, is_on_disks: bool) -> None:

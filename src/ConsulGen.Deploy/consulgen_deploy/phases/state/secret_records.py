@@ -12,6 +12,7 @@ from dataclasses import replace
 from ...model.bundle import Bundle
 from ...model.contract import Host
 from ...model.state import SecretHistory
+from ...policy.external import list_awaiting_hosts
 from ...policy.facts import Facts
 from ...policy.gossip import fingerprint_gossip_key
 from ...policy.secrets import list_cluster_ids
@@ -57,7 +58,7 @@ def list_newly_settled_secrets(facts: Facts, primary: str) -> set[str]:
     # An old host that wasn't removed still has its secrets, so no secret counts as removed yet.
     if facts.observed.running_old_hosts or any(record.machine for record in facts.old_hosts):
         changed &= set(fingerprints)
-    return changed - facts.observed.awaited_secrets.keys()
+    return {reference for reference in changed if not list_awaiting_hosts(facts, primary, reference)}
 
 
 def list_references(bundle: Bundle, hosts: Sequence[Host]) -> set[str]:
