@@ -22,8 +22,10 @@ internal static class HostLines
     /// <summary>The hosts of a group share these objects.</summary>
     private static IEnumerable<Value> ListBlocks(Host host)
     {
-        Value[] ofAgent = host is Agent agent ? [agent.DeclaredConfig, agent.DeclaredServices, agent.Install.Source] : [];
-        return [host.Settings, .. ofAgent, .. host.CustomFiles.Select(file => file.Source)];
+        var files = host.CustomFiles.Select(file => file.Source);
+        if (host is not Agent agent)
+            return [host.Settings, .. files];
+        return [host.Settings, agent.DeclaredConfig, agent.DeclaredServices, agent.Install.Source, .. files];
     }
 
     private static IEnumerable<Origin> ListOrigins(Value value)

@@ -95,7 +95,7 @@ public static class PlanText
         var others = risks
             .Where(r => r.Users.IsEmpty)
             .GroupBy(r => (r.Rule, r.Severity, r.Span, gist.Extract(r.Message)))
-            .Select(same => ToFinding(Merge([.. same])));
+            .Select(same => ToFinding(Merge([.. same], plan.Change)));
         foreach (var finding in plan.Errors.Concat(others).Concat(plan.NewWarnings).OrderByDescending(f => f.Severity))
             yield return PlanFinding.WithHelp(finding);
         foreach (var (risk, reason, until) in plan.Accepted)
@@ -114,13 +114,18 @@ public static class PlanText
         && !findings.Exists(finding => finding is { NamesUsers: false, Finding.Severity: Severity.Error });
 
     /// <summary>Turns risks that differ only in their hosts and numbers into one.</summary>
-    private static Risk Merge(List<Risk> similar)
+    private static Risk Merge(List<Risk> similar, TopologyChange change)
     {
         var first = similar[0];
-        var otherHosts = HostNames.Short(similar.SelectMany(risk => risk.Hosts).Except(first.Hosts), maxNames: 5);
-        if (otherHosts == "")
+        var datacenters = similar.SelectMany(ListDatacenters).Except(ListDatacenters(first));
+        var hosts = similar.SelectMany(risk => risk.Hosts).Except(first.Hosts);
+        var others = HostNames.Short(datacenters.Any() ? datacenters : hosts, maxNames: 4);
+        if (others == "")
             return first with { Message = string.Join(' ', similar.Select(risk => risk.Message).Distinct()) };
-        return first with { Message = $"{first.Message} The same applies to {otherHosts}." };
+        return first with { Message = $"{first.Message} The same applies to {others}." };
+
+        IEnumerable<string> ListDatacenters(Risk risk) =>
+            change.Datacenters.Select(datacenter => datacenter.Name).Intersect(risk.Message.Split(' ', ',', '.'));
     }
 
     /// <summary>
