@@ -37,7 +37,8 @@ db_allows traefik,web
 proxies=$(proxy_of web1 web && proxy_of db1 db)
 
 change 'an intention and the defaults change' 's/{ name: web, action: allow }, //' \
-    's/^config_entries:/&\n  - { kind: proxy-defaults, name: global, config: { local_connect_timeout_ms: 999 } }/'
+    's/^config_entries:/&\n  - { kind: proxy-defaults, name: global, config: { local_connect_timeout_ms: 999 } }/' \
+    -- --accept mesh-traffic-denied
 eventually db_allows traefik
 read_log web1 web | sed -n '/^endpoint db .* HEALTHY/,$p' >"$output"
 never_says UNHEALTHY
