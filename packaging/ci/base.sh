@@ -51,8 +51,11 @@ use_no_base() { # REASON
 }
 
 use_commit() { # COMMIT
+    local depth=--depth=1
     require_commit_name "$1"
-    has_commit "$1" || fetch_commits --depth=1 "$1"
+    # Only the history of committed secrets shows whether a change brings back a removed value.
+    [[ -z $(run_git ls-files ':(top,glob)**/index.json') ]] || depth=--unshallow
+    has_commit "$1" || fetch_commits "$depth" "$1"
     base=$1
 }
 

@@ -98,10 +98,10 @@ internal sealed class CommittedFiles(GitRevision git, string output)
     {
         var hasPrivateFiles = files.Exists(file => file.Name == SecretFiles.StateKey && File.Exists(file.Path));
         return from file in files
-            let wasCommitted = oldFiles?.Paths.Contains(file.OldPath) is true
-            where wasCommitted || (hasPrivateFiles && file.Name != SecretFiles.CaKey)
-            where !File.Exists(file.Path)
-            select file.Name;
+               let wasCommitted = oldFiles?.Paths.Contains(file.OldPath) is true
+               where wasCommitted || (hasPrivateFiles && file.Name != SecretFiles.CaKey)
+               where !File.Exists(file.Path)
+               select file.Name;
     }
 
     /// <inheritdoc cref="SecretsChange.IsFileChanged"/>

@@ -55,8 +55,8 @@ internal static class SecretsInGit
         if (LinkPolicy.WorkTreeOf(inventory) is not { } root)
             return [];
         return from parent in RelativePath.ListParents(LocalPath.GetRelativePath(root, inventory)).Append("")
-            orderby parent.Length descending
-            select LocalPath.GetRelativePath(".", Path.Join(root, parent));
+               orderby parent.Length descending
+               select LocalPath.GetRelativePath(".", Path.Join(root, parent));
     }
 
     /// <summary>Returns the update with a .gitignore that hides plain secrets, until they are encrypted.</summary>

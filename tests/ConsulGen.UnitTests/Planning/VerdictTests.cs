@@ -19,8 +19,10 @@ public sealed class VerdictTests
         var actual = string.Join(' ', rules.Prepend($"{PlanJson.Create(plan)["verdict"]}"));
         Assert.Empty(plan.OldErrors);
         Assert.True(actual == change.Expected, $"{actual}\n{text}");
-        Assert.All(change.ListTexts("says: "), part => Assert.True(text.Contains(part), text));
-        Assert.All(change.ListTexts("never: "), part => Assert.False(text.Contains(part), text));
+        Assert.All(change.ListTexts("says: "), part => Assert.True(Shows(part), text));
+        Assert.All(change.ListTexts("never: "), part => Assert.False(Shows(part), text));
+
+        bool Shows(string part) => text.Contains(part, StringComparison.Ordinal);
     }
 
     [Fact]

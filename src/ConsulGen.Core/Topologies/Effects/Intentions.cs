@@ -1,5 +1,4 @@
 using ConsulGen.Core.Consul;
-using ConsulGen.Core.Formats;
 
 namespace ConsulGen.Core.Topologies;
 

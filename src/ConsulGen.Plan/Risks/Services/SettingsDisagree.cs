@@ -134,11 +134,11 @@ internal sealed partial class SettingsDisagree : RiskRule
                from match in AddressAndPort().Matches(pair.New!.Value)
                let address = match.Groups["address"].Value
                from former in vacated[address].Where(one => one.AnswersOn(match.Groups["port"].Value)).Take(1)
-               // A key that gets the address in the same change means its new owner.
                where pair.Old?.Value.Contains(address, StringComparison.Ordinal) is true || !IsInUse(address)
                let text = $"names {address}, which {former.Owner} no longer has"
                select (new Disagreement(new(UserKind.Key, pair.New!.Key), text), pair.New!.Span);
 
+        // A key that gets an address in the same change means its new owner, if there is one.
         bool IsInUse(string address) => change.New.Hosts.Any(host => host.Address == address);
     }
 
