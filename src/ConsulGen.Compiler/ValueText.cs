@@ -12,7 +12,31 @@ public sealed partial class ValueText(params ImmutableArray<Compilation> compila
 
     /// <summary>The lines of a string, without secrets. Any other value is one line.</summary>
     public string[] SplitLines(Value value) =>
-        value is ScalarValue scalar && !IsHidden(value) ? Hide(scalar.Text).TrimEnd().Split('\n') : [Format(value)];
+        value is ScalarValue scalar && !IsHidden(value)
+            ? FormatDocument(scalar.Text).TrimEnd().Split('\n')
+            : [Format(value)];
+
+    /// <summary>
+    /// Removes secrets from an application's document. Besides what <see cref="FormatFileLine"/> hides, these are
+    /// private keys in PEM, and the lines that are indented below a name that suggests a secret.
+    /// </summary>
+    public string FormatDocument(string document)
+    {
+        var lines = new List<string>();
+        var indentOfSecret = int.MaxValue;
+        foreach (var line in PrivateKey().Replace(Hide(document), Hidden).Split('\n'))
+        {
+            var indent = line.Length - line.TrimStart().Length;
+            var isInSecret = indentOfSecret != int.MaxValue && (indent > indentOfSecret || indent == line.Length);
+            if (isInSecret)
+                continue;
+            var namesSecret = NameOfValue().Matches(line).Any(name => SecretNames.IsOption(name.Groups["name"].Value));
+            indentOfSecret = namesSecret ? indent : int.MaxValue;
+            lines.Add(FormatFileLine(line));
+        }
+
+        return string.Join('\n', lines);
+    }
 
     /// <summary>Removes secrets and control characters from any text.</summary>
     public string Format(string text) => SafeText.Sanitize(Hide(text));
@@ -84,8 +108,11 @@ public sealed partial class ValueText(params ImmutableArray<Compilation> compila
         return text;
     }
 
-    [GeneratedRegex(@"(?<![\w-])(?<name>(?>[\w-]+))""?(\s*[=:]\s*|\s+)")]
+    [GeneratedRegex(@"(?<![\w-])(?<name>(?>[\w-]+))""?(\s*[=:>]\s*|\s+)")]
     private static partial Regex NameOfValue();
+
+    [GeneratedRegex(@"(?s)-----BEGIN [A-Z ]*PRIVATE KEY-----.*?(-----END [A-Z ]*-----|\z)")]
+    private static partial Regex PrivateKey();
 
     /// <summary>An escape of YAML, or a character that a format can escape.</summary>
     [GeneratedRegex(@"\\u\w{4}|\\x\w\w|\\.|[^A-Za-z0-9]")]

@@ -16,7 +16,8 @@ internal static class NewWarnings
     {
         var warnings = next.Findings.Where(f => f.Severity == Severity.Warning).ToList();
         // The risks say more about a look-up that had an answer, and about any other line that they block.
-        var broken = change.Pairs.BrokenLookups.Select(lookup => lookup.New.Span);
+        var answers = change.Pairs.BrokenLookups.Select(lookup => lookup.New.Answer).ToHashSet();
+        var broken = change.Pairs.Lookups.Where(one => answers.Contains(one.New.Answer)).Select(one => one.New.Span);
         var blocked = risks.Where(risk => risk.Severity == Severity.Error).Select(risk => risk.Span);
         var reported = broken.Concat(blocked).ToHashSet();
         warnings.RemoveAll(warning => reported.Contains(warning.Span) && !IsKnownBug(warning));
@@ -48,6 +49,9 @@ internal static class NewWarnings
                 risk.Message.Contains($"\"{warning.Span.Text.Trim('"')}\"", StringComparison.Ordinal),
             ("registration-denied", "lookup-broken" or "registration-right-lost") =>
                 risk.Message.Contains($"register `{warning.Span.Text.Trim('"')}`", StringComparison.Ordinal),
+            ("upstream-denied", "mesh-traffic-denied") =>
+                risk.Message.Contains($"access to `{warning.Span.Text}`", StringComparison.Ordinal)
+                && risk.Users.Any(user => warning.Message.Contains($" {user.Name},", StringComparison.Ordinal)),
             _ => false,
         };
 

@@ -33,7 +33,7 @@ internal sealed class Gate(CheckOptions options, GitRevision? git, CliContext co
         var path = change.InventoryPath;
         if (change.New is { Topology: null })
             return new InventoryResult(path, change.New);
-        if (change.Old is { Topology: null })
+        if (change.Old is { Topology: null } or { HasErrors: true, Topology.Datacenters.IsEmpty: true })
             return new InventoryResult(path, change.New) { Problem = DescribeUnreadableBase(change.Old) };
         return new InventoryResult(path, change.New)
         {

@@ -76,6 +76,12 @@ internal sealed class SkippedClusters(GitRevision git, List<InventoryChange> cha
         var forms = ListForms(inventory);
         if (IsListed(name) || _listed.Exists(change => forms.Contains(change.InventoryPath)))
             return null;
+        if (File.Exists(inventory) && changes.Exists(change => change.InventoryPath == inventory))
+            return new(
+                GateRule.ClusterSkipped,
+                $"`{inventory}` is now only a base, and no inventory of this job continues the cluster {name}.",
+                "Keep the cluster in an inventory that extends it. If you have retired it, rename the base."
+            );
         if (forms.FirstOrDefault(HasYaml) is { } moved)
             return new(
                 GateRule.ClusterSkipped,

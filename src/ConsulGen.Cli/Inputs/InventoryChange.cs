@@ -61,7 +61,13 @@ internal sealed record InventoryChange(string InventoryPath, Compilation? Old, C
             yield break;
         }
 
-        foreach (var found in loader.Load(path))
+        var inventories = loader.Load(path).ToList();
+        // An inventory that becomes a base stands for its children. One of them must continue its cluster.
+        var isBase = File.Exists(path) && !inventories.Exists(found => found.Path == path);
+        if (isBase && git.Compile(path) is { IsIncomplete: false, Topology: not null } former)
+            yield return new InventoryChange(path, former, null);
+
+        foreach (var found in inventories)
         {
             var old = git.Compile(found.Path);
             yield return new InventoryChange(found.Path, old, found.Inventory)

@@ -32,6 +32,9 @@ internal sealed record ClusterObject(string Type, string Scope, string Name, str
     /// <summary>An entry in the author's spelling, as the bundle has it. Null for other types.</summary>
     public MapValue? WrittenBody { get; init; }
 
+    /// <summary>Null unless it is the token of an app.</summary>
+    public App? App { get; init; }
+
     /// <summary>Null unless it is a key.</summary>
     public KvPair? KvPair { get; init; }
 
@@ -207,6 +210,7 @@ internal sealed partial class ClusterObjects(TopologyChange change)
             yield return new ClusterObject(Token, acl.Primary, token.Name, "token:" + token.Name)
             {
                 Owner = owner,
+                App = token.App,
                 ResolveRights = () => resolver.Resolve(token),
                 Links = [.. token.Policies, .. token.Roles],
                 // The same words for every host, so that their tokens share one line.

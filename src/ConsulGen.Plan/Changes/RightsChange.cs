@@ -11,12 +11,18 @@ internal sealed record RightsChange(TokenHolder? Old, TokenHolder New, Relation 
     /// <summary>The name of its host, or else of its primary datacenter.</summary>
     public string Place => New.Agent?.Name ?? New.Primary;
 
+    /// <summary>Whether it replaces a holder with another name, or an app in another group.</summary>
+    public bool MayBeOtherUser { get; private init; }
+
     /// <summary>Lists the pairs of holders whose rules differ, and all holders that get a new token.</summary>
     public static IEnumerable<RightsChange> Find(TopologyChange change) =>
         from pair in change.Pairs.Holders
         where pair.New is not null
         where pair.Relation != Relation.Same || !pair.Old!.Rights.Grants.SequenceEqual(pair.New!.Rights.Grants)
-        select new RightsChange(pair.Old, pair.New!, pair.Relation);
+        select new RightsChange(pair.Old, pair.New!, pair.Relation)
+        {
+            MayBeOtherUser = pair.Relation == Relation.Replacement && !KeepsNameAndGroup(pair.Old!, pair.New!, change),
+        };
 
     /// <summary>Whether a resource is the node, the agent or the sessions of the holder's own host.</summary>
     public static bool IsOwnNode(AclResource resource, TokenHolder holder) =>
@@ -31,4 +37,7 @@ internal sealed record RightsChange(TokenHolder? Old, TokenHolder New, Relation 
         var name = IsOwnNode(resource, New) ? $"its own {resource.Kind}" : $"`{resource.ToString().Truncate()}`";
         return $"`{PlanText.Describe(access)}` on {name}";
     }
+
+    private static bool KeepsNameAndGroup(TokenHolder old, TokenHolder next, TopologyChange change) =>
+        old.User == next.User && (old.Agent is null || change.Pairs.Hosts.AreInOneGroup(old.Agent, next.Agent!));
 }

@@ -57,6 +57,10 @@ public sealed record Difference(string Key, string Name, Value? Old, Value? New)
     /// <summary>The texts in the old value that the new one lacks.</summary>
     public IEnumerable<string> RemovedTexts => (Old?.Texts() ?? []).Except(New?.Texts() ?? []);
 
+    /// <summary>Whether both values are lists with the same items.</summary>
+    internal bool ChangesOnlyOrder =>
+        Old is ListValue old && New is ListValue next && HasAllItems(old, next) && HasAllItems(next, old);
+
     /// <summary>A key, and then each of its parents.</summary>
     internal static IEnumerable<string> ListWithParents(string key)
     {
@@ -98,4 +102,7 @@ public sealed record Difference(string Key, string Name, Value? Old, Value? New)
         from key in (old?.Entries ?? []).Concat(next?.Entries ?? []).Select(entry => entry.Key).Distinct()
         where !ValueComparison.AreEqual(old?[key], next?[key])
         select (key, old?[key], next?[key]);
+
+    private static bool HasAllItems(ListValue list, ListValue other) =>
+        other.Items.All(item => list.Items.Any(own => ValueComparison.AreEqual(own, item)));
 }

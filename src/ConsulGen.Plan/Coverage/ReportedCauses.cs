@@ -10,6 +10,7 @@ internal sealed class ReportedCauses
     private readonly HashSet<ConsulUser> _users;
     private readonly List<LookupTarget> _brokenTargets;
     private readonly HashSet<string> _policies;
+    private readonly HashSet<string> _roles;
     private readonly HashSet<string> _servicesWithBadChecks;
 
     public ReportedCauses(TopologyChange change, ImmutableArray<Risk> risks, ImmutableArray<Finding> warnings)
@@ -23,6 +24,9 @@ internal sealed class ReportedCauses
         var holders = RightsChange.Find(change).Where(holder => _users.Contains(holder.New.User));
         var grants = holders.SelectMany(holder => holder.New.Rights.Grants.Concat(holder.Old?.Rights.Grants ?? []));
         _policies = [.. grants.Select(grant => grant.Source)];
+        var roles = change.Old.AclDefinitions.Roles.Where(role => role.Policies.Any());
+        var reportedRoles = roles.Where(role => role.Policies.All(policy => _policies.Contains(policy.Text)));
+        _roles = [.. reportedRoles.Select(role => role.Name)];
 
         var aboutChecks = causes.Where(risk => RiskCatalog.All[risk.Rule] is CheckMismatched or ChecksStartCritical);
         _servicesWithBadChecks = [.. aboutChecks.SelectMany(risk => risk.Users, (_, user) => user.Name)];
@@ -41,6 +45,7 @@ internal sealed class ReportedCauses
             ["kv"] => _brokenTargets.Exists(target => target.Includes(difference.KvPair!)),
             ["prepared_queries", ..] => _brokenTargets.Exists(IsAnsweredByQuery),
             ["agent", "check", _] => ListNodeChecks().Any(check => Includes(check.Span)),
+            ["acl", "roles"] => _roles.Contains(name),
             ["acl", "policies"] => _policies.Contains(name),
             ["apps", not ("files" or "name")] => _users.Contains(new(UserKind.App, name.Split('.')[1])),
             ["services", "address" or "check" or "port", ..] =>

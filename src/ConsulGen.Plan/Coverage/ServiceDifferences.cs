@@ -6,11 +6,38 @@ namespace ConsulGen.Plan;
 /// <summary>Lists how each service instance and each app differs from its predecessor.</summary>
 internal static class ServiceDifferences
 {
+    /// <summary>The key of the difference for a service that reaches another group.</summary>
+    public const string OtherGroupKey = "service_in_other_group";
+
     /// <summary>In a new cluster, nothing depends on a service yet.</summary>
-    public static IEnumerable<Difference> List(TopologyChange change) =>
-        change.Old.Datacenters.IsEmpty
-            ? []
-            : change.Pairs.Instances.SelectMany(ForInstance).Concat(change.Pairs.Apps.SelectMany(ForApp));
+    public static IEnumerable<Difference> List(TopologyChange change)
+    {
+        if (change.Old.Datacenters.IsEmpty)
+            return [];
+        var pairs = change.Pairs;
+        return
+        [
+            .. pairs.Instances.SelectMany(ForInstance),
+            .. pairs.Instances.SelectMany(pair => ForOtherGroup(pair, pairs.Hosts)),
+            .. pairs.Apps.SelectMany(ForApp),
+        ];
+    }
+
+    /// <summary>Another group is no precedent for a script, and a service can move to the wrong hosts.</summary>
+    private static IEnumerable<Difference> ForOtherGroup(Pair<ServiceInstance> pair, HostPairs hosts)
+    {
+        if (pair is not { Old: { } old, New: { IsDerived: false, IsExternal: false, App: null } next })
+            yield break;
+        if (pair.Relation == Relation.Same || hosts.AreInOneGroup(old.Agent, next.Agent))
+            yield break;
+        var movesToRunningHost = pair.IsSuccession && hosts.Find(next.Agent).IsSuccession;
+        if (movesToRunningHost || next.ListChecks().Exists(check => check.Definition["args"] is not null))
+            yield return new Difference(OtherGroupKey, $"services.{next.Id}", null, null)
+            {
+                NewHost = next.Agent,
+                Span = next.Span,
+            };
+    }
 
     private static IEnumerable<Difference> ForInstance(Pair<ServiceInstance> pair)
     {
@@ -20,17 +47,15 @@ internal static class ServiceDifferences
         var predecessor = pair.Old is { IsDerived: false, App: null } ? pair.Old : null;
         var old = predecessor?.Normalize();
         var next = instance.Normalize();
-        foreach (var (path, before, after) in Difference.Split("", old, next))
+        foreach (var (path, before, after) in ListChangedValues(old, next, pair))
         {
-            if (HostDifferences.IsDerived(before, after) || FollowsMachine(before, after, pair))
-                continue;
             var key = path
                 .Replace(".connect.sidecar_service.", ".", StringComparison.Ordinal)
                 .Replace(".checks", ".check", StringComparison.Ordinal);
-            var transferred = before is null ? null : Transfer(before, pair);
             var name = instance.IsExternal ? instance.Id : $"services.{instance.Id}{path}";
-            yield return new Difference("services" + key, name, transferred, after)
+            yield return new Difference("services" + key, name, before, after)
             {
+                Span = (after ?? before) is { Span.Exists: true } written ? written.Span : instance.Span,
                 Type = instance.IsExternal ? ClusterObjects.ExternalService : "",
                 OldHost = predecessor is { IsExternal: false } ? predecessor.Agent : null,
                 NewHost = instance.IsExternal ? null : instance.Agent,
@@ -41,17 +66,34 @@ internal static class ServiceDifferences
         }
     }
 
-    private static bool FollowsMachine(Value? before, Value? after, Pair<ServiceInstance> pair) =>
-        before is not null && ValueComparison.AreEqual(Transfer(before, pair), after);
-
-    /// <summary>The value that the predecessor would have in the place of the new instance.</summary>
-    private static Value Transfer(Value value, Pair<ServiceInstance> pair)
+    /// <summary>Each old value is the one that the predecessor would have in the place of the new instance.</summary>
+    private static IEnumerable<(string Path, Value? Old, Value? New)> ListChangedValues(
+        MapValue? old,
+        MapValue next,
+        Pair<ServiceInstance> pair
+    )
     {
-        var old = pair.Old!;
-        var next = pair.New!;
-        if (pair.Relation != Relation.Same)
-            value = HostPairs.ReplaceWord(value, old.Definition.Text("address"), next.Definition.Text("address"));
-        return HostPairs.Transfer(value, old.Agent, next.Agent);
+        foreach (var (path, before, after) in Difference.Split("", old, next))
+        {
+            // These two count also if they come from the service's key, or from an external machine.
+            var isIdentity = pair.IsSuccession && path is ".address" or ".id";
+            if (HostDifferences.IsDerived(before, after) && !isIdentity)
+                continue;
+            var expected = before;
+            if (expected is not null && pair.Relation != Relation.Same && !isIdentity)
+                expected = HostPairs.ReplaceWord(expected, old!.Text("address"), next.Text("address"));
+            if (expected is not null)
+                expected = HostPairs.Transfer(expected, pair.Old!.Agent, pair.New!.Agent);
+            if (!ValueComparison.AreEqual(expected, after))
+                yield return (path, expected, after);
+        }
+
+        if (old is null || pair.New!.IsExternal)
+            yield break;
+        // A value that keeps the predecessor's address now names another machine.
+        var updated = HostPairs.ReplaceWord(next, pair.Old!.Agent.Address, pair.New.Agent.Address);
+        foreach (var stale in Difference.Split("", updated, next))
+            yield return stale;
     }
 
     private static IEnumerable<Difference> ForApp(Pair<AppInstance> pair)

@@ -103,6 +103,8 @@ internal sealed class UncheckedChanges(Compilation? old, Compilation next, Topol
             ["services", "port"] when difference.Relation == Relation.Addition =>
                 "This new instance gets requests for the running ones, which have another port.",
             ["services" or "agent", "check", ..] => "Only the application knows whether this check passes.",
+            [ServiceDifferences.OtherGroupKey] =>
+                "It has run only in another group. Check that these hosts have the application and its scripts.",
             ["services", "tags"] => "A proxy takes its routes from these tags, and ConsulGen doesn't read them.",
             ["templates", ..] => "ConsulGen can't tell what your own template does.",
             _ => "The plan can't judge all that this change can do.",
@@ -112,7 +114,9 @@ internal sealed class UncheckedChanges(Compilation? old, Compilation next, Topol
     {
         if (difference.New is null)
             return "The deployment deletes it. The inventory shows no app that may still read it.";
-        var readers = KeyReaders.FindDeclared(change, difference.KvPair!).Select(lookup => lookup.New);
+        // The copies of a key in all datacenters share one entry.
+        var copies = change.Datacenters.Select(datacenter => difference.KvPair! with { Datacenter = datacenter.Name });
+        var readers = copies.SelectMany(key => KeyReaders.FindDeclared(change, key), (_, lookup) => lookup.New);
         var reason = difference.Old is null
             ? "A running application reads this new key, and only that application knows what it changes."
             : "Only the applications that read it know which values work.";

@@ -49,6 +49,12 @@ internal sealed partial class HostPairs
         return pair.Relation == relation || relation == Relation.Addition ? pair.Old?.BundlePath : null;
     }
 
+    /// <summary>Whether an old host is the predecessor of a new one.</summary>
+    public bool IsPredecessor(Host old, Host next) => Find(next).Old?.BundlePath == old.BundlePath;
+
+    /// <summary>Whether a new host is in the group of an old one, or follows one that was.</summary>
+    public bool AreInOneGroup(Host old, Host next) => NameGroup(old) == NameGroup(Find(next).Old ?? next);
+
     /// <summary>The same machine in the new inventory, or the host that replaces it. Null if there is none.</summary>
     public Host? FindSuccessor(Host old) => _successors.GetValueOrDefault(old.BundlePath);
 

@@ -85,16 +85,19 @@ internal sealed class LookupPairs(TopologyChange change, HostPairs hosts, string
     private static bool IsRouted(Lookup lookup) => lookup.Kind is LookupKind.Upstream or LookupKind.Subset;
 
     /// <summary>Null unless the old inventory gave a way to ask, and the new one takes it away.</summary>
-    private static string? DescribeLostWay(Pair<Request> pair)
+    private string? DescribeLostWay(Pair<Request> pair)
     {
         if (pair is not { Old: { Host: { } oldHost } old, New: { Host: { } host } next })
+            return null;
+        // Hosts that never had a way from the inventory can have their own resolvers.
+        if (!hosts.IsPredecessor(oldHost, host))
             return null;
         var before = old.Lookup.FindWayToAsk(oldHost);
         var after = next.Lookup.FindWayToAsk(host);
         if (old.Lookup.UsesDns != next.Lookup.UsesDns || after == WayToAsk.Unknown || after >= before)
             return null;
         if (after == WayToAsk.Port)
-            return "the host's resolver no longer asks the agent (`dns_forward`)";
+            return "the host's resolver won't ask the agent (`dns_forward`)";
         return next.Lookup.UsesDns ? "the agent's DNS port is closed" : "the agent's API is closed";
     }
 

@@ -169,7 +169,7 @@ internal sealed class Pairs
         foreach (var relation in Successions)
         {
             MatchOnHosts(relation, app => app.Name);
-            MatchOnHosts(relation, app => app.Preset);
+            MatchOnHosts(relation, app => relation == Relation.Same ? app.Preset : NameWork(app));
         }
 
         matcher.Match(Relation.Replacement, one => one.App.Name, similarity: Compare);
@@ -185,6 +185,13 @@ internal sealed class Pairs
                 next => (key(next.App), Hosts.FindOldPath(next.Agent, relation)),
                 Compare
             );
+
+        // On another machine, an own app with another name is the same only if it registers and uses the same.
+        static object NameWork(App app)
+        {
+            var names = app.ServiceNames.Concat(app.Settings.Map("uses").Texts()).DefaultIfEmpty(app.Name);
+            return app.Preset == AppPreset.Generic ? string.Join('\n', names) : app.Preset;
+        }
 
         static int Compare(AppInstance old, AppInstance next) => CountEqualFields(old.App.Settings, next.App.Settings);
 

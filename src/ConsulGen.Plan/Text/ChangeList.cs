@@ -36,6 +36,9 @@ internal sealed class ChangeList(TopologyChange change, ValueText text)
     /// <summary>How many different changes of one key are shown.</summary>
     private const int MaxVariants = 3;
 
+    private HashSet<string?> NewApps =>
+        field ??= [.. change.Pairs.Apps.Where(pair => pair.Old is null).Select(pair => pair.New!.App.Name)];
+
     /// <param name="selected">As in <see cref="PlanSettings.Hosts"/>.</param>
     public static ImmutableArray<Change> Create(
         TopologyChange change,
@@ -181,7 +184,7 @@ internal sealed class ChangeList(TopologyChange change, ValueText text)
         let kind = pair.Old is null ? DifferenceKind.Added
         : pair.New is null ? DifferenceKind.Removed
         : DifferenceKind.Changed
-        let details = pair.New is null ? [] : MergeKeys(Compare("", pair.Old?.Body ?? MapValue.Empty, item.Body))
+        let details = pair.New is null ? [] : MergeKeys(Compare("", ShowBody(pair.Old), ShowBody(item)))
         let effect = pair.New is null ? "deleted" : DescribeRights(pair.Old, item)
         group (item, details) by (kind, item.Type, effect, string.Concat(details)) into items
         let names = items.Select(i => text.Format(i.item.Name))
@@ -193,6 +196,10 @@ internal sealed class ChangeList(TopologyChange change, ValueText text)
 
     private static Change Create(DifferenceKind kind, string type, IEnumerable<string> names, string effect) =>
         new(kind, type, [.. names], $"{type} {HostNames.Short(names, MaxVariants + 1)}", effect);
+
+    /// <summary>The value of a key can be an application's settings, with its passwords.</summary>
+    private MapValue ShowBody(ClusterObject? item) =>
+        item?.KvPair is null ? item?.Body ?? MapValue.Empty : (MapValue)item.Body.ReplaceStrings(text.FormatDocument);
 
     /// <summary>The bundle has these changes, but a deployment doesn't touch such a key if it exists.</summary>
     private IEnumerable<Change> ForKeysWithOnce() =>
@@ -222,9 +229,11 @@ internal sealed class ChangeList(TopologyChange change, ValueText text)
         );
     }
 
+    /// <summary>A reviewer must see the rights of a new app, but not those that follow from a host.</summary>
     private bool IsTokenOfNewHost(ClusterObject item) =>
         item is { Type: ClusterObjects.Token, Owner: { } owner }
-        && change.Pairs.Hosts.FindOldPath(owner, Relation.Same) != owner.BundlePath;
+        && change.Pairs.Hosts.FindOldPath(owner, Relation.Same) != owner.BundlePath
+        && !NewApps.Contains(item.App?.Name);
 
     private IEnumerable<(string, string)> Compare(string prefix, MapValue old, MapValue next) =>
         from key in old.Entries.Concat(next.Entries).Select(e => e.Key).Distinct()

@@ -17,12 +17,14 @@ internal static class ValueDifference
             return [];
         var before = string.Join('\n', ListLines("", old, text));
         var after = string.Join('\n', ListLines("", next, text));
+        if (before == after && !ValueComparison.AreEqual(old, next))
+            return ["only a hidden value or white space changes"];
         return [.. FileDifference.Shorten(FileDifference.Compare(before, after), text, MaxLines)];
     }
 
     private static bool IsLong(Value value, ValueText text) =>
-        value is ScalarValue
-            ? text.SplitLines(value).Length > 1
+        value is ScalarValue scalar
+            ? scalar.Text.AsSpan().TrimEnd().Contains('\n')
             : value.ListItems<Value>().Any(item => item is MapValue || text.Format(item).Length > MaxWidth);
 
     private static IEnumerable<string> ListLines(string label, Value value, ValueText text)

@@ -264,6 +264,28 @@ public sealed class CheckTests : IDisposable
         Assert.Equal(Planted, File.ReadAllText(outside["private"]));
     }
 
+    [ConditionalFact("git")]
+    public void an_inventory_that_becomes_a_base_is_compared_with_its_child()
+    {
+        Commit();
+        var start = Inventory.IndexOf("datacenters:", StringComparison.Ordinal);
+        var renamed = Inventory[start..].Replace("{ db:", "{ sql:");
+        _repository.Write(Shop, Inventory[..start]);
+        _repository.Write("inventories/eu.yml", "extends: shop.yml\nname: shop\n" + renamed);
+
+        Assert.Contains("would find no `db`", Consulgen(1, "check --no-bundle --base HEAD"));
+    }
+
+    [ConditionalFact("git")]
+    public void a_base_revision_without_datacenters_is_no_empty_cluster()
+    {
+        Edit("datacenters:", "datacentres:");
+        Commit();
+        Edit("datacentres:", "datacenters:");
+
+        Assert.Contains("The old inventory can't be read", Consulgen(2, "check --no-bundle --base HEAD"));
+    }
+
     private string Consulgen(int exitCode, string arguments, string directory = "")
     {
         var result = CurrentDirectory.Run(_repository[directory], arguments.Split(' '));

@@ -45,9 +45,14 @@ public static class DocumentSyntax
     {
         var parser = new Parser(new StringReader(text));
         var hasCollection = false;
+        var isFirstKey = false;
         var depth = 0;
         while (parser.MoveNext())
         {
+            // A line of a properties file, such as `title=Shop: home`, only looks like a mapping.
+            if (isFirstKey && parser.Current is Scalar key && key.Value.Contains('=', StringComparison.Ordinal))
+                return false;
+            isFirstKey = !hasCollection && parser.Current is MappingStart;
             hasCollection |= parser.Current is MappingStart or SequenceStart;
             depth += parser.Current!.NestingIncrease;
             if (depth > MaxDepth)

@@ -13,6 +13,9 @@ internal sealed class RightsLost : RiskRule
 
     public override bool Judges(Difference difference, TopologyChange change)
     {
+        // Only the app has its token, so the inventory shows all that it loses, unless a name is defined elsewhere.
+        if (difference.Key is "apps.policies" or "apps.roles")
+            return Defines(change.Old, difference.RemovedTexts) && Defines(change.New, difference.AddedTexts);
         // An imported cluster has tokens and policies that the inventory doesn't show.
         if (!InventoryScope.ShowsAllObjects(change.New) && difference.Old is not null)
             return false;
@@ -25,14 +28,18 @@ internal sealed class RightsLost : RiskRule
         var losses =
             from holder in RightsChange.Find(change)
             where holder.Old is not null
-            let lost = Sentences.List(ListLost(holder, blocked[holder.New.User]))
+            let lost = Sentences.List(ListLost(holder, blocked[holder.New.User], change))
             where lost != ""
-            group holder by (Rights: lost, IsAnonymous: holder.New.User == ConsulUser.Anonymous);
+            let replaced = holder.Old!.User == holder.New.User ? null : holder.Old.User
+            group holder by (Rights: lost, Replaced: replaced, IsAnonymous: holder.New.User == ConsulUser.Anonymous);
         foreach (var holders in losses)
         {
             var users = holders.Select(holder => holder.New.User).Distinct().ToList();
             var (old, next, _) = holders.First();
-            var message = $"{Sentences.List(users).Capitalize()} will lose {holders.Key.Rights}.";
+            var subject = Sentences.List(users).Capitalize();
+            var message = holders.Key.Replaced is { } replaced
+                ? $"{subject} will lack {holders.Key.Rights}, unlike {replaced}, which is removed."
+                : $"{subject} will lose {holders.Key.Rights}.";
             var help = "Check that these rights are no longer used. The rule with the longest prefix wins, and a list "
                 + "of policies replaces an inherited one.";
             if (holders.Key.IsAnonymous)
@@ -62,7 +69,11 @@ internal sealed class RightsLost : RiskRule
         return toRead.Union(toRegister);
     }
 
-    private static IEnumerable<string> ListLost(RightsChange holder, IEnumerable<BlockedRight> blocked)
+    private static IEnumerable<string> ListLost(
+        RightsChange holder,
+        IEnumerable<BlockedRight> blocked,
+        TopologyChange change
+    )
     {
         var old = holder.Old!;
         var after = holder.New.Rights;
@@ -74,10 +85,33 @@ internal sealed class RightsLost : RiskRule
             var followsService = resource.Kind == "intention" && before.FindRule(resource) != Access.Write;
             var followsNodeName =
                 RightsChange.IsOwnNode(resource, old) && !RightsChange.IsOwnNode(resource, holder.New);
+            if (after.GetAccess(resource) >= access || followsService || followsNodeName)
+                continue;
             var isBlocked = blocked.Any(right => right.Access == access && resource.Includes(right.Resource));
-            if (after.GetAccess(resource) < access && !followsService && !followsNodeName && !isBlocked)
+            var isUnused = access == Access.Read && IsNarrowedToUses(resource, holder.New, change.New);
+            if (!isBlocked && !isUnused)
                 yield return holder.Describe(resource, access);
         }
+    }
+
+    /// <summary>Whether an app declares single keys below a prefix, and can still read each known key there.</summary>
+    private static bool IsNarrowedToUses(AclResource prefix, TokenHolder holder, Topology topology)
+    {
+        var declared = (holder.App?.Settings.At("uses", "keys")?.Texts() ?? []).ToList();
+        if (!declared.Exists(IsBelow) || declared.Exists(key => key.EndsWith('/')))
+            return false;
+        var known = declared.Concat(topology.KvPairs.Select(pair => pair.Key));
+        return known.Where(IsBelow).All(key => holder.Rights.CanRead("key", key));
+
+        bool IsBelow(string key) => prefix.Includes(new AclResource("key", key));
+    }
+
+    private static bool Defines(Topology topology, IEnumerable<string> policiesOrRoles)
+    {
+        var definitions = topology.AclDefinitions;
+        var policies = definitions.Policies.Select(policy => policy.Name);
+        var builtIn = AclDefinitions.BuiltInPolicies.Select(policy => policy.Name);
+        return !policiesOrRoles.Except([.. policies, .. builtIn, .. definitions.Roles.Select(role => role.Name)]).Any();
     }
 
     /// <summary>Those who log in are outside the inventory, so they remain when their binding rule is gone.</summary>

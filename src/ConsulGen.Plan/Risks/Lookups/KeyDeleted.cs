@@ -12,10 +12,11 @@ internal sealed class KeyDeleted : RiskRule
         var deleted =
             from pair in change.Pairs.Keys
             where pair is { Old.IsCreatedOnce: false, Relation: not Relation.Same }
-            let key = pair.Old!
-            where !change.Pairs.BrokenLookups.Exists(lookup => lookup.New.Target.Includes(key))
-            let readers = FindReaders(key, change)
-            where readers.Count > 0 || !IsRetired(key, change)
+            group pair.Old! by pair.Old!.Key into copies
+            where !change.Pairs.BrokenLookups.Exists(lookup => copies.Any(lookup.New.Target.Includes))
+            let readers = copies.SelectMany(key => FindReaders(key, change)).Distinct().ToList()
+            where readers.Count > 0 || !copies.Any(key => IsRetired(key, change))
+            from key in copies
             group (Key: key, Readers: readers) by Sentences.List(readers);
         foreach (var keys in deleted)
         {

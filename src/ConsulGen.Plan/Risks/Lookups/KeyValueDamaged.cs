@@ -45,11 +45,14 @@ internal sealed class KeyValueDamaged : RiskRule
 
         var before = DocumentSyntax.Classify(old.Value);
         var after = DocumentSyntax.Classify(next.Value);
-        // Readers that move to another key can also move to another format.
-        var meansJson = old.Key == next.Key || next.Value.TrimStart() is ['{' or '[', ..];
+        var looksLikeJson = next.Value.TrimStart() is ['{' or '[', ..];
         return (before, after) switch
         {
-            (DocumentKind.Json, not DocumentKind.Json) when meansJson => DescribeUnreadable("JSON"),
+            // A reader of YAML accepts both.
+            (DocumentKind.Json, DocumentKind.Yaml) when !looksLikeJson => new("changes from JSON to YAML", AskReaders),
+            // Readers that move to another key can also move to another format.
+            (DocumentKind.Json, not DocumentKind.Json) when looksLikeJson || old.Key == next.Key =>
+                DescribeUnreadable("JSON"),
             (DocumentKind.Yaml, DocumentKind.Invalid) => DescribeUnreadable("YAML"),
             _ => null,
         };

@@ -28,7 +28,7 @@ internal sealed class LookupBroken : LookupRisk
     {
         const string OrRemove = "If nobody needs the answer any more, remove the look-up too.";
         if (lookup.LostWay is { } way)
-            return new Loss($"can't be looked up, because {way}", $"Keep this setting on these hosts. {OrRemove}");
+            return new Loss($"can't be looked up, because {way}", $"Give these hosts the old setting. {OrRemove}");
         var next = lookup.LostRight ?? lookup.New.Answer;
         var keep = next.Outcome switch
         {
@@ -59,7 +59,8 @@ internal sealed class LookupBroken : LookupRisk
     protected override string? WriteHeadline(List<Lookup> lookups, TopologyChange change)
     {
         var worst = lookups.MaxBy(lookup => (ChooseSeverity(lookup, change), lookup.Hosts.Count > 0))!;
-        var user = NameUsers(lookups.OrderBy(lookup => lookup != worst))[0].Capitalize();
+        var sameTarget = lookups.Where(lookup => lookup.Target == worst.Target);
+        var user = NameUsers(sameTarget.Prepend(worst))[0].Capitalize();
         var name = $"`{worst.Target.FullName.Truncate()}`";
         var place = change.Datacenters.Length > 1 ? $" in {worst.Target.Datacenter.Truncate()}" : "";
         var loss = worst.Target.Kind switch

@@ -94,9 +94,7 @@ internal sealed class RightsWidened : RiskRule
     )
     {
         var next = holder.New;
-        // A token with another name can belong to another person.
-        var isNewToken = holder.Relation == Relation.Replacement && next.User.Kind == UserKind.Token;
-        var before = isNewToken ? null : holder.Old?.Rights;
+        var before = holder.MayBeOtherUser ? null : holder.Old?.Rights;
         // One more person in a role is routine. A peer with more rights, such as an administrator, is no precedent.
         var isRoutine = before is null && peers.Any(peer => HaveSameRights(peer, next));
         var foreign = data.FindAll(one => one.IsForeignTo(next));

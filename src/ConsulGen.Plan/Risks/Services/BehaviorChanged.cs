@@ -173,6 +173,7 @@ internal sealed class BehaviorChanged : RiskRule
             "agent.telemetry.disable_hostname",
             "agent.telemetry.metrics_prefix",
             "agent.translate_wan_addrs",
+            "agent.watches",
             "dns_forward",
         ];
 
@@ -181,6 +182,7 @@ internal sealed class BehaviorChanged : RiskRule
         difference.Key switch
         {
             "agent.recursors" => !difference.RemovedTexts.Any(),
+            "agent.watches" => difference.ChangesOnlyOrder,
             "dns_forward" => true,
             _ => base.Judges(difference, change),
         };

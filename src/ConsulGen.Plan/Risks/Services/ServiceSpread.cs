@@ -36,7 +36,7 @@ internal sealed class ServiceSpread : RiskRule
         if (pair is not { Relation: Relation.Addition, New: { IsDerived: false, IsExternal: false, App: null } added })
             return false;
         var host = change.Pairs.Hosts.Find(added.Agent);
-        var hostHadIt = host.Old?.BundlePath == pair.Old!.Agent.BundlePath;
+        var hostHadIt = change.Pairs.Hosts.IsPredecessor(pair.Old!.Agent, added.Agent);
         return host.IsSuccession && !hostHadIt && added.ListChecks().Count == 0;
     }
 }

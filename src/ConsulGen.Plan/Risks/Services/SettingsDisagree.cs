@@ -40,8 +40,10 @@ internal sealed partial class SettingsDisagree : RiskRule
     private static IEnumerable<Disagreement> List(Difference difference, MapValue owner, Host? host) =>
         difference.Key.Split('.') switch
         {
-            ["services", ..] => ForService(owner, host as Agent)
-                .Select(text => new Disagreement(new(UserKind.Service, owner.Text("name") ?? ""), text)),
+            // Any service of the host can name the old ID.
+            ["services", "id"] when host is Agent agent =>
+                agent.AllServices.SelectMany(service => ListForService(service.Definition, agent)),
+            ["services", ..] => ListForService(owner, host as Agent),
             ["acl", "auth_methods", ..] => ForAuthMethod(owner)
                 .Select(text => new Disagreement(new(UserKind.AuthMethod, difference.ObjectName), text)),
             _ => [],
@@ -72,6 +74,9 @@ internal sealed partial class SettingsDisagree : RiskRule
         let text = $"keeps its own data in the key `{pair.Key.Truncate()}`, which the inventory now writes"
         select (new Disagreement(new(UserKind.App, app.Name), text), pair.Span);
 
+    private static IEnumerable<Disagreement> ListForService(MapValue service, Agent? agent) =>
+        ForService(service, agent).Select(text => new Disagreement(new(UserKind.Service, $"{service["name"]}"), text));
+
     private static IEnumerable<string> ForService(MapValue service, Agent? agent)
     {
         var port = service.Number("port");
@@ -86,6 +91,8 @@ internal sealed partial class SettingsDisagree : RiskRule
         if (agent is null || Catalog.CanRunAnyService(agent) || !agent.Apps.All(app => app.Preset == AppPreset.Envoy))
             yield break;
         var ids = agent.AllServices.SelectMany(one => new[] { one.Id, one.Id + "-sidecar-proxy" });
+        if (DefinitionKeys.SidecarOf(service)?.Proxy.Text("destination_service_id") is { } id && !ids.Contains(id))
+            yield return $"has a proxy for the ID `{id.Truncate()}`, but its host has no such service";
         foreach (var check in AgentDefinitions.ChecksOf(service).Where(check => check["alias_node"] is null))
             if (check.Text("alias_service") is { } alias && !ids.Contains(alias))
                 yield return $"has a check that follows `{alias.Truncate()}`, but its host has no such service";
