@@ -11,7 +11,8 @@ declare -A token_hashes=() # by the token. Many registrations have the same one.
 report_registrations() {
     local path text json id service_id service address type token hash
     [[ $old_data_dir ]] || return 0
-    for path in "$root$old_data_dir"/{services,checks}/+([0-9a-f]); do
+    for path in "$root$old_data_dir"/{services,checks}/*; do
+        [[ ${path##*/} =~ ^[0-9a-f]+$ ]] || continue
         read_text "$path" text
         if [[ ${path%/*} == */services ]]; then
             read_json_string ID "$text" id

@@ -68,7 +68,7 @@ internal sealed class ServiceTokenMissing : LintRule
     /// <summary>Services, and checks of the node, which need the same token.</summary>
     private static IEnumerable<(string What, string Id, MapValue Definition)> ListRegistrations(Agent agent)
     {
-        foreach (var service in agent.Services)
+        foreach (var service in agent.AllServices)
             yield return ("services", service.Id, service.Definition);
         foreach (var check in AgentDefinitions.FromAgent(agent).OwnChecks)
             yield return ("checks", (check.Text("id") ?? check.Text("name") ?? "without a name").Truncate(), check);
