@@ -53,7 +53,7 @@ hash_token() {
 # Reports the hash of the token for registrations that have none, before and after the change. One that was set through
 # the API wins, until a deployment installs another one.
 report_default_tokens() {
-    local saved installed_token wanted_token name hash wanted_files=()
+    local saved installed_token wanted_token name file hash installed_files=() wanted_files=()
     [[ $old_data_dir ]] || return 0
     [[ -d $root$old_data_dir/services || -d $root$old_data_dir/checks ]] || return 0
     read_text "$root$old_data_dir/acl-tokens.json" saved
@@ -62,7 +62,10 @@ report_default_tokens() {
     for name in consul.hcl consul.json secrets.json; do
         wanted_files+=("${source_of[$config_dir/$name]-}")
     done
-    installed_token=$(read_default_token "$root$config_dir"/*.@(hcl|json))
+    for file in "$root$config_dir"/*; do
+        if [[ $file == *.@(hcl|json) ]]; then installed_files+=("$file"); fi
+    done
+    installed_token=$(read_default_token "${installed_files[@]}")
     wanted_token=$(read_default_token "${wanted_files[@]}")
     hash_token "${saved:-$installed_token}" hash
     report default_token "$hash"
@@ -101,7 +104,8 @@ delete_registration_tokens() {
     local path
     local tokens="s#\"Token\":$JSON_STRING#\"Token\":\"\"#g"
     local headers="s#(\"[a-z-]*(token|authorization)\":)\\[($JSON_STRING,?)*\\]#\\1[]#gI"
-    for path in "$directory"/@(services|checks); do
+    for path in "$directory"/{services,checks}; do
+        [[ -d $path ]] || continue
         # find follows no links, which the agent's user could have put there.
         find "$path" -type f -exec sed -Ei -e "$tokens" -e "$headers" {} +
     done
