@@ -21,7 +21,7 @@ public sealed class EffectsConsumerTests(ITestOutputHelper output)
             cluster.Load(topology);
             CompareRegistrations(topology, cluster);
             CompareLookups(topology, cluster);
-            CompareWatches(topology, cluster.Agents, ConsulBinaries.Path(version));
+            CompareWatches(topology, cluster, ConsulBinaries.Path(version));
             CompareRoutes(topology, cluster.Agents);
             CompareRights(topology, cluster);
             CompareIntentions(topology, cluster.Agents);
@@ -50,8 +50,10 @@ public sealed class EffectsConsumerTests(ITestOutputHelper output)
     }
 
     /// <summary><c>consul watch</c> runs the code of an agent's watches, and prints the first answer.</summary>
-    private void CompareWatches(Topology topology, LoopbackAgents agents, string consul)
+    private void CompareWatches(Topology topology, LoadedCluster cluster, string consul)
     {
+        var agents = cluster.Agents;
+        string[] command = ["watch", $"-http-addr={agents.AddressOf("dc1")}:8500", $"-token={cluster.WatchToken}"];
         var lookups = topology.Effects.Lookups.Where(lookup => lookup.Kind == LookupKind.Watch);
         foreach (var (watch, lookup) in topology.Agents[0].Watches.Zip(lookups))
         {
@@ -66,7 +68,7 @@ public sealed class EffectsConsumerTests(ITestOutputHelper output)
                 continue;
             }
 
-            var result = Run.Program(consul, ["watch", $"-http-addr={agents.AddressOf("dc1")}:8500", .. flags]);
+            var result = Run.Program(consul, [.. command, .. flags]);
             Assert.True(result.ExitCode == 0, result.Error);
             var answer = JsonNode.Parse(result.Out);
             var hasKeys = answer is JsonObject or JsonArray { Count: > 0 };

@@ -8,6 +8,7 @@ internal sealed class LoadedCluster : IDisposable
 
     private const string ManagementPolicy = "acl/policy/00000000-0000-0000-0000-000000000001";
     private const string AnonymousToken = "acl/token/00000000-0000-0000-0000-000000000002";
+    private const string ReadAgent = """agent "dc1" { policy = "read" }""";
 
     private readonly Stack<Action> _undo = [];
 
@@ -34,6 +35,9 @@ internal sealed class LoadedCluster : IDisposable
 
     /// <summary>The secret of each token, by its name.</summary>
     public Dictionary<string, string> Secrets { get; } = [];
+
+    /// <summary>The rights of the anonymous token, and to read the agent, as <c>consul watch</c> of 1.7 does.</summary>
+    public string WatchToken { get; private set; } = "";
 
     /// <summary>Replaces all that the inventory before has loaded.</summary>
     public void Load(Topology topology)
@@ -122,6 +126,9 @@ internal sealed class LoadedCluster : IDisposable
 
         var anonymous = CreatePolicies(acl.Definitions.Anonymous!.Policies);
         Agents.Call("dc1", AnonymousToken, Json(new { Policies = anonymous }));
+        var readsAgent = CreateLink("policy", new { Name = Guid.NewGuid(), Rules = ReadAgent });
+        var watcher = Json(new { Policies = anonymous.Append(readsAgent) });
+        WatchToken = $"{Create("dc1", "PUT", "acl/token", watcher)["SecretID"]}";
 
         List<object> CreatePolicies(IEnumerable<object> names) =>
             [.. names.Select(name => CreateLink("policy", new { Name = Guid.NewGuid(), Rules = rules[$"{name}"] }))];
