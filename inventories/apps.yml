@@ -1,5 +1,6 @@
 # yaml-language-server: $schema=../schemas/inventory.schema.json
-# Nomad, Vault and Traefik on top of Consul, and the rights of people and CI. See docs/apps.md and docs/acl.md.
+# Nomad, Vault, Traefik and Spring on top of Consul, and the rights of people and CI.
+# See docs/apps.md, docs/spring.md and docs/acl.md.
 consulgen: 1
 name: apps
 consul: { version: 2.1.0 }
@@ -14,6 +15,9 @@ acl:
     developers: { policies: [settings, find-services] }
   api_tokens:
     ci: { roles: [developers] }
+kv:
+  config/shop/limit: 10
+  "config/shop,prod/limit": 100  # for Spring's profile `prod`
 datacenters:
   dc1:
     servers:
@@ -30,3 +34,8 @@ datacenters:
           apps: { nomad-client: {}, traefik: {} }
           hosts:
             "worker[1:2]": { address: "10.0.2.[1:2]" }
+        shop:
+          apps:
+            shop: { preset: spring, user: shop, uses: { keys: [config/shop/, "config/shop,prod/"] } }
+          hosts:
+            "shop[1:2]": { address: "10.0.3.[1:2]" }

@@ -642,8 +642,8 @@ definitions:
       properties:
         preset:
           description: >-
-            consul-template, nomad-server, nomad-client, vault, patroni, traefik or generic. Default: the app's name if
-            that is a preset, or else generic.
+            consul-template, nomad-server, nomad-client, vault, patroni, spring, traefik or generic. Default: the app's
+            name if that is a preset, or else generic.
           type: [string, "null"]
           examples: [vault]
         user:

@@ -48,8 +48,9 @@ internal sealed class DatacenterReader(ClusterReader.Entry entry, string name)
     {
         var leader = await Ask(() => _client.Get<string>($"status/leader{_datacenterQuery}&stale"));
         _hasLeader = leader.Value is { Length: > 0 };
-        // Without a leader, other reads would fail after several seconds.
-        _query = _datacenterQuery + (_hasLeader ? "" : "&stale");
+        // Without a leader, other reads would fail after several seconds. With one, `leader` overrides
+        // `discovery_max_stale`, which lets any server answer for the catalog.
+        _query = _datacenterQuery + (_hasLeader ? "&leader" : "&stale");
         _grants = new GrantReader(_client, name, _query);
         _catalog = new CatalogComparison(_client, _query, _recheck);
         if (leader.Problem is { } unreachable && !_isLocal)

@@ -15,6 +15,7 @@ SECONDS=0
 instances=(own/web other/web)
 failing=() # NODE/SERVICE, or NODE/ for a check of the node
 autopilot_state=''
+has_leader=1 # Without one, the catalog still answers, as with discovery_max_stale.
 declare -A holder_of=([own]='' [other]='') index_of=([own]=1 [other]=1) # the lock of this role, and of the other
 
 role=client
@@ -34,6 +35,11 @@ sleep() {
 call_cluster() {
     local item
     reply=''
+    if [[ $* == "${ASK_LEADER[*]}" ]]; then
+        obstacle='no leader'
+        [[ $has_leader ]]
+        return
+    fi
     case "$1 $2" in
         'kv get') printf -v reply 'ModifyIndex %s\nValue %s' "${index_of[$4]}" "${holder_of[$4]}" ;;
         'kv put')

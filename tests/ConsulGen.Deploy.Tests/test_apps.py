@@ -7,7 +7,7 @@ from dataclasses import replace
 from typing import Any
 from unittest import mock
 
-from consulgen_deploy.model.apps import AppKind
+from consulgen_deploy.model.apps import AppKind, KeyReader
 from consulgen_deploy.model.bundle import Bundle
 from consulgen_deploy.model.contract import Cluster, ServiceDefinition
 from consulgen_deploy.model.errors import ApiError
@@ -49,6 +49,12 @@ class Apps(Case):
         )
         self.write_keys({"db/main/leader": None, "db/main/members/a": None})
         self.succeeds(self.story.restore(snapshot=backup, apps=[DATABASE]), "consul kv delete -recurse db/main/")
+
+    def test_a_restore_lists_the_restart_of_each_reader_of_its_keys(self) -> None:
+        readers = [KeyReader("dc1", "shop", ["web1", "web2"]), KeyReader("dc2", "billing", ["app1"])]
+        outcomes = self.story.restore(snapshot=self.story.run_backup(), key_readers=readers)
+        self.succeeds(outcomes, "Pending: Restart shop on web1")
+        self.assertNotIn("billing", outcomes.text)
 
     def test_keys_that_only_resemble_an_application_get_no_advice_to_delete_them(self) -> None:
         backup = self.story.run_backup()

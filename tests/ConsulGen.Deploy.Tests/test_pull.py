@@ -35,6 +35,10 @@ class BeforeAnAct(unittest.TestCase):
                     answer, _ = decide(f"changed_checks[web]=5; {cluster}", f"may_interrupt {act}")
                     self.assertEqual(answer, expected)
 
+    def test_the_catalog_proves_nothing_without_a_leader(self) -> None:
+        for command in ["read_catalog", "count_other_instances web"]:
+            self.assertEqual(decide("has_leader=''", command)[0], "no leader")
+
     def test_a_changed_check_of_the_node_affects_each_service(self) -> None:
         answer, _ = decide("failing=(other/web); export_conf[checks]='abc 5'; compare_checks", "may_interrupt reload")
         self.assertEqual(answer, LAST_INSTANCE)

@@ -7,8 +7,9 @@ from dataclasses import replace
 from typing import Any
 from unittest import mock
 
-from consulgen_deploy.commands.restart import maintenance
+from consulgen_deploy.commands.restart import drain
 from consulgen_deploy.hosts.machines import NoPython
+from consulgen_deploy.model.apps import CallerCache
 
 from simulator import commits
 from simulator.model import Agent, Check, Installation
@@ -51,13 +52,46 @@ class Restarts(Case):
 
     def test_only_a_host_with_a_service_drains_unless_the_option_says_so(self) -> None:
         server = self.story.world.datacenters["dc1"].servers[0]
-        with mock.patch.object(maintenance, "DRAIN_SECONDS", 500):
+        with mock.patch.object(drain, "DRAIN_SECONDS", 500):
             self.assertLess(self.measure_restart(server.name), 500)
             self.assertGreater(self.measure_restart(server.name, drain=500), 500)
             self.assertGreater(self.measure_restart("web1"), 500)
             server.data.external_services["own"] = {"Service": "registered-by-an-application"}
             self.story.wait(2)
             self.assertGreater(self.measure_restart(server.name), 500)
+
+    def test_hosts_drain_longer_only_if_the_inventory_or_an_instance_shows_a_cache(self) -> None:
+        cache = CallerCache(500, "secure", "callers are slow", "Set query-passing.", is_declared=False)
+        declared = replace(cache, is_declared=True)
+        self.assertLess(self.measure_restart("web1", caller_caches=[cache]), 500)
+        self.assertNotIn("drain", self.story.restart(is_check=True, caller_caches=[cache]).text)
+        self.assertGreater(self.measure_restart("web1", caller_caches=[declared]), 500)
+        self.assertLess(self.measure_restart("server1", caller_caches=[declared]), 500)
+
+        agent = self.story.find_machine("web1").units["consul"].agent
+        agent.data.external_services["shop"] = {"Service": "shop", "Meta": {"secure": "false"}}
+        self.story.wait(2)
+        self.assertGreater(self.measure_restart("web1", caller_caches=[cache]), 500)
+        self.assertLess(self.measure_restart("web2", caller_caches=[cache]), 500)
+        preview = self.story.restart(is_check=True, caller_caches=[cache])
+        self.succeeds(preview, "The drain takes 500 s, because callers are slow. Set query-passing.")
+        preview = self.story.restart(is_check=True, caller_caches=[cache], drain=5)
+        self.succeeds(preview, "Warning: Calls can fail with a drain of 5 s")
+
+    def test_a_heartbeat_from_before_the_reboot_does_not_count(self) -> None:
+        machine = self.story.find_machine("web1")
+        machine.ttl_checks, machine.sends_heartbeats = {"service:web": 30}, False
+        for _ in range(2):  # The second run resumes, and must not forget the check.
+            outcomes = self.story.restart(reboot=True, limit={"web1", "web2"})
+            self.fails(outcomes, "web1 has had no heartbeat for service:web since its boot")
+            self.assertEqual((machine.boots, list(self.list_in_maintenance())), (1, ["web1"]))
+        machine.sends_heartbeats = True
+        self.succeeds(self.story.restart(reboot=True, limit={"web1", "web2"}), "2 hosts rebooted")
+
+    def test_a_reboot_does_not_wait_for_the_heartbeat_of_a_nightly_job(self) -> None:
+        machine = self.story.find_machine("web1")
+        machine.ttl_checks, machine.sends_heartbeats = {"service:web": 86400}, False
+        self.succeeds(self.story.restart(reboot=True, limit={"web1"}), "service:web on web1 wasn't checked")
 
     def test_the_gate_ends_when_the_checks_have_run_and_not_before(self) -> None:
         slow = next(one for one in commits.VARIANTS if one.has_slow_check and not one.is_bad)

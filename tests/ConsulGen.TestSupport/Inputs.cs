@@ -12,6 +12,8 @@ internal static class Inputs
     [
         new("with-crlf.ini", "currency=EUR\r\n"),
         new("with-lf.ini", "currency=EUR\n"),
+        new("broken.yml", "limit: 6\n  color: red\n"),
+        new("shop.yml", "limit: 6\ncolor: red\n"),
         new("base.yml", "consul: { version: 1.21.4 }\n"),
         new(
             "hosts.json",

@@ -83,6 +83,7 @@ internal sealed record StandInRequest(string Method, string Path, Dictionary<str
 {
     public string? Token => Headers.GetValueOrDefault("X-Consul-Token");
 
-    /// <summary>The name of its answer in a recording.</summary>
-    public string Key => Token is null ? Path + " without a token" : Path;
+    /// <summary>The name of its answer in a recording. Asking for the leader's answer doesn't change that.</summary>
+    public string Key =>
+        Path.Replace("&leader", "", StringComparison.Ordinal) + (Token is null ? " without a token" : "");
 }

@@ -24,7 +24,7 @@ internal sealed class RestartOptions : ChangeOptions
     [Option("after", MetaValue = "COMMAND", HelpText = "Run this as root on each host, once its agent is back.")]
     public string? After { get; set; }
 
-    [Option("drain", MetaValue = "SECONDS", HelpText = "Leave DNS this early. Default: 10 for hosts with services.")]
+    [Option("drain", MetaValue = "SECONDS", HelpText = "Leave DNS this early. Default: 10, and 40 with Spring.")]
     public int? Drain { get; set; }
 
     [Option("limit", MetaValue = "PATTERN", HelpText = "Restart only these hosts or groups, as in Ansible.")]

@@ -47,6 +47,10 @@ internal sealed class Launcher(Workspace workspace, LauncherOptions options, Cli
         (string, JsonNode?)[] own = [("command", command), ("log", options.Log), ("default_log", FindDefaultLog())];
         if (command is "restore" or "recover" or "restart" or "deploy")
             own = [.. own, ("apps", AppStates.Describe(workspace.Topology))];
+        if (command is "restore")
+            own = [.. own, ("key_readers", AppStates.DescribeKeyReaders(workspace.Topology))];
+        if (command is "restart")
+            own = [.. own, ("caller_caches", AppStates.DescribeCaches(workspace.Topology))];
         if (Limit is not null)
             own = [.. own, ("limit", Limit), ("limit_names", ListOwnNames())];
         engine.Start(workspace, options, [.. own, .. options.ListVariables()], arguments);

@@ -143,6 +143,26 @@ public sealed class SecretFinder
         else if (node is YamlMapping mapping)
             foreach (var entry in mapping.Written)
                 Walk(entry, parent);
+        if (parent == "kv")
+            AddSecretsOfDocuments(node);
+    }
+
+    /// <summary>A key's value can be a document. Only its secrets are hidden, so a plan shows the rest.</summary>
+    private void AddSecretsOfDocuments(YamlNode node)
+    {
+        if (node is YamlMapping mapping)
+            foreach (var entry in mapping.Written)
+                AddSecretsOfDocuments(entry.Value);
+        if (node is not YamlScalar { Span: var span } document)
+            return;
+        // A finding shows only the first line of a value.
+        var line = span.Source!.Line(span.Line);
+        foreach (var secret in DocumentSecret.Find(document.Text))
+        {
+            var start = line.IndexOf(secret.Text, StringComparison.Ordinal);
+            if (start >= 0)
+                _spans.Add(span with { Column = start + 1, Length = line.Length - start });
+        }
     }
 
     private void WalkItems(YamlSequence sequence)

@@ -6,7 +6,11 @@ namespace ConsulGen.Core.Topologies;
 /// <summary>A key of the inventory's <c>kv</c>, in one datacenter.</summary>
 /// <param name="Value">Consul stores it as UTF-8.</param>
 /// <param name="IsCreatedOnce">Whether a deployment only creates it, and never compares or deletes it.</param>
-public sealed record KvPair(string Datacenter, string Key, SourceSpan Span, string Value, bool IsCreatedOnce);
+public sealed record KvPair(string Datacenter, string Key, SourceSpan Span, string Value, bool IsCreatedOnce)
+{
+    /// <summary>The file that has the value. Null if the inventory itself has it.</summary>
+    public SourceText? File { get; init; }
+}
 
 /// <summary>An entry of the inventory's <c>prepared_queries</c>, in one datacenter.</summary>
 /// <param name="Definition">In the inventory's keys.</param>

@@ -2,6 +2,10 @@
 #
 # Globals read: binary, config_dir
 
+# Only the leader answers this command. It lists no keys, and needs no token. The catalog proves nothing, because
+# `discovery_max_stale` lets any server answer for it.
+readonly ASK_LEADER=(kv get -keys consulgen/ping/)
+
 declare -A agent_api=() # how to reach the running agent: the keys api, ca, cert, key and binary of install.conf
 
 # Usage: select_agent_api MAP
@@ -48,11 +52,11 @@ read_token_details() {
     CONSUL_HTTP_TOKEN=$token call_agent 20 acl token read -self
 }
 
-# Lists the catalog's services, which only the leader can answer. That needs no token: the list is then empty.
+# Asks the leader through the agent. With `enable_key_list_policy`, its answer is a denial.
 run_ping() {
     local answer status=0
-    answer=$(call_agent 20 catalog services) || status=$?
-    if [[ $status == 0 ]]; then
+    answer=$(call_agent 20 "${ASK_LEADER[@]}") || status=$?
+    if [[ $status == 0 || $answer == *'response code: 403'*'Permission denied'* ]]; then
         report reaches_servers yes
         require_valid_agent_token
         report_summary 'reaches the servers'

@@ -12,7 +12,7 @@ parse_arguments() {
         firewall) allowed_options+=(admit) ;;
         remove) allowed_options+=(dry-run) ;;
         rollback | admit | fence | reset | stop | start | drain | undrain | restart | halt | reboot) ;;
-        ping | proxies | log) ;;
+        ping | proxies | heartbeats | log) ;;
         *) fail 'name a subcommand, such as check or apply; see --help' 2 ;;
     esac
     shift

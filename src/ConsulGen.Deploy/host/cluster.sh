@@ -38,9 +38,10 @@ call_cluster() {
     return 1
 }
 
-# Succeeds if the servers answer a request, even if they only reject the token.
+# Succeeds if the leader answers a request, even if it only rejects the token.
+# The command `consul` can't refuse a stale answer for the catalog. So this must succeed before such an answer counts.
 reaches_leader() {
-    call_cluster catalog services || [[ $reply == *'response code: 403'* ]]
+    call_cluster "${ASK_LEADER[@]}" || [[ $reply == *'response code: 403'* ]]
 }
 
 # Sets raft_servers. Consul prints indented lines such as "Status: voter". Of the four that count, "Last Index" is last.
@@ -89,6 +90,7 @@ are_servers_upgraded() {
 # critical check can't pass for healthy.
 read_catalog() {
     local label value name=''
+    reaches_leader || return 1
     call_cluster catalog services -node="${export_conf[node_name]}" || return 1
     catalog_services=()
     if [[ $reply && $reply != 'No services match'* ]]; then mapfile -t catalog_services <<<"$reply"; fi
@@ -113,6 +115,7 @@ is_healthy_instance() {
 # Counts the other nodes that have the service, and those on which it is healthy. busy_node never counts as healthy.
 count_other_instances() {
     local service_name=$1 busy_node=${2-} name
+    reaches_leader || return 1
     call_cluster catalog nodes -service="$service_name" || return 1
     other_instances=0
     healthy_instances=0

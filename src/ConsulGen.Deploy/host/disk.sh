@@ -68,8 +68,8 @@ kill_agent() {
 
 # Replaces the subcommand if the disk can't be written. A reboot still works, and remove at least stops the agent.
 run_without_disk() {
-    if [[ $subcommand == reboot ]]; then
-        run_reboot
+    if [[ $subcommand == @(heartbeats|reboot) ]]; then
+        "run_$subcommand"
         return
     elif [[ $subcommand == remove && ! ${option[dry-run]-} ]]; then
         use_installed_service_or_exit

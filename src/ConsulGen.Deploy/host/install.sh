@@ -14,7 +14,8 @@
 #   stop, start  Stop and disable the agent, or start it with the files that it has.
 #   drain        Put the node into maintenance, with the token in DIRECTORY/agent.token. undrain ends that.
 #   restart      Restart the agent with the files that it has. A client doesn't leave the cluster.
-#   halt         Stop the agent in the same way, until the next boot. reboot also reboots the machine.
+#   halt         Prepare the agent to stop in the same way in a reboot. reboot also reboots the machine.
+#   heartbeats   With --porcelain: show for each TTL check whether it has had a heartbeat since the agent's start.
 #   ping         Ask the agent whether it reaches the servers, and they accept its token. If not, exit with 3.
 #   proxies      Ask each Envoy whether it has its listeners, and reaches the agent. If not, exit with 3.
 #   log          Show the most important error that the service has logged in the last five minutes.

@@ -458,7 +458,7 @@ def check_ready(pool: Json) -> None:
     checks = agent.send("GET", f"health/node/{agent.name}?consistent") or []
     if not any(check["CheckID"] == "serfHealth" and check["Status"] == "passing" for check in checks):
         raise RetryableError(f"{agent.name} hasn't joined the cluster.")
-    node = agent.send("GET", f"catalog/node/{agent.name}") or {}
+    node = agent.send("GET", f"catalog/node/{agent.name}?consistent") or {}
     if node.get("Node", {}).get("ID") != read_text(Path(pool["data_dir"], "node-id")):
         raise RetryableError(f"The catalog has another machine with the name {agent.name}.")
     registered = {service["Service"] for service in (node.get("Services") or {}).values()}

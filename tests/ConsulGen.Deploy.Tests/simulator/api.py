@@ -46,6 +46,8 @@ class Call:
         try:
             if "stale" in self.query and "dc" in self.query:
                 return self.forward()
+            if self.may_be_stale_by_default():
+                raise BrokenPromise(f"discovery_max_stale lets any server answer {'/'.join(self.parts)}")
             if self.parts[0] != "status":
                 self.authorize()
             handler = getattr(self, f"answer_{self.parts[0]}")
@@ -55,6 +57,10 @@ class Call:
         if self.fields and isinstance(answer[1], list):  # as relay.py does
             return answer[0], [select_fields(item, self.fields) for item in answer[1]]
         return answer
+
+    def may_be_stale_by_default(self) -> bool:
+        reads_catalog = self.method == "GET" and self.parts[0] in ("catalog", "health")
+        return reads_catalog and not self.query.keys() & {"stale", "consistent", "leader"}
 
     def forward(self) -> Answer:
         other = self.world.datacenters.get(self.query["dc"])

@@ -35,7 +35,7 @@ class SimulatedMachine(Machine):
         unit = self._find_unit(conf["unit"][0], f"{conf['datacenter'][0]}/{conf['node'][0]}")
         if arguments[0] == "remove" and self.disk_fault and "dry-run" not in options and unit:
             self.stop_for_engine(unit)
-        if "dry-run" not in options and arguments[0] != "reboot":
+        if "dry-run" not in options and arguments[0] not in ("heartbeats", "reboot"):
             self._require_disk()
         if arguments[0] in ("stop", "start", "log") and (unit is None or is_other_host(unit.installed, conf)):
             lines = ["summary not installed"]
@@ -52,6 +52,8 @@ class SimulatedMachine(Machine):
             assert unit
             self._restart(unit, arguments[0])
             lines = ["summary done"]
+        elif arguments[0] == "heartbeats":
+            lines = [*self._list_heartbeats(), "summary listed"]
         elif arguments[0] == "ping":
             lines = [f"reaches_servers {self._ping(unit)}", "summary asked"]
         elif arguments[0] == "proxies":  # The model has no Envoy.
@@ -88,6 +90,12 @@ class SimulatedMachine(Machine):
             return False
         agent.set_maintenance("consulgen restart" if is_on else "")
         return True
+
+    def _list_heartbeats(self) -> list[str]:
+        return [
+            "heartbeat " + json.dumps({"check_id": check_id, "ttl": ttl, "is_new": self.sends_heartbeats})
+            for check_id, ttl in self.ttl_checks.items()
+        ]
 
     def _reboot(self) -> None:
         for unit in self.units.values():

@@ -75,6 +75,8 @@ class Machine:
         self.boots = 0
         self.boots_at: float | None = None  # during a reboot
         self.boot_seconds = 25.0
+        self.ttl_checks: dict[str, int] = {}  # the seconds of each check that has had a heartbeat, by its ID
+        self.sends_heartbeats = True  # An application has sent them since the boot.
         self.commands: list[str] = []  # of the operator
         self.is_on = True
         self.has_ssh = True

@@ -73,6 +73,11 @@ public sealed class LiveDeployTests(ITestOutputHelper log)
     public void services_that_register_themselves_survive(string version) =>
         Run("registrations", version, inventoryName: "registrations");
 
+    [ConditionalTheory(Needs.Lab, "jq")]
+    [ConsulSince("1.21.4")]
+    public void a_spring_application_has_its_settings_and_loses_no_call(string version) =>
+        Run("spring", version, inventoryName: "spring");
+
     [ConditionalTheory(Needs.Lab, "jq", "haproxy")]
     [ConsulSince("1.21.4")]
     public void a_caller_registers_and_deregisters_through_a_load_balancer(string version)

@@ -217,6 +217,19 @@ public sealed class ClusterReaderTests : IDisposable
     }
 
     [Fact]
+    public void only_the_leader_answers_for_the_catalog()
+    {
+        using var consul = new RecordedConsul();
+
+        consul.Audit();
+
+        var paths = consul.Server.Requests.Select(request => request.Path).ToList();
+        var ofCatalog = paths.FindAll(path => Regex.IsMatch(path, "^/v1/(health/|catalog/(?!datacenters))"));
+        Assert.NotEmpty(ofCatalog);
+        Assert.All(ofCatalog, path => Assert.Matches("[?&](leader|stale)", path));
+    }
+
+    [Fact]
     public void a_refused_request_is_not_checked()
     {
         using var consul = new RecordedConsul();

@@ -43,7 +43,7 @@ public static class Merge
                 merged[k] = (upper.Value, lower.Value) switch
                 {
                     (MapValue a, MapValue b) => lower with { Value = Maps(a, b) },
-                    (ListValue a, ListValue { Adds: true } b) => lower with { Value = b.AppendTo(a) },
+                    (ListValue a, ListValue { Adds: true } b) => lower with { Value = Append(lower.Key, a, b) },
                     // The inherited list was removed, so this one doesn't add to anything.
                     (_, ListValue { Adds: true } b) => lower with
                     {
@@ -55,6 +55,16 @@ public static class Merge
         }
 
         return MapValue.Sorted(merged, below.Origin);
+    }
+
+    /// <summary>Tags are a set. Consul would keep a repeated one, and SmallRye Stork then finds no instance.</summary>
+    private static ListValue Append(string key, ListValue inherited, ListValue added)
+    {
+        if (key != "tags")
+            return added.AppendTo(inherited);
+        var inheritedTags = inherited.Items.OfType<ScalarValue>().Select(tag => tag.Spelling).ToHashSet();
+        var newTags = added.Items.RemoveAll(item => item is ScalarValue tag && inheritedTags.Contains(tag.Spelling));
+        return added.With(newTags).AppendTo(inherited);
     }
 
     /// <summary>The number of keys in both.</summary>

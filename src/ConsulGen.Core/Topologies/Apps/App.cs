@@ -40,6 +40,9 @@ public sealed record App(string Name, SourceSpan Span, AppPreset Preset, MapValu
     /// <summary>The services that it registers itself.</summary>
     public IEnumerable<string> ServiceNames => AppService.FromApp(this).Select(service => service.Name);
 
+    /// <summary>Whether its <c>uses</c> or its preset says that it reads keys.</summary>
+    public bool ReadsKeys => Preset.ReadsKeys || Settings.At("uses", "keys") is ListValue { Items.IsEmpty: false };
+
     /// <summary>The key prefix of its data. Null if its preset has none, and empty for another storage.</summary>
     public string? FindStatePrefix(Agent agent) =>
         Preset.StatePrefix?.Render(Variables(agent, false), Escapes.ForPath(".hcl"), null).Text;

@@ -1,3 +1,4 @@
+using ConsulGen.Core.Consul;
 using ConsulGen.Core.Formats;
 using ConsulGen.Core.Inventories;
 using ConsulGen.Core.Text;
@@ -66,8 +67,14 @@ public sealed class AppPreset
     /// <summary>Whether the application notices a change of its token's permissions only at a reload.</summary>
     public bool ReloadsForPermissions => _data.Flag("reloads_for_permissions") is true;
 
-    /// <summary>The agent settings that it needs, by path. Each has a <c>value</c> and an <c>otherwise</c>.</summary>
-    public MapValue Needs => _data.Map("needs");
+    /// <summary>Why the program can't use an API that has only HTTPS, as a clause. Null if it can.</summary>
+    public string? HttpsObstacle => _data.Text("without_https");
+
+    /// <summary>Whether the program reads its settings from keys, even if its <c>uses</c> names none.</summary>
+    public bool ReadsKeys => _data.Flag("reads_keys") is true;
+
+    /// <summary>How long the program keeps the instances that it has found. Empty if that is short.</summary>
+    public MapValue Cache => _data.Map("cache");
 
     /// <summary>The keys and services that belong to the program, and whose names depend on its options.</summary>
     public ImmutableArray<OwnedState> Owned { get; }
@@ -91,6 +98,20 @@ public sealed class AppPreset
 
     internal Template? Acl { get; }
 
+    /// <summary>
+    /// The settings that it needs from an agent of this version, by path. Each has a <c>value</c>, and maybe an
+    /// <c>otherwise</c>.
+    /// </summary>
+    public IEnumerable<Entry> ListNeeds(ConsulVersion version)
+    {
+        foreach (var need in _data.Map("needs").Entries)
+        {
+            var since = ((MapValue)need.Value).Text("since");
+            if (since is null || version >= ConsulVersion.Parse(since))
+                yield return need;
+        }
+    }
+
     /// <returns>Null if the entry of <c>apps</c> names an unknown preset.</returns>
     internal static AppPreset? Find(Entry app) =>
         (app.Value as MapValue)?.Text("preset") is { } name
@@ -98,14 +119,14 @@ public sealed class AppPreset
             : All.GetValueOrDefault(app.Key) ?? Generic;
 
     /// <summary>Adds what the presets of a level's apps need to its <c>agent</c>, which has priority.</summary>
-    internal static MapValue AddNeeds(MapValue level)
+    internal static MapValue AddNeeds(MapValue level, ConsulVersion version)
     {
         var agent = level.Map("agent");
         var apps = level.Map("apps").Entries.Where(e => e.Value is MapValue).Select(e => (e, Find(e)));
         if (level.Flag(EnvoyName) is true)
             apps = apps.Append((level.Find(EnvoyName)!, Envoy));
         foreach (var (app, preset) in apps)
-            foreach (var need in preset?.Needs.Entries ?? [])
+            foreach (var need in preset?.ListNeeds(version) ?? [])
             {
                 var value = MapValue.Nest(need.Key.Split('.'), ((MapValue)need.Value)["value"]!);
                 agent = Merge.Maps((MapValue)MoveTo(value, new Origin(app.KeySpan, "app " + app.Key)), agent);

@@ -63,7 +63,8 @@ internal sealed class AppReader(FindingBag findings)
     private Value ReadOption(Entry app, Entry option)
     {
         var definition = (MapValue)option.Value;
-        var fallback = definition["default"];
+        var takesName = definition.Flag("defaults_to_name") is true && Matches(app.Key);
+        var fallback = takesName ? ScalarValue.From(app.Key) : definition["default"];
         var expected = definition.Text("expected") ?? "the name of a user";
         if (((MapValue)app.Value)[option.Key] is not { } value)
         {

@@ -1,5 +1,7 @@
+using ConsulGen.Core.Consul;
 using ConsulGen.Core.Formats;
 using ConsulGen.Core.Inventories;
+using ConsulGen.Core.Text;
 
 namespace ConsulGen.Core.Topologies;
 
@@ -9,13 +11,15 @@ internal sealed class EffectiveLevel(MapValue settings)
     /// <summary>The parent of the top level.</summary>
     private static readonly EffectiveLevel Empty = new(MapValue.Empty);
 
+    private Dictionary<ConsulVersion, MapValue>? _agents;
+
     /// <summary>By <see cref="LevelKey"/>.</summary>
     public MapValue Settings { get; } = settings;
 
     public MapValue Consul { get; } = settings.Map("consul");
 
-    /// <summary>With the settings that the presets of apps need.</summary>
-    public MapValue Agent { get; } = AppPreset.AddNeeds(settings);
+    /// <summary>With the settings that the presets of apps need from the newest Consul.</summary>
+    public MapValue Agent { get; } = AppPreset.AddNeeds(settings, ConsulVersion.Newest);
 
     public MapValue Apps { get; } = settings.Map("apps");
 
@@ -70,6 +74,15 @@ internal sealed class EffectiveLevel(MapValue settings)
 
     /// <summary>The same for agents under supervisor.</summary>
     public MapValue SupervisorSettings => field ??= GetCopiedSettings(HostKinds.SupervisorAgents);
+
+    /// <summary><see cref="Agent"/> for a version. Hosts with the same version share the result.</summary>
+    public MapValue GetAgent(ConsulVersion version)
+    {
+        if (Apps.IsEmpty)
+            return Agent;
+        _agents ??= [];
+        return _agents.GetOrAdd(version, _ => AppPreset.AddNeeds(Settings, version));
+    }
 
     /// <summary>The keys with <see cref="LevelKey.IsCopied"/> that such hosts use. Empty ones are left out.</summary>
     public MapValue GetCopiedSettings(HostKinds hosts) =>

@@ -147,7 +147,7 @@ internal sealed class HostResolver
             blocks = blocks with { Tls = Tls.AddPoolDefaults(blocks.Tls) };
         if (blocks.Ui is not null && !isServer && !SetsUi(host.Level, datacenter.Level))
             blocks = blocks with { Ui = null };
-        var declared = blocks.AreUnset ? level.Agent : ApplyPresets(draft, blocks, install);
+        var declared = blocks.AreUnset ? level.GetAgent(install.Version) : ApplyPresets(draft, blocks, install);
         placeholders.HasExpandedCollection = false;
         var agent = Expand(declared, placeholders);
         // Rules can't find a position for values within such a placeholder.
@@ -206,7 +206,7 @@ internal sealed class HostResolver
             ExpandText(level.Agent["client_addr"]) ?? "",
             ExpandText(AclSettings.PrimaryIn(level.Agent))
         );
-        return _security.ApplyPresets(level.Agent, blocks, datacenter, security);
+        return _security.ApplyPresets(level.GetAgent(install.Version), blocks, datacenter, security);
 
         string? ExpandText(Value? value) => value is ScalarValue scalar ? Text(placeholders.Expand(scalar)) : null;
     }

@@ -15,13 +15,17 @@ internal sealed partial class KvReader(ReferencedFiles files, FindingBag finding
 
     /// <param name="keys">After inheritance and placeholders.</param>
     /// <returns>Without the keys that have errors.</returns>
-    public IEnumerable<KvPair> Read(string datacenter, MapValue keys) =>
-        from entry in keys.Entries
-        let isValid = CheckName(entry)
-        let value = ReadValue(entry)
-        where isValid && value is not null
-        let isCreatedOnce = (entry.Value as MapValue)?.Flag("once") is true
-        select new KvPair(datacenter, entry.Key, entry.KeySpan, value, isCreatedOnce);
+    public IEnumerable<KvPair> Read(string datacenter, MapValue keys)
+    {
+        foreach (var entry in keys.Entries)
+        {
+            var hasValidName = CheckName(entry);
+            var value = ReadValue(entry, out var file);
+            var isCreatedOnce = (entry.Value as MapValue)?.Flag("once") is true;
+            if (hasValidName && value is not null)
+                yield return new KvPair(datacenter, entry.Key, entry.KeySpan, value, isCreatedOnce) { File = file };
+        }
+    }
 
     private bool CheckName(Entry entry)
     {
@@ -40,8 +44,10 @@ internal sealed partial class KvReader(ReferencedFiles files, FindingBag finding
         return false;
     }
 
-    private string? ReadValue(Entry entry)
+    /// <param name="source">The file that has the value, if there is one.</param>
+    private string? ReadValue(Entry entry, out SourceText? source)
     {
+        source = null;
         static bool IsHidden(string name) => name.Length > 1 && name[0] == '.' && name[1] != '.';
         var value = entry.Value switch
         {
@@ -51,7 +57,7 @@ internal sealed partial class KvReader(ReferencedFiles files, FindingBag finding
             ),
             MapValue map when map.Text("file")?.Split('/', '\\').Any(IsHidden) is true =>
                 Report("A hidden file can't be the value of a key, because it often has a password.", "Rename it."),
-            MapValue map when map["file"] is ScalarValue file => ReadFile(file),
+            MapValue map when map["file"] is ScalarValue file => ReadFile(file, out source),
             _ when ((entry.Value as MapValue)?["value"] ?? entry.Value) is ScalarValue scalar => scalar.Spelling,
             // The schema check can't see what a placeholder stands for.
             _ => Report("The value of a key can't be a list or a mapping.", "Write it as a string, or use `file`."),
@@ -67,9 +73,10 @@ internal sealed partial class KvReader(ReferencedFiles files, FindingBag finding
         }
     }
 
-    private string? ReadFile(ScalarValue file)
+    private string? ReadFile(ScalarValue file, out SourceText? source)
     {
-        var text = files.ReadContent(file, "invalid-path", findings, verbatim: true)?.Text;
+        source = files.ReadContent(file, "invalid-path", findings, verbatim: true);
+        var text = source?.Text;
         if (text is null || !text.Contains("\r\n", StringComparison.Ordinal))
             return text;
         // In .gitattributes, a space ends the pattern, and a bracket starts a set. `?` matches both.

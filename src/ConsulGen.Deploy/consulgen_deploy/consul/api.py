@@ -5,6 +5,7 @@ Each method sends all of its requests in one round trip, because a round trip ov
 
 from __future__ import annotations
 
+import re
 from collections.abc import Callable, Iterable, Sequence
 from dataclasses import dataclass, replace
 from typing import Any, NamedTuple, Protocol
@@ -22,6 +23,7 @@ SEE_PERMISSIONS = "ConsulGen's docs/take-over.md lists the required permissions.
 RIGHTS = {"acl": "acl", "peering": "peering", "session": 'session_prefix ""', "kv": 'key_prefix "consulgen/NAME/"'}
 NO_LEADER = ("No cluster leader", "leadership lost", "leader not found")
 AGENT_FAILURES = (*NO_LEADER, "No known Consul servers", "error getting client", "EOF")
+CONSISTENCY_MODE = re.compile(r"[?&](stale|consistent)\b")
 
 
 @dataclass(frozen=True)
@@ -37,7 +39,13 @@ class Request:
 
 
 def call(method: str, path: str, *parts: str, **options: Any) -> Request:
-    """Returns a request below /v1/. Each {} in the path stands for a part, which is escaped."""
+    """Returns a request below /v1/. Each {} in the path stands for a part, which is escaped.
+
+    Only the leader answers it, unless the path has `stale`. For that, requests for the catalog get the parameter
+    `leader`, because `discovery_max_stale` lets any server answer them (parseConsistency in agent/http.go).
+    """
+    if method == "GET" and path.startswith(("catalog/", "health/")) and not CONSISTENCY_MODE.search(path):
+        path += "&leader" if "?" in path else "?leader"
     return Request(method, "/v1/" + path.format(*(quote(part, safe="/:") for part in parts)), **options)
 
 

@@ -50,5 +50,6 @@ class ClientTokens:
 
     def _choose_token(self, request: Request) -> Request:
         """Returns the request with a client's token if it asks about that client's node, and otherwise unchanged."""
-        node = request.path.rpartition("/")[2] if request.path.startswith(NODE_PATHS) else ""
+        path, _, _ = request.path.partition("?")
+        node = path.rpartition("/")[2] if path.startswith(NODE_PATHS) else ""
         return replace(request, token=self._tokens.get(node, request.token))

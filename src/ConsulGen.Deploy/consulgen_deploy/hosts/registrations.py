@@ -6,6 +6,15 @@ from dataclasses import dataclass
 
 
 @dataclass(frozen=True)
+class Heartbeat:
+    """The last update of a TTL check. An agent that starts within the TTL restores it."""
+
+    check_id: str
+    ttl: int  # in seconds. It can be one too low.
+    is_new: bool  # The running agent has received it, and not restored it.
+
+
+@dataclass(frozen=True)
 class Registration:
     """A service or a check. It lives on one agent, which updates the catalog with the token that has registered it."""
 

@@ -10,7 +10,7 @@ from typing import NamedTuple
 
 from ..model.answer import Answer
 from .proxy_status import ProxyStatus, parse_proxies
-from .registrations import Registration
+from .registrations import Heartbeat, Registration
 
 
 class Action(enum.Enum):
@@ -65,6 +65,7 @@ class Report:
     default_token: str  # The agent uses it for those without a token. It is hashed like theirs, and empty for none.
     new_default_token: str  # the same, once the agent has the bundle's files
     own_addresses: Sequence[str]  # from `remove --dry-run`: the machine's name, IP addresses and container networks
+    heartbeats: Sequence[Heartbeat]  # from `heartbeats`
 
     # What differs from the bundle:
     changed_files: Sequence[str]
@@ -154,6 +155,7 @@ def parse_report(output: str) -> Report:
         default_token=get_last("default_token"),
         new_default_token=get_last("new_default_token"),
         own_addresses=values.get("own_address", []),
+        heartbeats=[Heartbeat(**json.loads(line)) for line in values.get("heartbeat", [])],
         changed_files=values.get("change", []),
         removed_files=values.get("remove", []),
         diff=values.get("diff", []),

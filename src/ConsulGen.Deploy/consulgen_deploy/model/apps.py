@@ -1,7 +1,4 @@
-"""Applications that keep their state in Consul, such as Vault.
-
-The key `state` of an application's preset describes it.
-"""
+"""What the generator knows about applications: the state that they keep in Consul, their caches, and their keys."""
 
 from __future__ import annotations
 
@@ -12,7 +9,7 @@ from typing import Any
 
 @dataclass(frozen=True)
 class AppKind:
-    """What ConsulGen knows about one kind of application. All keys here are relative to the application's prefix."""
+    """The `state` of a preset, such as that of Vault. All keys here are relative to the application's prefix."""
 
     title: str
     loss: str  # what a restore does to the application, as a clause that follows its name
@@ -41,6 +38,26 @@ class App:
 
     def __str__(self) -> str:
         return f"{self.kind.title} at {self.prefix}" if self.prefix else self.kind.title
+
+
+@dataclass(frozen=True)
+class CallerCache:
+    """The `cache` of a preset, such as that of Spring. Such applications keep the instances that they have found."""
+
+    drain_seconds: int  # After this time, none of them uses an instance that has gone into maintenance.
+    meta_key: str  # Their own instances have this key in `Meta`, also without the preset.
+    reason: str  # why the drain takes so long, as a clause that follows "because"
+    advice: str  # a sentence about what they need to skip such an instance
+    is_declared: bool  # The inventory has an application with this preset.
+
+
+@dataclass(frozen=True)
+class KeyReader:
+    """An application of the inventory that reads keys, in one datacenter."""
+
+    datacenter: str
+    name: str
+    hosts: Sequence[str]  # the names of hosts and pools
 
 
 def list_declared(kinds: Sequence[AppKind], datacenter: str) -> list[App]:

@@ -9,10 +9,11 @@ import re
 import shlex
 from collections.abc import Callable, Iterable, Mapping, Sequence, Set
 from dataclasses import dataclass, field, fields
+from functools import partial
 from typing import Any, Optional
 from urllib.parse import unquote
 
-from .apps import AppKind
+from .apps import AppKind, CallerCache, KeyReader
 from .errors import DeployError
 
 # The names for --accept. They count for one run, and `risks` in the inventory can't accept them.
@@ -99,6 +100,8 @@ class Options:
     inventory_arguments: str = "INVENTORY"  # its path and the options for its secrets, quoted for a shell
     output_arguments: str = ""  # the option for the bundle's directory, unless that is the default
     apps: Sequence[AppKind] = ()  # what ConsulGen knows about Vault, Patroni and the other presets
+    caller_caches: Sequence[CallerCache] = ()
+    key_readers: Sequence[KeyReader] = ()
     limit: Optional[str] = None  # the pattern of its --limit
     limit_names: Mapping[str, Sequence[str]] = field(default_factory=dict)  # host keys, by host, role and group
     asks: bool = False  # A person confirms the preview, with its removals and new datacenters.
@@ -192,8 +195,9 @@ def parse_text(_: str, value: object) -> str:
     return str(value)
 
 
-def parse_apps(_: str, value: Any) -> list[AppKind]:
-    return [AppKind(**kind) for kind in value]
+def parse_list(item_type: Callable[..., object], _: str, value: Any) -> list[object]:
+    """Accepts a list of JSON objects, each with the fields of the type."""
+    return [item_type(**item) for item in value]
 
 
 Parser = Callable[[str, object], object]
@@ -202,7 +206,9 @@ PARSERS_BY_NAME: dict[str, Parser] = {
     "secrets": parse_path,
     "binaries": parse_path,
     "log": parse_path,
-    "apps": parse_apps,
+    "apps": partial(parse_list, AppKind),
+    "caller_caches": partial(parse_list, CallerCache),
+    "key_readers": partial(parse_list, KeyReader),
     "limit": parse_text,
     "limit_names": lambda _, value: value,
     "drain": lambda name, value: 0 if str(value) == "0" else parse_seconds(name, value),

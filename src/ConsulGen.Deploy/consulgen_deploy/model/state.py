@@ -27,7 +27,7 @@ Parts = dict[str, dict[str, Any]]
 
 # Increase FORMAT when a field of the state is added, is removed, or gets another meaning. In an older state, a new
 # field has its default. DatacenterState.decode must convert all other differences.
-FORMAT = 3
+FORMAT = 4
 OLDEST_FORMAT = 3  # that of the first release
 MIXED_FILES = "mixed"  # A host that has files of two bundles gets this in place of its hash.
 
@@ -133,6 +133,7 @@ class Restart:
     job: str  # a fingerprint of the options. Only the same job resumes.
     boot_id: str  # from just before the reboot. Empty until then.
     is_done: bool
+    ttl_checks: Mapping[str, int] = field(default_factory=dict)  # from just before the reboot: seconds, by check ID
 
 
 @dataclass(frozen=True)

@@ -45,6 +45,15 @@ def list_steps_after_restore(contract: Contract, options: Options, datacenter: s
     return [format_app_step(contract, options, datacenter, app, step) for app in apps for step in app.kind.after]
 
 
+def list_key_reader_restarts(options: Options, datacenter: str) -> list[str]:
+    """Returns a task for each application that reads keys. It can miss a restore, because their indexes go back."""
+    return [
+        f"Restart {reader.name} on {list_names(reader.hosts)}. It can keep the keys that it read before the restore."
+        for reader in options.key_readers
+        if reader.datacenter == datacenter
+    ]
+
+
 def format_app_step(contract: Contract, options: Options, datacenter: str, app: App, step: str) -> str:
     """Fills in the placeholders of a step from the application's preset. `AppKind` explains them."""
     arguments = ["--datacenter", datacenter] if len(contract.datacenters) > 1 else []

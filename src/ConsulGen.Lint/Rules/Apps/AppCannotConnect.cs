@@ -1,3 +1,4 @@
+using ConsulGen.Core.Bundles;
 using ConsulGen.Core.Text;
 using ConsulGen.Core.Topologies;
 
@@ -5,40 +6,87 @@ namespace ConsulGen.Lint;
 
 internal sealed class AppCannotConnect : LintRule
 {
-    private const string NoPlainGrpc = "it has no gRPC port without TLS";
+    private const string OpenHttp = "Open `ports.http` on these hosts, with `addresses.http: 127.0.0.1`.";
+
+    /// <summary>With one of these, a file can tell its app to use TLS or a socket.</summary>
+    private static readonly string[] SchemeWords = ["https", "ssl", "tls", "unix", "socket"];
 
     public override void Check(Topology topology, Report report)
     {
         var problems =
             from agent in topology.Agents
             from app in agent.Apps
-            let reason = FindReason(agent, app)
-            where reason is not null
-            group agent.Name by (app.Span, app.Name, reason);
+            let obstacle = FindObstacle(agent, app, topology)
+            where obstacle is not null
+            group agent.Name by (app.Span, app.Name, obstacle);
         foreach (var hosts in problems)
-            report(
-                hosts.Key.Span,
-                $"{hosts.Key.Name} can't use the agent of {HostNames.Short(hosts)}, because {hosts.Key.reason}.",
-                hosts.Key.reason == NoPlainGrpc
-                    ? "Remove `ports.grpc` and `addresses.grpc` for these hosts. `envoy` then sets them."
-                    : "Open `ports.http` on these hosts, with `addresses.http: 127.0.0.1`."
+        {
+            var (span, app, obstacle) = hosts.Key;
+            var message = $"{app} can't use the agent of {HostNames.Short(hosts)}, because {obstacle.Reason}.";
+            report(span, message, obstacle.Help);
+        }
+    }
+
+    private static Obstacle? FindObstacle(Agent agent, App app, Topology topology)
+    {
+        if (HttpApi.FromAgent(agent) is not { } api)
+            return new Obstacle("it has no HTTP API");
+        if (app.Preset == AppPreset.Envoy && !HasPlainGrpc(agent))
+            return new Obstacle(
+                "it has no gRPC port without TLS",
+                "Remove `ports.grpc` and `addresses.grpc` for these hosts. `envoy` then sets them."
             );
+        if (api.Client is not null)
+            return new Obstacle("its API requires a client certificate");
+        if (api.Socket is not null)
+            return FindSocketObstacle(agent, app) ?? FindFileWithoutScheme(agent, app, api.Socket, topology);
+        if (api.Address.Split("://") is ["https", var address])
+            return FindHttpsObstacle(agent, app, api) ?? FindFileWithoutScheme(agent, app, address, topology);
+        return null;
     }
 
     private static bool HasPlainGrpc(Agent agent) =>
         agent.Ports.Grpc.IsOpen && !(Listening.KnownBindsOf(agent, "grpc").IsEmpty && Listening.IsKnown(agent, "grpc"));
 
-    private static string? FindReason(Agent agent, App app) =>
-        HttpApi.FromAgent(agent) switch
-        {
-            null => "it has no HTTP API",
-            _ when app.Preset == AppPreset.Envoy && !HasPlainGrpc(agent) => NoPlainGrpc,
-            { Socket: not null } when app.Preset != AppPreset.Generic => "its API has only a Unix socket",
-            { Client: not null } => "its API requires a client certificate",
-            // An external CA file can contain the mesh's root. auto-encrypt-without-http warns about it.
-            _ when agent.HasExternalCertificates => null,
-            { Ca: not null } when !agent.IsServer && agent.HasAutoEncryptPreset =>
-                "its API has only a certificate from auto_encrypt, whose CA isn't in a file",
-            _ => null,
-        };
+    private static Obstacle? FindSocketObstacle(Agent agent, App app)
+    {
+        if (app.Preset != AppPreset.Generic)
+            return new Obstacle("its API has only a Unix socket");
+        var mayOpenSocket = app.User == "root" || app.User == agent.Install.User;
+        if (mayOpenSocket || !agent.Config.Map("unix_sockets").IsEmpty)
+            return null;
+        return new Obstacle(
+            $"its API has only a Unix socket, which the user {app.User} can't open",
+            "Set the `mode` and `group` of `unix_sockets`, or add 127.0.0.1 to `addresses.http`."
+        );
+    }
+
+    private static Obstacle? FindHttpsObstacle(Agent agent, App app, HttpApi api)
+    {
+        if (app.Preset.HttpsObstacle is { } reason)
+            return new Obstacle($"its API has only HTTPS, and {reason}");
+        // An external CA file can contain the mesh's root. auto-encrypt-without-http warns about it.
+        if (api.Ca is null || agent.HasExternalCertificates)
+            return null;
+        return !agent.IsServer && agent.HasAutoEncryptPreset
+            ? new Obstacle("its API has only a certificate from auto_encrypt, whose CA isn't in a file")
+            : null;
+    }
+
+    /// <summary>A program that gets only an address connects to it with plain HTTP.</summary>
+    private static Obstacle? FindFileWithoutScheme(Agent agent, App app, string address, Topology topology)
+    {
+        var ownFiles = AppFile.ListFor(agent, topology).Where(file => file.IsOwn && file.App == app);
+        var ownText = string.Concat(ownFiles.Select(file => file.File.Content.Text));
+        var namesScheme = SchemeWords.Any(word => ownText.Contains(word, StringComparison.OrdinalIgnoreCase));
+        if (namesScheme || !ownText.Contains(address, StringComparison.Ordinal))
+            return null;
+        return new Obstacle(
+            "its own files have the API's address without a scheme, and the API has no port for plain HTTP",
+            "Use `api_url` or `api_scheme` in these files, or open `ports.http` with `addresses.http: 127.0.0.1`."
+        );
+    }
+
+    /// <param name="Reason">Follows "because".</param>
+    private sealed record Obstacle(string Reason, string Help = OpenHttp);
 }

@@ -7,6 +7,33 @@ namespace ConsulGen.Plan;
 /// <summary>The running agent decides how it stops, and a running app keeps its address.</summary>
 internal sealed class AppInterrupted : RiskRule
 {
+    private static readonly Problem LosesLock = new(
+        Severity.Warning,
+        "will lose its lock if it runs, because the old agent leaves the cluster when it stops",
+        "Deploy this when a failover is acceptable. After a deployment with `leave_on_terminate: false`, which the "
+            + "preset sets, restarts keep the lock."
+    );
+
+    private static readonly Problem LosesSessions = new(
+        Severity.Warning,
+        "will lose its sessions, with their locks and keys, because the old agent leaves the cluster when it stops",
+        "Deploy this when the app can lose them. Restart it afterwards, unless it takes its locks again by itself."
+    );
+
+    private static readonly Problem MayMissLockChanges = new(
+        Severity.Info,
+        "can keep its sessions while its agent restarts, but some libraries then stop watching their locks",
+        "Restart the app with its agent, unless you have tested this. Apache Camel had two leaders afterwards."
+    );
+
+    /// <summary>The app's health check can ask the agent, so the deployment would wait for it and roll back.</summary>
+    private static readonly Problem LosesAddress = new(
+        Severity.Warning,
+        "can't reach Consul until it reads its new files, because the address of the agent's API changes",
+        "For one host at a time, stop the app, and wait until it has left DNS. Then deploy with `--limit`, and start "
+            + "the app."
+    );
+
     public override bool InterruptsServices => true;
 
     public override void Check(TopologyChange change, Report report)
@@ -20,36 +47,37 @@ internal sealed class AppInterrupted : RiskRule
             group (agent.Name, app.Span) by (app.Name, problem);
         foreach (var hosts in affected)
         {
-            var (app, (effect, help)) = hosts.Key;
+            var (app, (severity, effect, help)) = hosts.Key;
             var names = hosts.Select(h => h.Name);
             var message = $"{app} on {HostNames.Short(names)} {effect}.";
-            report(Severity.Warning, hosts.First().Span, message, help, names, users: [new(UserKind.App, app)]);
+            report(severity, hosts.First().Span, message, help, names, users: [new(UserKind.App, app)]);
         }
     }
 
-    private static IEnumerable<(string Effect, string Help)> FindProblems(AgentChange change, App app, Rights rights)
+    private static IEnumerable<Problem> FindProblems(AgentChange change, App app, Rights rights)
+    {
+        if (FindSessionProblem(change, app, rights) is { } problem)
+            yield return problem;
+        var before = HttpApi.FromAgent(change.Old!)?.Address;
+        var after = HttpApi.FromAgent(change.Agent)?.Address;
+        if (before != after && before is not null && change.Old!.Apps.Any(a => a.Name == app.Name))
+            yield return LosesAddress;
+    }
+
+    private static Problem? FindSessionProblem(AgentChange change, App app, Rights rights)
     {
         var old = change.Old!;
         var leaves = old.Config.Flag("leave_on_terminate") ?? !old.IsServer;
-        if (app.Preset.HoldsLock && (leaves || change.Update == HostUpdate.Replace))
-            yield return (
-                "will lose its lock if it runs, because the old agent leaves the cluster when it stops",
-                "Deploy this when a failover is acceptable. After a deployment with `leave_on_terminate: false`, which "
-                    + "the preset sets, restarts keep the lock."
-            );
-        else if (leaves && rights.FindForApp(old, app)?.Rights.FindRule(new("session", old.NodeName)) == Access.Write)
-            yield return (
-                "will lose its sessions, with their locks and keys, because the old agent leaves the cluster "
-                    + "when it stops",
-                "Set `leave_on_terminate: false` for these agents, so that later restarts keep the sessions. Deploy "
-                    + "that when the app can lose them once."
-            );
-        var before = HttpApi.FromAgent(old)?.Address;
-        var after = HttpApi.FromAgent(change.Agent)?.Address;
-        if (before != after && before is not null && old.Apps.Any(a => a.Name == app.Name))
-            yield return (
-                "can't reach Consul until it reads its new files, because the address of the agent's API changes",
-                "Deploy one host at a time with `--limit`, and restart the app there before you go on."
-            );
+        // Only these presets were tried with an agent that restarts without leaving.
+        if (app.Preset.HoldsLock)
+            return leaves || change.Update == HostUpdate.Replace ? LosesLock : null;
+        if (rights.FindForApp(old, app)?.Rights.FindRule(new("session", old.NodeName)) == Access.Write)
+            return leaves ? LosesSessions : MayMissLockChanges;
+        // Without ACLs, each app may write sessions. Only the agent's setting then suggests that one does.
+        var keepsSessions = !leaves && !old.IsServer;
+        return keepsSessions && app.Preset == AppPreset.Generic && !old.Acl.DeniesByDefault ? MayMissLockChanges : null;
     }
+
+    /// <param name="Effect">Continues "vault on app1".</param>
+    private sealed record Problem(Severity Severity, string Effect, string Help);
 }

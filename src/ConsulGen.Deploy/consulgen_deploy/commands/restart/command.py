@@ -26,6 +26,7 @@ from ...policy.host_actions import describe_interrupted, list_interrupted
 from ...policy.selection import Selection
 from ...run.connections import select_successes
 from ...run.run import Run
+from .drain import read_drain_notes
 from .order import group_servers, has_outage, list_one_host_per_machine, list_restart_groups
 from .resume import forget_finished_restarts, list_already_restarted
 from .steps import restart_hosts
@@ -111,6 +112,7 @@ def confirm_restart(run: Run, phases: Sequence[Phase]) -> bool:
         *describe_handovers(run.options, run.observed.app_leaders),
         *read_session_warnings(run.connections, run.facts.compared_hosts),
         *read_single_instance_warnings(run.connections, run.facts.compared_hosts),
+        *read_drain_notes(run.connections, run.facts.compared_hosts),
     ]
     run.result.pending += describe_skipped_pools(run.contract, run.selection)
     return not titles or ask_operator(run, {"text": "\n".join(lines), "is_check": run.options.is_check})

@@ -13,7 +13,6 @@ from ...run.connections import Connections, require_all
 from ...run.run import Run
 
 REASON = "consulgen restart"  # By this reason, a run recognizes its own maintenance. host/restart.sh has it too.
-DRAIN_SECONDS = 10
 ALIAS_SECONDS = 60  # An alias check can notice the end of a maintenance this late (agent/checks/alias.go).
 
 
@@ -45,23 +44,6 @@ def start_maintenance(run: Run, agents: Sequence[Host]) -> list[Host]:
         if reason != REASON:
             run.result.notes.append(f"{host.name} stays in maintenance, which was enabled outside ConsulGen.")
     return [host for host in agents if reasons.get(host, REASON) == REASON]
-
-
-def drain(run: Run, agents: Sequence[Host]) -> None:
-    """Waits, so that callers who have already looked up the agents' services can finish. Raises DeployError."""
-    seconds = run.options.drain
-    if seconds is None:
-        names = run.connections.retry("the catalog to answer", lambda: read_service_names(run.connections, agents))
-        seconds = DRAIN_SECONDS if names - {"consul"} else 0  # Nothing finds the servers through DNS.
-    if seconds:
-        run.operator.show_wait(f"draining for {seconds} s")
-        run.connections.clock.sleep(seconds)
-
-
-def read_service_names(connections: Connections, agents: Sequence[Host]) -> set[str]:
-    """Returns the names of the agents' services, also of those that applications have registered. Raises ApiError."""
-    nodes = [connections.apis[host.datacenter].read(call("GET", "catalog/node/{}", host.node))[0] for host in agents]
-    return {service["Service"] for node in nodes if node for service in (node["Services"] or {}).values()}
 
 
 def end_maintenance(run: Run, agents: Sequence[Host]) -> None:

@@ -6,10 +6,13 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
+from dataclasses import replace
 
+from ...hosts.registrations import Heartbeat
 from ...model.contract import Host, fingerprint
 from ...model.errors import DeployError
 from ...model.state import Restart, identify
+from ...phases.hosts.installing import run_without_files
 from ...policy.facts import Facts
 from ...policy.selection import create_selection
 from ...run.connections import Connections
@@ -55,12 +58,19 @@ def read_boot_id(connections: Connections, host: Host) -> str:
     return result.output.split()[-1]
 
 
+def read_heartbeats(connections: Connections, host: Host) -> Sequence[Heartbeat]:
+    """Returns the last heartbeat of each TTL check. Raises DeployError."""
+    return run_without_files(connections, host, ["heartbeats"]).heartbeats if host.is_agent else []
+
+
 def record_progress(run: Run, hosts: Sequence[Host], is_done: bool = False, boots: bool = False) -> None:
-    """Saves that the hosts' restart has begun, or is done. With `boots`, it also saves their current boot IDs."""
+    """Saves that the hosts' restart has begun, or is done. With `boots`, it also saves what the boot will change."""
     now = int(run.connections.clock.read_unix_time())
     for host in hosts:
-        boot_id = read_boot_id(run.connections, host) if boots else ""
-        restart = Restart(now, compute_job_fingerprint(run.facts), boot_id, is_done)
+        restart = Restart(now, compute_job_fingerprint(run.facts), "", is_done)
+        if boots:
+            ttl_checks = {heartbeat.check_id: heartbeat.ttl for heartbeat in read_heartbeats(run.connections, host)}
+            restart = replace(restart, boot_id=read_boot_id(run.connections, host), ttl_checks=ttl_checks)
         run.state[host.datacenter].restarts[identify(host)] = restart
     run.save_state()
 

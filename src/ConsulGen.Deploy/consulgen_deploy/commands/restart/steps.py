@@ -23,7 +23,9 @@ from ...phases.servers.stopping import prepare_stop, shorten_replay
 from ...phases.state.attempts import record_attempts, record_success
 from ...run.connections import require_all
 from ...run.run import Run
-from .maintenance import drain, end_maintenance, start_maintenance
+from .drain import drain
+from .heartbeats import require_new_heartbeats
+from .maintenance import end_maintenance, start_maintenance
 from .order import group_servers, has_outage, list_one_host_per_machine
 from .resume import read_has_rebooted, record_progress
 
@@ -54,6 +56,7 @@ def restart_hosts(run: Run, hosts: Sequence[Host]) -> None:
         if stopping:
             stop_and_start(run, stopping)
         run_hook(run, hosts, "--after", run.options.after)
+        require_new_heartbeats(run, agents)
         require_healthy(run, agents)
         for datacenter, servers in group_servers(run.facts, hosts).items():
             repair_replicas(run, datacenter, servers)
@@ -114,7 +117,7 @@ def reboot(run: Run, hosts: Sequence[Host]) -> None:
     machines = list_one_host_per_machine(hosts)
     seconds = BOOT_TIMEOUTS * run.options.timeout
     run.operator.show_wait(f"rebooting, which may take up to {seconds} s")
-    # One host of each machine runs the reboot. The other hosts of that machine stop first.
+    # One host of each machine runs the reboot. The other hosts of that machine prepare for it first.
     require_all(run_subcommand(run, [host for host in hosts if host not in machines], "halt"))
     # An error is no failure here, because the shutdown can end the command.
     for host, report in run_subcommand(run, machines, "reboot").items():

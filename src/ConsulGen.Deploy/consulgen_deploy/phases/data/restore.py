@@ -14,7 +14,7 @@ from ...model.contract import Host, name_hosts
 from ...model.errors import ApiError, DeployError, list_names
 from ...model.state import DatacenterState, ObjectRecord
 from ...objects.tokens import close_bootstrap, delete_replaced_tokens
-from ...policy.apps import list_steps_after_restore
+from ...policy.apps import list_key_reader_restarts, list_steps_after_restore
 from ...policy.facts import Facts
 from ...policy.host_actions import is_up
 from ...policy.leftovers import find_owner
@@ -135,6 +135,7 @@ def upload_snapshot(run: Run, datacenter: str, api: Api, path: str, name: str) -
     run.connections.retry("the snapshot to be restored", lambda: api.require(call("PUT", "snapshot", upload=path)))
     run.show_consul_change(datacenter, f"restored {name}")
     run.result.pending += list_steps_after_restore(run.contract, run.options, datacenter, impact.apps)
+    run.result.pending += list_key_reader_restarts(run.options, datacenter)
     if run.contract.has_prometheus_discovery:
         run.result.pending.append("Restart Prometheus or vmagent. Its targets can stay wrong for minutes.")
     run.result.pending.append(

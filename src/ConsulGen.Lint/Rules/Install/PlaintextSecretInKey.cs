@@ -1,0 +1,28 @@
+using ConsulGen.Core.Inventories;
+using ConsulGen.Core.Text;
+using ConsulGen.Core.Topologies;
+
+namespace ConsulGen.Lint;
+
+/// <remarks>The finding points to the key and not into its value, because a report prints that line.</remarks>
+internal sealed class PlaintextSecretInKey : LintRule
+{
+    public override void Check(Topology topology, Report report)
+    {
+        foreach (var pair in topology.KvPairs.DistinctBy(pair => (pair.Span, pair.Value)))
+        {
+            var lines = DocumentSecret.Find(pair.Value).Select(secret => secret.Line).ToList();
+            if (lines.Count == 0)
+                continue;
+            var document = pair.File is { } file ? $"`{Path.GetFileName(file.Location)}`" : "this key's value";
+            var place = (lines.Count == 1 ? "line " : "lines ") + string.Join(", ", lines).Truncate();
+            report(
+                pair.Span,
+                $"A secret is in plain text in {place} of {document}, so it would also be in the generated files "
+                    + $"and in Git.",
+                "Use a placeholder that the application fills in, or encrypt the secret. Or remove this key, and "
+                    + "write it with `consul kv put`."
+            );
+        }
+    }
+}
