@@ -21,8 +21,8 @@ has_settings() { [[ $(ask_app "$1" settings) == '{"color": "red", "limit": "100"
 has_healthy() { [[ $(api server1 "health/service/$1?passing" | jq length) == "$2" ]]; } # SERVICE NUMBER
 
 run_installer() { # HOST SUBCOMMAND
-    tar -C "$HOME/bundles/prod" -c deploy/install.sh "hosts/dc1/$1" | on "$1" 'tar -x'
-    on "$1" "bash deploy/install.sh $2 hosts/dc1/$1"
+    tar -C "$HOME/bundles/prod" -c install.sh "hosts/dc1/$1" | on "$1" 'tar -x'
+    on "$1" "bash install.sh $2 hosts/dc1/$1"
 }
 
 start_calls() {
