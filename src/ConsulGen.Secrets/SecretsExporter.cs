@@ -10,6 +10,7 @@ namespace ConsulGen.Secrets;
 /// </param>
 public sealed class SecretsExporter(
     Topology topology,
+    HostExport export,
     StoredSecrets stored,
     Func<string, string?, Content?> findEarlier,
     IProgressReporter? progress = null
@@ -42,7 +43,6 @@ public sealed class SecretsExporter(
     /// <param name="store">Null if the cluster of these hosts needs no secrets.</param>
     private List<BundleFile> ListFiles(List<Host> hosts, SecretStore? store, bool isNewCluster)
     {
-        var export = new HostExport(topology);
         var exported = new ExportedHost[hosts.Count];
         ParallelWork.For(hosts.Count, i =>
             exported[i] = export.ListFiles(hosts[i], name => FindSecret(store!, name), store?.Index?.Id, isNewCluster)

@@ -80,14 +80,15 @@ internal static class Inputs
     public static Bundle Build(string yaml, bool vendor = false) => Built(Compile(yaml), vendor);
 
     public static Bundle Built(Compilation compilation, bool vendor = false) =>
-        compilation.Build(vendor)
+        compilation.Build(new DeployEmitter(), vendor)
         ?? throw new InvalidOperationException(string.Join("\n", compilation.Findings.Select(Show)));
 
     /// <summary>Writes the bundle as <c>apply</c> gives it to the engine. Returns false if there are errors.</summary>
     public static bool TryWriteVendored(string inventory, string outputDirectory)
     {
         var context = new CliContext(TextReader.Null, TextWriter.Null, TextWriter.Null);
-        if (InventoryCompiler.Compile(InventoryInput.Read(inventory, context)).Build(vendor: true) is not { } bundle)
+        var compilation = InventoryCompiler.Compile(InventoryInput.Read(inventory, context));
+        if (compilation.Build(new DeployEmitter(), vendor: true) is not { } bundle)
             return false;
         new BundleWriter(outputDirectory).Write(bundle, force: true);
         return true;

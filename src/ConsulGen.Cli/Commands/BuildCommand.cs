@@ -56,7 +56,7 @@ internal static class BuildCommand
         if (code != ExitCode.Ok)
             return code;
         // With --fail-on above error, the inventory can still have errors.
-        if (compilation.Build() is not { } bundle)
+        if (compilation.Build(new DeployEmitter()) is not { } bundle)
             return ExitCode.GateFails;
         if (options.Output.Length == 0)
             throw new InputException("--output is empty. To write to this directory, use --output .");

@@ -49,7 +49,7 @@ internal static class ExportCommand
         }
 
         VersionPin.Check(LocalPath.Join(CommandOptions.DefaultOutput, topology.Name), options.AllowDowngrade);
-        var export = new HostExport(topology);
+        var export = new HostExport(topology, InstallScript.File);
         var hosts = SelectHosts(topology, options);
         // Each export takes the management token from all servers. Their lists of files change with it.
         var servers = topology
@@ -60,7 +60,7 @@ internal static class ExportCommand
         var arguments = new SecretsArguments(topology, options.Inventory, options.Secrets, options.VaultPasswordFile);
         var stored = arguments.Open(arguments.FindVault(context));
         var directory = new ExportDirectory(options.Output, topology.Name);
-        var exporter = new SecretsExporter(topology, stored, directory.FindSecret, context.Progress);
+        var exporter = new SecretsExporter(topology, export, stored, directory.FindSecret, context.Progress);
         var result = exporter.Export(hosts, options.NewCluster, context.Clock.GetUtcNow());
         if (result.Problems.Count > 0)
             throw DescribeProblems(result, arguments);

@@ -87,7 +87,7 @@ internal sealed class Gate(CheckOptions options, GitRevision? git, CliContext co
             return null;
         var secrets = new SecretsArguments(topology, change.InventoryPath);
         var check = new GeneratedFilesCheck(secrets, options.Output, options.AllowDowngrade, context);
-        var problem = check.FindOutdated(options.NoBundle ? null : inventory.Build());
+        var problem = check.FindOutdated(options.NoBundle ? null : inventory.Build(new DeployEmitter()));
         if (problem?.Rule != GateRule.BundleOutdated || Directory.Exists(options.Output))
             return problem;
         return problem with

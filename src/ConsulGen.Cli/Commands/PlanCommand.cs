@@ -103,6 +103,7 @@ internal static class PlanCommand
             InventoryPath = pair.InventoryPath == "-" ? "INVENTORY" : pair.InventoryPath,
             IsSameFile = git is not null,
             CommittedBundle = committed?.FindBundle(pair),
+            DeployEmitter = new DeployEmitter(),
             Secrets = [.. committed?.ReadSecrets(pair) ?? []],
             Today = options.Today,
         };

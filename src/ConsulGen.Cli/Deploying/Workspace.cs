@@ -110,7 +110,7 @@ internal sealed class Workspace : IDisposable
     /// <summary>Writes a vendored bundle below a private directory, for the engine. Returns its path.</summary>
     public string StageBundle(string directory)
     {
-        new BundleWriter(directory).Write(Inventory.Build(vendor: true)!, force: false);
+        new BundleWriter(directory).Write(Inventory.Build(new DeployEmitter(), vendor: true)!, force: false);
         return Path.Join(directory, Topology.Name);
     }
 
@@ -161,7 +161,7 @@ internal sealed class Workspace : IDisposable
         _ = Task.Run(BundleBuilder.LoadTemplates);
         var input = InventoryInput.Read(options.Inventory, context);
         var inventory = InventoryCompiler.Compile(input, new CompileOptions { ExportHosts = export });
-        if (inventory.Build() is { } bundle)
+        if (inventory.Build(new DeployEmitter()) is { } bundle)
             return new Workspace(options, inventory, bundle, context);
         new TextFormat(context.UseColor(options.Color)).Write([inventory], context.Out);
         context.Out.Flush();

@@ -17,17 +17,23 @@ public static class BundleBuilder
     }
 
     /// <summary>Returns the bundle of a topology without errors. Its files are rendered on demand.</summary>
+    /// <param name="deploy">Null for only the generated files, without the programs that install them.</param>
     /// <param name="source">Null for a bundle that is never deployed.</param>
     /// <param name="vendor">
     /// Adds the engine, its input and all hashes, as <c>deploy.vendor</c> does. Git can't merge those.
     /// </param>
-    public static Bundle Build(Topology topology, InventorySource? source = null, bool vendor = false)
+    public static Bundle Build(
+        Topology topology,
+        IDeployEmitter? deploy = null,
+        InventorySource? source = null,
+        bool vendor = false
+    )
     {
         vendor |= topology.Deploy.Vendor;
         var hosts = topology.DeployedHosts.OrderBy(h => h.BundlePath + "/", StringComparer.Ordinal).ToList();
         CheckDistinct(hosts.Select(h => h.BundlePath));
         // Creating these few files takes as long as those of all hosts, so do it only once.
-        var withoutHost = new Lazy<List<BundleFile>>(() => ListFilesWithoutHost(topology, source, vendor));
+        var withoutHost = new Lazy<List<BundleFile>>(() => ListFilesWithoutHost(topology, deploy, source, vendor));
         return new Bundle(topology.Name, hosts.Count + 1, CreatePart)
         {
             HasHashes = vendor,
@@ -118,16 +124,17 @@ public static class BundleBuilder
     public static IEnumerable<BundleFile> ClusterFiles(Topology topology) =>
         EmitterCatalog.Topology.SelectMany(e => e.Emit(topology));
 
-    private static List<BundleFile> ListFilesWithoutHost(Topology topology, InventorySource? source, bool vendor)
+    private static List<BundleFile> ListFilesWithoutHost(
+        Topology topology,
+        IDeployEmitter? deploy,
+        InventorySource? source,
+        bool vendor
+    )
     {
         var files = ClusterFiles(topology).Select(file => FileHeader.AddTo(file, topology)).ToList();
         files.AddRange(topology.Pools.SelectMany(pool => FilesOf(pool, topology)));
-        if (vendor)
-            files.AddRange(EmitterCatalog.Vendored.SelectMany(emitter => emitter.Emit(topology)));
-        else if (topology.Pools.Any())
-            files.AddRange(new InstallEmitter().Emit(topology));
-        if (vendor && source is not null && topology.IsDeployable)
-            files.Add(new(InventorySource.FileName, source.Text));
+        if (deploy is not null)
+            files.AddRange(deploy.Emit(topology, source, vendor));
         CheckDistinct(files.Select(f => f.Path));
         return files;
     }

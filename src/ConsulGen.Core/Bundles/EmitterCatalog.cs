@@ -40,12 +40,4 @@ internal static class EmitterCatalog
         new ReadmeEmitter(),
         new ClusterEmitter(),
     ];
-
-    /// <summary>The engine and its input, which only a vendored bundle has.</summary>
-    public static readonly ImmutableArray<ITopologyEmitter> Vendored =
-    [
-        new InstallEmitter(),
-        new PlaybookEmitter(),
-        new DeployEmitter(),
-    ];
 }

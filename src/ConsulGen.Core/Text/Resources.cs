@@ -15,9 +15,9 @@ public static class Resources
         return reader.ReadToEnd();
     }
 
-    public static byte[] Bytes(string name)
+    public static byte[] Bytes(string name, Assembly? assembly = null)
     {
-        using var stream = Open(name);
+        using var stream = Open(name, assembly);
         var bytes = new byte[stream.Length];
         stream.ReadExactly(bytes);
         return bytes;

@@ -50,7 +50,7 @@ public sealed record Agent(string Name, string Datacenter, string Address, Sourc
     }
 
     /// <summary>The services that the catalog shows without a namespace or partition in the request.</summary>
-    internal IEnumerable<string> ListedServiceNames =>
+    public IEnumerable<string> ListedServiceNames =>
         Services.Where(s => Tenancy.IsDefault(s.Definition)).Select(s => s.Name).Distinct();
 
     /// <summary>The applications that use this agent, in ordinal order of names.</summary>

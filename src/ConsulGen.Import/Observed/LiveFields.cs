@@ -6,7 +6,7 @@ namespace ConsulGen.Import;
 internal static class LiveFields
 {
     private static readonly JsonNode Table = JsonNode.Parse(
-        Resources.Text("deploy/consulgen_deploy/objects/live-fields.json")
+        Resources.Text("live-fields.json", typeof(LiveFields).Assembly)
     )!;
 
     /// <summary>

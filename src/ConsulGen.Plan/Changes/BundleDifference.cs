@@ -40,12 +40,12 @@ internal sealed class BundleDifference
     private readonly Topology _built;
 
     /// <param name="next">Has no errors.</param>
-    public BundleDifference(ICommittedBundle committed, Compilation old, Compilation next)
+    public BundleDifference(ICommittedBundle committed, Compilation old, Compilation next, IDeployEmitter? deploy)
     {
         // A new rule can keep the old inventory from building. Then nothing explains any difference.
         var inventory = old.HasErrors ? next : old;
         _built = inventory.Topology!;
-        var (newTexts, builtPaths) = Compare(inventory.Build()!, committed);
+        var (newTexts, builtPaths) = Compare(inventory.Build(deploy)!, committed);
         // The manifest is equal too, so this version has written the bundle, with no other files.
         if (newTexts.IsEmpty)
             return;
@@ -60,7 +60,7 @@ internal sealed class BundleDifference
             return;
 
         // The new inventory can make up for a difference, such as for a new default.
-        var (nextTexts, nextPaths) = Compare(next.Build()!, committed);
+        var (nextTexts, nextPaths) = Compare(next.Build(deploy)!, committed);
         var remaining = nextTexts.Keys.Concat(written.Except(nextPaths));
         var paths = remaining.Where(newTexts.ContainsKey).Order(StringComparer.Ordinal).ToList();
         var oldTexts = committed.Read(paths);

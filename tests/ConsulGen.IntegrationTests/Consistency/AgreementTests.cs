@@ -104,7 +104,8 @@ public class AgreementTests
 
     private static void CheckReadme(Topology topology, Inventory inventory)
     {
-        var files = BundleBuilder.Build(topology, vendor: true).Part(0).ToDictionary(f => f.Path, f => f.Text);
+        var bundle = BundleBuilder.Build(topology, new DeployEmitter(), vendor: true);
+        var files = bundle.Part(0).ToDictionary(f => f.Path, f => f.Text);
         var failures = inventory.Tolerance switch
         {
             0 => "stops accepting writes",

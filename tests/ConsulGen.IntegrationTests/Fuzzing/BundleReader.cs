@@ -23,7 +23,7 @@ internal static class BundleReader
             {
                 var text = HostileInventory.Text(seed, HostileInventory.ValueOf(seed), version, key);
                 var compilation = Inputs.CompileFiles([new SourceText("inventory.yml", text)], "inventory");
-                if (compilation.Build(vendor: true) is not { } bundle)
+                if (compilation.Build(new DeployEmitter(), vendor: true) is not { } bundle)
                     continue;
                 texts[seed] = text;
                 scratch.Write($"{seed}/text", HostileInventory.ValueOf(seed));

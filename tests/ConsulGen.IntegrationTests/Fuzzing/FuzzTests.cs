@@ -14,7 +14,7 @@ public sealed class FuzzTests
         {
             var compilation = Compile(text);
             Assert.All(compilation.Findings, f => Assert.NotNull(f.Span.Text));
-            if (compilation.Build(vendor: true) is not { } bundle)
+            if (compilation.Build(new DeployEmitter(), vendor: true) is not { } bundle)
                 return;
             CheckPaths(bundle);
             built++;

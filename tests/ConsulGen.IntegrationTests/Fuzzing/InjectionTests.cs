@@ -17,9 +17,9 @@ public sealed partial class InjectionTests
             (seed, text) =>
             {
                 var harmlessText = HostileInventory.Text(seed, HostileInventory.Harmless);
-                if (Compile(harmlessText).Build(vendor: true) is not { } harmless)
+                if (Compile(harmlessText).Build(new DeployEmitter(), vendor: true) is not { } harmless)
                     return;
-                if (Compile(text).Build(vendor: true) is not { } hostile)
+                if (Compile(text).Build(new DeployEmitter(), vendor: true) is not { } hostile)
                 {
                     refused++;
                     return;

@@ -25,7 +25,7 @@ public sealed partial class SharedMachineTests
         {
             var text = Inventory(new Random(seed));
             var compilation = Inputs.CompileFiles([new SourceText("inventory.yml", text)], "inventory");
-            if (compilation.Build(vendor: true) is not { } bundle)
+            if (compilation.Build(new DeployEmitter(), vendor: true) is not { } bundle)
                 continue;
             built++;
             var machines = compilation.Topology!.Hosts.ToDictionary(h => h.BundlePath, h => h.Address);

@@ -21,7 +21,6 @@ public class CatalogTests
             .Concat(EmitterCatalog.Hosts)
             .Concat(EmitterCatalog.LoadBalancers)
             .Concat(EmitterCatalog.Topology)
-            .Concat(EmitterCatalog.Vendored)
             .Select(e => e.GetType());
         Assert.Equal(
             written.Select(t => t.Name).Order(StringComparer.Ordinal),

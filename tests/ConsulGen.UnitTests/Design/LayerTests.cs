@@ -1,10 +1,17 @@
+using System.Xml.Linq;
 using Mono.Cecil;
 
 namespace ConsulGen.Tests.Design;
 
-/// <summary>Each layer is a directory, and uses only the layers before it.</summary>
+/// <summary>
+/// The generator doesn't use the half that runs a cluster. Each layer is a directory, and uses only those before it.
+/// </summary>
 public sealed partial class LayerTests
 {
+    private static readonly string[] GeneratorProjects = ["Core", "Lint", "Compiler", "Secrets", "Plan"];
+
+    private static readonly string[] ClusterProjects = ["Deploy", "Client", "Import", "Audit"];
+
     private static readonly string[] CoreLayers = ["Text", "Formats", "Consul", "Inventories", "Topologies", "Bundles"];
 
     private static readonly string[] CliLayers =
@@ -19,6 +26,37 @@ public sealed partial class LayerTests
         "Deploying",
         "Commands",
     ];
+
+    [Fact]
+    public void each_project_but_the_command_line_is_in_one_half()
+    {
+        var projects = Directory.GetFiles(Repository.PathOf("src"), "*.csproj", SearchOption.AllDirectories);
+        var listed = GeneratorProjects.Concat(ClusterProjects).Append("Cli").Select(name => "ConsulGen." + name);
+
+        Assert.Equal(listed.Order(), projects.Select(Path.GetFileNameWithoutExtension).Order());
+    }
+
+    [Fact]
+    public void the_projects_of_the_generator_refer_only_to_each_other()
+    {
+        var allowed = GeneratorProjects.Select(name => $"../ConsulGen.{name}/ConsulGen.{name}.csproj");
+        var references = GeneratorProjects.SelectMany(project => ListItems(project, "ProjectReference")).ToList();
+
+        Assert.NotEmpty(references);
+        Assert.Empty(references.Except(allowed));
+    }
+
+    /// <summary>The script of a pool is one of the generated files of its machines, and imports no engine.</summary>
+    [Fact]
+    public void the_generator_takes_only_the_schema_and_the_script_of_a_pool_from_other_directories()
+    {
+        var files = GeneratorProjects.SelectMany(project => ListItems(project, "EmbeddedResource", "Compile"));
+
+        Assert.Equal(
+            ["../../schemas/inventory.schema.json", "../ConsulGen.Deploy/pool/consul_pool.py"],
+            files.Where(file => file.Contains("..", StringComparison.Ordinal))
+        );
+    }
 
     [Fact]
     public void no_layer_of_core_uses_a_later_one() =>
@@ -50,6 +88,15 @@ public sealed partial class LayerTests
             var forbidden = CoreLayers.Skip(source.Layer + 1).Select(later => $"using ConsulGen.Core.{later};");
             Assert.Empty(forbidden.Intersect(lines));
         });
+
+    /// <summary>The paths and patterns that a project file includes as items of these types.</summary>
+    private static IEnumerable<string> ListItems(string project, params string[] types) =>
+        XDocument
+            .Load(Repository.PathOf($"src/ConsulGen.{project}/ConsulGen.{project}.csproj"))
+            .Descendants()
+            .Where(item => types.Contains(item.Name.LocalName))
+            .SelectMany(item => item.Attributes("Include"))
+            .SelectMany(include => include.Value.Split(';'));
 
     private static List<Source> ReadSources(string project, string[] layers)
     {

@@ -79,7 +79,7 @@ public sealed class InventorySourceTests
     {
         var deployed = inventory.CompileDeployed(inventory.Source!.Text);
         Assert.NotNull(deployed);
-        var restored = BundleBuilder.Build(deployed.Topology!, vendor: true);
+        var restored = BundleBuilder.Build(deployed.Topology!, new DeployEmitter(), vendor: true);
         Assert.Equal(ListFiles(Inputs.Built(inventory, vendor: true)), ListFiles(restored));
 
         // The README names the inventory's file.

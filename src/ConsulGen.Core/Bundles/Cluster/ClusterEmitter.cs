@@ -75,7 +75,7 @@ internal sealed class ClusterEmitter : ITopologyEmitter
     /// <param name="isDeclared">False if ConsulGen derives it. The engine repairs those without a question.</param>
     private static JsonObject Describe(AclToken token, bool isDeclared)
     {
-        var description = ContractWriter.Describe(ClusterSecrets.Locate(token))!;
+        var description = ClusterSecrets.Locate(token).ToJson();
         if (isDeclared)
             description["declared"] = true;
         if (DescribeOwner(ObjectOwners.FindOwner(token)) is { } owner)

@@ -7,7 +7,8 @@ namespace ConsulGen.Core.Bundles;
 /// What <c>install.sh</c> needs on a host: the host's files of the bundle, and its own secrets. The engine's
 /// <c>pack_host</c> sends the same files, except for <c>export.conf</c>, which <c>host/export.sh</c> describes.
 /// </summary>
-public sealed class HostExport(Topology topology)
+/// <param name="installScript"><c>install.sh</c>, which each host gets.</param>
+public sealed class HostExport(Topology topology, BundleFile installScript)
 {
     private readonly ILookup<string, Host> _hostsByName = topology.DeployedHosts.ToLookup(
         host => host.Name,
@@ -65,7 +66,7 @@ public sealed class HostExport(Topology topology)
             yield return path == "install.conf" ? new(path, "is_export=yes\n" + file.Text) : file with { Path = path };
         }
 
-        yield return InstallEmitter.File;
+        yield return installScript;
     }
 
     private BundleFile DescribeSecrets(Host host, Guid? clusterId, IEnumerable<ExportedSecret> secrets)

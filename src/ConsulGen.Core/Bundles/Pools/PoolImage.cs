@@ -10,7 +10,7 @@ namespace ConsulGen.Core.Bundles;
 /// The files of a pool's machines before they boot. All belong to root. A file that needs a name, an address, a secret
 /// or another owner is a template below <see cref="Pool.Directory"/>. <c>consul_pool.py</c> reads the settings.
 /// </summary>
-internal sealed class PoolImage
+public sealed class PoolImage
 {
     private readonly Agent _agent;
     private readonly Pool _pool;

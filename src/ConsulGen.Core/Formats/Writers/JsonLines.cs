@@ -1,7 +1,7 @@
 namespace ConsulGen.Core.Formats;
 
 /// <summary>JSON in which each item of a list or map below the root has one line.</summary>
-internal static class JsonLines
+public static class JsonLines
 {
     /// <summary>Leaves out null values.</summary>
     public static JsonObject Map(params IEnumerable<(string Key, JsonNode? Value)> entries) =>

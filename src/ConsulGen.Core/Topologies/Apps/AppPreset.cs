@@ -80,7 +80,7 @@ public sealed class AppPreset
     public ImmutableArray<OwnedState> Owned { get; }
 
     /// <summary>What it keeps in Consul, and how to restore that safely. Empty if it keeps nothing there.</summary>
-    internal MapValue State => _data.Map("state");
+    public MapValue State => _data.Map("state");
 
     /// <summary>The key prefix of its state. It renders nothing if the app has another storage.</summary>
     internal Template? StatePrefix { get; }

@@ -68,9 +68,9 @@ public sealed class ClusterSecrets
 
     public bool IsEmpty => _shared.Count == 0 && !NeedsCa && !Values.Any();
 
-    internal bool HasManagedServers => Agents.Any(a => a is { IsServer: true, IsManaged: true });
+    public bool HasManagedServers => Agents.Any(a => a is { IsServer: true, IsManaged: true });
 
-    internal IEnumerable<Agent> Agents => Datacenters.SelectMany(d => d.Agents);
+    public IEnumerable<Agent> Agents => Datacenters.SelectMany(d => d.Agents);
 
     /// <summary>A file's path in the directory of secrets of all clusters.</summary>
     public string PathOf(string file) => Directory.Length > 0 ? $"{Directory}/{file}" : file;

@@ -65,7 +65,11 @@ public readonly record struct SecretCopy(SecretReference Reference, string? Path
 
 /// <summary>Where a deployment finds a value. Exactly one of the two is set.</summary>
 /// <param name="Literal">The value, if the inventory contains it.</param>
-public sealed record SecretLocation(SecretReference? Reference, string? Literal);
+public sealed record SecretLocation(SecretReference? Reference, string? Literal)
+{
+    /// <summary>As the engine's <c>Secrets.resolve</c> takes it.</summary>
+    public JsonObject ToJson() => JsonLines.Map(("secret", Reference?.Text), ("value", Literal));
+}
 
 /// <summary>A certificate with its key.</summary>
 /// <param name="Agent">Null for the client certificate of Prometheus.</param>

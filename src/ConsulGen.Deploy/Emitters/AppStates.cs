@@ -1,7 +1,7 @@
 using ConsulGen.Core.Formats;
 using ConsulGen.Core.Topologies;
 
-namespace ConsulGen.Core.Bundles;
+namespace ConsulGen.Deploy;
 
 /// <summary>What the engine must know about apps, as its <c>model/apps.py</c> reads and explains it.</summary>
 public static class AppStates

@@ -12,7 +12,7 @@ namespace ConsulGen.Core.Bundles;
 /// <param name="Service">Its name. Empty for the checks of the node.</param>
 /// <param name="Hash">Of their definitions: 8 hex digits.</param>
 /// <param name="Seconds">After this time, a check that fails is critical.</param>
-internal sealed record CheckGate(string Service, string Hash, int Seconds)
+public sealed record CheckGate(string Service, string Hash, int Seconds)
 {
     /// <summary>Consul's default for network checks. Scripts get 30 s (agent/checks/check.go).</summary>
     private const double DefaultTimeout = 10;

@@ -1,9 +1,10 @@
+using ConsulGen.Core.Bundles;
 using ConsulGen.Core.Consul;
 using ConsulGen.Core.Formats;
 using ConsulGen.Core.Inventories;
 using ConsulGen.Core.Topologies;
 
-namespace ConsulGen.Core.Bundles;
+namespace ConsulGen.Deploy;
 
 /// <summary>
 /// <c>deploy/contract.json</c>: what the generator decides for the engine. <c>consulgen_deploy/contract.py</c> reads
@@ -45,9 +46,7 @@ internal static class ContractWriter
         );
     }
 
-    /// <summary>As the engine's <c>Secrets.resolve</c> takes it.</summary>
-    public static JsonObject? Describe(SecretLocation? location) =>
-        location is null ? null : JsonLines.Map(("secret", location.Reference?.Text), ("value", location.Literal));
+    private static JsonObject? Describe(SecretLocation? location) => location?.ToJson();
 
     private static JsonObject Describe(ConsulVersion version) =>
         JsonLines.Map(("upgrades_from", UpgradePath.OldestSource(version).ToString()));

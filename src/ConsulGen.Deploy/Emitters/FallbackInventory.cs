@@ -1,34 +1,8 @@
+using ConsulGen.Core.Bundles;
 using ConsulGen.Core.Formats;
-using ConsulGen.Core.Text;
 using ConsulGen.Core.Topologies;
 
-namespace ConsulGen.Core.Bundles;
-
-/// <summary>The playbook with its engine. Their source is <c>src/ConsulGen.Deploy</c>.</summary>
-internal sealed class PlaybookEmitter : ITopologyEmitter
-{
-    private static readonly Lazy<ImmutableArray<BundleFile>> Playbook = new(() =>
-        [
-            .. from name in Resources.List("deploy/")
-            select new BundleFile("deploy/" + name, new Content(Resources.Bytes("deploy/" + name))),
-        ]
-    );
-
-    public IEnumerable<BundleFile> Emit(Topology topology) =>
-        topology.IsDeployable ? [.. Playbook.Value, new("deploy/.gitignore", "__pycache__/\n")] : [];
-}
-
-/// <summary>The data that the engine reads.</summary>
-internal sealed class DeployEmitter : ITopologyEmitter
-{
-    public IEnumerable<BundleFile> Emit(Topology topology)
-    {
-        if (topology.IsDeployable)
-            yield return new("deploy/contract.json", ContractWriter.Write(topology));
-        if (topology.SshHosts.Any())
-            yield return new("deploy/inventory.yml", FallbackInventory.Write([.. topology.SshHosts]));
-    }
-}
+namespace ConsulGen.Deploy;
 
 /// <summary><c>deploy/inventory.yml</c>: an Ansible inventory for teams that have none.</summary>
 internal static class FallbackInventory

@@ -1,7 +1,7 @@
 using ConsulGen.Core.Consul;
 using ConsulGen.Core.Topologies;
 
-namespace ConsulGen.Core.Bundles;
+namespace ConsulGen.Deploy;
 
 /// <summary>
 /// The settings with which ACLs, TLS and gossip encryption protect an agent. Before a takeover, the engine compares

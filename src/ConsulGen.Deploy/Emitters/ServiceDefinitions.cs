@@ -1,7 +1,7 @@
 using ConsulGen.Core.Formats;
 using ConsulGen.Core.Topologies;
 
-namespace ConsulGen.Core.Bundles;
+namespace ConsulGen.Deploy;
 
 /// <summary>The fields by which the engine's <c>policy/services.py</c> notices a replaced service.</summary>
 internal static class ServiceDefinitions

@@ -5,27 +5,6 @@ using ConsulGen.Core.Topologies;
 namespace ConsulGen.Core.Bundles;
 
 /// <summary>
-/// Writes <c>install.sh</c>, which is the same for all hosts. Each host's settings are in its <see
-/// cref="InstallConf"/>.
-/// </summary>
-internal sealed partial class InstallEmitter : ITopologyEmitter
-{
-    private static readonly Lazy<Content> Script = new(JoinParts);
-
-    public static BundleFile File => new("install.sh", Script.Value, Executable: true);
-
-    public IEnumerable<BundleFile> Emit(Topology topology) => topology.Managed.Hosts.Any() ? [File] : [];
-
-    /// <summary>Replaces each <c>source</c> line by that part.</summary>
-    private static Content JoinParts() => new(SourceLine().Replace(Read("install.sh"), m => Read(m.Groups[1].Value)));
-
-    private static string Read(string part) => Encoding.UTF8.GetString(Resources.Bytes("host/" + part));
-
-    [GeneratedRegex(@"^source .*/(\w+\.sh)""$", RegexOptions.Multiline)]
-    private static partial Regex SourceLine();
-}
-
-/// <summary>
 /// The template of a host's <c>secrets.json</c>. <c>@name@</c> stands for the value of a secret. Any other <c>@</c> is
 /// written as <c>\u0040</c>, so <c>install.sh</c> never mistakes it for a secret.
 /// </summary>
