@@ -26,6 +26,7 @@ internal static class ContractWriter
             ("external_hosts", topology.Deploy.HasExternalHosts ? "true" : "false"),
             ("accepted_risks", JsonLines.Format(topology.AcceptedRisks.Select(Describe))),
             ("versions", JsonLines.Format(versions.Select(v => (v.ToString(), (JsonNode?)Describe(v))))),
+            ("first_versions", JsonLines.Format(EngineFeatures.ListFirstVersions())),
             (
                 "autopilot",
                 JsonLines.Format(topology.Managed.Datacenters.Select(d => (d.Name, (JsonNode?)DescribeAutopilot(d))))

@@ -5,7 +5,7 @@ from __future__ import annotations
 import contextlib
 import json
 from collections.abc import Iterator
-from dataclasses import dataclass, field, replace
+from dataclasses import dataclass, field, fields, replace
 from typing import Any
 from unittest import mock
 
@@ -14,7 +14,7 @@ from consulgen_deploy.consul.keyring import Keyring
 from consulgen_deploy.entry.engine import run_workflow
 from consulgen_deploy.entry.standalone import NoMachines
 from consulgen_deploy.model.bundle import Bundle
-from consulgen_deploy.model.contract import Contract
+from consulgen_deploy.model.contract import Contract, FirstVersions
 from consulgen_deploy.model.errors import DeployError
 from consulgen_deploy.model.options import Options
 from consulgen_deploy.model.state import Parts
@@ -63,6 +63,7 @@ class MemoryBundle(Bundle):
             "name": "prod",
             "accepted_risks": [],
             "versions": {},
+            "first_versions": {feature.name: "0.0.0" for feature in fields(FirstVersions)},
             "autopilot": {},
             "pools": [],
             "external_hosts": False,

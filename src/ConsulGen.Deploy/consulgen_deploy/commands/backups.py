@@ -12,7 +12,7 @@ from typing import Any, NamedTuple
 from ..consul.origin import PATTERN, Origin
 from ..hosts import relay_data
 from ..hosts.relay_client import Relay
-from ..model.contract import Host, parse_version
+from ..model.contract import FirstVersions, Host, is_at_least, parse_version
 from ..model.errors import DeployError, count, list_names
 from ..model.options import FOREIGN_SNAPSHOT
 from ..model.state_view import StateView
@@ -199,9 +199,10 @@ def try_snapshot(run: Run) -> None:
         raise DeployError(f"{server.name} doesn't have Consul yet, so it can't test the snapshot.")
     token = str(uuid.uuid4()) if run.logins[server.datacenter].token else ""
     contents = {noun: path for noun, path in CONTENTS.items() if token or noun != "token"}
+    config = configure_trial(server, token, run.contract.first_versions)
     with provide_on_server(run, snapshot) as path:
         result = run.connections.relay_of(server).try_snapshot(
-            path, run.bundle.settings_of(server).user, configure_trial(server, token), token, [*contents.values()]
+            path, run.bundle.settings_of(server).user, config, token, [*contents.values()]
         )
     if "error" in result:
         raise DeployError(f"{server.name} can't restore {snapshot}: {result['error']}")
@@ -215,12 +216,11 @@ def try_snapshot(run: Run) -> None:
     run.result.summary = f"a temporary agent on {server.name} has restored the snapshot. Nothing was changed."
 
 
-def configure_trial(server: Host, token: str) -> dict[str, Any]:
+def configure_trial(server: Host, token: str, first_versions: FirstVersions) -> dict[str, Any]:
     """Returns the configuration of the temporary agent.
 
     The agent has the name of a real server, so that it adds no node to the catalog.
     """
-    version = parse_version(server.version)
     config: dict[str, Any] = {
         "server": True,
         "bootstrap": True,
@@ -230,10 +230,11 @@ def configure_trial(server: Host, token: str) -> dict[str, Any]:
         "disable_update_check": True,
         "performance": {"raft_multiplier": 1},
     }
-    if version >= (1, 13):
+    if is_at_least(server.version, first_versions.peering_key):
         config.update(connect={"enabled": False}, peering={"enabled": False})
     if token:
-        tokens = {"initial_management" if version >= (1, 11) else "master": token}
+        has_new_key = is_at_least(server.version, first_versions.initial_management_key)
+        tokens = {"initial_management" if has_new_key else "master": token}
         config.update(primary_datacenter=server.datacenter)
         config.update(acl={"enabled": True, "default_policy": "deny", "tokens": tokens})
     return config

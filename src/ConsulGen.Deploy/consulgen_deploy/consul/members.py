@@ -6,7 +6,7 @@ from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass
 from typing import Any
 
-from ..model.contract import Host, parse_version
+from ..model.contract import Contract, Host, is_at_least, parse_version
 from ..model.state import HostRecord
 from .api import Api, Request, call
 from .raft import find_peer, parse_peers
@@ -117,9 +117,10 @@ def describe_membership(host: Host, members: Members) -> str:
     return ""
 
 
-def can_force_leave_wan(members: Members) -> bool:
-    """Whether a server can force out a server of another datacenter. That requires Consul 1.11 (CHANGELOG 1.11.0)."""
-    return all(parse_version(member.version) >= (1, 11) for member in members.values() if member.is_server)
+def can_force_leave_wan(members: Members, contract: Contract) -> bool:
+    """Whether all servers are new enough to force out a server of another datacenter."""
+    first = contract.first_versions.force_leave_wan
+    return all(is_at_least(member.version, first) for member in members.values() if member.is_server)
 
 
 def force_leave(api: Api, datacenter: str, agents: Iterable[Host | HostRecord]) -> list[str]:
@@ -171,7 +172,7 @@ def ask_to_refute_leave(api: Api, members: Members, nodes: Iterable[str]) -> Non
     api.send(*(call("PUT", "agent/force-leave/{}", node) for node in leaving))
 
 
-def ask_to_refute_wan_leave(api: Api, wan_members: Members, servers: Iterable[Host]) -> bool:
+def ask_to_refute_wan_leave(api: Api, wan_members: Members, servers: Iterable[Host], contract: Contract) -> bool:
     """Makes running servers that the WAN pool lists as leaving join it again. Returns whether there were any.
 
     Autopilot causes that during a slow restart: see findings/consul-restarted-server-stays-leaving.sh.
@@ -182,7 +183,7 @@ def ask_to_refute_wan_leave(api: Api, wan_members: Members, servers: Iterable[Ho
         member = wan_members.get(f"{server.node}.{server.datacenter}".lower())
         if member is None or member.status != LEAVING:
             continue
-        if can_force_leave_wan(wan_members):
+        if can_force_leave_wan(wan_members, contract):
             requests.append(call("PUT", "agent/force-leave/{}?wan=1", member.name))
         else:
             requests.append(call("PUT", "agent/force-leave/{}", server.node))

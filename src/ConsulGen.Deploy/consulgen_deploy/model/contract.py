@@ -164,6 +164,18 @@ class AcceptedRisk:
         return not self.hosts or all(host.name in self.hosts for host in hosts)
 
 
+@dataclass(frozen=True)
+class FirstVersions:
+    """The first version of Consul with each feature that the engine asks about: see EngineFeatures.cs."""
+
+    authorize_endpoint: str  # Consul can say whether a token has a right.
+    force_leave_wan: str  # A server can force out a server of another datacenter.
+    initial_management_key: str  # Before, the key was `acl.tokens.master`.
+    peering_key: str
+    plain_without_verify_outgoing: str  # Before, a CA was enough for outgoing TLS.
+    promotion: str  # A secondary datacenter with ACLs or a service mesh can become the primary.
+
+
 class Contract:
     def __init__(self, data: Mapping[str, Any]) -> None:
         self.name: Final[str] = data["name"]
@@ -176,6 +188,7 @@ class Contract:
         self.upgrades_from: Final[Mapping[str, str]] = {
             name: item["upgrades_from"] for name, item in data["versions"].items()
         }
+        self.first_versions: Final = FirstVersions(**data["first_versions"])
         # The values of `autopilot` that each datacenter sets, as text.
         self.autopilot: Final[Mapping[str, Mapping[str, str]]] = data["autopilot"]
         self.ui_urls: Final[Sequence[str]] = data.get("ui", [])  # one for each datacenter that has the web UI
@@ -261,6 +274,10 @@ def parse_version(text: str) -> tuple[int, ...]:
     if match is None:
         raise DeployError(f"`{text}` is not a version of Consul.")
     return tuple(int(number) for number in match.groups())
+
+
+def is_at_least(version: str, first: str) -> bool:
+    return parse_version(version) >= parse_version(first)
 
 
 def fingerprint(value: object) -> str:

@@ -8,16 +8,13 @@ import uuid
 from collections.abc import Iterator
 
 from ..consul.federation import BUILT_IN_CA
-from ..model.contract import Host, parse_version
+from ..model.contract import Host, is_at_least
 from ..model.errors import list_names
 from ..model.options import NO_FENCE
 from .facts import Facts
 from .federation import reports_leader
-from .observations import Observations
 from .secondaries import can_fence_servers, find_old_primary
 from .tokens import find_management_token, list_agents
-
-OLDEST_VERSION = "1.21.0"  # the oldest version that has worked in the lab. With 1.7.3, the mesh CA breaks.
 
 
 def find_promotion_refusals(facts: Facts, datacenter: str) -> Iterator[str]:
@@ -68,8 +65,8 @@ def list_promotion_obstacles(facts: Facts, primary: str) -> Iterator[str]:
     if providers - {BUILT_IN_CA} or cluster.mesh_ca_secrets or (root and not root.is_built_in):
         yield "The service mesh has an external CA, which ConsulGen can't move."
     servers = facts.contract.servers_in(primary)
-    if (providers or cluster.management_token) and any(runs_old_consul(facts.observed, host) for host in servers):
-        yield f"The servers must run Consul {OLDEST_VERSION} or later."
+    if (providers or cluster.management_token) and any(runs_old_consul(facts, host) for host in servers):
+        yield f"The servers must run Consul {facts.contract.first_versions.promotion} or later."
     without_leader = [
         name for name in facts.state[primary].unsaved_secondaries if not reports_leader(facts.observed, name)
     ]
@@ -80,9 +77,11 @@ def list_promotion_obstacles(facts: Facts, primary: str) -> Iterator[str]:
         )
 
 
-def runs_old_consul(observed: Observations, server: Host) -> bool:
-    running = observed.reports[server.key].running_version if server.key in observed.reports else ""
-    return min(parse_version(server.version), parse_version(running or server.version)) < parse_version(OLDEST_VERSION)
+def runs_old_consul(facts: Facts, server: Host) -> bool:
+    reports = facts.observed.reports
+    running = reports[server.key].running_version if server.key in reports else ""
+    first = facts.contract.first_versions.promotion
+    return not (is_at_least(server.version, first) and is_at_least(running or server.version, first))
 
 
 def list_promoted(facts: Facts) -> list[str]:

@@ -10,12 +10,11 @@ from collections.abc import Iterator, Sequence
 
 from ..model.bundle import Bundle
 from ..model.clock import format_utc_now
-from ..model.contract import CERTIFICATES_PHASE, OUTGOING_TLS_PHASE, Host, parse_version
+from ..model.contract import CERTIFICATES_PHASE, OUTGOING_TLS_PHASE, Host, is_at_least, parse_version
 from ..model.options import PRIMARY_CHANGED
 from ..model.secrets import list_public_keys
 from .approvals import list_acceptances
 from .facts import Facts
-from .observations import Observations
 from .secondaries import find_old_primary
 from .takeover import list_lost_protections
 
@@ -55,7 +54,7 @@ def list_risks(facts: Facts, datacenter: str) -> Iterator[tuple[str, Sequence[Ho
     ]
     for kind, name, title in PHASED_CHANGES:
         # Each setting may move by only one phase per deployment. ACLs can be relaxed by several phases at once.
-        steps = [host.security[kind] - find_running_phase(facts.observed, host, kind) for host in running]
+        steps = [host.security[kind] - find_running_phase(facts, host, kind) for host in running]
         if steps and all(step > 1 or (step < -1 and kind != "acl") for step in steps):
             advice = f"`consulgen transition {kind}` writes an inventory for each phase."
             yield name, running, f"{title} of {datacenter} would change in one step, which disconnects agents. {advice}"
@@ -82,15 +81,16 @@ def list_risks(facts: Facts, datacenter: str) -> Iterator[tuple[str, Sequence[Ho
             yield "upgrade-skips-versions", [host], f"{text} It must first run Consul {oldest} or later."
 
 
-def find_running_phase(observed: Observations, server: Host, kind: str) -> int:
+def find_running_phase(facts: Facts, server: Host, kind: str) -> int:
     """Returns the phase of gossip, tls or acl in which the server runs.
 
-    Before Consul 1.7.3, a CA is enough for outgoing TLS, as if `verify_outgoing` were set (tlsutil/config.go).
+    In old versions of Consul, a CA is enough for outgoing TLS, as if `verify_outgoing` were set (tlsutil/config.go).
     """
-    phase = observed.agents[server.key].security[kind]
-    if kind == "tls" and phase == CERTIFICATES_PHASE and parse_version(server.version) < (1, 7, 3):
-        return OUTGOING_TLS_PHASE
-    return phase
+    phase = facts.observed.agents[server.key].security[kind]
+    if kind != "tls" or phase != CERTIFICATES_PHASE:
+        return phase
+    stays_plain = is_at_least(server.version, facts.contract.first_versions.plain_without_verify_outgoing)
+    return CERTIFICATES_PHASE if stays_plain else OUTGOING_TLS_PHASE
 
 
 def gets_acls_and_token(bundle: Bundle, server: Host) -> bool:

@@ -86,6 +86,10 @@ public sealed partial class Feature
     /// <remarks>CHANGELOG 1.17.0.</remarks>
     public static readonly Feature DnsToken = new("1.17.0");
 
+    /// <summary>Consul can say whether a token has a right, at <c>/v1/internal/acl/authorize</c>.</summary>
+    /// <remarks>ACLAuthorize in agent/acl_endpoint.go.</remarks>
+    public static readonly Feature AuthorizeEndpoint = new("1.7.0");
+
     /// <summary>Agents log a warning for each request with a token in its URL.</summary>
     /// <remarks>docs, upgrade to specific versions, 1.15.</remarks>
     public static readonly Feature TokenInUrlDeprecated = new("1.15.0");

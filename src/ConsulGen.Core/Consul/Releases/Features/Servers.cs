@@ -99,6 +99,14 @@ public sealed partial class Feature
     /// <remarks>docs, upgrade to specific versions, 1.19.</remarks>
     public static readonly Feature DoubledMetricPrefixGone = new("1.19.0");
 
+    /// <summary>A server can force a server of another datacenter out of the WAN pool.</summary>
+    /// <remarks>CHANGELOG 1.11.0.</remarks>
+    public static readonly Feature ForceLeaveWan = new("1.11.0");
+
+    /// <summary>A secondary datacenter with ACLs or a service mesh can become the primary.</summary>
+    /// <remarks>The oldest line that has worked in the lab. With 1.7.3, the mesh CA breaks.</remarks>
+    public static readonly Feature SecondaryCanBePromoted = new("1.21.0");
+
     /// <summary>A server's <c>bind_addr</c> decides whether virtual IPs are IPv4 or IPv6 addresses.</summary>
     /// <remarks>addIPOffset in agent/consul/state/catalog.go of 1.22.0.</remarks>
     public static readonly Feature VirtualIpsFollowBindAddress = new("1.22.0");

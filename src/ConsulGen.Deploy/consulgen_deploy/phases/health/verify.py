@@ -83,7 +83,7 @@ def rejoin_leaving_agents(run: Run, datacenter: str, servers: Sequence[Host]) ->
     if primary != datacenter and primary in run.observed.connected_datacenters:
         observe_datacenter_status(run, primary)
     if run.observed.is_available(primary):
-        has_asked = ask_to_refute_wan_leave(api, run.observed.datacenters[primary].wan_members, servers)
+        has_asked = ask_to_refute_wan_leave(api, run.observed.datacenters[primary].wan_members, servers, run.contract)
         if has_asked:  # Wait for the servers' answers, because another request would override them.
             run.connections.clock.sleep(WAN_GOSSIP_SECONDS)
 

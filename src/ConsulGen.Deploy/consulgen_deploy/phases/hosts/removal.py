@@ -216,7 +216,7 @@ def forget_agents(run: Run, datacenter: str, records: Sequence[HostRecord]) -> N
     remote = []
     if run.contract.is_primary(datacenter) and run.contract.servers_in(datacenter):
         remote = [record for record in records if record.is_server and not run.observed.is_available(record.datacenter)]
-    if remote and not can_force_leave_wan(status.members):
+    if remote and not can_force_leave_wan(status.members, run.contract):
         names = list_names(f"{record.node}.{record.datacenter}" for record in remote)
         run.result.notes.append(f"If {names} didn't leave, the WAN pool lists them as failed for three days.")
         remote = []
@@ -249,7 +249,7 @@ def forget_remote_servers(run: Run, datacenter: str, records: Sequence[HostRecor
     status = run.observed.datacenters[datacenter]
     remote = [record for record in records if record.datacenter != datacenter]
     remote = [record for record in remote if f"{record.node}.{record.datacenter}".lower() in status.wan_members]
-    if remote and can_force_leave_wan(status.members):
+    if remote and can_force_leave_wan(status.members, run.contract):
         with contextlib.suppress(TimedOut):  # If this datacenter is cut off, the run's final check reports that.
             forget_members(run, datacenter, remote)
 

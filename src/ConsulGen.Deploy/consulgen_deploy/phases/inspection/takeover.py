@@ -11,14 +11,12 @@ from functools import partial
 
 from ...consul.api import ANONYMOUS, Json, call
 from ...consul.settings import list_protections
-from ...model.contract import Host, group_by_datacenter, parse_version
+from ...model.contract import Host, group_by_datacenter, is_at_least
 from ...model.errors import ApiError, DeployError
 from ...model.secrets import derive_accessor
 from ...objects.rights import list_required_rights, read_missing_rights
 from ...run.connections import Connections, select_successes
 from ...run.run import Run
-
-AUTHORIZES_SINCE = (1, 7, 0)  # Since this version, Consul can say whether a token has a right.
 
 
 def observe_protections(run: Run) -> None:
@@ -49,9 +47,10 @@ def read_agent_settings(connections: Connections, hosts: Sequence[Host]) -> dict
 def observe_imported_tokens(run: Run) -> None:
     if not run.contract.is_imported:
         return
+    first = run.contract.first_versions.authorize_endpoint
     missing_rights = {}
     for datacenter in run.observed.datacenters:
-        if any(parse_version(host.version) < AUTHORIZES_SINCE for host in run.contract.servers_in(datacenter)):
+        if not all(is_at_least(host.version, first) for host in run.contract.servers_in(datacenter)):
             run.result.notes.append(f"The Consul of {datacenter} is too old to check the rights of tokens.")
         else:
             read = partial(read_missing_token_rights, run.connections, datacenter)
