@@ -82,6 +82,8 @@ internal static class HostileInventory
         "x\\",
     ];
 
+    public static IEnumerable<string> AllValues => Enumerable.Range(0, Hostile.Length).Select(ValueOf);
+
     /// <summary>One of the hostile texts, between letters by which a test finds it.</summary>
     public static string ValueOf(int seed) => "zq" + Hostile[seed % Hostile.Length] + "qz";
 

@@ -6,6 +6,44 @@ internal static class BundleReader
     /// <summary>The number of files for each run of a script, which has a time limit.</summary>
     private const int Batch = 50;
 
+    private const string ProxiesAndFirewall = """
+        consul: { version: 1.21.4 }
+        agent: { client_addr: 0.0.0.0 }
+        firewall: { tool: nftables }
+        datacenters:
+          dc1:
+            servers: { hosts: { s1: { address: 10.1.0.1 } } }
+            load_balancers:
+              listeners: { servers: [http] }
+              hosts: { lb1: { address: 10.1.2.1 }, lb2: { address: 10.1.2.2, software: haproxy } }
+        """;
+
+    /// <summary>
+    /// Like <see cref="Read"/>, with each hostile text as the inventory's <c>header</c>. No syntax knows the letters at
+    /// the end of such a text, so a program refuses a file in which they leave their comment.
+    /// </summary>
+    public static void ReadHeaders(string file, string script)
+    {
+        using var scratch = new ScratchDirectory();
+        var paths = new List<string>();
+        foreach (var (index, header) in HostileInventory.AllValues.Index())
+        {
+            var inventory = Inputs.Compile($"header: {JsonSerializer.Serialize(header)}\n{ProxiesAndFirewall}");
+            if (inventory.Build() is not { } bundle)
+                continue;
+            var text = bundle.Files.First(found => found.Path.EndsWith(file, StringComparison.Ordinal)).Text;
+            Assert.Contains("# zq", text, StringComparison.Ordinal);
+            paths.Add(scratch.Write($"{index}/file", text));
+        }
+
+        Assert.True(paths.Count > HostileInventory.AllValues.Count() / 2, $"Lint accepts only {paths.Count} headers.");
+        var result = Namespaces.Bash(script, [.. paths]);
+        Assert.Equal("", result.Out + result.Error);
+
+        var withoutMark = File.ReadAllText(paths[0]).Replace("# zq", "zq", StringComparison.Ordinal);
+        Assert.NotEmpty(Namespaces.Bash(script, scratch.Write("broken/file", withoutMark)).Out);
+    }
+
     /// <param name="file">The end or a part of the file's path.</param>
     /// <param name="key">An inventory key that these files need.</param>
     /// <param name="script">Reads the files in its arguments, and prints a line with the path for each that is

@@ -17,6 +17,8 @@ public sealed partial class InjectionTests
             (seed, text) =>
             {
                 var harmlessText = HostileInventory.Text(seed, HostileInventory.Harmless);
+                if (harmlessText == text)
+                    return;
                 if (Compile(harmlessText).Build(new DeployEmitter(), vendor: true) is not { } harmless)
                     return;
                 if (Compile(text).Build(new DeployEmitter(), vendor: true) is not { } hostile)

@@ -2,34 +2,49 @@ using ConsulGen.Tests.Consumers;
 
 namespace ConsulGen.Tests.Fuzzing;
 
-/// <summary>Real programs accept the files of random inventories with hostile texts if lint has no errors.</summary>
+/// <summary>
+/// Real programs accept the files of random inventories if lint has no errors. Few of their hostile texts pass lint, so
+/// <c>ReadBackTests</c> checks that programs read such texts as values.
+/// </summary>
 public sealed class ReaderTests
 {
     private const string Module = "/usr/lib/nginx/modules/ngx_stream_module.so";
+    private const string NginxFile = "/etc/nginx/stream.d/consul.conf";
+    private const string HaproxyFile = "/etc/haproxy/haproxy.cfg";
 
-    [ConditionalTheory(Needs.Namespaces, "nginx", Module)]
-    [InlineData("/etc/nginx/stream.d/consul.conf")]
-    public void nginx_reads_special_characters_as_values(string file) =>
-        BundleReader.Read(file, TestScript.Read("nginx/test-files.sh"));
+    private const string HaproxyScript = """
+        for file; do haproxy -c -f "$file" 2>&1 | grep -E 'ALERT|WARN' | grep -v resolve | sed "s,^,$file: ,"; done
+        """;
 
-    [ConditionalTheory(Needs.Namespaces, "haproxy")]
-    [InlineData("/etc/haproxy/haproxy.cfg")]
-    public void haproxy_reads_special_characters_as_values(string file) =>
-        BundleReader.Read(
-            file,
-            "for file; do haproxy -c -q -f \"$file\" 2>&1 | grep -E 'ALERT|WARN' | grep -v resolve | sed \"s,^,$file: "
-                + ",\"; done"
-        );
+    private const string NftablesScript = """for file; do nft -c -f "$file" 2>&1 | sed "s,^,$file: ,"; done""";
 
-    [ConditionalTheory(Needs.Namespaces, "nft")]
-    [InlineData(".nft")]
-    public void nftables_reads_special_characters_as_values(string file) =>
-        BundleReader.Read(file, "for file; do nft -c -f \"$file\" 2>&1 | sed \"s,^,$file: ,\"; done");
+    private static string NginxScript => TestScript.Read("nginx/test-files.sh");
+
+    [ConditionalFact(Needs.Namespaces, "nginx", Module)]
+    public void nginx_accepts_the_files_of_random_inventories() => BundleReader.Read(NginxFile, NginxScript);
+
+    [ConditionalFact(Needs.Namespaces, "nginx", Module)]
+    public void nginx_reads_special_characters_in_the_header_as_a_comment() =>
+        BundleReader.ReadHeaders(NginxFile, NginxScript);
+
+    [ConditionalFact(Needs.Namespaces, "haproxy")]
+    public void haproxy_accepts_the_files_of_random_inventories() => BundleReader.Read(HaproxyFile, HaproxyScript);
+
+    [ConditionalFact(Needs.Namespaces, "haproxy")]
+    public void haproxy_reads_special_characters_in_the_header_as_a_comment() =>
+        BundleReader.ReadHeaders(HaproxyFile, HaproxyScript);
+
+    [ConditionalFact(Needs.Namespaces, "nft")]
+    public void nftables_accepts_the_files_of_random_inventories() => BundleReader.Read(".nft", NftablesScript);
+
+    [ConditionalFact(Needs.Namespaces, "nft")]
+    public void nftables_reads_special_characters_in_the_header_as_a_comment() =>
+        BundleReader.ReadHeaders(".nft", NftablesScript);
 
     /// <summary>systemd ignores invalid lines and prints a warning.</summary>
     [ConditionalTheory(Needs.Namespaces, "systemd-analyze")]
     [InlineData("/etc/systemd/system/consul.service")]
-    public void systemd_reads_special_characters_as_values(string file) =>
+    public void systemd_accepts_the_files_of_random_inventories(string file) =>
         BundleReader.Read(
             file,
             """
@@ -44,7 +59,7 @@ public sealed class ReaderTests
 
     [ConditionalTheory(Needs.Namespaces, "python3:supervisor.options")]
     [InlineData("/etc/supervisor/conf.d/consul.conf")]
-    public void supervisor_reads_special_characters_as_values(string file) =>
+    public void supervisor_accepts_the_files_of_random_inventories(string file) =>
         BundleReader.Read(
             file,
             $$"""
@@ -67,7 +82,7 @@ public sealed class ReaderTests
     /// <summary>install.sh reads a setting from each line.</summary>
     [ConditionalTheory(Needs.Namespaces, "bash")]
     [InlineData("/install.conf")]
-    public void grep_reads_special_characters_as_values(string file) =>
+    public void each_line_of_install_conf_is_a_comment_or_a_setting(string file) =>
         BundleReader.Read(
             file,
             """
@@ -79,7 +94,7 @@ public sealed class ReaderTests
 
     [ConditionalTheory(Needs.Namespaces, "bash")]
     [ConsulSince("1.6.5")]
-    public void consul_reads_special_characters_as_values(string version) =>
+    public void consul_accepts_the_files_of_random_inventories(string version) =>
         BundleReader.Read(
             "/etc/consul.d/consul.",
             $$"""

@@ -6,7 +6,7 @@ public sealed class TopologyReaderTests
     /// <summary>Debian's promtool lacks Consul's discovery.</summary>
     [ConditionalTheory(Needs.Namespaces, "promtool")]
     [InlineData("prometheus/prometheus.yml")]
-    public void promtool_reads_special_characters_as_values(string file) =>
+    public void promtool_accepts_the_files_of_random_inventories(string file) =>
         BundleReader.Read(
             file,
             """
@@ -24,7 +24,7 @@ public sealed class TopologyReaderTests
 
     [ConditionalTheory(Needs.Namespaces, "promtool")]
     [InlineData(".rules.yml")]
-    public void promtool_rules_check_reads_special_characters_as_values(string file) =>
+    public void promtool_accepts_the_alert_rules_of_random_inventories(string file) =>
         BundleReader.Read(
             file,
             "for file; do said=$(promtool check rules --lint-fatal \"$file\" 2>&1) || echo \"$file: ${said//$'\\n'/ "
@@ -34,7 +34,7 @@ public sealed class TopologyReaderTests
 
     [ConditionalTheory(Needs.Namespaces, "keepalived")]
     [InlineData("/etc/keepalived/keepalived.conf")]
-    public void keepalived_reads_special_characters_as_values(string file) =>
+    public void keepalived_accepts_the_files_of_random_inventories(string file) =>
         BundleReader.Read(
             file,
             """

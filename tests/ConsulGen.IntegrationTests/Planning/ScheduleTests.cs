@@ -41,15 +41,30 @@ public class ScheduleTests
     [Fact]
     public void a_host_is_in_the_order_if_its_files_differ()
     {
-        foreach (var plan in Fuzz.Seeds.Select(seed => new RandomChange(seed).Plan()))
-            foreach (var agent in plan.Errors.IsEmpty && plan.OldErrors.IsEmpty ? plan.Change.Agents : [])
-                if (agent is { Old: { } old, New: { } next, Update: < HostUpdate.Replace })
-                    Assert.Equal(
-                        BundleBuilder
-                            .FilesOf(old, plan.Change.Old)
-                            .SequenceEqual(BundleBuilder.FilesOf(next, plan.Change.New)),
-                        agent.Update == HostUpdate.None
-                    );
+        var changedHosts = 0;
+        foreach (var seed in Fuzz.Seeds)
+        {
+            var plan = new RandomChange(seed).Plan();
+            if (!plan.Errors.IsEmpty || !plan.OldErrors.IsEmpty)
+                continue;
+            // Many random changes are blocked, and such a plan leaves out its order.
+            var stages = Schedule.Create(plan.Change, new ClusterObjects(plan.Change));
+            var orderedHosts = stages.SelectMany(stage => stage.Hosts).ToList();
+            foreach (var agent in plan.Change.Agents)
+            {
+                if (agent is not { Old: { } old, New: { } next, Update: < HostUpdate.Replace })
+                    continue;
+                var oldFiles = BundleBuilder.FilesOf(old, plan.Change.Old);
+                var filesDiffer = !oldFiles.SequenceEqual(BundleBuilder.FilesOf(next, plan.Change.New));
+                Assert.Equal(filesDiffer, agent.Update != HostUpdate.None);
+                var isOrdered = orderedHosts.Exists(host => ReferenceEquals(host, next));
+                Assert.True(filesDiffer == isOrdered, $"seed {seed}: {agent.Name} has the update {agent.Update}");
+                if (filesDiffer)
+                    changedHosts++;
+            }
+        }
+
+        Assert.True(changedHosts > 0, "No seed has changed the files of a host.");
     }
 
     [Theory]

@@ -20,22 +20,17 @@ public class BasicsTests
         Assert.Equal("abcd", Suggestion.For("abc", [one, other]));
 
     [Fact]
-    public void corrects_every_typo_of_one_letter()
+    public void corrects_each_kind_of_typo_in_the_middle_of_a_key()
     {
         var words = AgentKeys.Instance.All.Select(k => k.Name).Distinct(StringComparer.Ordinal).ToList();
         foreach (var word in words.Where((w, i) => w.Length is > 5 and < 60 && i % 3 == 0))
         {
-            var i = word.Length / 2;
-            foreach (
-                var slip in (string[])
-                    [
-                        word.Remove(i, 1),
-                        word.Insert(i, "q"),
-                        word[..i] + "7" + word[(i + 1)..],
-                        word[..(i - 1)] + word[i] + word[i - 1] + word[(i + 1)..],
-                    ]
-            )
-                Assert.True(Suggestion.For(slip, words) is not null, slip);
+            var middle = word.Length / 2;
+            var missing = word.Remove(middle, 1);
+            var added = word.Insert(middle, "q");
+            var replaced = missing.Insert(middle, "7");
+            var swapped = missing.Insert(middle - 1, word[middle].ToString());
+            Assert.All([missing, added, replaced, swapped], typo => Assert.Equal(word, Suggestion.For(typo, words)));
         }
     }
 

@@ -183,8 +183,13 @@ public sealed class AuditTests : IDisposable
     [Theory]
     [InlineData("1.7.3")]
     [InlineData("1.21.4")]
-    public void an_outage_gets_no_advice_that_needs_a_leader(string version) =>
-        Assert.DoesNotMatch("remove-peer|tokens.replication", Tool.Run("audit", PathOf("outage-" + version)).Out);
+    public void an_outage_gets_no_advice_that_needs_a_leader(string version)
+    {
+        var report = Tool.Run("audit", PathOf("outage-" + version)).Out;
+
+        Assert.Contains("no-leader", report, StringComparison.Ordinal);
+        Assert.DoesNotMatch("remove-peer|tokens.replication", report);
+    }
 
     [Fact]
     public void replication_is_not_blamed_while_the_primary_datacenter_is_off()

@@ -59,7 +59,9 @@ public sealed class CommandLineTests : IDisposable
 
     [Fact]
     public void each_command_has_its_own_help() =>
-        Assert.Contains("--check", Tool.Run("help", "build").Out, StringComparison.Ordinal);
+        Assert.All(AllCommands.Usage().Commands, command =>
+            Assert.Matches($@"Usage: consulgen {command.Name}\b", Tool.Run("help", command.Name).Out)
+        );
 
     [Theory]
     [InlineData("unknown verb", "frobnicate")]

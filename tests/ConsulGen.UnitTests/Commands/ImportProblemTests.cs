@@ -401,5 +401,6 @@ public class ImportProblemTests
         var result = Import(("a.hcl", Server), ("b.hcl", Service + "80 }"), ("c.hcl", Service + "81 }"));
         Has("another service with the ID shop", result.Todos);
         Assert.DoesNotContain("overridden", result.Notes, StringComparison.Ordinal);
+        Assert.Null(result.WithKnownRelease.Compilation.Build());
     }
 }

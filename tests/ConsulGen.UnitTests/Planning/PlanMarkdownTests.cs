@@ -4,7 +4,7 @@ namespace ConsulGen.Tests.Planning;
 /// <c>plan --format markdown</c> contains the same information as the text format, and users' texts never become
 /// markup.
 /// </summary>
-public sealed class PlanMarkdownTests : IDisposable
+public sealed partial class PlanMarkdownTests : IDisposable
 {
     private const string Hosts =
         "consul: { version: 2.1.0 }\ndatacenters: { dc1: { servers: { hosts: { node1: { address: 10.0.0.1 } } } } }\n";
@@ -12,6 +12,27 @@ public sealed class PlanMarkdownTests : IDisposable
     private readonly ScratchDirectory _scratch = new();
 
     public void Dispose() => _scratch.Dispose();
+
+    public static TheoryData<string> PlanCases => Cases.Names("plan");
+
+    /// <summary>The formats arrange a plan differently, so this compares how often each word occurs.</summary>
+    [Theory]
+    [MemberData(nameof(PlanCases))]
+    public void markdown_has_the_same_words_as_the_text(string name)
+    {
+        var (old, next) = Cases.Change("plan", name);
+        var plan = Planner.CreatePlan(Inputs.CompileWithAge(old), Inputs.CompileWithAge(next))!;
+        using var text = new StringWriter { NewLine = "\n" };
+        using var markdown = new StringWriter { NewLine = "\n" };
+
+        new PlanTextFormat(color: false, text).Write(plan);
+        new PlanMarkdownFormat(markdown).Write(plan);
+
+        // Markdown has the unchanged sizes of datacenters in its part about deploying, which not every plan has.
+        var omittedLines = PlanTextFormat.ListCommands(plan).Any() ? [] : PlanText.UnchangedSizes(plan);
+        var markdownContent = OnlyInMarkdown().Replace(markdown.ToString(), "") + string.Join('\n', omittedLines);
+        Assert.Equal(SortWords(OnlyInText().Replace(text.ToString(), "")), SortWords(markdownContent));
+    }
 
     [Fact]
     public void a_value_does_not_end_its_block()
@@ -30,6 +51,19 @@ public sealed class PlanMarkdownTests : IDisposable
     [InlineData("1. Restart", "`1. Restart`")]
     public void only_plain_words_stay_outside_code_spans(string text, string expected) =>
         Assert.Equal(expected, Markdown.Sentence(text));
+
+    private static IEnumerable<string> SortWords(string text) =>
+        Word().Matches(text).Select(word => word.Value).Order(StringComparer.Ordinal);
+
+    [GeneratedRegex("[A-Za-z0-9]+")]
+    private static partial Regex Word();
+
+    [GeneratedRegex("(?m)^Other findings$")]
+    private static partial Regex OnlyInText();
+
+    /// <summary>One heading, the tags and fences, and the word before the position of a finding.</summary>
+    [GeneratedRegex(@"(?m)^(\*\*Also note\*\*|</?details.*|```\w*)$| at(?= `inventory\.yml:\d)")]
+    private static partial Regex OnlyInMarkdown();
 
     private string Plan(string old, string next)
     {

@@ -209,25 +209,39 @@ public sealed class UpgradeRiskTests
         );
 
     [Fact]
-    public void a_renamed_datacenter_moves_no_host()
+    public void a_renamed_datacenter_is_one_risk_and_each_agent_is_replaced_on_its_own_machine()
     {
         var old = Inventory("1.8.4", client: "1.8.4");
         var plan = RiskPage.Plan(old, old.Replace("dc1", "dc2", StringComparison.Ordinal));
 
-        Assert.Contains(plan.Risks, d => d.Rule == "datacenter-renamed");
+        Assert.Equal(["datacenter-renamed"], plan.Risks.Select(risk => risk.Rule));
+        Assert.Equal(plan.Change.Old.Agents.Length, plan.Change.Agents.Length);
+        Assert.All(plan.Change.Agents, agent =>
+        {
+            Assert.Equal(HostUpdate.Replace, agent.Update);
+            Assert.Equal(agent.Old?.MachineId, agent.New?.MachineId);
+        });
     }
 
-    [Fact]
-    public void plain_text_and_tls_may_change_places_both_ways()
+    [Theory]
+    [InlineData("1.12.9", "grpc: 8502", "1.14.11", "grpc_tls: 8502", "from plaintext to TLS")]
+    [InlineData("1.13.9", "grpc: 8502", "1.14.11", "grpc: 8502", "from TLS to plaintext")]
+    public void a_grpc_port_that_switches_between_plaintext_and_tls_is_reported_in_both_directions(
+        string oldVersion,
+        string oldPorts,
+        string newVersion,
+        string newPorts,
+        string direction
+    )
     {
         const string Tls = "tls: { defaults: { ca_file: /c, cert_file: /c, key_file: /k } }";
         var risk = Only(
             "grpc-tls-changed",
-            Inventory("1.12.9", agent: Tls + ", ports: { grpc: 8502 }"),
-            Inventory("1.14.11", agent: Tls + ", ports: { grpc_tls: 8502 }")
+            Inventory(oldVersion, agent: $"{Tls}, ports: {{ {oldPorts} }}"),
+            Inventory(newVersion, agent: $"{Tls}, ports: {{ {newPorts} }}")
         );
 
-        Assert.Contains("from plaintext to TLS", risk.Message, StringComparison.Ordinal);
+        Assert.Contains(direction, risk.Message, StringComparison.Ordinal);
     }
 
     [Fact]
