@@ -27,11 +27,19 @@ public sealed class JavaAppTests : IDisposable
 
     [Fact]
     public void spring_without_stale_answers_gets_a_warning() =>
-        Assert.Contains("warning app-setting-overridden", Lint("", Spring + "\nagent: { discovery_max_stale: 0s }"));
+        Assert.Contains(
+            "warning app-setting-overridden",
+            Lint("", Spring + "\nagent: { discovery_max_stale: 0s }"),
+            StringComparison.Ordinal
+        );
 
     [Fact]
     public void an_app_whose_name_is_no_spring_name_needs_an_application() =>
-        Assert.Contains("has no `application`", Lint("", "apps: { 1shop: { preset: spring, user: shop } }"));
+        Assert.Contains(
+            "has no `application`",
+            Lint("", "apps: { 1shop: { preset: spring, user: shop } }"),
+            StringComparison.Ordinal
+        );
 
     [Theory]
     [InlineData("preset: spring", "Spring reads no CA")]
@@ -86,8 +94,12 @@ public sealed class JavaAppTests : IDisposable
     {
         var report = LintKeyFile(name, text);
 
-        Assert.Contains($"plaintext-secret-in-key: A secret is in plain text in line {line} of `{name}`", report);
-        Assert.DoesNotContain(Password, report);
+        Assert.Contains(
+            $"plaintext-secret-in-key: A secret is in plain text in line {line} of `{name}`",
+            report,
+            StringComparison.Ordinal
+        );
+        Assert.DoesNotContain(Password, report, StringComparison.Ordinal);
     }
 
     [Theory]
@@ -97,8 +109,8 @@ public sealed class JavaAppTests : IDisposable
     {
         var report = Lint(keys, "");
 
-        Assert.Contains("plaintext-secret-in-key", report);
-        Assert.DoesNotContain(Password, report);
+        Assert.Contains("plaintext-secret-in-key", report, StringComparison.Ordinal);
+        Assert.DoesNotContain(Password, report, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -112,14 +124,14 @@ public sealed class JavaAppTests : IDisposable
 
         var service = Build(inventory, "service-web.hcl");
 
-        Assert.Contains("""tags = ["prod", "v2", "blue"]""", service);
-        Assert.Contains("""args = ["a", "-v", "-v"]""", service);
+        Assert.Contains("""tags = ["prod", "v2", "blue"]""", service, StringComparison.Ordinal);
+        Assert.Contains("""args = ["a", "-v", "-v"]""", service, StringComparison.Ordinal);
     }
 
     private static void AssertCannotConnect(string? reason, string report)
     {
         if (reason is null)
-            Assert.DoesNotContain(" error ", report);
+            Assert.DoesNotContain(" error ", report, StringComparison.Ordinal);
         else
             Assert.Matches($"error app-cannot-connect: .*{reason}", report);
     }
