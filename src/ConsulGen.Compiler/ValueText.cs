@@ -43,11 +43,12 @@ public sealed partial class ValueText(params ImmutableArray<Compilation> compila
 
     /// <summary>
     /// Removes secrets from a line of a host's file. There, a secret can have escapes, or come from the team's own
-    /// template. So the line ends at a name that suggests a secret, or where the words of a secret begin.
+    /// template. So the line ends at a name that suggests a secret, at a password in a URL, or where the words of a
+    /// secret begin.
     /// </summary>
     public string FormatFileLine(string line)
     {
-        var end = line.Length;
+        var end = DocumentSecret.FindStart(line) ?? line.Length;
         // Most formats double a backslash.
         var wordsOfLine = ListWords(line).Union(ListWords(line.Replace(@"\\", @"\", StringComparison.Ordinal)));
         foreach (var name in NameOfValue().Matches(line).Where(m => SecretNames.IsOption(m.Groups["name"].Value)))

@@ -30,6 +30,7 @@ internal static class ManualTasks
             .. ForManagementToken(change).Select(text => (Timing.Before, text)),
             .. ForGossipKey(change).Select(text => (Timing.Before, text)),
             .. ForExternalBinaries(change).Select(text => (Timing.Before, text)),
+            .. ForApiAddresses(change).Select(text => (Timing.Before, text)),
             .. change.IsTakeover ? [] : ForUnmanagedHosts(change),
             .. ForPools(change),
             .. ForDatacenters(change).Select(text => (Timing.After, text)),
@@ -125,6 +126,17 @@ internal static class ManualTasks
             datacenter?.Servers.Any(s => s.Mesh.FederatesThroughGateways) is true;
     }
 
+    /// <summary>An app's health check can ask the old address, and the deployment would then roll back.</summary>
+    private static IEnumerable<string> ForApiAddresses(TopologyChange change) =>
+        from agent in change.Agents
+        where agent.New is { IsDeployed: true }
+        from app in agent.Agent.Apps
+        where AppInterrupted.LosesApiAddress(agent, app)
+        group agent.Name by app.Name into hosts
+        select $"Stop {hosts.Key} on {HostNames.Short(hosts)}, and wait until it has left DNS. The address of its "
+            + "agent changes."
+            + (hosts.Count() > 1 ? " To keep it up, take all steps for one host at a time, with `--limit`." : "");
+
     /// <summary>The deployment restarts no app but Envoy. A restart also does what a reload would.</summary>
     private static IEnumerable<string> ForApps(TopologyChange change) =>
         from agent in change.Agents
@@ -132,7 +144,8 @@ internal static class ManualTasks
         let old = change.OldOf(agent.Agent.Datacenter)
         let changed = AppFile.FindChanged(agent.Old!, old, agent.Agent, change.New).Where(f => f.Action != "none")
         from files in changed.GroupBy(f => f.App.Name)
-        let action = files.Any(f => f.Action == "restart") ? "Restart" : "Reload"
+        let restartOrReload = files.Any(f => f.Action == "restart") ? "Restart" : "Reload"
+        let action = AppInterrupted.LosesApiAddress(agent, files.First().App) ? "Start" : restartOrReload
         group agent.Name by (action, App: files.Key, Directory: files.First().App.DirectoryOn(agent.Agent)) into hosts
         select $"{hosts.Key.action} {hosts.Key.App} on {HostNames.Short(hosts)}"
             + (hosts.Count() > 1 ? ", one at a time" : "")

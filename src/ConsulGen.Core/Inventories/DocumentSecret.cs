@@ -5,49 +5,71 @@ namespace ConsulGen.Core.Inventories;
 /// <param name="Text">The secret, up to a space, quote or backslash. Messages must never show it.</param>
 public sealed partial record DocumentSecret(int Line, string Text)
 {
-    /// <summary>
-    /// A value that starts with one of these is encrypted, stands for another value, or is a mapping or a list.
-    /// </summary>
-    private static readonly string[] HarmlessStarts = ["$", "{", "[", "#", "*", "&", "!", "ENC(", "%("];
+    private const int MinLength = 4;
+
+    /// <summary>A value that starts with one of these is encrypted, or stands for another value.</summary>
+    private static readonly string[] PlaceholderStarts = ["${", "$(", "#{", "{{", "%(", "{cipher}", "ENC("];
+
+    /// <summary>Without quotes, these start a mapping, a list, a comment, an alias, an anchor or a tag.</summary>
+    private static readonly char[] SyntaxStarts = ['{', '[', '#', '*', '&', '!'];
 
     /// <summary>Finds at most one in each line. It needs no valid syntax, and skips comments.</summary>
     public static IEnumerable<DocumentSecret> Find(string document)
     {
         foreach (var (index, line) in document.Split('\n').Index())
-            if (!line.TrimStart().StartsWith('#') && FindStart(line) is { } start)
+            if (FindStart(Comment().Replace(line, "")) is { } start)
                 yield return new DocumentSecret(index + 1, line[start..].Split(' ', '"', '\'', '\\', '\r')[0]);
     }
 
-    private static int? FindStart(string line)
+    /// <summary>The index at which the line's first secret starts. Null if it has none.</summary>
+    public static int? FindStart(string line)
     {
+        var inUrlOrPem = PrivateKeyOrPasswordInUrl().Match(line);
+        var end = inUrlOrPem.Success ? inUrlOrPem.Index : line.Length;
         foreach (Match setting in Setting().Matches(line))
         {
             var value = setting.Groups["value"];
-            if (IsSecretName(setting.Groups["name"].Value) && IsSecretValue(value.Value))
+            var isQuoted = setting.Groups["quote"].Success;
+            if (value.Index < end && IsSecretName(setting.Groups["name"].Value) && IsSecret(value.Value, isQuoted))
                 return value.Index;
         }
 
-        var secret = PrivateKeyOrPasswordInUrl().Match(line);
-        return secret.Success ? secret.Index : null;
+        return inUrlOrPem.Success ? inUrlOrPem.Index : null;
     }
 
     /// <summary>Only the last words of a name decide, so the start of a long one doesn't matter.</summary>
     private static bool IsSecretName(string name) => SecretNames.IsName(string.Join('.', name.Split('.').TakeLast(2)));
 
-    private static bool IsSecretValue(string value)
+    private static bool IsSecret(string value, bool isQuoted)
     {
-        if (HarmlessStarts.Any(start => value.StartsWith(start, StringComparison.Ordinal)))
+        if (PlaceholderStarts.Any(start => value.StartsWith(start, StringComparison.Ordinal)))
+            return false;
+        if (!isQuoted && SyntaxStarts.Contains(value[0]))
             return false;
         // The lines of a block follow these marks.
-        if (value is ['|' or '>', ..])
+        if (!isQuoted && value is ['|' or '>', ..])
             return true;
-        return value.Length >= 4 && value.ToLowerInvariant() is not ("null" or "true" or "false" or "none");
+        return value.Length >= MinLength && !OrdinaryValue().IsMatch(value);
     }
 
     /// <summary>The value is in a lookahead, because it can contain more settings, as the URL of JDBC does.</summary>
-    [GeneratedRegex("""(?<![\w.-]|\$\{)(?<name>(?>[\w.-]+))["']?[ \t]*[:=][ \t]*["']?(?=(?<value>[^\s"',}]{1,16}))""")]
+    [GeneratedRegex(
+        """
+        (?<![\w.-]|\$\{) (?<name>(?>[\w.-]+)) ["']? [ \t]* [:=] [ \t]*
+        (?= (?<quote>["']) (?<value>[^"']{1,64}) | (?<value>[^\s"',}]{1,64}) )
+        """,
+        RegexOptions.IgnorePatternWhitespace
+    )]
     private static partial Regex Setting();
 
     [GeneratedRegex(@"-----BEGIN [A-Z ]{0,20}PRIVATE KEY-----|(?<=://[^/\s:@]{0,64}:)(?![${])[^/\s@]{1,256}@")]
     private static partial Regex PrivateKeyOrPasswordInUrl();
+
+    /// <summary>A switch, a lifetime, a path, or a placeholder of Maven or the shell.</summary>
+    [GeneratedRegex(@"^((?i:null|true|false|none|always|never)|\d{1,4}|\d+[smhd]|/[a-z/._-]+|@[\w.-]+@|\$[A-Z_]+)\z")]
+    private static partial Regex OrdinaryValue();
+
+    /// <summary>A quote can make the sign a part of a value, so a comment with one stays.</summary>
+    [GeneratedRegex(@"^\s*#.*|\s#(?>[^""'#]*)\z")]
+    private static partial Regex Comment();
 }

@@ -81,23 +81,26 @@ run_reboot() {
     if [[ ! $process ]]; then run_start; fi
 }
 
-# Reports the last heartbeat of each TTL check as JSON. hosts/registrations.py explains its fields.
+# Reports each heartbeat that hasn't expired as JSON. hosts/registrations.py explains its fields.
 # The agent saves each heartbeat with the time at which it expires (persistCheckState in agent/agent.go), so reading
 # them needs no token.
 run_heartbeats() {
-    local path text id expires saved started is_new
+    local path text id expires saved started now is_new
     use_installed_service_or_exit
     started=$(read_process_start)
+    now=$(date +%s)
     for path in "$old_data_dir"/checks/state/*; do
         [[ $path != *.tmp ]] || continue
         read_text "$path" text
         [[ $text =~ \"Expires\":([0-9]+) ]] || continue
         expires=${BASH_REMATCH[1]}
+        # The agent keeps the file of a check that has got another type.
+        ((expires > now)) || continue
         saved=$(stat -c %Y "$path") || continue # The application has just deregistered the check.
         read_json_string CheckID "$text" id
         is_new=false
         # A time in the future is from before the boot: the clock is still wrong.
-        if [[ $started ]] && ((saved >= started && saved <= $(date +%s))); then is_new=true; fi
+        if [[ $started ]] && ((saved >= started && saved <= now)); then is_new=true; fi
         report heartbeat "{\"check_id\":$id,\"ttl\":$((expires - saved)),\"is_new\":$is_new}"
     done
     report_summary 'has listed its heartbeats'

@@ -56,6 +56,7 @@ public sealed class JavaAppTests : IDisposable
     [Theory]
     [InlineData("shop", "", "which the user shop can't open")]
     [InlineData("shop", ", unix_sockets: { mode: '0666' }", null)]
+    [InlineData("shop", ", unix_sockets: { mode: '0700' }", "which the user shop can't open")]
     [InlineData("root", "", null)]
     public void an_app_without_a_preset_must_be_able_to_open_the_socket(string user, string more, string? reason)
     {
@@ -68,6 +69,8 @@ public sealed class JavaAppTests : IDisposable
     [InlineData("a.yml", "limit: 6\n  color: red\n", 2)]
     [InlineData("a.YAML", "a: 1\n---\nb: [1\n", 4)]
     [InlineData("a.yml", "a:\n  b: 1\n  c: [b, b]\n  b: 2\n", 4)]
+    [InlineData("a.yml", "a: &a 1\nb: *a\nc: *c\n", 3)]
+    [InlineData("a.json", "{}\n{}\n", 2)]
     [InlineData("a.json", "{\n  \"a\": 1,\n}\n", 3)]
     public void a_syntax_error_in_the_file_of_a_key_is_reported_at_its_line(string name, string text, int line) =>
         Assert.Matches($@"{name}:{line}:1: warning key-file-invalid", LintKeyFile(name, text));
@@ -79,6 +82,8 @@ public sealed class JavaAppTests : IDisposable
     [InlineData("a.yml", "password: ${DB_PASSWORD:unset}\nclient-secret: '{cipher}AQBvaGVsbG8'\n")]
     [InlineData("a.yml", "# password: see the wiki\ntoken:\n  lifetime: 3600\npassword-file: /etc/a\n")]
     [InlineData("a.yml", "url: amqp://shop:${PASSWORD}@mq/\nshow-password: false\npassword: ENC(abcd)\n")]
+    [InlineData("a.yml", "reset-password: /account/reset\naccess-token: 3600\na: 1 # password: changeme\n")]
+    [InlineData("a.json", """{ "password": "@db.password@", "token": { "a": [] } }""")]
     public void a_harmless_file_gets_no_finding(string name, string text) =>
         Assert.DoesNotMatch("key-file|plaintext", LintKeyFile(name, text));
 
@@ -90,6 +95,8 @@ public sealed class JavaAppTests : IDisposable
     [InlineData("a.properties", $"a=1\nspring.datasource.password={Password}\n", 2)]
     [InlineData("a.yml", $"url: jdbc:postgresql://db/shop?user=shop&password={Password}\n", 1)]
     [InlineData("a.yml", $"url: amqp://shop:{Password}@mq/\n", 1)]
+    [InlineData("a.yml", $"a: 1\n  password: '!{Password}'\n", 2)]
+    [InlineData("a.yml", $"password: \"my # {Password}\"\n", 1)]
     public void a_secret_in_the_file_of_a_key_is_reported_without_its_value(string name, string text, int line)
     {
         var report = LintKeyFile(name, text);
@@ -114,17 +121,34 @@ public sealed class JavaAppTests : IDisposable
     }
 
     [Fact]
+    public void a_plan_hides_the_password_in_a_url_of_a_file()
+    {
+        _directory.Write("old.properties", $"a=1\nuri=mongodb://shop:{Password}@db/shop\n");
+        _directory.Write("new.properties", "a=1\nuri=${URI}\n");
+        File.Move(Write("kv: { shop/data: { file: old.properties } }", ""), _directory["old.yml"]);
+
+        var plan = Tool.Run("plan", _directory["old.yml"], Write("kv: { shop/data: { file: new.properties } }", ""));
+
+        Assert.Contains("mongodb://shop:(hidden)", plan.Out, StringComparison.Ordinal);
+        Assert.DoesNotContain(Password, plan.Out, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void a_key_that_is_named_like_a_file_is_checked_too() =>
+        Assert.Contains("key-file-invalid", Lint("kv: { config/shop.yml: 'a: [' }", ""), StringComparison.Ordinal);
+
+    [Fact]
     public void a_tag_that_is_inherited_and_added_appears_once()
     {
         var inventory = Write(
-            "services: { web: { port: 80, tags: [prod, v2], check: { args: [a, -v], interval: 9s } } }\n"
+            "services: { web: { port: 80, tags: [dc1, v2], check: { args: [a, -v], interval: 9s } } }\n"
                 + "agent: { enable_local_script_checks: true }",
-            "services: { web: { tags+: [v2, blue], check: { args+: [-v] } } }"
+            "services: { web: { tags+: [v2, blue, '${datacenter}'], check: { args+: [-v] } } }"
         );
 
         var service = Build(inventory, "service-web.hcl");
 
-        Assert.Contains("""tags = ["prod", "v2", "blue"]""", service, StringComparison.Ordinal);
+        Assert.Contains("""tags = ["dc1", "v2", "blue"]""", service, StringComparison.Ordinal);
         Assert.Contains("""args = ["a", "-v", "-v"]""", service, StringComparison.Ordinal);
     }
 

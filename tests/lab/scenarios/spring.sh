@@ -113,7 +113,7 @@ title 'a new port for the API, by the steps of the plan'
 cp "$INVENTORY" "$HOME/old.yml"
 edit 's/^ *front1: { address: 10.0.2.1/&, agent: { ports: { http: 8510 } }/'
 succeeds consulgen plan "$HOME/old.yml" "$INVENTORY"
-says 'stop the app'
+says 'Stop front on front1' 'Start front on front1'
 on front1 'systemctl stop front'
 eventually has_healthy front 0
 succeeds apply --limit front1

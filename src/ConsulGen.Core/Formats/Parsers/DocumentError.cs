@@ -8,7 +8,7 @@ namespace ConsulGen.Core.Formats;
 /// <param name="IsDuplicateKey">Whether a mapping repeats a key there, which YAML forbids, and Spring rejects.</param>
 public sealed record DocumentError(int Line, bool IsDuplicateKey = false)
 {
-    /// <summary>The time of the parsers grows with the square of the nesting.</summary>
+    /// <summary>The time of YAML's parser grows with the square of the nesting. What is deeper isn't read.</summary>
     private const int MaxDepth = 200;
 
     /// <returns>Null if the text is valid JSON.</returns>
@@ -16,7 +16,10 @@ public sealed record DocumentError(int Line, bool IsDuplicateKey = false)
     {
         try
         {
-            using var document = JsonDocument.Parse(text, new JsonDocumentOptions { MaxDepth = MaxDepth });
+            var reader = new Utf8JsonReader(Encoding.UTF8.GetBytes(text), new() { MaxDepth = int.MaxValue });
+            reader.Read();
+            reader.Skip();
+            reader.Read(); // This fails if anything follows the value.
             return null;
         }
         catch (JsonException e)
@@ -32,7 +35,7 @@ public sealed record DocumentError(int Line, bool IsDuplicateKey = false)
         var parser = new Parser(scanner);
         try
         {
-            return FindDuplicateKey(parser);
+            return FindInNodes(parser);
         }
         catch (YamlException e)
         {
@@ -44,45 +47,53 @@ public sealed record DocumentError(int Line, bool IsDuplicateKey = false)
         }
     }
 
+    /// <summary>Finds what the parser accepts: a repeated key, and an alias without an anchor.</summary>
     /// <exception cref="YamlException">The text has another error.</exception>
-    private static DocumentError? FindDuplicateKey(Parser parser)
+    private static DocumentError? FindInNodes(Parser parser)
     {
         var open = new Stack<Collection>();
+        var anchors = new HashSet<AnchorName>();
         while (open.Count <= MaxDepth && parser.MoveNext())
         {
-            var current = parser.Current;
+            var current = parser.Current!;
             if (current is MappingEnd or SequenceEnd)
                 open.Pop();
-            if (current is not (NodeEvent or AnchorAlias))
-                continue;
-            if (open.TryPeek(out var parent))
+            if (current is NodeEvent node)
+                anchors.Add(node.Anchor);
+            if (current is AnchorAlias alias && !anchors.Contains(alias.Value))
+                return new DocumentError((int)current.Start.Line);
+            if (current is NodeEvent or AnchorAlias && open.TryPeek(out var parent))
             {
-                var isKey = parent.IsMapping && parent.Nodes % 2 == 0;
-                parent.Nodes++;
-                // Parsers accept several merge keys.
-                if (isKey && current is Scalar { Value: not "<<" } key)
-                {
-                    if (parent.Keys.Contains(key.Value))
-                        return new DocumentError((int)key.Start.Line, IsDuplicateKey: true);
-                    parent.Keys.Add(key.Value);
-                }
+                if (parent.IsRepeatedKey(current))
+                    return new DocumentError((int)current.Start.Line, IsDuplicateKey: true);
+                parent.Add(current);
             }
 
             if (current is MappingStart or SequenceStart)
-                open.Push(new Collection { IsMapping = current is MappingStart });
+                open.Push(new Collection(isMapping: current is MappingStart));
         }
 
         return null;
     }
 
     /// <summary>A mapping or a list whose end hasn't been read yet.</summary>
-    private sealed class Collection
+    private sealed class Collection(bool isMapping)
     {
-        public required bool IsMapping { get; init; }
+        private readonly HashSet<string> _keys = [];
+        private int _nodes;
 
         /// <summary>In a mapping, keys and values alternate.</summary>
-        public int Nodes { get; set; }
+        private bool ExpectsKey => isMapping && _nodes % 2 == 0;
 
-        public HashSet<string> Keys { get; } = [];
+        /// <summary>Parsers accept several merge keys.</summary>
+        public bool IsRepeatedKey(ParsingEvent next) =>
+            ExpectsKey && next is Scalar { Value: not "<<" } key && _keys.Contains(key.Value);
+
+        public void Add(ParsingEvent next)
+        {
+            if (ExpectsKey && next is Scalar key)
+                _keys.Add(key.Value);
+            _nodes++;
+        }
     }
 }

@@ -43,7 +43,10 @@ public static class Merge
                 merged[k] = (upper.Value, lower.Value) switch
                 {
                     (MapValue a, MapValue b) => lower with { Value = Maps(a, b) },
-                    (ListValue a, ListValue { Adds: true } b) => lower with { Value = Append(lower.Key, a, b) },
+                    (ListValue a, ListValue { Adds: true } b) => lower with
+                    {
+                        Value = RemoveRepeatedTags(lower.Key, b.AppendTo(a)),
+                    },
                     // The inherited list was removed, so this one doesn't add to anything.
                     (_, ListValue { Adds: true } b) => lower with
                     {
@@ -57,14 +60,15 @@ public static class Merge
         return MapValue.Sorted(merged, below.Origin);
     }
 
-    /// <summary>Tags are a set. Consul would keep a repeated one, and SmallRye Stork then finds no instance.</summary>
-    private static ListValue Append(string key, ListValue inherited, ListValue added)
+    /// <summary>
+    /// Keeps each tag of a joined list once. Consul would keep a repeated one, and SmallRye Stork then finds no
+    /// instance. Other values stay as they are.
+    /// </summary>
+    public static Value RemoveRepeatedTags(string key, Value value)
     {
-        if (key != "tags")
-            return added.AppendTo(inherited);
-        var inheritedTags = inherited.Items.OfType<ScalarValue>().Select(tag => tag.Spelling).ToHashSet();
-        var newTags = added.Items.RemoveAll(item => item is ScalarValue tag && inheritedTags.Contains(tag.Spelling));
-        return added.With(newTags).AppendTo(inherited);
+        if (key != "tags" || value is not ListValue { AddedTo.IsEmpty: false } tags)
+            return value;
+        return tags.With([.. tags.Items.DistinctBy(tag => tag is ScalarValue scalar ? scalar.Spelling : (object)tag)]);
     }
 
     /// <summary>The number of keys in both.</summary>

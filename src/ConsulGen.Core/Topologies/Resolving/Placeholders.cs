@@ -109,7 +109,7 @@ internal sealed class Placeholders(HostFacts? facts, MapValue vars, ExpansionLim
         };
         var expanded = Expand(entry.Value, depth);
         _kept = outer;
-        return expanded;
+        return entry.Value.HasPlaceholders ? Merge.RemoveRepeatedTags(entry.Key, expanded) : expanded;
     }
 
     private ImmutableArray<Value> Items(ListValue list, int depth)

@@ -9,7 +9,7 @@ internal sealed class AppCannotConnect : LintRule
     private const string OpenHttp = "Open `ports.http` on these hosts, with `addresses.http: 127.0.0.1`.";
 
     /// <summary>With one of these, a file can tell its app to use TLS or a socket.</summary>
-    private static readonly string[] SchemeWords = ["https", "ssl", "tls", "unix", "socket"];
+    private static readonly string[] SchemeWords = ["https", "ssl", "tls", "unix"];
 
     public override void Check(Topology topology, Report report)
     {
@@ -52,8 +52,11 @@ internal sealed class AppCannotConnect : LintRule
     {
         if (app.Preset != AppPreset.Generic)
             return new Obstacle("its API has only a Unix socket");
-        var mayOpenSocket = app.User == "root" || app.User == agent.Install.User;
-        if (mayOpenSocket || !agent.Config.Map("unix_sockets").IsEmpty)
+        var sockets = agent.Config.Map("unix_sockets");
+        var mayBeOwner = app.User == "root" || app.User == agent.Install.User || sockets["user"] is not null;
+        // The inventory doesn't show the groups of the app's user, so a right of the group counts too.
+        var othersMayWrite = (sockets.Text("mode") ?? "").TakeLast(2).Any(digit => digit is '2' or '3' or '6' or '7');
+        if (mayBeOwner || othersMayWrite)
             return null;
         return new Obstacle(
             $"its API has only a Unix socket, which the user {app.User} can't open",

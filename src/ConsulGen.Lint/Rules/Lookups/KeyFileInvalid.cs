@@ -9,30 +9,35 @@ internal sealed class KeyFileInvalid : LintRule
 {
     public override void Check(Topology topology, Report report)
     {
-        foreach (var pair in topology.KvPairs.DistinctBy(pair => pair.File?.Location))
+        // Each datacenter has its own copy of a key.
+        foreach (var pair in topology.KvPairs.DistinctBy(pair => (pair.Span, pair.Value)))
         {
-            if (pair.File is not { } file)
-                continue;
-            var name = Path.GetFileName(file.Location);
+            var name = Path.GetFileName(pair.File?.Location ?? pair.Key);
             var (format, error) = Path.GetExtension(name).ToLowerInvariant() switch
             {
-                ".json" => ("JSON", DocumentError.FindInJson(file.Text)),
-                ".yml" or ".yaml" => ("YAML", DocumentError.FindInYaml(file.Text)),
+                ".json" => ("JSON", DocumentError.FindInJson(pair.Value)),
+                ".yml" or ".yaml" => ("YAML", DocumentError.FindInYaml(pair.Value)),
                 _ => default,
             };
             if (error is null)
                 continue;
-            var line = Math.Min(error.Line, file.LineCount);
-            // A report prints the line of the finding, and a secret can have several lines.
-            var hasSecret = DocumentSecret.Find(file.Text).Any();
             report(
-                hasSecret ? pair.Span : new SourceSpan(file, line, 1, file.Line(line).Length),
-                $"`{name}` isn't valid {format} in line {line}, so applications can't read the key "
+                Locate(pair, error),
+                $"`{name.Truncate()}` isn't valid {format} in line {error.Line}, so applications can't read the key "
                     + $"`{pair.Key.Truncate()}`.",
                 error.IsDuplicateKey
-                    ? "This line repeats a key of its mapping. Merge the two."
-                    : "Correct this line, or the one above it. If the file has another format, change its extension."
+                    ? "That line repeats a key of its mapping. Merge the two."
+                    : "Correct that line, or the one above it. If the file has another format, change its extension."
             );
         }
+    }
+
+    /// <summary>A report prints the finding's line, so the position stays outside of a file with a secret.</summary>
+    private static SourceSpan Locate(KvPair pair, DocumentError error)
+    {
+        if (pair.File is not { } file || DocumentSecret.Find(file.Text).Any())
+            return pair.Span;
+        var line = Math.Min(error.Line, file.LineCount);
+        return new SourceSpan(file, line, 1, file.Line(line).Length);
     }
 }

@@ -6,7 +6,7 @@ namespace ConsulGen.Lint;
 
 internal sealed class ServiceWithoutPort : LintRule
 {
-    private static readonly string[] EndpointKeys = ["port", "ports", "address", "socket_path"];
+    private static readonly string[] EndpointKeys = ["ports", "address", "socket_path"];
 
     public override void Check(Topology topology, Report report)
     {
@@ -16,7 +16,8 @@ internal sealed class ServiceWithoutPort : LintRule
                 // Consul gives a sidecar its name and port. Other rules check the ports of proxies and gateways.
                 if (service["name"] is not ScalarValue name || DefinitionKeys.IsSet(service, "kind"))
                     continue;
-                if (EndpointKeys.Any(key => DefinitionKeys.IsSet(service, key)))
+                var hasPort = service["port"] is not null && service.Number("port") != 0;
+                if (hasPort || EndpointKeys.Any(key => DefinitionKeys.IsSet(service, key)))
                     continue;
                 var span = name.Span.Exists ? name.Span : defined.Agent.DeclaredServices.Find(name.Text)?.KeySpan;
                 report(

@@ -54,13 +54,20 @@ internal sealed class AppInterrupted : RiskRule
         }
     }
 
+    /// <summary>Whether an app that the host already has must use another address for its agent.</summary>
+    public static bool LosesApiAddress(AgentChange change, App app)
+    {
+        if (change.Old is not { } old || app.Preset == AppPreset.Envoy || !old.Apps.Any(a => a.Name == app.Name))
+            return false;
+        var before = HttpApi.FromAgent(old)?.Address;
+        return before is not null && before != HttpApi.FromAgent(change.Agent)?.Address;
+    }
+
     private static IEnumerable<Problem> FindProblems(AgentChange change, App app, Rights rights)
     {
         if (FindSessionProblem(change, app, rights) is { } problem)
             yield return problem;
-        var before = HttpApi.FromAgent(change.Old!)?.Address;
-        var after = HttpApi.FromAgent(change.Agent)?.Address;
-        if (before != after && before is not null && change.Old!.Apps.Any(a => a.Name == app.Name))
+        if (LosesApiAddress(change, app))
             yield return LosesAddress;
     }
 
@@ -73,9 +80,9 @@ internal sealed class AppInterrupted : RiskRule
             return leaves || change.Update == HostUpdate.Replace ? LosesLock : null;
         if (rights.FindForApp(old, app)?.Rights.FindRule(new("session", old.NodeName)) == Access.Write)
             return leaves ? LosesSessions : MayMissLockChanges;
-        // Without ACLs, each app may write sessions. Only the agent's setting then suggests that one does.
-        var keepsSessions = !leaves && !old.IsServer;
-        return keepsSessions && app.Preset == AppPreset.Generic && !old.Acl.DeniesByDefault ? MayMissLockChanges : null;
+        // Without ACLs, each app may write sessions. Only the team's own setting then suggests that one does.
+        var teamKeepsSessions = !leaves && !old.IsServer && !old.Apps.Any(other => other.Preset.HoldsLock);
+        return teamKeepsSessions && !old.Acl.DeniesByDefault ? MayMissLockChanges : null;
     }
 
     /// <param name="Effect">Continues "vault on app1".</param>
