@@ -3,7 +3,7 @@ using YamlDotNet.Serialization.NamingConventions;
 
 namespace ConsulGen.Tests.Planning;
 
-/// <summary>Edits <c>affected-users.yml</c>. The cases of the theories are in <c>affected-users-cases.yml</c>.</summary>
+/// <summary>Edits <c>affected-users.yml</c>, mostly as <c>affected-users-cases.yml</c> says.</summary>
 public sealed class AffectedUserTests
 {
     private static readonly string Text = ReadFile("affected-users.yml");
