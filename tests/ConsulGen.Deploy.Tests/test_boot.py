@@ -5,7 +5,7 @@ from __future__ import annotations
 import json
 import unittest
 
-from pool import consul_pool
+from pool_script import consul_pool
 
 POOL = {
     "prefix": "i-",

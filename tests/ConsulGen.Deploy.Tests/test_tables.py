@@ -12,7 +12,7 @@ from consulgen_deploy.commands.status.catalog_status import keep_lasting
 from consulgen_deploy.consul.raft import Peer
 from consulgen_deploy.model.errors import DeployError
 from consulgen_deploy.phases.health import quorum
-from pool import consul_pool
+from pool_script import consul_pool
 
 from test_pull import decide
 

@@ -46,14 +46,13 @@ public sealed partial class LayerTests
         Assert.Empty(references.Except(allowed));
     }
 
-    /// <summary>The script of a pool is one of the generated files of its machines, and imports no engine.</summary>
     [Fact]
-    public void the_generator_takes_only_the_schema_and_the_script_of_a_pool_from_other_directories()
+    public void the_generator_takes_only_the_schema_from_other_directories()
     {
         var files = GeneratorProjects.SelectMany(project => ListItems(project, "EmbeddedResource", "Compile"));
 
         Assert.Equal(
-            ["../../schemas/inventory.schema.json", "../ConsulGen.Deploy/pool/consul_pool.py"],
+            ["../../schemas/inventory.schema.json"],
             files.Where(file => file.Contains("..", StringComparison.Ordinal))
         );
     }
