@@ -96,12 +96,12 @@ public static class BundleBuilder
             files.Add(file with { Content = file.Content.Replace(AlikeAgents.AnyName, agent.Name) });
         return files;
 
-        List<HostFile> Render(Agent one, Func<object, bool> includes) =>
+        List<HostFile> Render(Agent target, Func<object, bool> includes) =>
             [
                 .. EmitterCatalog
                     .Agents.Where(e => includes(e))
-                    .SelectMany(e => e.Emit(one, topology.TemplatesFor(one))),
-                .. emitters.Where(e => includes(e)).SelectMany(e => e.Emit(one, topology)),
+                    .SelectMany(e => e.Emit(target, topology.TemplatesFor(target))),
+                .. emitters.Where(e => includes(e)).SelectMany(e => e.Emit(target, topology)),
             ];
     }
 
@@ -115,8 +115,8 @@ public static class BundleBuilder
         ImmutableArray<LoadBalancer> balancers = [.. topology.Managed.MachineOf(balancer).LoadBalancers];
         var templates = topology.TemplatesFor(balancers[0]);
         var files = EmitterCatalog.LoadBalancers.SelectMany(e => e.Emit(balancers, templates)).ToList();
-        foreach (var one in balancers.Remove(balancer).Prepend(balancer))
-            files.AddRange(emitters.SelectMany(emitter => emitter.Emit(one, topology)));
+        foreach (var member in balancers.Remove(balancer).Prepend(balancer))
+            files.AddRange(emitters.SelectMany(emitter => emitter.Emit(member, topology)));
         return [.. files.DistinctBy(file => file.Path, StringComparer.OrdinalIgnoreCase)];
     }
 

@@ -24,10 +24,14 @@ public static class HostServiceFiles
     /// <summary>The lines of the agent's systemd unit. Some follow from keys that Consul reloads.</summary>
     public static ListValue ListDirectives(Agent agent, Topology topology)
     {
-        return (topology.Templates == TemplateSet.BuiltIn ? topology.Alike.Share(agent, Read) : Read(agent)).Lines;
+        var canShare = topology.Templates == TemplateSet.BuiltIn;
+        return canShare ? topology.Alike.Share(agent, Read).Lines : Read(agent).Lines;
 
-        Directives Read(Agent one) =>
-            new(ListValue.From(Units.Emit(one, topology.TemplatesFor(one)).SelectMany(u => u.Directives!.Split('\n'))));
+        Directives Read(Agent target)
+        {
+            var units = Units.Emit(target, topology.TemplatesFor(target));
+            return new(ListValue.From(units.SelectMany(unit => unit.Directives!.Split('\n'))));
+        }
     }
 
     /// <summary>

@@ -45,7 +45,7 @@ public static class MachineFiles
         foreach (var (path, span) in own.Concat(custom))
         {
             var directories = Enumerable.Range(0, path.Length).Where(i => path[i] == '/').Select(i => path[..i]);
-            if (directories.FirstOrDefault(one => spellings.GetOrAdd(one, _ => one) != one) is not { } directory)
+            if (directories.FirstOrDefault(path => spellings.GetOrAdd(path, _ => path) != path) is not { } directory)
                 continue;
             found = true;
             findings.Add(
@@ -61,63 +61,64 @@ public static class MachineFiles
         return found;
     }
 
+    private sealed record PlacedFile(Host Host, HostFile File);
+
+    /// <summary>A file of a host, and the file of an earlier host that is in its way.</summary>
+    private sealed record Conflict(string Path, Host OtherHost, string OtherPath);
+
     /// <summary>Hosts on one machine can share a file only if it has the same content.</summary>
+    /// <returns>Whether it has reported a conflict.</returns>
     private static bool CheckHosts(Machine machine, Topology topology, FindingBag findings)
     {
         var found = false;
-        var files = new Dictionary<string, (Host Host, HostFile File)>();
-        foreach (
-            var host in machine
-                .Hosts.OrderBy(h => h.Span, SourceOrder.Instance)
-                .ThenBy(h => h.Name, NaturalOrder.Instance)
-        )
+        var earlier = new Dictionary<string, PlacedFile>();
+        var hosts = machine.Hosts.OrderBy(h => h.Span, SourceOrder.Instance).ThenBy(h => h.Name, NaturalOrder.Instance);
+        foreach (var host in hosts)
         {
-            var placed = BundleBuilder.PlacedFiles(host, topology);
-            var different = placed
-                .Select(file => (file.Path, InTheWay: FindInTheWay(file)))
-                .Where(f => f.InTheWay.Host is not null)
-                .GroupBy(f => f.InTheWay.Host, f => (f.Path, Other: f.InTheWay.File.Path));
-            foreach (var pair in different)
-            {
-                found = true;
-                var other = pair.Key;
-                var paths = pair.SelectMany(p => (string[])[p.Path, p.Other]).Distinct();
-                var custom = topology
-                    .GetCustomFiles(host)
-                    .Concat(topology.GetCustomFiles(other))
-                    .Select(f => f.File.Path)
-                    .ToHashSet();
-                var help = pair.Select(p =>
-                        custom.Contains(p.Path) || custom.Contains(p.Other)
-                            ? "On one of the hosts, change the `dest` of the conflicting entry in `files`."
-                            : "Set another systemd unit name (`consul.unit`) and other directories for one of them."
-                    )
-                    .Distinct()
-                    .ToList();
-                findings.Add(
-                    BetweenHosts,
-                    host.Span,
-                    $"{host.DescribeWith(other)} are on one machine, and their files conflict at "
-                        + $"{string.Join(", ", paths.Order(StringComparer.Ordinal))}.",
-                    (help.Count > 1 ? "Do both. " : "") + string.Join(' ', help)
-                );
-            }
-
-            foreach (var file in placed)
-                files.TryAdd(file.Path, (host, file));
+            var files = BundleBuilder.PlacedFiles(host, topology);
+            var conflicts = new List<Conflict>();
+            foreach (var file in files)
+                if (FindInTheWay(file, earlier, topology) is { } other)
+                    conflicts.Add(new(file.Path, other.Host, other.File.Path));
+            foreach (var withOneHost in conflicts.GroupBy(conflict => conflict.OtherHost))
+                ReportConflicts(host, [.. withOneHost], topology, findings);
+            found |= conflicts.Count > 0;
+            foreach (var file in files)
+                earlier.TryAdd(file.Path, new(host, file));
         }
 
         return found;
+    }
 
-        (Host Host, HostFile File) FindInTheWay(HostFile file)
-        {
-            if (files.TryGetValue(file.Path, out var other))
-                return other.File == file ? default : other;
-            // Only custom files can have the path of a directory.
-            return topology.HasCustomFiles
-                ? files.Values.FirstOrDefault(o => IsBelow(o.File.Path, file.Path) || IsBelow(file.Path, o.File.Path))
-                : default;
-        }
+    private static PlacedFile? FindInTheWay(HostFile file, Dictionary<string, PlacedFile> earlier, Topology topology)
+    {
+        if (earlier.TryGetValue(file.Path, out var other))
+            return other.File == file ? null : other;
+        // Only custom files can have the path of a directory.
+        if (!topology.HasCustomFiles)
+            return null;
+        return earlier.Values.FirstOrDefault(o => IsBelow(o.File.Path, file.Path) || IsBelow(file.Path, o.File.Path));
+    }
+
+    private static void ReportConflicts(Host host, List<Conflict> conflicts, Topology topology, FindingBag findings)
+    {
+        var other = conflicts[0].OtherHost;
+        var paths = conflicts.SelectMany(conflict => new[] { conflict.Path, conflict.OtherPath }).Distinct();
+        var customFiles = topology.GetCustomFiles(host).Concat(topology.GetCustomFiles(other));
+        var customPaths = customFiles.Select(custom => custom.File.Path).ToHashSet();
+        var help = conflicts.Select(HelpFor).Distinct().ToList();
+        findings.Add(
+            BetweenHosts,
+            host.Span,
+            $"{host.DescribeWith(other)} are on one machine, and their files conflict at "
+                + $"{string.Join(", ", paths.Order(StringComparer.Ordinal))}.",
+            (help.Count > 1 ? "Do both. " : "") + string.Join(' ', help)
+        );
+
+        string HelpFor(Conflict conflict) =>
+            customPaths.Contains(conflict.Path) || customPaths.Contains(conflict.OtherPath)
+                ? "On one of the hosts, change the `dest` of the conflicting entry in `files`."
+                : "Set another systemd unit name (`consul.unit`) and other directories for one of them.";
     }
 
     private static bool CheckCustomFiles(Host host, Topology topology, string rule, FindingBag findings)
@@ -157,8 +158,8 @@ public static class MachineFiles
     }
 
     /// <summary>Whether the paths are equal, or one is a directory in the other.</summary>
-    private static bool PathsConflict(string one, string other) =>
-        one.Equals(other, StringComparison.OrdinalIgnoreCase) || IsBelow(one, other) || IsBelow(other, one);
+    private static bool PathsConflict(string path, string other) =>
+        path.Equals(other, StringComparison.OrdinalIgnoreCase) || IsBelow(path, other) || IsBelow(other, path);
 
     private static bool IsBelow(string path, string directory) =>
         path.StartsWith(directory + "/", StringComparison.OrdinalIgnoreCase);

@@ -89,7 +89,7 @@ public sealed class AclRuleReader
     /// <summary>Reports each rule whose subject an earlier one of these distinct rules has too.</summary>
     internal static void ReportContradictions(IEnumerable<AclRule> rules, FindingBag findings)
     {
-        foreach (var repeated in rules.GroupBy(r => r.Subject).SelectMany(same => same.Skip(1)))
+        foreach (var repeated in rules.GroupBy(r => r.Subject).SelectMany(equal => equal.Skip(1)))
             findings.Add(
                 Rule,
                 repeated.Span,

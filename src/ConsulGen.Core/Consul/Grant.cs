@@ -51,8 +51,8 @@ public static class Grants
     public static IEnumerable<Grant> Allowing(this IEnumerable<Grant> grants) =>
         grants
             .GroupBy(g => (g.Kind, g.Label, g.IsPrefix))
-            .Where(same => same.All(g => g.Access != "deny"))
-            .SelectMany(same => same);
+            .Where(forObject => forObject.All(g => g.Access != "deny"))
+            .SelectMany(forObject => forObject);
 
     /// <summary>Whether a token can read some nodes and some services, as DNS lookups require.</summary>
     public static bool AllowLookups(this IEnumerable<Grant> grants) =>

@@ -59,11 +59,16 @@ public sealed record DeploySettings(
     public static string Resolve(string path, SourceSpan span) =>
         path.StartsWith("~/", StringComparison.Ordinal) ? path : ReferencedFiles.Resolve(path, span);
 
-    private static bool IsSafeUrl(string text, bool allowsHttp) =>
-        Uri.TryCreate(text, UriKind.Absolute, out var url)
-        && url is { UserInfo: "", Query: "", Fragment: "" }
-        && (
-            url is { Scheme: "https" } or { Scheme: "unix", Host: "" }
-            || (url.Scheme == "http" && (allowsHttp || url.IsLoopback))
-        );
+    private static bool IsSafeUrl(string text, bool allowsHttp)
+    {
+        if (!Uri.TryCreate(text, UriKind.Absolute, out var url) || url is not { UserInfo: "", Query: "", Fragment: "" })
+            return false;
+        return url.Scheme switch
+        {
+            "https" => true,
+            "unix" => url.Host == "",
+            "http" => allowsHttp || url.IsLoopback,
+            _ => false,
+        };
+    }
 }

@@ -199,10 +199,9 @@ public readonly record struct FederationChoice(Federation Kind, SourceSpan Span)
     /// <summary>The schema check reports other words.</summary>
     public static FederationChoice Read(YamlMapping root)
     {
-        if (
-            root["federation"] is not YamlScalar scalar
-            || CoreSchema.Resolve(scalar) is not { Kind: ScalarKind.String, Text: var word }
-        )
+        if (root["federation"] is not YamlScalar scalar)
+            return default;
+        if (CoreSchema.Resolve(scalar) is not { Kind: ScalarKind.String, Text: var word })
             return default;
         return word switch
         {

@@ -166,38 +166,43 @@ public sealed class InventoryReader
                         : NamePatterns.DatacenterHelp
                 );
                 // Check its content too, unless another datacenter has that name.
-                if (!NamePatterns.IsDatacenter(name) || !names.Add(name))
+                if (!NamePatterns.IsDatacenter(name) || names.Contains(name))
                     continue;
+                names.Add(name);
             }
 
-            if (value is not YamlMapping map)
-                continue;
-            var level = ReadLevel(map, "datacenter " + name, WithTraits(map, parent));
-            var hosts = new List<HostEntry>();
-            foreach (var role in Role.All)
-                if (map.Entries.FirstOrDefault(e => e.Key.Text == role.Key) is (var roleKey, YamlMapping groupMap))
-                    ReadGroup(roleKey, groupMap, $"{role.Key} of {name}", level, role, hosts);
-            var servers = map.Entries.FirstOrDefault(e => e.Key.Text == "servers").Key;
-            yield return new DatacenterEntry(name, key.Span, StableOrder.Sort(hosts, Compare))
-            {
-                Level = level,
-                ServersSpan = servers?.Span ?? key.Span,
-                Networks = map["networks"] is YamlSequence networks
-                    ? new NetworkListReader(_findings).Read("networks", _values.Read(networks, level.Label, default))
-                    : [],
-                External = [.. ReadExternal(map, level).OrderBy(m => m.Name, NaturalOrder.Instance)],
-                ConfigEntries = ReadEntries(map, level.Label),
-                Kv = Inherit("kv", ValueRules.Lines),
-                PreparedQueries = Inherit("prepared_queries", ValueRules.Plain),
-            };
+            if (value is YamlMapping map)
+                yield return ReadDatacenter(name, key.Span, map, root, parent);
+        }
+    }
 
-            MapValue Inherit(string setting, ValueRules rules) =>
-                map[setting] is { IsNull: true }
-                    ? MapValue.Empty
-                    : Merge.Maps(
-                        _values.Map(root, setting, "inventory", rules),
-                        _values.Map(map, setting, level.Label, rules)
-                    );
+    private DatacenterEntry ReadDatacenter(string name, SourceSpan span, YamlMapping map, YamlMapping root, Level top)
+    {
+        var level = ReadLevel(map, "datacenter " + name, WithTraits(map, top));
+        var hosts = new List<HostEntry>();
+        foreach (var role in Role.All)
+            if (map.Entries.FirstOrDefault(e => e.Key.Text == role.Key) is (var roleKey, YamlMapping groupMap))
+                ReadGroup(roleKey, groupMap, $"{role.Key} of {name}", level, role, hosts);
+        var servers = map.Entries.FirstOrDefault(e => e.Key.Text == "servers").Key;
+        return new DatacenterEntry(name, span, StableOrder.Sort(hosts, Compare))
+        {
+            Level = level,
+            ServersSpan = servers?.Span ?? span,
+            Networks = map["networks"] is YamlSequence networks
+                ? new NetworkListReader(_findings).Read("networks", _values.Read(networks, level.Label, default))
+                : [],
+            External = [.. ReadExternal(map, level).OrderBy(m => m.Name, NaturalOrder.Instance)],
+            ConfigEntries = ReadEntries(map, level.Label),
+            Kv = Inherit("kv", ValueRules.Lines),
+            PreparedQueries = Inherit("prepared_queries", ValueRules.Plain),
+        };
+
+        MapValue Inherit(string setting, ValueRules rules)
+        {
+            if (map[setting] is { IsNull: true })
+                return MapValue.Empty;
+            var inherited = _values.Map(root, setting, "inventory", rules);
+            return Merge.Maps(inherited, _values.Map(map, setting, level.Label, rules));
         }
     }
 
@@ -384,46 +389,51 @@ public sealed class InventoryReader
                 continue;
             }
 
-            var sources = definition
-                .Entries.Where(e => e.Key.Text is "env" or "command" or "file" or "value")
-                .Where(e => e.Value is not YamlSequence { Items: [] or [YamlScalar { Text: "" }, ..] })
-                .ToList();
-            if (sources is [{ Key.Text: "command", Value: YamlSequence command }])
-            {
-                ImmutableArray<string> words = [.. command.Items.OfType<YamlScalar>().Select(word => word.Text)];
-                var line = Shell.Line(words);
-                secrets[key.Text] = new(key.Text, key.Span, SecretSource.Command, line) { Command = words };
-                continue;
-            }
+            secrets[key.Text] = ReadSecret(key, definition);
+        }
 
-            if (sources is not [{ Value: YamlScalar text } source])
-            {
-                if (sources.Count != 1)
-                    _findings.Add(
-                        "invalid-secret-source",
-                        key.Span,
-                        $"The secret `{key.Text.Truncate()}` has "
-                            + $"{(sources.Count == 0 ? "no source" : "several sources")}, but needs exactly one.",
-                        "Set only one of these keys: `env: MY_SECRET` to read the value from an environment variable, "
-                            + "`command: [program, argument]`, or `file: /path/on/the/host`."
-                            + (sources.Count > 1 ? " To replace the source in a base, set that key to `null`." : "")
-                    );
-                // Still register a literal value, so that no report shows it.
-                secrets[key.Text] = definition["value"] is YamlScalar literal
-                    ? new SecretDefinition(key.Text, literal.Span, SecretSource.Literal, literal.Text)
-                    : new SecretDefinition(key.Text, key.Span, SecretSource.Environment, "");
-                continue;
-            }
+        return secrets.ToImmutable();
+    }
 
+    private SecretDefinition ReadSecret(YamlScalar name, YamlMapping definition)
+    {
+        var sources = definition.Entries.Where(IsSourceOfSecret).ToList();
+        if (sources is [{ Key.Text: "command", Value: YamlSequence command }])
+        {
+            ImmutableArray<string> words = [.. command.Items.OfType<YamlScalar>().Select(word => word.Text)];
+            return new(name.Text, name.Span, SecretSource.Command, Shell.Line(words)) { Command = words };
+        }
+
+        if (sources is [{ Value: YamlScalar text } source])
+        {
             var kind = source.Key.Text switch
             {
                 "env" => SecretSource.Environment,
                 "file" => SecretSource.File,
                 _ => SecretSource.Literal,
             };
-            secrets[key.Text] = new SecretDefinition(key.Text, text.Span, kind, text.Text);
+            return new(name.Text, text.Span, kind, text.Text);
         }
 
-        return secrets.ToImmutable();
+        if (sources.Count != 1)
+            _findings.Add(
+                "invalid-secret-source",
+                name.Span,
+                $"The secret `{name.Text.Truncate()}` has "
+                    + $"{(sources.Count == 0 ? "no source" : "several sources")}, but needs exactly one.",
+                "Set only one of these keys: `env: MY_SECRET` to read the value from an environment variable, "
+                    + "`command: [program, argument]`, or `file: /path/on/the/host`."
+                    + (sources.Count > 1 ? " To replace the source in a base, set that key to `null`." : "")
+            );
+        // Still register a literal value, so that no report shows it.
+        return definition["value"] is YamlScalar literal
+            ? new(name.Text, literal.Span, SecretSource.Literal, literal.Text)
+            : new(name.Text, name.Span, SecretSource.Environment, "");
+    }
+
+    private static bool IsSourceOfSecret(YamlEntry entry)
+    {
+        var lacksProgram = entry.Value is YamlSequence { Items: [] or [YamlScalar { Text: "" }, ..] };
+        return entry.Key.Text is "env" or "command" or "file" or "value" && !lacksProgram;
     }
 }

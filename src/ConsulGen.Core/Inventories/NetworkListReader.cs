@@ -11,10 +11,9 @@ internal sealed class NetworkListReader(FindingBag findings)
     /// <param name="word">A word that is allowed besides addresses.</param>
     public ImmutableArray<string> Read(string key, Value? value, string? word = null)
     {
-        IEnumerable<Value> items =
-            value is ListValue list ? list.Items
-            : value is null ? []
-            : [value];
+        if (value is null)
+            return [];
+        var items = value is ListValue list ? list.Items : [value];
         var sources = ImmutableArray.CreateBuilder<string>();
         foreach (var item in items.OfType<ScalarValue>().Where(i => i.Kind != ScalarKind.Null))
         {

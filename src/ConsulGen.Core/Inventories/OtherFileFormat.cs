@@ -58,7 +58,8 @@ public static partial class OtherFileFormat
         if (keys.All(k => agentKeys.TryGetProperty(k, out _)) && !keys.IsSubsetOf(known))
             return ("the configuration of a Consul agent", Import);
         // Many formats have keys such as name and services, so a few known keys prove nothing.
-        return !keys.Contains("consulgen") && 2 * keys.Count(IsForeign) > keys.Count ? (null, Create) : null;
+        var isMostlyForeign = !keys.Contains("consulgen") && 2 * keys.Count(IsForeign) > keys.Count;
+        return isMostlyForeign ? (null, Create) : null;
 
         // Misplaced agent keys and datacenters get findings that say where they belong.
         bool IsForeign(string key) =>

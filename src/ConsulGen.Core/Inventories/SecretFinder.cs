@@ -123,15 +123,19 @@ public sealed class SecretFinder
     private static bool IsSource(string key, string text) =>
         key switch
         {
-            "env" => text.All(c => char.IsAsciiLetterOrDigit(c) || c == '_')
-                && (
-                    text.Length <= LongestPlainName
-                    || !text.Any(char.IsAsciiLetterLower)
-                    || !text.Any(char.IsAsciiLetterUpper)
-                ),
+            "env" => LooksLikeVariableName(text),
             "file" => text.StartsWith('/') && !text.AsSpan().ContainsAny('+', '=', ' '),
             _ => false,
         };
+
+    /// <summary>A long word in mixed case is more likely a random secret.</summary>
+    private static bool LooksLikeVariableName(string text)
+    {
+        if (!text.All(c => char.IsAsciiLetterOrDigit(c) || c == '_'))
+            return false;
+        var hasMixedCase = text.Any(char.IsAsciiLetterLower) && text.Any(char.IsAsciiLetterUpper);
+        return text.Length <= LongestPlainName || !hasMixedCase;
+    }
 
     /// <param name="parent">The key of the node.</param>
     private void Walk(YamlNode node, string parent)
@@ -185,14 +189,19 @@ public sealed class SecretFinder
             return;
         if (IsGossipBlock(entry))
             AddKey((YamlMapping)entry.Value);
-        if (
-            (IsSecretKey(entry.Key.Text) && !IsBlock(entry))
-            || IsScrapeCredential(parent, entry)
-            || (entry.Value is YamlScalar scalar && IsSecret(parent, entry.Key.Text, scalar.Text))
-        )
+        if (HoldsOnlySecrets(parent, entry))
             AddAll(entry.Value);
         else
             Walk(entry.Value, entry.Key.Text);
+    }
+
+    private bool HoldsOnlySecrets(string parent, YamlEntry entry)
+    {
+        if (IsSecretKey(entry.Key.Text) && !IsBlock(entry))
+            return true;
+        if (IsScrapeCredential(parent, entry))
+            return true;
+        return entry.Value is YamlScalar scalar && IsSecret(parent, entry.Key.Text, scalar.Text);
     }
 
     /// <summary>Prometheus's keys for inline credentials, whose names alone don't tell.</summary>
@@ -200,12 +209,15 @@ public sealed class SecretFinder
         (parent, entry.Key.Text) is ("authorization", "credentials") or ("tls_config", "key")
         || entry is { Key.Text: "secrets", Value: YamlSequence };
 
-    private static bool IsSecret(string parent, string key, string text) =>
-        Names.Contains(key)
-        && !(
-            Shared.Value.Contains(key)
-            && (text is "true" or "false" || IsListener(text) || IsListenerAddress(parent, text))
-        );
+    private static bool IsSecret(string parent, string key, string text)
+    {
+        if (!Names.Contains(key))
+            return false;
+        if (!Shared.Value.Contains(key))
+            return true;
+        var isHarmless = text is "true" or "false" || IsListener(text) || IsListenerAddress(parent, text);
+        return !isHarmless;
+    }
 
     /// <summary>In other places, a placeholder can stand for a secret.</summary>
     private static bool IsListenerAddress(string parent, string text) =>
@@ -389,12 +401,8 @@ public static partial class SecretNames
             return true;
         if (words is [.., "secret", "access", "key"])
             return true;
-        if (
-            words is ["x", ..]
-            && words.Count > 1
-            && OfHeader.Contains(last)
-            && name.Contains('-', StringComparison.Ordinal)
-        )
+        var isCustomHeader = words is ["x", _, ..] && name.Contains('-', StringComparison.Ordinal);
+        if (isCustomHeader && OfHeader.Contains(last))
             return true;
         return words is [.., var before, _] && LastTwo.Contains(before + " " + last);
     }

@@ -120,8 +120,8 @@ internal sealed class Traits
             if (at >= 0)
             {
                 var cycle = path.Skip(at).Append(inner).Select(t => t.Key.Text.Truncate());
-                foreach (var one in path)
-                    one.IsUsed = true;
+                foreach (var member in path)
+                    member.IsUsed = true;
                 _findings.Add(
                     "trait-cycle",
                     name.Span,

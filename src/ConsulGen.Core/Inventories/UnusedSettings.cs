@@ -15,13 +15,14 @@ public static class UnusedSettings
         foreach (var host in inventory.Datacenters.SelectMany(d => d.Hosts))
         {
             var kind = KindOf(host) | (HasFirewall(host.Level) ? HostKinds.WithFirewall : HostKinds.None);
-            // If a level has this kind already, the levels above have it too.
-            for (
-                var level = host.Level;
-                level is not null && (below.GetValueOrDefault(level) & kind) != kind;
-                level = level.Parent
-            )
-                below[level] = below.GetValueOrDefault(level) | kind;
+            for (var level = host.Level; level is not null; level = level.Parent)
+            {
+                var known = below.GetValueOrDefault(level);
+                // If a level has this kind already, the levels above have it too.
+                if ((known & kind) == kind)
+                    break;
+                below[level] = known | kind;
+            }
         }
 
         foreach (var (name, span, value) in below.Keys.SelectMany(level => level.Settings.Map("agent").Entries))
@@ -89,9 +90,11 @@ public static class UnusedSettings
         };
     }
 
-    private static bool HasFirewall(Level host) =>
-        Nearest(host, l => l["firewall"] is MapValue firewall ? firewall[LevelKey.FirewallTool] : l["firewall"])
-            is { Kind: not ScalarKind.Null };
+    private static bool HasFirewall(Level host)
+    {
+        var tool = Nearest(host, l => l["firewall"] is MapValue block ? block[LevelKey.FirewallTool] : l["firewall"]);
+        return tool is { Kind: not ScalarKind.Null };
+    }
 
     private static ScalarValue? Nearest(Level? level, Func<MapValue, Value?> setting)
     {

@@ -34,13 +34,9 @@ public static class HostNames
     /// </summary>
     private static bool AreConsecutive(string a, string b)
     {
-        if (
-            Split(a) is not { } x
-            || Split(b) is not { } y
-            || x.Stem != y.Stem
-            || x.Tail != y.Tail
-            || y.Number != x.Number + 1
-        )
+        if (Split(a) is not { } x || Split(b) is not { } y)
+            return false;
+        if (x.Stem != y.Stem || x.Tail != y.Tail || y.Number != x.Number + 1)
             return false;
         return x.Digits.Length == y.Digits.Length || (x.Digits[0] != '0' && y.Digits[0] != '0');
     }

@@ -25,13 +25,15 @@ public static class PortablePath
 
     /// <summary>Returns the first name in a path that Git can't check out on every system, or null.</summary>
     /// <remarks>Source: <c>is_valid_win32_path</c> and <c>verify_path</c> in Git.</remarks>
-    public static string? FindUnportableName(string path) =>
-        Array.Find(path.Split('/'), name =>
-            name.AsSpan().ContainsAny(ForbiddenOnWindows)
-            || name is [.., '.' or ' ']
-            || IsWindowsDevice(name.Split('.')[0].TrimEnd(' '))
-            || name.Equals(".git", StringComparison.OrdinalIgnoreCase)
-        );
+    public static string? FindUnportableName(string path) => Array.Find(path.Split('/'), IsUnportable);
+
+    private static bool IsUnportable(string name)
+    {
+        if (name.AsSpan().ContainsAny(ForbiddenOnWindows) || name.EndsWith('.') || name.EndsWith(' '))
+            return true;
+        var stem = name.Split('.')[0].TrimEnd(' ');
+        return IsWindowsDevice(stem) || name.Equals(".git", StringComparison.OrdinalIgnoreCase);
+    }
 
     /// <summary>Whether Windows reserves the name, such as <c>nul</c>. Git can't check such a file out.</summary>
     internal static bool IsWindowsDevice(string name)

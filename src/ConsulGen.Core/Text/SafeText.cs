@@ -75,11 +75,13 @@ public static class ForbiddenCharacters
     public static string Name(char c) => string.Create(CultureInfo.InvariantCulture, $"U+{(int)c:X4}");
 
     private static bool IsForbidden(char c) =>
-        c < ' '
-        || c is >= '\x7f' and <= '\x9f'
-        || c is '\u2028' or '\u2029' or '\ufeff' or Mark or '\ufffe' or '\uffff'
-        || c is >= '\u202a' and <= '\u202e'
-        || c is >= '\u2066' and <= '\u2069'
-        || c is '\u200e' or '\u200f' or '\u061c'
+        char.IsControl(c)
+        || c is '\u2028' or '\u2029' // Line and paragraph separators.
+        || c is '\ufeff' or Mark or '\ufffe' or '\uffff' // The byte order mark, and noncharacters.
+        || ChangesDirection(c)
         || char.IsSurrogate(c);
+
+    /// <summary>The marks for right-to-left text, which can make a line look like another.</summary>
+    private static bool ChangesDirection(char c) =>
+        c is (>= '\u202a' and <= '\u202e') or (>= '\u2066' and <= '\u2069') or '\u200e' or '\u200f' or '\u061c';
 }

@@ -24,16 +24,13 @@ public static class Suggestion
                 continue;
             // Each letter that only one word has needs an edit, which excludes most candidates quickly.
             var others = Letters(candidate);
-            if (
-                Math.Max(BitOperations.PopCount(letters & ~others), BitOperations.PopCount(others & ~letters))
-                > bestDistance
-            )
+            var missingLetters = BitOperations.PopCount(letters & ~others);
+            var extraLetters = BitOperations.PopCount(others & ~letters);
+            if (Math.Max(missingLetters, extraLetters) > bestDistance)
                 continue;
             var distance = Distance(lower, candidate.ToLowerInvariant());
-            if (
-                distance > bestDistance
-                || (distance == bestDistance && (best is null || string.CompareOrdinal(candidate, best) >= 0))
-            )
+            var winsTie = distance == bestDistance && best is not null && string.CompareOrdinal(candidate, best) < 0;
+            if (distance >= bestDistance && !winsTie)
                 continue;
             best = candidate;
             bestDistance = distance;
@@ -63,12 +60,12 @@ public static class Suggestion
     /// The only candidate that starts with the name, such as <c>production</c> for <c>prod</c>. Otherwise, like
     /// <see cref="For"/>.
     /// </summary>
-    public static string? ForArgument(string name, IReadOnlyCollection<string> candidates) =>
-        name.TrimStart('-').Length > 1
-        && candidates.Where(c => c.StartsWith(name, StringComparison.OrdinalIgnoreCase)).Distinct().ToList()
-            is [var only]
-            ? only
-            : For(name, candidates);
+    public static string? ForArgument(string name, IReadOnlyCollection<string> candidates)
+    {
+        var longer = candidates.Where(c => c.StartsWith(name, StringComparison.OrdinalIgnoreCase)).Distinct().ToList();
+        var isAbbreviation = name.TrimStart('-').Length > 1 && longer.Count == 1;
+        return isAbbreviation ? longer[0] : For(name, candidates);
+    }
 
     /// <summary>A sentence with the choice that a wrong argument probably means, or else with all choices.</summary>
     public static string DescribeChoices(string name, IReadOnlyCollection<string> choices) =>

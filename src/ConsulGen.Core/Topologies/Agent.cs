@@ -45,7 +45,7 @@ public sealed record Agent(string Name, string Datacenter, string Address, Sourc
             if ((Config["service"] ?? Config["services"]) is null)
                 return Services;
             var definitions = AgentDefinitions.FromAgent(this).Services;
-            return definitions.Select(one => new Service(DefinitionKeys.IdOf(one)?.Text ?? "", one));
+            return definitions.Select(service => new Service(DefinitionKeys.IdOf(service)?.Text ?? "", service));
         }
     }
 

@@ -82,10 +82,10 @@ public sealed class AgentDefinitions
         }
     }
 
-    private static void AddMaps(MapValue map, string one, string many, List<MapValue> found)
+    private static void AddMaps(MapValue map, string singular, string plural, List<MapValue> found)
     {
-        AddMaps(map[one], found);
-        AddMaps(map[many], found);
+        AddMaps(map[singular], found);
+        AddMaps(map[plural], found);
     }
 
     private static void AddMaps(Value? value, List<MapValue> found)
@@ -95,8 +95,8 @@ public sealed class AgentDefinitions
         if (value is not ListValue list)
             return;
         foreach (var item in list.Items)
-            if (item is MapValue one)
-                found.Add(one);
+            if (item is MapValue definition)
+                found.Add(definition);
     }
 
     private static ImmutableArray<MapValue> Drain(List<MapValue> found)
@@ -159,9 +159,11 @@ public static class DefinitionKeys
     }
 
     /// <summary>Whether the service's proxy, or the service as a proxy, gets all traffic of its host.</summary>
-    public static bool IsTransparentProxy(MapValue service) =>
-        (service.At("proxy", "mode") ?? service.At("connect", "sidecar_service", "proxy", "mode"))
-            is ScalarValue { Text: "transparent" };
+    public static bool IsTransparentProxy(MapValue service)
+    {
+        var mode = service.At("proxy", "mode") ?? service.At("connect", "sidecar_service", "proxy", "mode");
+        return mode is ScalarValue { Text: "transparent" };
+    }
 
     /// <summary>The upstreams of the service's proxy, or of the service if it is a proxy.</summary>
     public static IEnumerable<MapValue> UpstreamsOf(MapValue service) =>

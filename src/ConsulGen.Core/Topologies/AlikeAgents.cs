@@ -125,14 +125,14 @@ public sealed class AlikeAgents
         };
 
     /// <summary>The record compares all other properties, so a new one can't be forgotten here.</summary>
-    private static bool AreEqual(Agent one, Agent other) =>
-        one == (other with { Config = one.Config, Settings = one.Settings, Services = one.Services })
-        && ValueComparison.AreEqual(one.Config, other.Config)
-        && ValueComparison.AreEqual(one.Settings, other.Settings)
-        && one.Services.SequenceEqual(
-            other.Services,
-            static (a, b) => a.Id == b.Id && ValueComparison.AreEqual(a.Definition, b.Definition)
-        );
+    private static bool AreEqual(Agent a, Agent b) =>
+        a == (b with { Config = a.Config, Settings = a.Settings, Services = a.Services })
+        && ValueComparison.AreEqual(a.Config, b.Config)
+        && ValueComparison.AreEqual(a.Settings, b.Settings)
+        && a.Services.SequenceEqual(b.Services, AreEqual);
+
+    private static bool AreEqual(Service a, Service b) =>
+        a.Id == b.Id && ValueComparison.AreEqual(a.Definition, b.Definition);
 }
 
 /// <summary>Two or more <see cref="AlikeAgents"/>.</summary>

@@ -93,8 +93,12 @@ public abstract record Host(string Name, string Datacenter, string Address, Sour
     /// <summary>
     /// Names the pool in a message, such as "pool of 3 servers" or "pool of clients". Null for a single host.
     /// </summary>
-    public string? DescribePool() =>
-        Pool is null ? null : "pool of " + (Role == Role.Server ? Quantity.Format(Size, "server") : "clients");
+    public string? DescribePool()
+    {
+        if (Pool is null)
+            return null;
+        return Role == Role.Server ? $"pool of {Quantity.Format(Size, "server")}" : "pool of clients";
+    }
 
     /// <summary>Names both hosts for a message, with their datacenters if the names are equal.</summary>
     public string DescribeWith(Host other) =>

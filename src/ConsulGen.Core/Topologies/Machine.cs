@@ -17,19 +17,13 @@ public sealed record Machine(ImmutableArray<Host> Hosts)
     /// </summary>
     public static OrderedDictionary<MachineId, Machine> FindShared(IEnumerable<Host> hosts)
     {
-        var known = new HashSet<MachineId>();
-        var shared = new HashSet<MachineId>();
-        foreach (var host in hosts)
-            if (host.Address.Length > 0 && !known.Add(host.MachineId))
-                shared.Add(host.MachineId);
+        var withAddress = hosts.Where(host => host.Address.Length > 0);
+        // Counting first saves a group for each of the many machines with one host.
+        var shared = withAddress.CountBy(host => host.MachineId).Where(m => m.Value > 1).Select(m => m.Key).ToHashSet();
         var machines = new OrderedDictionary<MachineId, Machine>();
         if (shared.Count == 0)
             return machines;
-        foreach (
-            var group in hosts
-                .Where(h => h.Address.Length > 0 && shared.Contains(h.MachineId))
-                .GroupBy(h => h.MachineId)
-        )
+        foreach (var group in withAddress.Where(host => shared.Contains(host.MachineId)).GroupBy(h => h.MachineId))
             machines.Add(group.Key, new Machine([.. group]));
         return machines;
     }

@@ -67,12 +67,12 @@ public sealed record NameReference(ScalarValue Name, NameOwner Owner, EntryField
 
     /// <summary>The services that are looked up in this cluster, and not in a peer or a namespace.</summary>
     public static IEnumerable<NameReference> FindServices(Topology topology) =>
-        Find(topology, NameKind.Service)
-            .Where(r =>
-                r.Siblings.Count("peer", "namespace", "partition", "sameness_group") == 0
-                && r.Siblings.Count("destination_peer", "destination_namespace", "destination_partition") == 0
-                && r.Siblings.Text("destination_type") != "prepared_query"
-            );
+        Find(topology, NameKind.Service).Where(reference => NamesLocalService(reference.Siblings));
+
+    private static bool NamesLocalService(EntryFields keys) =>
+        keys.Count("peer", "namespace", "partition", "sameness_group") == 0
+        && keys.Count("destination_peer", "destination_namespace", "destination_partition") == 0
+        && keys.Text("destination_type") != "prepared_query";
 
     /// <summary>The datacenter in which a service is looked up first. Null if it can be any.</summary>
     public string? TargetDatacenter => Siblings.Text("datacenter") is [_, ..] named ? named : Owner.Datacenter;

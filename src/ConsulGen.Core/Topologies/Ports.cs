@@ -118,15 +118,16 @@ public sealed class Ports
         return default;
     }
 
-    private static Value Moved(Value value, int offset) =>
-        value is ScalarValue { Kind: ScalarKind.Integer } scalar
-        && int.TryParse(scalar.Text, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out var port)
-        && port > 0
-            ? new ScalarValue(ScalarKind.Integer, (port + offset).ToString(CultureInfo.InvariantCulture))
-            {
-                Origin = scalar.Origin,
-            }
-            : value;
+    /// <summary>Adds the offset to a port. A port that is off stays as it is.</summary>
+    private static Value Moved(Value value, int offset)
+    {
+        if (value is not ScalarValue { Kind: ScalarKind.Integer } scalar)
+            return value;
+        var culture = CultureInfo.InvariantCulture;
+        if (!int.TryParse(scalar.Text, NumberStyles.AllowLeadingSign, culture, out var port) || port <= 0)
+            return value;
+        return new ScalarValue(ScalarKind.Integer, (port + offset).ToString(culture)) { Origin = scalar.Origin };
+    }
 
     private static (int Port, SourceSpan Span)? FindDeclared(MapValue ports, string name) =>
         ports.Number(name) is { } port ? (port, ports[name]?.Span ?? SourceSpan.None) : null;

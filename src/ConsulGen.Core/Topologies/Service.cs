@@ -21,22 +21,18 @@ public sealed record ServiceCheck(string Id, MapValue Definition, SourceSpan Spa
     {
         var checks = AgentDefinitions.ChecksOf(service);
         for (var i = 0; i < checks.Length; i++)
-            if (
-                checks[i]["id"] is ScalarValue
-                {
-                    Kind: not ScalarKind.Null,
-                    HasPlaceholders: false,
-                    Text.Length: > 0
-                } id
-            )
-                yield return new ServiceCheck(id.Text, checks[i], id.Span);
-            else if (checks[i]["id"] is null && DefinitionKeys.IdOf(service) is { } owner)
-                yield return new ServiceCheck(
-                    $"service:{owner.Text}"
-                        + (checks.Length > 1 ? string.Create(CultureInfo.InvariantCulture, $":{i + 1}") : ""),
-                    checks[i],
-                    checks[i].Span
-                );
+        {
+            var check = checks[i];
+            if (check["id"].AsLiteral() is { Kind: not ScalarKind.Null } id)
+            {
+                yield return new ServiceCheck(id.Text, check, id.Span);
+            }
+            else if (check["id"] is null && DefinitionKeys.IdOf(service) is { } serviceId)
+            {
+                var number = checks.Length > 1 ? string.Create(CultureInfo.InvariantCulture, $":{i + 1}") : "";
+                yield return new ServiceCheck($"service:{serviceId.Text}{number}", check, check.Span);
+            }
+        }
     }
 
     /// <summary>Lists the checks in an agent's own configuration. Their ID is their name by default.</summary>

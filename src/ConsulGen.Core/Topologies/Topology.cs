@@ -99,10 +99,13 @@ public sealed class Topology
         };
 
     /// <summary>Whether both are one value, also as two secrets with the same source.</summary>
-    public bool IsSameSecret(Value one, Value other) =>
-        ValueComparison.AreEqual(one, other, (a, b) =>
-            ClusterSecrets.DefinitionOf(a.Name, this).HasSameValue(ClusterSecrets.DefinitionOf(b.Name, this))
-        );
+    public bool IsSameSecret(Value first, Value second)
+    {
+        return ValueComparison.AreEqual(first, second, HaveSameValue);
+
+        bool HaveSameValue(SecretValue a, SecretValue b) =>
+            ClusterSecrets.DefinitionOf(a.Name, this).HasSameValue(ClusterSecrets.DefinitionOf(b.Name, this));
+    }
 
     /// <summary>The inventory's <c>risks</c>. The playbook doesn't stop for them.</summary>
     public ImmutableArray<RiskAcceptance> AcceptedRisks { get; init; } = [];
@@ -330,23 +333,30 @@ internal static class DistinctAgents
     public static ImmutableArray<Agent> Filter(IEnumerable<Agent> agents, Func<Agent, MapValue> services)
     {
         var seen = new HashSet<Key>();
-        return agents.Where(a =>
-            a.DeclaredConfig.HasPlaceholders
-            || services(a).HasPlaceholders
-            || seen.Add(
-                new Key(
-                    a.Datacenter,
-                    a.IsServer,
-                    a.Version,
-                    a.DeclaredConfig,
-                    services(a),
-                    a.Security,
-                    a.Install.Source,
-                    a.Settings,
-                    a.DnsForward
-                )
-            )
-        ).ToImmutableArray();
+        var distinct = ImmutableArray.CreateBuilder<Agent>();
+        foreach (var agent in agents)
+        {
+            // With placeholders, equal settings can mean something else on each host.
+            if (agent.DeclaredConfig.HasPlaceholders || services(agent).HasPlaceholders)
+                distinct.Add(agent);
+            else if (seen.Add(KeyOf(agent)))
+                distinct.Add(agent);
+        }
+
+        return distinct.ToImmutable();
+
+        Key KeyOf(Agent agent) =>
+            new(
+                agent.Datacenter,
+                agent.IsServer,
+                agent.Version,
+                agent.DeclaredConfig,
+                services(agent),
+                agent.Security,
+                agent.Install.Source,
+                agent.Settings,
+                agent.DnsForward
+            );
     }
 
     /// <summary>Values are compared by reference, because hosts of a group share theirs.</summary>

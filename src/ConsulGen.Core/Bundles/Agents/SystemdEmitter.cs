@@ -90,15 +90,20 @@ internal sealed class SystemdModel(Agent agent)
     /// Servers write each snapshot to TMPDIR first (hashicorp/consul issue 3997). The directory can be shared, so we
     /// don't create it or change its owner. /tmp and /var/tmp are writable anyway.
     /// </summary>
-    public IEnumerable<string> TemporaryDirectories =>
-        from entry in agent.Systemd.Map("Service").Entries
-        where entry.Key == "Environment"
-        from line in OverrideValues.Read(entry)
-        from word in line.Replace("\"", "", StringComparison.Ordinal).Split(' ', '\'')
-        where word.StartsWith(TmpDir, StringComparison.Ordinal)
-        let path = word[TmpDir.Length..].TrimEnd('/')
-        where NamePatterns.IsAbsolutePath(path) && !TempDirectories.Contains(path)
-        select path;
+    public IEnumerable<string> TemporaryDirectories
+    {
+        get
+        {
+            var environment = agent.Systemd.Map("Service").Entries.Where(entry => entry.Key == "Environment");
+            var variables = environment.SelectMany(entry => OverrideValues.Read(entry)).SelectMany(SplitVariables);
+            var assignments = variables.Where(variable => variable.StartsWith(TmpDir, StringComparison.Ordinal));
+            var paths = assignments.Select(assignment => assignment[TmpDir.Length..].TrimEnd('/'));
+            return paths.Where(path => NamePatterns.IsAbsolutePath(path) && !TempDirectories.Contains(path));
+
+            static string[] SplitVariables(string line) =>
+                line.Replace("\"", "", StringComparison.Ordinal).Split(' ', '\'');
+        }
+    }
 
     private bool Uses(string[] directories) =>
         _read

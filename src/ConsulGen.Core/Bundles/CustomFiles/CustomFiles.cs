@@ -108,21 +108,18 @@ public sealed class CustomFiles
     {
         // Templates can test {% if agent %}, because load balancers have none.
         var agent = host as Agent;
-        (string, Value)[] variables =
+        List<(string Name, Value Value)> variables =
         [
             ("datacenters", _datacenters),
             ("name", ScalarValue.From(_topology.Name)),
-            ("servers", _servers.GetValueOrDefault(host.Datacenter) ?? (Value)Nothing),
             ("agent", agent?.Config ?? (Value)Nothing),
             ("consul_version", agent is null ? Nothing : ScalarValue.From(agent.Version.ToString())),
             ("services", new ListValue([.. agent?.Services.Select(s => s.Definition) ?? []])),
         ];
-        return MapValue.Derived(
-            variables
-                .Where(v => v.Item1 != "servers" || _servers.ContainsKey(host.Datacenter))
-                .Concat(file.Variables.Entries.Select(e => (e.Key, e.Value)))
-                .DistinctBy(v => v.Item1)
-        );
+        if (_servers.TryGetValue(host.Datacenter, out var servers))
+            variables.Add(("servers", servers));
+        variables.AddRange(file.Variables.Entries.Select(entry => (entry.Key, entry.Value)));
+        return MapValue.Derived(variables.DistinctBy(variable => variable.Name));
     }
 
     private void Report(CustomFile file, SourceText? source, TemplateProblem problem, Host? host)

@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using ConsulGen.Core.Consul;
 using ConsulGen.Core.Formats;
+using ConsulGen.Core.Inventories;
 using ConsulGen.Core.Text;
 using ConsulGen.Core.Topologies;
 
@@ -20,10 +21,9 @@ internal sealed class FirewallEmitter : IHostEmitter, ICachedEmitter
         if (host.Firewall is not { Tool: var tool })
             yield break;
         // The load balancers of a machine share a proxy, and so the rules for its ports.
-        List<Host> hosts =
-            host is LoadBalancer
-                ? [.. topology.Managed.MachineOf(host).LoadBalancers.Where(b => b.Firewall?.Tool == tool)]
-                : [host];
+        List<Host> hosts = [host];
+        if (host is LoadBalancer)
+            hosts = [.. topology.Managed.MachineOf(host).LoadBalancers.Where(b => b.Firewall?.Tool == tool)];
         var unit = new FirewallUnit(host);
         var model = new FirewallUnitModel(
             string.Join(" and ", hosts.Select(h => $"{h.Name} of {h.Datacenter}")),
@@ -84,33 +84,48 @@ internal sealed class FirewallRules(Topology topology)
     private static readonly string HostsMark = ForbiddenCharacters.Mark.ToString();
 
     private readonly Connections _connections = Connections.ForTopology(topology);
-    private readonly ConcurrentDictionary<(FirewallTool, string Name, OpenPortList), string> _texts = [];
+    private readonly ConcurrentDictionary<Rules, string> _texts = [];
 
     /// <param name="hosts">Of one machine, with the same firewall.</param>
     public string Render(FirewallTool tool, List<Host> hosts, FirewallUnitModel unit)
     {
-        var (template, escape) = tool switch
-        {
-            FirewallTool.Nftables => ("nftables.nft", (Func<string, string>)Escapes.Word),
-            FirewallTool.Firewalld => ("firewalld.xml", Escapes.Xml),
-            _ => ("ufw.sh", Shell.Word),
-        };
         var openPorts = hosts.SelectMany(_connections.OpenPortsOf);
         // In nftables, a table can't accept what another one drops. The other firewalls only have rules that accept.
         if (tool == FirewallTool.Nftables)
             openPorts = openPorts.Concat(hosts.SelectMany(_connections.OpenPortsBeside));
-        var list = new OpenPortList([.. openPorts]);
         var peers = Network.Aggregate(hosts.SelectMany(PeersOf)).ToList();
+        var rules = new Rules(tool, unit.Name, new OpenPortList([.. openPorts]));
         var templates = topology.TemplatesFor(hosts[0]);
-        return peers.Count > 0 || templates.IsReplaced(template)
-            ? RenderFor(unit.Hosts)
-            : _texts
-                .GetOrAdd((tool, unit.Name, list), _ => RenderFor(HostsMark))
-                .Replace(HostsMark, unit.Hosts, StringComparison.Ordinal);
-
-        string RenderFor(string names) =>
-            templates.Render(template, escape, new FirewallModel(names, unit.Name, list.Ports, peers));
+        var canShare = peers.Count == 0 && !templates.IsReplaced(TemplateOf(tool));
+        return canShare ? RenderShared(templates, rules, unit.Hosts) : RenderRules(templates, rules, unit.Hosts, peers);
     }
+
+    private static string RenderRules(TemplateSet templates, Rules rules, string hostNames, List<string> peers)
+    {
+        Func<string, string> escape = rules.Tool switch
+        {
+            FirewallTool.Nftables => Escapes.Word,
+            FirewallTool.Firewalld => Escapes.Xml,
+            _ => Shell.Word,
+        };
+        var model = new FirewallModel(hostNames, rules.Name, rules.Open.Ports, peers);
+        return templates.Render(TemplateOf(rules.Tool), escape, model);
+    }
+
+    /// <summary>Renders equal rules once, with a mark in place of the hosts' names.</summary>
+    private string RenderShared(TemplateSet templates, Rules rules, string hostNames)
+    {
+        var text = _texts.GetOrAdd(rules, _ => RenderRules(templates, rules, HostsMark, peers: []));
+        return text.Replace(HostsMark, hostNames, StringComparison.Ordinal);
+    }
+
+    private static string TemplateOf(FirewallTool tool) =>
+        tool switch
+        {
+            FirewallTool.Nftables => "nftables.nft",
+            FirewallTool.Firewalld => "firewalld.xml",
+            _ => "ufw.sh",
+        };
 
     /// <summary>
     /// Other machines with the same shared address, which announce themselves by VRRP.
@@ -119,6 +134,9 @@ internal sealed class FirewallRules(Topology topology)
         host is LoadBalancer balancer
             ? topology.SharingVip(balancer).Where(b => b.MachineId != balancer.MachineId).Select(b => b.Address)
             : [];
+
+    /// <summary>What many hosts have in common.</summary>
+    private readonly record struct Rules(FirewallTool Tool, string Name, OpenPortList Open);
 
     /// <summary>Equal if the same ports are open to the same callers.</summary>
     private readonly record struct OpenPortList(ImmutableArray<OpenPort> Ports)

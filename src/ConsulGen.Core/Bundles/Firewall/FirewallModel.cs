@@ -49,9 +49,8 @@ internal sealed class FirewallModel(string hosts, string name, ImmutableArray<Op
     /// Callers with the same id can have different addresses, for example if only one port has a load balancer.
     /// Most are the same object, which is faster to compare than their many addresses.
     /// </summary>
-    private static bool IsSame(Callers one, Callers other) =>
-        ReferenceEquals(one, other)
-        || (one.Id == other.Id && one.Sources.AsSpan().SequenceEqual(other.Sources.AsSpan()));
+    private static bool IsSame(Callers a, Callers b) =>
+        ReferenceEquals(a, b) || (a.Id == b.Id && a.Sources.AsSpan().SequenceEqual(b.Sources.AsSpan()));
 }
 
 /// <summary>A group of callers, and the ports that are open to them.</summary>

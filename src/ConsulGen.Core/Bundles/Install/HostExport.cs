@@ -100,7 +100,7 @@ public sealed class HostExport(Topology topology, BundleFile installScript)
 
     private void AppendRestartSettings(StringBuilder text, Agent agent)
     {
-        var datacenter = topology.Datacenters.First(one => one.Name == agent.Datacenter);
+        var datacenter = topology.Datacenters.First(d => d.Name == agent.Datacenter);
         text.Line($"node_name={agent.NodeName}");
         text.Line($"lock={AclPolicies.RestartLockOf(agent)}");
         text.Line($"other_lock={AclPolicies.OtherRestartLockOf(agent)}");

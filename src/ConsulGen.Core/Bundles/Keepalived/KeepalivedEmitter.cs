@@ -47,26 +47,32 @@ internal sealed class KeepalivedEmitter : IHostEmitter
     {
         ImmutableArray<LoadBalancer> balancers = [.. topology.Managed.MachineOf(balancer).LoadBalancers];
         var addresses = balancers.Where(b => b.Vip is not null).GroupBy(b => b.PublicAddress).ToList();
-        var instances =
-            from users in addresses
-            let first = users.First()
-            let sharing = topology.SharingVip(first)
-            select new VrrpInstanceModel(
-                addresses.Count == 1 ? "consul" : "consul_" + users.Key,
-                users.Key,
-                RouterId(users.Key, topology),
-                MaxPriority - Math.Min(sharing.TakeWhile(b => b.MachineId != first.MachineId).Count(), Penalty - 1),
-                first.Address,
-                [.. sharing.Where(b => b.MachineId != first.MachineId).Select(b => b.Address)],
-                [.. users.Select(Check)]
-            );
-        return new KeepalivedModel([.. instances], Penalty, script);
+        return new KeepalivedModel([.. addresses.Select(CreateInstance)], Penalty, script);
 
-        VrrpCheckModel Check(LoadBalancer one)
+        VrrpInstanceModel CreateInstance(IGrouping<string, LoadBalancer> users)
+        {
+            var vip = users.Key;
+            var own = users.First();
+            var sharing = topology.SharingVip(own);
+            // Earlier machines have a higher priority, but a failed check must outweigh the difference.
+            var position = sharing.TakeWhile(b => b.MachineId != own.MachineId).Count();
+            var priority = MaxPriority - Math.Min(position, Penalty - 1);
+            return new VrrpInstanceModel(
+                addresses.Count == 1 ? "consul" : "consul_" + vip,
+                vip,
+                RouterId(vip, topology),
+                priority,
+                own.Address,
+                [.. sharing.Where(b => b.MachineId != own.MachineId).Select(b => b.Address)],
+                [.. users.Select(CreateCheck)]
+            );
+        }
+
+        VrrpCheckModel CreateCheck(LoadBalancer user)
         {
             // An HTTP listener is best, because it shows whether the agent has a leader.
-            var listener = one.Listeners.Where(l => !l.Backends.IsEmpty).MinBy(l => l.Name.Name == "http" ? 0 : 1);
-            return new VrrpCheckModel(ProxyNames.Prefix(one, balancers), listener?.Name.Name, listener?.Port);
+            var listener = user.Listeners.Where(l => !l.Backends.IsEmpty).MinBy(l => l.Name.Name == "http" ? 0 : 1);
+            return new VrrpCheckModel(ProxyNames.Prefix(user, balancers), listener?.Name.Name, listener?.Port);
         }
     }
 

@@ -84,30 +84,21 @@ public sealed class PrometheusEmitter : ITopologyEmitter
         if (!monitoring.ScrapeAgents)
             yield break;
         var areSplit = monitoring.HasSeparateClusters && ScrapeTls.Client(monitoring, topology.Agents) is not null;
+        var agentsWithAddress = topology.Agents.Where(a => a.Address.Length > 0 && a.Pool is null);
         // A scrape job has only one scheme, one token and one client certificate.
-        foreach (
-            var group in topology
-                .Agents.Where(a => a.Address.Length > 0 && a.Pool is null)
-                .GroupBy(a =>
-                    (
-                        Port: MetricsPort.Find(a),
-                        Token: ScrapeToken.FileFor(monitoring, a),
-                        Cluster: areSplit ? a.Acl.Primary : null
-                    )
-                )
-                .OrderBy(g => g.Key.Port, StringComparer.Ordinal)
-        )
+        var groups =
+            from agent in agentsWithAddress
+            let cluster = areSplit ? agent.Acl.Primary : null
+            group agent by (Port: MetricsPort.Find(agent), Token: ScrapeToken.FileFor(monitoring, agent), cluster);
+        foreach (var group in groups.OrderBy(g => g.Key.Port, StringComparer.Ordinal))
         {
             if (group.Key.Port is not { } port)
                 continue;
             var agents = group.ToList();
-            var name =
-                (port == "http" ? AgentJob : AgentJob + "-https")
-                + (
-                    !areSplit && (group.Key.Token is null || group.Key.Token == monitoring.TokenFile)
-                        ? ""
-                        : "@" + agents[0].Acl.Primary
-                );
+            var name = port == "http" ? AgentJob : AgentJob + "-https";
+            var hasOwnToken = group.Key.Token is not null && group.Key.Token != monitoring.TokenFile;
+            if (areSplit || hasOwnToken)
+                name += "@" + agents[0].Acl.Primary;
             var job = StartAgentJob(name, port, agents, monitoring);
             job.Add(("static_configs", new ListValue([.. agents.Select(a => Target(a, port, monitoring))])));
             // Names of jobs must be unique, but alert rules expect the same one.
@@ -185,15 +176,8 @@ public sealed class PrometheusEmitter : ITopologyEmitter
         const int NodeExporter = 9100;
         if (!monitoring.Alerts)
             yield break;
-        var servers = topology
-            .Agents.Where(a =>
-                a is { IsServer: true, ActiveBackup: not null, Address.Length: > 0 }
-                && !a.Services.Any(s =>
-                    s.Definition.Number("port") == NodeExporter
-                    && monitoring.Jobs.Any(j => DefinitionKeys.HasTag(s.Definition, j.Tag))
-                )
-            )
-            .ToList();
+        var withBackups = topology.Agents.Where(a => a.IsServer && a.ActiveBackup is not null && a.Address.Length > 0);
+        var servers = withBackups.Where(server => !server.Services.Any(IsScrapedNodeExporter)).ToList();
         if (servers.Count == 0)
             yield break;
         var targets = ListValue.From(servers.Select(s => Address.WithPort(s.Address, NodeExporter)));
@@ -205,6 +189,10 @@ public sealed class PrometheusEmitter : ITopologyEmitter
                 ? DiscoverPool(pool, NodeExporter, topology)
                 : [("static_configs", new ListValue([MapValue.InOrder(("targets", targets))]))],
         ]);
+
+        bool IsScrapedNodeExporter(Service service) =>
+            service.Definition.Number("port") == NodeExporter
+            && monitoring.Jobs.Any(job => DefinitionKeys.HasTag(service.Definition, job.Tag));
     }
 
     private static string EndpointOf(Agent agent, string port, Monitoring monitoring) =>
@@ -277,12 +265,11 @@ public sealed class PrometheusEmitter : ITopologyEmitter
     }
 
     /// <summary>Sidecars have the same tags as their service (agent/sidecar_service.go).</summary>
-    private static bool HasSidecars(Topology topology, string tag) =>
-        topology.Definitions.Any(d =>
-            d.Services.Any(s =>
-                s.At("connect", "sidecar_service") is MapValue or ListValue && DefinitionKeys.HasTag(s, tag)
-            )
-        );
+    private static bool HasSidecars(Topology topology, string tag)
+    {
+        var tagged = topology.Definitions.SelectMany(d => d.Services).Where(s => DefinitionKeys.HasTag(s, tag));
+        return tagged.Any(service => service.At("connect", "sidecar_service") is MapValue or ListValue);
+    }
 
     /// <summary>
     /// Sets the datacenter, because Prometheus would otherwise request it from /v1/agent/self, which needs another ACL
@@ -360,30 +347,29 @@ internal static class ProbeJobs
         var services = topology
             .AsRegistered()
             .Agents.SelectMany(a => a.Services.Select(s => (a.Datacenter, s.Name, s.Definition)))
+            .GroupBy(s => (s.Datacenter, s.Name), s => s.Definition)
+            .OrderBy(service => service.Key.Datacenter, StringComparer.Ordinal)
+            .ThenBy(service => service.Key.Name, StringComparer.Ordinal)
             .ToList();
         foreach (var (key, module) in Kinds)
         {
-            var groups = services
-                .GroupBy(s => (s.Datacenter, s.Name))
-                .Select(g => (g.Key, Targets: g.SelectMany(s => TargetsOf(s.Definition, key)).Distinct().ToList()))
-                .Where(g => g.Targets.Count > 0)
-                .OrderBy(g => g.Key.Datacenter, StringComparer.Ordinal)
-                .ThenBy(g => g.Key.Name, StringComparer.Ordinal)
-                .Select(g =>
-                    (Value)
-                        MapValue.InOrder(
-                            ("targets", ListValue.From(g.Targets)),
-                            ("labels", MapValue.InOrder(("datacenter", g.Key.Datacenter), ("service", g.Key.Name)))
-                        )
-                )
-                .ToImmutableArray();
-            if (groups.IsEmpty)
+            var groups = new List<Value>();
+            foreach (var service in services)
+            {
+                var targets = service.SelectMany(definition => TargetsOf(definition, key)).Distinct().ToList();
+                if (targets.Count == 0)
+                    continue;
+                var labels = MapValue.InOrder(("datacenter", service.Key.Datacenter), ("service", service.Key.Name));
+                groups.Add(MapValue.InOrder(("targets", ListValue.From(targets)), ("labels", labels)));
+            }
+
+            if (groups.Count == 0)
                 continue;
             yield return MapValue.InOrder(
                 ("job_name", "probe-" + key),
                 ("metrics_path", "/probe"),
                 ("params", MapValue.InOrder(("module", ListValue.From([module])))),
-                ("static_configs", new ListValue(groups)),
+                ("static_configs", new ListValue([.. groups])),
                 (
                     "relabel_configs",
                     new ListValue([
@@ -397,12 +383,17 @@ internal static class ProbeJobs
     }
 
     /// <summary>Skips targets that only the agent's own machine can reach.</summary>
-    private static IEnumerable<string> TargetsOf(MapValue service, string key) =>
-        from check in AgentDefinitions.ChecksOf(service)
-        let target = check.Text(key)
-        where target is { Length: > 0 } && !Address.IsLoopback(HostOf(target)) && check.Text("method") is null or "GET"
-        where HostOf(target!) != Pool.Address
-        select target;
+    private static IEnumerable<string> TargetsOf(MapValue service, string key)
+    {
+        foreach (var check in AgentDefinitions.ChecksOf(service))
+        {
+            if (check.Text(key) is not { Length: > 0 } target || check.Text("method") is not (null or "GET"))
+                continue;
+            var host = HostOf(target);
+            if (!Address.IsLoopback(host) && host != Pool.Address)
+                yield return target;
+        }
+    }
 
     private static string HostOf(string target)
     {
@@ -435,19 +426,11 @@ internal static class Relabel
                 ("regex", ".+-sidecar-proxy"),
                 ("action", "drop")
             );
+        var metaKeys = scrape.MetaLabels.IsEmpty
+            ? ".+"
+            : string.Join('|', scrape.MetaLabels.Order(StringComparer.Ordinal));
         yield return MapValue.InOrder(
-            (
-                "regex",
-
-                    "__meta_consul_service_metadata_("
-                        + (
-                            scrape.MetaLabels.IsEmpty
-                                ? ".+"
-                                : string.Join('|', scrape.MetaLabels.Order(StringComparer.Ordinal))
-                        )
-                        + ")"
-
-            ),
+            ("regex", $"__meta_consul_service_metadata_({metaKeys})"),
             ("replacement", scrape.MetaLabels.IsEmpty ? "meta_$1" : "$1"),
             ("action", "labelmap")
         );

@@ -13,9 +13,8 @@ internal static class HostSelection
     /// <param name="hosts">Hosts of the topology.</param>
     public static string Describe(IEnumerable<Host> hosts, Topology topology)
     {
-        var byRole = hosts.ToLookup(host => host.Role == Role.Client);
-        var named = HostNames.Short(byRole[false].Select(host => host.Name).Distinct());
-        var groups = DescribeClients([.. byRole[true].Cast<Agent>()], topology);
+        var named = HostNames.Short(hosts.Where(host => host.Role != Role.Client).Select(host => host.Name).Distinct());
+        var groups = DescribeClients([.. hosts.Where(host => host.Role == Role.Client).Cast<Agent>()], topology);
         return string.Join(", ", named.Length > 0 ? groups.Prepend(named) : groups);
     }
 

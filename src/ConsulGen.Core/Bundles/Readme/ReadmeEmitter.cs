@@ -187,19 +187,23 @@ internal sealed class ReadmeModel(Topology topology)
             ? ScrapeTls.Ca(monitoring, topology.Agents)
             : null;
 
-    public IEnumerable<Check> Checks =>
-        from datacenter in _managed.Datacenters
-        let agent = ConsulCommand.FirstWithApi(datacenter.Agents)
-        where agent is not null && !datacenter.Agents.Any(a => a.Pool is not null)
-        let voters = Voters.QuorumOf(datacenter.Whole).Voters
-        let cluster = _secrets.ClusterOf(agent)
-        select new Check(
+    public IEnumerable<Check> Checks => _managed.Datacenters.Select(CreateCheck).OfType<Check>();
+
+    private Check? CreateCheck(Datacenter datacenter)
+    {
+        var agent = ConsulCommand.FirstWithApi(datacenter.Agents);
+        if (agent is null || datacenter.Agents.Any(a => a.Pool is not null))
+            return null;
+        var voters = Voters.QuorumOf(datacenter.Whole).Voters;
+        var cluster = _secrets.ClusterOf(agent);
+        return new Check(
             agent.SshHost ?? agent.Address,
             ConsulCommand.Create(agent, "members")!,
             ConsulCommand.Create(agent, "operator", "raft", "list-peers")!,
             voters > 0 ? Quantity.Format(voters, "voter", "voters") : null,
             cluster.ManagementToken?.Reference?.Text is { } file ? $"{Secrets}/{cluster.PathOf(file)}" : null
         );
+    }
 
     private static IEnumerable<string> ListPackages(Host host)
     {

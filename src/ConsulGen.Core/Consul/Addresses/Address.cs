@@ -75,10 +75,19 @@ public static class Address
     public static bool IsLinkLocal(string text) => IsIPv6(text) && IPAddress.Parse(text).IsIPv6LinkLocal;
 
     /// <summary>Whether it is an IPv4 address that the internet doesn't route (RFC 1918 and RFC 6598).</summary>
-    public static bool IsPrivate(string text) =>
-        IsIPv4(text)
-        && IPAddress.Parse(text).GetAddressBytes()
-            is [10, ..] or [172, >= 16 and < 32, ..] or [192, 168, ..] or [100, >= 64 and < 128, ..];
+    public static bool IsPrivate(string text)
+    {
+        if (!IsIPv4(text))
+            return false;
+        return IPAddress.Parse(text).GetAddressBytes() switch
+        {
+            [10, ..] => true,
+            [172, >= 16 and < 32, ..] => true,
+            [192, 168, ..] => true,
+            [100, >= 64 and < 128, ..] => true,
+            _ => false,
+        };
+    }
 
     /// <summary>Whether it is an IPv4 address that is not private, link-local or a loopback address.</summary>
     public static bool IsPublic(string text) =>

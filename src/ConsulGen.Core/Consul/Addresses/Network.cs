@@ -67,12 +67,7 @@ public static class Network
         (int Bits, UInt128 First, UInt128 Last)? open = null;
         foreach (var next in sources.Where(IsValid).Select(RangeOf).Order())
         {
-            // The comparison comes first, because the addition overflows at the last address.
-            if (
-                open is { } range
-                && range.Bits == next.Bits
-                && (next.First <= range.Last || next.First == range.Last + 1)
-            )
+            if (open is { } range && range.Bits == next.Bits && Touches(range.Last, next.First))
             {
                 open = range with { Last = UInt128.Max(range.Last, next.Last) };
                 continue;
@@ -85,6 +80,9 @@ public static class Network
 
         if (open is { } last)
             yield return last;
+
+        // The comparison comes first, because the addition overflows at the last address.
+        static bool Touches(UInt128 end, UInt128 nextStart) => nextStart <= end || nextStart == end + 1;
     }
 
     /// <param name="network">An address or a network.</param>

@@ -65,11 +65,11 @@ public sealed class EntryKeys
         || string.Equals(written, key.Replace("_", "", StringComparison.Ordinal), StringComparison.OrdinalIgnoreCase);
 
     /// <summary>The value of a key in any spelling. Empty if it is missing.</summary>
-    public static string Text(MapValue entry, string key) =>
-        entry.Entries.FirstOrDefault(e => IsSpelling(e.Key, key))?.Value
-            is ScalarValue { Kind: not ScalarKind.Null } scalar
-            ? scalar.Text
-            : "";
+    public static string Text(MapValue entry, string key)
+    {
+        var value = entry.Entries.FirstOrDefault(e => IsSpelling(e.Key, key))?.Value;
+        return value is ScalarValue { Kind: not ScalarKind.Null } scalar ? scalar.Text : "";
+    }
 
     /// <summary>
     /// Renames keys such as <c>private_key</c>. <c>consul config write</c> accepts them, but the API knows only
@@ -118,20 +118,18 @@ public sealed class EntryKeys
     {
         using var stream = Resources.Open("config-entry-keys.json");
         using var document = JsonDocument.Parse(stream);
-        return new(
-            ConsulVersion.Parse(Text(document.RootElement, "read_up_to"))
-                ?? throw new InvalidDataException("config-entry-keys.json: read_up_to is no version"),
-            document
-                .RootElement.GetProperty("keys")
-                .EnumerateObject()
-                .Select(k => new EntryKey(k.Name, Text(k.Value, "type"), FirstReleases.Parse(Text(k.Value, "since")))
-                {
-                    IsEnterprise = k.Value.TryGetProperty("enterprise", out _),
-                    UnderscoresSince = k.Value.TryGetProperty("underscores_since", out var releases)
-                        ? FirstReleases.Parse(releases.GetString() ?? "")
-                        : null,
-                })
-        );
+        var readUpTo = ConsulVersion.Parse(Text(document.RootElement, "read_up_to"))
+            ?? throw new InvalidDataException("config-entry-keys.json: read_up_to is no version");
+        return new(readUpTo, document.RootElement.GetProperty("keys").EnumerateObject().Select(ReadKey));
+
+        static EntryKey ReadKey(JsonProperty row) =>
+            new(row.Name, Text(row.Value, "type"), FirstReleases.Parse(Text(row.Value, "since")))
+            {
+                IsEnterprise = row.Value.TryGetProperty("enterprise", out _),
+                UnderscoresSince = row.Value.TryGetProperty("underscores_since", out var releases)
+                    ? FirstReleases.Parse(releases.GetString() ?? "")
+                    : null,
+            };
 
         static string Text(JsonElement json, string name) => json.GetProperty(name).GetString() ?? "";
     }

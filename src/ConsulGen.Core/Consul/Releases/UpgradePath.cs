@@ -36,12 +36,16 @@ public static class UpgradePath
     /// Whether no documented step leads from the older release to the newer one. Steps beyond the newest known release
     /// don't count.
     /// </summary>
-    public static bool AreTooFarApart(ConsulVersion older, ConsulVersion newer) =>
-        RejectsLicense(older, newer)
-        || (
-            MinorsAhead(newer.ClampedToNewest, older) > (IsLts(older) && IsLts(newer) ? MaxAheadBetweenLts : MaxAhead)
-            && !Dedicated.Any(d => older >= d.From && older <= d.To && newer.IsSameLine(d.Stop))
-        );
+    public static bool AreTooFarApart(ConsulVersion older, ConsulVersion newer)
+    {
+        if (RejectsLicense(older, newer))
+            return true;
+        var maxMinors = IsLts(older) && IsLts(newer) ? MaxAheadBetweenLts : MaxAhead;
+        if (MinorsAhead(newer.ClampedToNewest, older) <= maxMinors)
+            return false;
+        var hasDedicatedStep = Dedicated.Any(d => older >= d.From && older <= d.To && newer.IsSameLine(d.Stop));
+        return !hasDedicatedStep;
+    }
 
     /// <summary>The oldest release that can be upgraded to this one in one step. It has no edition.</summary>
     public static ConsulVersion OldestSource(ConsulVersion release) =>

@@ -17,18 +17,10 @@ public static class GoDuration
         var total = 0d;
         while (!rest.IsEmpty)
         {
-            var digits = Count(rest, digits: true);
-            if (
-                digits == 0
-                || !double.TryParse(
-                    rest[..digits],
-                    NumberStyles.AllowDecimalPoint,
-                    CultureInfo.InvariantCulture,
-                    out var number
-                )
-            )
+            var digits = rest[..Count(rest, digits: true)];
+            if (!double.TryParse(digits, NumberStyles.AllowDecimalPoint, CultureInfo.InvariantCulture, out var number))
                 return null;
-            rest = rest[digits..];
+            rest = rest[digits.Length..];
             var unit = rest[..Count(rest, digits: false)];
             if (UnitOf(unit) is not { } factor)
                 return null;

@@ -41,7 +41,8 @@ internal sealed class HclParser
         while (_token.Kind != end)
         {
             var key = _token;
-            if (!map.Add(Entry(end)) && _rejectsRepeats)
+            var isRepeated = !map.Add(Entry(end));
+            if (isRepeated && _rejectsRepeats)
                 throw new SyntaxException(key.Start, key.Length, "This attribute is set twice.", "Remove one of them.");
             if (_token.Kind == HclTokenKind.Comma)
                 Take();

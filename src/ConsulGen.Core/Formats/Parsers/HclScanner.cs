@@ -91,17 +91,15 @@ internal sealed class HclScanner(string text)
         if (Current == '-' && !char.IsAsciiDigit(NextCharacter))
             throw SyntaxError(1, "Expected a number after the hyphen.", "Put it in double quotes.");
         var start = _at++;
-        while (
-            char.IsAsciiLetterOrDigit(Current)
-            || Current is '.'
-            || (Current is '+' or '-' && text[_at - 1] is 'e' or 'E')
-        )
+        while (char.IsAsciiLetterOrDigit(Current) || Current is '.' || IsSignOfExponent())
             _at++;
         if (HclLiterals.Number(text.AsSpan(start, _at - start)) is not null)
             return HclTokenKind.Number;
         var length = _at - start;
         _at = start;
         throw SyntaxError(length, "This is not a number.", "Put it in double quotes.");
+
+        bool IsSignOfExponent() => Current is '+' or '-' && text[_at - 1] is 'e' or 'E';
     }
 
     private HclTokenKind Text()
@@ -193,22 +191,22 @@ internal static class HclLiterals
     {
         var negative = text.StartsWith('-');
         var digits = negative ? text[1..] : text;
+        var culture = CultureInfo.InvariantCulture;
         if (digits.StartsWith("0x", StringComparison.OrdinalIgnoreCase))
-            return
-                long.TryParse(digits[2..], NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture, out var hex)
-                && hex >= 0
-                ? Integer(negative ? -hex : hex)
-                : null;
+        {
+            if (!long.TryParse(digits[2..], NumberStyles.AllowHexSpecifier, culture, out var hex) || hex < 0)
+                return null;
+            return Integer(negative ? -hex : hex);
+        }
+
+        if (digits.ContainsAnyExceptInRange('0', '9'))
+            return Numbers.FromFloat(text);
         var hasLeadingZero = digits.Length > 1 && digits.StartsWith('0');
-        if (hasLeadingZero && !digits.ContainsAnyExceptInRange('0', '7'))
-            return Octal(digits) is { } octal ? Integer(negative ? -octal : octal) : null;
-        if (!digits.ContainsAnyExceptInRange('0', '9'))
-            return
-                !hasLeadingZero
-                && long.TryParse(text, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out var number)
-                ? Integer(number)
-                : null;
-        return Numbers.FromFloat(text);
+        if (!hasLeadingZero)
+            return long.TryParse(text, NumberStyles.AllowLeadingSign, culture, out var number) ? Integer(number) : null;
+        if (digits.ContainsAnyExceptInRange('0', '7') || Octal(digits) is not { } octal)
+            return null;
+        return Integer(negative ? -octal : octal);
     }
 
     /// <summary>What a text in quotes means; what stands within <c>${ }</c> is kept as it is.</summary>
@@ -329,11 +327,8 @@ internal static class HclLiterals
             return 2 + digits;
         }
 
-        if (
-            text.Length > 3
-            && !text[1..4].ContainsAnyExceptInRange('0', '7')
-            && Octal(text[1..4]) is { } octal and <= byte.MaxValue
-        )
+        var isOctal = text.Length > 3 && !text[1..4].ContainsAnyExceptInRange('0', '7');
+        if (isOctal && Octal(text[1..4]) is { } octal && octal <= byte.MaxValue)
         {
             result.Append((char)octal);
             return 4;
@@ -359,10 +354,12 @@ internal static class HclLiterals
     }
 
     /// <summary>The code after the first two characters of an escape sequence. Null for 0 digits.</summary>
-    private static int? ReadHex(ReadOnlySpan<char> text, int digits) =>
-        text.Length >= 2 + digits
-        && int.TryParse(text.Slice(2, digits), NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture, out var n)
-        && n >= 0
-            ? n
-            : null;
+    private static int? ReadHex(ReadOnlySpan<char> text, int digits)
+    {
+        if (text.Length < 2 + digits)
+            return null;
+        var hex = text.Slice(2, digits);
+        var isNumber = int.TryParse(hex, NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture, out var code);
+        return isNumber && code >= 0 ? code : null;
+    }
 }

@@ -151,10 +151,8 @@ internal sealed partial class Template(string text, IFluidTemplate template)
         var isOther = e is FileNotFoundException;
         var message = isOther ? "A template can't include another file" : e.Message.TrimEnd('.');
         // The template's name, or the quoted word in the message.
-        var word =
-            isOther ? e.Message
-            : message.Split('\'') is [_, var named, _] ? named
-            : "";
+        var quoted = message.Split('\'') is [_, var named, _] ? named : "";
+        var word = isOther ? e.Message : quoted;
         return new TemplateProblem(
             char.ToUpperInvariant(message[0]) + message[1..] + ".",
             Math.Max(0, WordIn(text, word)),
@@ -165,21 +163,21 @@ internal sealed partial class Template(string text, IFluidTemplate template)
     /// <summary>The index of a word between braces, or -1.</summary>
     private static int WordIn(string text, string word)
     {
-        for (
-            var at = word.Length == 0 ? -1 : text.IndexOf(word, StringComparison.Ordinal);
-            at >= 0;
-            at = text.IndexOf(word, at + 1, StringComparison.Ordinal)
-        )
+        if (word.Length == 0)
+            return -1;
+        for (var at = text.IndexOf(word, StringComparison.Ordinal); at >= 0; at = IndexAfter(at))
         {
-            var isComplete =
-                (at == 0 || !IsPart(text[at - 1]))
-                && (at + word.Length == text.Length || !IsPart(text[at + word.Length]));
+            var end = at + word.Length;
+            var isWholeWord = (at == 0 || !IsPart(text[at - 1])) && (end == text.Length || !IsPart(text[end]));
             var open = text.LastIndexOf('{', at);
-            if (isComplete && open > 0 && text.IndexOf('}', open, at - open) < 0)
+            var isInBraces = open > 0 && text.IndexOf('}', open, at - open) < 0;
+            if (isWholeWord && isInBraces)
                 return at;
         }
 
         return -1;
+
+        int IndexAfter(int previous) => text.IndexOf(word, previous + 1, StringComparison.Ordinal);
     }
 
     private static bool IsPart(char c) => char.IsLetterOrDigit(c) || c is '_' or '-';

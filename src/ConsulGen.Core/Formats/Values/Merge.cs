@@ -22,43 +22,42 @@ public static class Merge
     {
         var under = below.Entries.AsSpan();
         var merged = new Entry[above.Length + under.Length - Shared(above, under)];
-        for (int i = 0, j = 0, k = 0; k < merged.Length; k++)
+        var i = 0;
+        var j = 0;
+        for (var k = 0; k < merged.Length; k++)
         {
-            var order =
-                i == above.Length ? 1
-                : j == under.Length ? -1
-                : string.CompareOrdinal(above[i].Key, under[j].Key);
+            var order = CompareFirstKeys(above[i..], under[j..]);
             if (order < 0)
-            {
                 merged[k] = above[i++];
-            }
             else if (order > 0)
-            {
                 merged[k] = under[j++];
-            }
             else
-            {
-                var upper = above[i++];
-                var lower = under[j++];
-                merged[k] = (upper.Value, lower.Value) switch
-                {
-                    (MapValue a, MapValue b) => lower with { Value = Maps(a, b) },
-                    (ListValue a, ListValue { Adds: true } b) => lower with
-                    {
-                        Value = RemoveRepeatedTags(lower.Key, b.AppendTo(a)),
-                    },
-                    // The inherited list was removed, so this one doesn't add to anything.
-                    (_, ListValue { Adds: true } b) => lower with
-                    {
-                        Value = new ListValue(b.Items) { Origin = b.Origin },
-                    },
-                    _ => lower,
-                };
-            }
+                merged[k] = Override(above[i++], under[j++]);
         }
 
         return MapValue.Sorted(merged, below.Origin);
     }
+
+    /// <summary>An empty list counts as last.</summary>
+    private static int CompareFirstKeys(ReadOnlySpan<Entry> left, ReadOnlySpan<Entry> right)
+    {
+        if (left.IsEmpty)
+            return 1;
+        return right.IsEmpty ? -1 : string.CompareOrdinal(left[0].Key, right[0].Key);
+    }
+
+    private static Entry Override(Entry upper, Entry lower) =>
+        (upper.Value, lower.Value) switch
+        {
+            (MapValue a, MapValue b) => lower with { Value = Maps(a, b) },
+            (ListValue a, ListValue { Adds: true } b) => lower with
+            {
+                Value = RemoveRepeatedTags(lower.Key, b.AppendTo(a)),
+            },
+            // The inherited list was removed, so this one doesn't add to anything.
+            (_, ListValue { Adds: true } b) => lower with { Value = new ListValue(b.Items) { Origin = b.Origin } },
+            _ => lower,
+        };
 
     /// <summary>
     /// Keeps each tag of a joined list once. Consul would keep a repeated one, and SmallRye Stork then finds no

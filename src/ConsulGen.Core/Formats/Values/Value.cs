@@ -153,6 +153,10 @@ public sealed class ListValue(ImmutableArray<Value> items) : Value
 /// <summary>Reads values whose type isn't known yet.</summary>
 public static class ValueExtensions
 {
+    /// <summary>The value if it is a scalar whose text is known: not empty, and without <c>${…}</c>.</summary>
+    public static ScalarValue? AsLiteral(this Value? value) =>
+        value is ScalarValue { HasPlaceholders: false, Text.Length: > 0 } scalar ? scalar : null;
+
     /// <summary>The items of this type. Empty if the value is missing, or is not a list.</summary>
     public static IEnumerable<T> ListItems<T>(this Value? value)
         where T : Value => value is ListValue list ? list.Items.OfType<T>() : [];

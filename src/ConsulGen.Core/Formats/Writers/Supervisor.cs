@@ -79,14 +79,12 @@ public static class Supervisor
 
         if (value.Contains("%(", StringComparison.Ordinal))
             return value;
-        if (
-            Numbers.Contains(key)
-            && !int.TryParse(value, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out _)
-        )
+        var isNumber = int.TryParse(value, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out _);
+        if (Numbers.Contains(key) && !isNumber)
             throw new FormatException("Write a whole number.");
-        return key == "process_name" && value.AsSpan().ContainsAny(' ', ':', '/')
-            ? throw new FormatException("Remove spaces, colons and slashes.")
-            : value;
+        if (key == "process_name" && value.AsSpan().ContainsAny(' ', ':', '/'))
+            throw new FormatException("Remove spaces, colons and slashes.");
+        return value;
     }
 
     private static string Key(string key)

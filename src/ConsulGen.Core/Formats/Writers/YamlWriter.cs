@@ -78,14 +78,14 @@ public sealed partial class YamlWriter
     private static bool IsFlat(Value value, int depth) =>
         value switch
         {
-            MapValue map => map.IsEmpty
-                || (
-                    depth < 2
-                    && map.Entries.All(e => e.Value is not MapValue { IsEmpty: false } && IsFlat(e.Value, depth + 1))
-                ),
+            MapValue { IsEmpty: true } => true,
+            MapValue map => depth < 2 && map.Entries.All(entry => IsFlatField(entry.Value, depth + 1)),
             ListValue list => depth < 3 && list.Items.All(i => i is not ListValue && IsFlat(i, depth)),
             _ => true,
         };
+
+    private static bool IsFlatField(Value value, int depth) =>
+        value is not MapValue { IsEmpty: false } && IsFlat(value, depth);
 
     private string Flow(Value value) =>
         value switch

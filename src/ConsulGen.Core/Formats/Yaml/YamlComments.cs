@@ -15,15 +15,13 @@ public static class YamlComments
             yield break;
         var scanner = new Scanner(new StringReader(source.Text), skipComments: false);
         while (scanner.MoveNext())
-            if (
-                scanner.Current is Comment { Start: var start } comment
-                && comment.Value.Contains(word, StringComparison.Ordinal)
-            )
-                yield return new SourceSpan(
-                    source,
-                    (int)start.Line,
-                    (int)start.Column,
-                    source.Line((int)start.Line).Length - (int)start.Column + 1
-                );
+        {
+            if (scanner.Current is not Comment comment || !comment.Value.Contains(word, StringComparison.Ordinal))
+                continue;
+            var line = (int)comment.Start.Line;
+            var column = (int)comment.Start.Column;
+            var restOfLine = source.Line(line).Length - column + 1;
+            yield return new SourceSpan(source, line, column, restOfLine);
+        }
     }
 }

@@ -94,16 +94,11 @@ internal static class DuplicateKey
         SourceSpan first,
         string help = RemoveHelp,
         int more = 0
-    ) =>
-        findings.Add(
-            "duplicate-key",
-            key.Span,
-            $"`{key.Text}` is already defined at {first.Describe(key.Span)}"
-                + (
-                    more == 0
-                        ? "."
-                        : $", and so {(more == 1 ? "is" : "are")} {Quantity.Format(more, "other key")} in this file."
-                ),
-            help
-        );
+    )
+    {
+        var message = $"`{key.Text}` is already defined at {first.Describe(key.Span)}";
+        if (more > 0)
+            message += $", and so {(more == 1 ? "is" : "are")} {Quantity.Format(more, "other key")} in this file";
+        findings.Add("duplicate-key", key.Span, message + ".", help);
+    }
 }

@@ -94,7 +94,7 @@ public sealed partial class YamlReader
             return [];
         var reader = new YamlReader(source, new FindingBag()) { _remainingNodes = Limits.Nodes };
         reader.ReadDocument();
-        return [.. reader._anchoredLines.SelectMany(one => Enumerable.Range(one.First, one.Last - one.First + 1))];
+        return [.. reader._anchoredLines.SelectMany(at => Enumerable.Range(at.First, at.Last - at.First + 1))];
     }
 
     private static void ReportForbidden(SourceText source, int index, FindingBag findings)
@@ -375,12 +375,12 @@ public sealed partial class YamlReader
 
     private SourceSpan Span(ParsingEvent e)
     {
-        int line = (int)e.Start.Line,
-            column = (int)e.Start.Column;
-        var length =
-            e.End.Line == e.Start.Line ? (int)(e.End.Column - e.Start.Column)
-            : e is Scalar ? Math.Max(1, _source.Line(line).Length - column + 1)
-            : 1;
+        var line = (int)e.Start.Line;
+        var column = (int)e.Start.Column;
+        if (e.End.Line == e.Start.Line)
+            return new SourceSpan(_source, line, column, (int)(e.End.Column - e.Start.Column));
+        // A position never has several lines.
+        var length = e is Scalar ? Math.Max(1, _source.Line(line).Length - column + 1) : 1;
         return new SourceSpan(_source, line, column, length);
     }
 

@@ -38,12 +38,17 @@ internal sealed partial class HostList
     public SourceSpan? Redaction => _redaction is { } span ? span with { Source = Source } : null;
 
     /// <summary>The first mistake in the syntax. Null if there is none.</summary>
-    public SourceSpan? SyntaxError =>
-        // Masked keys can repeat in a copy that `transition` wrote.
-        _syntax.Findings.FirstOrDefault(f => _root is null || f.Span.Text.Trim('"', '*').Length > 0) is { } wrong
-            ? wrong.Span with { Source = Source }
-        : _root is null ? new SourceSpan(Source, 1, 1, 1)
-        : null;
+    public SourceSpan? SyntaxError
+    {
+        get
+        {
+            // Masked keys can repeat in a copy that `transition` wrote.
+            var mistake = _syntax.Findings.FirstOrDefault(f => _root is null || f.Span.Text.Trim('"', '*').Length > 0);
+            if (mistake is not null)
+                return mistake.Span with { Source = Source };
+            return _root is null ? new SourceSpan(Source, 1, 1, 1) : null;
+        }
+    }
 
     /// <summary>
     /// Replaces all that wasn't used so far with asterisks. Later positions point into this copy, so no report can show
@@ -161,16 +166,19 @@ internal sealed partial class HostList
             return [FindHost(group) ?? throw NotFound(at, "group", group, _groups)];
         List<ScalarValue> hosts = [];
         HashSet<string> seen = [group];
-        for (Queue<string> waiting = new([group]); waiting.TryDequeue(out var name);)
+        Queue<string> waiting = new([group]);
+        while (waiting.TryDequeue(out var name))
         {
             hosts.AddRange(Names(name, "hosts"));
-            foreach (var child in Names(name, "children").Where(child => seen.Add(child.Text)))
-                waiting.Enqueue(child.Text);
+            foreach (var child in Names(name, "children"))
+                if (seen.Add(child.Text))
+                    waiting.Enqueue(child.Text);
         }
 
-        return (_remainingSteps -= hosts.Count + _groups.Count) > 0
-            ? hosts
-            : throw new HostListException(at, "The inventory selects too many groups.", "Use fewer groups.");
+        _remainingSteps -= hosts.Count + _groups.Count;
+        if (_remainingSteps <= 0)
+            throw new HostListException(at, "The inventory selects too many groups.", "Use fewer groups.");
+        return hosts;
     }
 
     private ScalarValue? FindHost(string name)

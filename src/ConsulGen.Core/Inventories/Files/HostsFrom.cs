@@ -65,11 +65,11 @@ public sealed class HostsFrom
     {
         var options = Inherit(above.RemoveRange(["group", "output"]), group);
         group = ChangeBelow(group, "groups", (key, inner) => ExpandGroup(key, $"{path}{key.Text}/", inner, options));
-        if (
-            group[Key] is not YamlMapping { Span: var at }
-            || group["hosts"] is not (null or YamlMapping or { IsNull: true })
-            || Open(at, options) is not { } list
-        )
+        if (group[Key] is not YamlMapping { Span: var at })
+            return group;
+        // The schema check reports other types.
+        var canMergeHosts = group["hosts"] is null or YamlMapping or { IsNull: true };
+        if (!canMergeHosts || Open(at, options) is not { } list)
             return group;
         var own = group["hosts"] as YamlMapping ?? new YamlMapping(at, []);
         var isShort = options.GetValueOrDefault("short_names")?.Text.ToLowerInvariant() == "true";
@@ -225,13 +225,11 @@ public sealed class HostsFrom
     {
         if (options.ContainsKey("group"))
             yield return Entry("ansible_name", new YamlScalar(key.Span, host.Key, plain: false));
-        if (
-            (written as YamlMapping)?["zone"] is null
-            && options.GetValueOrDefault("zone")?.Text is { } zoneVariable
-            && list.Variable(host.Value, zoneVariable) is { } zone
-        )
+        var writtenKeys = written as YamlMapping;
+        var zoneVariable = writtenKeys?["zone"] is null ? options.GetValueOrDefault("zone")?.Text : null;
+        if (zoneVariable is not null && list.Variable(host.Value, zoneVariable) is { } zone)
             yield return Entry("zone", Check("zone", zoneVariable, zone, text => !text.AsSpan().Contains('{')));
-        if ((written as YamlMapping)?["address"] is not null)
+        if (writtenKeys?["address"] is not null)
             yield break;
         var chosen = options.GetValueOrDefault("address")?.Text;
         var variable = chosen ?? (options.ContainsKey("group") ? "ansible_host" : "address");
@@ -243,12 +241,11 @@ public sealed class HostsFrom
         }
 
         // Without the variable, Ansible connects to the name. One without a dot is often only an alias of SSH.
-        yield return Entry(
-            "address",
-            address is null && chosen is null && host.Key.AsSpan().Contains('.') && Address.IsValid(host.Key)
-                ? new YamlScalar(key.Span, host.Key, plain: false)
-                : Check("address", variable, address, Address.IsValid)
-        );
+        var lacksAddress = address is null && chosen is null;
+        if (lacksAddress && host.Key.AsSpan().Contains('.') && Address.IsValid(host.Key))
+            yield return Entry("address", new YamlScalar(key.Span, host.Key, plain: false));
+        else
+            yield return Entry("address", Check("address", variable, address, Address.IsValid));
 
         // A wrong value can be a secret, so it stays masked. Its host still counts, with its name instead.
         YamlScalar Check(string what, string variable, Value? value, Func<string, bool> isValid)

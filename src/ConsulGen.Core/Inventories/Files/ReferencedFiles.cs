@@ -82,13 +82,7 @@ public sealed class ReferencedFiles(FileReader? read)
         string help
     )
     {
-        var parts = name.Split('/', '\\');
-        var problem =
-            name.Length == 0 || name.Any(char.IsControl) ? "The file name is empty or invalid."
-            : directory is not null && (Path.IsPathRooted(name) || parts.Contains(".."))
-                ? "It is not in the inventory's directory."
-            : Path.IsPathRooted(name) ? "Its path is absolute."
-            : null;
+        var problem = FindProblemOfName(name, mustStayInside: directory is not null);
         var key = (Path: Normalize(Path.Join(DirectoryOf(span), name)), directory);
         var result = problem is not null || read is null
             ? new FileResult(null, problem ?? "Only the command line reads files.")
@@ -96,5 +90,15 @@ public sealed class ReferencedFiles(FileReader? read)
         if (result.Text is null)
             findings.Add(rule, span, $"The file `{name.Truncate()}` can't be read. {result.Problem}", help);
         return result.Text;
+    }
+
+    private static string? FindProblemOfName(string name, bool mustStayInside)
+    {
+        if (name.Length == 0 || name.Any(char.IsControl))
+            return "The file name is empty or invalid.";
+        var isAbsolute = Path.IsPathRooted(name);
+        if (mustStayInside && (isAbsolute || name.Split('/', '\\').Contains("..")))
+            return "It is not in the inventory's directory.";
+        return isAbsolute ? "Its path is absolute." : null;
     }
 }

@@ -61,18 +61,18 @@ public sealed class TemplateSet
                     $"There is no built-in template `{name.Truncate()}`.",
                     Suggestion.Ask(name, Names) ?? "To list them, run `consulgen template`."
                 );
+                continue;
             }
-            else if (
-                value is ScalarValue { Kind: ScalarKind.String } file
-                && read.ReadContent(file, Rule, findings) is { } source
-            )
-            {
-                var (template, problem) = Template.Parse(source.Text, dropsTagLines: true);
-                if (template is not null)
-                    replacements[name] = new Replacement(source, template);
-                else
-                    Report(name, source, problem!, findings);
-            }
+
+            if (value is not ScalarValue { Kind: ScalarKind.String } file)
+                continue;
+            if (read.ReadContent(file, Rule, findings) is not { } source)
+                continue;
+            var (template, problem) = Template.Parse(source.Text, dropsTagLines: true);
+            if (template is not null)
+                replacements[name] = new Replacement(source, template);
+            else
+                Report(name, source, problem!, findings);
         }
 
         return replacements.Count == 0 ? BuiltIn : new TemplateSet(replacements);

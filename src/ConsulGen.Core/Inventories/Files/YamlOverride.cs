@@ -115,22 +115,26 @@ internal sealed class YamlOverride(FindingBag findings)
 
     private YamlMapping Flatten(YamlMapping map, Section section)
     {
-        return map.With(
-            from written in map.Entries
-            where section != Section.Level || written.Key.Text != HostsFrom.Key
-            from entry in ListMembers(written)
-            let inner = SectionOf(section, entry.Key.Text)
-            select entry.Value is YamlMapping child && inner is not (Section.Setting or Section.Other)
-                ? entry with { Value = Flatten(child, inner) }
-                : entry
-        );
+        var kept = map.Entries.Where(entry => section != Section.Level || entry.Key.Text != HostsFrom.Key);
+        return map.With(kept.SelectMany(ListMembers).Select(FlattenChild));
 
-        IEnumerable<YamlEntry> ListMembers(YamlEntry entry) =>
-            section != Section.Hosts || map.Excluded.IsEmpty || HostRange.Parse(entry.Key.Text) is not { } range
-                ? [entry]
-                : from i in Enumerable.Range(0, (int)range.Count)
-                  where !map.Excluded.Contains(range[i])
-                  select new YamlEntry(new(entry.Key.Span, range[i], plain: false), Pick(entry.Value, range, i));
+        YamlEntry FlattenChild(YamlEntry entry)
+        {
+            var inner = SectionOf(section, entry.Key.Text);
+            if (entry.Value is not YamlMapping child || inner is Section.Setting or Section.Other)
+                return entry;
+            return entry with { Value = Flatten(child, inner) };
+        }
+
+        // A range of hosts is written out if some of its hosts are excluded.
+        IEnumerable<YamlEntry> ListMembers(YamlEntry entry)
+        {
+            if (section != Section.Hosts || map.Excluded.IsEmpty || HostRange.Parse(entry.Key.Text) is not { } range)
+                return [entry];
+            return from i in Enumerable.Range(0, (int)range.Count)
+                   where !map.Excluded.Contains(range[i])
+                   select new YamlEntry(new(entry.Key.Span, range[i], plain: false), Pick(entry.Value, range, i));
+        }
     }
 
     private YamlMapping Apply(YamlMapping lower, YamlMapping upper, Section section)

@@ -112,10 +112,8 @@ internal sealed class SchemaFindings(YamlJsonReader reader, FindingBag findings)
             return;
         // Where names are free, the schema describes their form. Where a mapping or one word is allowed, it
         // describes the word.
-        if (
-            InventorySchema.Expected(schema, "x-expected") is { } expected
-            && (schema.PatternProperties.Count > 0 || schema.Properties.Count == 0)
-        )
+        var hasFreeNames = schema.PatternProperties.Count > 0 || schema.Properties.Count == 0;
+        if (hasFreeNames && InventorySchema.Expected(schema, "x-expected") is { } expected)
         {
             findings.Add(
                 "unknown-key",
@@ -151,40 +149,41 @@ internal sealed class SchemaFindings(YamlJsonReader reader, FindingBag findings)
     {
         if (KeySynonyms.Find(key, schema.Properties.Keys) is not null)
             return null;
-        if (schema.Properties.ContainsKey(key + "_file"))
+        if (Allows(key + "_file"))
             return $"Keep the value in a file, and set `{key}_file` to its path.";
         if (key == "pool")
             return "Only `servers`, `clients` and their groups can be a pool.";
+        var isTop = Allows("datacenters");
+        var isDatacenter = Allows("servers");
         // Beside the datacenters, a role counts as one more datacenter, in which its own keys are unknown.
-        var role = schema.Properties.ContainsKey("servers") ? reader.KeyOf(reader.MappingOf(node)!)?.Text : key;
-        var isOutside = schema.Properties.ContainsKey("servers") || schema.Properties.ContainsKey("datacenters");
-        if (isOutside && Role.All.Any(r => r.Key == role))
+        var role = isDatacenter ? reader.KeyOf(reader.MappingOf(node)!)?.Text : key;
+        if ((isTop || isDatacenter) && Role.All.Any(r => r.Key == role))
             return $"`{role}` probably belongs deeper, inside a datacenter. Indent it and the lines below it.";
-        if (key is "hosts" or "groups" && schema.Properties.ContainsKey("servers"))
+        if (isDatacenter && key is "hosts" or "groups")
             return $"`{key}` probably belongs one level deeper, below `servers` or `clients`.";
-        if (schema.Properties.TryGetValue("agent", out var agent) && agent.ActualSchema.Properties.ContainsKey(key))
+        var parents = schema.Properties.Where(p => p.Value.ActualSchema.Properties.ContainsKey(key)).ToList();
+        if (parents.Exists(parent => parent.Key == "agent"))
             return "Move it below `agent`.";
-        if (
-            schema.Properties.ContainsKey("zone")
-            && !schema.Properties.ContainsKey("hosts")
-            && !schema.Properties.ContainsKey("address")
-            && Suggestion.For(key, ["address"]) is not null
-        )
+        var isAboveGroups = Allows("zone") && !Allows("hosts") && !Allows("address");
+        if (isAboveGroups && Suggestion.For(key, ["address"]) is not null)
             return "Set `address` on each host instead.";
-        if (schema.Properties.Where(p => p.Value.ActualSchema.Properties.ContainsKey(key)).ToList() is [_, ..] parents)
+        if (parents.Count > 0)
             return $"Move it below {Choices(parents.Select(p => p.Key), "or")}.";
         var value = reader.MappingOf(node)?[key];
-        if (
-            schema.Properties.ContainsKey("datacenters")
-            && value is YamlMapping datacenter
-            && (datacenter["servers"] ?? datacenter["clients"]) is not null
-        )
+        if (isTop && LooksLikeDatacenter(value))
             return "If it is a datacenter, move it below `datacenters`.";
-        var isHost = value is YamlMapping host
-            ? host.Entries.Any(e => KeySynonyms.Suggest(e.Key.Text, ["address"]) is not null)
-            : IsAddress(value);
-        return isHost && schema.Properties.ContainsKey("hosts") ? "If it is a host, move it below `hosts`." : null;
+        return Allows("hosts") && LooksLikeHost(value) ? "If it is a host, move it below `hosts`." : null;
+
+        bool Allows(string name) => schema.Properties.ContainsKey(name);
     }
+
+    private static bool LooksLikeDatacenter(YamlNode? value) =>
+        value is YamlMapping keys && (keys["servers"] ?? keys["clients"]) is not null;
+
+    private static bool LooksLikeHost(YamlNode? value) =>
+        value is YamlMapping keys
+            ? keys.Entries.Any(entry => KeySynonyms.Suggest(entry.Key.Text, ["address"]) is not null)
+            : IsAddress(value);
 
     private void MissingKey(YamlNode node, string key, JsonSchema schema)
     {
@@ -265,11 +264,8 @@ internal sealed class SchemaFindings(YamlJsonReader reader, FindingBag findings)
         // NotAllowed lists the allowed values, which says more than their type.
         if (schema.Enumeration.Count > 0 && !IsInEnumeration(node, schema))
             return;
-        if (
-            schema.Type.HasFlag(JsonObjectType.Integer)
-            && node is YamlScalar { Plain: true } number
-            && IsHugeNumber(number.Text)
-        )
+        var wantsInteger = schema.Type.HasFlag(JsonObjectType.Integer);
+        if (wantsInteger && node is YamlScalar { Plain: true } number && IsHugeNumber(number.Text))
         {
             findings.Add("value-not-allowed", node.Span, $"{Describe(node)} is out of range.", "Use a smaller number.");
             return;
@@ -315,13 +311,11 @@ internal sealed class SchemaFindings(YamlJsonReader reader, FindingBag findings)
             return Fix.Unquoted(scalar.Span, scalar.Text);
         if (NeedsQuotes(scalar, schema) && kind is ScalarKind.Integer or ScalarKind.Float or ScalarKind.Boolean)
             return Fix.Quoted(scalar.Span, scalar.Text);
-        return
-            schema.Type.HasFlag(JsonObjectType.Array)
-            && !takesText
-            && schema.Item?.ActualSchema is { } item
-            && (scalar.Plain && kind != ScalarKind.String ? AllowsType(item, kind) : TakesText(item, scalar.Text))
-            ? Fix.WrapInList(scalar.Span, scalar.Text)
-            : null;
+        if (!schema.Type.HasFlag(JsonObjectType.Array) || takesText || schema.Item?.ActualSchema is not { } item)
+            return null;
+        var isText = !scalar.Plain || kind == ScalarKind.String;
+        var fitsAsItem = isText ? TakesText(item, scalar.Text) : AllowsType(item, kind);
+        return fitsAsItem ? Fix.WrapInList(scalar.Span, scalar.Text) : null;
     }
 
     private static bool IsFlag(JsonSchema schema) =>
@@ -371,47 +365,45 @@ internal sealed class SchemaFindings(YamlJsonReader reader, FindingBag findings)
             return $"Write `{{ address: {((YamlScalar)node).Text} }}`.";
         if (InventorySchema.Expected(schema, "x-expected") is { } expected && !type.HasFlag(JsonObjectType.Object))
             return $"Use {expected}.";
-        if (node is YamlSequence && (InventorySchema.Expected(schema, "x-words") ?? Words(type)) == "a mapping")
+        var words = InventorySchema.Expected(schema, "x-words") ?? Words(type);
+        if (node is YamlSequence && words == "a mapping")
             return InventorySchema.Expected(schema, "x-example") is { } example
                 ? $"Write a mapping instead of a list, such as `{example}`."
                 : "Write `key: value` pairs instead of a list.";
-        if (node is not YamlScalar scalar)
-            return $"Use {InventorySchema.Expected(schema, "x-words") ?? Words(type)}.";
-        if (
-            !type.HasFlag(JsonObjectType.String)
-            && scalar is { Plain: true }
-            && scalar.Text.Contains(':', StringComparison.Ordinal)
-            && !IPAddress.TryParse(scalar.Text, out _)
-        )
+        var correction = node is YamlScalar scalar ? FindScalarCorrection(scalar, schema, type) : null;
+        return correction ?? $"Use {words}.";
+    }
+
+    /// <summary>The fix for a typical mistake in a scalar. Null if it shows none.</summary>
+    private string? FindScalarCorrection(YamlScalar scalar, JsonSchema schema, JsonObjectType type)
+    {
+        var text = scalar.Text;
+        var isAddress = IPAddress.TryParse(text, out _);
+        var looksLikeKeyAndValue = scalar.Plain && text.Contains(':', StringComparison.Ordinal) && !isAddress;
+        if (looksLikeKeyAndValue && !type.HasFlag(JsonObjectType.String))
             return "Add a space after the colon.";
         if (NeedsQuotes(scalar, schema))
-            return $"Put it in quotes: `\"{Abbreviate(scalar.Text)}\"`.";
-        var words = InventorySchema.Expected(schema, "x-words") ?? Words(type);
-        var hasBrackets = scalar.Text.StartsWith('[') && scalar.Text.EndsWith(']');
-        var isQuotedList = hasBrackets && !IPAddress.TryParse(scalar.Text, out _);
-        if (type.HasFlag(JsonObjectType.Array) && isQuotedList)
-            return "Remove the quotes around the list.";
+            return $"Put it in quotes: `\"{Abbreviate(text)}\"`.";
         if (type.HasFlag(JsonObjectType.Array))
-            return scalar is { Plain: true, Text: "true" or "false" or "" }
-                ? $"Use {words}."
-                : $"Write a list: `[{Abbreviate(scalar.Text)}]`.";
-        if (IsFlag(schema) && scalar.Plain && FlagOf(scalar.Text) is { } flag)
+        {
+            var isQuotedList = text.StartsWith('[') && text.EndsWith(']') && !isAddress;
+            if (isQuotedList)
+                return "Remove the quotes around the list.";
+            var isFlagOrEmpty = scalar.Plain && text is "true" or "false" or "";
+            return isFlagOrEmpty ? null : $"Write a list: `[{Abbreviate(text)}]`.";
+        }
+
+        if (IsFlag(schema) && scalar.Plain && FlagOf(text) is { } flag)
             return $"Write `{flag}`.";
-        if (
-            type.HasFlag(JsonObjectType.Integer)
-            && scalar.Text.AsSpan().ContainsAny('.', ':')
-            && IPAddress.TryParse(scalar.Text, out _)
-        )
+        // A plain number is a valid IP address for .NET too.
+        if (type.HasFlag(JsonObjectType.Integer) && isAddress && text.AsSpan().ContainsAny('.', ':'))
             return "Use a port number. To set the address, use `addresses` or `client_addr`.";
-        if (
-            !scalar.Plain
-            && (type & (JsonObjectType.Integer | JsonObjectType.Boolean | JsonObjectType.Number)) != 0
-            && (bool.TryParse(scalar.Text, out _) || scalar.Text.Any(char.IsAsciiDigit))
-        )
+        var wantsNumberOrFlag = (type & (JsonObjectType.Integer | JsonObjectType.Boolean | JsonObjectType.Number)) != 0;
+        var looksLikeNumberOrFlag = bool.TryParse(text, out _) || text.Any(char.IsAsciiDigit);
+        if (!scalar.Plain && wantsNumberOrFlag && looksLikeNumberOrFlag)
             return "Remove the quotes.";
-        return IsDuration(schema) && scalar.Text.Length is > 0 and < 10 && scalar.Text.All(char.IsAsciiDigit)
-            ? $"Add a unit, such as `{scalar.Text}s` for seconds."
-            : $"Use {words}.";
+        var isShortNumber = text.Length is > 0 and < 10 && text.All(char.IsAsciiDigit);
+        return IsDuration(schema) && isShortNumber ? $"Add a unit, such as `{text}s` for seconds." : null;
     }
 
     /// <param name="expected">The schema's description, such as <c>one of TLSv1_2, TLSv1_3</c>, of which
@@ -489,7 +481,7 @@ internal sealed class SchemaFindings(YamlJsonReader reader, FindingBag findings)
             (JsonObjectType.Array, "a list"),
             (JsonObjectType.Object, "a mapping"),
         ];
-        return Enumerate([.. all.Where(one => type.HasFlag(one.Type)).Select(one => one.Words)], "or");
+        return Enumerate([.. all.Where(known => type.HasFlag(known.Type)).Select(known => known.Words)], "or");
     }
 
     private static string Abbreviate(string text) => text.ReplaceLineEndings(" ").Truncate(60);

@@ -70,10 +70,10 @@ public sealed partial class AclDefinitionReader
     private AclPolicy ReadPolicy(AclGrant policy, bool isEnterprise)
     {
         var rules = AclRuleReader.ReadYaml(policy.Source.Without("description", "file"), _findings);
-        if (
-            policy.Source["file"] is ScalarValue file
-            && _read.ReadContent(file, AclRuleReader.Rule, _findings) is { } hcl
-        )
+        var hcl = policy.Source["file"] is ScalarValue file
+            ? _read.ReadContent(file, AclRuleReader.Rule, _findings)
+            : null;
+        if (hcl is not null)
             rules = rules.AddRange(AclRuleReader.ReadFile(hcl, _findings, isEnterprise));
         rules = [.. rules.DistinctBy(rule => rule.ToHcl())];
         AclRuleReader.ReportContradictions(rules, _findings);

@@ -155,11 +155,12 @@ public static class TokensToCreate
     public static (string Path, Value Token)? FindFirst(Agent agent, Value? first)
     {
         foreach (var (path, value) in All(agent))
-            if (
-                value is SecretValue or ScalarValue { Kind: not ScalarKind.Null, Text.Length: > 0 }
-                && !IsSame(value, first)
-            )
-                return (path, value);
+        {
+            var isSet = value is SecretValue or ScalarValue { Kind: not ScalarKind.Null, Text.Length: > 0 };
+            if (isSet && !IsSame(value!, first))
+                return (path, value!);
+        }
+
         return null;
     }
 

@@ -24,14 +24,13 @@ public static class AgentFiles
                 if (entry.Value is ScalarValue value)
                     foreach (var socket in Sockets(value))
                         yield return ("the socket of addresses." + entry.Key, socket, value);
-        if (agent.Config.At("audit", "sink") is MapValue sinks)
-            foreach (var sink in sinks.Entries)
-                if (
-                    (sink.Value as MapValue)?["path"] is ScalarValue path
-                    && path.Text.StartsWith('/')
-                    && !Devices.Contains(path.Text)
-                )
-                    yield return ($"audit.sink.{sink.Key}.path", path.Text, path);
+        foreach (var sink in agent.Config.Map("audit").Map("sink").Entries)
+        {
+            if (sink.Value is not MapValue settings || settings["path"] is not ScalarValue path)
+                continue;
+            if (path.Text.StartsWith('/') && !Devices.Contains(path.Text))
+                yield return ($"audit.sink.{sink.Key}.path", path.Text, path);
+        }
     }
 
     public static IEnumerable<string> Sockets(ScalarValue addresses) =>

@@ -52,22 +52,17 @@ public sealed record AgentToken(string Name)
         if (Tenancy.PartitionOf(agent) is not null)
             return [];
         var tokens = new List<AgentToken>(3);
-        For("agent").WritesNode = true;
+        ForSlot("agent").WritesNode = true;
         var definitions = AgentDefinitions.FromAgent(agent);
-        var hasOwn =
+        var usesRegistrationToken =
             agent.Version.Has(Feature.FileServiceToken)
             && (!agent.Acl.HasDefaultToken || agent.Acl.TokenFor(ServiceRegistration) is not null);
-        var files = hasOwn ? ServiceRegistration : "default";
+        var slotOfFiles = usesRegistrationToken ? ServiceRegistration : "default";
         foreach (var service in definitions.Services)
         {
             if (service.Text("name") is not { Length: > 0 } name || !Tenancy.IsDefault(service))
                 continue;
-            var token =
-                service["token"] is SecretValue secret && !TokensToCreate.IsSame(secret, first)
-                    ? OfSecret(secret.Name, "service-" + secret.Name)
-                : DefinitionKeys.IsSet(service, "token") ? null
-                : For(files);
-            if (token is null)
+            if (ForService(service) is not { } token)
                 continue;
             token.Services = token.Services.Add(name);
             token.FindsUpstreams |= DefinitionKeys.HasProxy(service);
@@ -79,33 +74,39 @@ public sealed record AgentToken(string Name)
         }
 
         if (definitions.OwnChecks.Any(c => !DefinitionKeys.IsSet(c, "token") && !DefinitionKeys.IsSet(c, "service_id")))
-            For(files).WritesNode = true;
+            ForSlot(slotOfFiles).WritesNode = true;
         if (definitions.OwnChecks.Any(c => c["token"] is SecretValue { Name: GeneratedSecrets.AgentToken }))
-            OfSecret(GeneratedSecrets.AgentToken, "checks").WritesNode = true;
+            ForSecret(GeneratedSecrets.AgentToken, "checks").WritesNode = true;
         if (agent.Ports.Dns.IsOpen)
-            For(agent.Acl.DnsTokenKey is null ? "default" : "dns").ReadsNames = true;
+            ForSlot(agent.Acl.DnsTokenKey is null ? "default" : "dns").ReadsNames = true;
         if (agent.IsServer && !agent.Acl.IsInPrimary)
-            For("replication").Replicates = true;
+            ForSlot("replication").Replicates = true;
         return [.. tokens];
 
-        AgentToken For(string slot)
+        // Null if the service has a token that ConsulGen doesn't create.
+        AgentToken? ForService(MapValue service)
+        {
+            if (service["token"] is SecretValue secret && !TokensToCreate.IsSame(secret, first))
+                return ForSecret(secret.Name, "service-" + secret.Name);
+            return DefinitionKeys.IsSet(service, "token") ? null : ForSlot(slotOfFiles);
+        }
+
+        AgentToken ForSlot(string slot)
         {
             var token =
                 agent.Acl.TokenFor(slot) is SecretValue secret && !TokensToCreate.IsSame(secret, first)
-                    ? OfSecret(secret.Name, slot)
-                    : Found(t => t.Secret is null && t.Name == slot) ?? Added(new AgentToken(slot));
+                    ? ForSecret(secret.Name, slot)
+                    : tokens.Find(t => t.Secret is null && t.Name == slot) ?? Add(new AgentToken(slot));
             var name = NameOf(agent, slot);
             if (!token.Slots.Contains(name))
                 token.Slots = token.Slots.Add(name);
             return token;
         }
 
-        AgentToken OfSecret(string secret, string name) =>
-            Found(t => t.Secret == secret) ?? Added(new AgentToken(name) { Secret = secret });
+        AgentToken ForSecret(string secret, string name) =>
+            tokens.Find(t => t.Secret == secret) ?? Add(new AgentToken(name) { Secret = secret });
 
-        AgentToken? Found(Predicate<AgentToken> isIt) => tokens.Find(isIt);
-
-        AgentToken Added(AgentToken token)
+        AgentToken Add(AgentToken token)
         {
             tokens.Add(token);
             return token;

@@ -49,12 +49,15 @@ public static class CertificateNames
         {
             if (name is null || Address.IsAny(name) || agent.Pool?.HasStandIns(name) is true)
                 return;
-            var text =
-                Address.IsIP(name) ? "IP:" + FormatLikeOpenssl(Address.Canonical(name))
-                : Address.IsName(name) ? Dns(name)
-                : null;
-            if (text is not null && !names.Contains(text))
+            if (FormatName(name) is { } text && !names.Contains(text))
                 names.Add(text);
+        }
+
+        static string? FormatName(string name)
+        {
+            if (Address.IsIP(name))
+                return "IP:" + FormatLikeOpenssl(Address.Canonical(name));
+            return Address.IsName(name) ? Dns(name) : null;
         }
     }
 

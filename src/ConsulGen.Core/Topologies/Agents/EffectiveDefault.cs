@@ -17,10 +17,9 @@ public static class EffectiveDefault
     /// <summary>The value of a key or its default. Durations are in seconds. Null if it isn't a number.</summary>
     public static double? NumberAt(string path, Agent agent)
     {
-        var text =
-            agent.Config.At(path.Split('.')) is ScalarValue value ? value.Text
-            : AgentKeys.Instance.Find(path) is { } key ? Find(key, agent)
-            : null;
+        var text = (agent.Config.At(path.Split('.')) as ScalarValue)?.Text;
+        if (text is null && AgentKeys.Instance.Find(path) is { } key)
+            text = Find(key, agent);
         return double.TryParse(text, CultureInfo.InvariantCulture, out var number) ? number : GoDuration.Seconds(text);
     }
 
@@ -126,11 +125,12 @@ public static class NormalizedValue
     ];
 
     /// <summary>Whether two values are written differently but mean the same.</summary>
-    public static bool MeansTheSame(string path, Value? one, Value? other) =>
-        one is not null
-        && other is not null
-        && !ValueComparison.AreEqual(one, other)
-        && ValueComparison.AreEqual(Normalize(path, one), Normalize(path, other));
+    public static bool MeansTheSame(string path, Value? a, Value? b)
+    {
+        if (a is null || b is null || ValueComparison.AreEqual(a, b))
+            return false;
+        return ValueComparison.AreEqual(Normalize(path, a), Normalize(path, b));
+    }
 
     /// <summary>
     /// Returns one spelling for all values of an agent key that mean the same. Invalid values stay as they are.

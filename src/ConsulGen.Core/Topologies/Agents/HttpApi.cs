@@ -89,13 +89,11 @@ public sealed record HttpApi
             IsGuessed = guessed,
             Ca = file ?? directory,
             CaIsDirectory = file is null,
-            Client =
-                tls.VerifyIncoming(TlsSettings.Https) is not null
-                && Text(tls, "cert_file") is { } certificate
-                && Text(tls, "key_file") is { } key
-                    ? (certificate, key)
-                    : null,
+            Client = tls.VerifyIncoming(TlsSettings.Https) is null ? null : FindClientFiles(),
         };
+
+        (string, string)? FindClientFiles() =>
+            Text(tls, "cert_file") is { } certificate && Text(tls, "key_file") is { } key ? (certificate, key) : null;
     }
 
     private static string? Text(TlsSettings tls, string key) =>

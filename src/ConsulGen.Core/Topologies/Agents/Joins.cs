@@ -16,12 +16,12 @@ public readonly record struct JoinEntry(string Host, int? Port)
     /// </summary>
     public static JoinEntry? Parse(Value value)
     {
-        if (
-            value is not ScalarValue { HasPlaceholders: false, Text: { Length: > 0 } text }
-            || text.Contains("{{", StringComparison.Ordinal)
-            || text.Contains('=', StringComparison.Ordinal)
-            || text.Contains("://", StringComparison.Ordinal)
-        )
+        if (value.AsLiteral()?.Text is not { } text)
+            return null;
+        var isTemplate = text.Contains("{{", StringComparison.Ordinal);
+        var isCloudDiscovery = text.Contains('=', StringComparison.Ordinal);
+        var isUrl = text.Contains("://", StringComparison.Ordinal);
+        if (isTemplate || isCloudDiscovery || isUrl)
             return null;
         if (text.StartsWith('[') && text.EndsWith(']'))
             text = text[1..^1];
@@ -54,16 +54,19 @@ public static class WanJoins
 public static class SelfJoin
 {
     /// <param name="port">The port of the list: <c>serf_lan</c> or <c>serf_wan</c>.</param>
-    public static bool IsSelf(Agent agent, Value entry, string port = "serf_lan") =>
-        JoinEntry.Parse(entry) is { } join
-        && (join.Port ?? agent.Ports[port].Number) == agent.Ports[port].Number
-        && join.Host.Length > 0
-        && (
-            join.Host == agent.Address
-            || join.Host == agent.AdvertisedAddress
-            || (port == "serf_wan" && join.Host == (AdvertisedAddress.WanSettingOf(agent)?.Text ?? agent.WanAddress))
-            // Hosts in other datacenters can have the same name.
-            || (port == "serf_lan" && join.Host.Equals(agent.Name, StringComparison.OrdinalIgnoreCase))
-            || (join.Host is "127.0.0.1" or "localhost" && Listening.LocalAddressOf(agent, port) == "127.0.0.1")
-        );
+    public static bool IsSelf(Agent agent, Value entry, string port = "serf_lan")
+    {
+        if (JoinEntry.Parse(entry) is not { Host.Length: > 0 } join)
+            return false;
+        if (join.Port is not null && join.Port != agent.Ports[port].Number)
+            return false;
+        if (join.Host == agent.Address || join.Host == agent.AdvertisedAddress)
+            return true;
+        if (port == "serf_wan" && join.Host == (AdvertisedAddress.WanSettingOf(agent)?.Text ?? agent.WanAddress))
+            return true;
+        // Hosts in other datacenters can have the same name.
+        if (port == "serf_lan" && join.Host.Equals(agent.Name, StringComparison.OrdinalIgnoreCase))
+            return true;
+        return join.Host is "127.0.0.1" or "localhost" && Listening.LocalAddressOf(agent, port) == "127.0.0.1";
+    }
 }

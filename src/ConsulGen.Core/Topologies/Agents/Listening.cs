@@ -63,15 +63,13 @@ public static partial class Listening
         Setting(agent, port) is not { } setting || IsWritten(setting);
 
     /// <summary>The addresses that the inventory contains, without those that only the host knows.</summary>
-    public static ImmutableArray<string> KnownBindsOf(Agent agent, string port) =>
-        Setting(agent, port) is { } setting
-            ?
-            [
-                .. Words(setting)
-                    .Where(w => !w.StartsWith(SocketScheme, StringComparison.Ordinal))
-                    .Select(Address.Canonical),
-            ]
-            : [port is "server" or "serf_lan" or "serf_wan" ? "0.0.0.0" : Default];
+    public static ImmutableArray<string> KnownBindsOf(Agent agent, string port)
+    {
+        if (Setting(agent, port) is not { } setting)
+            return [port is "server" or "serf_lan" or "serf_wan" ? "0.0.0.0" : Default];
+        var addresses = Words(setting).Where(word => !word.StartsWith(SocketScheme, StringComparison.Ordinal));
+        return [.. addresses.Select(Address.Canonical)];
+    }
 
     /// <summary>
     /// The address for programs on the agent's own host. Null if there is none, or if only the host knows it.
@@ -109,28 +107,29 @@ public static partial class Listening
     }
 
     /// <summary>The addresses in a setting, in canonical form. Null if the key isn't about addresses.</summary>
-    public static string? AddressesIn(string path, string text) =>
-        Keys.Contains(path)
-        || path.StartsWith("addresses.", StringComparison.Ordinal)
-        || path.StartsWith("advertise_addr", StringComparison.Ordinal)
-            ? string.Join(
-                ' ',
-                text.Split(' ').Select(w => w.Contains(':', StringComparison.Ordinal) ? Address.Canonical(w) : w)
-            )
-            : null;
+    public static string? AddressesIn(string path, string text)
+    {
+        var isAboutAddresses = Keys.Contains(path)
+            || path.StartsWith("addresses.", StringComparison.Ordinal)
+            || path.StartsWith("advertise_addr", StringComparison.Ordinal);
+        if (!isAboutAddresses)
+            return null;
+        var words = text.Split(' ').Select(w => w.Contains(':', StringComparison.Ordinal) ? Address.Canonical(w) : w);
+        return string.Join(' ', words);
+    }
 
     /// <summary>Whether the setting contains no template.</summary>
     private static bool IsWritten(Value setting) =>
         setting is ScalarValue { Kind: ScalarKind.String } text && !text.Text.Contains("{{", StringComparison.Ordinal);
 
     /// <summary>The words outside templates, which can contain spaces.</summary>
-    private static string[] Words(Value? setting) =>
-        setting is ScalarValue { Kind: ScalarKind.String } text
-            ? (IsWritten(text) ? text.Text : Template().Replace(text.Text, " ")).Split(
-                (char[]?)null,
-                StringSplitOptions.RemoveEmptyEntries
-            )
-            : [];
+    private static string[] Words(Value? setting)
+    {
+        if (setting is not ScalarValue { Kind: ScalarKind.String } scalar)
+            return [];
+        var text = IsWritten(scalar) ? scalar.Text : Template().Replace(scalar.Text, " ");
+        return text.Split(default(char[]), StringSplitOptions.RemoveEmptyEntries);
+    }
 
     [GeneratedRegex("{{.*?}}", RegexOptions.Singleline | RegexOptions.CultureInvariant)]
     private static partial Regex Template();
@@ -152,11 +151,15 @@ public static class ServiceAddress
     /// Whether the address is a loopback address, at which other hosts find themselves. It doesn't matter if a sidecar
     /// has its own address, or if the agent itself has a loopback address, because all hosts are one machine then.
     /// </summary>
-    public static bool IsLocalOnly(Agent agent, MapValue service) =>
-        service["address"] is ScalarValue { HasPlaceholders: false, Text.Length: > 0 } address
-        && (Address.IsAny(address.Text) || Address.IsLoopback(address.Text))
-        && !Address.IsLoopback(agent.AdvertisedAddress)
-        && !DefinitionKeys.IsSet(service.Map("connect").Map("sidecar_service"), "address");
+    public static bool IsLocalOnly(Agent agent, MapValue service)
+    {
+        if (service["address"].AsLiteral()?.Text is not { } address)
+            return false;
+        if (!Address.IsAny(address) && !Address.IsLoopback(address))
+            return false;
+        var sidecarHasAddress = DefinitionKeys.IsSet(service.Map("connect").Map("sidecar_service"), "address");
+        return !sidecarHasAddress && !Address.IsLoopback(agent.AdvertisedAddress);
+    }
 }
 
 /// <summary>
@@ -196,10 +199,9 @@ public static class AdvertisedAddress
 
     private static ScalarValue? Setting(MapValue config, string key)
     {
-        if (
-            config[key] is not ScalarValue { Kind: not ScalarKind.Null, Text.Length: > 0 } setting
-            || Address.IsAny(setting.Text)
-        )
+        if (config[key] is not ScalarValue { Kind: not ScalarKind.Null, Text.Length: > 0 } setting)
+            return null;
+        if (Address.IsAny(setting.Text))
             return null;
         var address = Address.Canonical(setting.Text);
         return address == setting.Text

@@ -48,15 +48,19 @@ public sealed class PortRange
         ConsulVersion version,
         MapValue ports,
         ImmutableArray<Service> services
-    ) =>
-        All.Where(r =>
-                AgentKeys.Instance.Find("ports.", r.FirstKey)?.IsKnownTo(version) is true
-                && (
-                    (ports.Number(r.FirstKey) ?? ports.Number(r.LastKey)) is not null
-                    || (r == Sidecars && services.Any(s => IsChosenByConsul(s.Definition)))
-                )
-            )
-            .SelectMany(r => new[] { (r.FirstKey, r._first), (r.LastKey, r._last) });
+    )
+    {
+        foreach (var range in All)
+        {
+            if (AgentKeys.Instance.Find("ports.", range.FirstKey)?.IsKnownTo(version) is not true)
+                continue;
+            var isSet = (ports.Number(range.FirstKey) ?? ports.Number(range.LastKey)) is not null;
+            if (!isSet && !(range == Sidecars && services.Any(service => IsChosenByConsul(service.Definition))))
+                continue;
+            yield return (range.FirstKey, range._first);
+            yield return (range.LastKey, range._last);
+        }
+    }
 
     /// <summary>Whether the service has a sidecar whose port Consul chooses.</summary>
     public static bool IsChosenByConsul(MapValue service) =>

@@ -78,12 +78,15 @@ public static class RestartSettings
     /// Whether the value is the address that the agent would detect. <c>import</c> must keep it anyway, because a host
     /// can have several addresses.
     /// </summary>
-    private static bool IsGuessed(Agent agent, string path, Value value) =>
-        path is "advertise_addr" or "advertise_addr_wan"
-        && value is ScalarValue address
-        && Address.Canonical(address.Text) == agent.Address
-        && Address.IsAny(agent.BindAddress ?? "0.0.0.0")
-        && (path == "advertise_addr" || agent.AdvertisedAddress == agent.Address);
+    private static bool IsGuessed(Agent agent, string path, Value value)
+    {
+        if (path is not ("advertise_addr" or "advertise_addr_wan") || value is not ScalarValue address)
+            return false;
+        if (Address.Canonical(address.Text) != agent.Address || !Address.IsAny(agent.BindAddress ?? "0.0.0.0"))
+            return false;
+        // The default of the WAN address is the advertised one.
+        return path == "advertise_addr" || agent.AdvertisedAddress == agent.Address;
+    }
 
     /// <summary>
     /// The key that replaces this one, or null if the key wasn't renamed, or if several keys replace it.
@@ -101,15 +104,14 @@ public static class RestartSettings
     /// Whether a reload applies the key, or the agent doesn't use it. For example, a client uses <c>ports.server</c>
     /// only when it requests its first certificate (agent/auto-config/server_addr.go).
     /// </summary>
-    private static bool NeedsNoRestart(Agent agent, string path) =>
-        !PartlyReloadable.Contains(path)
-        && !agent.Tls.NeedsRestartForGrpc(path)
-        && (
-            OnlyForStarting.Contains(path)
-            || (path == "ports.server" && !agent.IsServer)
-            || (
-                AgentKeys.Instance.Find(path) is { } key
-                && (agent.Version >= key.ReloadableSince || !key.AppliesToRole(agent.IsServer))
-            )
-        );
+    private static bool NeedsNoRestart(Agent agent, string path)
+    {
+        if (PartlyReloadable.Contains(path) || agent.Tls.NeedsRestartForGrpc(path))
+            return false;
+        if (OnlyForStarting.Contains(path) || (path == "ports.server" && !agent.IsServer))
+            return true;
+        if (AgentKeys.Instance.Find(path) is not { } key)
+            return false;
+        return agent.Version >= key.ReloadableSince || !key.AppliesToRole(agent.IsServer);
+    }
 }

@@ -11,15 +11,14 @@ public static class Tenancy
     /// The keys that put an agent, a service or a configuration entry into a partition or namespace other than
     /// <c>default</c>.
     /// </summary>
-    public static IEnumerable<Entry> Find(MapValue definition) =>
-        definition.Entries.Where(e =>
-            (
-                e.Key.Equals("namespace", StringComparison.OrdinalIgnoreCase)
-                || e.Key.Equals("partition", StringComparison.OrdinalIgnoreCase)
-            )
-            && e.Value is ScalarValue { Kind: not ScalarKind.Null } name
-            && IsNonDefault(name.Text)
-        );
+    public static IEnumerable<Entry> Find(MapValue definition) => definition.Entries.Where(LeavesDefault);
+
+    private static bool LeavesDefault(Entry entry)
+    {
+        var isTenancyKey = entry.Key.Equals("namespace", StringComparison.OrdinalIgnoreCase)
+            || entry.Key.Equals("partition", StringComparison.OrdinalIgnoreCase);
+        return isTenancyKey && entry.Value is ScalarValue { Kind: not ScalarKind.Null } name && IsNonDefault(name.Text);
+    }
 
     public static bool IsDefault(MapValue definition) => !Find(definition).Any();
 
@@ -31,12 +30,12 @@ public static class Tenancy
     /// The agent's admin partition, or null for <c>default</c>, which all servers and all agents of the community
     /// edition use.
     /// </summary>
-    public static string? PartitionOf(Agent agent) =>
-        agent is { IsServer: false, Version.IsEnterprise: true }
-        && agent.Config.Text("partition") is { } name
-        && IsNonDefault(name)
-            ? name
-            : null;
+    public static string? PartitionOf(Agent agent)
+    {
+        if (agent.IsServer || !agent.Version.IsEnterprise)
+            return null;
+        return agent.Config.Text("partition") is { } name && IsNonDefault(name) ? name : null;
+    }
 
     private static bool IsNonDefault(string name) =>
         name.Length > 0 && !name.Equals("default", StringComparison.OrdinalIgnoreCase);

@@ -37,22 +37,17 @@ public readonly struct TlsSettings(Agent agent)
         get
         {
             foreach (var entry in agent.Config.Entries)
-                if (
-                    entry.Key
-                    is "ca_file"
-                        or "ca_path"
-                        or "cert_file"
-                        or "key_file"
-                        or "verify_incoming"
-                        or "verify_incoming_https"
-                        or "verify_incoming_rpc"
-                        or "verify_outgoing"
-                        or "verify_server_hostname"
-                )
+                if (IsTopLevelKey(entry.Key))
                     return false;
             return _tls.IsEmpty && !GetsCertificate;
         }
     }
+
+    /// <summary>Whether a key outside the block <c>tls</c> names a certificate file or turns on verification.</summary>
+    private static bool IsTopLevelKey(string key) =>
+        key is "ca_file" or "ca_path" or "cert_file" or "key_file"
+        || key is "verify_incoming" or "verify_incoming_https" or "verify_incoming_rpc"
+        || key is "verify_outgoing" or "verify_server_hostname";
 
     /// <summary>Whether the agent gets its certificate from the servers.</summary>
     public bool GetsCertificate => agent.Automatic.RequestsCertificate || agent.Automatic.RequestsConfiguration;
@@ -234,13 +229,14 @@ public static class TlsCurves
     {
         var tls = agent.Tls;
         foreach (var side in TlsSettings.Interfaces)
-            if (
-                tls.HasCertificate(side)
-                && LeastVersion(tls, side) is { } least
-                && Text(least) == HighestVersion
-                && tls.Find(side, Key) is not { IsSet: true }
-            )
+        {
+            if (!tls.HasCertificate(side) || LeastVersion(tls, side) is not { } least)
+                continue;
+            var hasOwnGroups = tls.Find(side, Key) is { IsSet: true };
+            if (Text(least) == HighestVersion && !hasOwnGroups)
                 return least;
+        }
+
         return null;
     }
 

@@ -58,19 +58,23 @@ public sealed class Connections
             ),
             ConnectionPurpose.Backup => Locally(datacenter.Servers.Where(s => s.ActiveBackup is not null)),
             ConnectionPurpose.Deployment => Locally(datacenter.Servers.Where(s => s.IsManaged)),
-            ConnectionPurpose.Scrape => from agent in datacenter.Agents
-                                        let port = FindScrapedPort(agent, monitoring)
-                                        where port is not null
-                                        select new Connection(purpose, agent, port),
-            ConnectionPurpose.Discovery when monitoring is { Jobs.IsEmpty: false } => ServiceDiscovery
-                .FindEndpoints(datacenter, monitoring)
-                .SelectMany(e =>
-                    e.Host is LoadBalancer balancer
-                        ? Through(balancer, balancer.Listeners.Where(l => l.Port == e.Port))
-                        : [new(purpose, (Agent)e.Host, e.Scheme)]
-                ),
+            ConnectionPurpose.Scrape => Scraping(),
+            ConnectionPurpose.Discovery when monitoring is { Jobs.IsEmpty: false } =>
+                ServiceDiscovery.FindEndpoints(datacenter, monitoring).SelectMany(ToEndpoint),
             _ => [],
         };
+
+        IEnumerable<Connection> Scraping()
+        {
+            foreach (var agent in datacenter.Agents)
+                if (FindScrapedPort(agent, monitoring) is { } port)
+                    yield return new Connection(purpose, agent, port);
+        }
+
+        IEnumerable<Connection> ToEndpoint(ServiceDiscovery endpoint) =>
+            endpoint.Host is LoadBalancer balancer
+                ? Through(balancer, balancer.Listeners.Where(l => l.Port == endpoint.Port))
+                : [new(purpose, (Agent)endpoint.Host, endpoint.Scheme)];
 
         IEnumerable<Connection> Through(LoadBalancer balancer, IEnumerable<Listener> listeners) =>
             listeners.SelectMany(l => l.Backends, (l, a) => new Connection(purpose, a, l.Name.Name, (balancer, l)));
@@ -204,10 +208,9 @@ public sealed class Connections
             foreach (var port in proxy.PublicListeners.Select(listener => listener.Port).Distinct())
                 yield return new OpenPort(OpenPort.Proxies, port, port, false, ListCallers(agent, proxy));
 
-        if (
-            PortRange.Sidecars.CountFor(agent) == 0
-            || !agent.Services.Any(s => PortRange.IsChosenByConsul(s.Definition))
-        )
+        if (PortRange.Sidecars.CountFor(agent) == 0)
+            yield break;
+        if (!agent.Services.Any(service => PortRange.IsChosenByConsul(service.Definition)))
             yield break;
         var (first, last) = PortRange.Sidecars.Find(agent);
         yield return new OpenPort(OpenPort.Proxies, first, last, false, ListSidecarCallers(agent));
@@ -286,22 +289,7 @@ public sealed class Connections
             );
 
         /// <summary>The load balancers in front of each port, for servers and for clients.</summary>
-        public Dictionary<(string Port, bool IsServer), Callers> Balancers { get; } =
-            datacenter
-                .LoadBalancers.SelectMany(b =>
-                    b.Listeners.Select(l => (Balancer: b, Key: (l.Name.Name, l.Role == Role.Server)))
-                )
-                .GroupBy(l => l.Key, l => l.Balancer)
-                .ToDictionary(
-                    g => g.Key,
-                    g =>
-                        Callers.FromHosts(
-                            "balancers_" + datacenter.Name,
-                            "load balancers of " + datacenter.Name,
-                            g,
-                            isNear: true
-                        )
-                );
+        public Dictionary<(string Port, bool IsServer), Callers> Balancers { get; } = FindBalancers(datacenter);
 
         /// <summary>The hosts and ports that Prometheus uses for service discovery.</summary>
         public HashSet<(string Host, string Port)> Asked { get; } =
@@ -310,6 +298,17 @@ public sealed class Connections
         public IEnumerable<Callers> ServersElsewhere(Dictionary<string, Side> sides) =>
             pool.Where(d => d.Name != datacenter.Name && !datacenter.Servers.All(s => s.Mesh.FederatesThroughGateways))
                 .Select(d => sides[d.Name].WanServers);
+
+        private static Dictionary<(string Port, bool IsServer), Callers> FindBalancers(Datacenter datacenter)
+        {
+            var byPort =
+                from balancer in datacenter.LoadBalancers
+                from listener in balancer.Listeners
+                group balancer by (listener.Name.Name, listener.Role == Role.Server);
+            var id = "balancers_" + datacenter.Name;
+            var title = "load balancers of " + datacenter.Name;
+            return byPort.ToDictionary(hosts => hosts.Key, hosts => Callers.FromHosts(id, title, hosts, isNear: true));
+        }
     }
 }
 

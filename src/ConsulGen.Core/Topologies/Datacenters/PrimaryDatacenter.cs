@@ -32,9 +32,13 @@ public static class PrimaryDatacenter
     public static ImmutableArray<Datacenter> FindAuthoritative(Topology topology)
     {
         var known = topology.Datacenters.Where(d => !d.Agents.IsEmpty).ToList();
-        return known.Where(d => d.Agents[0].Acl.IsInPrimary).ToList() is { Count: > 0 } deciding
-            ? [.. deciding]
-            : [.. known.Concat(topology.Deploy.Api is null ? [] : topology.Datacenters).Take(1)];
+        var primaries = known.FindAll(d => d.Agents[0].Acl.IsInPrimary);
+        if (primaries.Count > 0)
+            return [.. primaries];
+        if (known.Count > 0)
+            return [known[0]];
+        // Without any agent, only `deploy.api` leads to a datacenter.
+        return topology.Deploy.Api is null ? [] : [.. topology.Datacenters.Take(1)];
     }
 
     /// <summary>

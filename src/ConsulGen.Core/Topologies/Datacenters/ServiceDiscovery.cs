@@ -29,26 +29,20 @@ internal sealed record ServiceDiscovery(Host Host, string Scheme, int Port, stri
                 return [new(agent, port, agent.Ports[port].Number, local)];
         foreach (var scheme in new[] { "https", "http" })
         {
-            var balanced = datacenter
-                .LoadBalancers.Where(b => b.Address.Length > 0)
-                .SelectMany(b =>
-                    b.Listeners.Where(l => l.Name.Name == scheme)
-                        .Take(1)
-                        .Select(l => new ServiceDiscovery(b, scheme, l.Port))
-                )
-                .ToImmutableArray();
-            if (!balanced.IsEmpty)
-                return balanced;
+            var balanced = new List<ServiceDiscovery>();
+            foreach (var balancer in datacenter.LoadBalancers.Where(b => b.Address.Length > 0))
+                if (balancer.Listeners.FirstOrDefault(l => l.Name.Name == scheme) is { } listener)
+                    balanced.Add(new(balancer, scheme, listener.Port));
+            if (balanced.Count > 0)
+                return [.. balanced];
         }
 
-        var servers = (
-            from server in datacenter.Servers
-            where server.Address.Length > 0
-            let scheme = MetricsPort.Find(server)
-            where scheme is not null
-            select new ServiceDiscovery(server, scheme, server.Ports[scheme].Number)
-        ).ToImmutableArray();
-        return servers.All(s => s.IsUnreachable) ? servers : servers.RemoveAll(s => s.IsUnreachable);
+        var servers = new List<ServiceDiscovery>();
+        foreach (var server in datacenter.Servers.Where(s => s.Address.Length > 0))
+            if (MetricsPort.Find(server) is { } scheme)
+                servers.Add(new(server, scheme, server.Ports[scheme].Number));
+        var reachable = servers.FindAll(server => !server.IsUnreachable);
+        return reachable.Count > 0 ? [.. reachable] : [.. servers];
     }
 }
 

@@ -14,8 +14,17 @@ public static class Voters
     /// </summary>
     public static ImmutableArray<Agent> Select(IEnumerable<Agent> servers)
     {
+        var voters = ImmutableArray.CreateBuilder<Agent>();
         var zones = new HashSet<string>();
-        return [.. servers.Where(s => MayVote(s) && (Autopilot.ZoneOf(s) is not { } zone || zones.Add(zone)))];
+        foreach (var server in servers.Where(MayVote))
+        {
+            if (Autopilot.ZoneOf(server) is not { } zone)
+                voters.Add(server);
+            else if (zones.Add(zone))
+                voters.Add(server);
+        }
+
+        return voters.ToImmutable();
     }
 
     /// <summary>The servers of a datacenter that can be voters at the same time.</summary>

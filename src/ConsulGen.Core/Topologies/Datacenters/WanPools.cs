@@ -34,7 +34,7 @@ public sealed class JoinedDatacenters(List<Datacenter> datacenters)
     /// <summary>All groups, including those with a single datacenter.</summary>
     public IEnumerable<IEnumerable<Datacenter>> All => datacenters.GroupBy(d => Root(d.Name));
 
-    public bool AreJoined(Datacenter one, Datacenter other) => Root(one.Name) == Root(other.Name);
+    public bool AreJoined(Datacenter first, Datacenter other) => Root(first.Name) == Root(other.Name);
 
     /// <summary>
     /// Groups the datacenters that join each other. Null if no server joins another datacenter, which is intended, or
@@ -52,17 +52,18 @@ public sealed class JoinedDatacenters(List<Datacenter> datacenters)
                     return null;
                 // Servers share the list of their group.
                 var port = server.Ports.SerfWan.Number;
-                if (server.RetryJoinWan is not { } list || !known.Add((list, port)))
+                if (server.RetryJoinWan is not { } list)
+                    continue;
+                if (!known.Add((list, port)))
                     continue;
                 foreach (var item in list.Items)
                 {
-                    if (
-                        JoinEntry.Parse(item) is not { IsLoopback: false } entry
-                        || !addresses.TryGetValue(entry.Host, out var there)
-                    )
+                    if (JoinEntry.Parse(item) is not { IsLoopback: false } entry)
                         return null;
-                    foreach (var other in there.Where(t => t.Ports.SerfWan.Number == (entry.Port ?? port)))
-                        groups._next[groups.Root(other.Datacenter)] = groups.Root(datacenter.Name);
+                    if (!addresses.TryGetValue(entry.Host, out var targets))
+                        return null;
+                    foreach (var target in targets.Where(t => t.Ports.SerfWan.Number == (entry.Port ?? port)))
+                        groups._next[groups.Root(target.Datacenter)] = groups.Root(datacenter.Name);
                 }
             }
 

@@ -64,7 +64,7 @@ public sealed class Catalog
     public IEnumerable<ServiceInstance> FindInMesh(string datacenter, string service)
     {
         var sidecars = _sidecars.GetValueOrDefault(datacenter)?[service] ?? [];
-        var native = Find(datacenter, service).Where(one => one.Definition.Map("connect").Flag("native") is true);
+        var native = Find(datacenter, service).Where(s => s.Definition.Map("connect").Flag("native") is true);
         return sidecars.Concat(native);
     }
 
@@ -88,7 +88,7 @@ public sealed class Catalog
         foreach (var server in datacenter.Servers)
             yield return new ServiceInstance(ServerService, server, MapValue.Empty) { IsDerived = true };
 
-        var external = datacenter.External.ToLookup(one => one.Agent.Name, one => one.Service.Definition);
+        var external = datacenter.External.ToLookup(s => s.Agent.Name, s => s.Service.Definition);
         foreach (var defined in AgentDefinitions.FromAgent(datacenter.Agents))
         {
             var agent = defined.Agent;

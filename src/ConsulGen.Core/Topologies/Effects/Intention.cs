@@ -45,9 +45,9 @@ public sealed record SampleRequest(string? Method, string Path, bool IsPrefix)
     public static SampleRequest Other { get; } = new(null, "/", IsPrefix: true);
 
     /// <summary>Lists requests, so that two intentions differ only if they decide one of them differently.</summary>
-    public static List<SampleRequest> ListFor(Intention one, Intention other)
+    public static List<SampleRequest> ListFor(Intention first, Intention second)
     {
-        var matches = one.Permissions.Concat(other.Permissions).Select(permission => permission.In("http")).ToList();
+        var matches = first.Permissions.Concat(second.Permissions).Select(permission => permission.In("http")).ToList();
         var methods = matches.SelectMany(http => http.Scalars("methods"), (_, method) => (string?)method.Text);
         List<string?> allMethods = [null, .. methods.Distinct()];
         var prefixes = matches.Select(http => new SampleRequest(null, http.Text("path_prefix"), IsPrefix: true));
@@ -72,8 +72,8 @@ public sealed record SampleRequest(string? Method, string Path, bool IsPrefix)
     /// <summary>Names requests in a message, such as <c>`POST /v1/*`, `/health`</c>.</summary>
     public static string Describe(IReadOnlyCollection<SampleRequest> requests)
     {
-        var shown = requests.Where(one => one.Method is null || !requests.Contains(one with { Method = null }));
-        var texts = shown.Select(one => $"{one.Method} {one.Path.Truncate()}{(one.IsPrefix ? "*" : "")}");
+        var shown = requests.Where(r => r.Method is null || !requests.Contains(r with { Method = null }));
+        var texts = shown.Select(r => $"{r.Method} {r.Path.Truncate()}{(r.IsPrefix ? "*" : "")}");
         return HostNames.Short(texts.Select(text => $"`{text.TrimStart()}`"), maxNames: 4);
     }
 }

@@ -24,7 +24,7 @@ internal sealed partial class LookupFinder(Topology topology, Datacenter datacen
     public static ImmutableArray<Lookup> Find(Topology topology)
     {
         var resolver = new LookupResolver(topology);
-        return [.. topology.Datacenters.SelectMany(one => new LookupFinder(topology, one, resolver).Find())];
+        return [.. topology.Datacenters.SelectMany(d => new LookupFinder(topology, d, resolver).Find())];
     }
 
     private List<Lookup> Find()
@@ -83,7 +83,7 @@ internal sealed partial class LookupFinder(Topology topology, Datacenter datacen
 
         void AddServices(string gateway, IEnumerable<EntryFields> services)
         {
-            List<Host> hosts = [.. topology.Effects.Catalog.Find(datacenter.Name, gateway).Select(one => one.Agent)];
+            List<Host> hosts = [.. topology.Effects.Catalog.Find(datacenter.Name, gateway).Select(s => s.Agent)];
             if (hosts.Count == 0)
                 return;
             foreach (var service in services.Where(service => Tenancy.IsDefault(service.Map)))
@@ -163,10 +163,10 @@ internal sealed partial class LookupFinder(Topology topology, Datacenter datacen
             where user.Uses[key.Key] is ListValue
             group user.Host by (key.Kind, Names: user.Uses[key.Key], rights);
         // With a placeholder, each host has a list of its own.
-        foreach (var same in lists.GroupBy(list => (list.Key.Kind, Identify(list.Key.Names!), list.Key.rights)))
+        foreach (var equal in lists.GroupBy(list => (list.Key.Kind, Identify(list.Key.Names!), list.Key.rights)))
         {
-            var (kind, names, rights) = same.First().Key;
-            List<Host> hosts = [.. same.SelectMany(list => list)];
+            var (kind, names, rights) = equal.First().Key;
+            List<Host> hosts = [.. equal.SelectMany(list => list)];
             var user = app is null ? ConsulUser.FromHosts(UserKind.Hosts, hosts) : new ConsulUser(UserKind.App, app);
             foreach (var name in names.ListItems<ScalarValue>().Where(name => !name.HasPlaceholders))
             {

@@ -48,17 +48,17 @@ internal sealed class LookupResolver(Topology topology)
         var first = new MeshTarget(target.Name, target.Datacenter, target.Peer) { Subset = target.Subset };
         return SearchSubset(first).AddFailovers([.. entries.ListFailovers(first).Select(SearchSubset)]);
 
-        Answer SearchSubset(MeshTarget one)
+        Answer SearchSubset(MeshTarget next)
         {
-            if (one.IsInOtherTenancy || entries.Find("service-defaults", one.Name).Has("destination"))
+            var defaults = entries.Find("service-defaults", next.Name);
+            if (next.IsInOtherTenancy || defaults.Has("destination"))
                 return Answer.Unknown;
-            var subset = entries.Find("service-resolver", one.Name).In("subsets").Map.Map(one.Subset);
+            var subset = entries.Find("service-resolver", next.Name).In("subsets").Map.Map(next.Subset);
             var filter = new EntryFields(subset).Text("filter");
             var selection = new Selection(ServiceFilter.Parse(filter) ?? (_ => null), "matches the filter");
             // With an external SNI, proxies call the instances themselves.
-            var isExternal = entries.Find("service-defaults", one.Name).Has("external_sni");
-            var kind = isExternal ? TargetKind.Service : TargetKind.Mesh;
-            return Search(new(kind, one.Name, one.Datacenter) { Peer = one.Peer }, origin, selection, rights: null);
+            var kind = defaults.Has("external_sni") ? TargetKind.Service : TargetKind.Mesh;
+            return Search(new(kind, next.Name, next.Datacenter) { Peer = next.Peer }, origin, selection, rights: null);
         }
     }
 
@@ -193,8 +193,10 @@ internal sealed class LookupResolver(Topology topology)
 
     private Answer Select(string service, List<ServiceInstance> all, Selection selection, Authorizer? rights)
     {
+        // The result of a test is null if the inventory doesn't show it.
         var matches = all.ToLookup(instance => selection.Test(instance));
-        var visible = matches[true].Where(instance => rights is null || CanRead(rights, instance)).ToList();
+        var selected = matches[true];
+        var visible = selected.Where(instance => rights is null || CanRead(rights, instance)).ToList();
         var registered = visible.FindAll(IsRegistered);
         if (registered.Count > 0)
             return new Answer(Outcome.Found) { Service = service, Instances = registered };
@@ -207,7 +209,7 @@ internal sealed class LookupResolver(Topology topology)
                 Instances = visible,
                 DeniedResource = new AclResource("service", denied.Name),
             };
-        if (matches[true].FirstOrDefault() is not { } hidden)
+        if (selected.FirstOrDefault() is not { } hidden)
             return new(Outcome.NoMatch, $"no instance of `{service.Truncate()}` {selection.Text}")
             {
                 Service = service,
@@ -245,7 +247,7 @@ internal sealed class LookupResolver(Topology topology)
     private bool MayHaveUndeclaredGateway(string service, string datacenter)
     {
         var entries = ServiceMesh.ForTopology(topology).EntriesIn(datacenter);
-        var gateways = Catalog.ListServices(datacenter).Where(one => one.First().Definition.Text("kind") == Gateway);
+        var gateways = Catalog.ListServices(datacenter).Where(s => s.First().Definition.Text("kind") == Gateway);
         return gateways.Any(gateway => entries.Find(Gateway, gateway.Key).Map.IsEmpty)
             || ListGateways(service, datacenter).Any(MayRegisterItself);
 

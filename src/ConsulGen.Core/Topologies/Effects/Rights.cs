@@ -91,7 +91,7 @@ public sealed class Rights
     /// <param name="service">Null for any service.</param>
     internal bool CanRegister(string? service) =>
         _hasUnknownWriters
-        || _undeclaredWriters.Exists(one => service is null || one.FindRule(new("service", service)) == Access.Write);
+        || _undeclaredWriters.Exists(w => service is null || w.FindRule(new("service", service)) == Access.Write);
 
     private static bool DeclaresServices(App? app) =>
         app is not null && (!app.Preset.Registers.IsEmpty || app.Settings["registers"] is not null);

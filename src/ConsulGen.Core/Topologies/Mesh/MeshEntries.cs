@@ -49,15 +49,22 @@ internal sealed class MeshEntries
             return new() { [destination] = 1 };
 
         var shares = new Dictionary<MeshTarget, double>();
-        foreach (var route in Find("service-router", destination.Name).Items("routes").Append(None))
+        foreach (var route in Find("service-router", destination.Name).Items("routes"))
         {
-            foreach (var parts in Split(destination.Redirect(route.In("destination"))).GroupBy(part => part.Target))
-                shares[parts.Key] = Math.Max(shares.GetValueOrDefault(parts.Key), parts.Sum(part => part.Share));
+            AddRouteTo(destination.Redirect(route.In("destination")));
             if (MatchesAllRequests(route.In("match").In("http")))
-                break;
+                return shares;
         }
 
+        // Requests that match no route go to the service itself.
+        AddRouteTo(destination);
         return shares;
+
+        void AddRouteTo(MeshTarget target)
+        {
+            foreach (var parts in Split(target).GroupBy(part => part.Target))
+                shares[parts.Key] = Math.Max(shares.GetValueOrDefault(parts.Key), parts.Sum(part => part.Share));
+        }
     }
 
     /// <summary>The targets that get the calls if a result of <see cref="Route"/> has no healthy instance.</summary>
@@ -78,9 +85,14 @@ internal sealed class MeshEntries
         var open = new Queue<(MeshTarget Target, double Share)>([(start, 1)]);
         for (var step = 0; step < MaxSteps && open.TryDequeue(out var current); step++)
         {
-            var splitter = current.Target.Subset == "" ? Find("service-splitter", current.Target.Name) : None;
-            if (!splitter.Has("splits"))
+            // A subset bypasses the splitter of its service.
+            var splitter = Find("service-splitter", current.Target.Name);
+            if (current.Target.Subset != "" || !splitter.Has("splits"))
+            {
                 yield return (ApplyResolvers(current.Target), current.Share);
+                continue;
+            }
+
             foreach (var split in splitter.Items("splits"))
             {
                 if (!double.TryParse(split.Text("weight"), CultureInfo.InvariantCulture, out var weight) || weight <= 0)

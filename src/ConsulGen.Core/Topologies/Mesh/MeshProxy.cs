@@ -148,13 +148,18 @@ public sealed class MeshProxy
     }
 
     /// <summary>The metrics listeners are optional, because Envoy opens them only after its next start.</summary>
-    private IEnumerable<ProxyListener> ListMetrics() =>
-        from value in ProxyConfigKeys.MetricsListeners.Select(FindConfig).OfType<ScalarValue>()
-        let colon = value.Text.LastIndexOf(':')
-        where colon >= 0
-        let bind = value.Text[..colon].Trim('[', ']')
-        let port = ParsePort(value.Text[(colon + 1)..])
-        select new ProxyListener(ListenerPurpose.Metrics, bind, port, value.Span) { IsOptional = true };
+    private IEnumerable<ProxyListener> ListMetrics()
+    {
+        foreach (var address in ProxyConfigKeys.MetricsListeners.Select(FindConfig).OfType<ScalarValue>())
+        {
+            var colon = address.Text.LastIndexOf(':');
+            if (colon < 0)
+                continue;
+            var bind = address.Text[..colon].Trim('[', ']');
+            var port = ParsePort(address.Text[(colon + 1)..]);
+            yield return new ProxyListener(ListenerPurpose.Metrics, bind, port, address.Span) { IsOptional = true };
+        }
+    }
 
     private EntryFields FindSettings(string key) => _settings.FirstOrDefault(level => level.Has(key), _settings[0]);
 

@@ -33,28 +33,38 @@ internal sealed class ClusterApiResolver(HostReferences others, FindingBag findi
     public IEnumerable<PreparedQuery> Queries(DatacenterEntry datacenter)
     {
         foreach (var (name, span, value) in Expand(datacenter, datacenter.PreparedQueries).Entries)
-            // DNS asks in lower case, and Consul ignores the case of a query's name. That of a template is a prefix.
-            if (
-                !NamePatterns.IsNode((value as MapValue)?["template"] is MapValue ? name + "x" : name)
-                || name.Any(char.IsAsciiLetterUpper)
-            )
+        {
+            var query = value as MapValue;
+            if (!IsQueryName(name, isTemplate: query?["template"] is MapValue))
                 findings.Add(
                     "invalid-name",
                     span,
                     $"`{name.Truncate()}` can't be the name of a prepared query.",
                     "Use lower-case letters, digits, `-`, `_` and `.`. Begin and end with a letter or digit."
                 );
-            else if (value is MapValue definition && definition["service"] is not ScalarValue { Text.Length: > 0 })
+            else if (query is null)
+                continue;
+            else if (query["service"] is not ScalarValue { Text.Length: > 0 })
                 findings.Add("missing-key", span, $"The query `{name}` has no `service`.", "Name the service to find.");
-            else if (value is MapValue query && query.Map("failover").Entries is [_, .., { Key: "targets" } targets])
+            // The keys are sorted, so `targets` follows `datacenters` and `nearest_n`.
+            else if (query.Map("failover").Entries is [_, .., { Key: "targets" } targets])
                 findings.Add(
                     "value-not-allowed",
                     targets.KeySpan,
                     "Consul rejects a query that has `targets` together with `datacenters` or `nearest_n`.",
                     "Keep only `targets`, and add each datacenter to it as `{ datacenter: NAME }`."
                 );
-            else if (value is MapValue complete)
-                yield return new PreparedQuery(datacenter.Name, name, complete);
+            else
+                yield return new PreparedQuery(datacenter.Name, name, query);
+        }
+    }
+
+    private static bool IsQueryName(string name, bool isTemplate)
+    {
+        // The name of a template is a prefix, so it can be empty or end with a hyphen.
+        var fullName = isTemplate ? name + "x" : name;
+        // DNS asks in lower case, and Consul ignores the case of a query's name.
+        return NamePatterns.IsNode(fullName) && !name.Any(char.IsAsciiLetterUpper);
     }
 
     private MapValue Expand(DatacenterEntry datacenter, MapValue map) =>
@@ -83,10 +93,9 @@ internal sealed class ClusterApiResolver(HostReferences others, FindingBag findi
     )
     {
         // The schema check reports missing keys.
-        if (
-            machine.Address is not { Kind: ScalarKind.String } address
-            || machine.RegisteredBy is not { Kind: ScalarKind.String } name
-        )
+        if (machine.Address is not { Kind: ScalarKind.String } address)
+            yield break;
+        if (machine.RegisteredBy is not { Kind: ScalarKind.String } name)
             yield break;
         var facts = new HostFacts(
             inventory,
@@ -120,12 +129,10 @@ internal sealed class ClusterApiResolver(HostReferences others, FindingBag findi
             yield break;
         }
 
-        foreach (
-            var (key, value) in machine
-                .Services.Entries.Where(e => e.Value is MapValue)
-                .Select(e => (e.Key, (MapValue)e.Value))
-        )
+        foreach (var (key, keySpan, declared) in machine.Services.Entries)
         {
+            if (declared is not MapValue value)
+                continue;
             // Several machines can have the same service, but each agent needs unique IDs.
             var derived = MapValue.Derived(("address", facts.Address), ("id", $"{machine.Name}-{key}"), ("name", key));
             var definition = Open(
@@ -139,9 +146,7 @@ internal sealed class ClusterApiResolver(HostReferences others, FindingBag findi
             else
                 findings.Add(
                     "invalid-name",
-                    definition["id"] is { Span.Exists: true } own
-                        ? own.Span
-                        : machine.Services.Find(key)?.KeySpan ?? machine.Span,
+                    definition["id"] is { Span.Exists: true } own ? own.Span : keySpan,
                     $"`{(definition.Text("id") ?? "").Truncate()}` can't be the ID of an external service.",
                     "Rename the service, or set `id`. " + NamePatterns.NodeHelp
                 );

@@ -85,14 +85,19 @@ internal sealed class EffectiveLevel(MapValue settings)
     }
 
     /// <summary>The keys with <see cref="LevelKey.IsCopied"/> that such hosts use. Empty ones are left out.</summary>
-    public MapValue GetCopiedSettings(HostKinds hosts) =>
-        MapValue.Sorted(
-            Settings.Entries.Where(e =>
-                e.Value is not (MapValue { IsEmpty: true } or ScalarValue { Kind: ScalarKind.Null })
-                && LevelKey.Find(e.Key) is { IsCopied: true } key
-                && ((key.UsedBy ?? hosts) & hosts) != 0
-            )
-        );
+    public MapValue GetCopiedSettings(HostKinds hosts)
+    {
+        return MapValue.Sorted(Settings.Entries.Where(IsCopied));
+
+        bool IsCopied(Entry entry)
+        {
+            var isEmpty = entry.Value is MapValue { IsEmpty: true } or ScalarValue { Kind: ScalarKind.Null };
+            if (isEmpty || LevelKey.Find(entry.Key) is not { IsCopied: true } key)
+                return false;
+            var users = key.UsedBy ?? hosts;
+            return (users & hosts) != 0;
+        }
+    }
 
     /// <summary>The inventory's setting for a port. Null if there is none.</summary>
     /// <param name="sets">The inventory's port sets.</param>

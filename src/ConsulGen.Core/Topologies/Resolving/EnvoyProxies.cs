@@ -26,7 +26,7 @@ internal sealed class EnvoyProxies
         _takenPorts =
         [
             .. services.Select(service => service.Number("port") ?? 0),
-            .. ServiceMesh.ListProxies(agent, entries).SelectMany(proxy => proxy.Listeners, (_, one) => one.Port),
+            .. ServiceMesh.ListProxies(agent, entries).SelectMany(proxy => proxy.Listeners).Select(l => l.Port),
         ];
     }
 

@@ -13,47 +13,64 @@ public sealed class ExpandedTypes(FindingBag findings)
     /// <param name="declared">With placeholders.</param>
     /// <param name="expanded">The same map after expansion.</param>
     /// <param name="prefix">The prefix of the map's keys in Consul's table.</param>
-    public MapValue Fit(MapValue declared, MapValue expanded, string prefix) =>
-        ReferenceEquals(declared, expanded)
-            ? expanded
-            : expanded.Select((This: this, Declared: declared, Prefix: prefix), static (entry, here) =>
-                here.Declared[entry.Key] is { } from && !ReferenceEquals(from, entry.Value)
-                    ? here.This.Fit(from, entry.Value, AgentKeys.Instance.Find(here.Prefix, entry.Key))
-                    : entry.Value
-            );
-
-    private Value Fit(Value declared, Value expanded, AgentKey? key)
+    public MapValue Fit(MapValue declared, MapValue expanded, string prefix)
     {
-        if (key is null)
+        if (ReferenceEquals(declared, expanded))
             return expanded;
-        if (declared is ScalarValue)
-            return FitWhole(expanded, key, declared.Span);
-        return (declared, expanded) switch
+        // This runs for each host, so the function is static, and gets its state as an argument.
+        var state = (Types: this, Declared: declared, Prefix: prefix);
+        return expanded.Select(state, static (entry, s) => s.Types.FitEntry(s.Declared, entry, s.Prefix));
+    }
+
+    private Value FitEntry(MapValue declared, Entry expanded, string prefix)
+    {
+        if (declared[expanded.Key] is not { } written || ReferenceEquals(written, expanded.Value))
+            return expanded.Value;
+        if (AgentKeys.Instance.Find(prefix, expanded.Key) is not { } key)
+            return expanded.Value;
+        return (written, expanded.Value) switch
         {
-            (ListValue from, ListValue to) when key.Type == "list<string>" => EachItem(from, to, (a, b) =>
-                FitItem(a, b, "string")
-            ),
-            (ListValue from, ListValue to) when AgentKeys.PrefixOf(key) is { } prefix => EachItem(from, to, (a, b) =>
-                a is MapValue x && b is MapValue y ? Fit(x, y, prefix) : b
-            ),
-            (MapValue from, MapValue to) when key.Type == "map<string,string>" => to.Select(e =>
-                from[e.Key] is { } value ? FitItem(value, e.Value, "string") : e.Value
-            ),
-            (MapValue from, MapValue to) when key.Type == "map<string,list<string>>" => to.Select(e =>
-                (from[e.Key], e.Value) switch
-                {
-                    (ListValue a, ListValue b) => EachItem(a, b, (x, y) => FitItem(x, y, "string")),
-                    ({ } value, _) => FitItem(value, e.Value, "list<string>"),
-                    _ => e.Value,
-                }
-            ),
-            (MapValue from, MapValue to) when key.Type is "object" or "object<service>" or "object<check>" => Fit(
-                from,
-                to,
-                AgentKeys.PrefixOf(key) ?? ""
-            ),
+            (ScalarValue, _) => FitWhole(expanded.Value, key, written.Span),
+            (ListValue from, ListValue to) => FitList(from, to, key),
+            (MapValue from, MapValue to) => FitMap(from, to, key),
+            _ => expanded.Value,
+        };
+    }
+
+    private ListValue FitList(ListValue declared, ListValue expanded, AgentKey key)
+    {
+        if (key.Type == "list<string>")
+            return FitStrings(declared, expanded);
+        if (AgentKeys.PrefixOf(key) is not { } prefix)
+            return expanded;
+        return EachItem(declared, expanded, FitBlock);
+
+        Value FitBlock(Value from, Value to) => from is MapValue a && to is MapValue b ? Fit(a, b, prefix) : to;
+    }
+
+    private ListValue FitStrings(ListValue declared, ListValue expanded) =>
+        EachItem(declared, expanded, (from, to) => FitItem(from, to, "string"));
+
+    private MapValue FitMap(MapValue declared, MapValue expanded, AgentKey key)
+    {
+        return key.Type switch
+        {
+            "map<string,string>" => expanded.Select(FitString),
+            "map<string,list<string>>" => expanded.Select(FitStringList),
+            "object" or "object<service>" or "object<check>" => Fit(declared, expanded, AgentKeys.PrefixOf(key) ?? ""),
             _ => expanded,
         };
+
+        Value FitString(Entry entry) =>
+            declared[entry.Key] is { } written ? FitItem(written, entry.Value, "string") : entry.Value;
+
+        Value FitStringList(Entry entry) =>
+            (declared[entry.Key], entry.Value) switch
+            {
+                (ListValue from, ListValue to) => FitStrings(from, to),
+                ({ } written, _) => FitItem(written, entry.Value, "list<string>"),
+                _ => entry.Value,
+            };
     }
 
     /// <summary>Checks a whole map or list that replaced a placeholder.</summary>
@@ -62,21 +79,17 @@ public sealed class ExpandedTypes(FindingBag findings)
     {
         if (AgentKeys.PrefixOf(key) is not { } prefix || AgentKeys.Instance.GetChildren(prefix).IsEmpty)
             return FitType(value, key.Type, place, inner);
+        var wantsList = ListType.IsList(key.Type);
         return value switch
         {
-            MapValue map when !key.Type.StartsWith("list<", StringComparison.Ordinal) => key.Type
-            == "map<string,object>"
-                ? map.Select(e =>
-                    e.Value is MapValue inner ? FitKeys(inner, prefix, place) : FitType(e.Value, "object", place)
-                )
-                : FitKeys(map, prefix, place),
-            ListValue list when key.Type.StartsWith("list<", StringComparison.Ordinal) => list.With([
-                .. list.Items.Select(i =>
-                    i is MapValue inner ? FitKeys(inner, prefix, place) : FitType(i, "object", place)
-                ),
-            ]),
+            MapValue map when key.Type == "map<string,object>" => map.Select(entry => FitBlock(entry.Value)),
+            MapValue map when !wantsList => FitKeys(map, prefix, place),
+            ListValue list when wantsList => list.With([.. list.Items.Select(FitBlock)]),
             _ => FitType(value, key.Type, place, inner),
         };
+
+        Value FitBlock(Value block) =>
+            block is MapValue keys ? FitKeys(keys, prefix, place) : FitType(block, "object", place);
     }
 
     private MapValue FitKeys(MapValue map, string prefix, SourceSpan place) =>
@@ -140,7 +153,7 @@ public sealed class ExpandedTypes(FindingBag findings)
             "float" => value is ScalarValue { Kind: ScalarKind.Integer or ScalarKind.Float },
             "bool" => value is ScalarValue { Kind: ScalarKind.Boolean },
             "list<string>" => false,
-            _ => type.StartsWith("list<", StringComparison.Ordinal) ? value is ListValue : value is MapValue,
+            _ => ListType.IsList(type) ? value is ListValue : value is MapValue,
         };
         if (fits)
             return value;
@@ -164,27 +177,20 @@ public sealed class ExpandedTypes(FindingBag findings)
     /// <summary>Converts a scalar to a type of the table of keys, such as <c>int</c>.</summary>
     /// <param name="type">Of an agent key, such as <c>uint</c>.</param>
     /// <returns>Null if the text is no value of that type.</returns>
-    public static ScalarValue? ConvertScalar(ScalarValue scalar, string type) =>
-        type switch
-        {
-            "string" => new ScalarValue(ScalarKind.String, scalar.Spelling) { Origin = scalar.Origin },
-            "int"
-            or "uint"
-                when long.TryParse(
-                    scalar.Text,
-                    NumberStyles.AllowLeadingSign,
-                    CultureInfo.InvariantCulture,
-                    out var number
-                ) => new ScalarValue(ScalarKind.Integer, number.ToString(CultureInfo.InvariantCulture))
-                {
-                    Origin = scalar.Origin,
-                },
-            "bool" when scalar.Text is "true" or "false" => new ScalarValue(ScalarKind.Boolean, scalar.Text)
-            {
-                Origin = scalar.Origin,
-            },
-            _ => null,
-        };
+    public static ScalarValue? ConvertScalar(ScalarValue scalar, string type)
+    {
+        if (type == "string")
+            return Create(ScalarKind.String, scalar.Spelling);
+        if (type == "bool" && scalar.Text is "true" or "false")
+            return Create(ScalarKind.Boolean, scalar.Text);
+        if (type is not ("int" or "uint"))
+            return null;
+        if (!long.TryParse(scalar.Text, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out var number))
+            return null;
+        return Create(ScalarKind.Integer, number.ToString(CultureInfo.InvariantCulture));
+
+        ScalarValue Create(ScalarKind kind, string text) => new(kind, text) { Origin = scalar.Origin };
+    }
 
     private static string Describe(Value value) =>
         value switch
@@ -207,6 +213,6 @@ public sealed class ExpandedTypes(FindingBag findings)
             "list<string>" => "a list of strings",
             "map<string,string>" => "a mapping of strings",
             "string" => "a string",
-            _ => type.StartsWith("list<", StringComparison.Ordinal) ? "a list" : "a mapping",
+            _ => ListType.IsList(type) ? "a list" : "a mapping",
         };
 }

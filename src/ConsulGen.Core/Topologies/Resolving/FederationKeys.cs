@@ -27,12 +27,12 @@ internal sealed class FederationKeys(
     /// </summary>
     /// <remarks>Before 1.4.0, only acl_datacenter names the primary. It would also turn ACLs on, so it isn't
     /// derived.</remarks>
-    public string? PrimaryFor(DerivedKeys.Member member, MapValue declared) =>
-        IsFederated(member)
-        && member.Version.Has(Feature.PrimaryDatacenterKey)
-        && PrimaryDatacenter.NamedIn(declared) is null
-            ? members.Names[0]
-            : null;
+    public string? PrimaryFor(DerivedKeys.Member member, MapValue declared)
+    {
+        if (!IsFederated(member) || !member.Version.Has(Feature.PrimaryDatacenterKey))
+            return null;
+        return PrimaryDatacenter.NamedIn(declared) is null ? members.Names[0] : null;
+    }
 
     /// <summary>Whether servers have WAN join lists. Consul refuses them together with gateways.</summary>
     public bool Joins(MapValue declared) =>
@@ -106,15 +106,14 @@ internal sealed class WanMembers
     {
         _areSeparate = inventory.Federation.AreSeparate;
         var withServers = inventory.Datacenters.Where(d => d.Hosts.Any(h => h.Role == Role.Server)).ToList();
-        _cutOff = withServers
-            .Where(d =>
-                HostReferences
-                    .Indexed(d)
-                    .All(h => h.Host.Role != Role.Server || IsOff(portOf(h.Datacenter, h.Host, h.Index)))
-            )
-            .Select(d => d.Name)
-            .ToHashSet();
+        _cutOff = [.. withServers.Where(AllServersLackWan).Select(d => d.Name)];
         Names = [.. withServers.Select(d => d.Name).Where(d => !_cutOff.Contains(d))];
+
+        bool AllServersLackWan(DatacenterEntry datacenter)
+        {
+            var servers = HostReferences.Indexed(datacenter).Where(h => h.Host.Role == Role.Server);
+            return servers.All(server => IsOff(portOf(server.Datacenter, server.Host, server.Index)));
+        }
 
         static bool IsOff(Value? port) =>
             port is ScalarValue { Text: var text } && (text == "0" || text.StartsWith('-'));

@@ -265,12 +265,13 @@ internal sealed class HostResolver
     public ImmutableArray<CustomFile> CustomFiles(Draft draft) =>
         draft.Level.IsManaged ? _files.ReadHostFiles(draft.Level.Files, draft.Placeholders) : [];
 
-    private static int ReadPortOffset(EffectiveLevel level) =>
-        level.PortOffset is { Kind: ScalarKind.Integer } offset
-        && int.TryParse(offset.Text, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out var number)
-        && Math.Abs(number) <= 65535
-            ? number
-            : 0;
+    private static int ReadPortOffset(EffectiveLevel level)
+    {
+        if (level.PortOffset is not { Kind: ScalarKind.Integer } offset)
+            return 0;
+        var fits = int.TryParse(offset.Text, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out var step);
+        return fits && Math.Abs(step) <= ushort.MaxValue ? step : 0;
+    }
 
     /// <param name="derived">An instance for this thread.</param>
     public Agent Finish(Draft draft, DerivedKeys derived, MeshEntries entries)
@@ -367,23 +368,25 @@ internal sealed class HostResolver
     }
 
     /// <summary>Load balancers forward TLS connections unchanged, so callers check the clients' certificates.</summary>
-    private ImmutableArray<string> TlsBalancerAddresses(DatacenterEntry datacenter)
+    private ImmutableArray<string> TlsBalancerAddresses(DatacenterEntry datacenter) =>
+        _balancerAddresses.GetOrAdd(datacenter, FindTlsBalancerAddresses);
+
+    private ImmutableArray<string> FindTlsBalancerAddresses(DatacenterEntry datacenter)
     {
-        if (_balancerAddresses.TryGetValue(datacenter, out var known))
-            return known;
-        return _balancerAddresses[datacenter] = [
-            .. from host in HostReferences.Indexed(datacenter)
-            where host.Host.Role == Role.LoadBalancer
-            let level = EffectiveLevel.Resolve(host.Host.Level, _levels)
-            where
-                level.Listeners["clients"] is ListValue offered
-                && offered.Items.Any(o => o is ScalarValue { Text: "https" or "grpc" or "grpc_tls" })
-            from written in new[] { host.Host.Address, level.Vip }
-            let address = AddressOf(datacenter, host.Host, host.Index, written)
-            where address.Length > 0
-            group address by address into one
-            select one.Key,
-        ];
+        var addresses = new List<string>();
+        foreach (var (_, host, index) in HostReferences.Indexed(datacenter))
+        {
+            if (host.Role != Role.LoadBalancer)
+                continue;
+            var level = EffectiveLevel.Resolve(host.Level, _levels);
+            var listeners = level.Listeners["clients"].ListItems<ScalarValue>();
+            if (!listeners.Any(listener => listener.Text is "https" or "grpc" or "grpc_tls"))
+                continue;
+            addresses.Add(AddressOf(datacenter, host, index, host.Address));
+            addresses.Add(AddressOf(datacenter, host, index, level.Vip));
+        }
+
+        return [.. addresses.Where(address => address.Length > 0).Distinct()];
     }
 
     private string AddressOf(DatacenterEntry datacenter, HostEntry host, int index) =>

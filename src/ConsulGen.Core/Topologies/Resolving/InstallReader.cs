@@ -16,17 +16,20 @@ internal sealed class InstallReader(FindingBag findings)
     public ConsulInstall Read(MapValue declared, MapValue consul)
     {
         foreach (var entry in consul.Entries)
-            if (
-                entry.Value is not (ScalarValue { Kind: ScalarKind.String } or MapValue)
-                && entry.Key != "sandbox"
-                && declared[entry.Key] is { HasPlaceholders: true } value
-            )
+        {
+            var hasRightType = entry.Value is ScalarValue { Kind: ScalarKind.String } or MapValue;
+            if (hasRightType || entry.Key == "sandbox")
+                continue;
+            // The schema check reports wrong types of values without placeholders.
+            if (declared[entry.Key] is { HasPlaceholders: true } value)
                 findings.Add(
                     "wrong-type",
                     value.Span,
                     $"`{entry.Key}` must be a string, but this placeholder has another type.",
                     "Put the variable's value in quotes."
                 );
+        }
+
         var defaults = ConsulInstall.Default;
         var user = ReadWord(consul, "user", defaults.User, NamePatterns.IsUser, NamePatterns.UserHelp);
         var version = ReadVersion(consul);
@@ -162,11 +165,10 @@ internal sealed class PathChecks(FindingBag findings)
                     $"`{key}` is a secret, but systemd needs to know this path.",
                     "Write the path."
                 );
-            if (
-                config[key] is not ScalarValue { Kind: ScalarKind.String } path
-                || !_checked.Add(path)
-                || NamePatterns.IsAbsolutePath(path.Text)
-            )
+            if (config[key] is not ScalarValue { Kind: ScalarKind.String } path)
+                continue;
+            var isNew = _checked.Add(path);
+            if (!isNew || NamePatterns.IsAbsolutePath(path.Text))
                 continue;
             // An empty log_file or pid_file means no file, but the agent doesn't start without data_dir.
             if (path.Text.Length == 0 && key != "data_dir")

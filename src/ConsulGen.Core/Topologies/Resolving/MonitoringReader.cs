@@ -98,11 +98,8 @@ internal static class MonitoringReader
         var key = File(prometheus, "key_file", findings);
         if (certificate is not null && key is not null)
             return (certificate, key);
-        if (
-            (prometheus["cert_file"] ?? prometheus["key_file"])
-            is { } half
-                and not ScalarValue { Kind: ScalarKind.Null }
-        )
+        var half = prometheus["cert_file"] ?? prometheus["key_file"];
+        if (half is not (null or ScalarValue { Kind: ScalarKind.Null }))
             findings.Add(
                 "missing-key",
                 half.Span,
@@ -116,11 +113,11 @@ internal static class MonitoringReader
     {
         if (prometheus[key] is not ScalarValue { Kind: ScalarKind.String } file)
             return null;
-        if (
-            !NamePatterns.IsAbsolutePath(
-                key == "token_file" ? file.Text.Replace(ScrapeToken.Domain, "dc1", StringComparison.Ordinal) : file.Text
-            )
-        )
+        // The path of a token can have a placeholder for the datacenter, for which any name will do here.
+        var path = key == "token_file"
+            ? file.Text.Replace(ScrapeToken.Domain, "dc1", StringComparison.Ordinal)
+            : file.Text;
+        if (!NamePatterns.IsAbsolutePath(path))
             findings.Add(
                 "invalid-path",
                 file.Span,

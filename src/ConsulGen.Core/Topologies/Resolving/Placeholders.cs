@@ -145,24 +145,32 @@ internal sealed class Placeholders(HostFacts? facts, MapValue vars, ExpansionLim
     private Value ExpandScalar(ScalarValue scalar, int depth)
     {
         var text = scalar.Text;
-        if (
-            text.StartsWith("${", StringComparison.Ordinal)
-            && text.IndexOf('}', StringComparison.Ordinal) == text.Length - 1
-        )
-        {
-            var (fact, found) = LookUp(text.AsSpan(2, text.Length - 3), scalar.Span, depth);
-            if (fact is not null)
-                return new ScalarValue(ScalarKind.String, fact) { Origin = scalar.Origin };
-            return found switch
-            {
-                null => scalar,
-                ScalarValue inner => At(inner, scalar.Origin),
-                _ => CheckSize(found, scalar),
-            };
-        }
+        var isOnePlaceholder = text.StartsWith("${", StringComparison.Ordinal)
+            && text.IndexOf('}', StringComparison.Ordinal) == text.Length - 1;
+        return isOnePlaceholder ? ExpandWholeValue(scalar, depth) : ExpandInText(scalar, depth);
+    }
 
+    /// <summary>Expands <c>${NAME}</c> to the variable's value, which keeps its type.</summary>
+    private Value ExpandWholeValue(ScalarValue scalar, int depth)
+    {
+        var name = scalar.Text.AsSpan("${".Length..^1);
+        var (fact, found) = LookUp(name, scalar.Span, depth);
+        if (fact is not null)
+            return new ScalarValue(ScalarKind.String, fact) { Origin = scalar.Origin };
+        return found switch
+        {
+            null => scalar,
+            ScalarValue inner => At(inner, scalar.Origin),
+            _ => CheckSize(found, scalar),
+        };
+    }
+
+    private ScalarValue ExpandInText(ScalarValue scalar, int depth)
+    {
+        var text = scalar.Text;
         var result = new StringBuilder();
-        for (var rest = text.AsSpan(); ;)
+        var rest = text.AsSpan();
+        while (true)
         {
             var open = rest.IndexOf("${", StringComparison.Ordinal);
             var literal = open < 0 ? rest : rest[..open];

@@ -53,19 +53,7 @@ public sealed class TopologyResolver
             .OfType<DerivedKeys.Member>()
             .Where(m => m.IsServer)
             .ToImmutableArray();
-        ImmutableArray<(string, string)> gateways =
-            _inventory.Federation.Kind == Federation.MeshGateways
-                ?
-                [
-                    .. drafts.SelectMany(d =>
-                        d.Member is { } member
-                            ? MeshGateways
-                                .FindWanAddresses(d.Services, member.Address, member.WanAddress)
-                                .Select(g => (d.Datacenter.Name, g))
-                            : []
-                    ),
-                ]
-                : [];
+        var gateways = FindMeshGateways(drafts);
         var derived = resolvers
             .Select(_ => new DerivedKeys(
                 servers,
@@ -107,6 +95,44 @@ public sealed class TopologyResolver
         ];
         foreach (var resolver in resolvers)
             _findings.Add(resolver.Findings);
+        CheckConnectionSettings(datacenters);
+        return new Topology(_inventory.Name, datacenters)
+        {
+            Federation = _inventory.Federation,
+            Secrets = _inventory.Secrets,
+            Monitoring = MonitoringReader.AddDefaultToken(monitoring, finished.OfType<Agent>()),
+            InventoryPath = _inventory.Path,
+            Header = _inventory.Header,
+            AcceptedRisks = _inventory.Risks,
+            Deploy = _inventory.Deploy,
+            IsImported = _inventory.IsImported,
+            Identity = _inventory.Identity,
+            ConfigEntries = entries,
+            KvPairs = [.. _inventory.Datacenters.SelectMany(d => reported.Keys(d, files))],
+            PreparedQueries = [.. _inventory.Datacenters.SelectMany(reported.Queries)],
+        };
+    }
+
+    /// <summary>The WAN addresses of the gateways through which datacenters federate.</summary>
+    private ImmutableArray<(string Datacenter, string Address)> FindMeshGateways(Draft[] drafts)
+    {
+        if (_inventory.Federation.Kind != Federation.MeshGateways)
+            return [];
+        var gateways = new List<(string, string)>();
+        foreach (var draft in drafts)
+        {
+            if (draft.Member is not { } member)
+                continue;
+            foreach (var address in MeshGateways.FindWanAddresses(draft.Services, member.Address, member.WanAddress))
+                gateways.Add((draft.Datacenter.Name, address));
+        }
+
+        return [.. gateways];
+    }
+
+    /// <summary>Checks the settings that say how a deployment reaches the hosts.</summary>
+    private void CheckConnectionSettings(ImmutableArray<Datacenter> datacenters)
+    {
         foreach (var settings in datacenters.SelectMany(d => d.Hosts).Select(h => h.Settings))
         {
             CheckConnectionName(settings["ansible_name"]);
@@ -124,21 +150,6 @@ public sealed class TopologyResolver
         CheckAnsibleNames([.. datacenters.SelectMany(d => d.Hosts)]);
         if (_inventory.Deploy.HasExternalHosts)
             CheckReachableByApi(datacenters);
-        return new Topology(_inventory.Name, datacenters)
-        {
-            Federation = _inventory.Federation,
-            Secrets = _inventory.Secrets,
-            Monitoring = MonitoringReader.AddDefaultToken(monitoring, finished.OfType<Agent>()),
-            InventoryPath = _inventory.Path,
-            Header = _inventory.Header,
-            AcceptedRisks = _inventory.Risks,
-            Deploy = _inventory.Deploy,
-            IsImported = _inventory.IsImported,
-            Identity = _inventory.Identity,
-            ConfigEntries = entries,
-            KvPairs = [.. _inventory.Datacenters.SelectMany(d => reported.Keys(d, files))],
-            PreparedQueries = [.. _inventory.Datacenters.SelectMany(reported.Queries)],
-        };
     }
 
     /// <summary>Reports what a deployment can't do through one API.</summary>
@@ -165,16 +176,17 @@ public sealed class TopologyResolver
         if (hosts.TrueForAll(h => h.AnsibleName is null))
             return;
         foreach (var sameName in hosts.GroupBy(h => h.AnsibleName ?? h.Name))
-            if (
-                sameName.FirstOrDefault(h => h.AnsibleName is not null) is { } host
-                && sameName.FirstOrDefault(h => h.MachineId != host.MachineId) is { } other
-            )
+        {
+            if (sameName.FirstOrDefault(h => h.AnsibleName is not null) is not { } host)
+                continue;
+            if (sameName.FirstOrDefault(h => h.MachineId != host.MachineId) is { } other)
                 _findings.Add(
                     "invalid-name",
                     host.Settings["ansible_name"]!.Span,
                     $"{host.DescribeWith(other)} are on different machines, but have the same name for Ansible.",
                     "Set `ansible_name` on each host, or use a placeholder such as `${node_name}`."
                 );
+        }
     }
 
     /// <summary>Ansible would read other characters as a template or a pattern, and ssh as an option.</summary>
@@ -219,14 +231,16 @@ public sealed class TopologyResolver
     private IEnumerable<Draft> FindReusedAddresses(Draft[] drafts)
     {
         var areRouted = _inventory.Federation.Kind == Federation.Wan && drafts.All(d => d.Member?.WanAddress is null);
-        return areRouted || _inventory.Datacenters.Length < 2
-            ? []
-            : drafts
-                .Where(d => d is { Member: not null, Pool: null })
-                .GroupBy(d => (d.Address, d.Install?.Unit, d.Member?.Ports.SerfLan.Number))
-                .Where(same => same.DistinctBy(d => d.Datacenter.Name).Skip(1).Any())
-                .Where(same => Address.IsPrivate(same.Key.Address))
-                .SelectMany(same => same);
+        if (areRouted || _inventory.Datacenters.Length < 2)
+            return [];
+        var agents = drafts.Where(draft => draft.Member is not null && draft.Pool is null);
+        return agents
+            .GroupBy(d => (d.Address, d.Install?.Unit, d.Member?.Ports.SerfLan.Number))
+            .Where(twins => IsInSeveralDatacenters(twins) && Address.IsPrivate(twins.Key.Address))
+            .SelectMany(twins => twins);
+
+        static bool IsInSeveralDatacenters(IEnumerable<Draft> twins) =>
+            twins.DistinctBy(draft => draft.Datacenter.Name).Count() > 1;
     }
 
     /// <summary>Runs each half on its own thread, so that neighbors can still share results.</summary>
@@ -278,20 +292,14 @@ public sealed class TopologyResolver
             {
                 ImmutableArray<Agent> backends =
                 [.. agents.Where(a => a.Role == role && a.Ports[name.Name].IsOpen && a.Address.Length > 0)];
+                var port = PortOf(name, backends) + draft.Offset;
+                var servesApi = name.Name is "http" or "https" && !backends.IsEmpty;
+                // Clients forward blocking queries to the servers.
+                var answering = agents.Where(a => a.IsServer).Concat(backends);
                 listeners.Add(
-                    new Listener(
-                        name,
-                        PortOf(name, backends) + draft.Offset,
-                        role,
-                        backends,
-                        wanted[name.Name].First().Span
-                    )
+                    new Listener(name, port, role, backends, wanted[name.Name].First().Span)
                     {
-                        // Clients forward blocking queries to the servers.
-                        LongestQuerySeconds =
-                            name.Name is "http" or "https" && !backends.IsEmpty
-                                ? agents.Where(a => a.IsServer).Concat(backends).Max(a => a.LongestQueryTime)
-                                : 0,
+                        LongestQuerySeconds = servesApi ? answering.Max(a => a.LongestQueryTime) : 0,
                     }
                 );
             }
@@ -300,10 +308,8 @@ public sealed class TopologyResolver
         // By default, a load balancer uses the same port as its agents.
         int PortOf(PortName name, ImmutableArray<Agent> backends)
         {
-            if (
-                !resolver.HasOwnPort(draft, name.Name)
-                && backends.Select(b => b.Ports.WithoutOffset(name.Name)).Distinct().Take(2).ToList() is [var common]
-            )
+            var backendPorts = backends.Select(b => b.Ports.WithoutOffset(name.Name)).Distinct();
+            if (!resolver.HasOwnPort(draft, name.Name) && backendPorts.Take(2).ToList() is [var common])
                 return common;
             if (ports[name.Name].IsOpen)
                 return ports[name.Name].Number;

@@ -58,10 +58,9 @@ public sealed class TopologySize
                 );
         }
 
-        if (
-            inventory.Prometheus?.Map("jobs") is { IsEmpty: false } jobs
-            && (long)jobs.Entries.Length * _servers > Limits.ScrapeTargets
-        )
+        var jobs = inventory.Prometheus?.Map("jobs") ?? MapValue.Empty;
+        var scrapeTargets = (long)jobs.Entries.Length * _servers;
+        if (scrapeTargets > Limits.ScrapeTargets)
             Limits.Report(
                 _findings,
                 jobs.Entries[^1].KeySpan,

@@ -35,13 +35,15 @@ public sealed record AclObjects(string Primary, ImmutableArray<AclPolicy> Polici
         ];
 
     /// <summary>Nobody would install the tokens of an unmanaged host, unless the inventory has their source.</summary>
-    private static bool GetsIssuedTokens(Agent agent) =>
-        agent.IssuesTokens
-        ?? agent.IsManaged
-            || (
-                agent.Acl.TokenFor("agent") is SecretValue token
-                && agent.Secrets.GetValueOrDefault(token.Name) is { Source: not SecretSource.Generated }
-            );
+    private static bool GetsIssuedTokens(Agent agent)
+    {
+        if (agent.IssuesTokens is { } isChosen)
+            return isChosen;
+        if (agent.IsManaged)
+            return true;
+        return agent.Acl.TokenFor("agent") is SecretValue token
+            && agent.Secrets.GetValueOrDefault(token.Name) is { Source: not SecretSource.Generated };
+    }
 
     private static AclObjects For(AclDomain domain, Topology topology, Func<Agent, bool> includes)
     {

@@ -124,10 +124,9 @@ internal sealed class SecretDistribution
         foreach (var file in new[] { SecretReference.GossipKey, SecretReference.ManagementToken })
             if (_values.GetValueOrDefault(file)?.Definition is { } shared && shared.HasSameValue(secret))
                 return file;
-        var kind =
-            agent.Config["encrypt"] is SecretValue key && key.Name == name ? SecretKind.GossipKey
-            : secret.Source == SecretSource.Generated ? SecretKind.Token
-            : SecretKind.Given;
+        var isGossipKey = agent.Config["encrypt"] is SecretValue key && key.Name == name;
+        var otherKind = secret.Source == SecretSource.Generated ? SecretKind.Token : SecretKind.Given;
+        var kind = isGossipKey ? SecretKind.GossipKey : otherKind;
         var isOnHost = kind == SecretKind.Given && secret.Source == SecretSource.File;
         if (isOnHost || (kind != SecretKind.GossipKey && !agent.IsManaged))
             return null;

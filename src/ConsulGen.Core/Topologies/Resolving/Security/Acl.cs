@@ -170,12 +170,14 @@ internal sealed class AgentTokens
     /// The agent builds Envoy's configuration with the token in the definition, or else with the default token. It
     /// never uses the one that registers the service (agent/proxycfg-sources/local/sync.go).
     /// </summary>
-    private static Agent AddToProxies(Agent agent) =>
-        AgentDefinitions.FromAgent(agent).Services.Any(DefinitionKeys.HasProxy)
-        && agent.Acl.IsOn
-        && agent.Acl.TokenFor(AgentToken.ServiceRegistration) is { } token
-            ? agent.WithDefinitions(d => DefinitionKeys.HasProxy(d) ? AddToken(d, token) : d)
-            : agent;
+    private static Agent AddToProxies(Agent agent)
+    {
+        if (!AgentDefinitions.FromAgent(agent).Services.Any(DefinitionKeys.HasProxy) || !agent.Acl.IsOn)
+            return agent;
+        if (agent.Acl.TokenFor(AgentToken.ServiceRegistration) is not { } token)
+            return agent;
+        return agent.WithDefinitions(d => DefinitionKeys.HasProxy(d) ? AddToken(d, token) : d);
+    }
 
     private static bool IsRemoved(Value? value) => value is ScalarValue { Kind: ScalarKind.Null };
 

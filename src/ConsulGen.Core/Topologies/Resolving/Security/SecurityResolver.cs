@@ -93,14 +93,10 @@ internal sealed class SecurityKeys(MapValue block, AgentSecurity agent)
     /// <param name="value">Null adds nothing.</param>
     public void Add(string setting, Value? value)
     {
-        if (
-            value is null
-            || KeySpellings.For(setting, agent.Version) is not { } key
-            || !key.AppliesToRole(agent.IsServer)
-            || IsSet(setting)
-        )
+        if (value is null || KeySpellings.For(setting, agent.Version) is not { } key)
             return;
-        AddPath(key.Path, value);
+        if (key.AppliesToRole(agent.IsServer) && !IsSet(setting))
+            AddPath(key.Path, value);
     }
 
     /// <summary>Adds a key by the name that it has in the agent's release.</summary>

@@ -51,14 +51,18 @@ public static class WebUi
             Tls.AddHttps(keys, block, agent, Tls.RequestsCertificate(tls, agent));
         if (agent.Host.ClientAddress.Length > 0)
             return keys.Generated;
-        // Consul rejects an address that is listed twice. With a name or its own bind_addr, the host's address may
-        // not be on any of its interfaces.
-        var binds =
-            agent.Host.IsLoopback ? "${address}"
-            : agent.Host.HasIP && agent.Declared["bind_addr"] is null ? "127.0.0.1 ${address}"
-            : "0.0.0.0";
-        keys.Add(isEncrypted ? "addresses.https" : "addresses.http", keys.DerivedFrom(null, ScalarValue.From(binds)));
+        var binds = ScalarValue.From(ChooseBinds(agent));
+        keys.Add(isEncrypted ? "addresses.https" : "addresses.http", keys.DerivedFrom(null, binds));
         return keys.Generated;
+    }
+
+    private static string ChooseBinds(AgentSecurity agent)
+    {
+        // Consul rejects an address that is listed twice.
+        if (agent.Host.IsLoopback)
+            return "${address}";
+        // With a name or its own bind_addr, the host's address may not be on any of its interfaces.
+        return agent.Host.HasIP && agent.Declared["bind_addr"] is null ? "127.0.0.1 ${address}" : "0.0.0.0";
     }
 
     /// <summary>The host's firewall, with the sources in <c>ui.allow</c> added to those of the UI's port.</summary>
