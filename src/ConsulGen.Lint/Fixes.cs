@@ -37,12 +37,8 @@ public static class Fixes
     {
         var taken = new List<Fix>();
         var done = 0;
-        foreach (
-            var fix in fixes
-                .Where(f => ReferenceEquals(f.Span.Source, source))
-                .Distinct()
-                .OrderBy(f => f.Span, SourceOrder.Instance)
-        )
+        var ownFixes = fixes.Where(fix => ReferenceEquals(fix.Span.Source, source)).Distinct();
+        foreach (var fix in ownFixes.OrderBy(fix => fix.Span, SourceOrder.Instance))
         {
             if (Start(source, fix) < done)
                 continue;

@@ -58,42 +58,41 @@ public static class Linter
     /// <summary>The visible findings with their severities, sorted, without duplicates.</summary>
     public static ImmutableArray<Finding> Finish(FindingBag findings, LintSettings settings, Suppressions suppressions)
     {
-        var shown = findings
-            .Findings.Where(f =>
-                !suppressions.Hides(f)
-                && !settings.Ignores(f.Rule)
-                && settings.SeverityOf(settings.Rules[f.Rule]) is not null
-            )
-            .ToList();
-        foreach (
-            var (span, rule) in suppressions.Unused.Concat(settings.Unused.Where(u => u.Rule != UnusedSuppression))
-        )
-            if (!settings.Rules[rule].ComparesInventories && !settings.Ignores(UnusedSuppression))
-                shown.Add(
-                    new Finding(
-                        UnusedSuppression,
-                        Severity.Warning,
-                        span,
-                        $"You ignore the rule `{rule}` here, but it has nothing to report. This could hide a future "
-                            + $"mistake.",
-                        "Remove this entry from `lint.ignore`, or this `# consulgen:ignore` comment."
-                    )
-                );
-        var all = shown
+        List<Finding> shown = [.. findings.Findings.Where(IsShown), .. FindUnusedSuppressions(settings, suppressions)];
+        var combined = shown
             .Select(f => f with { Severity = settings.SeverityOf(settings.Rules[f.Rule]) ?? f.Severity })
-            .GroupBy(f => f with { Message = f.Shared ?? f.Message, Shared = null, Help = "", Fix = null })
-            .Select(Combine)
-            .ToList();
+            .GroupBy(WithoutDetails)
+            .Select(Combine);
+        var limited = combined.GroupBy(f => (f.Rule, f.Span)).SelectMany(LimitPerPosition);
         ImmutableArray<Finding> sorted =
         [
-            .. all.GroupBy(f => (f.Rule, f.Span))
-                .SelectMany(LimitPerPosition)
-                .OrderBy(f => settings.Rules[f.Rule].ComesLast)
-                .ThenBy(f => f, Comparer<Finding>.Create(Compare)),
+            .. limited.OrderBy(f => settings.Rules[f.Rule].ComesLast).ThenBy(f => f, Comparer<Finding>.Create(Compare)),
         ];
-        return sorted.Length <= Limits.Findings && findings.FirstOmitted is null
-            ? sorted
-            : Limit(sorted, findings.FirstOmitted);
+        var isComplete = sorted.Length <= Limits.Findings && findings.FirstOmitted is null;
+        return isComplete ? sorted : Limit(sorted, findings.FirstOmitted);
+
+        bool IsShown(Finding finding) =>
+            !suppressions.Hides(finding)
+            && !settings.Ignores(finding.Rule)
+            && settings.SeverityOf(settings.Rules[finding.Rule]) is not null;
+
+        static Finding WithoutDetails(Finding finding) =>
+            finding with { Message = finding.Shared ?? finding.Message, Shared = null, Help = "", Fix = null };
+    }
+
+    private static IEnumerable<Finding> FindUnusedSuppressions(LintSettings settings, Suppressions suppressions)
+    {
+        var unusedEntries = settings.Unused.Where(entry => entry.Rule != UnusedSuppression);
+        foreach (var (span, rule) in suppressions.Unused.Concat(unusedEntries))
+            if (!settings.Rules[rule].ComparesInventories && !settings.Ignores(UnusedSuppression))
+                yield return new Finding(
+                    UnusedSuppression,
+                    Severity.Warning,
+                    span,
+                    $"You ignore the rule `{rule}` here, but it has nothing to report. This could hide a future "
+                        + "mistake.",
+                    "Remove this entry from `lint.ignore`, or this `# consulgen:ignore` comment."
+                );
     }
 
     /// <summary>The errors and warnings that the inventory hides or lowers, with their profile's severity.</summary>
@@ -101,15 +100,20 @@ public static class Linter
         FindingBag findings,
         LintSettings settings,
         Suppressions suppressions
-    ) =>
-        [
-            .. from finding in findings.Findings.DistinctBy(f => (f.Rule, f.Span))
-            let rule = settings.Rules[finding.Rule]
-            let original = ProfileCatalog.SeverityOf(rule, settings.Profile)
-            where original >= Severity.Warning
-            where suppressions.Hides(finding) || settings.Ignores(rule.Name) || settings.SeverityOf(rule) < original
-            select finding with { Severity = original.Value },
-        ];
+    )
+    {
+        var suppressed = new List<Finding>();
+        foreach (var finding in findings.Findings.DistinctBy(f => (f.Rule, f.Span)))
+        {
+            var rule = settings.Rules[finding.Rule];
+            if (ProfileCatalog.SeverityOf(rule, settings.Profile) is not { } original || original < Severity.Warning)
+                continue;
+            if (suppressions.Hides(finding) || settings.Ignores(rule.Name) || settings.SeverityOf(rule) < original)
+                suppressed.Add(finding with { Severity = original });
+        }
+
+        return [.. suppressed];
+    }
 
     private static bool ReportsList(string rule) => RuleCatalog.All.GetValueOrDefault(rule) is { ReportsList: true };
 
@@ -138,10 +142,10 @@ public static class Linter
     /// <summary>
     /// Combines equal findings of hosts that share a value. It keeps the fix only if all have the same.
     /// </summary>
-    private static Finding Combine(IGrouping<Finding, Finding> same)
+    private static Finding Combine(IGrouping<Finding, Finding> equal)
     {
-        var first = same.First();
-        return same.All(f => f.Fix == first.Fix) ? first : first with { Fix = null };
+        var first = equal.First();
+        return equal.All(f => f.Fix == first.Fix) ? first : first with { Fix = null };
     }
 
     private static IEnumerable<Finding> LimitPerPosition(IGrouping<(string Rule, SourceSpan Span), Finding> place)

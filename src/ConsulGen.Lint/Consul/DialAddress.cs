@@ -15,17 +15,14 @@ internal static class DialAddress
                 "begins with a protocol, but must be `HOST:PORT`",
                 $"Write only the host and the port: `{HostAndPort(address[(scheme + 3)..])}`."
             );
-        var colon = address.LastIndexOf(':');
+        var portColon = address.LastIndexOf(':');
+        var endsWithBracket = address.EndsWith(']');
         // A name or an IPv4 address has one colon, before its port.
-        if (
-            !address.EndsWith(']')
-            && address.IndexOf(':', StringComparison.Ordinal) != colon
-            && address[colon - 1] != ']'
-        )
+        var isIPv6 = address.IndexOf(':', StringComparison.Ordinal) != portColon;
+        if (isIPv6 && !endsWithBracket && address[portColon - 1] != ']')
             return ("has an IPv6 address without brackets", "Write `[ADDRESS]:PORT`, such as `[${address}]:80`.");
-        return colon > 0 && colon < address.Length - 1 && !address.EndsWith(']')
-            ? null
-            : ("has no port", $"Write `{address.TrimEnd(':')}:PORT`.");
+        var hasPort = portColon > 0 && portColon < address.Length - 1 && !endsWithBracket;
+        return hasPort ? null : ("has no port", $"Write `{address.TrimEnd(':')}:PORT`.");
     }
 
     private static string HostAndPort(string afterScheme)

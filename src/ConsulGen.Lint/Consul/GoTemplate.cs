@@ -33,17 +33,17 @@ internal static partial class GoTemplate
     /// </summary>
     public static (string Problem, string Help)? Problem(string text)
     {
-        for (
-            var open = text.IndexOf("{{", StringComparison.Ordinal);
-            open >= 0;
-            open = text.IndexOf("{{", open, StringComparison.Ordinal)
-        )
+        var open = text.IndexOf("{{", StringComparison.Ordinal);
+        if (open < 0)
+            return null;
+        while (open >= 0)
         {
-            if (Action(text, open + 2, out open) is { } problem)
+            if (Action(text, open + "{{".Length, out var end) is { } problem)
                 return problem;
+            open = text.IndexOf("{{", end, StringComparison.Ordinal);
         }
 
-        return text.Contains("{{", StringComparison.Ordinal) ? PipelineProblem(text) : null;
+        return PipelineProblem(text);
     }
 
     /// <summary>Whether the template returns all matching addresses, not only the first one.</summary>
@@ -94,7 +94,8 @@ internal static partial class GoTemplate
                 isEmpty = false;
                 var isFirst = at == start || (at == start + 2 && text[start] == '-');
                 at = IndexAfter(text, at + 2, "*/");
-                if (!isFirst || at < 0 || !(Starts(text, at, "}}") || Starts(text, at, " -}}")))
+                var isLast = at >= 0 && (Starts(text, at, "}}") || Starts(text, at, " -}}"));
+                if (!isFirst || !isLast)
                     return ("contains a malformed comment", "Write it as `{{/* … */}}`, or remove it.");
             }
             else if (letter is '"' or '\'' or '`')
@@ -122,7 +123,8 @@ internal static partial class GoTemplate
                     at++;
                 // Fields, variables and numbers are not functions.
                 var word = text[first..at];
-                if ((char.IsLetter(letter) || letter == '_') && !Functions.Contains(word) && !BuiltIns.Contains(word))
+                var isFunction = char.IsLetter(letter) || letter == '_';
+                if (isFunction && !Functions.Contains(word) && !BuiltIns.Contains(word))
                     return (
                         $"uses the unknown function `{word.Truncate()}`",
                         Suggestion.Ask(word, Functions)

@@ -33,14 +33,15 @@ public sealed class JoinTargets(IReadOnlyDictionary<string, List<Agent>> address
             if (JoinEntry.Parse(item) is not { } entry)
                 return null;
             // A loopback address can belong to a host in the inventory. Otherwise, it is the joining agent.
-            if (
-                !addresses.TryGetValue(entry.Host, out var there)
-                && !(entry.IsLoopback && addresses.TryGetValue(joiner.Address, out there))
-            )
+            var atAddress = addresses.GetValueOrDefault(entry.Host);
+            if (atAddress is null && entry.IsLoopback)
+                atAddress = addresses.GetValueOrDefault(joiner.Address);
+            if (atAddress is null)
                 return null;
-            var intended = there.FindAll(t => t.Ports[port].Number == (entry.Port ?? joiner.Ports[port].Number));
+            var joinedPort = entry.Port ?? joiner.Ports[port].Number;
+            var atPort = atAddress.FindAll(agent => agent.Ports[port].Number == joinedPort);
             // If no agent uses this port, the entry has a wrong port, which retry-join-port reports.
-            targets.AddRange(intended.Count > 0 || entry.IsLoopback ? intended : there);
+            targets.AddRange(atPort.Count > 0 || entry.IsLoopback ? atPort : atAddress);
         }
 
         return targets;

@@ -13,12 +13,13 @@ internal static class TlsMaterial
     /// <summary>
     /// The setting that needs a file which the agent doesn't have, and what it needs; null if nothing is missing.
     /// </summary>
-    public static (TlsSetting Setting, string Lacks)? MissingToCall(TlsSettings settings, string side) =>
-        (settings.VerifyOutgoing(side) ?? (side == TlsSettings.Rpc ? settings.VerifyServerHostname : null))
-            is { } outgoing
-        && !settings.HasCa(side)
-            ? (outgoing, "a CA")
-            : null;
+    public static (TlsSetting Setting, string Lacks)? MissingToCall(TlsSettings settings, string side)
+    {
+        var verification = settings.VerifyOutgoing(side);
+        if (side == TlsSettings.Rpc)
+            verification ??= settings.VerifyServerHostname;
+        return verification is { } setting && !settings.HasCa(side) ? (setting, "a CA") : null;
+    }
 
     /// <inheritdoc cref="MissingToCall"/>
     public static (TlsSetting Setting, string Lacks)? MissingToBeCalled(Agent agent, TlsSettings settings, string side)

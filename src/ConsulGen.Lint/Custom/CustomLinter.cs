@@ -74,7 +74,11 @@ public sealed class CustomLinter
         try
         {
             var applies = rule.When is null || _evaluator.IsTrue(rule.When);
-            if (!applies || _evaluator.IsTrue(rule.Assert!) || !_reported.Add((rule, span)))
+            if (!applies || _evaluator.IsTrue(rule.Assert!))
+                return;
+            // Many hosts can share a position. Only the first of them is reported.
+            var isFirst = _reported.Add((rule, span));
+            if (!isFirst)
                 return;
             var message = _evaluator.Render(rule.Message!).ReplaceLineEndings(" ").Truncate(MaxMessageLength);
             _findings.Add(rule.Name, span, message, rule.Help?.Truncate(MaxMessageLength));

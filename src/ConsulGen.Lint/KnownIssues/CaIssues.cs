@@ -68,10 +68,9 @@ public static class CaIssues
         DefinitionKeys.IsSet(ca, "namespace")
         && !(DefinitionKeys.IsSet(ca, "intermediate_pki_namespace") && DefinitionKeys.IsSet(ca, "root_pki_namespace"));
 
-    private static bool HasSecondaryWithBuiltInCa(Topology topology) =>
-        topology.Datacenters.Any(d =>
-            d.Servers.Any(s =>
-                s.Mesh.IsOn && !s.Acl.IsInPrimary && s.Config.Map("connect").Text("ca_provider") is (null or "consul")
-            )
-        );
+    private static bool HasSecondaryWithBuiltInCa(Topology topology)
+    {
+        var secondaries = topology.Datacenters.SelectMany(d => d.Servers).Where(s => s.Mesh.IsOn && !s.Acl.IsInPrimary);
+        return secondaries.Any(server => server.Config.Map("connect").Text("ca_provider") is null or "consul");
+    }
 }

@@ -1,3 +1,4 @@
+using ConsulGen.Core.Consul;
 using ConsulGen.Core.Topologies;
 using static ConsulGen.Lint.IssueConditions;
 
@@ -77,22 +78,20 @@ internal static class ConfigEntryIssues
     ];
 
     private static bool LosesPathPrefix(Topology topology) =>
-        HasEntry(topology, "service-router", e =>
-            e.Items("routes")
-                .Any(r =>
-                    r.In("match").In("http").Text("path_prefix") is not ("" or "/")
-                    && r["destination"] is not null
-                    && !r.In("destination").Has("prefix_rewrite")
-                )
-        )
-        || HasEntry(topology, "http-route", e =>
-            e.Items("rules")
-                .Any(r =>
-                    !r.In("filters").In("url_rewrite").Has("path")
-                    && r.Items("matches")
-                        .Any(m =>
-                            m.In("path").Text("match") == "prefix" && m.In("path").Text("value") is not ("" or "/")
-                        )
-                )
-        );
+        HasEntry(topology, "service-router", router => router.Items("routes").Any(RoutesPrefixWithoutRewrite))
+        || HasEntry(topology, "http-route", route => route.Items("rules").Any(MatchesPrefixWithoutRewrite));
+
+    private static bool RoutesPrefixWithoutRewrite(EntryFields route)
+    {
+        var hasPrefix = route.In("match").In("http").Text("path_prefix") is not ("" or "/");
+        return hasPrefix && route["destination"] is not null && !route.In("destination").Has("prefix_rewrite");
+    }
+
+    private static bool MatchesPrefixWithoutRewrite(EntryFields rule)
+    {
+        if (rule.In("filters").In("url_rewrite").Has("path"))
+            return false;
+        var paths = rule.Items("matches").Select(match => match.In("path"));
+        return paths.Any(path => path.Text("match") == "prefix" && path.Text("value") is not ("" or "/"));
+    }
 }

@@ -151,9 +151,11 @@ internal static class GeneralIssues
         || (!agent.HasEnvoy && !agent.Ports.Grpc.IsOpen && DefinitionKeys.SidecarOf(service) is not null);
 
     /// <summary>Consul's own names never work there, which a rule reports.</summary>
-    private static bool HasNamedDogStatsd(Agent agent) =>
-        agent.Config.Map("telemetry").Text("dogstatsd_addr")?.Split(':') is [var host, _]
-        && host is not ("localhost" or "unix")
-        && IssueConditions.IsHostName(host)
-        && !DnsService.IsConsulName(agent, host);
+    private static bool HasNamedDogStatsd(Agent agent)
+    {
+        var hostAndPort = agent.Config.Map("telemetry").Text("dogstatsd_addr")?.Split(':');
+        if (hostAndPort is not [var host, _] || host is "localhost" or "unix")
+            return false;
+        return IssueConditions.IsHostName(host) && !DnsService.IsConsulName(agent, host);
+    }
 }

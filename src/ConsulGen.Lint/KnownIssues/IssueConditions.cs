@@ -85,13 +85,14 @@ public static class IssueConditions
     private static bool HasKind(Agent agent, string[] kinds) =>
         ServicesOf(agent).Any(s => kinds.Contains(s.Text("kind")));
 
-    public static bool HasMeshGatewayWithHostName(Topology topology) =>
-        topology
-            .Definitions.SelectMany(d => d.Services)
-            .Any(s =>
-                s.Text("kind") == "mesh-gateway"
-                && IsHostName(s.Map("tagged_addresses").Map("wan").Text("address") ?? s.Text("address"))
-            );
+    public static bool HasMeshGatewayWithHostName(Topology topology)
+    {
+        var gateways = topology.Definitions.SelectMany(d => d.Services).Where(s => s.Text("kind") == "mesh-gateway");
+        return gateways.Any(gateway => IsHostName(WanAddressOf(gateway)));
+
+        static string? WanAddressOf(MapValue service) =>
+            service.Map("tagged_addresses").Map("wan").Text("address") ?? service.Text("address");
+    }
 
     public static bool IsHostName(string? address) => Uri.CheckHostName(address) == UriHostNameType.Dns;
 
@@ -122,10 +123,15 @@ public static class IssueConditions
     public static bool UsesPeering(Topology topology) =>
         HasEntry(topology, "exported-services", e => Services(e).Any(s => s.Items("consumers").Any(IsPeer)))
         || HasEntry(topology, "service-resolver", LeadsToPeer)
-        || topology.Definitions.Any(d =>
-            d.Agent.Config.Map("peering").Flag("enabled") is true
-            || d.Services.SelectMany(DefinitionKeys.UpstreamsOf).Any(u => DefinitionKeys.IsSet(u, "destination_peer"))
-        );
+        || topology.Definitions.Any(MentionsPeering);
+
+    private static bool MentionsPeering(AgentDefinitions defined)
+    {
+        if (defined.Agent.Config.Map("peering").Flag("enabled") is true)
+            return true;
+        var upstreams = defined.Services.SelectMany(DefinitionKeys.UpstreamsOf);
+        return upstreams.Any(upstream => DefinitionKeys.IsSet(upstream, "destination_peer"));
+    }
 
     public static bool LeadsToPeer(EntryFields resolver) =>
         IsPeer(resolver.In("redirect")) || FailsOverToPeer(resolver);

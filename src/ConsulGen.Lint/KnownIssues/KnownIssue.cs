@@ -90,22 +90,29 @@ public sealed class KnownIssue(
         if (FixedIn is null)
             return $"No release is known to fix it. Workaround: {Workaround}";
         var to = FixedIn.FirstAfter(agent.Version) with { Edition = agent.Version.Edition };
-        while (Next() is { } next)
+        while (FindFixOfNewBug() is { } next)
             to = next with { Edition = agent.Version.Edition };
-        // Vendors backport security fixes without changing the version.
-        var upgrade =
-            NeedsAttacker ? $"It is fixed upstream in Consul {to}. Upgrade, unless your vendor has backported the fix."
-            : to.IsSameLine(agent.Version) ? $"Use Consul {to} or a later patch."
-            : $"Use Consul {to}, which doesn't have this bug.";
+        var upgrade = DescribeUpgrade(agent.Version, to);
         return Workaround is null ? upgrade : $"{upgrade} Workaround: {Workaround}";
 
-        ConsulVersion? Next()
+        // The release that fixes a bug which the agent would get with the upgrade.
+        ConsulVersion? FindFixOfNewBug()
         {
-            var then = agent with { Install = agent.Install with { Version = to } };
-            foreach (var issue in In(to))
-                if (issue.FixedIn is { } fix && !issue.IsIn(agent.Version) && issue.Affects(then, datacenter, topology))
+            var upgraded = agent with { Install = agent.Install with { Version = to } };
+            foreach (var issue in In(to).Where(issue => !issue.IsIn(agent.Version)))
+                if (issue.FixedIn is { } fix && issue.Affects(upgraded, datacenter, topology))
                     return fix.FirstAfter(to);
             return null;
         }
+    }
+
+    private string DescribeUpgrade(ConsulVersion from, ConsulVersion to)
+    {
+        // Vendors backport security fixes without changing the version.
+        if (NeedsAttacker)
+            return $"It is fixed upstream in Consul {to}. Upgrade, unless your vendor has backported the fix.";
+        if (to.IsSameLine(from))
+            return $"Use Consul {to} or a later patch.";
+        return $"Use Consul {to}, which doesn't have this bug.";
     }
 }

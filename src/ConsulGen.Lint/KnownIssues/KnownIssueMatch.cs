@@ -12,36 +12,41 @@ public sealed record KnownIssueMatch(KnownIssue Issue, SourceSpan Span, Agent Ag
     /// <summary>The bugs that affect the topology. The most urgent ones of each version come first.</summary>
     public static List<KnownIssueMatch> Find(Topology topology)
     {
-        var known = new Dictionary<ConsulVersion, ImmutableArray<KnownIssue>>();
-        var found = new List<KnownIssueMatch>();
-        foreach (var datacenter in topology.Datacenters)
-        {
-            var reported = new HashSet<(SourceSpan, KnownIssue)>();
-            foreach (var agent in datacenter.Agents.Where(PinnedVersion.IsPinned))
-            {
-                if (!known.TryGetValue(agent.Version, out var issues))
-                {
-                    // unknown-release reports a version that exists in no edition.
-                    var enterprise = agent.Version with { Edition = "ent" };
-                    var exists = ReleaseLine.CanExist(agent.Version) || ReleaseLine.CanExist(enterprise);
-                    issues = exists ? KnownIssue.In(agent.Version).RemoveAll(i => !i.AffectsCluster(topology)) : [];
-                    known.Add(agent.Version, issues);
-                }
+        var pinnedAgents = topology.Agents.Where(PinnedVersion.IsPinned);
+        var versions = pinnedAgents.Select(agent => agent.Version).Distinct();
+        var issuesByVersion = versions.ToDictionary(version => version, version => FindIssues(version, topology));
+        var matches = topology.Datacenters.SelectMany(datacenter => FindIn(datacenter, issuesByVersion));
+        return [.. matches.OrderBy(match => issuesByVersion[match.Agent.Version].IndexOf(match.Issue))];
+    }
 
-                if (issues.IsEmpty)
+    /// <summary>The bugs of a version that can affect this cluster, the most urgent first.</summary>
+    private static ImmutableArray<KnownIssue> FindIssues(ConsulVersion version, Topology topology)
+    {
+        // unknown-release reports a version that exists in no edition.
+        var exists = ReleaseLine.CanExist(version) || ReleaseLine.CanExist(version with { Edition = "ent" });
+        return exists ? KnownIssue.In(version).RemoveAll(issue => !issue.AffectsCluster(topology)) : [];
+    }
+
+    private static IEnumerable<KnownIssueMatch> FindIn(
+        Datacenter datacenter,
+        Dictionary<ConsulVersion, ImmutableArray<KnownIssue>> issuesByVersion
+    )
+    {
+        // Many hosts share one line of the inventory. Each bug is reported there once.
+        var matched = new HashSet<(SourceSpan, KnownIssue)>();
+        foreach (var agent in datacenter.Agents.Where(PinnedVersion.IsPinned))
+        {
+            var issues = issuesByVersion[agent.Version];
+            if (issues.IsEmpty)
+                continue;
+            var place = PinnedVersion.SpanOf(agent);
+            foreach (var issue in issues)
+            {
+                if (matched.Contains((place, issue)) || !issue.AffectsAgent(agent, datacenter))
                     continue;
-                var place = PinnedVersion.SpanOf(agent);
-                // Many hosts share one line of the inventory: report each bug there once.
-                foreach (var issue in issues)
-                    if (
-                        !reported.Contains((place, issue))
-                        && issue.AffectsAgent(agent, datacenter)
-                        && reported.Add((place, issue))
-                    )
-                        found.Add(new KnownIssueMatch(issue, place, agent, datacenter));
+                matched.Add((place, issue));
+                yield return new KnownIssueMatch(issue, place, agent, datacenter);
             }
         }
-
-        return [.. found.OrderBy(match => known[match.Agent.Version].IndexOf(match.Issue))];
     }
 }

@@ -88,15 +88,15 @@ internal static class MeshIssues
         ),
     ];
 
-    private static bool HasTransparentProxiesAndProtocols(Topology topology) =>
-        topology
-            .AllConfigEntries.Where(e => e.Kind is "proxy-defaults" or "service-defaults")
-            .Select(e => new EntryFields(e.Body))
-            .Select(e => (e.Kind == "proxy-defaults" ? e.In("config") : e).Text("protocol"))
-            .Where(protocol => protocol.Length > 0)
-            .Distinct()
-            .Skip(1)
-            .Any() && HasTransparentProxies(topology);
+    private static bool HasTransparentProxiesAndProtocols(Topology topology)
+    {
+        var defaults = topology.AllConfigEntries.Where(entry => entry.Kind is "proxy-defaults" or "service-defaults");
+        var protocols = defaults.Select(entry => ProtocolOf(new EntryFields(entry.Body))).Where(p => p.Length > 0);
+        return protocols.Distinct().Count() > 1 && HasTransparentProxies(topology);
+
+        static string ProtocolOf(EntryFields entry) =>
+            entry.Kind == "proxy-defaults" ? entry.In("config").Text("protocol") : entry.Text("protocol");
+    }
 
     private static bool HasSidecarOnAnyAddress(MapValue service) =>
         DefinitionKeys.SidecarOf(service) is var (_, proxy)

@@ -247,9 +247,11 @@ internal static class ServiceIssues
         Uri.TryCreate(check.Text("http"), UriKind.Absolute, out var url)
         && url.Host.Equals(agent.Config.Text("server_name") ?? agent.NodeName, StringComparison.OrdinalIgnoreCase);
 
-    private static bool MovesUi(Agent agent) =>
-        (agent.Config.Map("ui_config").Text("content_path") ?? agent.Config.Text("ui_content_path"))?.Trim('/')
-            is not (null or "" or "ui");
+    private static bool MovesUi(Agent agent)
+    {
+        var path = agent.Config.Map("ui_config").Text("content_path") ?? agent.Config.Text("ui_content_path");
+        return path?.Trim('/') is not (null or "" or "ui");
+    }
 
     private static bool HasCentralConfig(Agent agent) => agent.Config.Flag("enable_central_service_config") is true;
 

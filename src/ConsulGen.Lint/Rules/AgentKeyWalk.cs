@@ -33,12 +33,10 @@ public static class AgentKeyWalk
         /// <summary>Renames the key. Null if the map already has the new name, in any case.</summary>
         public Fix? Rename(string name)
         {
-            var key = Entry;
-            return Map.Entries.Any(e =>
-                e.KeySpan != key.KeySpan && string.Equals(e.Key, name, StringComparison.OrdinalIgnoreCase)
-            )
-                ? null
-                : Fix.Word(key.KeySpan, key.Key, name);
+            var own = Entry;
+            var others = Map.Entries.Where(entry => entry.KeySpan != own.KeySpan);
+            var isTaken = others.Any(entry => string.Equals(entry.Key, name, StringComparison.OrdinalIgnoreCase));
+            return isTaken ? null : Fix.Word(own.KeySpan, own.Key, name);
         }
     }
 
@@ -51,24 +49,22 @@ public static class AgentKeyWalk
     public static void WalkDeclared(IEnumerable<Agent> agents, Func<Visit, bool> visit)
     {
         var walked = new HashSet<(MapValue, ConsulVersion)>();
-        Agent? last = null;
+        Agent? previous = null;
         foreach (var agent in agents)
         {
             // Neighbors mostly belong to the same group.
-            if (
-                last is not null
-                && ReferenceEquals(agent.DeclaredConfig, last.DeclaredConfig)
-                && ReferenceEquals(agent.DeclaredServices, last.DeclaredServices)
-                && ReferenceEquals(agent.PortSet, last.PortSet)
-                && agent.Version == last.Version
-            )
+            if (previous is not null && ShareDeclarations(agent, previous) && agent.PortSet == previous.PortSet)
                 continue;
-            last = agent;
+            previous = agent;
             var version = agent.Version.ClampedToNewest;
             if (walked.Add((agent.DeclaredConfig, version)))
                 Walk(agent.DeclaredConfig, "", version, visit);
-            if (!agent.PortSet.IsEmpty && walked.Add((agent.PortSet, version)))
-                Walk(agent.PortSet, "ports.", version, visit);
+            if (!agent.PortSet.IsEmpty)
+            {
+                if (walked.Add((agent.PortSet, version)))
+                    Walk(agent.PortSet, "ports.", version, visit);
+            }
+
             if (!walked.Add((agent.DeclaredServices, version)))
                 continue;
             foreach (var service in agent.DeclaredServices.Entries)
@@ -77,6 +73,12 @@ public static class AgentKeyWalk
         }
     }
 
+    /// <summary>Whether two agents have the same release, and the same objects for settings and services.</summary>
+    private static bool ShareDeclarations(Agent a, Agent b) =>
+        ReferenceEquals(a.DeclaredConfig, b.DeclaredConfig)
+        && ReferenceEquals(a.DeclaredServices, b.DeclaredServices)
+        && a.Version == b.Version;
+
     /// <summary>
     /// Visits the configuration that agents read: with expanded placeholders and derived keys, without keys that the
     /// release doesn't know. If an agent equals an earlier one, only its different values are visited. So a visit must
@@ -84,33 +86,25 @@ public static class AgentKeyWalk
     /// </summary>
     public static void WalkEffective(Topology topology, EffectiveVisit visit)
     {
-        Agent? first = null,
-            current = null;
+        // The first agent of a run of similar agents. The others skip the values that they share with it.
+        Agent? model = null;
+        Agent? current = null;
         Func<Visit, bool> visitKnown = VisitKnown;
         foreach (var agent in topology.DistinctAgents)
         {
             current = agent;
-            if (
-                first is not null
-                && !(
-                    ReferenceEquals(agent.DeclaredConfig, first.DeclaredConfig)
-                    && ReferenceEquals(agent.DeclaredServices, first.DeclaredServices)
-                    && agent.IsServer == first.IsServer
-                    && agent.Version == first.Version
-                )
-            )
-                first = null;
+            var isLikeModel = model is not null && ShareDeclarations(agent, model) && agent.IsServer == model.IsServer;
+            if (!isLikeModel)
+                model = null;
             var version = agent.Version.ClampedToNewest;
-            Walk(agent.Config, "", version, visitKnown, first?.Config);
+            Walk(agent.Config, "", version, visitKnown, model?.Config);
             for (var i = 0; i < agent.Services.Length; i++)
-                Walk(
-                    agent.Services[i].Definition,
-                    "service.",
-                    version,
-                    visitKnown,
-                    i < first?.Services.Length ? first.Services[i].Definition : null
-                );
-            first ??= agent;
+            {
+                var serviceOfModel = i < model?.Services.Length ? model.Services[i].Definition : null;
+                Walk(agent.Services[i].Definition, "service.", version, visitKnown, serviceOfModel);
+            }
+
+            model ??= agent;
         }
 
         bool VisitKnown(Visit found)
@@ -135,16 +129,17 @@ public static class AgentKeyWalk
         for (var i = 0; i < map.Entries.Length; i++)
         {
             var entry = map.Entries[i];
-            var same =
+            var walkedValue =
                 i < walked?.Entries.Length && walked.Entries[i].Key == entry.Key ? walked.Entries[i].Value : null;
-            if (ReferenceEquals(entry.Value, same))
+            if (ReferenceEquals(entry.Value, walkedValue))
                 continue;
             // A null only removes an inherited value.
             if (entry.Value is ScalarValue { Kind: ScalarKind.Null })
                 continue;
             var key = AgentKeys.Instance.Find(prefix, entry.Key);
-            if (visit(new Visit(key?.Path ?? prefix + entry.Key, key, entry, map, prefix, version)) && key is not null)
-                WalkChildren(key, entry.Value, version, visit, same);
+            var goesDeeper = visit(new Visit(key?.Path ?? prefix + entry.Key, key, entry, map, prefix, version));
+            if (goesDeeper && key is not null)
+                WalkChildren(key, entry.Value, version, visit, walkedValue);
         }
     }
 

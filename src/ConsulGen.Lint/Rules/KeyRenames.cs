@@ -41,12 +41,11 @@ internal static class KeyRenames
             return visit.Rename(name);
         var key = visit.Entry.KeySpan;
         var value = visit.Entry.Value.Span;
-        return visit.Map[block] is null && visit.Entry.Value is ScalarValue && key.Line == value.Line
-            ? new Fix(
-                key with { Length = value.Column + value.Length - key.Column },
-                $"{block}: {{ {inner}: {value.Text} }}"
-            )
-            : null;
+        var fitsOneLine = visit.Entry.Value is ScalarValue && key.Line == value.Line;
+        if (visit.Map[block] is not null || !fitsOneLine)
+            return null;
+        var keyAndValue = key with { Length = value.Column + value.Length - key.Column };
+        return new Fix(keyAndValue, $"{block}: {{ {inner}: {value.Text} }}");
     }
 
     /// <summary>The key's name in a release, relative to the old key's map. Null if it has none.</summary>
@@ -63,16 +62,20 @@ internal static class KeyRenames
     {
         var renamed = new Dictionary<string, (AgentKey, AgentKey)>();
         foreach (var old in AgentKeys.Instance.With("replacement"))
-            if (
-                old.Replacements is [{ Companions: [], Difference: null } only]
-                && (Parent(only.Key) == Parent(old.Path) || Parent(only.Key) == "ui_config.")
-                && AgentKeys.Instance.Find(only.Key) is { } key
-            )
-            {
-                renamed.TryAdd(old.Path, (old, key));
-                if (Parent(key.Path) == Parent(old.Path))
-                    renamed.TryAdd(key.Path, (old, key));
-            }
+        {
+            // A fix can only rename a key that has one replacement with the same meaning.
+            if (old.Replacements is not [{ Companions: [], Difference: null } replacement])
+                continue;
+            var staysInMap = Parent(replacement.Key) == Parent(old.Path);
+            var movesToUiConfig = Parent(replacement.Key) == "ui_config.";
+            if (!staysInMap && !movesToUiConfig)
+                continue;
+            if (AgentKeys.Instance.Find(replacement.Key) is not { } key)
+                continue;
+            renamed.TryAdd(old.Path, (old, key));
+            if (Parent(key.Path) == Parent(old.Path))
+                renamed.TryAdd(key.Path, (old, key));
+        }
 
         return renamed;
     }

@@ -28,6 +28,21 @@ public abstract class LintRule(bool isConfigurable = true, bool isForProduction 
         Fix? fix = null,
         bool mayBeNew = false
     );
+
+    /// <summary>
+    /// Passes on only the first finding at each position. Use it if a message names a host, because many hosts can
+    /// share one line of the inventory.
+    /// </summary>
+    protected static Report OncePerPosition(Report report)
+    {
+        var reported = new HashSet<SourceSpan>();
+        return (span, message, help, fix, mayBeNew) =>
+        {
+            var isFirst = reported.Add(span);
+            if (isFirst)
+                report(span, message, help, fix, mayBeNew);
+        };
+    }
 }
 
 /// <summary>A rule that checks each datacenter on its own.</summary>
@@ -141,6 +156,10 @@ internal static class AgentSpans
     /// <summary>The position of a service or check. Without one, that of its first key, or of the host.</summary>
     public static SourceSpan SpanOfDefinition(this Agent agent, MapValue definition) =>
         definition.Entries.Select(e => e.KeySpan).Prepend(definition.Span).FirstOrDefault(s => s.Exists).SpanOr(agent);
+
+    /// <summary>The position of a key in a map, or of the host if the key is derived or missing.</summary>
+    public static SourceSpan SpanOfKey(this Agent agent, MapValue map, string key) =>
+        (map.Find(key)?.KeySpan ?? SourceSpan.None).SpanOr(agent);
 
     /// <summary>The position, or that of the host if there is none.</summary>
     public static SourceSpan SpanOr(this SourceSpan span, Agent agent) => span.Exists ? span : agent.Span;

@@ -1,5 +1,6 @@
 using ConsulGen.Core.Consul;
 using ConsulGen.Core.Formats;
+using ConsulGen.Core.Text;
 using ConsulGen.Core.Topologies;
 
 namespace ConsulGen.Lint;
@@ -13,42 +14,50 @@ internal sealed class AclNotEnabled : LintRule
         {
             CheckOldKeys(datacenter, report);
             CheckServers(datacenter, report);
-            if (datacenter.Servers.FirstOrDefault(s => s.Acl is { IsOn: true, DefaultPolicy: null }) is { } server)
-                report(
-                    server.SpanOf(server.Config.At("acl", "enabled") ?? server.Config["acl_datacenter"]),
-                    "ACLs allow requests without a token, because the default policy isn't set. Anyone can read and "
-                        + "change nearly everything.",
-                    $"Set `{(server.Version.Has(Feature.AclStanza) ? "acl." : "acl_")}default_policy` to `deny`, or to "
-                        + $"`allow` until all callers have tokens."
-                );
+            CheckDefaultPolicy(datacenter, report);
         }
 
         foreach (var agent in topology.DistinctConfigs)
-        {
-            // With `enabled: false`, ACLs are off on purpose. Before 1.4.0, the key doesn't exist.
-            var acl = agent.Config.Map("acl");
-            if (agent.Acl.IsOn || !agent.Version.Has(Feature.AclStanza) || acl["enabled"] is not null)
-                continue;
-            var settings = acl
-                .Entries.Where(HasValue)
-                .Select(e => ("acl." + e.Key, e.KeySpan))
-                .Concat(
-                    agent
-                        .Config.Entries.Where(e => e.Key.StartsWith("acl_", StringComparison.Ordinal) && HasValue(e))
-                        .Select(e => (e.Key, e.KeySpan))
-                )
-                .ToList();
-            if (settings is not [var (_, place), ..])
-                continue;
-            report(
-                place.SpanOr(agent),
-                $"{string.Join(", ", settings.Select(s => $"`{s.Item1}`"))} {(settings.Count == 1 ? "has" : "have")} "
-                    + $"no effect without `acl.enabled`. Anyone can read and change everything.",
-                "Set `acl.enabled: true`. For a running cluster, `consulgen transition acl old.yml new.yml` splits "
-                    + "this change into safe steps. If you don't want ACLs, set `acl.enabled: false`."
-            );
-        }
+            CheckIgnoredSettings(agent, report);
     }
+
+    private static void CheckDefaultPolicy(Datacenter datacenter, Report report)
+    {
+        var server = datacenter.Servers.FirstOrDefault(s => s.Acl.IsOn && s.Acl.DefaultPolicy is null);
+        if (server is null)
+            return;
+        var key = server.Version.Has(Feature.AclStanza) ? "acl.default_policy" : "acl_default_policy";
+        report(
+            SpanOfSwitch(server),
+            "ACLs allow requests without a token, because the default policy isn't set. Anyone can read and "
+                + "change nearly everything.",
+            $"Set `{key}` to `deny`, or to `allow` until all callers have tokens."
+        );
+    }
+
+    private static void CheckIgnoredSettings(Agent agent, Report report)
+    {
+        // With `enabled: false`, ACLs are off on purpose. Before 1.4.0, the key doesn't exist.
+        var acl = agent.Config.Map("acl");
+        if (agent.Acl.IsOn || !agent.Version.Has(Feature.AclStanza) || acl["enabled"] is not null)
+            return;
+        var nestedKeys = acl.Entries.Select(entry => entry with { Key = "acl." + entry.Key });
+        var oldKeys = agent.Config.Entries.Where(entry => entry.Key.StartsWith("acl_", StringComparison.Ordinal));
+        var settings = nestedKeys.Concat(oldKeys).Where(HasValue).ToList();
+        if (settings.Count == 0)
+            return;
+        report(
+            settings[0].KeySpan.SpanOr(agent),
+            $"{string.Join(", ", settings.Select(s => $"`{s.Key}`"))} {(settings.Count == 1 ? "has" : "have")} "
+                + $"no effect without `acl.enabled`. Anyone can read and change everything.",
+            "Set `acl.enabled: true`. For a running cluster, `consulgen transition acl old.yml new.yml` splits "
+                + "this change into safe steps. If you don't want ACLs, set `acl.enabled: false`."
+        );
+    }
+
+    /// <summary>The position of the key that turns ACLs on.</summary>
+    private static SourceSpan SpanOfSwitch(Agent agent) =>
+        agent.SpanOf(agent.Config.At("acl", "enabled") ?? agent.Config["acl_datacenter"]);
 
     private static bool HasValue(Entry entry) => entry.Value.Leaves().Any(v => v is not ScalarValue { Text: "" });
 
@@ -57,39 +66,36 @@ internal sealed class AclNotEnabled : LintRule
     {
         if (datacenter.Servers is not [var server, ..] || server.Version.Has(Feature.AclStanza) || server.Acl.IsOn)
             return;
-        foreach (var entry in server.Config.Entries)
-            if (
-                entry.Key is "acl_default_policy" or "acl_enforce_version_8" or "acl_master_token"
-                && entry.Value is not ScalarValue { Text: "allow" or "false" or "" }
-            )
-            {
-                report(
-                    entry.KeySpan.SpanOr(server),
-                    $"ACLs are off, because `acl_datacenter` is not set. `{entry.Key}` has no effect, and anyone can "
-                        + $"read and change everything.",
-                    $"Set `acl_datacenter: {datacenter.Name}` for all agents. If you don't want ACLs, remove "
-                        + $"`{entry.Key}`."
-                );
-                return;
-            }
+        if (server.Config.Entries.FirstOrDefault(IsOldKeyThatExpectsAcls) is not { } entry)
+            return;
+        report(
+            entry.KeySpan.SpanOr(server),
+            $"ACLs are off, because `acl_datacenter` is not set. `{entry.Key}` has no effect, and anyone can "
+                + $"read and change everything.",
+            $"Set `acl_datacenter: {datacenter.Name}` for all agents. If you don't want ACLs, remove `{entry.Key}`."
+        );
     }
+
+    private static bool IsOldKeyThatExpectsAcls(Entry entry) =>
+        entry.Key is "acl_default_policy" or "acl_enforce_version_8" or "acl_master_token"
+        && entry.Value is not ScalarValue { Text: "allow" or "false" or "" };
 
     /// <remarks>A client turns ACLs off if servers answer "ACL support disabled": agent/consul/acl.go.</remarks>
     private static void CheckServers(Datacenter datacenter, Report report)
     {
-        if (
-            datacenter.Servers is [{ IsManaged: true }, ..]
-            && !datacenter.Servers.Any(s => s.Acl.IsOn)
-            && datacenter.Clients.FirstOrDefault(c => c.Acl.IsOn) is { } client
-        )
-            report(
-                client.SpanOf(client.Config.At("acl", "enabled") ?? client.Config["acl_datacenter"]),
-                (client.Version.Has(Feature.ClientAclsNeedServerAcls)
-                    ? "Clients with ACLs reject service registrations with \"ACL not found\""
-                    : "The ACL settings of clients have no effect")
-                    + $", because ACLs are off on the servers in {datacenter.Name}. Anyone can read and change "
-                    + $"everything.",
-                "Move these settings to the datacenter's `agent` section, so that servers get them too."
-            );
+        var hasManagedServers = !datacenter.Servers.IsEmpty && datacenter.Servers[0].IsManaged;
+        if (!hasManagedServers || datacenter.Servers.Any(server => server.Acl.IsOn))
+            return;
+        if (datacenter.Clients.FirstOrDefault(c => c.Acl.IsOn) is not { } client)
+            return;
+        var consequence = client.Version.Has(Feature.ClientAclsNeedServerAcls)
+            ? "Clients with ACLs reject service registrations with \"ACL not found\""
+            : "The ACL settings of clients have no effect";
+        report(
+            SpanOfSwitch(client),
+            $"{consequence}, because ACLs are off on the servers in {datacenter.Name}. Anyone can read and change "
+                + $"everything.",
+            "Move these settings to the datacenter's `agent` section, so that servers get them too."
+        );
     }
 }

@@ -12,21 +12,18 @@ internal sealed class AgentTokenMissing : DatacenterRule
     {
         if (!datacenter.Servers.Any(s => s.Acl.DeniesByDefault))
             return;
-        var withoutToken = datacenter
-            .Servers.Concat(datacenter.Clients)
-            .Where(a =>
-                a.Acl is { IsOn: true, HasToken: false, PersistsTokens: false }
-                && !a.Automatic.RequestsConfiguration
-            )
-            .ToList();
+        var withoutToken = datacenter.Servers.Concat(datacenter.Clients).Where(LacksToken).ToList();
         if (withoutToken is not [var first, ..])
             return;
         report(
-            first.Config.At("acl", "enabled")?.Span.SpanOr(first) ?? first.Span,
+            first.SpanOf(first.Config.At("acl", "enabled")),
             $"No agent token is set for {HostList.Summarize(withoutToken)}. Servers in {datacenter.Name} reject node "
                 + $"updates without it, so addresses and health checks are missing in the catalog.",
             $"Create a token with `node:write`. Set `{first.Acl.KeyOf("agent")}: {{ secret: agent_token }}`, and "
                 + $"add `agent_token: {{ env: AGENT_TOKEN }}` to `secrets`."
         );
     }
+
+    private static bool LacksToken(Agent agent) =>
+        agent.Acl is { IsOn: true, HasToken: false, PersistsTokens: false } && !agent.Automatic.RequestsConfiguration;
 }

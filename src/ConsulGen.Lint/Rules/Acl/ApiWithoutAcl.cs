@@ -23,26 +23,33 @@ internal sealed class ApiWithoutAcl : LintRule
                 "Set `acl: true` and `tls: { https: true }`. Or add a `firewall`, or listen only on 127.0.0.1."
             );
 
-        bool IsOpenToAnyone(Agent agent, string port, Datacenter datacenter) =>
-            agent.Firewall is null
-            || datacenter
-                .LoadBalancers.Where(b => b.Listeners.Any(l => l.Name.Name == port && l.Role == agent.Role))
-                .Append<Host>(agent)
-                .SelectMany(connections.OpenPortsOf)
-                .Any(opening => opening.Name == port && opening.From.Any(callers => callers.IsAnyone));
+        bool IsOpenToAnyone(Agent agent, string port, Datacenter datacenter)
+        {
+            if (agent.Firewall is null)
+                return true;
+            var balancers = datacenter.LoadBalancers.Where(balancer => balancer.Listeners.Any(LeadsToAgent));
+            var openings = balancers.Append<Host>(agent).SelectMany(connections.OpenPortsOf);
+            return openings.Any(opening => opening.Name == port && opening.From.Any(callers => callers.IsAnyone));
+
+            bool LeadsToAgent(Listener listener) => listener.Name.Name == port && listener.Role == agent.Role;
+        }
     }
 
     /// <summary>A port of the API at which other machines need neither a token nor a certificate, or null.</summary>
     public static string? FindUnprotectedPort(Agent agent, Datacenter datacenter)
     {
-        var port =
-            IsOnNetwork("http") ? "http"
-            : IsOnNetwork("https") && agent.Tls.VerifyIncoming(TlsSettings.Https) is null ? "https"
-            : null;
+        var port = FindPortWithoutCertificateCheck();
         if (port is null || agent.Automatic.RequestsConfiguration || agent.Acl.DeniesByDefault)
             return null;
         // Before 1.4.0, only servers have the default policy. Later, default-policy-differs reports this.
         return agent.Acl.IsOn && datacenter.Servers.Any(s => s.Acl.DeniesByDefault) ? null : port;
+
+        string? FindPortWithoutCertificateCheck()
+        {
+            if (IsOnNetwork("http"))
+                return "http";
+            return IsOnNetwork("https") && agent.Tls.VerifyIncoming(TlsSettings.Https) is null ? "https" : null;
+        }
 
         // A template usually stands for an address of a network interface.
         bool IsOnNetwork(string name) =>

@@ -25,10 +25,11 @@ internal sealed class DnsTokenMissing : LintRule
         if (datacenter.Servers.FirstOrDefault(s => s.Acl.DeniesByDefault) is not { } server)
             return;
         var agents = datacenter.Servers.Concat(datacenter.Clients).ToList();
-        if (
-            !agents.Exists(a => a.Ports.Dns.IsOpen && (server.Acl.DnsTokenKey is not null || IsDnsUsed(a)))
-            || agents.Exists(a => a.Acl.HasDnsToken || a.Acl.GetsTokensFromApi)
-        )
+        var supportsDnsToken = server.Acl.DnsTokenKey is not null;
+        var needsToken = agents.Exists(agent => agent.Ports.Dns.IsOpen && (supportsDnsToken || IsDnsUsed(agent)));
+        if (!needsToken)
+            return;
+        if (agents.Exists(agent => agent.Acl.HasDnsToken || agent.Acl.GetsTokensFromApi))
             return;
         report(
             server.Acl.DefaultPolicy?.Span.SpanOr(server) ?? server.Span,

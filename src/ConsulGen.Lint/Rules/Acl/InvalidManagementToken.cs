@@ -9,14 +9,15 @@ internal sealed class InvalidManagementToken : LintRule
     {
         foreach (var agent in topology.DistinctConfigs.Where(a => a.IsServer && a.Version.Has(Feature.AclStanza)))
             foreach (var key in AclSettings.FirstTokenKeys)
-                if (
-                    PlaintextSecret.Find(agent.Config.At(key.Split('.')), agent, topology) is var (token, place)
-                    && !NodeId.IsUuid(token)
-                )
-                    report(
-                        place,
-                        $"`{key}` is not a UUID. Anyone who guesses this token has full access to the cluster.",
-                        "Replace it with a random UUID, such as the output of `uuidgen`."
-                    );
+            {
+                var setting = agent.Config.At(key.Split('.'));
+                if (PlaintextSecret.Find(setting, agent, topology) is not var (token, place) || NodeId.IsUuid(token))
+                    continue;
+                report(
+                    place,
+                    $"`{key}` is not a UUID. Anyone who guesses this token has full access to the cluster.",
+                    "Replace it with a random UUID, such as the output of `uuidgen`."
+                );
+            }
     }
 }

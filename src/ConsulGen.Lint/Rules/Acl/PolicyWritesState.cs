@@ -9,12 +9,11 @@ internal sealed class PolicyWritesState : LintRule
 
     public override void Check(Topology topology, Report report)
     {
-        // A token that can write ACLs can give itself any policy.
-        var policies = topology.AclDefinitions.Policies.Where(p =>
-            !p.Written.Any(r => r is { Resource: "acl", Access: "write" })
-        );
-        foreach (var policy in policies)
+        foreach (var policy in topology.AclDefinitions.Policies)
         {
+            // A token that can write ACLs can give itself any policy.
+            if (policy.Written.Any(r => r is { Resource: "acl", Access: "write" }))
+                continue;
             var keys = policy.Written.Where(r => r.Kind == "key").ToList();
             // Of the prefixes that include all records, the longest applies.
             var enclosing = keys.Where(r => r.IsPrefix && Records.StartsWith(r.Label!, StringComparison.Ordinal));

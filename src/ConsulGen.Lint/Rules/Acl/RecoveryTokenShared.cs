@@ -1,3 +1,4 @@
+using ConsulGen.Core.Formats;
 using ConsulGen.Core.Topologies;
 
 namespace ConsulGen.Lint;
@@ -11,18 +12,19 @@ internal sealed class RecoveryTokenShared : LintRule
         {
             if (agent.Acl.RecoveryToken is not { } recovery)
                 continue;
-            if (
-                AclSettings.TokensToCreate.FirstOrDefault(p =>
-                    agent.Acl.TokenFor(p) is { } other && TokensToCreate.IsSame(other, recovery)
-                ) is
-                { } purpose
-            )
-                report(
-                    agent.SpanOf(recovery),
-                    $"The {purpose} token and the recovery token have the same value. Servers reject requests with "
-                        + $"this value, because a recovery token works only for the agent's own API.",
-                    "Give the recovery token its own secret, with a new value from `uuidgen`."
-                );
+            if (FindPurposeOfEqualToken(agent, recovery) is not { } purpose)
+                continue;
+            report(
+                agent.SpanOf(recovery),
+                $"The {purpose} token and the recovery token have the same value. Servers reject requests with "
+                    + $"this value, because a recovery token works only for the agent's own API.",
+                "Give the recovery token its own secret, with a new value from `uuidgen`."
+            );
         }
     }
+
+    private static string? FindPurposeOfEqualToken(Agent agent, Value recovery) =>
+        AclSettings.TokensToCreate.FirstOrDefault(purpose =>
+            agent.Acl.TokenFor(purpose) is { } token && TokensToCreate.IsSame(token, recovery)
+        );
 }

@@ -11,30 +11,23 @@ internal sealed class ReplicationTokenMissing : DatacenterRule
 {
     protected override void Check(Datacenter datacenter, Report report)
     {
-        var withoutToken = datacenter
-            .Servers.Where(s =>
-                s.Acl is { IsOn: true, IsInPrimary: false, PersistsTokens: false, HasReplicationToken: false }
-            )
-            .ToList();
+        var secondaries = datacenter.Servers.Where(server => server.Acl.IsOn && !server.Acl.IsInPrimary);
+        var withoutToken = secondaries.Where(s => !s.Acl.PersistsTokens && !s.Acl.HasReplicationToken).ToList();
         if (withoutToken is not [var first, ..])
             return;
+        var setting = first.Config.At("acl", "enable_token_replication")
+            ?? first.Config["enable_acl_replication"]
+            ?? first.Config.At("acl", "enabled");
+        var needsReplicationKey = !first.Acl.ReplicatesTokens && first.Version.Has(Feature.AclStanza);
         report(
-            (
-                first.Config.At("acl", "enable_token_replication")
-                ?? first.Config["enable_acl_replication"]
-                ?? first.Config.At("acl", "enabled")
-            )?.Span.SpanOr(first) ?? first.Span,
+            first.SpanOf(setting),
             $"{HostList.Summarize(withoutToken)} {(withoutToken.Count == 1 ? "has" : "have")} "
                 + $"no token to copy ACLs from "
                 + $"{first.Acl.Primary}. If {first.Acl.Primary} is unreachable, {datacenter.Name} can't check tokens.",
             $"Create a token with `acl:write` and `operator:write` that can read all services and intentions. "
                 + $"Set `{first.Acl.KeyOf("replication")}: {{ secret: replication_token }}`, and add "
                 + $"`replication_token: {{ env: REPLICATION_TOKEN }}` to `secrets`."
-                + (
-                    first.Acl.ReplicatesTokens || !first.Version.Has(Feature.AclStanza)
-                        ? ""
-                        : " Also set `acl.enable_token_replication: true`."
-                )
+                + (needsReplicationKey ? " Also set `acl.enable_token_replication: true`." : "")
         );
     }
 }

@@ -18,36 +18,36 @@ internal sealed class ServiceTokenMissing : LintRule
             if (!datacenter.Servers.Any(s => s.Acl.DeniesByDefault))
                 continue;
             CheckProxies(topology.Definitions.Where(d => d.Agent.Datacenter == datacenter.Name), report);
-            var withoutToken = datacenter
-                .Servers.Concat(datacenter.Clients)
-                .Where(a =>
-                    a.Acl is { HasServiceToken: false, GetsTokensFromApi: false } acl && (acl.IsOn || acl.HasToken)
-                )
-                .Select(a =>
-                    (
-                        Agent: a,
-                        Definitions: ListRegistrations(a)
-                            .Where(d => !DefinitionKeys.IsSet(d.Definition, "token"))
-                            .ToList()
-                    )
-                )
-                .Where(a => a.Definitions.Count > 0)
-                .ToList();
-            if (withoutToken is not [var (agent, definitions), ..])
-                continue;
-            var areServices = definitions[0].What == "services";
-            var names =
-                string.Join(", ", definitions.Select(d => d.Id).Take(3)) + (definitions.Count > 3 ? " and others" : "");
-            report(
-                definitions[0].Definition.Span.SpanOr(agent),
-                $"Servers in {datacenter.Name} reject the registration of {(areServices ? "" : "checks ")}{names} on "
-                    + $"{HostList.Summarize([.. withoutToken.Select(b => b.Agent)])}, "
-                    + $"because the ACL token is missing.",
-                $"Create a token with `{(areServices ? "service" : "node")}:write`. Set "
-                    + $"`{agent.Acl.KeyOf(TokenKey(agent))}: {{ secret: service_token }}`, and add "
-                    + $"`service_token: {{ env: SERVICE_TOKEN }}` to `secrets`."
-            );
+            CheckRegistrations(datacenter, report);
         }
+    }
+
+    private static void CheckRegistrations(Datacenter datacenter, Report report)
+    {
+        var agents = datacenter.Servers.Concat(datacenter.Clients).Where(LacksDefaultToken);
+        var affected = agents.Where(a => ListRegistrations(a).Any(r => HasNoToken(r.Definition))).ToList();
+        if (affected is not [var agent, ..])
+            return;
+        var rejected = ListRegistrations(agent).Where(r => HasNoToken(r.Definition)).ToList();
+        var areServices = rejected[0].What == "services";
+        var names = string.Join(", ", rejected.Select(r => r.Id).Take(3)) + (rejected.Count > 3 ? " and others" : "");
+        report(
+            rejected[0].Definition.Span.SpanOr(agent),
+            $"Servers in {datacenter.Name} reject the registration of {(areServices ? "" : "checks ")}{names} on "
+                + $"{HostList.Summarize([.. affected])}, because the ACL token is missing.",
+            $"Create a token with `{(areServices ? "service" : "node")}:write`. Set "
+                + $"`{agent.Acl.KeyOf(TokenKey(agent))}: {{ secret: service_token }}`, and add "
+                + $"`service_token: {{ env: SERVICE_TOKEN }}` to `secrets`."
+        );
+
+        static bool HasNoToken(MapValue definition) => !DefinitionKeys.IsSet(definition, "token");
+    }
+
+    /// <summary>Whether the agent uses ACLs, but has no token for definitions that lack their own.</summary>
+    private static bool LacksDefaultToken(Agent agent)
+    {
+        var acl = agent.Acl;
+        return !acl.HasServiceToken && !acl.GetsTokensFromApi && (acl.IsOn || acl.HasToken);
     }
 
     /// <summary>For Envoy's configuration, the agent never uses config_file_service_registration.</summary>

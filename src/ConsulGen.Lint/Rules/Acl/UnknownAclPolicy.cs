@@ -24,12 +24,12 @@ internal sealed class UnknownAclPolicy : AgentRule
 
     private static void Check(Agent agent, string key, Value? value, IEnumerable<string> known, Report report)
     {
-        // An empty value means the default.
-        if (
-            value is not ScalarValue { Kind: ScalarKind.String, Text.Length: > 0, HasPlaceholders: false } word
-            || known.Contains(word.Text)
-        )
+        if (value is not ScalarValue { Kind: ScalarKind.String, HasPlaceholders: false } word)
             return;
+        // An empty value means the default.
+        if (word.Text.Length == 0 || known.Contains(word.Text))
+            return;
+        var meant = known.FirstOrDefault(w => string.Equals(w, word.Text, StringComparison.OrdinalIgnoreCase));
         report(
             agent.SpanOf(word),
             key == IntentionPolicy
@@ -37,9 +37,7 @@ internal sealed class UnknownAclPolicy : AgentRule
                 : $"Consul {agent.Version} refuses to start, because it doesn't support `{key}: "
                     + $"{word.Text.Truncate()}`.",
             $"Use one of {string.Join(", ", known.Select(k => $"`{k}`"))}.",
-            known.FirstOrDefault(w => string.Equals(w, word.Text, StringComparison.OrdinalIgnoreCase)) is { } meant
-                ? Fix.Word(word.Span, word.Text, meant)
-                : null
+            meant is null ? null : Fix.Word(word.Span, word.Text, meant)
         );
     }
 }

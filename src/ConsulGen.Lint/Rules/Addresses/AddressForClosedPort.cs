@@ -10,20 +10,24 @@ internal sealed class AddressForClosedPort : ConfigRule
     protected override void Check(Agent agent, Report report)
     {
         foreach (var (plain, tls) in Listeners)
-            if (
-                agent.Config.At("addresses", plain) is ScalarValue address
-                // `tls.https` derives such an address, which the author didn't write.
-                && address.Span.Text.Contains(address.Text, StringComparison.Ordinal)
-                && agent.Config.At("addresses", tls) is null
-                && agent.Ports[plain].IsOff
-                && agent.Ports[tls].IsOpen
-                && agent.Config.Text("client_addr") is { } actual and not "127.0.0.1"
-                && actual != address.Text
-            )
-                report(
-                    address.Span,
-                    $"`addresses.{plain}` is for a port that is off. The port `{tls}` still listens on `client_addr`.",
-                    $"Set `addresses.{tls}` to this address."
-                );
+        {
+            if (agent.Config.At("addresses", plain) is not ScalarValue address)
+                continue;
+            // `tls.https` derives such an address, which the author didn't write.
+            var isWritten = address.Span.Text.Contains(address.Text, StringComparison.Ordinal);
+            if (!isWritten || agent.Config.At("addresses", tls) is not null)
+                continue;
+            var onlyTlsIsOpen = agent.Ports[plain].IsOff && agent.Ports[tls].IsOpen;
+            if (!onlyTlsIsOpen)
+                continue;
+            var tlsAddress = agent.Config.Text("client_addr");
+            if (tlsAddress is null or "127.0.0.1" || tlsAddress == address.Text)
+                continue;
+            report(
+                address.Span,
+                $"`addresses.{plain}` is for a port that is off. The port `{tls}` still listens on `client_addr`.",
+                $"Set `addresses.{tls}` to this address."
+            );
+        }
     }
 }

@@ -35,28 +35,28 @@ internal sealed class AddressNotUsable : LintRule
         foreach (var agent in topology.Agents)
         {
             foreach (var (key, advertised, family) in Single)
-                if (
-                    agent.Config[key] is ScalarValue value
-                    && (value.Text.Length > 0 || key == "bind_addr")
-                    && !IsOpen(value)
-                    && OfSingle(value.Text, advertised, family) is var (message, help)
-                    && IsKnown(key, agent.Version)
-                )
+            {
+                if (agent.Config[key] is not ScalarValue value || IsOpen(value))
+                    continue;
+                var meansDefault = value.Text.Length == 0 && key != "bind_addr";
+                if (meansDefault)
+                    continue;
+                if (OfSingle(value.Text, advertised, family) is var (message, help) && IsKnown(key, agent.Version))
                     report(agent.SpanOf(value), $"`{key}` {message}", help);
-            if (
-                agent.Config["client_addr"] is ScalarValue client
-                && !IsOpen(client)
-                && OfList(client.Text, sockets: false) is var (problem, fix)
-            )
-                report(agent.SpanOf(client), $"`client_addr` {problem}", fix);
+            }
+
+            CheckList(agent, "client_addr", agent.Config["client_addr"], allowsSockets: false, report);
             foreach (var entry in agent.Config.Map("addresses").Entries)
-                if (
-                    entry.Value is ScalarValue value
-                    && !IsOpen(value)
-                    && OfList(value.Text, sockets: entry.Key != "dns") is var (message, help)
-                )
-                    report(agent.SpanOf(value), $"`addresses.{entry.Key}` {message}", help);
+                CheckList(agent, "addresses." + entry.Key, entry.Value, allowsSockets: entry.Key != "dns", report);
         }
+    }
+
+    private static void CheckList(Agent agent, string key, Value? setting, bool allowsSockets, Report report)
+    {
+        if (setting is not ScalarValue value || IsOpen(value))
+            return;
+        if (OfList(value.Text, allowsSockets) is var (message, help))
+            report(agent.SpanOf(value), $"`{key}` {message}", help);
     }
 
     /// <summary>Looks like a template without its braces: github.com/hashicorp/go-sockaddr/template.</summary>

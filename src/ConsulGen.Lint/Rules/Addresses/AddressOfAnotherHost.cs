@@ -11,66 +11,73 @@ internal sealed class AddressOfAnotherHost : LintRule
         foreach (var datacenter in topology.Datacenters)
         {
             CheckShared(datacenter.Agents, "advertise_addr", "serf_lan", report);
-            CheckShared(
-                datacenter.Servers.Where(s => WanJoins.HasJoinList(s) && s.Ports.SerfWan.IsOpen),
-                "advertise_addr_wan",
-                "serf_wan",
-                report
-            );
+            var wanServers = datacenter.Servers.Where(s => WanJoins.HasJoinList(s) && s.Ports.SerfWan.IsOpen);
+            CheckShared(wanServers, "advertise_addr_wan", "serf_wan", report);
+
             // Datacenters can use the same private addresses.
             var owners = new Dictionary<string, Agent>(datacenter.Agents.Length);
             foreach (var agent in datacenter.Agents)
-                if (agent is { Address.Length: > 0, Pool: null })
+                if (agent.Address.Length > 0 && agent.Pool is null)
                     owners.TryAdd(agent.Address, agent);
             foreach (var agent in datacenter.Agents)
             {
-                CheckAddress(agent, "advertise_addr", agent.Config["advertise_addr"]);
+                CheckOwner(agent, "advertise_addr", agent.Config["advertise_addr"], owners, report);
                 foreach (var (key, setting) in Listening.SettingsOf(agent))
-                    CheckAddress(agent, key, setting);
+                    CheckOwner(agent, key, setting, owners, report);
             }
+        }
+    }
 
-            void CheckAddress(Agent agent, string key, Value? value)
-            {
-                // Derived addresses are the host's own.
-                if (value is not ScalarValue { Text: var text } || text == agent.Address)
-                    return;
-                foreach (var part in text.Split(' ', StringSplitOptions.RemoveEmptyEntries).Select(Address.Canonical))
-                    if (owners.TryGetValue(part, out var owner) && owner.MachineId != agent.MachineId)
-                        report(
-                            agent.SpanOf(value),
-                            $"`{key}` is {part} on {agent.Name}, but this address belongs to {owner.Name}. "
-                                + (
-                                    key == "advertise_addr"
-                                        ? $"Other agents contact {owner.Name} instead of {agent.Name}."
-                                        : $"Consul can't listen on it, and refuses to start."
-                                ),
-                            $"Write `\"${{address}}\"`, which ConsulGen replaces with each host's own address. Or "
-                                + $"remove `{key}`."
-                        );
-            }
+    private static void CheckOwner(
+        Agent agent,
+        string key,
+        Value? value,
+        Dictionary<string, Agent> owners,
+        Report report
+    )
+    {
+        // Derived addresses are the host's own.
+        if (value is not ScalarValue setting || setting.Text == agent.Address)
+            return;
+        var addresses = setting.Text.Split(' ', StringSplitOptions.RemoveEmptyEntries).Select(Address.Canonical);
+        foreach (var address in addresses)
+        {
+            if (!owners.TryGetValue(address, out var owner) || owner.MachineId == agent.MachineId)
+                continue;
+            var consequence = key == "advertise_addr"
+                ? $"Other agents contact {owner.Name} instead of {agent.Name}."
+                : "Consul can't listen on it, and refuses to start.";
+            report(
+                agent.SpanOf(value),
+                $"`{key}` is {address} on {agent.Name}, but this address belongs to {owner.Name}. {consequence}",
+                $"Write `\"${{address}}\"`, which ConsulGen replaces with each host's own address. Or remove `{key}`."
+            );
         }
     }
 
     /// <summary>Hosts behind one NAT gateway or load balancer often advertise its address.</summary>
     private static void CheckShared(IEnumerable<Agent> agents, string key, string port, Report report)
     {
-        var endpoints = agents
+        var agentsByEndpoint = agents
             .Where(a => a.Config.Text(key) is { } address && address != a.Address && Address.IsIP(address))
-            .GroupBy(a => (Address: Address.Canonical(a.Config.Text(key)!), Port: a.Ports[port].Number))
-            .Where(e => !Address.IsAny(e.Key.Address) && !Address.IsLoopback(e.Key.Address));
-        foreach (var endpoint in endpoints)
-            if (
-                endpoint.DistinctBy(a => a.MachineId).ToList() is [var first, _, ..] hosts
-                && !agents.Any(a => a.Address == endpoint.Key.Address)
-            )
-                report(
-                    first.SpanOf(first.Config[key]),
-                    $"{HostList.Summarize(hosts)} advertise the same address, "
-                        + $"{Address.WithPort(endpoint.Key.Address, endpoint.Key.Port)}. Other agents reach only one "
-                        + $"of them, and mark the rest as failed.",
-                    port == "serf_wan"
-                        ? "Give each server its own address. If you have only one, use `federation: mesh_gateways`."
-                        : "Give each host its own address."
-                );
+            .GroupBy(a => (Address: Address.Canonical(a.Config.Text(key)!), Port: a.Ports[port].Number));
+        foreach (var advertisers in agentsByEndpoint)
+        {
+            var endpoint = advertisers.Key;
+            if (Address.IsAny(endpoint.Address) || Address.IsLoopback(endpoint.Address))
+                continue;
+            var hosts = advertisers.DistinctBy(a => a.MachineId).ToList();
+            if (hosts.Count < 2 || agents.Any(a => a.Address == endpoint.Address))
+                continue;
+            report(
+                hosts[0].SpanOf(hosts[0].Config[key]),
+                $"{HostList.Summarize(hosts)} advertise the same address, "
+                    + $"{Address.WithPort(endpoint.Address, endpoint.Port)}. Other agents reach only one "
+                    + $"of them, and mark the rest as failed.",
+                port == "serf_wan"
+                    ? "Give each server its own address. If you have only one, use `federation: mesh_gateways`."
+                    : "Give each host its own address."
+            );
+        }
     }
 }

@@ -45,16 +45,15 @@ internal sealed class AddressTemplate : AgentKeyRule
 
     private static void CheckOne(Agent agent, in AgentKeyWalk.Visit visit, Value value, Report report)
     {
-        // Most values have no template.
-        if (
-            value is ScalarValue { HasPlaceholders: false } address
-            && GoTemplate.Problem(address.Text) is var (problem, help)
-            && Keys.Contains(visit.Path)
-        )
-            report(
-                agent.SpanOf(address),
-                $"Consul refuses to start, because the template in `{visit.Name}` {problem}.",
-                help
-            );
+        if (value is not ScalarValue { HasPlaceholders: false } address)
+            return;
+        // Most values have no template, so this test comes before the search for the key.
+        if (GoTemplate.Problem(address.Text) is not var (problem, help) || !Keys.Contains(visit.Path))
+            return;
+        report(
+            agent.SpanOf(address),
+            $"Consul refuses to start, because the template in `{visit.Name}` {problem}.",
+            help
+        );
     }
 }

@@ -11,36 +11,34 @@ internal sealed class AdvertiseAddressGuessed : LintRule
     {
         foreach (var agent in topology.DistinctConfigs)
             CheckTemplates(agent, report);
-        var reported = new HashSet<SourceSpan>();
-        // Without `bind_addr`, it is derived from the host's address, so each host has its own finding.
+        var reportOnce = OncePerPosition(report);
         foreach (var agent in topology.Agents)
+            CheckBindAddress(agent, reportOnce);
+    }
+
+    private static void CheckBindAddress(Agent agent, Report report)
+    {
+        if ((agent.Config["bind_addr"] ?? agent.DeclaredConfig["bind_addr"]) is not ScalarValue bind)
+            return;
+        var isRemoved = bind.Kind == ScalarKind.Null;
+        var listensEverywhere = isRemoved || Address.IsAny(bind.Text);
+        if (!listensEverywhere || !string.IsNullOrEmpty(agent.Config.Text("advertise_addr")))
+            return;
+        var kind = isRemoved || Address.Canonical(bind.Text) == "0.0.0.0" ? "private IPv4" : "public IPv6";
+        var value = isRemoved ? "0.0.0.0 by default" : bind.Text;
+        var problem = $"is {value}, and `advertise_addr` is not set. Consul must then guess the address, and "
+            + $"refuses to start if the host has no {kind} address or more than one.";
+        var isDerivedFromAddress = !bind.Span.Exists;
+        if (isDerivedFromAddress)
         {
-            var setting = agent.Config["bind_addr"] ?? agent.DeclaredConfig["bind_addr"];
-            if (setting is not ScalarValue bind || (bind.Kind != ScalarKind.Null && !Address.IsAny(bind.Text)))
-                continue;
-            if (!string.IsNullOrEmpty(agent.Config.Text("advertise_addr")))
-                continue;
-            var isRemoved = bind.Kind == ScalarKind.Null;
-            var (place, subject, help) = bind.Span.Exists
-                ? (
-                    bind.Span,
-                    "bind_addr",
-                    Address.IsIP(agent.Address)
-                        ? "Set `advertise_addr: \"${address}\"`. ConsulGen replaces `${address}` with each host's "
-                            + "address."
-                        : "Set `advertise_addr` to the host's IP address, or to a template that finds it."
-                )
-                : (agent.AddressSpan, "address", "Set `address` to the IP address of this host.");
-            var kind = isRemoved || Address.Canonical(bind.Text) == "0.0.0.0" ? "private IPv4" : "public IPv6";
-            var value = isRemoved ? "0.0.0.0 by default" : bind.Text;
-            if (reported.Add(place))
-                report(
-                    place,
-                    $"`{subject}` is {value}, and `advertise_addr` is not set. Consul must then guess the address, and "
-                        + $"refuses to start if the host has no {kind} address or more than one.",
-                    help
-                );
+            report(agent.AddressSpan, $"`address` {problem}", "Set `address` to the IP address of this host.");
+            return;
         }
+
+        var help = Address.IsIP(agent.Address)
+            ? "Set `advertise_addr: \"${address}\"`. ConsulGen replaces `${address}` with each host's address."
+            : "Set `advertise_addr` to the host's IP address, or to a template that finds it.";
+        report(bind.Span, $"`bind_addr` {problem}", help);
     }
 
     /// <remarks>agent/config/builder.go, <c>expandFirstIP</c>. Tried with 1.21.4.</remarks>

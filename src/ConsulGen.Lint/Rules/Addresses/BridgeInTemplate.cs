@@ -14,7 +14,7 @@ internal sealed class BridgeInTemplate : AgentRule
                 continue;
             if (ContainerBridge.FindInTemplate(value.Text) is not { } bridge || StartsAfter(bridge, agent))
                 continue;
-            var known = ContainerBridge.Defaults.FirstOrDefault(one => one.Interface == bridge);
+            var known = ContainerBridge.Defaults.FirstOrDefault(candidate => candidate.Interface == bridge);
             var example = known is null ? "" : $", which is {known.Address} by default";
             report(
                 agent.SpanOf(value),

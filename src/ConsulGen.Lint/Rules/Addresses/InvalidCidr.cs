@@ -21,7 +21,7 @@ internal sealed class InvalidCidr : ConfigRule
     /// <summary>Consul needs a network of the right family with four addresses or more (run with 2.1).</summary>
     private static void CheckVirtual(Agent agent, string key, bool isIPv4, Report report)
     {
-        if (agent.Config.At("connect", key) is not ScalarValue { HasPlaceholders: false, Text.Length: > 0 } value)
+        if (agent.Config.At("connect", key).AsLiteral() is not { } value)
             return;
         if (Network.IsIPv4(value.Text) == isIPv4 && Network.Parse(value.Text)?.PrefixLength <= (isIPv4 ? 30 : 126))
             return;

@@ -7,70 +7,59 @@ namespace ConsulGen.Lint;
 
 internal sealed class LoopbackAddress : LintRule
 {
+    /// <summary>The address that an agent advertises, with its position. It is empty if it is unknown.</summary>
+    private readonly record struct Advertisement(Agent Agent, string Address, SourceSpan Span);
+
     public override void Check(Topology topology, Report report)
     {
-        var reported = new HashSet<SourceSpan>();
+        var reportOnce = OncePerPosition(report);
         foreach (var datacenter in topology.Datacenters)
-            Compare(datacenter.Agents, Lan, "other hosts", reported, report);
-        Compare(
-            topology.Agents.Where(a => a.IsServer && WanJoins.IsJoined(a)),
-            Wan,
-            "other datacenters",
-            reported,
-            report
-        );
+            CheckGossipPool(datacenter.Agents.Select(InLan), "other hosts", reportOnce);
+        var wanServers = topology.Agents.Where(a => a.IsServer && WanJoins.IsJoined(a));
+        CheckGossipPool(wanServers.Select(InWan), "other datacenters", reportOnce);
     }
 
-    private static void Compare(
-        IEnumerable<Agent> agents,
-        Func<Agent, (string Address, SourceSpan Span)> advertised,
-        string others,
-        HashSet<SourceSpan> reported,
-        Report report
-    )
+    private static void CheckGossipPool(IEnumerable<Advertisement> members, string others, Report report)
     {
-        if (!agents.Any(a => Address.IsLoopback(advertised(a).Address)))
+        if (!members.Any(IsLoopback))
             return;
-        var known = agents
-            .Select(a => new { Agent = a, Advertised = advertised(a) })
-            .Where(a => a.Advertised.Address.Length > 0)
-            .ToList();
-        var right = known.Find(a => !Address.IsLoopback(a.Advertised.Address))?.Agent;
+        var known = members.Where(member => member.Address.Length > 0).ToList();
+        var allUseLoopback = known.TrueForAll(IsLoopback);
         // If all agents advertise a loopback address, the hosts' addresses show whether there are several machines.
-        var hosts = known
-            .Select(a => a.Agent)
-            .Where(a => a.Address.Length > 0 && !Address.IsLoopback(a.Address))
-            .DistinctBy(a => a.MachineId)
+        var twoMachines = known
+            .Select(member => member.Agent)
+            .Where(agent => agent.Address.Length > 0 && !Address.IsLoopback(agent.Address))
+            .DistinctBy(agent => agent.MachineId)
             .Take(2)
             .ToList();
-        foreach (var one in known.Where(a => Address.IsLoopback(a.Advertised.Address)))
-            if (
-                (right ?? hosts.Find(h => h.MachineId != one.Agent.MachineId)) is not null
-                && reported.Add(one.Advertised.Span)
-            )
+        foreach (var (agent, address, span) in known.Where(IsLoopback))
+        {
+            var hasRemoteMember = !allUseLoopback || twoMachines.Exists(other => other.MachineId != agent.MachineId);
+            if (hasRemoteMember)
                 report(
-                    one.Advertised.Span,
-                    $"{one.Agent.Name} advertises {one.Advertised.Address}, so {others} can't reach it.",
-                    $"Replace {one.Advertised.Address} with an address of this host that {others} can reach."
+                    span,
+                    $"{agent.Name} advertises {address}, so {others} can't reach it.",
+                    $"Replace {address} with an address of this host that {others} can reach."
                 );
+        }
     }
 
-    private static (string Address, SourceSpan Span) Lan(Agent agent) =>
-        FindAddress(agent, AdvertisedAddress.SettingOf(agent));
+    private static bool IsLoopback(Advertisement member) => Address.IsLoopback(member.Address);
 
-    private static (string Address, SourceSpan Span) Wan(Agent agent) =>
-        FindAddress(agent, AdvertisedAddress.WanSettingOf(agent));
+    private static Advertisement InLan(Agent agent) => FindAddress(agent, AdvertisedAddress.SettingOf(agent));
+
+    private static Advertisement InWan(Agent agent) => FindAddress(agent, AdvertisedAddress.WanSettingOf(agent));
 
     /// <summary>
     /// The address of a setting, or else of the host. Empty for a template. A derived address has the position of the
     /// host's address.
     /// </summary>
-    private static (string Address, SourceSpan Span) FindAddress(Agent agent, ScalarValue? setting)
+    private static Advertisement FindAddress(Agent agent, ScalarValue? setting)
     {
         if (setting is null)
-            return (agent.Address, agent.AddressSpan);
+            return new(agent, agent.Address, agent.AddressSpan);
         if (setting.HasPlaceholders || setting.Text.Contains("{{", StringComparison.Ordinal))
-            return ("", setting.Span);
-        return (setting.Text, setting.Span.Exists ? setting.Span : agent.AddressSpan);
+            return new(agent, "", setting.Span);
+        return new(agent, setting.Text, setting.Span.Exists ? setting.Span : agent.AddressSpan);
     }
 }

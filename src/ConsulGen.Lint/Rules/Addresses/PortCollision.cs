@@ -10,16 +10,8 @@ internal sealed class PortCollision : LintRule
     public override void Check(Topology topology, Report report)
     {
         var mesh = ServiceMesh.ForTopology(topology);
-        // Most machines have one agent with different ports.
-        var suspects = topology
-            .Hosts.Where(h =>
-                h.Address.Length > 0
-                && (h is not Agent { Ports.AreDistinct: true } agent || mesh.ProxiesOf(agent).Any())
-            )
-            .Select(topology.MachineOf)
-            .Where(m => m.Hosts.Length == 1)
-            .Concat(topology.SharedMachines);
-        foreach (var machine in suspects)
+        var singleHosts = topology.Hosts.Where(h => MayCollide(h, mesh)).Select(topology.MachineOf);
+        foreach (var machine in singleHosts.Where(m => m.Hosts.Length == 1).Concat(topology.SharedMachines))
         {
             var hosts = machine
                 .Hosts.OrderBy(h => h.Span, SourceOrder.Instance)
@@ -40,6 +32,14 @@ internal sealed class PortCollision : LintRule
             CheckServices(agent, mesh, report);
     }
 
+    /// <summary>Most machines have one agent with different ports and without proxies, which needs no check.</summary>
+    private static bool MayCollide(Host host, ServiceMesh mesh)
+    {
+        if (host.Address.Length == 0)
+            return false;
+        return host is not Agent agent || !agent.Ports.AreDistinct || mesh.ProxiesOf(agent).Any();
+    }
+
     private static bool IsAt(MapValue service, int port) =>
         service.Text("kind") is null && service["address"] is null && service.Number("port") == port;
 
@@ -47,16 +47,19 @@ internal sealed class PortCollision : LintRule
     private static void CheckServices(Agent agent, ServiceMesh mesh, Report report)
     {
         foreach (var (_, name, port, binds, span) in PortBinding.FindForProxies(agent, mesh))
-            if (
-                binds.Any(bind => Address.IsAny(bind) || bind == "127.0.0.1")
-                && agent.Services.FirstOrDefault(s => IsAt(s.Definition, port)) is { } service
-            )
-                report(
-                    span,
-                    $"Port {port} is used twice on the same host, by {name} and by the service {service.Id}. Only "
-                        + $"one of them can start.",
-                    "Change one of the two ports."
-                );
+        {
+            var listensLocally = binds.Any(bind => Address.IsAny(bind) || bind == "127.0.0.1");
+            if (!listensLocally)
+                continue;
+            if (agent.Services.FirstOrDefault(s => IsAt(s.Definition, port)) is not { } service)
+                continue;
+            report(
+                span,
+                $"Port {port} is used twice on the same host, by {name} and by the service {service.Id}. Only "
+                    + $"one of them can start.",
+                "Change one of the two ports."
+            );
+        }
     }
 
     /// <summary>
@@ -82,18 +85,17 @@ internal sealed class PortCollision : LintRule
         var lan = AdvertisedAddress.SettingOf(client)?.Text ?? "";
         var address = name == "serf_wan" ? AdvertisedAddress.WanSettingOf(client)?.Text ?? "" : lan;
         var opened = PortBinding.Find(client).Where(c => c.Name is "dns" or "http" or "https" or "serf_lan");
-        if (
-            opened.FirstOrDefault(c =>
-                c.Port == port && (c.Name == "serf_lan" ? lan == address : c.Binds.Contains(address))
-            ) is
-            { } claim
-        )
-            report(
-                claim.Span,
-                $"Consul refuses to start, because `ports.{claim.Name}` and `ports.{name}` both use port {port}. "
-                    + $"Clients don't open the `{name}` port, but Consul still checks it for conflicts.",
-                $"Change `ports.{claim.Name}`, or set `ports.{name}: -1` on the client."
-            );
+        if (opened.FirstOrDefault(c => c.Port == port && UsesAddress(c)) is not { } claim)
+            return;
+        report(
+            claim.Span,
+            $"Consul refuses to start, because `ports.{claim.Name}` and `ports.{name}` both use port {port}. "
+                + $"Clients don't open the `{name}` port, but Consul still checks it for conflicts.",
+            $"Change `ports.{claim.Name}`, or set `ports.{name}: -1` on the client."
+        );
+
+        bool UsesAddress(PortBinding binding) =>
+            binding.Name == "serf_lan" ? lan == address : binding.Binds.Contains(address);
     }
 
     private static void CheckMachine(List<PortBinding> claims, Report report)
@@ -102,11 +104,9 @@ internal sealed class PortCollision : LintRule
         var collisions = new List<(PortBinding Later, PortBinding Earlier)>();
         foreach (var claim in claims)
         {
-            // Later claims for the same port would only repeat the finding.
-            if (
-                claim.ConflictingKeys.Select(key => taken.GetValueOrDefault(key)).FirstOrDefault(c => c is not null) is
-                { } earlier
-            )
+            var rivals = claim.ConflictingKeys.Select(key => taken.GetValueOrDefault(key));
+            // A claim that collides takes no port, because later claims would only repeat the finding.
+            if (rivals.FirstOrDefault(rival => rival is not null) is { } earlier)
                 collisions.Add((claim, earlier));
             else
                 foreach (var key in claim.Keys)

@@ -12,51 +12,18 @@ internal sealed class PortOutOfRange : LintRule
     {
         foreach (var agent in topology.Agents)
         {
-            var ports = agent.Config.Map("ports");
-            if (ports.IsEmpty)
+            if (agent.Config.Map("ports").IsEmpty)
                 continue;
-            var outOfRange = ports
-                .Entries.Where(e => e.Value is ScalarValue { Kind: ScalarKind.Integer } port && !IsPort(port.Text))
-                .ToList();
-            if (outOfRange.Count > 0 && agent.PortOffsetSpan.Exists)
+            CheckTooHigh(agent, report);
+            var movedBelow = agent.PortOffsetSpan.Exists ? FindMovedBelowOne(agent) : [];
+            if (movedBelow.Count > 0)
                 report(
                     agent.PortOffsetSpan,
-                    $"`port_offset` moves ports out of range: {Moves(outOfRange)}. The highest port is {MaxPort}.",
-                    "Use a smaller `port_offset`."
-                );
-            else
-                foreach (var entry in outOfRange)
-                    report(
-                        agent.SpanOf(entry.Value),
-                        $"`ports.{entry.Key}` is {entry.Value}, but the highest port is {MaxPort}.",
-                        entry.Key.EndsWith("_port", StringComparison.Ordinal)
-                            ? "Use a lower port."
-                            : "Use a lower port, or -1 to disable it."
-                    );
-            var below = agent.PortOffsetSpan.Exists ? MovedBelow(agent) : [];
-            if (below.Count > 0)
-            {
-                report(
-                    agent.PortOffsetSpan,
-                    $"`port_offset` moves ports out of range: {Moves(below)}. The lowest port is 1.",
+                    $"`port_offset` moves ports out of range: {Moves(movedBelow)}. The lowest port is 1.",
                     "Use a `port_offset` that keeps all ports above 0."
                 );
-                continue;
-            }
-
-            // Consul 1.16.0 and later refuse to start. Older releases crash.
-            foreach (var name in (ReadOnlySpan<string>)["server", "serf_lan"])
-                if (
-                    ports[name] is ScalarValue { Kind: ScalarKind.Integer } off
-                    && (off.Text == "0" || off.Text.StartsWith('-'))
-                    && (agent.IsServer || name == "serf_lan" || agent.Version.Has(Feature.NeededPortsRefused))
-                )
-                    report(
-                        agent.SpanOf(off),
-                        $"`ports.{name}` is {off.Text}, but Consul can't run without this port. The agent "
-                            + $"{(agent.Version.Has(Feature.NeededPortsRefused) ? "refuses to start" : "crashes")}.",
-                        $"Remove `ports.{name}` to use the default port."
-                    );
+            else
+                CheckNeededPorts(agent, report);
         }
 
         foreach (var balancer in topology.LoadBalancers)
@@ -69,32 +36,71 @@ internal sealed class PortOutOfRange : LintRule
                 );
     }
 
+    private static void CheckTooHigh(Agent agent, Report report)
+    {
+        var tooHigh = agent.Config.Map("ports").Entries.Where(entry => IsTooHigh(entry.Value)).ToList();
+        if (tooHigh.Count > 0 && agent.PortOffsetSpan.Exists)
+        {
+            report(
+                agent.PortOffsetSpan,
+                $"`port_offset` moves ports out of range: {Moves(tooHigh)}. The highest port is {MaxPort}.",
+                "Use a smaller `port_offset`."
+            );
+            return;
+        }
+
+        foreach (var entry in tooHigh)
+        {
+            var isEndOfRange = entry.Key.EndsWith("_port", StringComparison.Ordinal);
+            report(
+                agent.SpanOf(entry.Value),
+                $"`ports.{entry.Key}` is {entry.Value}, but the highest port is {MaxPort}.",
+                isEndOfRange ? "Use a lower port." : "Use a lower port, or -1 to disable it."
+            );
+        }
+    }
+
+    /// <remarks>Consul 1.16.0 and later refuse to start. Older releases crash.</remarks>
+    private static void CheckNeededPorts(Agent agent, Report report)
+    {
+        foreach (var name in (ReadOnlySpan<string>)["server", "serf_lan"])
+        {
+            if (agent.Config.Map("ports")[name] is not ScalarValue port || !IsBelowOne(port))
+                continue;
+            var refusesToStart = agent.Version.Has(Feature.NeededPortsRefused);
+            var usesPort = agent.IsServer || name == "serf_lan";
+            if (usesPort || refusesToStart)
+                report(
+                    agent.SpanOf(port),
+                    $"`ports.{name}` is {port.Text}, but Consul can't run without this port. The agent "
+                        + $"{(refusesToStart ? "refuses to start" : "crashes")}.",
+                    $"Remove `ports.{name}` to use the default port."
+                );
+        }
+    }
+
     /// <summary>
     /// Ports that were enabled before the offset. Ports that the inventory sets to -1 or 0 don't move.
     /// </summary>
-    private static List<Entry> MovedBelow(Agent agent)
-    {
-        var declared = agent.DeclaredConfig.Map("ports");
-        return
-        [
-            .. agent
-                .Config.Map("ports")
-                .Entries.Where(e =>
-                    e.Value is ScalarValue { Kind: ScalarKind.Integer } port
-                    && (port.Text == "0" || port.Text.StartsWith('-'))
-                    && (
-                        PortName.Find(e.Key) is null
-                            ? declared.Number(e.Key) is null or > 0
-                            : agent.Ports.WithoutOffset(e.Key) > 0
-                    )
-                ),
-        ];
-    }
+    private static List<Entry> FindMovedBelowOne(Agent agent) =>
+        [.. agent.Config.Map("ports").Entries.Where(e => IsBelowOne(e.Value) && IsOnWithoutOffset(agent, e.Key))];
+
+    private static bool IsOnWithoutOffset(Agent agent, string key) =>
+        PortName.Find(key) is null
+            ? agent.DeclaredConfig.Map("ports").Number(key) is null or > 0
+            : agent.Ports.WithoutOffset(key) > 0;
 
     private static string Moves(IEnumerable<Entry> ports) =>
         string.Join(", ", ports.Select(e => $"`{e.Key}` becomes {e.Value}"));
 
-    private static bool IsPort(string text) =>
-        int.TryParse(text, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out var port)
-        && port <= MaxPort;
+    private static bool IsBelowOne(Value value) =>
+        value is ScalarValue { Kind: ScalarKind.Integer } port && (port.Text == "0" || port.Text.StartsWith('-'));
+
+    private static bool IsTooHigh(Value value)
+    {
+        if (value is not ScalarValue { Kind: ScalarKind.Integer } port)
+            return false;
+        var fits = int.TryParse(port.Text, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out var number);
+        return !fits || number > MaxPort;
+    }
 }

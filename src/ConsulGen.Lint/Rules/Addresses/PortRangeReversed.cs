@@ -17,11 +17,10 @@ internal sealed class PortRangeReversed : AgentRule
             var (from, to) = range.Find(agent);
             var first = range.FirstKey;
             var last = range.LastKey;
-            if (
-                from <= to
-                || from > MaxPort
-                || AgentKeys.Instance.Find("ports.", first)?.IsKnownTo(agent.Version) is not true
-            )
+            if (from <= to || from > MaxPort)
+                continue;
+            var releaseHasRange = AgentKeys.Instance.Find("ports.", first)?.IsKnownTo(agent.Version) is true;
+            if (!releaseHasRange)
                 continue;
             report(
                 agent.SpanOf(ports[first] ?? ports[last]),

@@ -10,7 +10,7 @@ internal sealed class PublicRecursorFirst : ConfigRule
 {
     protected override void Check(Agent agent, Report report)
     {
-        var recursors = agent.Recursors.ListItems<ScalarValue>().Where(one => Address.IsIP(HostOf(one))).ToList();
+        var recursors = agent.Recursors.ListItems<ScalarValue>().Where(r => Address.IsIP(HostOf(r))).ToList();
         var firstPublic = recursors.FindIndex(recursor => !IsInternal(recursor));
         var lastInternal = recursors.FindLastIndex(IsInternal);
         if (firstPublic < 0 || lastInternal < 0)

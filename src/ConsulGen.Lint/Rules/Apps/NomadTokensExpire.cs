@@ -22,15 +22,17 @@ public sealed class NomadTokensExpire : LintRule
     public override void Check(Topology topology, Report report)
     {
         foreach (var method in topology.AclDefinitions.AuthMethods.DistinctBy(m => m.Name))
-            if (
-                method.Body["max_token_ttl"] is ScalarValue ttl
-                && GoDuration.Seconds(ttl.Text) > 0
-                && IsForNomad(method.Name, method.Body.Map("config").Map("ClaimMappings").Entries.Select(e => e.Key))
-            )
+        {
+            if (method.Body["max_token_ttl"] is not ScalarValue ttl)
+                continue;
+            var tokensExpire = GoDuration.Seconds(ttl.Text) > 0;
+            var claims = method.Body.Map("config").Map("ClaimMappings").Entries.Select(entry => entry.Key);
+            if (tokensExpire && IsForNomad(method.Name, claims))
                 report(
                     ttl.Span,
                     $"The tokens of the auth method `{method.Name.Truncate()}` expire. {Effect}",
                     "Remove `max_token_ttl`. Then restart the jobs, so that they get tokens that last."
                 );
+        }
     }
 }

@@ -7,7 +7,7 @@ internal sealed class ServiceRegisteredTwice : LintRule
 {
     public override void Check(Topology topology, Report report)
     {
-        var services = topology.Datacenters.SelectMany(one => topology.Effects.Catalog.ListServices(one.Name));
+        var services = topology.Datacenters.SelectMany(d => topology.Effects.Catalog.ListServices(d.Name));
         foreach (var instances in services.Where(instances => instances.Any(instance => instance.App is null)))
             foreach (var app in instances.Select(instance => instance.App).OfType<App>().DistinctBy(app => app.Span))
                 report(

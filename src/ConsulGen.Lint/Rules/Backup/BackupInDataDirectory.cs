@@ -7,23 +7,24 @@ internal sealed class BackupInDataDirectory : LintRule
 {
     public override void Check(Topology topology, Report report)
     {
-        var reported = new HashSet<SourceSpan>();
+        const string Help = "Use a separate directory, such as /var/backups/consul.";
+        var reportOnce = OncePerPosition(report);
         foreach (var server in topology.Agents.Where(a => a.IsServer))
         {
             if (server.Backup is not { } backup)
                 continue;
-            var directory =
-                IsInDirectory(backup.Dir, server.DataDirectory) ? "data_dir"
-                : IsInDirectory(backup.Dir, server.Install.ConfigDir) ? "config_dir"
-                : null;
-            if (directory is not null && reported.Add(backup.SpanOf("dir")))
-                report(
+            if (IsInDirectory(backup.Dir, server.DataDirectory))
+                reportOnce(
                     backup.SpanOf("dir"),
-                    directory == "data_dir"
-                        ? "`backup.dir` is in `data_dir`. If you lose or delete the server's data, you also lose the "
-                            + "snapshots."
-                        : "`backup.dir` is in `config_dir`, where Consul reads its configuration.",
-                    "Use a separate directory, such as /var/backups/consul."
+                    "`backup.dir` is in `data_dir`. If you lose or delete the server's data, you also lose the "
+                        + "snapshots.",
+                    Help
+                );
+            else if (IsInDirectory(backup.Dir, server.Install.ConfigDir))
+                reportOnce(
+                    backup.SpanOf("dir"),
+                    "`backup.dir` is in `config_dir`, where Consul reads its configuration.",
+                    Help
                 );
         }
     }

@@ -3,33 +3,31 @@ using ConsulGen.Core.Topologies;
 
 namespace ConsulGen.Lint;
 
-internal sealed class BootstrapExpectCount : LintRule
+internal sealed class BootstrapExpectCount : DatacenterRule
 {
-    public override void Check(Topology topology, Report report)
+    protected override void Check(Datacenter datacenter, Report report)
     {
-        foreach (
-            var datacenter in topology.Datacenters.Where(d =>
-                !BootstrapExpect.Differs(d) && BootstrapExpect.ExpectedCount(d) > 0
-            )
-        )
+        if (BootstrapExpect.Differs(datacenter))
+            return;
+        var voters = BootstrapExpect.ExpectedCount(datacenter);
+        if (voters <= 0)
+            return;
+        var allServersVote = voters == datacenter.ServerCount;
+        foreach (var server in datacenter.Servers)
         {
-            var count = datacenter.ServerCount;
-            var expectedCount = BootstrapExpect.ExpectedCount(datacenter);
-            foreach (var server in datacenter.Servers)
-                if (
-                    server.Config[BootstrapExpect.Key] is { } value
-                    && BootstrapExpect.ValueOf(server) is { } expect
-                    && expect > expectedCount
-                )
-                    report(
-                        value.Span.Exists ? value.Span : datacenter.ServersSpan,
-                        $"`bootstrap_expect` is {expect}, but {datacenter.Name} has "
-                            + $"{Quantity.Format(expectedCount, expectedCount == count ? "server" : "voter")}. "
-                            + $"A new cluster never elects a leader.",
-                        expectedCount == count
-                            ? "Remove `bootstrap_expect`. ConsulGen then sets it to the number of servers."
-                            : $"Set `bootstrap_expect: {expectedCount}` on the servers."
-                    );
+            if (server.Config[BootstrapExpect.Key] is not { } setting)
+                continue;
+            if (BootstrapExpect.ValueOf(server) is not { } expected || expected <= voters)
+                continue;
+            report(
+                setting.Span.Exists ? setting.Span : datacenter.ServersSpan,
+                $"`bootstrap_expect` is {expected}, but {datacenter.Name} has "
+                    + $"{Quantity.Format(voters, allServersVote ? "server" : "voter")}. "
+                    + $"A new cluster never elects a leader.",
+                allServersVote
+                    ? "Remove `bootstrap_expect`. ConsulGen then sets it to the number of servers."
+                    : $"Set `bootstrap_expect: {voters}` on the servers."
+            );
         }
     }
 }

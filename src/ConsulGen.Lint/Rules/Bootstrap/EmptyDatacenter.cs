@@ -7,13 +7,11 @@ internal sealed class EmptyDatacenter : LintRule
     public override void Check(Topology topology, Report report)
     {
         var hasUncheckedEntries = topology.Agents.IsEmpty && !topology.ConfigEntries.IsEmpty;
-        // listener-without-backend reports load balancers without agents.
-        foreach (
-            var datacenter in topology.Datacenters.Where(d =>
-                !d.Agents.Any() && d.LoadBalancers.All(b => b.Listeners.IsEmpty)
-            )
-        )
+        foreach (var datacenter in topology.Datacenters.Where(d => d.Agents.IsEmpty))
         {
+            // listener-without-backend reports load balancers without agents.
+            if (datacenter.LoadBalancers.Any(balancer => !balancer.Listeners.IsEmpty))
+                continue;
             if (hasUncheckedEntries)
                 report(
                     datacenter.Span,

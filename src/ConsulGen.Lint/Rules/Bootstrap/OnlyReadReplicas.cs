@@ -6,12 +6,11 @@ internal sealed class OnlyReadReplicas : LintRule
 {
     public override void Check(Topology topology, Report report)
     {
-        foreach (
-            var datacenter in topology.Datacenters.Where(d =>
-                !d.Servers.IsEmpty && BootstrapExpect.ExpectedCount(d) == 0
-            )
-        )
+        foreach (var datacenter in topology.Datacenters)
         {
+            var hasVoter = BootstrapExpect.ExpectedCount(datacenter) != 0;
+            if (datacenter.Servers.IsEmpty || hasVoter)
+                continue;
             if (datacenter.Servers.Any(s => BootstrapExpect.SelfElectionKey(s) is not null))
                 continue;
             // The voters can be outside the inventory.

@@ -101,12 +101,10 @@ internal sealed class FederationConflict : LintRule
             return ["connect", "enabled"];
         if (!agent.Mesh.AllowsPeering)
             return ["peering", "enabled"];
-        if (
-            agent.Ports.GrpcTls.IsOff
-            && PeeringSide.Find(topology).Any(p => p.Local.Name == agent.Datacenter && !p.Dials)
-        )
-            return ["ports", PeeringSide.Port];
-        return [];
+        if (!agent.Ports.GrpcTls.IsOff)
+            return [];
+        var acceptsPeers = PeeringSide.Find(topology).Any(side => side.Local.Name == agent.Datacenter && !side.Dials);
+        return acceptsPeers ? ["ports", PeeringSide.Port] : [];
     }
 
     /// <summary>Consul forwards the entries of a secondary datacenter to the primary, and copies them to all.</summary>
@@ -128,11 +126,14 @@ internal sealed class FederationConflict : LintRule
         if (!agent.IsServer)
             return null;
         foreach (var key in (ReadOnlySpan<string>)["retry_join_wan", "start_join_wan"])
-            if (
-                agent.Config[key] is ListValue list
-                && targets.Find(list, agent)?.Find(t => t.Datacenter != agent.Datacenter) is { } target
-            )
-                return (key, list, target.Datacenter);
+        {
+            if (agent.Config[key] is not ListValue list)
+                continue;
+            var foreignServer = targets.Find(list, agent)?.Find(target => target.Datacenter != agent.Datacenter);
+            if (foreignServer is not null)
+                return (key, list, foreignServer.Datacenter);
+        }
+
         return null;
     }
 

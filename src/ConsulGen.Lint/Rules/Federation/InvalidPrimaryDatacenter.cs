@@ -7,16 +7,15 @@ internal sealed class InvalidPrimaryDatacenter : AgentKeyRule
 {
     public override void Check(Agent agent, in AgentKeyWalk.Visit visit, Report report)
     {
-        if (
-            visit.Path is "acl_datacenter" or "primary_datacenter"
-            && visit.Entry.Value is ScalarValue { HasPlaceholders: false } name
-            && !DatacenterName.IsValid(name.Text)
-        )
-            report(
-                agent.SpanOf(name),
-                $"Consul refuses to start, because `{visit.Name}` contains a character other than letters, digits, `-` "
-                    + $"and `_`.",
-                "Use the exact name of the primary datacenter."
-            );
+        if (visit.Path is not ("acl_datacenter" or "primary_datacenter"))
+            return;
+        if (visit.Entry.Value is not ScalarValue { HasPlaceholders: false } name || DatacenterName.IsValid(name.Text))
+            return;
+        report(
+            agent.SpanOf(name),
+            $"Consul refuses to start, because `{visit.Name}` contains a character other than letters, digits, `-` "
+                + $"and `_`.",
+            "Use the exact name of the primary datacenter."
+        );
     }
 }

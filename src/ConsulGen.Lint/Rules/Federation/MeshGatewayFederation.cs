@@ -13,47 +13,65 @@ internal sealed class MeshGatewayFederation : LintRule
         foreach (var agent in topology.Agents.Where(a => a.Version.Has(Feature.MeshGatewayFederation)))
         {
             var connect = agent.Config.Map("connect");
-            if (connect.Flag(Key) is true && Conflict(agent, connect) is var (value, message, help))
-                report(
-                    agent.SpanOf(value is { Span.Exists: true } ? value : connect[Key]),
-                    $"{message}. Consul refuses to start.",
-                    help
-                );
-            // agent/consul/wanfed/wanfed.go, SplitNodeName; github.com/hashicorp/consul issue 12614.
-            if (
-                connect.Flag(Key) is true
-                && agent.IsServer
-                && agent.Config["node_name"] is not { HasPlaceholders: true }
-                && agent.NodeName.Contains('.', StringComparison.Ordinal)
-            )
-                report(
-                    agent.SpanOf(agent.Config["node_name"]),
-                    $"Other datacenters can't reach the server {agent.NodeName} through mesh gateways, because its "
-                        + $"name contains a dot.",
-                    $"Give it a name without dots, such as `{agent.NodeName.Replace('.', '-')}`."
-                );
-            // Consul ignores empty entries.
-            if (
-                agent.PrimaryGateways is { } gateways
-                && gateways.Items.Any(g => g is not ScalarValue { Text: "" })
-                && Misplaced(agent) is var (why, fix)
-            )
-                report(agent.SpanOf(gateways), $"`primary_gateways` is set {why}. Consul refuses to start.", fix);
+            if (connect.Flag(Key) is true)
+            {
+                CheckConflict(agent, connect, report);
+                CheckServerName(agent, report);
+            }
+
+            CheckPrimaryGateways(agent, report);
         }
 
         foreach (var datacenter in topology.Datacenters)
-            if (
-                datacenter.Servers.FirstOrDefault(s => s.Mesh.FederatesThroughGateways) is { } server
-                && server.Version.Has(Feature.MeshGatewayFederation)
-                && FindObstacle(server) is var (place, reason, help)
-            )
-                report(
-                    place is { Span.Exists: true } ? place.Span
-                        : topology.FederationSpan.Exists ? topology.FederationSpan
-                        : server.SpanOf(server.Config.At("connect", Key)),
-                    $"The servers of {datacenter.Name} can't federate through mesh gateways, because {reason}.",
-                    help
-                );
+            CheckServers(topology, datacenter, report);
+    }
+
+    private static void CheckConflict(Agent agent, MapValue connect, Report report)
+    {
+        if (FindConflict(agent, connect) is not var (value, message, help))
+            return;
+        var setting = value is { Span.Exists: true } ? value : connect[Key];
+        report(agent.SpanOf(setting), $"{message}. Consul refuses to start.", help);
+    }
+
+    /// <remarks>agent/consul/wanfed/wanfed.go, SplitNodeName; github.com/hashicorp/consul issue 12614.</remarks>
+    private static void CheckServerName(Agent agent, Report report)
+    {
+        if (!agent.IsServer || agent.Config["node_name"] is { HasPlaceholders: true })
+            return;
+        if (agent.NodeName.Contains('.', StringComparison.Ordinal))
+            report(
+                agent.SpanOf(agent.Config["node_name"]),
+                $"Other datacenters can't reach the server {agent.NodeName} through mesh gateways, because its "
+                    + $"name contains a dot.",
+                $"Give it a name without dots, such as `{agent.NodeName.Replace('.', '-')}`."
+            );
+    }
+
+    private static void CheckPrimaryGateways(Agent agent, Report report)
+    {
+        // Consul ignores empty entries.
+        if (agent.PrimaryGateways is not { } gateways || gateways.Items.All(g => g is ScalarValue { Text: "" }))
+            return;
+        if (FindWrongPlace(agent) is var (place, help))
+            report(agent.SpanOf(gateways), $"`primary_gateways` is set {place}. Consul refuses to start.", help);
+    }
+
+    private static void CheckServers(Topology topology, Datacenter datacenter, Report report)
+    {
+        var server = datacenter.Servers.FirstOrDefault(s => s.Mesh.FederatesThroughGateways);
+        if (server is null || !server.Version.Has(Feature.MeshGatewayFederation))
+            return;
+        if (FindObstacle(server) is not var (setting, reason, help))
+            return;
+        var federation = topology.FederationSpan.Exists
+            ? topology.FederationSpan
+            : server.SpanOf(server.Config.At("connect", Key));
+        report(
+            setting is { Span.Exists: true } ? setting.Span : federation,
+            $"The servers of {datacenter.Name} can't federate through mesh gateways, because {reason}.",
+            help
+        );
     }
 
     /// <remarks>
@@ -73,7 +91,7 @@ internal sealed class MeshGatewayFederation : LintRule
             : (null, "they have no TLS certificate and CA", "Add `tls: true` at the top of the inventory.");
     }
 
-    private static (Value? Value, string Message, string Help)? Conflict(Agent agent, MapValue connect)
+    private static (Value? Value, string Message, string Help)? FindConflict(Agent agent, MapValue connect)
     {
         if (!agent.IsServer)
             return (connect[Key], $"`connect.{Key}` is true on a client", "Set it only on servers.");
@@ -99,7 +117,7 @@ internal sealed class MeshGatewayFederation : LintRule
         return null;
     }
 
-    private static (string Why, string Help)? Misplaced(Agent agent)
+    private static (string Place, string Help)? FindWrongPlace(Agent agent)
     {
         if (!agent.IsServer)
             return ("on a client", "Set it only on servers.");

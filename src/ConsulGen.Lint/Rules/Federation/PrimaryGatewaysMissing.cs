@@ -11,31 +11,29 @@ internal sealed class PrimaryGatewaysMissing : LintRule
     {
         foreach (var datacenter in topology.Datacenters)
         {
-            var lost = datacenter.Servers.FirstOrDefault(s =>
-                s.Version.Has(Feature.MeshGatewayFederation)
-                && s.Mesh.FederatesThroughGateways
-                && !s.Acl.IsInPrimary
-                && !HasGateways(s)
-            );
-            if (lost is null)
+            if (datacenter.Servers.FirstOrDefault(LacksPrimaryGateways) is not { } server)
                 continue;
-            var known = topology.Datacenters.FirstOrDefault(d =>
-                PrimaryDatacenter.IsPrimary(d.Name, lost.Acl.NamedPrimary)
-            );
-            var gateway = known
-                ?.Agents.SelectMany(a => a.Services)
-                .FirstOrDefault(s => s.Definition.Text("kind") == "mesh-gateway");
+            var primaryName = server.Acl.NamedPrimary;
+            var primary = topology.Datacenters.FirstOrDefault(d => PrimaryDatacenter.IsPrimary(d.Name, primaryName));
+            var services = primary?.Agents.SelectMany(agent => agent.Services) ?? [];
+            var gateway = services.FirstOrDefault(service => service.Definition.Text("kind") == "mesh-gateway");
             report(
-                lost.PrimaryGateways is { Span.Exists: true } empty ? empty.Span : datacenter.ServersSpan,
+                server.PrimaryGateways is { Span.Exists: true } empty ? empty.Span : datacenter.ServersSpan,
                 $"{datacenter.Name} has no `primary_gateways`, so its servers can't reach the primary datacenter "
-                    + $"{lost.Acl.Primary}.",
+                    + $"{server.Acl.Primary}.",
                 gateway is null
                     ? "Set `primary_gateways` on its servers to the addresses and ports of the primary's mesh gateways."
                     : $"Add `meta: {{ {MeshGateways.FederationKey}: \"1\" }}` to the service `{gateway.Id}` in "
-                        + $"{known?.Name}. With `federation: mesh_gateways`, ConsulGen then lists this gateway in "
+                        + $"{primary?.Name}. With `federation: mesh_gateways`, ConsulGen then lists this gateway in "
                         + $"`primary_gateways`."
             );
         }
+    }
+
+    private static bool LacksPrimaryGateways(Agent server)
+    {
+        var usesGateways = server.Version.Has(Feature.MeshGatewayFederation) && server.Mesh.FederatesThroughGateways;
+        return usesGateways && !server.Acl.IsInPrimary && !HasGateways(server);
     }
 
     private static bool HasGateways(Agent server) =>

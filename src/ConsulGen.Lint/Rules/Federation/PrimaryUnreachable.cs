@@ -10,7 +10,7 @@ internal sealed class PrimaryUnreachable : LintRule
         // federation-conflict reports separate clusters with a primary datacenter.
         if (topology.AreSeparate)
             return;
-        var reported = new HashSet<SourceSpan>();
+        var reportOnce = OncePerPosition(report);
         foreach (var datacenter in topology.Datacenters)
             foreach (var agent in datacenter.Agents.Where(a => !a.Acl.IsInPrimary))
             {
@@ -18,10 +18,9 @@ internal sealed class PrimaryUnreachable : LintRule
                 if (primary is null)
                     continue;
                 var off = IsOff(datacenter) ? datacenter : primary;
-                var place = agent.SpanOf(agent.Acl.PrimaryValue);
-                if (IsOff(off) && reported.Add(place))
-                    report(
-                        place,
+                if (IsOff(off))
+                    reportOnce(
+                        agent.SpanOf(agent.Acl.PrimaryValue),
                         $"{datacenter.Name} can't reach its primary datacenter {primary.Name}, because "
                             + $"`ports.serf_wan` is disabled in {off.Name}. Its agents get no certificates and no ACL "
                             + $"tokens.",

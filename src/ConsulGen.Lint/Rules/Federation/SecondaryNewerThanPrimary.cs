@@ -9,33 +9,21 @@ internal sealed class SecondaryNewerThanPrimary : LintRule
     {
         foreach (var datacenter in topology.Datacenters)
         {
-            if (
-                VersionRange.FromAgents(
-                    datacenter.Servers.Where(s => PinnedVersion.IsPinned(s) && WanJoins.IsJoined(s))
-                )
-                is not { Newest: var server }
-            )
+            var wanServers = datacenter.Servers.Where(s => PinnedVersion.IsPinned(s) && WanJoins.IsJoined(s));
+            if (VersionRange.FromAgents(wanServers)?.Newest is not { } server)
                 continue;
             // implicit-primary-datacenter reports a derived primary datacenter.
             if (server.Acl.PrimaryValue is not { Span.Exists: true })
                 continue;
-            var oldest = VersionRange
-                .FromAgents(
-                    topology
-                        .Datacenters.Where(d =>
-                            d != datacenter && PrimaryDatacenter.IsPrimary(d.Name, server.Acl.NamedPrimary)
-                        )
-                        .SelectMany(d => d.Servers)
-                        .Where(PinnedVersion.IsPinned)
-                )
-                ?.Oldest;
+            var primaryServers = topology
+                .Datacenters.Where(d => d != datacenter && PrimaryDatacenter.IsPrimary(d.Name, server.Acl.NamedPrimary))
+                .SelectMany(primary => primary.Servers);
+            var oldest = VersionRange.FromAgents(primaryServers.Where(PinnedVersion.IsPinned))?.Oldest;
             // For an upgrade to 1.6, the ACL datacenter is the last one (docs: upgrade to 1.6.x).
             if (oldest is null || !oldest.Version.Has(Feature.PrimaryUpgradedFirst))
                 continue;
-            if (
-                UpgradePath.MinorsAhead(server.Version, oldest.Version) <= 0
-                || UpgradePath.AreTooFarApart(oldest.Version, server.Version)
-            )
+            var isNewer = UpgradePath.MinorsAhead(server.Version, oldest.Version) > 0;
+            if (!isNewer || UpgradePath.AreTooFarApart(oldest.Version, server.Version))
                 continue;
             var place = PinnedVersion.SpanOf(server);
             var other = PinnedVersion.SpanOf(oldest);

@@ -7,19 +7,16 @@ internal sealed class ServerNotInWan : LintRule
 {
     public override void Check(Topology topology, Report report)
     {
-        if (!topology.Datacenters.SelectMany(d => d.Servers).Any(s => s.Ports.SerfWan.IsOpen && WanJoins.IsJoined(s)))
+        var servers = topology.Datacenters.SelectMany(d => d.Servers).ToList();
+        if (!servers.Exists(server => server.Ports.SerfWan.IsOpen && WanJoins.IsJoined(server)))
             return;
-        var reported = new HashSet<SourceSpan>();
-        foreach (var server in topology.Datacenters.SelectMany(d => d.Servers).Where(s => s.Ports.SerfWan.IsOff))
-        {
-            var place = server.Ports.SpanOf("serf_wan").SpanOr(server);
-            if (reported.Add(place))
-                report(
-                    place,
-                    $"{server.Name} can't forward requests to other datacenters, because its `ports.serf_wan` is "
-                        + $"disabled.",
-                    "Set `ports.serf_wan` to the same port as on the other servers."
-                );
-        }
+        var reportOnce = OncePerPosition(report);
+        foreach (var server in servers.Where(s => s.Ports.SerfWan.IsOff))
+            reportOnce(
+                server.Ports.SpanOf("serf_wan").SpanOr(server),
+                $"{server.Name} can't forward requests to other datacenters, because its `ports.serf_wan` is "
+                    + $"disabled.",
+                "Set `ports.serf_wan` to the same port as on the other servers."
+            );
     }
 }

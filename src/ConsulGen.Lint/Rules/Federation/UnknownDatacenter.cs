@@ -58,8 +58,10 @@ internal sealed class UnknownDatacenter : LintRule
     private static void CheckPeerings(Topology topology, Report report)
     {
         var peerings = PeeringSide.Find(topology).ToList();
+        if (peerings.Count == 0)
+            return;
         var names = peerings.Select(p => p.Peer.Name).Distinct().ToList();
-        foreach (var (name, owner, siblings) in names.Count == 0 ? [] : NameReference.Find(topology, NameKind.Peer))
+        foreach (var (name, owner, siblings) in NameReference.Find(topology, NameKind.Peer))
         {
             var shown = TruncatedText.Truncate(name.Text);
             var peering = peerings.Find(p => p.Local.Name == owner.Datacenter && p.Peer.Name == name.Text);
@@ -72,7 +74,7 @@ internal sealed class UnknownDatacenter : LintRule
                     (Suggestion.For(name.Text, names) is { } close ? $"Did you mean `{close}`?" : "Correct it.")
                         + " If you peer with that cluster by hand, ignore this rule."
                 );
-            else if (peering is not null && service is [_, ..] && !peering.Imports(service, topology))
+            else if (peering is not null && !string.IsNullOrEmpty(service) && !peering.Imports(service, topology))
                 report(
                     name.Span,
                     $"{shown} doesn't export `{TruncatedText.Truncate(service)}` to {owner.Datacenter}, so {owner} "
@@ -86,19 +88,22 @@ internal sealed class UnknownDatacenter : LintRule
     /// <remarks>Consul's documentation of <c>peering.enabled</c>.</remarks>
     private static void CheckPeers(Topology topology, Report report)
     {
-        var without = topology
+        var withoutPeering = topology
             .Datacenters.Where(d => InventoryScope.ShowsServers(d) && !d.Servers.Any(s => s.Mesh.AllowsPeering))
             .Select(d => d.Name)
             .ToList();
-        foreach (var (name, owner, _) in without.Count == 0 ? [] : NameReference.Find(topology, NameKind.Peer))
-            if (
-                name.Text.Length > 0
-                && (owner.Datacenter is { } own ? without.Contains(own) : without.Count == topology.Datacenters.Length)
-            )
+        if (withoutPeering.Count == 0)
+            return;
+        var isOffEverywhere = withoutPeering.Count == topology.Datacenters.Length;
+        foreach (var (name, owner, _) in NameReference.Find(topology, NameKind.Peer))
+        {
+            var isOff = owner.Datacenter is null ? isOffEverywhere : withoutPeering.Contains(owner.Datacenter);
+            if (isOff && name.Text.Length > 0)
                 report(
                     name.Span,
                     $"The peer `{name.Text.Truncate()}` can't exist, because peering is off.",
                     "Set `peering.enabled: true` on the servers, or remove the peer."
                 );
+        }
     }
 }

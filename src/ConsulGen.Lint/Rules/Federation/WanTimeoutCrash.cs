@@ -10,15 +10,17 @@ internal sealed class WanTimeoutCrash : LintRule
     {
         // Fixed in 1.2.3. Clients of 1.1.0 crash too.
         foreach (var agent in topology.Agents.Where(a => !a.Version.Has(Feature.WanTimeoutWithoutWan)))
-            if (
-                agent.Config["reconnect_timeout_wan"] is ScalarValue { Kind: ScalarKind.String } timeout
-                && agent.Config.Map("ports").Number("serf_wan") <= 0
-            )
+        {
+            if (agent.Config["reconnect_timeout_wan"] is not ScalarValue { Kind: ScalarKind.String } timeout)
+                continue;
+            var wanIsOff = agent.Config.Map("ports").Number("serf_wan") <= 0;
+            if (wanIsOff)
                 report(
                     agent.SpanOf(timeout),
                     $"Consul {agent.Version} crashes at the start, because `reconnect_timeout_wan` is set and "
                         + $"`ports.serf_wan` is disabled.",
                     "Remove `reconnect_timeout_wan`. It has no effect without WAN gossip."
                 );
+        }
     }
 }

@@ -10,7 +10,7 @@ internal sealed class FirewallWithoutAddress : LintRule
         var withFirewall = topology.Hosts.Where(h => h.Firewall is not null).Select(h => h.Datacenter).ToHashSet();
         if (withFirewall.Count == 0)
             return;
-        var elsewhere = WanPool
+        var federatedWithFirewall = WanPool
             .Find(topology)
             .Where(p => p.Members.Any(d => withFirewall.Contains(d.Name)))
             .SelectMany(p => p.Members)
@@ -23,10 +23,8 @@ internal sealed class FirewallWithoutAddress : LintRule
                 continue;
             if (host is Agent agent && Address.IsIP(agent.AdvertisedAddress))
                 continue;
-            if (
-                withFirewall.Contains(host.Datacenter)
-                || (host is Agent { IsServer: true } && elsewhere.Contains(host.Datacenter))
-            )
+            var isWanServer = host is Agent { IsServer: true } && federatedWithFirewall.Contains(host.Datacenter);
+            if (withFirewall.Contains(host.Datacenter) || isWanServer)
                 report(
                     host.AddressSpan,
                     $"{host.Name} has only the DNS name {host.Address}. The firewall rules of other hosts need an IP "

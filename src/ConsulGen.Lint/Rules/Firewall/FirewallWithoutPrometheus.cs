@@ -13,23 +13,21 @@ internal sealed class FirewallWithoutPrometheus : LintRule
         var reported = new HashSet<SourceSpan>();
         // Load balancers are open to everyone, or to the addresses in `firewall.allow`.
         foreach (var agent in topology.Agents)
-            if (
-                agent.Firewall is { } firewall
-                && !reported.Contains(firewall.Span)
-                && connections
-                    .OpenPortsOf(agent)
-                    .FirstOrDefault(o => connections.IsScraped(agent, o.Name) && !IsAllowed(firewall, o))
-                    is { } closed
-            )
-            {
-                reported.Add(firewall.Span);
-                report(
-                    firewall.Span,
-                    $"The firewall of {agent.Name} blocks Prometheus on the `{closed.Name}` port, so there are no "
-                        + $"metrics.",
-                    "Set `prometheus.address` to the address of the Prometheus server."
-                );
-            }
+        {
+            // Thousands of hosts can share the position, so its first finding ends the search.
+            if (agent.Firewall is not { } firewall || reported.Contains(firewall.Span))
+                continue;
+            var scrapedPorts = connections.OpenPortsOf(agent).Where(port => connections.IsScraped(agent, port.Name));
+            if (scrapedPorts.FirstOrDefault(port => !IsAllowed(firewall, port)) is not { } blocked)
+                continue;
+            reported.Add(firewall.Span);
+            report(
+                firewall.Span,
+                $"The firewall of {agent.Name} blocks Prometheus on the `{blocked.Name}` port, so there are no "
+                    + $"metrics.",
+                "Set `prometheus.address` to the address of the Prometheus server."
+            );
+        }
     }
 
     /// <summary>The allowed addresses can include Prometheus.</summary>

@@ -20,30 +20,36 @@ internal sealed class GossipKeyDiffers : LintRule
     private static void Compare(IEnumerable<Agent> agents, Topology topology, Report report)
     {
         // One finding for each different key.
-        var keys = Majority
-            .Groups(agents, a => KeyOf(a, topology))
-            .Select(g => new { g.Key, Agents = g.ToList(), Transition = g.All(IsInTransition) })
-            .ToList();
-        foreach (var one in keys.Skip(1))
+        var groups = Majority.Groups(agents, agent => KeyOf(agent, topology)).ToList();
+        foreach (var minority in groups.Skip(1))
         {
-            var first = keys[0];
-            var agent = one.Agents[0];
-            if ((one.Key is null && first.Transition) || (first.Key is null && one.Transition))
+            var majority = groups[0];
+            // While encryption is introduced, agents with a key still talk to those without one.
+            if (minority.Key is null && majority.All(IsInTransition))
                 continue;
-            var span = agent.SpanOf(agent.GossipKey);
-            var other = first.Agents[0].SpanOf(first.Agents[0].GossipKey);
-            var difference =
-                one.Key is null ? "no gossip key, unlike"
-                : first.Key is null ? "a gossip key, unlike"
-                : "a different gossip key than";
-            report(
-                span,
-                $"{HostList.Summarize(one.Agents)} {(one.Agents.Count == 1 ? "has" : "have")} {difference} "
-                    + $"{first.Agents[0].Name}{(other == span ? "" : $" (see {other.Describe(span)})")}. They can't "
-                    + $"communicate.",
-                "Set the same `encrypt` for all agents."
-            );
+            if (majority.Key is null && minority.All(IsInTransition))
+                continue;
+            var difference = (minority.Key, majority.Key) switch
+            {
+                (null, _) => "no gossip key, unlike",
+                (_, null) => "a gossip key, unlike",
+                _ => "a different gossip key than",
+            };
+            ReportDifference([.. minority], majority.First(), difference, report);
         }
+    }
+
+    private static void ReportDifference(List<Agent> agents, Agent other, string difference, Report report)
+    {
+        var span = agents[0].SpanOf(agents[0].GossipKey);
+        var otherSpan = other.SpanOf(other.GossipKey);
+        var reference = otherSpan == span ? "" : $" (see {otherSpan.Describe(span)})";
+        report(
+            span,
+            $"{HostList.Summarize(agents)} {(agents.Count == 1 ? "has" : "have")} {difference} "
+                + $"{other.Name}{reference}. They can't communicate.",
+            "Set the same `encrypt` for all agents."
+        );
     }
 
     /// <summary>The source of a key, or its value, which messages must never show.</summary>

@@ -8,17 +8,20 @@ internal sealed class GossipVerificationConflict : LintRule
     {
         // gossip-key-differs reports agents without a key.
         foreach (var agents in topology.DistinctConfigs.Where(a => a.Gossip.HasKey).GroupBy(a => a.Datacenter))
-            if (
-                agents.FirstOrDefault(a => !a.Gossip.VerifiesOutgoing) is { } sender
-                && agents.Any(a => a.Gossip.VerifiesIncoming)
-                && topology.Datacenters.Any(d => d.Name == agents.Key && d.Agents.Length > 1)
-            )
+        {
+            var sender = agents.FirstOrDefault(agent => !agent.Gossip.VerifiesOutgoing);
+            if (sender is null || !agents.Any(agent => agent.Gossip.VerifiesIncoming))
+                continue;
+            var datacenter = agents.Key;
+            var hasSeveralAgents = topology.Datacenters.Any(d => d.Name == datacenter && d.Agents.Length > 1);
+            if (hasSeveralAgents)
                 report(
                     sender.SpanOf(sender.Config["encrypt_verify_outgoing"]),
                     $"Agents with `encrypt_verify_outgoing: false` send unencrypted gossip, which agents in "
-                        + $"{agents.Key} reject. They can't form a cluster.",
+                        + $"{datacenter} reject. They can't form a cluster.",
                     "Remove `encrypt_verify_outgoing`. While you introduce encryption, set "
                         + "`encrypt_verify_incoming: false` on all agents instead."
                 );
+        }
     }
 }

@@ -7,11 +7,12 @@ internal sealed class InvalidGossipKey : LintRule
     public override void Check(Topology topology, Report report)
     {
         foreach (var agent in topology.Agents)
-            if (
-                PlaintextSecret.Find(agent.GossipKey, agent, topology) is var (text, span)
-                && FindProblem(text) is { } problem
-            )
+        {
+            if (PlaintextSecret.Find(agent.GossipKey, agent, topology) is not var (text, span))
+                continue;
+            if (FindProblem(text) is { } problem)
                 report(span, problem, "Remove the key, and set `gossip: true`. `consulgen secrets` then creates one.");
+        }
     }
 
     /// <summary>Shows only the length of the key.</summary>

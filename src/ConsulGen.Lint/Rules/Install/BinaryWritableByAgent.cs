@@ -7,21 +7,26 @@ internal sealed class BinaryWritableByAgent : ConfigRule
 {
     protected override void Check(Agent agent, Report report)
     {
-        if (
-            agent.Install is { User: not "root" } install
-            && WritableDirectory
-                .UsedBy(agent)
-                .Select(w => w.Path)
-                .FirstOrDefault(p => p.Length > 0 && StandardDirectories.IsBelow(install.Binary, p))
-                is { } data
-            && StandardDirectories.OwnerOf(data) == DirectoryOwner.Program
-        )
-            report(
-                (install.Source["binary"]?.Span ?? SourceSpan.None).SpanOr(agent),
-                $"The user `{install.User}` can replace {install.Binary}, which root also runs. Anyone who takes "
-                    + $"over the agent can become root.",
-                "Move the program to a directory that only root can change, and set its new path, such as "
-                    + "`consul.binary: /usr/local/bin/consul`."
-            );
+        var install = agent.Install;
+        if (install.User == "root")
+            return;
+        var directory = FindWritableDirectory(agent, install.Binary);
+        // install.sh gives the agent's user only the directories that belong to a program.
+        if (directory is null || StandardDirectories.OwnerOf(directory) != DirectoryOwner.Program)
+            return;
+        report(
+            agent.SpanOf(install.Source["binary"]),
+            $"The user `{install.User}` can replace {install.Binary}, which root also runs. Anyone who takes "
+                + $"over the agent can become root.",
+            "Move the program to a directory that only root can change, and set its new path, such as "
+                + "`consul.binary: /usr/local/bin/consul`."
+        );
     }
+
+    /// <summary>The first directory that the agent writes to, and that contains the file.</summary>
+    private static string? FindWritableDirectory(Agent agent, string file) =>
+        WritableDirectory
+            .UsedBy(agent)
+            .Select(directory => directory.Path)
+            .FirstOrDefault(path => path.Length > 0 && StandardDirectories.IsBelow(file, path));
 }

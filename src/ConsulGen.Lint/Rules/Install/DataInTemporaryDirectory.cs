@@ -18,16 +18,18 @@ internal sealed class DataInTemporaryDirectory : LintRule
                     "Remove this line. ConsulGen's own command keeps the data in `data_dir`."
                 );
         foreach (var server in topology.Agents.Where(a => a.IsServer))
-            if (
-                server.Config["data_dir"] is ScalarValue { Kind: ScalarKind.String } path
-                && Directories.FirstOrDefault(f => StandardDirectories.IsBelow(path.Text, f)) is { } directory
-            )
+        {
+            if (server.Config["data_dir"] is not ScalarValue { Kind: ScalarKind.String } path)
+                continue;
+            var directory = Directories.FirstOrDefault(temporary => StandardDirectories.IsBelow(path.Text, temporary));
+            if (directory is not null)
                 report(
                     server.SpanOf(path),
                     $"`data_dir` is in {directory}, which a reboot or a cleanup can clear. Servers would lose the "
                         + $"cluster's data.",
                     "Use a directory on disk, such as /opt/consul."
                 );
+        }
     }
 
     private static ScalarValue? StartCommand(Agent agent) =>

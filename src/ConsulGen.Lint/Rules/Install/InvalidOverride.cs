@@ -42,16 +42,19 @@ internal sealed class InvalidOverride() : LintRule(isConfigurable: false)
         {
             if (entry.Key != "conf_dir")
                 Try(entry, "supervisor", report, () => Supervisor.Override("", ToMap(entry)));
-            else if (
-                entry.Value is ScalarValue { Kind: ScalarKind.String } directory
-                && !NamePatterns.IsAbsolutePath(directory.Text)
-            )
-                report(
-                    directory.Span,
-                    $"`supervisor.conf_dir` is {directory.Text.Truncate()}, but must be an absolute path.",
-                    "Use a path such as /etc/supervisor/conf.d."
-                );
+            else
+                CheckConfDir(entry.Value, report);
         }
+    }
+
+    private static void CheckConfDir(Value value, Report report)
+    {
+        if (value is ScalarValue { Kind: ScalarKind.String } directory && !NamePatterns.IsAbsolutePath(directory.Text))
+            report(
+                directory.Span,
+                $"`supervisor.conf_dir` is {directory.Text.Truncate()}, but must be an absolute path.",
+                "Use a path such as /etc/supervisor/conf.d."
+            );
     }
 
     private static void CheckNginx(MapValue overrides, Report report)

@@ -10,11 +10,11 @@ internal sealed class LogRetentionUnlimited : ConfigRule
 
     protected override void Check(Agent agent, Report report)
     {
-        if (
-            agent.Config.Text("log_file") is { Length: > 0 } file
-            && AgentKeys.Instance.Find(Key)?.IsKnownTo(agent.Version) is true
-            && agent.Config.Number(Key) is null or 0
-        )
+        if (string.IsNullOrEmpty(agent.Config.Text("log_file")))
+            return;
+        var releaseHasKey = AgentKeys.Instance.Find(Key)?.IsKnownTo(agent.Version) is true;
+        var keepsAllFiles = agent.Config.Number(Key) is null or 0;
+        if (releaseHasKey && keepsAllFiles)
             report(
                 agent.SpanOf(agent.Config["log_file"]),
                 "Consul starts a new log file every day, and never deletes old ones. They can fill the disk.",

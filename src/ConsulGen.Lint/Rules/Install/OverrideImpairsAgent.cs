@@ -75,20 +75,22 @@ internal sealed class OverrideImpairsAgent : LintRule
         if (service["Environment"] is not { } environment || service["EnvironmentFile"] is not null)
             return;
         var values = (environment as ListValue)?.Items ?? [environment];
-        var names = string.Join(' ', values.OfType<ScalarValue>().Select(v => v.Text.ToUpperInvariant()));
-        if (
-            !names.Contains("NO_PROXY=", StringComparison.Ordinal)
-            && defined.Checks.Any(c =>
-                Uri.TryCreate(c.Text("http"), UriKind.Absolute, out var url)
-                && !url.IsLoopback
-                && names.Contains($"{url.Scheme.ToUpperInvariant()}_PROXY=", StringComparison.Ordinal)
-            )
-        )
+        var variables = string.Join(' ', values.OfType<ScalarValue>().Select(v => v.Text.ToUpperInvariant()));
+        if (variables.Contains("NO_PROXY=", StringComparison.Ordinal))
+            return;
+        if (defined.Checks.Any(check => UsesProxy(check, variables)))
             report(
                 defined.Agent.SpanOf(environment),
                 "The agent sends its HTTP health checks to the proxy in `Environment`. They fail if the proxy can't "
                     + "reach the services.",
                 "Add `NO_PROXY` with the addresses of the services, such as `NO_PROXY=10.0.0.0/8`."
             );
+    }
+
+    private static bool UsesProxy(MapValue check, string variables)
+    {
+        if (!Uri.TryCreate(check.Text("http"), UriKind.Absolute, out var url) || url.IsLoopback)
+            return false;
+        return variables.Contains($"{url.Scheme.ToUpperInvariant()}_PROXY=", StringComparison.Ordinal);
     }
 }

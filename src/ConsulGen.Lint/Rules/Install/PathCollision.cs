@@ -15,11 +15,8 @@ internal sealed class PathCollision : LintRule
         foreach (var machine in topology.SharedMachines)
         {
             var owners = new Dictionary<(string Kind, string Path), Agent>();
-            foreach (
-                var agent in machine
-                    .Agents.OrderBy(a => a.Span, SourceOrder.Instance)
-                    .ThenBy(a => a.Name, NaturalOrder.Instance)
-            )
+            var inSourceOrder = machine.Agents.OrderBy(a => a.Span, SourceOrder.Instance);
+            foreach (var agent in inSourceOrder.ThenBy(a => a.Name, NaturalOrder.Instance))
             {
                 var shared = new List<(string Kind, string Path, Agent Owner)>();
                 foreach (var (kind, path) in Paths(agent))
@@ -70,18 +67,15 @@ internal sealed class PathCollision : LintRule
             return;
         }
 
+        var (kind, path, _) = shared[0];
+        var example = kind is "log_file" or "pid_file" ? "" : $", such as `{kind}: {path}-{placeholder}`";
         report(
             agent.Span,
             $"{hosts} are on one machine, and overwrite each other's files. Both use {paths}.",
             shared is [("unit", _, _)]
                 ? $"Give each host its own unit: `unit: consul-{placeholder}`."
                 : $"Put `{placeholder}`, which stands for each host's {meaning}, into "
-                    + $"{(shared.Count == 1 ? "the path" : "each of these settings")}"
-                    + (
-                        shared[0].Kind is "log_file" or "pid_file"
-                            ? "."
-                            : $", such as `{shared[0].Kind}: {shared[0].Path}-{placeholder}`."
-                    )
+                    + $"{(shared.Count == 1 ? "the path" : "each of these settings")}{example}."
         );
     }
 

@@ -5,6 +5,12 @@ namespace ConsulGen.Lint;
 
 internal sealed class RootFileWritableByAgent : LintRule
 {
+    private const string BecomeRoot = "can become root";
+    private const string OverwriteFiles = "can overwrite any file on the machine";
+
+    /// <summary>A file that root reads commands from or writes to, and what an attacker gains by changing it.</summary>
+    private sealed record RootFile(string Description, string Path, Value? Setting, string Harm);
+
     public override void Check(Topology topology, Report report)
     {
         foreach (var agent in topology.DistinctConfigs.Where(a => a.Install.User != "root"))
@@ -14,38 +20,40 @@ internal sealed class RootFileWritableByAgent : LintRule
                 .Select(w => w.Path)
                 .Where(p => StandardDirectories.OwnerOf(p) == DirectoryOwner.Program)
                 .ToList();
-            foreach (var (what, path, place, harm) in Files(agent))
-                if (directories.Find(f => StandardDirectories.IsBelow(path, f)) is { } directory)
-                    report(
-                        agent.SpanOf(place),
-                        $"{what} is in {directory}, which the user `{agent.Install.User}` can change. Anyone who takes "
-                            + $"over the agent {harm}.",
-                        $"Use a path outside {directory}, in a directory that only root can change."
-                    );
+            var files = agent.Install.Systemd ? FilesOfSystemd(agent) : FilesOfSupervisor(agent);
+            foreach (var file in files)
+            {
+                if (directories.Find(d => StandardDirectories.IsBelow(file.Path, d)) is not { } directory)
+                    continue;
+                report(
+                    agent.SpanOf(file.Setting),
+                    $"{file.Description} is in {directory}, which the user `{agent.Install.User}` can change. Anyone "
+                        + $"who takes over the agent {file.Harm}.",
+                    $"Use a path outside {directory}, in a directory that only root can change."
+                );
+            }
         }
     }
 
-    private static IEnumerable<(string What, string Path, Value? Setting, string Harm)> Files(Agent agent)
+    private static IEnumerable<RootFile> FilesOfSystemd(Agent agent)
     {
-        const string Obeyed = "can become root";
-        const string Written = "can overwrite any file on the machine";
-        if (agent.Install.Systemd)
+        yield return new("The systemd unit", agent.Install.UnitDir, agent.Install.Source["unit_dir"], BecomeRoot);
+        // systemd opens these files as root.
+        foreach (var key in new[] { "StandardOutput", "StandardError" })
         {
-            yield return ("The systemd unit", agent.Install.UnitDir, agent.Install.Source["unit_dir"], Obeyed);
-            // systemd opens these files as root.
-            foreach (var key in new[] { "StandardOutput", "StandardError" })
-                if (
-                    agent.Systemd.At("Service", key) is ScalarValue output
-                    && output.Text.Split(':', 2) is ["file" or "append" or "truncate", var path]
-                )
-                    yield return ($"The unit's `{key}`", path, output, Written);
-            yield break;
+            if (agent.Systemd.At("Service", key) is not ScalarValue output)
+                continue;
+            if (output.Text.Split(':', 2) is ["file" or "append" or "truncate", var path])
+                yield return new($"The unit's `{key}`", path, output, OverwriteFiles);
         }
+    }
 
-        yield return ("supervisor's configuration", agent.SupervisorFile, agent.Supervisor["conf_dir"], Obeyed);
+    private static IEnumerable<RootFile> FilesOfSupervisor(Agent agent)
+    {
+        yield return new("supervisor's configuration", agent.SupervisorFile, agent.Supervisor["conf_dir"], BecomeRoot);
         // supervisord writes these files as root.
         foreach (var key in new[] { "stdout_logfile", "stderr_logfile" })
             if (agent.Supervisor[key] is ScalarValue log)
-                yield return ($"supervisor's `{key}`", log.Text, log, Written);
+                yield return new($"supervisor's `{key}`", log.Text, log, OverwriteFiles);
     }
 }

@@ -9,17 +9,16 @@ internal sealed class UnitCommandRejected : AgentRule
     protected override void Check(Agent agent, Report report)
     {
         var service = agent.Systemd.Map("Service");
-        if (
-            service.IsEmpty
-            || !agent.Install.Systemd
-            || !(agent.Acl.DeniesByDefault || agent.Ports.Http.IsOff)
-            // The unit's variables can contain the token and the address.
-            || service["Environment"] is not null
-            || service["EnvironmentFile"] is not null
-            || service["ExecReload"] is not ScalarValue { Text: var command } reload
-            || !command.Contains("consul reload", StringComparison.Ordinal)
-            || command.Contains("-token", StringComparison.Ordinal)
-        )
+        if (service["ExecReload"] is not ScalarValue reload || !agent.Install.Systemd)
+            return;
+        var defaultsWork = !agent.Acl.DeniesByDefault && !agent.Ports.Http.IsOff;
+        // The unit's variables can contain the token and the address.
+        var hasVariables = service["Environment"] is not null || service["EnvironmentFile"] is not null;
+        if (defaultsWork || hasVariables)
+            return;
+        var callsConsul = reload.Text.Contains("consul reload", StringComparison.Ordinal);
+        var passesToken = reload.Text.Contains("-token", StringComparison.Ordinal);
+        if (!callsConsul || passesToken)
             return;
         report(
             agent.SpanOf(reload),

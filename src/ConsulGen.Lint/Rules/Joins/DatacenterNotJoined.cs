@@ -22,11 +22,10 @@ internal sealed class DatacenterNotJoined : LintRule
             );
     }
 
-    private static SourceSpan FindSpan(Datacenter datacenter) =>
-        datacenter
-            .Servers.Select(s => s.RetryJoinWan?.Span ?? SourceSpan.None)
-            .FirstOrDefault(s => s.Exists)
-            is { Exists: true } span
-            ? span
-            : datacenter.ServersSpan;
+    private static SourceSpan FindSpan(Datacenter datacenter)
+    {
+        var lists = datacenter.Servers.Select(server => server.RetryJoinWan);
+        var writtenList = lists.FirstOrDefault(list => list is { Span.Exists: true });
+        return writtenList?.Span ?? datacenter.ServersSpan;
+    }
 }

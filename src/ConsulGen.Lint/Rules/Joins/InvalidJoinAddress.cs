@@ -8,23 +8,24 @@ internal sealed class InvalidJoinAddress : AgentKeyRule
 {
     public override void Check(Agent agent, in AgentKeyWalk.Visit visit, Report report)
     {
-        if (
-            visit.Path
-            is not ("retry_join" or "retry_join_wan" or "start_join" or "start_join_wan" or "primary_gateways")
-        )
+        if (!IsJoinList(visit.Path) || visit.Entry.Value is not ListValue list)
             return;
-        if (visit.Entry.Value is not ListValue list)
-            return;
-        foreach (var item in list.Items)
-            if (
-                item is ScalarValue { HasPlaceholders: false, Text: { Length: > 0 } text }
-                && Problem(text, item, agent.Version) is var (why, help)
-            )
+        foreach (var item in list.Items.OfType<ScalarValue>())
+        {
+            if (item.HasPlaceholders || item.Text.Length == 0)
+                continue;
+            if (FindProblem(item, agent.Version) is var (why, help))
                 report(item.Span, $"Agents can't join through this entry of `{visit.Path}`. {why}.", help);
+        }
     }
 
-    private static (string Why, string Help)? Problem(string text, Value item, ConsulVersion version)
+    private static bool IsJoinList(string key) =>
+        key is "retry_join" or "retry_join_wan" or "start_join" or "start_join_wan" or "primary_gateways";
+
+    private static (string Why, string Help)? FindProblem(ScalarValue item, ConsulVersion version)
     {
+        var text = item.Text;
+        // address-template checks templates.
         if (text.Contains("{{", StringComparison.Ordinal))
             return null;
         if (CloudJoin.IsCloudJoin(text))

@@ -11,21 +11,30 @@ internal sealed class JoinOtherDatacenter : LintRule
         foreach (var agent in topology.DistinctConfigs)
             foreach (var key in (ReadOnlySpan<string>)["retry_join", "start_join"])
                 if (agent.Config[key] is ListValue { Span.Exists: true } list)
-                    foreach (var item in list.Items)
-                        if (FindTargets(topology, item) is [var other, ..] targets
-                            && !targets.Exists(t => t.Datacenter == agent.Datacenter || HaveSameName(t, agent)))
-                            report(
-                                list.Span,
-                                $"`{key}` in {agent.Datacenter} lists agents of {other.Datacenter}. They reject the "
-                                    + $"join with \"part of wrong datacenter\".",
-                                $"Remove `{key}`. ConsulGen then lists the servers of each datacenter, and connects "
-                                    + $"the datacenters with `retry_join_wan`."
-                            );
+                    CheckList(topology, agent, key, list, report);
+    }
+
+    private static void CheckList(Topology topology, Agent agent, string key, ListValue list, Report report)
+    {
+        foreach (var item in list.Items)
+        {
+            if (FindTargets(topology, item) is not [var first, ..] targets)
+                continue;
+            if (targets.Exists(target => target.Datacenter == agent.Datacenter || HaveSameName(target, agent)))
+                continue;
+            report(
+                list.Span,
+                $"`{key}` in {agent.Datacenter} lists agents of {first.Datacenter}. They reject the "
+                    + $"join with \"part of wrong datacenter\".",
+                $"Remove `{key}`. ConsulGen then lists the servers of each datacenter, and connects "
+                    + $"the datacenters with `retry_join_wan`."
+            );
+        }
     }
 
     /// <summary>Such agents accept the join. The rule datacenter-conflict reports them.</summary>
-    private static bool HaveSameName(Agent one, Agent other) =>
-        one.Config.Text("datacenter") is { } name && name == other.Config.Text("datacenter");
+    private static bool HaveSameName(Agent target, Agent joiner) =>
+        target.Config.Text("datacenter") is { } name && name == joiner.Config.Text("datacenter");
 
     /// <summary>Datacenters can use the same private addresses, so an entry can have several targets.</summary>
     private static List<Agent> FindTargets(Topology topology, Value item) =>

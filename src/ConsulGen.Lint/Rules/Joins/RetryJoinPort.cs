@@ -33,20 +33,24 @@ internal sealed class RetryJoinPort : LintRule
     private static void CheckCloudJoin(Datacenter datacenter, Report report)
     {
         var ports = datacenter.Servers.Select(s => s.Ports[Lan.Port]).ToList();
-        foreach (var client in datacenter.Clients.Where(c => ports.Count > 0 && !ports.Contains(c.Ports[Lan.Port])))
-            if (
-                client.Config[Lan.List] is ListValue { Items: [ScalarValue entry] }
-                && !DefinitionKeys.IsSet(client.Config, "segment")
-                && CloudJoin.IsCloudJoin(entry.Text)
-                // This provider adds the port of each pod.
-                && !entry.Text.Contains("provider=k8s", StringComparison.Ordinal)
-            )
-                report(
-                    client.SpanOf(entry),
-                    $"Cloud discovery finds only addresses, so clients try their own port {client.Ports[Lan.Port]}. "
-                        + $"But the servers listen for gossip on {ports[0]}.",
-                    "Use the same `ports.serf_lan` on servers and clients."
-                );
+        if (ports.Count == 0)
+            return;
+        foreach (var client in datacenter.Clients.Where(c => !ports.Contains(c.Ports[Lan.Port])))
+        {
+            if (client.Config[Lan.List] is not ListValue { Items: [ScalarValue onlyEntry] })
+                continue;
+            if (DefinitionKeys.IsSet(client.Config, "segment") || !CloudJoin.IsCloudJoin(onlyEntry.Text))
+                continue;
+            var providerAddsPorts = onlyEntry.Text.Contains("provider=k8s", StringComparison.Ordinal);
+            if (providerAddsPorts)
+                continue;
+            report(
+                client.SpanOf(onlyEntry),
+                $"Cloud discovery finds only addresses, so clients try their own port {client.Ports[Lan.Port]}. "
+                    + $"But the servers listen for gossip on {ports[0]}.",
+                "Use the same `ports.serf_lan` on servers and clients."
+            );
+        }
     }
 
     private static void Check(
@@ -56,73 +60,92 @@ internal sealed class RetryJoinPort : LintRule
         Report report
     )
     {
+        var reportOnce = OncePerPosition(report);
         // Hosts of a group share the list.
-        var lists = new HashSet<(ListValue, int)>();
-        var reported = new HashSet<SourceSpan>();
-        foreach (var agent in agents)
-            if (agent.Config[joining.List] is ListValue list && lists.Add((list, agent.Ports[joining.Port].Number)))
-                foreach (var item in list.Items.Where(i => i.Span.Exists))
-                    if (
-                        JoinEntry.Parse(item) is { IsLoopback: false } entry
-                        && FindProblem(joining, entry, agent.Ports[joining.Port].Number, addresses, out var correct)
-                            is { } problem
-                        && reported.Add(item.Span)
-                    )
-                        report(
-                            item.Span,
-                            problem,
-                            (correct is null ? $"Use the host's `{joining.Port}` port." : $"Write `\"{correct}\"`.")
-                                + $" Or remove `{joining.List}`, and ConsulGen generates the list."
-                        );
+        var lists = agents.Select(a => (List: a.Config[joining.List] as ListValue, a.Ports[joining.Port].Number));
+        foreach (var (list, ownPort) in lists.Distinct())
+            foreach (var item in list?.Items ?? [])
+            {
+                if (!item.Span.Exists || JoinEntry.Parse(item) is not { IsLoopback: false } entry)
+                    continue;
+                if (FindProblem(joining, entry, ownPort, addresses) is not { } problem)
+                    continue;
+                var help = problem.CorrectEntry is null
+                    ? $"Use the host's `{joining.Port}` port."
+                    : $"Write `\"{problem.CorrectEntry}\"`.";
+                reportOnce(
+                    item.Span,
+                    problem.Message,
+                    $"{help} Or remove `{joining.List}`, and ConsulGen generates the list."
+                );
+            }
     }
 
-    /// <summary>Sets <c>correct</c> to the entry that works, or to null if that is unknown.</summary>
-    private static RuleMessage? FindProblem(
+    /// <param name="CorrectEntry">The entry that works, or null if that is unknown.</param>
+    private sealed record Problem(string Message, string? CorrectEntry = null);
+
+    private static Problem? FindProblem(
         JoinList joining,
         JoinEntry entry,
-        int own,
-        IReadOnlyDictionary<string, List<Agent>> addresses,
-        out string? correct
+        int ownPort,
+        IReadOnlyDictionary<string, List<Agent>> addresses
     )
     {
-        correct = null;
-        var port = entry.Port ?? own;
         if (addresses.TryGetValue(entry.Host, out var targets))
-        {
-            if (targets.Exists(t => t.Ports[joining.Port].Number == port))
-                return null;
-            var name = targets[0].Name;
-            var gossip = targets[0].Ports[joining.Port].Number;
-            if (gossip == 0)
-                return $"`{joining.List}` contains {entry.Host}, but `{joining.Port}` is disabled on {name}.";
-            correct = Address.WithPort(entry.Host, gossip);
-            if (entry.Port is null)
-                return $"`{joining.List}` contains {entry.Host} without a port, so agents try their own port {own}. "
-                    + $"But {name} listens for gossip on {gossip}.";
-            return $"Agents can't join {name} through this entry of `{joining.List}`. It has port {port}, but {name} "
-                + $"listens for gossip on {gossip}.";
-        }
+            return FindWrongPort(joining, entry, ownPort, targets);
+        return FindMissingBrackets(joining, entry, addresses) ?? FindOtherDefaultPort(joining, entry, ownPort);
+    }
 
-        var colon = entry.Host.LastIndexOf(':');
-        if (
-            colon > 0
-            && addresses.TryGetValue(Address.Canonical(entry.Host[..colon]), out targets)
-            && targets.Find(t => IsNumber(entry.Host[(colon + 1)..], t.Ports[joining.Port].Number)) is { } meant
-        )
-        {
-            correct = Address.WithPort(entry.Host[..colon], meant.Ports[joining.Port]);
-            return $"Agents can't join {meant.Name} through {entry.Host} in `{joining.List}`. Without brackets, Consul "
-                + $"reads the port as a part of the IPv6 address.";
-        }
-
-        // For a host outside the inventory, only Consul's other default ports are surely wrong.
-        if (
-            port == own
-            || PortName.All.FirstOrDefault(p => p.Standard == port && p.Name != joining.Port) is not { } other
-        )
+    private static Problem? FindWrongPort(JoinList joining, JoinEntry entry, int ownPort, List<Agent> targets)
+    {
+        var port = entry.Port ?? ownPort;
+        if (targets.Exists(t => t.Ports[joining.Port].Number == port))
             return null;
-        return $"`{joining.List}` uses port {port} of {entry.Host}, Consul's `{other.Name}` port. Agents can join only "
-            + $"through the `{joining.Port}` port.";
+        var name = targets[0].Name;
+        var gossipPort = targets[0].Ports[joining.Port].Number;
+        if (gossipPort == 0)
+            return new($"`{joining.List}` contains {entry.Host}, but `{joining.Port}` is disabled on {name}.");
+        var message = entry.Port is null
+            ? $"`{joining.List}` contains {entry.Host} without a port, so agents try their own port {ownPort}. "
+                + $"But {name} listens for gossip on {gossipPort}."
+            : $"Agents can't join {name} through this entry of `{joining.List}`. It has port {port}, but {name} "
+                + $"listens for gossip on {gossipPort}.";
+        return new(message, Address.WithPort(entry.Host, gossipPort));
+    }
+
+    /// <summary>Finds an entry such as <c>fd00::1:8301</c>, which was meant as <c>[fd00::1]:8301</c>.</summary>
+    private static Problem? FindMissingBrackets(
+        JoinList joining,
+        JoinEntry entry,
+        IReadOnlyDictionary<string, List<Agent>> addresses
+    )
+    {
+        var colon = entry.Host.LastIndexOf(':');
+        if (colon <= 0)
+            return null;
+        var address = entry.Host[..colon];
+        var port = entry.Host[(colon + 1)..];
+        var targets = addresses.GetValueOrDefault(Address.Canonical(address));
+        if (targets?.Find(t => IsNumber(port, t.Ports[joining.Port].Number)) is not { } meant)
+            return null;
+        return new(
+            $"Agents can't join {meant.Name} through {entry.Host} in `{joining.List}`. Without brackets, Consul "
+                + $"reads the port as a part of the IPv6 address.",
+            Address.WithPort(address, meant.Ports[joining.Port])
+        );
+    }
+
+    /// <summary>For a host outside the inventory, only Consul's other default ports are surely wrong.</summary>
+    private static Problem? FindOtherDefaultPort(JoinList joining, JoinEntry entry, int ownPort)
+    {
+        if (entry.Port is not { } port || port == ownPort)
+            return null;
+        if (PortName.All.FirstOrDefault(p => p.Standard == port && p.Name != joining.Port) is not { } other)
+            return null;
+        return new(
+            $"`{joining.List}` uses port {port} of {entry.Host}, Consul's `{other.Name}` port. Agents can join only "
+                + $"through the `{joining.Port}` port."
+        );
     }
 
     private static bool IsNumber(string text, int number) => text == number.ToString(CultureInfo.InvariantCulture);

@@ -11,20 +11,24 @@ internal sealed class RetryJoinUnreachable : LintRule
             CheckEmptyLists(datacenter, report);
         foreach (var agent in topology.DistinctConfigs)
             CheckConsulNames(agent, report);
-        foreach (
-            var datacenter in topology.Datacenters.Where(d =>
-                d.Agents.Length > 1 && d.Agents.Any(a => DeclaredJoinList(a) is not null)
-            )
-        )
-            if (Joins.Find(datacenter) is { } joins)
-                foreach (var agent in datacenter.Agents)
-                    if (DeclaredJoinList(agent) is { } list && joins.IsAlone(agent))
-                        report(
-                            list.Span,
-                            $"This agent never joins {datacenter.Name}. Its `retry_join` lists no other agent of "
-                                + $"{datacenter.Name}, and no other agent lists this one.",
-                            "Remove `retry_join`. ConsulGen then sets it to the addresses of the servers."
-                        );
+        foreach (var datacenter in topology.Datacenters)
+            CheckLoneAgents(datacenter, report);
+    }
+
+    private static void CheckLoneAgents(Datacenter datacenter, Report report)
+    {
+        if (datacenter.Agents.Length < 2 || datacenter.Agents.All(agent => DeclaredJoinList(agent) is null))
+            return;
+        if (FindConnectedAgents(datacenter) is not { } connected)
+            return;
+        foreach (var agent in datacenter.Agents)
+            if (DeclaredJoinList(agent) is { } list && !connected.Contains(agent))
+                report(
+                    list.Span,
+                    $"This agent never joins {datacenter.Name}. Its `retry_join` lists no other agent of "
+                        + $"{datacenter.Name}, and no other agent lists this one.",
+                    "Remove `retry_join`. ConsulGen then sets it to the addresses of the servers."
+                );
     }
 
     /// <remarks>github.com/ansible-collections/ansible-consul issue 363.</remarks>
@@ -43,11 +47,9 @@ internal sealed class RetryJoinUnreachable : LintRule
     /// <summary>Such names work only if the host's resolver asks other agents.</summary>
     private static void CheckConsulNames(Agent agent, Report report)
     {
-        if (
-            agent.Resolver?.ToWord() is { } resolver
-            && DeclaredJoinList(agent) is { } list
-            && list.Items.All(i => JoinEntry.Parse(i) is { } entry && DnsService.IsConsulName(agent, entry.Host))
-        )
+        if (agent.Resolver?.ToWord() is not { } resolver || DeclaredJoinList(agent) is not { } list)
+            return;
+        if (list.Items.All(item => JoinEntry.Parse(item) is { } entry && DnsService.IsConsulName(agent, entry.Host)))
             report(
                 list.Span,
                 $"This agent never joins {agent.Datacenter}. {resolver} asks the agent itself for the names in "
@@ -60,34 +62,24 @@ internal sealed class RetryJoinUnreachable : LintRule
     private static ListValue? DeclaredJoinList(Agent agent) =>
         agent.RetryJoin is { Span.Exists: true, Items.IsEmpty: false } list ? list : null;
 
-    /// <summary>A join connects both agents, so one of them needs the entry.</summary>
-    private sealed class Joins
+    /// <summary>The agents that join another one, or are joined by one. Null if that isn't known.</summary>
+    private static HashSet<Agent>? FindConnectedAgents(Datacenter datacenter)
     {
-        private readonly HashSet<Agent> _connected = new(ReferenceEqualityComparer.Instance);
-
-        public bool IsAlone(Agent agent) => !_connected.Contains(agent);
-
-        /// <summary>
-        /// Finds which agents join each other. Null if the inventory doesn't show that.
-        /// </summary>
-        public static Joins? Find(Datacenter datacenter)
+        var connected = new HashSet<Agent>(ReferenceEqualityComparer.Instance);
+        var joinTargets = new JoinTargets(datacenter.Addresses, "serf_lan");
+        var usesOfList = new Dictionary<List<Agent>, int>(ReferenceEqualityComparer.Instance);
+        foreach (var agent in datacenter.Agents)
         {
-            var joins = new Joins();
-            var known = new JoinTargets(datacenter.Addresses, "serf_lan");
-            var readers = new Dictionary<List<Agent>, int>(ReferenceEqualityComparer.Instance);
-            foreach (var agent in datacenter.Agents)
-            {
-                if (known.Find(agent) is not { } targets)
-                    return null;
-                if (targets.Exists(t => !ReferenceEquals(t, agent)))
-                    joins._connected.Add(agent);
-                // For hosts that share a list, two are enough: the second one also joins the first.
-                var reader = readers[targets] = readers.GetValueOrDefault(targets) + 1;
-                if (reader <= 2)
-                    joins._connected.UnionWith(targets.Where(t => !ReferenceEquals(t, agent)));
-            }
-
-            return joins;
+            if (joinTargets.Find(agent) is not { } targets)
+                return null;
+            if (targets.Exists(target => !ReferenceEquals(target, agent)))
+                connected.Add(agent);
+            // For hosts that share a list, two are enough: the second one also joins the first.
+            usesOfList[targets] = usesOfList.GetValueOrDefault(targets) + 1;
+            if (usesOfList[targets] <= 2)
+                connected.UnionWith(targets.Where(target => !ReferenceEquals(target, agent)));
         }
+
+        return connected;
     }
 }

@@ -4,34 +4,39 @@ using ConsulGen.Core.Topologies;
 
 namespace ConsulGen.Lint;
 
-internal sealed class SingleJoinAddress : LintRule
+internal sealed class SingleJoinAddress : DatacenterRule
 {
-    public override void Check(Topology topology, Report report)
+    protected override void Check(Datacenter datacenter, Report report)
     {
-        foreach (var datacenter in topology.Datacenters.Where(d => d.Servers.Length >= 3))
+        if (datacenter.Servers.Length < 3)
+            return;
+        // Clients of a group share their list.
+        foreach (var client in datacenter.Clients.DistinctBy(c => c.RetryJoin))
         {
-            var addresses = datacenter.Addresses;
-            var reported = new HashSet<ListValue>(ReferenceEqualityComparer.Instance);
-            foreach (var client in datacenter.Clients)
-                // A name, cloud discovery or a virtual IP can lead to several servers. retry-join-port reports wrong
-                // ports.
-                if (
-                    client.RetryJoin is { Span.Exists: true, Items: [var item] } list
-                    && reported.Add(list)
-                    && JoinEntry.Parse(item) is { IsLoopback: false } entry
-                    && Address.IsIP(entry.Host)
-                    && addresses.TryGetValue(entry.Host, out var targets)
-                    && targets.Exists(t =>
-                        t.IsServer && t.Ports.SerfLan.Number == (entry.Port ?? client.Ports.SerfLan.Number)
-                    )
-                    && client.Config["start_join"] is null
-                )
-                    report(
-                        item.Span.SpanOr(client),
-                        $"`retry_join` of {client.Name} contains only {entry.Host}, one of {datacenter.Servers.Length} "
-                            + $"servers. While this server is down, a starting client can't join.",
-                        "Remove `retry_join`. ConsulGen then sets it to the addresses of all servers."
-                    );
+            if (client.RetryJoin is not { Span.Exists: true, Items: [var onlyItem] })
+                continue;
+            if (client.Config["start_join"] is not null)
+                continue;
+            if (JoinEntry.Parse(onlyItem) is not { } entry || !NamesOneServer(entry, client, datacenter))
+                continue;
+            report(
+                onlyItem.Span.SpanOr(client),
+                $"`retry_join` of {client.Name} contains only {entry.Host}, one of {datacenter.Servers.Length} "
+                    + $"servers. While this server is down, a starting client can't join.",
+                "Remove `retry_join`. ConsulGen then sets it to the addresses of all servers."
+            );
         }
+    }
+
+    private static bool NamesOneServer(JoinEntry entry, Agent client, Datacenter datacenter)
+    {
+        // A name, cloud discovery or a virtual IP can lead to several servers.
+        if (entry.IsLoopback || !Address.IsIP(entry.Host))
+            return false;
+        if (!datacenter.Addresses.TryGetValue(entry.Host, out var targets))
+            return false;
+        // retry-join-port reports wrong ports.
+        var port = entry.Port ?? client.Ports.SerfLan.Number;
+        return targets.Exists(target => target.IsServer && target.Ports.SerfLan.Number == port);
     }
 }

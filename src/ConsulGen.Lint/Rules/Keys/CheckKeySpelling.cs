@@ -14,10 +14,9 @@ internal sealed class CheckKeySpelling : LintRule
     /// <returns>Whether to check the keys below this one.</returns>
     private static bool CheckKey(AgentKeyWalk.Visit visit, Report report)
     {
-        if (
-            visit.Key is not null
-            || AgentKeys.Instance.ResolveAlias(visit.Prefix, visit.Entry.Key) is not { Name: var name }
-        )
+        if (visit.Key is not null)
+            return true;
+        if (AgentKeys.Instance.ResolveAlias(visit.Prefix, visit.Entry.Key)?.Name is not { } name)
             return true;
         report(
             visit.Entry.KeySpan,

@@ -19,15 +19,17 @@ internal sealed class IgnoredAgentKey : LintRule
         AgentKeyWalk.WalkDeclared(topology.Agents, visit => Check(visit, report));
         foreach (var agent in topology.DistinctConfigs.Where(a => a.IsManaged))
             foreach (var (key, required) in Dependent)
-                if (
-                    agent.Config.Find(key) is { } entry
-                    && agent.Config[required] is null or ScalarValue { Text: "" or "false" }
-                )
+            {
+                if (agent.Config.Find(key) is not { } entry)
+                    continue;
+                var requiredIsOff = agent.Config[required] is null or ScalarValue { Text: "" or "false" };
+                if (requiredIsOff)
                     report(
                         entry.KeySpan.SpanOr(agent),
                         $"`{key}` has no effect without `{required}`.",
                         $"Set `{required}`, or remove `{key}`."
                     );
+            }
     }
 
     /// <returns>False to skip the keys below this one.</returns>

@@ -47,12 +47,7 @@ internal sealed class InvalidUiSetting : AgentRule
         CheckEach(
             "metrics_proxy.path_allowlist",
             ui.At("metrics_proxy", "path_allowlist"),
-            text =>
-                text.StartsWith('/')
-                && !text.StartsWith("//", StringComparison.Ordinal)
-                && text.AsSpan().IndexOfAny("?#%") < 0
-                    ? null
-                    : "must contain only absolute paths without a query",
+            AllowedPathProblem,
             "Write a path such as `/api/v1/query`, without a host and without `?`."
         );
         foreach (var template in ui.Map("dashboard_url_templates").Entries)
@@ -75,15 +70,23 @@ internal sealed class InvalidUiSetting : AgentRule
         void CheckEach(string key, Value? setting, Func<string, string?> findProblem, string help)
         {
             var prefix = AgentKeys.Instance.Find("ui_config")?.IsKnownTo(agent.Version) == true ? "ui_config." : "ui_";
-            foreach (var value in setting is ScalarValue one ? [one] : setting.ListItems<ScalarValue>())
-                if (
-                    value is { Kind: ScalarKind.String, HasPlaceholders: false }
-                    // An empty text in a list is a path too. Tried with 1.10.11.
-                    && (value.Text.Length > 0 || setting is ListValue)
-                    && findProblem(value.Text) is { } problem
-                )
+            foreach (var value in setting is ScalarValue scalar ? [scalar] : setting.ListItems<ScalarValue>())
+            {
+                // An empty text in a list is a path too. Tried with 1.10.11.
+                var meansDefault = value.Text.Length == 0 && setting is not ListValue;
+                if (value.Kind != ScalarKind.String || value.HasPlaceholders || meansDefault)
+                    continue;
+                if (findProblem(value.Text) is { } problem)
                     report(agent.SpanOf(value), $"Consul refuses to start, because `{prefix}{key}` {problem}.", help);
+            }
         }
+    }
+
+    private static string? AllowedPathProblem(string text)
+    {
+        var isAbsolute = text.StartsWith('/') && !text.StartsWith("//", StringComparison.Ordinal);
+        var isPlain = text.AsSpan().IndexOfAny("?#%") < 0;
+        return isAbsolute && isPlain ? null : "must contain only absolute paths without a query";
     }
 
     /// <summary>

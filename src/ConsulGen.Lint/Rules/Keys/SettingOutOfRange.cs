@@ -45,14 +45,19 @@ internal sealed class SettingOutOfRange : AgentKeyRule
     {
         if (LeastTime(path) is var (seconds, words))
             return GoDuration.Seconds(value.Text) < seconds ? words + " or more" : null;
-        if (
-            value.Kind is not (ScalarKind.Integer or ScalarKind.Float)
-            || !double.TryParse(value.Text, NumberStyles.Float, CultureInfo.InvariantCulture, out var number)
-        )
+        if (value.Kind is not (ScalarKind.Integer or ScalarKind.Float))
+            return null;
+        if (!double.TryParse(value.Text, NumberStyles.Float, CultureInfo.InvariantCulture, out var number))
             return null;
         if (path == "cache.entry_fetch_rate")
-            return number > 0 || (number < 0 && agent.Version.Has(Feature.UnlimitedFetchRate)) ? null : "more than 0";
-        return Range(agent, path, number) is var (min, max) && (number < min || number > max) ? Words(min, max) : null;
+        {
+            var meansUnlimited = number < 0 && agent.Version.Has(Feature.UnlimitedFetchRate);
+            return number > 0 || meansUnlimited ? null : "more than 0";
+        }
+
+        if (Range(agent, path, number) is not var (min, max))
+            return null;
+        return number < min || number > max ? Words(min, max) : null;
     }
 
     /// <summary>For both protocol keys, 0 means the default (tried with 1.1.0 and 1.8.4).</summary>

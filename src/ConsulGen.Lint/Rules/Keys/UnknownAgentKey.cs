@@ -18,10 +18,7 @@ internal sealed class UnknownAgentKey : LintRule
         if (visit.Key is not null)
             return true;
         // Only the community edition rejects these keys (all versions).
-        if (
-            visit is
-            { Version.IsEnterprise: true, Prefix: "service." or "check.", Entry.Key: "namespace" or "partition" }
-        )
+        if (visit.Version.IsEnterprise && IsTenancyKey(visit))
             return false;
         if (AgentKeys.Instance.ResolveAlias(visit.Prefix, visit.Entry.Key) is not null)
             return false;
@@ -50,6 +47,9 @@ internal sealed class UnknownAgentKey : LintRule
         return false;
     }
 
+    private static bool IsTenancyKey(AgentKeyWalk.Visit visit) =>
+        visit is { Prefix: "service." or "check.", Entry.Key: "namespace" or "partition" };
+
     /// <summary>Whether a key is a name as Consul's API spells it, such as <c>EnableTagOverride</c>.</summary>
     private static bool HasSameLetters(string name, string key) =>
         name.Replace("_", "", StringComparison.Ordinal).Equals(key, StringComparison.OrdinalIgnoreCase);
@@ -59,22 +59,16 @@ internal sealed class UnknownAgentKey : LintRule
     {
         if (visit.Prefix.Length == 0 && visit.Entry.Key is "Kind" or "kind")
             return "If this is a configuration entry, move all its keys to `config_entries`, outside `agent`.";
-        if (visit is { Prefix: "service." or "check.", Entry.Key: "namespace" or "partition" })
+        if (IsTenancyKey(visit))
             return "Remove it. Only Consul Enterprise has this key.";
         if (visit.Prefix == "config_entries.")
             return "Put each configuration entry into the list `config_entries.bootstrap`.";
         if (AgentKeys.Instance.Find(visit.Prefix, "enable_" + visit.Entry.Key) is { } flag)
             return $"Did you mean `{flag.Name}`?";
         var paths = AgentKeys
-            .Instance.All.Where(k =>
-                k.Name == visit.Entry.Key
-                && !k.IsInternal
-                && k.Deprecated is null
-                && k.IsKnownTo(visit.Version)
-                && !k.Path.Contains('[', StringComparison.Ordinal)
-                && !k.Path.Contains('*', StringComparison.Ordinal)
-            )
-            .Select(k => k.Path)
+            .Instance.All.Where(key => key.Name == visit.Entry.Key && IsCurrent(key, visit.Version))
+            .Select(key => key.Path)
+            .Where(path => !IsInListOrMap(path))
             .ToList();
         if (paths.Count == 0 && FindLongerName(visit) is { } longer)
             return $"Did you mean `{longer}`?";
@@ -87,14 +81,20 @@ internal sealed class UnknownAgentKey : LintRule
     }
 
     /// <summary>The only key in the same block that has more words before or after the unknown one.</summary>
-    private static string? FindLongerName(AgentKeyWalk.Visit visit) =>
-        AgentKeys
+    private static string? FindLongerName(AgentKeyWalk.Visit visit)
+    {
+        var names = AgentKeys
             .Instance.GetChildren(visit.Prefix)
-            .Where(k => !k.IsInternal && k.Deprecated is null && k.IsKnownTo(visit.Version))
-            .Select(k => k.Name)
+            .Where(key => IsCurrent(key, visit.Version))
+            .Select(key => key.Name)
             .Where(name => $"_{name}_".Contains($"_{visit.Entry.Key}_", StringComparison.Ordinal))
-            .ToList()
-            is [var only]
-            ? only
-            : null;
+            .ToList();
+        return names.Count == 1 ? names[0] : null;
+    }
+
+    private static bool IsCurrent(AgentKey key, ConsulVersion version) =>
+        !key.IsInternal && key.Deprecated is null && key.IsKnownTo(version);
+
+    /// <summary>Whether a path has <c>[]</c> for any item, or <c>*</c> for any name.</summary>
+    private static bool IsInListOrMap(string path) => path.AsSpan().ContainsAny('[', '*');
 }

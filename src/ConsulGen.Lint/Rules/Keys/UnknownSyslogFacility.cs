@@ -15,11 +15,11 @@ internal sealed class UnknownSyslogFacility : ConfigRule
 
     protected override void Check(Agent agent, Report report)
     {
-        if (
-            agent.Config.Flag("enable_syslog") is true
-            && agent.Config["syslog_facility"] is ScalarValue { HasPlaceholders: false } facility
-            && !Facilities.Contains(facility.Text, StringComparer.OrdinalIgnoreCase)
-        )
+        if (agent.Config.Flag("enable_syslog") is not true)
+            return;
+        if (agent.Config["syslog_facility"] is not ScalarValue { HasPlaceholders: false } facility)
+            return;
+        if (!Facilities.Contains(facility.Text, StringComparer.OrdinalIgnoreCase))
             report(
                 agent.SpanOf(facility),
                 $"The agent doesn't start, because `{facility.Text.Truncate()}` is not a syslog facility.",

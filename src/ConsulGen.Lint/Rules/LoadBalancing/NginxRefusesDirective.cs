@@ -9,16 +9,14 @@ internal sealed class NginxRefusesDirective : LintRule
     public override void Check(Topology topology, Report report)
     {
         // Load balancers of a group share the overrides.
-        var reported = new HashSet<MapValue>(ReferenceEqualityComparer.Instance);
-        foreach (var balancer in topology.LoadBalancers.Where(b => reported.Add(b.Nginx)))
-            foreach (var (directive, ofUpstream) in NginxOverrides.All(balancer.Nginx))
+        foreach (var overrides in topology.LoadBalancers.Select(balancer => balancer.Nginx).Distinct())
+            foreach (var (directive, ofUpstream) in NginxOverrides.All(overrides))
             {
                 var place = ofUpstream ? NginxContext.Upstream : NginxContext.Server;
-                // A null removes a directive. The schema check reports malformed names.
-                if (
-                    directive.Value is ScalarValue { Kind: ScalarKind.Null }
-                    || !directive.Key.All(c => char.IsAsciiLetterLower(c) || c == '_')
-                )
+                var removesDirective = directive.Value is ScalarValue { Kind: ScalarKind.Null };
+                // The schema check reports malformed names.
+                var isWellFormed = directive.Key.All(c => char.IsAsciiLetterLower(c) || c == '_');
+                if (removesDirective || !isWellFormed)
                     continue;
                 var places = NginxDirectives.SpansOf(directive.Key).ToList();
                 if (places.Contains(place))

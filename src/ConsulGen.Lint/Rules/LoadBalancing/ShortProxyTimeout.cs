@@ -13,13 +13,10 @@ internal sealed class ShortProxyTimeout : LintRule
             {
                 var own = balancer.Nginx.Map(listener.Name.Name);
                 var timeout = own["proxy_timeout"] ?? balancer.Nginx["proxy_timeout"];
-                if (
-                    timeout is not ScalarValue { Kind: ScalarKind.String or ScalarKind.Integer } value
-                    || Seconds(value.Text) is not { } seconds
-                )
+                if (timeout is not ScalarValue { Kind: ScalarKind.String or ScalarKind.Integer } value)
                     continue;
                 var longest = listener.LongestQuerySeconds;
-                if (seconds > longest)
+                if (Seconds(value.Text) is not { } seconds || seconds > longest)
                     continue;
                 report(
                     value.Span.Exists ? value.Span : listener.Span,

@@ -12,7 +12,7 @@ internal sealed class LookupFindsNothing : LintRule
                 report(lookup.Span, EmptyLookups.Describe(lookup, topology), help);
 
         var owners = topology.Effects.Lookups.Where(lookup => lookup.Kind is LookupKind.Query or LookupKind.Upstream);
-        foreach (var lookup in owners.Where(lookup => HasEmptyFailover(lookup.Answer)).DistinctBy(one => one.Span))
+        foreach (var lookup in owners.Where(lookup => HasEmptyFailover(lookup.Answer)).DistinctBy(l => l.Span))
             report(
                 lookup.Span,
                 $"The failover of {lookup.Describe(topology)} finds nothing, because "

@@ -92,21 +92,21 @@ public sealed class ConfigEntryConflict : LintRule
     {
         var entries = maps.Select(m => new EntryFields(m)).ToList();
         var set = new EntrySet(entries, isComplete, hasAllProtocols);
-        var written = new Dictionary<(string, string, string), EntryFields>();
+        var written = new Dictionary<(string, string, string), MapValue>();
         var chains = new HashSet<string>();
         for (var i = 0; i < entries.Count; i++)
         {
             var entry = entries[i];
             var place = entry.Map.Span.SpanOr(agent);
             var what = Describe(entry);
-            if (entry["name"] is not SecretValue && !written.TryAdd(EntrySet.IdentityOf(entry), entry))
+            var former = entry["name"] is SecretValue ? null : RememberFirst(written, entry);
+            if (former is not null)
             {
-                var former = written[EntrySet.IdentityOf(entry)];
                 if (entry.Kind.Length > 0)
                     report(
                         place,
                         $"Consul ignores this {what}, because it is already defined at "
-                            + $"{former.Map.Span.SpanOr(agent).Describe(place)}.",
+                            + $"{former.Span.SpanOr(agent).Describe(place)}.",
                         "Merge the two entries into one."
                     );
                 continue;
@@ -130,8 +130,11 @@ public sealed class ConfigEntryConflict : LintRule
             if (FindProblem(entry, set, agent) is var (problem, help))
             {
                 // One finding for all entries of a service.
-                if (!IsInDiscoveryChain(entry) || chains.Add(entry.Text("name")))
+                var chain = IsInDiscoveryChain(entry) ? entry.Text("name") : null;
+                if (chain is null || !chains.Contains(chain))
                     report(place, $"{refusal}, because {problem}.", help);
+                if (chain is not null)
+                    chains.Add(chain);
                 continue;
             }
 
@@ -145,6 +148,14 @@ public sealed class ConfigEntryConflict : LintRule
         }
     }
 
+    /// <returns>The earlier entry with the same identity, or null if this is the first.</returns>
+    private static MapValue? RememberFirst(Dictionary<(string, string, string), MapValue> written, EntryFields entry)
+    {
+        var identity = EntrySet.IdentityOf(entry);
+        var isFirst = written.TryAdd(identity, entry.Map);
+        return isFirst ? null : written[identity];
+    }
+
     private static string Describe(EntryFields entry) =>
         entry.Text("name") is { Length: > 0 } name ? $"{entry.Kind} entry `{name.Truncate()}`" : entry.Kind + " entry";
 
@@ -153,55 +164,55 @@ public sealed class ConfigEntryConflict : LintRule
 
     internal static (string Problem, string Help)? FindProblem(EntryFields entry, EntrySet set, Agent agent)
     {
-        switch (entry.Kind)
+        if (IsInDiscoveryChain(entry))
         {
-            case var _ when IsInDiscoveryChain(entry):
-                return DiscoveryChain.Resolve(set, entry.Text("name")) is { Problem: { } problem } chain
-                    ? (problem, chain.Help)
-                    : null;
-            case "ingress-gateway":
-                return FaultOfIngress(entry, set);
-            case "exported-services":
-                return FindExportProblem(entry, set, agent);
-            case "service-intentions":
-                return FaultOfIntentions(entry, set, agent);
-            case "proxy-defaults"
-            or "service-defaults"
-                when entry.Text("mutual_tls_mode") == "permissive"
-                    && (
-                        set.IsMissing("mesh", "mesh")
-                        || set.Find("mesh", "mesh")?.Has("allow_enabling_permissive_mutual_tls") is false
-                    ):
-                return (
-                    "the mesh doesn't allow `mutual_tls_mode: permissive`",
-                    set.Find("mesh", "mesh") is null
-                        ? "Add an entry of the kind `mesh` with `allow_enabling_permissive_mutual_tls: true`."
-                        : "Set `allow_enabling_permissive_mutual_tls: true` in the entry of the kind `mesh`."
-                );
-            default:
-                return null;
+            var chain = DiscoveryChain.Resolve(set, entry.Text("name"));
+            return chain.Problem is null ? null : (chain.Problem, chain.Help);
         }
+
+        return entry.Kind switch
+        {
+            "ingress-gateway" => FindIngressProblem(entry, set),
+            "exported-services" => FindExportProblem(entry, set, agent),
+            "service-intentions" => FindIntentionsProblem(entry, set, agent),
+            "proxy-defaults" or "service-defaults" => FindPermissiveProblem(entry, set),
+            _ => null,
+        };
+    }
+
+    private static (string Problem, string Help)? FindPermissiveProblem(EntryFields entry, EntrySet set)
+    {
+        const string Problem = "the mesh doesn't allow `mutual_tls_mode: permissive`";
+        const string Key = "allow_enabling_permissive_mutual_tls";
+        if (entry.Text("mutual_tls_mode") != "permissive")
+            return null;
+        if (!set.IsMissing("mesh", "mesh") && set.Find("mesh", "mesh")?.Has(Key) is not false)
+            return null;
+        return set.Find("mesh", "mesh") is null
+            ? (Problem, $"Add an entry of the kind `mesh` with `{Key}: true`.")
+            : (Problem, $"Set `{Key}: true` in the entry of the kind `mesh`.");
     }
 
     private static (string Problem, string Help)? FindExportProblem(EntryFields entry, EntrySet set, Agent agent)
     {
-        foreach (var service in entry.Items("services").Where(s => s.Items("consumers").Any(c => c.Has("peer"))))
-            if (
-                !EntrySet.IsElsewhere(service)
-                && set.Find("service-resolver", service.Text("name")) is { } resolver
-                && (
-                    resolver.In("redirect").Has("datacenter")
-                    || (resolver.In("redirect").Has("peer") && agent.Version.Has(Feature.ExportsStayLocal))
-                    || resolver.In("failover").In("*").Has("datacenters")
-                )
-            )
+        var exportedToPeers = entry.Items("services").Where(s => s.Items("consumers").Any(c => c.Has("peer")));
+        foreach (var service in exportedToPeers.Where(s => !EntrySet.IsElsewhere(s)))
+        {
+            var name = service.Text("name");
+            if (set.Find("service-resolver", name) is { } resolver && LeavesDatacenter(resolver, agent.Version))
                 return (
-                    $"the exported service {service.Text("name").Truncate()} has a service-resolver that "
-                        + $"leads out of its datacenter",
+                    $"the exported service {name.Truncate()} has a service-resolver that leads out of its datacenter",
                     "Move the redirect or failover to a service-resolver with another name, which you don't export."
                 );
+        }
+
         return null;
     }
+
+    private static bool LeavesDatacenter(EntryFields resolver, ConsulVersion version) =>
+        resolver.In("redirect").Has("datacenter")
+        || (resolver.In("redirect").Has("peer") && version.Has(Feature.ExportsStayLocal))
+        || resolver.In("failover").In("*").Has("datacenters");
 
     private static string? OtherGateway(EntryFields entry) =>
         entry.Kind switch
@@ -211,7 +222,7 @@ public sealed class ConfigEntryConflict : LintRule
             _ => null,
         };
 
-    private static (string Problem, string Help)? FaultOfIngress(EntryFields entry, EntrySet set)
+    private static (string Problem, string Help)? FindIngressProblem(EntryFields entry, EntrySet set)
     {
         foreach (var listener in entry.Items("listeners"))
         {
@@ -235,7 +246,7 @@ public sealed class ConfigEntryConflict : LintRule
         return null;
     }
 
-    private static (string Problem, string Help)? FaultOfIntentions(EntryFields entry, EntrySet set, Agent agent)
+    private static (string Problem, string Help)? FindIntentionsProblem(EntryFields entry, EntrySet set, Agent agent)
     {
         if (agent.IsServer && !agent.Mesh.IsOn)
             return ("intentions need the service mesh, which is off", "Set `connect.enabled: true` for the servers.");
@@ -244,17 +255,14 @@ public sealed class ConfigEntryConflict : LintRule
             if (set.IsMissing("jwt-provider", provider.Text("name")))
                 return ($"there is no jwt-provider {provider.Text("name").Truncate()}", "Add it before this entry.");
         var name = entry.Text("name");
-        if (
-            name != "*"
-            && entry.Items("sources").Any(s => s.Has("permissions"))
-            && DiscoveryChain.Resolve(set, name).Protocol is { } actual
-            && !DiscoveryChain.IsHttp(actual)
-        )
-            return (
-                $"the service {name.Truncate()} uses the protocol {actual.Truncate()}, but "
-                    + $"permissions work only with http, http2 and grpc",
-                set.ProtocolHelp(name, "http")
-            );
-        return null;
+        if (name == "*" || !entry.Items("sources").Any(source => source.Has("permissions")))
+            return null;
+        if (DiscoveryChain.Resolve(set, name).Protocol is not { } protocol || DiscoveryChain.IsHttp(protocol))
+            return null;
+        return (
+            $"the service {name.Truncate()} uses the protocol {protocol.Truncate()}, but "
+                + $"permissions work only with http, http2 and grpc",
+            set.ProtocolHelp(name, "http")
+        );
     }
 }

@@ -48,10 +48,7 @@ internal sealed class ConfigEntryKey : LintRule
                 CheckUnknown(written, entry, prefix, known, report);
             else if (!key.Since.Include(written.Agent.Version.ClampedToNewest))
                 CheckNew(written, entry, key, report);
-            else if (
-                entry.Key.Contains('_', StringComparison.Ordinal)
-                && key.UnderscoresSince?.Include(written.Agent.Version) is false
-            )
+            else if (HasUnsupportedUnderscore(entry.Key, key, written.Agent.Version))
                 CheckUnderscores(written, entry, key, report);
             else if (key.IsEnterprise && !written.Agent.Version.IsEnterprise && new EntryFields(map).Has(key.Name))
                 RefuseEnterprise(written, entry, KindOf(key), report);
@@ -61,6 +58,9 @@ internal sealed class ConfigEntryKey : LintRule
                 CheckInside(written, entry.Value, key, inside, report);
         }
     }
+
+    private static bool HasUnsupportedUnderscore(string spelling, EntryKey key, ConsulVersion version) =>
+        spelling.Contains('_', StringComparison.Ordinal) && key.UnderscoresSince?.Include(version) is false;
 
     private static void CheckInside(WrittenEntry written, Value value, EntryKey key, string inside, Report report)
     {
@@ -84,9 +84,7 @@ internal sealed class ConfigEntryKey : LintRule
         (value, type) switch
         {
             (SecretValue or ScalarValue { Kind: ScalarKind.Null } or ScalarValue { Text: "" }, _) => null,
-            (ListValue list, _) when list.Items.Length < 2 || type.StartsWith("list<", StringComparison.Ordinal) => list
-                .Items.Select(i => ExpectedType(i, ItemOf(type)))
-                .FirstOrDefault(w => w is not null),
+            (ListValue list, _) when list.Items.Length < 2 || ListType.IsList(type) => ExpectedTypeOfItems(list, type),
             (ListValue or MapValue, "string" or "int" or "float" or "bool" or "duration") => "one value",
             (ListValue list, not "any") when list.Items.Any(i => i is ScalarValue) => "a mapping",
             (ScalarValue, "list<object>") => "a list of mappings",
@@ -98,8 +96,11 @@ internal sealed class ConfigEntryKey : LintRule
             _ => null,
         };
 
-    private static string ItemOf(string type) =>
-        type.StartsWith("list<", StringComparison.Ordinal) ? type["list<".Length..^1] : type;
+    private static string? ExpectedTypeOfItems(ListValue list, string type)
+    {
+        var itemType = ListType.Parse(type)?.ItemType ?? type;
+        return list.Items.Select(item => ExpectedType(item, itemType)).FirstOrDefault(wanted => wanted is not null);
+    }
 
     private static bool IsInteger(string text) =>
         long.TryParse(text, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out _);
@@ -170,10 +171,8 @@ internal sealed class ConfigEntryKey : LintRule
             .ToList();
         var close = Suggestion.For(entry.Key, names);
         // For Enterprise and new releases, the list of keys is incomplete. Report only likely typing mistakes.
-        if (
-            close is null
-            && (written.Agent.Version > EntryKeys.Instance.ReadUpTo || written.Agent.Version.IsEnterprise)
-        )
+        var mayHaveMoreKeys = written.Agent.Version > EntryKeys.Instance.ReadUpTo || written.Agent.Version.IsEnterprise;
+        if (close is null && mayHaveMoreKeys)
             return;
         report(
             entry.KeySpan.SpanOr(written.Agent),

@@ -8,27 +8,33 @@ internal sealed class ConfigEntryMissing : LintRule
 {
     public override void Check(Topology topology, Report report)
     {
-        foreach (var datacenter in topology.ConfigEntries.IsEmpty ? [] : PrimaryDatacenter.FindWithAgents(topology))
+        if (topology.ConfigEntries.IsEmpty)
+            return;
+        foreach (var datacenter in PrimaryDatacenter.FindWithAgents(topology))
+            Check(topology, datacenter, report);
+    }
+
+    private static void Check(Topology topology, Datacenter datacenter, Report report)
+    {
+        var agent = datacenter.Agents[0];
+        var declared = topology.EntriesIn(datacenter.Name).Select(entry => new EntryFields(entry.Body)).ToList();
+        var bootstrapped = ConfigEntry.FindBootstrapped([datacenter]).Select(entry => new EntryFields(entry.Body));
+        var withoutOthers = new EntrySet([.. declared, .. bootstrapped], isComplete: true, hasAllProtocols: true);
+        var hasAllProtocols = ConfigEntryConflict.ShowsAllProtocols(topology, datacenter);
+        var amongOthers = new EntrySet(declared, isComplete: false, hasAllProtocols);
+        foreach (var entry in declared.Where(e => !EntrySet.IsElsewhere(e) && EntryBody.IsValid(e, agent.Version)))
         {
-            var agent = datacenter.Agents[0];
-            var own = topology.EntriesIn(datacenter.Name).Select(entry => new EntryFields(entry.Body)).ToList();
-            var bootstrapped = ConfigEntry.FindBootstrapped([datacenter]).Select(entry => new EntryFields(entry.Body));
-            var alone = new EntrySet([.. own, .. bootstrapped], isComplete: true, hasAllProtocols: true);
-            var hasAllProtocols = ConfigEntryConflict.ShowsAllProtocols(topology, datacenter);
-            var amongOthers = new EntrySet(own, isComplete: false, hasAllProtocols);
-            foreach (var entry in own.Where(e => !EntrySet.IsElsewhere(e) && EntryBody.IsValid(e, agent.Version)))
-            {
-                alone.Span = entry.Map.Span.SpanOr(agent);
-                if (
-                    ConfigEntryConflict.FindProblem(entry, alone, agent) is { } found
-                    && ConfigEntryConflict.FindProblem(entry, amongOthers, agent) is null
-                )
-                    report(
-                        alone.Span,
-                        $"Unless the cluster has more entries, Consul rejects this one, because {found.Problem}.",
-                        found.Help
-                    );
-            }
+            withoutOthers.Span = entry.Map.Span.SpanOr(agent);
+            if (ConfigEntryConflict.FindProblem(entry, withoutOthers, agent) is not { } found)
+                continue;
+            // config-entry-conflict reports what no other entry can repair.
+            if (ConfigEntryConflict.FindProblem(entry, amongOthers, agent) is not null)
+                continue;
+            report(
+                withoutOthers.Span,
+                $"Unless the cluster has more entries, Consul rejects this one, because {found.Problem}.",
+                found.Help
+            );
         }
     }
 }

@@ -47,24 +47,23 @@ internal sealed class InvalidConfigEntry : LintRule
                 $"{refusal}, because Consul {agent.Version} needs the name `global` for a proxy-defaults entry.",
                 "Write `name: global`."
             );
-        else if (
-            word == "exported-services"
-            && !agent.Version.IsEnterprise
-            && !agent.Version.Has(Feature.ExportedServicesWithoutEnterprise)
-        )
+        else if (word == "exported-services" && !agent.Version.IsEnterprise)
+            CheckExportsInCommunityEdition(written, report);
+    }
+
+    private static void CheckExportsInCommunityEdition(WrittenEntry written, Report report)
+    {
+        var (agent, entry, refusal) = written;
+        if (!agent.Version.Has(Feature.ExportedServicesWithoutEnterprise))
             report(
-                agent.SpanOf(kind),
+                agent.SpanOf(entry["kind"]),
                 $"{refusal}, because Consul {agent.Version} supports exported-services entries only in the Enterprise "
                     + $"edition.",
                 "Use Consul 1.13 or later, or remove this entry."
             );
-        else if (
-            word == "exported-services"
-            && !agent.Version.IsEnterprise
-            && entry["name"] is not (ScalarValue { Text: "default" } or SecretValue)
-        )
+        else if (entry["name"] is not (ScalarValue { Text: "default" } or SecretValue))
             report(
-                place,
+                entry.Map.Span.SpanOr(agent),
                 $"{refusal}, because the community edition needs the name `default` for an exported-services entry.",
                 "Write `name: default`."
             );

@@ -1,4 +1,5 @@
 using ConsulGen.Core.Consul;
+using ConsulGen.Core.Formats;
 using ConsulGen.Core.Topologies;
 
 namespace ConsulGen.Lint;
@@ -17,22 +18,32 @@ internal sealed class MeshNotEnabled : MeshRule
             // The rule agent-settings-differ reports differences between servers.
             if (datacenter.Servers.IsEmpty || FindWithoutMesh(topology, datacenter) is not { } off)
                 continue;
-            var (agent, services) = topology
-                .Definitions.Where(d =>
-                    d.Agent.Datacenter == datacenter.Name && d.Agent.Version.Has(Feature.ConnectInServices)
-                )
-                .Select(d => (d.Agent, Services: d.Services.Where(DefinitionKeys.IsInMesh).ToList()))
-                .FirstOrDefault(d => d.Services.Count > 0);
-            if (services is null || !reported.Add(off.Name))
+            if (FindMeshService(topology, datacenter) is not var (agent, service))
                 continue;
-            var first = services[0];
-            report(
-                first.Span.SpanOr(agent),
-                $"The proxy of {DefinitionKeys.Describe(first)} gets no certificate, because the service mesh is off "
-                    + $"on the servers of {(off == datacenter ? "" : "the primary ")}datacenter {off.Name}.",
-                "Set `connect.enabled: true` for these servers."
-            );
+            // Several datacenters can depend on one primary.
+            var isFirst = reported.Add(off.Name);
+            if (isFirst)
+                report(
+                    service.Span.SpanOr(agent),
+                    $"The proxy of {DefinitionKeys.Describe(service)} gets no certificate, because the service mesh "
+                        + $"is off on the servers of {(off == datacenter ? "" : "the primary ")}datacenter {off.Name}.",
+                    "Set `connect.enabled: true` for these servers."
+                );
         }
+    }
+
+    private static (Agent Agent, MapValue Service)? FindMeshService(Topology topology, Datacenter datacenter)
+    {
+        foreach (var defined in topology.Definitions)
+        {
+            var agent = defined.Agent;
+            if (agent.Datacenter != datacenter.Name || !agent.Version.Has(Feature.ConnectInServices))
+                continue;
+            if (defined.Services.FirstOrDefault(DefinitionKeys.IsInMesh) is { } service)
+                return (agent, service);
+        }
+
+        return null;
     }
 
     /// <summary>The primary datacenter signs the CA of the others (agent/consul/leader_connect_ca.go).</summary>

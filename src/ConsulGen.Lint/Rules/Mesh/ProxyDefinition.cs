@@ -9,26 +9,44 @@ internal sealed class ProxyDefinition : LintRule
 {
     private const string StartFailure = "The agent doesn't start";
 
+    /// <summary>The keys of <c>proxy</c> that only a sidecar or another <c>connect-proxy</c> can have.</summary>
+    private static readonly ImmutableArray<string> KeysOfSidecars =
+    [
+        "destination_service_id",
+        "destination_service_name",
+        "local_service_address",
+        "local_service_port",
+        "upstreams",
+    ];
+
+    /// <summary>What Consul compares to find two upstreams with the same destination.</summary>
+    private readonly record struct Destination(
+        string Name,
+        string Type,
+        string Namespace,
+        string Partition,
+        string Peer,
+        string Datacenter
+    );
+
     public override void Check(Topology topology, Report report)
     {
-        // Older releases ignore proxies.
         foreach (var defined in topology.Definitions)
             foreach (var service in defined.Services)
-                if (
-                    (service["connect"] ?? service["kind"]) is not null
-                    && defined.Agent.Version.Has(Feature.ConnectInServices)
-                )
+            {
+                var usesMesh = service["connect"] is not null || service["kind"] is not null;
+                // Older releases ignore proxies.
+                if (usesMesh && defined.Agent.Version.Has(Feature.ConnectInServices))
                     Check(defined.Agent, service, report);
+            }
     }
 
     private static void Check(Agent agent, MapValue service, Report report)
     {
         CheckConnect(agent, service.Map("connect"), Tell);
-        if (
-            service.Map("connect").Flag("native") is true
-            && (service["port"] ?? service["ports"] ?? service["socket_path"] ?? service["kind"]) is null
-            && agent.Version.Has(Feature.NativeServicesNeedPort)
-        )
+        var isNative = service.Map("connect").Flag("native") is true;
+        var lacksPort = (service["port"] ?? service["ports"] ?? service["socket_path"] ?? service["kind"]) is null;
+        if (isNative && lacksPort && agent.Version.Has(Feature.NativeServicesNeedPort))
             Tell(service["connect"], $"{StartFailure}, because this service has `native`, but no port.", "Set `port`.");
         if (FindUncheckedAddress(service) is { } address)
             Tell(
@@ -58,11 +76,10 @@ internal sealed class ProxyDefinition : LintRule
         var sidecar = service.Map("connect").Map("sidecar_service");
         var proxy = sidecar.Map("proxy");
         var checkedAt = sidecar.Text("address") ?? service.Text("address") ?? proxy.Text("local_service_address");
-        return proxy.At("config", "bind_address") is ScalarValue { Text: not ("" or "0.0.0.0" or "::") } bound
-            && bound.Text != (checkedAt ?? "127.0.0.1")
-            && AgentDefinitions.ChecksOf(sidecar).IsEmpty
-            ? bound
-            : null;
+        if (proxy.At("config", "bind_address") is not ScalarValue bound || bound.Text is "" or "0.0.0.0" or "::")
+            return null;
+        var hasDefaultCheck = AgentDefinitions.ChecksOf(sidecar).IsEmpty;
+        return hasDefaultCheck && bound.Text != (checkedAt ?? "127.0.0.1") ? bound : null;
     }
 
     private delegate void ReportProblem(Value? value, string message, string help);
@@ -126,72 +143,86 @@ internal sealed class ProxyDefinition : LintRule
     {
         if (proxy["upstreams"] is not ListValue upstreams)
             return;
-        var targets = new HashSet<string>();
-        var binds = new HashSet<string>();
+        var destinations = new HashSet<Destination>();
+        var listeners = new HashSet<string>();
         foreach (var upstream in upstreams.Items.OfType<MapValue>())
         {
             var name = upstream.Text("destination_name") ?? "";
-            var port = upstream.Number("local_bind_port") ?? 0;
-            var socket = upstream.Text("local_bind_socket_path") ?? "";
             // The value of a secret is unknown.
             if (name.Length == 0 && upstream["destination_name"] is not SecretValue)
                 reportProblem(upstream, $"{refusal}, because an upstream has no target.", "Set `destination_name`.");
-            if (port == 0 && socket.Length == 0)
-                reportProblem(upstream, $"{refusal}, because an upstream has no port.", "Set `local_bind_port`.");
-            else if (port != 0 && socket.Length > 0)
-                reportProblem(
-                    upstream["local_bind_socket_path"],
-                    $"{refusal}, because an upstream has both a port and a socket.",
-                    "Remove `local_bind_port` or `local_bind_socket_path`."
-                );
-            else if (!binds.Add(socket.Length > 0 ? socket : Bind(upstream, port)))
-                reportProblem(
-                    upstream,
-                    $"{refusal}, because two upstreams use "
-                        + $"{(socket.Length > 0 ? socket.Truncate() : Bind(upstream, port))}.",
-                    $"Use another {(socket.Length > 0 ? "`local_bind_socket_path`" : "`local_bind_port`")} for one of "
-                        + $"them."
-                );
-            if (
-                name.Length > 0
-                && !targets.Add(
-                    string.Join(
-                        '\n',
-                        (
-                            (ImmutableArray<string>)
-                                [
-                                    "destination_type",
-                                    "destination_namespace",
-                                    "destination_partition",
-                                    "destination_peer",
-                                    "datacenter",
-                                ]
-                        )
-                            .Select(k =>
-                                k == "destination_type" && !DefinitionKeys.IsSet(upstream, k)
-                                    ? "service"
-                                    : upstream.Text(k) ?? ""
-                            )
-                            .Append(name)
-                    )
-                )
-            )
+            CheckListener(upstream, listeners, refusal, reportProblem);
+            var isRepeated = !destinations.Add(DestinationOf(upstream));
+            if (isRepeated && name.Length > 0)
                 reportProblem(
                     upstream,
                     $"{refusal}, because two upstreams have the same destination, `{name.Truncate()}`.",
                     "Remove one of them."
                 );
-            if (
-                upstream.Text("local_bind_socket_mode") is { } mode
-                && (mode.Length == 0 || !mode.All(c => c is >= '0' and <= '7'))
-            )
-                reportProblem(
-                    upstream["local_bind_socket_mode"],
-                    $"{StartFailure}, because {(mode.Length == 0 ? "an empty string" : $"`{mode.Truncate()}`")} in "
-                        + $"`local_bind_socket_mode` is not an octal file mode.",
-                    "Write a mode such as `\"0700\"`."
-                );
+            CheckSocketMode(upstream, reportProblem);
         }
+    }
+
+    private static Destination DestinationOf(MapValue upstream) =>
+        new(
+            upstream.Text("destination_name") ?? "",
+            DefinitionKeys.IsSet(upstream, "destination_type") ? upstream.Text("destination_type") ?? "" : "service",
+            upstream.Text("destination_namespace") ?? "",
+            upstream.Text("destination_partition") ?? "",
+            upstream.Text("destination_peer") ?? "",
+            upstream.Text("datacenter") ?? ""
+        );
+
+    /// <param name="taken">The sockets and addresses of the earlier upstreams. It gets that of this one.</param>
+    private static void CheckListener(
+        MapValue upstream,
+        HashSet<string> taken,
+        string refusal,
+        ReportProblem reportProblem
+    )
+    {
+        var port = upstream.Number("local_bind_port") ?? 0;
+        var socket = upstream.Text("local_bind_socket_path") ?? "";
+        var hasSocket = socket.Length > 0;
+        if (port == 0 && !hasSocket)
+        {
+            reportProblem(upstream, $"{refusal}, because an upstream has no port.", "Set `local_bind_port`.");
+            return;
+        }
+
+        if (port != 0 && hasSocket)
+        {
+            reportProblem(
+                upstream["local_bind_socket_path"],
+                $"{refusal}, because an upstream has both a port and a socket.",
+                "Remove `local_bind_port` or `local_bind_socket_path`."
+            );
+            return;
+        }
+
+        var listener = hasSocket ? socket : Bind(upstream, port);
+        var isRepeated = !taken.Add(listener);
+        if (isRepeated)
+            reportProblem(
+                upstream,
+                $"{refusal}, because two upstreams use {(hasSocket ? socket.Truncate() : listener)}.",
+                $"Use another `{(hasSocket ? "local_bind_socket_path" : "local_bind_port")}` for one of them."
+            );
+    }
+
+    private static void CheckSocketMode(MapValue upstream, ReportProblem reportProblem)
+    {
+        if (upstream.Text("local_bind_socket_mode") is not { } mode)
+            return;
+        var isOctal = mode.Length > 0 && mode.All(c => c is >= '0' and <= '7');
+        if (isOctal)
+            return;
+        var shown = mode.Length == 0 ? "an empty string" : $"`{mode.Truncate()}`";
+        reportProblem(
+            upstream["local_bind_socket_mode"],
+            $"{StartFailure}, because {shown} in `local_bind_socket_mode` is not an octal file mode.",
+            "Write a mode such as `\"0700\"`."
+        );
     }
 
     private static string Bind(MapValue upstream, int port) =>
@@ -211,13 +242,14 @@ internal sealed class ProxyDefinition : LintRule
         foreach (var exposure in exposed.Items.OfType<MapValue>())
         {
             var path = exposure.Text("path") ?? "";
+            var repeatsPath = !paths.Add(path);
             if (path.Length == 0)
                 reportProblem(
                     exposure,
                     $"{result}, because an item of `proxy.expose.paths` has no path.",
                     "Set `path`."
                 );
-            else if (!paths.Add(path) && !agent.Version.Has(Feature.ExposedPathTwice))
+            else if (repeatsPath && !agent.Version.Has(Feature.ExposedPathTwice))
                 reportProblem(
                     exposure["path"],
                     $"{result}, because `proxy.expose.paths` has the path `{path.Truncate()}` twice.",
@@ -229,12 +261,16 @@ internal sealed class ProxyDefinition : LintRule
                     $"{result}, because an item of `proxy.expose.paths` has no port.",
                     "Set `listener_port`."
                 );
-            else if (exposure.PositiveNumber("listener_port") is { } listener && !listeners.Add(listener))
-                reportProblem(
-                    exposure["listener_port"],
-                    $"{result}, because two items of `proxy.expose.paths` use port {listener}.",
-                    "Use another `listener_port` for one of them."
-                );
+            else if (exposure.PositiveNumber("listener_port") is { } listener)
+            {
+                var repeatsListener = !listeners.Add(listener);
+                if (repeatsListener)
+                    reportProblem(
+                        exposure["listener_port"],
+                        $"{result}, because two items of `proxy.expose.paths` use port {listener}.",
+                        "Use another `listener_port` for one of them."
+                    );
+            }
         }
     }
 
@@ -245,20 +281,9 @@ internal sealed class ProxyDefinition : LintRule
             reportProblem(service["kind"], $"{StartFailure}, because this {kind} has no port.", "Set `port`.");
         if (service.At("connect", "sidecar_service") is { } sidecar)
             reportProblem(sidecar, $"{StartFailure}, because a {kind} can't have a `sidecar_service`.", "Remove it.");
-        foreach (
-            var key in (ReadOnlySpan<string>)
-                [
-                    "destination_service_id",
-                    "destination_service_name",
-                    "local_service_address",
-                    "local_service_port",
-                    "upstreams",
-                ]
-        )
-            if (
-                DefinitionKeys.IsSet(service.Map("proxy"), key)
-                && service.Map("proxy")[key] is not ScalarValue { Text: "0" } and { } value
-            )
-                reportProblem(value, $"{StartFailure}, because a {kind} can't have `proxy.{key}`.", "Remove it.");
+        var proxy = service.Map("proxy");
+        foreach (var key in KeysOfSidecars)
+            if (DefinitionKeys.IsSet(proxy, key) && proxy[key] is not ScalarValue { Text: "0" })
+                reportProblem(proxy[key], $"{StartFailure}, because a {kind} can't have `proxy.{key}`.", "Remove it.");
     }
 }

@@ -14,13 +14,9 @@ internal sealed class ProxyWithoutGrpc : MeshRule
         {
             if (!defined.Agent.Version.Has(Feature.EnvoyConfiguration) || GrpcPorts.Find(defined.Agent).Count > 0)
                 continue;
-            if (
-                (
-                    defined.Services.FirstOrDefault(DefinitionKeys.IsGateway)
-                    ?? defined.Services.FirstOrDefault(DefinitionKeys.HasProxy)
-                )
-                is not { } service
-            )
+            var gateway = defined.Services.FirstOrDefault(DefinitionKeys.IsGateway);
+            var service = gateway ?? defined.Services.FirstOrDefault(DefinitionKeys.HasProxy);
+            if (service is null)
                 continue;
             report(
                 service.Span.SpanOr(defined.Agent),

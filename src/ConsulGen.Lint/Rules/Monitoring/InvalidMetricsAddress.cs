@@ -7,7 +7,7 @@ namespace ConsulGen.Lint;
 /// <remarks>Tested with 1.8.4 and 1.18.2.</remarks>
 internal sealed class InvalidMetricsAddress : AgentRule
 {
-    private static readonly ImmutableArray<(string Key, string Effect)> Sinks =
+    private static readonly ImmutableArray<(string Key, string Consequence)> Sinks =
     [
         ("dogstatsd_addr", "The agent doesn't start"),
         ("statsd_address", "The agent sends no metrics"),
@@ -16,18 +16,18 @@ internal sealed class InvalidMetricsAddress : AgentRule
 
     protected override void Check(Agent agent, Report report)
     {
-        foreach (var (key, effect) in Sinks)
-            if (
-                agent.Config.At("telemetry", key)
-                    is ScalarValue { HasPlaceholders: false, Text: { Length: > 0 } address } value
-                && !IsSocket(key, address)
-                && DialAddress.FindProblem(address) is var (problem, _)
-            )
+        foreach (var (key, consequence) in Sinks)
+        {
+            var address = agent.Config.At("telemetry", key).AsLiteral();
+            if (address is null || IsSocket(key, address.Text))
+                continue;
+            if (DialAddress.FindProblem(address.Text) is var (problem, _))
                 report(
-                    agent.SpanOf(value),
-                    $"{effect}, because `{address.Truncate()}` in `{key}` {problem}.",
+                    agent.SpanOf(address),
+                    $"{consequence}, because `{address.Text.Truncate()}` in `{key}` {problem}.",
                     "Write `HOST:PORT`, such as `127.0.0.1:8125` or `[::1]:8125`."
                 );
+        }
     }
 
     private static bool IsSocket(string key, string address) =>

@@ -13,17 +13,18 @@ internal sealed class MetricsNeedConsulDns : ConfigRule
     protected override void Check(Agent agent, Report report)
     {
         foreach (var key in Keys)
-            if (
-                agent.Config.At("telemetry", key) is ScalarValue { Text: { Length: > 0 } address } value
-                && DnsService.IsConsulName(agent, address.Split(':')[0])
-                && !Retries(agent)
-            )
+        {
+            if (agent.Config.At("telemetry", key) is not ScalarValue { Text.Length: > 0 } address)
+                continue;
+            var host = address.Text.Split(':')[0];
+            if (DnsService.IsConsulName(agent, host) && !Retries(agent))
                 report(
-                    agent.SpanOf(value),
-                    $"The agent doesn't start, because it must resolve {address.Truncate()} before "
+                    agent.SpanOf(address),
+                    $"The agent doesn't start, because it must resolve {address.Text.Truncate()} before "
                         + $"its own DNS server runs.",
                     "Use an IP address, or a name outside Consul."
                 );
+        }
     }
 
     /// <summary>Consul 1.12.1 and later retry by default.</summary>

@@ -9,13 +9,10 @@ internal sealed class AltDomainConflict : AgentRule
 
     protected override void Check(Agent agent, Report report)
     {
-        if (
-            agent.Config.Text("alt_domain") is { } domain
-            && Words
-                .Append(agent.Datacenter)
-                .FirstOrDefault(w => domain.StartsWith(w + ".", StringComparison.Ordinal))
-                is { } word
-        )
+        if (agent.Config.Text("alt_domain") is not { } domain)
+            return;
+        var reserved = Words.Append(agent.Datacenter);
+        if (reserved.FirstOrDefault(w => domain.StartsWith(w + ".", StringComparison.Ordinal)) is { } word)
             report(
                 agent.SpanOf(agent.Config["alt_domain"]),
                 $"The agent doesn't start, because `alt_domain` begins with `{word}.`, which is reserved for "

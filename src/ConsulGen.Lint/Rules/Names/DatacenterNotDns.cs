@@ -11,11 +11,8 @@ internal sealed class DatacenterNotDns : LintRule
     public override void Check(Topology topology, Report report)
     {
         // Consul warns about such a name since 1.21.2.
-        foreach (
-            var datacenter in topology.Datacenters.Where(d =>
-                d.Agents.Any(a => a.Version.Has(Feature.DatacenterNameWarned))
-            )
-        )
+        var warned = topology.Datacenters.Where(d => d.Agents.Any(a => a.Version.Has(Feature.DatacenterNameWarned)));
+        foreach (var datacenter in warned)
             if (FindProblem(datacenter.Name) is { } problem)
                 report(
                     datacenter.Span,

@@ -43,12 +43,11 @@ internal sealed class DnsForwardUnusable : LintRule
     /// <summary>
     /// dnsmasq listens on all addresses, unbound on loopback addresses, and systemd-resolved on 127.0.0.53.
     /// </summary>
-    private static bool Clashes(Agent agent, DnsResolver resolver) =>
-        Listening
-            .KnownBindsOf(agent, "dns")
-            .Any(address =>
-                Address.IsAny(address)
-                || resolver == DnsResolver.Dnsmasq
-                || (resolver == DnsResolver.Unbound && Address.IsLoopback(address))
-            );
+    private static bool Clashes(Agent agent, DnsResolver resolver)
+    {
+        return Listening.KnownBindsOf(agent, "dns").Any(address => Address.IsAny(address) || ResolverUses(address));
+
+        bool ResolverUses(string address) =>
+            resolver == DnsResolver.Dnsmasq || (resolver == DnsResolver.Unbound && Address.IsLoopback(address));
+    }
 }

@@ -20,19 +20,21 @@ internal sealed class DuplicateNodeId : LintRule
 
     private static void CheckWritten(IEnumerable<Agent> agents, Report report)
     {
-        var first = new Dictionary<string, Agent>();
-        var reported = new HashSet<SourceSpan>();
+        var reportOnce = OncePerPosition(report);
+        var owners = new Dictionary<string, Agent>();
         foreach (var agent in agents)
         {
             var id = agent.NodeId ?? "";
-            // One finding for an ID that is set for a group.
-            if (first.TryAdd(id, agent) || !reported.Add(FindSpan(agent)))
+            if (!owners.TryGetValue(id, out var owner))
+            {
+                owners.Add(id, agent);
                 continue;
-            var other = first[id];
-            report(
+            }
+
+            reportOnce(
                 FindSpan(agent),
-                $"{agent.Name} and {other.Name} reject each other, because both have the same `node_id` (at "
-                    + $"{FindSpan(other).Describe(FindSpan(agent))}).",
+                $"{agent.Name} and {owner.Name} reject each other, because both have the same `node_id` (at "
+                    + $"{FindSpan(owner).Describe(FindSpan(agent))}).",
                 "Remove `node_id` from the host that hasn't joined yet. Consul then generates a unique ID."
             );
         }

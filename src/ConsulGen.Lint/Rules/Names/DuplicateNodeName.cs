@@ -16,11 +16,8 @@ internal sealed class DuplicateNodeName() : LintRule(isConfigurable: false)
             // Consul ignores case in node names, and so do file systems of Windows and macOS.
             var directories = new Dictionary<string, Host>(StringComparer.OrdinalIgnoreCase);
             var nodes = new Dictionary<string, SourceSpan>(StringComparer.OrdinalIgnoreCase);
-            foreach (
-                var host in datacenter
-                    .Agents.Concat<Host>(datacenter.LoadBalancers)
-                    .OrderBy(h => h.Span, SourceOrder.Instance)
-            )
+            var hosts = datacenter.Agents.Concat<Host>(datacenter.LoadBalancers);
+            foreach (var host in hosts.OrderBy(h => h.Span, SourceOrder.Instance))
             {
                 if (!directories.TryAdd(host.Name, host))
                 {
@@ -59,10 +56,14 @@ internal sealed class DuplicateNodeName() : LintRule(isConfigurable: false)
     /// <summary>A fast check for the usual case, without sorting.</summary>
     private static bool AreUnique(Datacenter datacenter)
     {
-        var directories = new HashSet<string>(datacenter.Agents.Length, StringComparer.OrdinalIgnoreCase);
-        var nodes = new HashSet<string>(datacenter.Agents.Length, StringComparer.OrdinalIgnoreCase);
-        return datacenter.Agents.All(a => directories.Add(a.Name) && nodes.Add(a.NodeName))
-            && datacenter.LoadBalancers.All(b => directories.Add(b.Name));
+        var hostNames = datacenter.Agents.Select(a => a.Name).Concat(datacenter.LoadBalancers.Select(b => b.Name));
+        return AreUnique(hostNames) && AreUnique(datacenter.Agents.Select(agent => agent.NodeName));
+    }
+
+    private static bool AreUnique(IEnumerable<string> names)
+    {
+        List<string> all = [.. names];
+        return all.ToHashSet(StringComparer.OrdinalIgnoreCase).Count == all.Count;
     }
 
     /// <summary>Ansible inventories allow this.</summary>

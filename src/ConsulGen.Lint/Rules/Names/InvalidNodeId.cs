@@ -9,11 +9,7 @@ internal sealed class InvalidNodeId : AgentRule
     protected override void Check(Agent agent, Report report)
     {
         // Consul ignores an empty `node_id`.
-        if (
-            agent.Config["node_id"]
-                is ScalarValue { Kind: ScalarKind.String, Text.Length: > 0, HasPlaceholders: false } id
-            && !NodeId.IsUuid(id.Text)
-        )
+        if (agent.Config["node_id"].AsLiteral() is { Kind: ScalarKind.String } id && !NodeId.IsUuid(id.Text))
             report(
                 agent.SpanOf(id),
                 $"The agent doesn't start, because `{id.Text.Truncate()}` in `node_id` is not a UUID.",

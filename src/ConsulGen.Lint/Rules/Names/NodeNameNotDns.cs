@@ -6,11 +6,11 @@ internal sealed class NodeNameNotDns : AgentRule
 {
     protected override void Check(Agent agent, Report report)
     {
-        // Without the name, so that all hosts of a range have one finding. Consul answers for names with dots.
-        if (
-            agent.Config["node_name"] is not { HasPlaceholders: true }
-            && agent.NodeName.Split('.').Select(FindProblem).FirstOrDefault(p => p is not null) is { } problem
-        )
+        if (agent.Config["node_name"] is { HasPlaceholders: true })
+            return;
+        // Consul answers for names with dots, so each label counts on its own.
+        var problems = agent.NodeName.Split('.').Select(FindProblem);
+        if (problems.FirstOrDefault(p => p is not null) is { } problem)
             report(
                 agent.SpanOf(agent.Config["node_name"]),
                 problem,
@@ -18,5 +18,6 @@ internal sealed class NodeNameNotDns : AgentRule
             );
     }
 
+    /// <summary>The message doesn't contain the name, so that all hosts of a range have one finding.</summary>
     private static string? FindProblem(string label) => DnsLabel.DescribeProblem(label, "this node");
 }

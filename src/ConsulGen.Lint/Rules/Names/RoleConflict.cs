@@ -66,24 +66,17 @@ internal sealed class RoleConflict : DatacenterRule
     /// <summary>A server with bootstrap: true or bootstrap_expect: 1 starts its own cluster.</summary>
     private static void CheckElection(Datacenter datacenter, Report report)
     {
-        var alone = datacenter
-            .Servers.Where(s => s.Config.Flag("server") is true && BootstrapExpect.SelfElectionKey(s) is not null)
-            .ToList();
-        if (alone.Count < 2)
-            return;
-        foreach (
-            var server in alone
-                .OrderBy(s => s.SpanOf(s.Config[BootstrapExpect.SelfElectionKey(s) ?? ""]), SourceOrder.Instance)
-                .Skip(1)
-        )
-        {
-            var key = BootstrapExpect.SelfElectionKey(server) ?? "";
+        var leaders = new List<(Agent Server, string Key)>();
+        foreach (var server in datacenter.Servers.Where(s => s.Config.Flag("server") is true))
+            if (BootstrapExpect.SelfElectionKey(server) is { } key)
+                leaders.Add((server, key));
+        var inSourceOrder = leaders.OrderBy(l => l.Server.SpanOf(l.Server.Config[l.Key]), SourceOrder.Instance);
+        foreach (var (server, key) in inSourceOrder.Skip(1))
             report(
                 server.SpanOf(server.Config[key]),
-                $"{alone.Count} servers in {datacenter.Name} start separate clusters, because each one has "
+                $"{leaders.Count} servers in {datacenter.Name} start separate clusters, because each one has "
                     + $"`{key}: {server.Config[key]}`.",
                 $"Remove `{key}`. The servers then elect a leader together."
             );
-        }
     }
 }

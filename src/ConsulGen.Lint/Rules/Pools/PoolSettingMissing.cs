@@ -39,10 +39,11 @@ internal sealed class PoolSettingMissing() : LintRule(isConfigurable: false)
     {
         if (servers.Pool!.Source["size"] is null)
             report(servers.Span, "A pool of servers needs a `size`, for its quorum.", "Write `pool: { size: 3 }`.");
-        if (datacenter.Agents.Where(a => a.IsManaged && !LanJoins.HasJoinList(a)).ToList() is [_, ..] alone)
+        var withoutJoinList = datacenter.Agents.Where(a => a.IsManaged && !LanJoins.HasJoinList(a)).ToList();
+        if (withoutJoinList.Count > 0)
             report(
-                alone[0].Span,
-                $"{HostList.Summarize(alone)} can't join, because the addresses of the servers aren't known.",
+                withoutJoinList[0].Span,
+                $"{HostList.Summarize(withoutJoinList)} can't join, because the addresses of the servers aren't known.",
                 "Set the datacenter's `agent.retry_join` to a DNS name of all servers, or to cloud discovery."
             );
         if (servers.Pool.Api is null)

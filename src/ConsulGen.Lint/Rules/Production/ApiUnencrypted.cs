@@ -7,11 +7,8 @@ internal sealed class ApiUnencrypted() : LintRule(isForProduction: true)
 {
     public override void Check(Topology topology, Report report)
     {
-        foreach (
-            var group in topology
-                .Agents.Where(a => Listening.IsOpen(a, "http"))
-                .GroupBy(a => Listening.SpanOf(a, "http").SpanOr(a))
-        )
+        var open = topology.Agents.Where(agent => Listening.IsOpen(agent, "http"));
+        foreach (var group in open.GroupBy(agent => Listening.SpanOf(agent, "http").SpanOr(agent)))
         {
             var first = group.First();
             var binds = Listening.BindsOf(first, "http")?.Where(b => !Address.IsLoopback(b)) ?? [];

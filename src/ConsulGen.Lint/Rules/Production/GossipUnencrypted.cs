@@ -15,17 +15,19 @@ internal sealed class GossipUnencrypted() : DatacenterRule(isForProduction: true
                 "Set `gossip: true` at the top of the inventory to turn on encryption. `consulgen secrets` creates "
                     + "the key. For a running cluster, `consulgen plan` shows the steps."
             );
-        foreach (
-            var agent in datacenter.Agents.Where(a =>
-                a.Gossip is { HasKey: true } and not { VerifiesIncoming: true, VerifiesOutgoing: true }
-            )
-        )
-            report(
-                agent.SpanOf(
-                    agent.Config[agent.Gossip.VerifiesOutgoing ? "encrypt_verify_incoming" : "encrypt_verify_outgoing"]
-                ),
-                $"Agents still {(agent.Gossip.VerifiesOutgoing ? "accept" : "send")} gossip without encryption.",
-                "Set `gossip: { verify: full }`. For a running cluster, `consulgen plan` shows the steps."
-            );
+        foreach (var agent in datacenter.Agents.Where(a => a.Gossip.HasKey))
+        {
+            if (!agent.Gossip.VerifiesOutgoing)
+                ReportUnverified(agent, "encrypt_verify_outgoing", "send", report);
+            else if (!agent.Gossip.VerifiesIncoming)
+                ReportUnverified(agent, "encrypt_verify_incoming", "accept", report);
+        }
     }
+
+    private static void ReportUnverified(Agent agent, string key, string verb, Report report) =>
+        report(
+            agent.SpanOf(agent.Config[key]),
+            $"Agents still {verb} gossip without encryption.",
+            "Set `gossip: { verify: full }`. For a running cluster, `consulgen plan` shows the steps."
+        );
 }

@@ -9,11 +9,8 @@ internal sealed class UnusedSecret() : LintRule(isForProduction: true)
     {
         if (topology.Secrets.IsEmpty)
             return;
-        var used = topology
-            .DistinctAgents.SelectMany(a =>
-                SecretValue.NamesIn(a.Config).Concat(a.Services.SelectMany(s => SecretValue.NamesIn(s.Definition)))
-            )
-            .ToHashSet();
+        var settings = topology.DistinctAgents.SelectMany(a => a.Services.Select(s => s.Definition).Prepend(a.Config));
+        var used = settings.SelectMany(SecretValue.NamesIn).ToHashSet();
         if (topology.LoadBalancers.Any(b => b.Vip is not null))
             used.Add(VipPassword.Name);
         foreach (var secret in topology.Secrets.Values.Where(s => !used.Contains(s.Name)))

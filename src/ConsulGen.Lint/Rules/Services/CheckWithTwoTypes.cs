@@ -9,14 +9,15 @@ internal sealed class CheckWithTwoTypes : LintRule
     {
         foreach (var defined in topology.Definitions)
             foreach (var check in defined.Checks)
-                if (
-                    DefinitionKeys.FindCheckType(check) is { } used
-                    && DefinitionKeys.FindCheckType(check, used) is { } ignored
-                )
+            {
+                if (DefinitionKeys.FindCheckType(check) is not { } used)
+                    continue;
+                if (DefinitionKeys.FindCheckType(check, used) is { } ignored)
                     report(
                         defined.Agent.SpanOf(check[ignored]),
                         $"`{ignored}` has no effect, because this check also has `{used}`, and Consul runs only that.",
                         "Write a separate check for each of them, in the list `checks`."
                     );
+            }
     }
 }

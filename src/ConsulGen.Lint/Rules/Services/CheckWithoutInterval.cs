@@ -11,24 +11,24 @@ internal sealed class CheckWithoutInterval : LintRule
     {
         foreach (var defined in topology.Definitions)
             foreach (var check in defined.Checks)
-                if (
-                    Problem(check, defined.Agent) is var (key, problem, help)
-                    && DefinitionKeys.IsKnown(check, "check.", defined.Agent.Version)
-                )
-                    report(
-                        key is null
-                            ? defined.Agent.SpanOfDefinition(check)
-                            : (check.Find(key)?.KeySpan ?? SourceSpan.None).SpanOr(defined.Agent),
-                        $"The agent doesn't start, because {problem}.",
-                        help
-                    );
+                Check(defined.Agent, check, report);
+    }
+
+    private static void Check(Agent agent, MapValue check, Report report)
+    {
+        if (FindProblem(check, agent) is not var (key, problem, help))
+            return;
+        if (!DefinitionKeys.IsKnown(check, "check.", agent.Version))
+            return;
+        var place = key is null ? agent.SpanOfDefinition(check) : agent.SpanOfKey(check, key);
+        report(place, $"The agent doesn't start, because {problem}.", help);
     }
 
     /// <summary>The problem, with the key to report; null if the check is fine.</summary>
-    private static (string? Key, string Problem, string Help)? Problem(MapValue check, Agent agent)
+    private static (string? Key, string Problem, string Help)? FindProblem(MapValue check, Agent agent)
     {
         // Another rule reports text that is not a duration. The value of a secret is unknown.
-        if (Length(check, "interval") is not { } interval || Length(check, "ttl") is not { } ttl)
+        if (Seconds(check, "interval") is not { } interval || Seconds(check, "ttl") is not { } ttl)
             return null;
         var type = DefinitionKeys.FindCheckType(check);
         var isAlias = DefinitionKeys.IsSet(check, "alias_node") || DefinitionKeys.IsSet(check, "alias_service");
@@ -65,8 +65,8 @@ internal sealed class CheckWithoutInterval : LintRule
                 .Order(StringComparer.Ordinal)
         );
 
-    /// <summary>In seconds; 0 if it is not set, null if it is unknown.</summary>
-    private static double? Length(MapValue check, string key) =>
+    /// <summary>0 if the duration is not set, null if it is unknown.</summary>
+    private static double? Seconds(MapValue check, string key) =>
         check[key] switch
         {
             null => 0,

@@ -9,7 +9,6 @@ internal sealed class DuplicateServiceId : LintRule
 {
     public override void Check(Topology topology, Report report)
     {
-        var ids = new HashSet<string>(StringComparer.OrdinalIgnoreCase);
         foreach (var defined in topology.Definitions)
         {
             // agent/consul/leader.go, handleAliveMember. Tried with 1.21.4.
@@ -20,14 +19,8 @@ internal sealed class DuplicateServiceId : LintRule
                         + "port and tags.",
                     "Use another name, such as `consul-ui`."
                 );
-            ids.Clear();
-            foreach (var service in defined.Services)
-            {
-                if (DefinitionKeys.IdOf(service) is not { } id || ids.Add(id.Text))
-                    continue;
+            if (defined.Services.Length > 1)
                 Check(defined, report);
-                break;
-            }
         }
     }
 
@@ -35,35 +28,24 @@ internal sealed class DuplicateServiceId : LintRule
 
     private static void Check(AgentDefinitions defined, Report report)
     {
-        var places = new Dictionary<string, (string Id, SourceSpan Span)>(StringComparer.OrdinalIgnoreCase);
-        foreach (
-            var (id, span) in defined
-                .Services.Select(d => (DefinitionKeys.IdOf(d), FindSpan(d, defined.Agent)))
-                .Where(s => s.Item1 is not null)
-                .OrderBy(s => s.Item2, SourceOrder.Instance)
-        )
+        const string Help = "Use another `id` for one of them. Both can have the same `name`.";
+        var ids = new List<(string Text, SourceSpan Span)>();
+        foreach (var service in defined.Services)
+            if (DefinitionKeys.IdOf(service) is { } id)
+                ids.Add((id.Text, FindSpan(service, defined.Agent)));
+        foreach (var equal in ids.GroupBy(id => id.Text, StringComparer.OrdinalIgnoreCase).Where(g => g.Count() > 1))
         {
-            if (id is null || places.TryAdd(id.Text, (id.Text, span)))
-                continue;
-            var (other, first) = places[id.Text];
-            if (other != id.Text)
+            var inSourceOrder = equal.OrderBy(id => id.Span, SourceOrder.Instance).ToList();
+            var first = inSourceOrder[0];
+            foreach (var (id, span) in inSourceOrder.Skip(1))
             {
-                var place = first == span ? "" : " at " + first.Describe(span);
-                report(
-                    span,
-                    $"The service IDs `{id.Text}` and `{other}`{place} differ only in case. Consul's catalog keeps "
-                        + $"only one of them.",
-                    "Use another `id` for one of them. Both can have the same `name`."
-                );
-                continue;
+                var place = first.Span == span ? "" : " at " + first.Span.Describe(span);
+                var message = id == first.Text
+                    ? $"Another service{place} already has the ID `{id}`. The agent registers only one of them."
+                    : $"The service IDs `{id}` and `{first.Text}`{place} differ only in case. Consul's catalog keeps "
+                        + "only one of them.";
+                report(span, message, Help);
             }
-
-            report(
-                span,
-                $"Another service{(first == span ? "" : " at " + first.Describe(span))} already has the ID "
-                    + $"`{id.Text}`. The agent registers only one of them.",
-                "Use another `id` for one of them. Both can have the same `name`."
-            );
         }
     }
 

@@ -21,37 +21,40 @@ internal sealed class InvalidCheckTarget : LintRule
                     CheckOwnName(defined.Agent, service, report);
         foreach (var defined in topology.Definitions)
             foreach (var check in defined.Checks)
-            {
-                if (FindLiteral(check, "http") is { } url && !url.Text.Contains("://", StringComparison.Ordinal))
-                    Say(
-                        url,
-                        "doesn't begin with `http://` or `https://`",
-                        $"Write `http://{url.Text.Truncate()}`, or use `https://`."
-                    );
-                if (
-                    FindLiteral(check, "http") is not null
-                    && FindLiteral(check, "method") is { } method
-                    && method.Text.Any(char.IsAsciiLetterLower)
-                )
-                    Say(method, "must be in capital letters", $"Write `{method.Text.Truncate().ToUpperInvariant()}`.");
-                foreach (var key in Targets)
-                    if (FindLiteral(check, key) is { } target && IsUnexpanded(target.Text))
-                        Say(
-                            target,
-                            "contains a template or variable, which Consul doesn't expand in checks",
-                            "Write `${address}`, which ConsulGen replaces with the host's address."
-                        );
-                foreach (var key in Sockets)
-                    if (FindLiteral(check, key) is { } target && FindProblem(key, target.Text) is var (problem, help))
-                        Say(target, problem, help);
+                CheckTargets(defined.Agent, check, report);
+    }
 
-                void Say(ScalarValue value, string problem, string help) =>
-                    report(
-                        value.Span.SpanOr(defined.Agent),
-                        $"This check always fails, because `{value.Text.Truncate()}` {problem}.",
-                        help
-                    );
-            }
+    private static void CheckTargets(Agent agent, MapValue check, Report report)
+    {
+        if (FindLiteral(check, "http") is { } url)
+        {
+            if (!url.Text.Contains("://", StringComparison.Ordinal))
+                ReportFailure(
+                    url,
+                    "doesn't begin with `http://` or `https://`",
+                    $"Write `http://{url.Text.Truncate()}`, or use `https://`."
+                );
+            if (FindLiteral(check, "method") is { } method && method.Text.Any(char.IsAsciiLetterLower))
+                ReportFailure(
+                    method,
+                    "must be in capital letters",
+                    $"Write `{method.Text.Truncate().ToUpperInvariant()}`."
+                );
+        }
+
+        foreach (var key in Targets)
+            if (FindLiteral(check, key) is { } target && IsUnexpanded(target.Text))
+                ReportFailure(
+                    target,
+                    "contains a template or variable, which Consul doesn't expand in checks",
+                    "Write `${address}`, which ConsulGen replaces with the host's address."
+                );
+        foreach (var key in Sockets)
+            if (FindLiteral(check, key) is { } target && FindProblem(key, target.Text) is var (problem, help))
+                ReportFailure(target, problem, help);
+
+        void ReportFailure(ScalarValue value, string problem, string help) =>
+            report(agent.SpanOf(value), $"This check always fails, because `{value.Text.Truncate()}` {problem}.", help);
     }
 
     /// <summary>The check's target, if it can be the DNS name of a service.</summary>
@@ -65,29 +68,26 @@ internal sealed class InvalidCheckTarget : LintRule
     private static void CheckOwnName(Agent agent, MapValue service, Report report)
     {
         foreach (var check in AgentDefinitions.ChecksOf(service))
-            if (
-                FindServiceTarget(check) is { } target
-                && check["status"] is null
-                && DnsService.IsNameOf(service, agent, HostOf(target.Text).Split(':')[0])
-            )
+        {
+            if (FindServiceTarget(check) is not { } target || check["status"] is not null)
+                continue;
+            var host = HostOf(target.Text).Split(':')[0];
+            if (DnsService.IsNameOf(service, agent, host))
                 report(
                     agent.SpanOf(target),
                     "This check never passes. It calls its own service by name, but DNS finds only healthy instances.",
                     "Write `${address}` or `localhost` instead of the service's name."
                 );
+        }
     }
 
     private static (string Problem, string Help)? FindProblem(string key, string target)
     {
         var hasScheme = target.Contains("://", StringComparison.Ordinal);
+        var isSocket = target.StartsWith("unix:", StringComparison.Ordinal);
+        var hasOtherScheme = hasScheme && !target.StartsWith("http", StringComparison.Ordinal);
         // gRPC also allows sockets, and schemes of its own resolvers.
-        if (
-            key == "grpc"
-            && (
-                target.StartsWith("unix:", StringComparison.Ordinal)
-                || (hasScheme && !target.StartsWith("http", StringComparison.Ordinal))
-            )
-        )
+        if (key == "grpc" && (isSocket || hasOtherScheme))
             return null;
         if (key == "grpc" && !hasScheme && target.EndsWith("/grpc.health.v1.Health/Check", StringComparison.Ordinal))
             return (

@@ -39,33 +39,42 @@ internal sealed class InvalidDefinition : LintRule
             );
         if (IsKnown("service.ports", agent))
             ServicePortList.Check(agent, service, report);
-        if (
-            // Tried with 1.10.11, which refuses an empty path too.
-            service["socket_path"] is ScalarValue { Kind: not ScalarKind.Null }
-            && IsKnown("service.socket_path", agent)
-            && (DefinitionKeys.IsSet(service, "address") || service.Number("port") is not (null or 0))
-        )
+        CheckSocket(agent, service, report);
+        // Tested with 1.8.4 and 1.10.11. 1.6.5 accepts any text, and all releases accept any wan_ipv6.
+        if (agent.Version.Has(Feature.TaggedAddressesChecked))
+            CheckTaggedAddresses(agent, service, report);
+    }
+
+    private static void CheckSocket(Agent agent, MapValue service, Report report)
+    {
+        // Tried with 1.10.11, which refuses an empty path too.
+        var hasSocket = service["socket_path"] is ScalarValue { Kind: not ScalarKind.Null };
+        if (!hasSocket || !IsKnown("service.socket_path", agent))
+            return;
+        var hasPort = service.Number("port") is not (null or 0);
+        if (hasPort || DefinitionKeys.IsSet(service, "address"))
             report(
-                (service.Find("socket_path")?.KeySpan ?? SourceSpan.None).SpanOr(agent),
+                agent.SpanOfKey(service, "socket_path"),
                 "The agent doesn't start, because this service has both a `socket_path` and an address or port.",
                 "Remove `socket_path`, or remove `address` and `port`."
             );
-        // Tested with 1.8.4 and 1.10.11. 1.6.5 accepts any text, and all releases accept any wan_ipv6.
-        if (!agent.Version.Has(Feature.TaggedAddressesChecked))
-            return;
+    }
+
+    private static void CheckTaggedAddresses(Agent agent, MapValue service, Report report)
+    {
         foreach (var entry in service.Map("tagged_addresses").Entries)
-            if (
-                FamilyOf(entry.Key) is var (family, fits)
-                && entry.Value is MapValue tagged
-                && tagged["address"] is ScalarValue { HasPlaceholders: false, Text: { Length: > 0 } text } address
-                && !fits(text)
-            )
-                report(
-                    agent.SpanOf(address),
-                    $"The agent doesn't start, because `{text.Truncate()}` in "
-                        + $"`tagged_addresses.{entry.Key}` is not an {family} address.",
-                    $"Use an {family} address."
-                );
+        {
+            if (FamilyOf(entry.Key) is not var (family, fits) || entry.Value is not MapValue tagged)
+                continue;
+            if (tagged["address"].AsLiteral() is not { } address || fits(address.Text))
+                continue;
+            report(
+                agent.SpanOf(address),
+                $"The agent doesn't start, because `{address.Text.Truncate()}` in "
+                    + $"`tagged_addresses.{entry.Key}` is not an {family} address.",
+                $"Use an {family} address."
+            );
+        }
     }
 
     /// <remarks>agent/checks/os_service_unix.go; tried with 1.21.4. Unmanaged hosts can run Windows.</remarks>
@@ -82,10 +91,9 @@ internal sealed class InvalidDefinition : LintRule
     /// <summary>The default of failures_before_critical is 0 (agent/structs/check_type.go, 1.11.0).</summary>
     private static void CheckThresholds(Agent agent, MapValue check, Report report)
     {
-        if (
-            check.Number("failures_before_warning") is not { } warning
-            || !IsKnown("check.failures_before_warning", agent)
-        )
+        if (check.Number("failures_before_warning") is not { } warning)
+            return;
+        if (!IsKnown("check.failures_before_warning", agent))
             return;
         var critical = check.Number("failures_before_critical") ?? 0;
         if (warning > critical)

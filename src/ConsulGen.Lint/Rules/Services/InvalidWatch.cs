@@ -122,10 +122,8 @@ internal sealed class InvalidWatch : LintRule
                 "This watch never runs, because checks have no such state.",
                 "Use `critical`, `warning`, `passing` or `any`."
             );
-        if (
-            watch.At("http_handler_config", "path") is ScalarValue { HasPlaceholders: false, Text.Length: > 0 } url
-            && !url.Text.Contains("://", StringComparison.Ordinal)
-        )
+        var url = watch.At("http_handler_config", "path").AsLiteral();
+        if (url is not null && !url.Text.Contains("://", StringComparison.Ordinal))
             report(
                 agent.SpanOf(url),
                 "This watch always fails, because `path` must be a whole URL.",
@@ -137,64 +135,53 @@ internal sealed class InvalidWatch : LintRule
         Agent agent,
         string key,
         (string Type, string? Needs, ImmutableArray<string> Takes) type
-    ) =>
-        CommonKeys.Contains(key)
-        || key == type.Needs
-        || type.Takes.Contains(key)
-        || KeyPlaceholder.IsIn(key)
-        || (NewerKeys.Contains(key) && (agent.Version.IsEnterprise || agent.Version.Has(Feature.PartitionInWatches)));
+    )
+    {
+        if (CommonKeys.Contains(key) || KeyPlaceholder.IsIn(key))
+            return true;
+        if (key == type.Needs || type.Takes.Contains(key))
+            return true;
+        return NewerKeys.Contains(key) && (agent.Version.IsEnterprise || agent.Version.Has(Feature.PartitionInWatches));
+    }
 
     private static void CheckHandler(Agent agent, MapValue watch, Action<string?, string, string> reportProblem)
     {
-        var args = watch["args"] is not null;
-        var handler = DefinitionKeys.IsSet(watch, "handler");
-        var http = watch["http_handler_config"];
-        switch (watch.Text("handler_type"))
-        {
-            case "http" when http is null:
-                reportProblem(
-                    "handler_type",
-                    "has the handler type `http`, but no `http_handler_config`",
-                    "Add `http_handler_config: { path: \"http://…\" }`."
-                );
-                break;
-            case "http" when http is MapValue call && !DefinitionKeys.IsSet(call, "path"):
-                reportProblem(
-                    "http_handler_config",
-                    "has no `path` in `http_handler_config`",
-                    "Set `path` to the URL."
-                );
-                break;
-            case "http":
-                break;
-            case null or "" or "script" when !args && !handler:
-                reportProblem(null, "has nothing to run", "Add a command, such as `args: [/opt/reload.sh]`.");
-                break;
-            case null or "" or "script" when args && handler:
-                reportProblem("handler", "has both `args` and `handler`", "Remove `handler`, which is deprecated.");
-                break;
-            // 1.8.4 and 1.10.11 accept these.
-            case null
-            or ""
-            or "script"
-                when args
-                    && watch["args"] is not ListValue { Items.IsEmpty: false }
-                    && !agent.Version.Has(Feature.WatchArgsUnchecked):
-                reportProblem(
-                    "args",
-                    "has `args` that are not a list",
-                    "Write a list, such as `args: [/opt/reload.sh]`."
-                );
-                break;
-            case null or "" or "script":
-                break;
-            case { } other:
-                reportProblem(
-                    "handler_type",
-                    $"has the unknown handler type `{other.Truncate()}`",
-                    "Use `http` or `script`."
-                );
-                break;
-        }
+        var type = watch.Text("handler_type");
+        if (type is null or "" or "script")
+            CheckScript(agent, watch, reportProblem);
+        else if (type == "http")
+            CheckHttpHandler(watch, reportProblem);
+        else
+            reportProblem(
+                "handler_type",
+                $"has the unknown handler type `{type.Truncate()}`",
+                "Use `http` or `script`."
+            );
+    }
+
+    private static void CheckHttpHandler(MapValue watch, Action<string?, string, string> reportProblem)
+    {
+        if (watch["http_handler_config"] is null)
+            reportProblem(
+                "handler_type",
+                "has the handler type `http`, but no `http_handler_config`",
+                "Add `http_handler_config: { path: \"http://…\" }`."
+            );
+        else if (watch["http_handler_config"] is MapValue call && !DefinitionKeys.IsSet(call, "path"))
+            reportProblem("http_handler_config", "has no `path` in `http_handler_config`", "Set `path` to the URL.");
+    }
+
+    private static void CheckScript(Agent agent, MapValue watch, Action<string?, string, string> reportProblem)
+    {
+        var hasArgs = watch["args"] is not null;
+        var hasHandler = DefinitionKeys.IsSet(watch, "handler");
+        var argsAreNoList = hasArgs && watch["args"] is not ListValue { Items.IsEmpty: false };
+        if (!hasArgs && !hasHandler)
+            reportProblem(null, "has nothing to run", "Add a command, such as `args: [/opt/reload.sh]`.");
+        else if (hasArgs && hasHandler)
+            reportProblem("handler", "has both `args` and `handler`", "Remove `handler`, which is deprecated.");
+        // 1.8.4 and 1.10.11 accept these.
+        else if (argsAreNoList && !agent.Version.Has(Feature.WatchArgsUnchecked))
+            reportProblem("args", "has `args` that are not a list", "Write a list, such as `args: [/opt/reload.sh]`.");
     }
 }

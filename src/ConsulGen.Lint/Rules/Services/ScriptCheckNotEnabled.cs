@@ -15,29 +15,25 @@ internal sealed class ScriptCheckNotEnabled : LintRule
     {
         foreach (var defined in topology.Definitions)
             foreach (var check in defined.Checks)
-                if (
-                    DefinitionKeys.IsSet(check, "args")
-                    && IsOff(defined.Agent.Config[Local])
-                    && IsOff(defined.Agent.Config[Remote])
-                )
+                if (DefinitionKeys.IsSet(check, "args") && ForbidsScripts(defined.Agent))
                     ReportCheck(defined.Agent, check, report);
     }
 
+    private static bool ForbidsScripts(Agent agent) => IsOff(agent.Config[Local]) && IsOff(agent.Config[Remote]);
+
     private static void ReportCheck(Agent agent, MapValue check, Report report)
     {
-        var key = AgentKeys.Instance.Find(Local) is { } local && local.IsKnownTo(agent.Version) ? Local : Remote;
+        var hasLocalKey = AgentKeys.Instance.Find(Local)?.IsKnownTo(agent.Version) is true;
         report(
-            (check.Find("args")?.KeySpan ?? SourceSpan.None).SpanOr(agent),
-            $"The agent doesn't start, because this check runs a command, but script checks are disabled.",
-            key == Local
+            agent.SpanOfKey(check, "args"),
+            "The agent doesn't start, because this check runs a command, but script checks are disabled.",
+            hasLocalKey
                 ? $"Set `{Local}: true`."
                 : $"Set `{Remote}: true`. Keep the HTTP API on 127.0.0.1, because it can then run commands."
         );
     }
 
     private static bool IsOff(Value? value) =>
-        value
-            is null
-                or ScalarValue { Kind: ScalarKind.Null }
-                or ScalarValue { Kind: ScalarKind.Boolean, Text: "false" };
+        value is null or ScalarValue { Kind: ScalarKind.Null }
+        || value is ScalarValue { Kind: ScalarKind.Boolean, Text: "false" };
 }

@@ -60,9 +60,8 @@ internal sealed class ScriptNeedsRoot : LintRule
     private static (string Command, string Directive, string Why)? Forbidden(Agent agent, MapValue check)
     {
         // The agent runs Docker, and args run in the container.
-        foreach (
-            var word in DefinitionKeys.IsSet(check, "docker_container_id") ? ["docker"] : AgentCommands.FromCheck(check)
-        )
+        var runsInDocker = DefinitionKeys.IsSet(check, "docker_container_id");
+        foreach (var word in runsInDocker ? ["docker"] : AgentCommands.FromCheck(check))
         {
             var name = word[(word.LastIndexOf('/') + 1)..];
             // A directive in the inventory was set on purpose.

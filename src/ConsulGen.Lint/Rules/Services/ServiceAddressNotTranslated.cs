@@ -16,7 +16,7 @@ internal sealed class ServiceAddressNotTranslated : LintRule
             .DistinctConfigs.Where(agent => agent.Config.Flag("translate_wan_addrs") is true)
             .Select(agent => agent.Datacenter)
             .ToHashSet();
-        var translated = topology.Datacenters.Where(one => translating.Any(other => other != one.Name));
+        var translated = topology.Datacenters.Where(datacenter => translating.Any(other => other != datacenter.Name));
         foreach (var defined in translated.SelectMany(datacenter => AgentDefinitions.FromAgent(datacenter.Agents)))
             foreach (var service in defined.Services)
                 Check(defined.Agent, service, report);

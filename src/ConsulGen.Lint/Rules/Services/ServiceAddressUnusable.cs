@@ -14,7 +14,7 @@ internal sealed class ServiceAddressUnusable : LintRule
         foreach (var defined in topology.Definitions)
             foreach (var service in defined.Services)
             {
-                if (service["address"] is not ScalarValue { HasPlaceholders: false, Text.Length: > 0 } address)
+                if (service["address"].AsLiteral() is not { } address)
                     continue;
                 if (FindProblem(defined.Agent, service, address.Text) is { } problem)
                     report(
@@ -23,11 +23,7 @@ internal sealed class ServiceAddressUnusable : LintRule
                         "Write only an IP address or a DNS name that other hosts can reach. For the host's own "
                             + "address, write `address: \"${address}\"`."
                     );
-                else if (
-                    forwarders[defined.Agent.Datacenter].FirstOrDefault() is { } forwarder
-                    && IssueConditions.IsHostName(address.Text)
-                    && !DnsService.IsConsulName(forwarder, address.Text)
-                )
+                else if (NeedsRecursor(address.Text, forwarders[defined.Agent.Datacenter].FirstOrDefault()))
                     report(
                         defined.Agent.SpanOf(address),
                         "Hosts with dnsmasq can't resolve this service, because its address is a DNS name. Without "
@@ -41,6 +37,10 @@ internal sealed class ServiceAddressUnusable : LintRule
                 CheckHiddenInstances(datacenter, report);
     }
 
+    /// <param name="forwarder">An agent behind dnsmasq that has no recursors, if the datacenter has one.</param>
+    private static bool NeedsRecursor(string address, Agent? forwarder) =>
+        forwarder is not null && IssueConditions.IsHostName(address) && !DnsService.IsConsulName(forwarder, address);
+
     /// <remarks>Run with unbound 1.17.1 and Consul 1.22.7.</remarks>
     private static void CheckHiddenInstances(Datacenter datacenter, Report report)
     {
@@ -48,15 +48,17 @@ internal sealed class ServiceAddressUnusable : LintRule
             .FromAgent([.. datacenter.Agents])
             .SelectMany(defined => defined.Services, (defined, service) => (defined.Agent, Service: service))
             .Concat(datacenter.External.Select(external => (external.Agent, Service: external.Service.Definition)));
-        foreach (var same in instances.GroupBy(one => one.Service.Text("name") ?? "", StringComparer.OrdinalIgnoreCase))
+        var byName = instances.GroupBy(i => i.Service.Text("name") ?? "", StringComparer.OrdinalIgnoreCase);
+        foreach (var namesakes in byName)
         {
-            if (same.DistinctBy(one => one.Service.Text("address")).Count() == 1)
+            if (namesakes.DistinctBy(instance => instance.Service.Text("address")).Count() == 1)
                 continue;
-            foreach (var (agent, service) in same)
+            var name = namesakes.Key;
+            foreach (var (agent, service) in namesakes)
                 if (service["address"] is ScalarValue address && IssueConditions.IsHostName(address.Text))
                     report(
                         agent.SpanOf(address),
-                        $"Hosts with unbound can miss the other instances of `{same.Key.Truncate()}`, because this "
+                        $"Hosts with unbound can miss the other instances of `{name.Truncate()}`, because this "
                             + $"address is a DNS name. Consul answers with a CNAME record, which then hides them.",
                         "Give each instance an IP address."
                     );

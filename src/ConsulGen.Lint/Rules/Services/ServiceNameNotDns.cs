@@ -6,40 +6,36 @@ namespace ConsulGen.Lint;
 
 internal sealed class ServiceNameNotDns : LintRule
 {
+    private const string Help = "Choose a name with up to 63 letters, digits and hyphens.";
+
     public override void Check(Topology topology, Report report)
     {
         foreach (var defined in topology.Definitions)
             foreach (var service in defined.Services)
-                if (
-                    service["name"] is ScalarValue { Text: { Length: > 0 } name } value
-                    && !KeyPlaceholder.IsIn(name)
-                    && DnsLabel.DescribeProblem(name, $"the service `{name.Truncate()}`") is { } problem
-                )
-                    report(
-                        (
-                            value.Span.Exists
-                                ? value.Span
-                                : defined.Agent.DeclaredServices.Find(name)?.KeySpan ?? SourceSpan.None
-                        ).SpanOr(defined.Agent),
-                        problem,
-                        "Choose a name with up to 63 letters, digits and hyphens."
-                    );
-        CheckPorts(topology, report);
+            {
+                CheckName(defined.Agent, service, report);
+                CheckPorts(defined.Agent, service, report);
+            }
     }
 
-    private static void CheckPorts(Topology topology, Report report)
+    private static void CheckName(Agent agent, MapValue service, Report report)
     {
-        foreach (var defined in topology.Definitions)
-            foreach (var service in defined.Services)
-                foreach (var port in service["ports"].ListItems<MapValue>())
-                    if (
-                        port["name"] is ScalarValue { HasPlaceholders: false, Text: { Length: > 0 } name } value
-                        && DnsLabel.DescribeProblem(name, $"the port `{name.Truncate()}`") is { } problem
-                    )
-                        report(
-                            value.Span.SpanOr(defined.Agent),
-                            problem,
-                            "Choose a name with up to 63 letters, digits and hyphens."
-                        );
+        if (service["name"] is not ScalarValue { Text.Length: > 0 } name || KeyPlaceholder.IsIn(name.Text))
+            return;
+        if (DnsLabel.DescribeProblem(name.Text, $"the service `{name.Text.Truncate()}`") is not { } problem)
+            return;
+        // A name without a position comes from the service's key in `services`.
+        report(name.Span.Exists ? name.Span : agent.SpanOfKey(agent.DeclaredServices, name.Text), problem, Help);
+    }
+
+    private static void CheckPorts(Agent agent, MapValue service, Report report)
+    {
+        foreach (var port in service["ports"].ListItems<MapValue>())
+        {
+            if (port["name"].AsLiteral() is not { } name)
+                continue;
+            if (DnsLabel.DescribeProblem(name.Text, $"the port `{name.Text.Truncate()}`") is { } problem)
+                report(agent.SpanOf(name), problem, Help);
+        }
     }
 }

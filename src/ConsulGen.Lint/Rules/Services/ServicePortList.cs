@@ -26,45 +26,45 @@ internal static class ServicePortList
                 "The sidecar can't reach this service, because it takes no local port from `ports`.",
                 "Set `connect.sidecar_service.proxy.local_service_port` to one of the ports."
             );
-        var entries = list.Items.OfType<MapValue>().ToList();
-        if (
-            entries.Count == list.Items.Length
-            && !entries.Exists(e => e["default"] is not null and not ScalarValue { Text: "false" })
-        )
+        var ports = list.Items.OfType<MapValue>().ToList();
+        var allAreMaps = ports.Count == list.Items.Length;
+        if (allAreMaps && ports.TrueForAll(p => p["default"] is null or ScalarValue { Text: "false" }))
             report(
                 agent.SpanOf(list),
                 "The agent doesn't start, because none of the service's ports has `default: true`.",
                 "Set `default: true` for one port."
             );
-        var names = new HashSet<string>();
-        var isDefaultGiven = false;
-        foreach (var entry in entries)
-        {
+        CheckRequiredKeys(agent, ports, report);
+        CheckRepeats(agent, ports, report);
+    }
+
+    private static void CheckRequiredKeys(Agent agent, List<MapValue> ports, LintRule.Report report)
+    {
+        foreach (var port in ports)
             foreach (var key in (ReadOnlySpan<string>)["name", "port"])
-                if (entry[key] is null or ScalarValue { Text: "" or "0" })
+                if (port[key] is null or ScalarValue { Text: "" or "0" })
                     report(
-                        agent.SpanOf(entry[key] ?? entry),
+                        agent.SpanOf(port[key] ?? port),
                         $"The agent doesn't start, because this port has no {(key == "name" ? "name" : "number")}.",
                         $"Set its `{key}`."
                     );
-            if (
-                entry["name"] is ScalarValue { Text: { Length: > 0 } text, HasPlaceholders: false } name
-                && !names.Add(text)
-            )
-                report(
-                    agent.SpanOf(name),
-                    $"The agent doesn't start, because two ports of this service have the name `{text.Truncate()}`.",
-                    "Rename one of them."
-                );
-            if (entry.Flag("default") is not true)
-                continue;
-            if (isDefaultGiven)
-                report(
-                    agent.SpanOf(entry["default"]),
-                    "The agent doesn't start, because two ports of this service have `default: true`.",
-                    "Set it for only one port."
-                );
-            isDefaultGiven = true;
-        }
+    }
+
+    private static void CheckRepeats(Agent agent, List<MapValue> ports, LintRule.Report report)
+    {
+        var names = ports.Select(port => port["name"].AsLiteral()).OfType<ScalarValue>();
+        foreach (var repeated in names.GroupBy(name => name.Text).SelectMany(equal => equal.Skip(1)))
+            report(
+                agent.SpanOf(repeated),
+                $"The agent doesn't start, because two ports of this service have the name "
+                    + $"`{repeated.Text.Truncate()}`.",
+                "Rename one of them."
+            );
+        foreach (var port in ports.Where(port => port.Flag("default") is true).Skip(1))
+            report(
+                agent.SpanOf(port["default"]),
+                "The agent doesn't start, because two ports of this service have `default: true`.",
+                "Set it for only one port."
+            );
     }
 }

@@ -26,12 +26,10 @@ internal sealed class AutoConfigIncomplete : LintRule
                     $"The agent doesn't start with `auto_config.enabled`, because {lacks}.",
                     help
                 );
-            if (
-                auto.Map("authorization").Flag("enabled") is true
-                && FindServerProblem(agent, auto.Map("authorization")) is var (needs, fix)
-            )
+            var authorization = auto.Map("authorization");
+            if (authorization.Flag("enabled") is true && FindServerProblem(agent, authorization) is var (needs, fix))
                 report(
-                    agent.SpanOf(auto.Map("authorization")["enabled"]),
+                    agent.SpanOf(authorization["enabled"]),
                     $"The agent doesn't start with `auto_config.authorization.enabled`, because {needs}.",
                     fix
                 );

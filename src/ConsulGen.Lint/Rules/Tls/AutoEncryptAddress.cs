@@ -18,11 +18,7 @@ internal sealed class AutoEncryptAddress : LintRule
                     "Remove `retry_join` from the inventory. ConsulGen then sets it to the addresses of the servers."
                 );
         foreach (var agent in topology.DistinctAgents.Where(a => !a.IsServer && a.Automatic.RequestsCertificate))
-            if (
-                agent.Version.Has(Feature.AutoEncryptSplitsAddresses)
-                && agent.RetryJoin is { Items.Length: > 0 } list
-                && list.Items.All(IsSplitWrongly)
-            )
+            if (agent.Version.Has(Feature.AutoEncryptSplitsAddresses) && JoinsOnlyIPv6(agent))
                 report(
                     agent.SpanOf(agent.Config.At("auto_encrypt", "tls")),
                     "Clients don't get certificates from `auto_encrypt`, because `retry_join` contains only IPv6 "
@@ -35,6 +31,7 @@ internal sealed class AutoEncryptAddress : LintRule
     /// Consul removes brackets and port, and then reads the colons of the rest as a port. Names and cloud discovery
     /// work.
     /// </summary>
-    private static bool IsSplitWrongly(Value entry) =>
-        JoinEntry.Parse(entry) is { Host: var host } && Address.IsIPv6(host);
+    private static bool JoinsOnlyIPv6(Agent agent) =>
+        agent.RetryJoin is { Items.IsEmpty: false } list
+        && list.Items.All(item => JoinEntry.Parse(item) is { } entry && Address.IsIPv6(entry.Host));
 }

@@ -8,12 +8,9 @@ internal sealed class AutoEncryptRefused : ConfigRule
 {
     protected override void Check(Agent agent, Report report)
     {
-        if (
-            !agent.IsServer
-            || !agent.Automatic.IssuesCertificates
-            || !agent.Version.Has(Feature.AutoEncryptNeedsVerifyIncoming)
-            || agent.Config.Flag("verify_incoming") is true
-        )
+        if (!agent.IsServer || !agent.Automatic.IssuesCertificates)
+            return;
+        if (!agent.Version.Has(Feature.AutoEncryptNeedsVerifyIncoming) || agent.Config.Flag("verify_incoming") is true)
             return;
         var checksRpc = agent.Tls.VerifyIncoming(TlsSettings.Rpc) is not null;
         if (checksRpc && agent.Version.Has(Feature.VerifyIncomingOfRpcIsEnough))

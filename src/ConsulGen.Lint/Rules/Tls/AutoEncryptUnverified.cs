@@ -10,14 +10,12 @@ internal sealed class AutoEncryptUnverified : LintRule
     {
         foreach (var agent in topology.DistinctConfigs.Where(a => a.IsServer))
         {
-            if (
-                agent.Config.At("auto_encrypt", "allow_tls")
-                is not ScalarValue { Kind: ScalarKind.Boolean, Text: "true" } allow
-            )
+            var autoEncrypt = agent.Config.Map("auto_encrypt");
+            if (autoEncrypt.Flag("allow_tls") is not true)
                 continue;
             if (agent.Tls.VerifyIncoming(TlsSettings.Rpc) is null && !RefusesToStart(agent))
                 report(
-                    agent.SpanOf(allow),
+                    agent.SpanOf(autoEncrypt["allow_tls"]),
                     "Servers issue certificates with `auto_encrypt.allow_tls`, but don't require clients to present "
                         + "one. Anyone who can reach the RPC port can connect.",
                     $"Set `{agent.Automatic.VerifyIncomingKey}: true` when all clients have certificates."

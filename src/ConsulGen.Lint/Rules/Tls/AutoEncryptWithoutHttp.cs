@@ -11,15 +11,7 @@ internal sealed class AutoEncryptWithoutHttp : LintRule
     public override void Check(Topology topology, Report report)
     {
         CheckWatches(topology, report);
-        var closed = topology
-            .DistinctAgents.Where(a =>
-                !a.IsServer
-                && a.Automatic.RequestsCertificate
-                && !a.Tls.HasCertificate(TlsSettings.Https)
-                && HttpApi.FromAgent(a) is { } api
-                && api.Address.StartsWith("https:", StringComparison.Ordinal)
-            )
-            .ToList();
+        var closed = topology.DistinctAgents.Where(HasOnlyHttpsWithMeshCertificate).ToList();
         if (closed is not [var client, ..])
             return;
         var ca = client.Tls.Find(TlsSettings.Https, "ca_file")?.Value.ToString() ?? "their CA file";
@@ -34,6 +26,13 @@ internal sealed class AutoEncryptWithoutHttp : LintRule
         );
     }
 
+    private static bool HasOnlyHttpsWithMeshCertificate(Agent agent)
+    {
+        if (agent.IsServer || !agent.Automatic.RequestsCertificate || agent.Tls.HasCertificate(TlsSettings.Https))
+            return false;
+        return HttpApi.FromAgent(agent) is { } api && api.Address.StartsWith("https:", StringComparison.Ordinal);
+    }
+
     /// <remarks>
     /// Watches prefer HTTPS, and verify its certificate if <c>verify_outgoing</c> is on: APIConfig in
     /// agent/config/runtime.go. Tried with 1.8.4 and 1.21.4.
@@ -41,14 +40,11 @@ internal sealed class AutoEncryptWithoutHttp : LintRule
     private static void CheckWatches(Topology topology, Report report)
     {
         foreach (var agent in topology.DistinctAgents)
-            if (
-                !agent.IsServer
-                && agent.WatchesSetting is { } watches
-                && agent.Ports.Https.IsOpen
-                && agent.Tls.GetsCertificate
-                && !agent.Tls.HasCertificate(TlsSettings.Https)
-                && agent.Tls.VerifyOutgoing(TlsSettings.Https) is not null
-            )
+        {
+            if (agent.IsServer || agent.WatchesSetting is not { } watches || !agent.Ports.Https.IsOpen)
+                continue;
+            var usesMeshCertificate = agent.Tls.GetsCertificate && !agent.Tls.HasCertificate(TlsSettings.Https);
+            if (usesMeshCertificate && agent.Tls.VerifyOutgoing(TlsSettings.Https) is not null)
                 report(
                     agent.SpanOf(watches),
                     "These watches never run. They connect to the agent's HTTPS port and trust only `ca_file`, but the "
@@ -56,5 +52,6 @@ internal sealed class AutoEncryptWithoutHttp : LintRule
                     "Set `ports.https: -1` on these clients, so that watches use plain HTTP. Or set `tls.clients: "
                         + "files` to use certificate files."
                 );
+        }
     }
 }

@@ -56,26 +56,25 @@ internal sealed class CaConfigRange : ConfigRule
     {
         var leaf = Find(config, "leaf_cert_ttl");
         var intermediate = Find(config, "intermediate_cert_ttl");
-        var seconds = leaf is null ? DefaultLeaf : GoDuration.Seconds(leaf.Text);
-        var lifetime = intermediate is null ? Year : GoDuration.Seconds(intermediate.Text);
-        if (seconds is < Hour or > Year || (seconds is null && leaf?.Kind is ScalarKind.String))
+        var root = Find(config, "root_cert_ttl");
+        var leafSeconds = leaf is null ? DefaultLeaf : GoDuration.Seconds(leaf.Text);
+        var intermediateSeconds = intermediate is null ? Year : GoDuration.Seconds(intermediate.Text);
+        var rootSeconds = root is null ? null : GoDuration.Seconds(root.Text);
+        var leafIsMalformed = leafSeconds is null && leaf?.Kind is ScalarKind.String;
+        if (leafSeconds is < Hour or > Year || leafIsMalformed)
             report(
                 agent.SpanOf(leaf),
                 $"The agent doesn't start, because `leaf_cert_ttl` is {(leaf?.Text ?? "").Truncate()}, "
                     + $"which Consul doesn't allow.",
                 "Use a duration between 1h and 8760h (one year)."
             );
-        else if (agent.Version.Has(Feature.IntermediateTtlBound) && lifetime < 3 * seconds)
+        else if (agent.Version.Has(Feature.IntermediateTtlBound) && intermediateSeconds < 3 * leafSeconds)
             report(
                 agent.SpanOf(intermediate ?? leaf),
                 $"The agent doesn't start, because `intermediate_cert_ttl` is shorter than 3 times `leaf_cert_ttl`.",
-                string.Create(CultureInfo.InvariantCulture, $"Set it to {3 * seconds / Hour}h or more.")
+                string.Create(CultureInfo.InvariantCulture, $"Set it to {3 * leafSeconds / Hour}h or more.")
             );
-        else if (
-            agent.Version.Has(Feature.RootTtlBound)
-            && Find(config, "root_cert_ttl") is { } root
-            && GoDuration.Seconds(root.Text) < lifetime
-        )
+        else if (agent.Version.Has(Feature.RootTtlBound) && rootSeconds < intermediateSeconds)
             report(
                 agent.SpanOf(root),
                 "The agent doesn't start, because `root_cert_ttl` is shorter than `intermediate_cert_ttl`.",
@@ -89,8 +88,6 @@ internal sealed class CaConfigRange : ConfigRule
         var other = key.Replace("_", "", StringComparison.Ordinal);
         var found = config[key]
             ?? config.Entries.FirstOrDefault(e => e.Key.Equals(other, StringComparison.OrdinalIgnoreCase))?.Value;
-        return found is ScalarValue { Kind: not ScalarKind.Null, HasPlaceholders: false, Text.Length: > 0 } value
-            ? value
-            : null;
+        return found.AsLiteral() is { Kind: not ScalarKind.Null } value ? value : null;
     }
 }

@@ -15,50 +15,73 @@ internal sealed class CipherSuiteUnusable : ConfigRule
         "TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256",
     ];
 
+    /// <summary>The cipher suites of one interface, such as HTTPS, with the full key that sets them.</summary>
+    private sealed record SuiteList(string Interface, string Key, ScalarValue Suites);
+
     protected override void Check(Agent agent, Report report)
     {
-        var settings = agent.Tls;
-        var lists = TlsSettings
-            .Interfaces.Select(side => (Side: side, Setting: settings.Find(side, Key)))
-            .Where(s => s.Setting is { IsSet: true, Value: ScalarValue { HasPlaceholders: false } })
-            .ToList();
-        foreach (var (_, setting) in lists.DistinctBy(s => s.Setting?.Key))
-            if (setting is { Value: ScalarValue list } && Unknown(list.Text, agent) is { } unknown)
-                report(
-                    agent.SpanOf(list),
-                    $"The agent doesn't start, because Consul {agent.Version} doesn't support the cipher suite "
-                        + $"`{unknown.Truncate()}`.",
-                    Translate(list.Text, agent) is { } names
-                        ? $"Write the same suites as Consul expects them: `{names}`."
-                        : $"Use one or more of these, separated by commas without spaces: "
-                            + $"{string.Join(", ", AllowedValues.CipherSuites.KnownTo(agent.Version))}."
-                );
-        // golang.org/x/net/http2, ConfigureServer. Tried with 1.7.3 to 1.21.4.
-        if (
-            agent.Ports.Https.IsOpen
-            && lists.Find(l => l.Side == TlsSettings.Https).Setting is { Value: ScalarValue https }
-            && Unknown(https.Text, agent) is null
-            && !https.Text.Split(',').Intersect(Http2Suites).Any()
-            && settings.RequiresTls13(TlsSettings.Https) is null
-        )
+        var lists = FindLists(agent).ToList();
+        foreach (var list in lists.DistinctBy(list => list.Key))
+            CheckNames(agent, list.Suites, report);
+        if (agent.Ports.Https.IsOpen && lists.Find(list => list.Interface == TlsSettings.Https) is { } https)
+            CheckHttp2(agent, https.Suites, report);
+        if (agent.Version.Has(Feature.TlsVersionWordsChecked))
+            foreach (var list in lists)
+                CheckTls13(agent, list, report);
+    }
+
+    private static IEnumerable<SuiteList> FindLists(Agent agent)
+    {
+        foreach (var side in TlsSettings.Interfaces)
+        {
+            if (agent.Tls.Find(side, Key) is not { IsSet: true } setting)
+                continue;
+            if (setting.Value is ScalarValue { HasPlaceholders: false } suites)
+                yield return new SuiteList(side, setting.Key, suites);
+        }
+    }
+
+    private static void CheckNames(Agent agent, ScalarValue suites, Report report)
+    {
+        if (FindUnknown(suites.Text, agent) is not { } unknown)
+            return;
+        report(
+            agent.SpanOf(suites),
+            $"The agent doesn't start, because Consul {agent.Version} doesn't support the cipher suite "
+                + $"`{unknown.Truncate()}`.",
+            Translate(suites.Text, agent) is { } names
+                ? $"Write the same suites as Consul expects them: `{names}`."
+                : $"Use one or more of these, separated by commas without spaces: "
+                    + $"{string.Join(", ", AllowedValues.CipherSuites.KnownTo(agent.Version))}."
+        );
+    }
+
+    /// <remarks>golang.org/x/net/http2, ConfigureServer. Tried with 1.7.3 to 1.21.4.</remarks>
+    private static void CheckHttp2(Agent agent, ScalarValue suites, Report report)
+    {
+        if (FindUnknown(suites.Text, agent) is not null || agent.Tls.RequiresTls13(TlsSettings.Https) is not null)
+            return;
+        if (!suites.Text.Split(',').Intersect(Http2Suites).Any())
             report(
-                agent.SpanOf(https),
+                agent.SpanOf(suites),
                 "The agent doesn't start, because this list lacks the cipher suite that HTTP/2 requires.",
                 $"Add `{Http2Suites[0]}` for an ECDSA certificate, or `{Http2Suites[1]}` for RSA."
             );
-        // Consul ignores a list that is inherited from the defaults.
-        foreach (var (side, setting) in lists.Where(_ => agent.Version.Has(Feature.TlsVersionWordsChecked)))
-            if (setting is { } own && settings.RequiresTls13(side) is { } least && IsSameBlock(own.Key, least.Key))
-                report(
-                    agent.SpanOf(own.Value),
-                    $"The agent doesn't start, because the cipher suites of TLS 1.3 can't be changed.",
-                    $"Remove `{own.Key}`, or lower `{least.Key}`."
-                );
     }
 
-    /// <summary>A version in tls.defaults also applies to the lists of single interfaces.</summary>
-    private static bool IsSameBlock(string list, string least) =>
-        Stanza(list) != "tls.defaults" || Stanza(least) == "tls.defaults";
+    private static void CheckTls13(Agent agent, SuiteList list, Report report)
+    {
+        if (agent.Tls.RequiresTls13(list.Interface) is not { } minVersion)
+            return;
+        // If only one interface requires TLS 1.3, Consul ignores a list that it inherits from the defaults.
+        var isIgnored = Stanza(list.Key) == "tls.defaults" && Stanza(minVersion.Key) != "tls.defaults";
+        if (!isIgnored)
+            report(
+                agent.SpanOf(list.Suites),
+                "The agent doesn't start, because the cipher suites of TLS 1.3 can't be changed.",
+                $"Remove `{list.Key}`, or lower `{minVersion.Key}`."
+            );
+    }
 
     private static string Stanza(string key)
     {
@@ -85,7 +108,7 @@ internal sealed class CipherSuiteUnusable : ConfigRule
             .Replace("POLY1305_SHA256", "POLY1305", StringComparison.Ordinal)
             .Replace('_', '-');
 
-    private static string? Unknown(string list, Agent agent) =>
+    private static string? FindUnknown(string list, Agent agent) =>
         list.Trim() is { Length: > 0 } suites
             ? suites.Split(',').FirstOrDefault(s => !AllowedValues.CipherSuites.KnownTo(agent.Version).Contains(s))
             : null;

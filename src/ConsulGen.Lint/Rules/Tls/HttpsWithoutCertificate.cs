@@ -9,13 +9,11 @@ internal sealed class HttpsWithoutCertificate : LintRule
         foreach (var agent in topology.Agents.Where(a => a.Ports.Https.Number is > 0 and <= 65535))
         {
             var settings = agent.Tls;
-            // The rule certificate-without-key reports half of a pair. From 1.8.0, HTTPS can use a certificate from
-            // auto_encrypt.
-            if (
-                settings.Find(TlsSettings.Https, "cert_file") is { IsSet: true }
-                || settings.Find(TlsSettings.Https, "key_file") is { IsSet: true }
-                || settings.GetsCertificate
-            )
+            // The rule certificate-without-key reports half of a pair.
+            var hasFile = settings.Find(TlsSettings.Https, "cert_file") is { IsSet: true }
+                || settings.Find(TlsSettings.Https, "key_file") is { IsSet: true };
+            // Since 1.8.0, HTTPS can use a certificate from auto_encrypt.
+            if (hasFile || settings.GetsCertificate)
                 continue;
             if (settings.VerifyIncoming(TlsSettings.Https) is not null)
                 continue;

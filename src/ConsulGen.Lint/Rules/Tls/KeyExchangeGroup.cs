@@ -12,16 +12,11 @@ internal sealed class KeyExchangeGroup : LintRule
         var key = AgentKeys.Instance.Find($"tls.defaults.{TlsCurves.Key}");
         foreach (var agent in topology.DistinctConfigs)
         {
-            if (
-                key?.IsKnownTo(agent.Version.ClampedToNewest) is not true
-                || agent.Config["tls"] is not MapValue stanzas
-            )
+            var releaseHasKey = key?.IsKnownTo(agent.Version.ClampedToNewest) is true;
+            if (!releaseHasKey || agent.Config["tls"] is not MapValue stanzas)
                 continue;
             foreach (var stanza in stanzas.Entries)
-                if (
-                    stanza.Value is MapValue settings
-                    && settings[TlsCurves.Key] is ScalarValue { HasPlaceholders: false, Text.Length: > 0 } groups
-                )
+                if (stanzas.At(stanza.Key, TlsCurves.Key).AsLiteral() is { } groups)
                     CheckWords(agent, $"tls.{stanza.Key}.{TlsCurves.Key}", groups, report);
             CheckVersions(agent, report);
         }

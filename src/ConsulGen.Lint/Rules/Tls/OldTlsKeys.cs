@@ -45,15 +45,16 @@ internal sealed class OldTlsKeys : LintRule
     private static IEnumerable<Entry> FindOldKeys(Agent agent) =>
         agent.DeclaredConfig.Entries.Where(e => AgentKeys.Instance.Find(e.Key) is { } key && Covers(key));
 
-    private static bool CanMoveKeys(Agent agent) =>
-        FindOldKeys(agent)
-            .All(e =>
-                agent.Version.Has(Feature.TlsStanza)
-                && e.Value is ScalarValue { Kind: not ScalarKind.Null }
-                && e.Value.Span.Line == e.KeySpan.Line
-                && agent.DeclaredConfig["tls"] is null or MapValue
-                && Convert(e).All(s => agent.DeclaredConfig.At("tls", s.Stanza, s.Key) is null)
-            );
+    private static bool CanMoveKeys(Agent agent) => FindOldKeys(agent).All(entry => CanMove(entry, agent));
+
+    private static bool CanMove(Entry entry, Agent agent)
+    {
+        if (!agent.Version.Has(Feature.TlsStanza) || agent.DeclaredConfig["tls"] is not (null or MapValue))
+            return false;
+        if (entry.Value is not ScalarValue { Kind: not ScalarKind.Null } || entry.Value.Span.Line != entry.KeySpan.Line)
+            return false;
+        return Convert(entry).All(target => agent.DeclaredConfig.At("tls", target.Stanza, target.Key) is null);
+    }
 
     private static IEnumerable<Setting> Convert(Entry old)
     {

@@ -8,24 +8,28 @@ internal sealed class ReservedCertificateName : LintRule
     public override void Check(Topology topology, Report report)
     {
         // Finding all secrets would take a third of a large lint, so first look for such a name.
-        List<LoadBalancer> balancers = [.. topology.LoadBalancers];
-        if (
-            !topology.Agents.Any(agent =>
-                !agent.Tls.IsEmpty
-                && CertificateNames.ForAgent(agent, balancers).Any(name => CertificateNames.IsReserved(name, agent))
-            )
-        )
+        if (!HasReservedName(topology))
             return;
         foreach (var certificate in topology.RequiredSecrets.Clusters.SelectMany(c => c.Certificates))
-            if (
-                certificate.Agent is { } agent
-                && certificate.Names.FirstOrDefault(n => CertificateNames.IsReserved(n, agent)) is { } name
-            )
+        {
+            if (certificate.Agent is not { } agent)
+                continue;
+            if (certificate.Names.FirstOrDefault(n => CertificateNames.IsReserved(n, agent)) is { } name)
                 report(
                     agent.SpanOf(agent.Config["node_name"]),
                     $"{agent.Name} could act as a server, because its certificate would have the name "
                         + $"`{name["DNS:".Length..].Truncate()}`.",
                     "Use another name for the node, its address or its load balancer."
                 );
+        }
+    }
+
+    private static bool HasReservedName(Topology topology)
+    {
+        List<LoadBalancer> balancers = [.. topology.LoadBalancers];
+        foreach (var agent in topology.Agents.Where(a => !a.Tls.IsEmpty))
+            if (CertificateNames.ForAgent(agent, balancers).Any(name => CertificateNames.IsReserved(name, agent)))
+                return true;
+        return false;
     }
 }

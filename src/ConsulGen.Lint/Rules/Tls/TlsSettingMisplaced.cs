@@ -6,11 +6,11 @@ namespace ConsulGen.Lint;
 internal sealed class TlsSettingMisplaced : LintRule
 {
     /// <summary>Consul rejects these even if they are false (agent/config/builder.go, 1.12.0 to 1.17).</summary>
-    private static readonly ImmutableArray<(string Stanza, string Key, string Right)> Refused =
+    private static readonly ImmutableArray<(string Stanza, string Key, string? RightPlace)> Refused =
     [
         ("defaults", "use_auto_cert", "tls.grpc"),
         ("defaults", "verify_server_hostname", "tls.internal_rpc"),
-        ("grpc", "verify_outgoing", ""),
+        ("grpc", "verify_outgoing", null),
         ("grpc", "verify_server_hostname", "tls.internal_rpc"),
         ("https", "use_auto_cert", "tls.grpc"),
         ("https", "verify_server_hostname", "tls.internal_rpc"),
@@ -20,17 +20,18 @@ internal sealed class TlsSettingMisplaced : LintRule
     public override void Check(Topology topology, Report report)
     {
         foreach (var agent in topology.DistinctConfigs.Where(a => a.Version.Has(Feature.TlsStanza)))
-            foreach (var (stanza, key, right) in Refused)
-                if (
-                    agent.Config.Map("tls").Map(stanza).Find(key) is { } entry
-                    && AgentKeys.Instance.Find($"tls.{stanza}.{key}")?.IsKnownTo(agent.Version) is true
-                    && !IsAccepted(agent, stanza, key)
-                )
+            foreach (var (stanza, key, rightPlace) in Refused)
+            {
+                if (agent.Config.Map("tls").Map(stanza).Find(key) is not { } entry)
+                    continue;
+                var releaseHasKey = AgentKeys.Instance.Find($"tls.{stanza}.{key}")?.IsKnownTo(agent.Version) is true;
+                if (releaseHasKey && !IsAccepted(agent, stanza, key))
                     report(
                         entry.KeySpan.SpanOr(agent),
                         $"The agent doesn't start, because `{key}` doesn't work in `tls.{stanza}`.",
-                        right.Length == 0 ? "Remove it." : $"Move it to `{right}`."
+                        rightPlace is null ? "Remove it." : $"Move it to `{rightPlace}`."
                     );
+            }
     }
 
     /// <summary>Allowed as a default since 1.17.0.</summary>

@@ -10,7 +10,7 @@ internal sealed class UnknownCaProvider : ConfigRule
     protected override void Check(Agent agent, Report report)
     {
         var connect = agent.Config.Map("connect");
-        if (connect["ca_provider"] is not ScalarValue { Text.Length: > 0, HasPlaceholders: false } provider)
+        if (connect["ca_provider"].AsLiteral() is not { } provider)
             return;
         var known = AllowedValues.CaProviders.KnownTo(agent.Version);
         if (!known.Contains(provider.Text))

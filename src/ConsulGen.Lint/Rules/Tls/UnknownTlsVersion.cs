@@ -11,16 +11,15 @@ internal sealed class UnknownTlsVersion : ConfigRule
     {
         // The schema check reports unknown versions below tls.
         // An empty value means the default. Tested with 1.1.0 to 1.10.11.
-        if (
-            agent.Config["tls_min_version"]
-                is ScalarValue { Kind: ScalarKind.String, Text.Length: > 0, HasPlaceholders: false } word
-            && !AllowedValues.TlsVersions.KnownTo(agent.Version).Contains(word.Text)
-        )
+        if (agent.Config["tls_min_version"].AsLiteral() is not { Kind: ScalarKind.String } word)
+            return;
+        var known = AllowedValues.TlsVersions.KnownTo(agent.Version);
+        if (!known.Contains(word.Text))
             report(
                 agent.SpanOf(word),
                 $"The agent doesn't start, because Consul {agent.Version} doesn't support `tls_min_version: "
                     + $"{word.Text.Truncate()}`.",
-                $"Use one of {string.Join(", ", AllowedValues.TlsVersions.KnownTo(agent.Version))}.",
+                $"Use one of {string.Join(", ", known)}.",
                 mayBeNew: agent.Version.IsNewerThanKnown
             );
     }

@@ -8,27 +8,36 @@ internal sealed class VaultPathShared : LintRule
 {
     private const string Key = "intermediate_pki_path";
 
+    /// <summary>The place in Vault where a datacenter keeps its intermediate CA.</summary>
+    private sealed record Mount(string Address, string Namespace, string Path);
+
     public override void Check(Topology topology, Report report)
     {
-        var mounts =
-            from server in topology.Datacenters.SelectMany(d => d.Servers.Take(1))
-            let connect = server.Config.Map("connect")
-            let vault = new EntryFields(connect.Map("ca_config"))
-            where server.Mesh.IsOn && connect.Text("ca_provider") == "vault"
-            where vault.Text(Key).Length > 0 && IsSameEverywhere(vault.Text("address"), server)
-            group (Server: server, Path: vault[Key]) by (
-                vault.Text("address").TrimEnd('/'),
-                vault.Text(vault.Has("intermediate_pki_namespace") ? "intermediate_pki_namespace" : "namespace"),
-                vault.Text(Key).Trim('/')
+        var servers = topology.Datacenters.SelectMany(datacenter => datacenter.Servers.Take(1));
+        foreach (var users in servers.GroupBy(FindMount))
+        {
+            if (users.Key is null || users.ToList() is not [var first, var second, ..])
+                continue;
+            report(
+                second.SpanOf(VaultSettingsOf(second)[Key]),
+                $"{first.Datacenter} and {second.Datacenter} overwrite each other's mesh CA, because "
+                    + $"they use the same `{Key}` in Vault.",
+                "Add `${datacenter}` to the path."
             );
-        foreach (var mount in mounts)
-            if (mount.ToList() is [var first, var second, ..])
-                report(
-                    second.Server.SpanOf(second.Path),
-                    $"{first.Server.Datacenter} and {second.Server.Datacenter} overwrite each other's mesh CA, because "
-                        + $"they use the same `{Key}` in Vault.",
-                    "Add `${datacenter}` to the path."
-                );
+        }
+    }
+
+    private static EntryFields VaultSettingsOf(Agent server) => new(server.Config.Map("connect").Map("ca_config"));
+
+    private static Mount? FindMount(Agent server)
+    {
+        if (!server.Mesh.IsOn || server.Config.Map("connect").Text("ca_provider") != "vault")
+            return null;
+        var vault = VaultSettingsOf(server);
+        if (vault.Text(Key).Length == 0 || !IsSameEverywhere(vault.Text("address"), server))
+            return null;
+        var namespaceKey = vault.Has("intermediate_pki_namespace") ? "intermediate_pki_namespace" : "namespace";
+        return new Mount(vault.Text("address").TrimEnd('/'), vault.Text(namespaceKey), vault.Text(Key).Trim('/'));
     }
 
     /// <summary>Loopback addresses and Consul's own names can lead to another Vault in each datacenter.</summary>

@@ -10,19 +10,15 @@ internal sealed class ClientNewerThanServers : DatacenterRule
     {
         if (VersionRange.FromAgents(datacenter.Servers.Where(PinnedVersion.IsPinned)) is not { Oldest: var server })
             return;
-        var reported = new HashSet<SourceSpan>();
+        var reportOnce = OncePerPosition(report);
         foreach (var client in datacenter.Clients.Where(PinnedVersion.IsPinned))
         {
             // Patch releases don't matter, and versions-too-far-apart reports larger differences.
-            if (
-                UpgradePath.MinorsAhead(client.Version, server.Version) <= 0
-                || UpgradePath.AreTooFarApart(server.Version, client.Version)
-            )
+            var isNewer = UpgradePath.MinorsAhead(client.Version, server.Version) > 0;
+            if (!isNewer || UpgradePath.AreTooFarApart(server.Version, client.Version))
                 continue;
             var place = PinnedVersion.SpanOf(client);
-            if (!reported.Add(place))
-                continue;
-            report(
+            reportOnce(
                 place,
                 $"{client.Name} runs Consul {client.Version}, but the server {server.Name} runs the older release "
                     + $"{server.Version}{At(server, place)}. {Consequence(client, server)}",

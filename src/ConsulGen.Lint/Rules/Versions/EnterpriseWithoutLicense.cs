@@ -8,14 +8,9 @@ internal sealed class EnterpriseWithoutLicense : LintRule
     public override void Check(Topology topology, Report report)
     {
         // Clients can get the license from servers.
-        foreach (
-            var without in topology
-                .Agents.Where(a =>
-                    a is { IsServer: true, Version.IsEnterprise: true, HasLicense: false }
-                    && a.Version.Has(Feature.LicenseInFile)
-                )
-                .GroupBy(PinnedVersion.SpanOf)
-        )
+        var servers = topology.Agents.Where(agent => agent.IsServer && agent.Version.IsEnterprise);
+        var unlicensed = servers.Where(server => !server.HasLicense && server.Version.Has(Feature.LicenseInFile));
+        foreach (var without in unlicensed.GroupBy(PinnedVersion.SpanOf))
             report(
                 without.Key,
                 $"Consul {without.First().Version} doesn't start without a license, and "

@@ -8,12 +8,11 @@ internal sealed class NewerConsulVersion : LintRule
 {
     public override void Check(Topology topology, Report report)
     {
-        var reported = new HashSet<SourceSpan>();
-        foreach (
-            var agent in topology.Agents.Where(a => a.Version > ConsulVersion.Newest && ReleaseLine.CanExist(a.Version))
-        )
-            if (agent.Install.Source["version"] is { } version && reported.Add(version.Span))
-                report(
+        var reportOnce = OncePerPosition(report);
+        var newer = topology.Agents.Where(a => a.Version > ConsulVersion.Newest && ReleaseLine.CanExist(a.Version));
+        foreach (var agent in newer)
+            if (agent.Install.Source["version"] is { } version)
+                reportOnce(
                     version.Span,
                     $"ConsulGen doesn't know Consul {agent.Version}, so it checks and generates the configuration as "
                         + $"for Consul {ConsulVersion.Newest}.",

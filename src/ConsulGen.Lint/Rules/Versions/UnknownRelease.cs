@@ -8,13 +8,8 @@ internal sealed class UnknownRelease : LintRule
 {
     public override void Check(Topology topology, Report report)
     {
-        foreach (
-            var group in topology
-                .Agents.Where(a =>
-                    a.Install.IsPinned && a.Version >= ConsulVersion.Oldest && !ReleaseLine.CanExist(a.Version)
-                )
-                .GroupBy(PinnedVersion.SpanOf)
-        )
+        var supported = topology.Agents.Where(a => a.Install.IsPinned && a.Version >= ConsulVersion.Oldest);
+        foreach (var group in supported.Where(a => !ReleaseLine.CanExist(a.Version)).GroupBy(PinnedVersion.SpanOf))
         {
             var version = group.First().Version;
             var nearest = ReleaseLine.NearestTo(version);

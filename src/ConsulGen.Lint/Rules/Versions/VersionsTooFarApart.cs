@@ -5,14 +5,32 @@ namespace ConsulGen.Lint;
 
 internal sealed class VersionsTooFarApart : LintRule
 {
+    /// <summary>Each of these releases added a rule to the built-in policy <c>global-management</c>.</summary>
+    private static readonly ImmutableArray<Feature> PolicyChanges =
+    [
+        Feature.ManagementPolicyHasMesh,
+        Feature.ManagementPolicyHasPeering,
+        Feature.ManagementPolicyHasIdentity,
+    ];
+
+    /// <summary>Reports only the first kind of problem that exists, because its fix can change the others.</summary>
     public override void Check(Topology topology, Report report)
     {
-        var found = false;
-        foreach (var datacenter in topology.Datacenters)
-            found |= Compare(datacenter.Agents, report);
-        if (!found && !Compare(topology.Agents.Where(a => a.IsServer && WanJoins.IsJoined(a)), report))
+        var ranges = topology.Datacenters.Select(d => FindWideRange(d.Agents)).OfType<VersionRange>().ToList();
+        foreach (var range in ranges)
+            ReportRange(range, report);
+        if (ranges.Count > 0)
+            return;
+        var wanServers = topology.Agents.Where(a => a.IsServer && WanJoins.IsJoined(a));
+        if (FindWideRange(wanServers) is { } wanRange)
+            ReportRange(wanRange, report);
+        else
             CheckBuiltInPolicy(topology, report);
     }
+
+    /// <summary>The oldest and the newest agent, if they are too far apart.</summary>
+    private static VersionRange? FindWideRange(IEnumerable<Agent> agents) =>
+        VersionRange.FromAgents(agents.Where(PinnedVersion.IsPinned)) is { IsTooWide: true } range ? range : null;
 
     /// <summary>Servers refuse to replicate a built-in policy whose rules differ from those in their program.</summary>
     /// <remarks>agent/consul/state/acl.go, <c>aclPolicySetTxn</c>; github.com/hashicorp/consul issue 22116.</remarks>
@@ -21,20 +39,15 @@ internal sealed class VersionsTooFarApart : LintRule
         var servers = topology
             .Datacenters.SelectMany(d => d.Servers)
             .Where(s => s.Acl.IsOn && s.Version.Has(Feature.PrimaryUpgradedFirst) && PinnedVersion.IsPinned(s))
-            .ToLookup(s => s.Acl.IsInPrimary);
-        Feature[] rules =
-        [
-            Feature.ManagementPolicyHasMesh,
-            Feature.ManagementPolicyHasPeering,
-            Feature.ManagementPolicyHasIdentity,
-        ];
-        foreach (var secondary in servers[false].GroupBy(s => s.Datacenter))
-            if (
-                secondary.MinBy(s => s.Version) is { } old
-                && servers[true].Where(s => s.Acl.Primary == old.Acl.Primary).MaxBy(s => s.Version) is { } primary
-                && primary.Version > old.Version
-                && rules.Any(rule => primary.Version.Has(rule) != old.Version.Has(rule))
-            )
+            .ToList();
+        foreach (var secondary in servers.Where(s => !s.Acl.IsInPrimary).GroupBy(s => s.Datacenter))
+        {
+            var old = secondary.MinBy(s => s.Version)!;
+            var primaryServers = servers.Where(s => s.Acl.IsInPrimary && s.Acl.Primary == old.Acl.Primary);
+            var primary = primaryServers.MaxBy(s => s.Version);
+            if (primary is null || primary.Version <= old.Version)
+                continue;
+            if (PolicyChanges.Any(change => primary.Version.Has(change) != old.Version.Has(change)))
                 report(
                     PinnedVersion.SpanOf(primary),
                     $"ACL policies stop replicating from {primary.Datacenter} to {old.Datacenter}. Consul "
@@ -43,13 +56,12 @@ internal sealed class VersionsTooFarApart : LintRule
                     $"Upgrade the servers of {old.Datacenter} to {primary.Version} right after those of "
                         + $"{primary.Datacenter}. Don't change ACL policies in between."
                 );
+        }
     }
 
-    private static bool Compare(IEnumerable<Agent> agents, Report report)
+    private static void ReportRange(VersionRange range, Report report)
     {
-        if (VersionRange.FromAgents(agents.Where(PinnedVersion.IsPinned)) is not { IsTooWide: true } spread)
-            return false;
-        var (oldest, newest) = spread;
+        var (oldest, newest) = range;
         var place = PinnedVersion.SpanOf(newest);
         var other = PinnedVersion.SpanOf(oldest);
         report(
@@ -60,6 +72,5 @@ internal sealed class VersionsTooFarApart : LintRule
             $"Upgrade the older agents to Consul {UpgradePath.FindHops(oldest.Version, newest.Version)[0].To} first. "
                 + $"Continue until all agents run the same release."
         );
-        return true;
     }
 }

@@ -15,32 +15,40 @@ internal static class DefaultsBody
                 "Use the name of one service. For all services, use `proxy-defaults`."
             );
         var protocol = entry.Text("protocol").ToLowerInvariant();
-        if (
-            version.Has(Feature.ServiceProtocolsChecked) && protocol is not ("" or "grpc" or "http" or "http2" or "tcp")
-        )
+        var isKnownProtocol = protocol is "" or "grpc" or "http" or "http2" or "tcp";
+        if (!isKnownProtocol && version.Has(Feature.ServiceProtocolsChecked))
             reportProblem(
                 entry["protocol"],
                 $"has the unknown protocol `{protocol.Truncate()}`",
                 "Use one of grpc, http, http2, tcp."
             );
-        if (entry["destination"] is MapValue place)
-        {
-            var destination = entry.In("destination");
-            if (!destination.Has("addresses"))
-                reportProblem(place, "has a destination without addresses", "Add an address.");
-            foreach (var address in destination.Scalars("addresses"))
-                if (address.Text.Contains('*', StringComparison.Ordinal))
-                    reportProblem(address, "has a destination with a wildcard", "List each host name or IP address.");
-                else
-                    EntryBody.CheckHostName(address, reportProblem);
-            foreach (var address in destination.Scalars("addresses").GroupBy(a => a.Text).SelectMany(g => g.Skip(1)))
-                reportProblem(address, "has the same destination twice", "Remove one of them.");
-            if (entry.Has("upstream_config"))
-                reportProblem(place, "has both `destination` and `upstream_config`", "Remove `upstream_config`.");
-            if (destination["port"] is not ScalarValue { HasPlaceholders: true } && !IsPort(destination.Text("port")))
-                reportProblem(destination["port"] ?? place, "has a destination without a port", "Set `port`.");
-        }
+        CheckDestination(entry, reportProblem);
+        CheckUpstreams(entry, reportProblem);
+    }
 
+    private static void CheckDestination(EntryFields entry, EntryBody.ReportProblem reportProblem)
+    {
+        if (entry["destination"] is not MapValue place)
+            return;
+        var destination = entry.In("destination");
+        if (!destination.Has("addresses"))
+            reportProblem(place, "has a destination without addresses", "Add an address.");
+        foreach (var address in destination.Scalars("addresses"))
+            if (address.Text.Contains('*', StringComparison.Ordinal))
+                reportProblem(address, "has a destination with a wildcard", "List each host name or IP address.");
+            else
+                EntryBody.CheckHostName(address, reportProblem);
+        var repeated = destination.Scalars("addresses").GroupBy(a => a.Text).SelectMany(equal => equal.Skip(1));
+        foreach (var address in repeated)
+            reportProblem(address, "has the same destination twice", "Remove one of them.");
+        if (entry.Has("upstream_config"))
+            reportProblem(place, "has both `destination` and `upstream_config`", "Remove `upstream_config`.");
+        if (destination["port"] is not ScalarValue { HasPlaceholders: true } && !IsPort(destination.Text("port")))
+            reportProblem(destination["port"] ?? place, "has a destination without a port", "Set `port`.");
+    }
+
+    private static void CheckUpstreams(EntryFields entry, EntryBody.ReportProblem reportProblem)
+    {
         var upstreams = entry.In("upstream_config");
         if (upstreams.In("defaults").Has("name"))
             reportProblem(

@@ -118,12 +118,9 @@ internal sealed class DiscoveryChain
             if (EntrySet.IsElsewhere(resolver.In("redirect")))
                 return;
             var to = Redirected(resolver.In("redirect"), service, subset);
-            if (
-                to == (service, subset)
-                && subset.Length == 0
-                && resolver.Text("default_subset") is { Length: > 0 } usual
-            )
-                to = (service, usual);
+            var staysWithoutSubset = to == (service, subset) && subset.Length == 0;
+            if (staysWithoutSubset)
+                to = (service, resolver.Text("default_subset"));
             if (to != (service, subset))
             {
                 (service, subset) = to;
@@ -135,18 +132,18 @@ internal sealed class DiscoveryChain
                     $"the service {service.Truncate()} has no subset `{subset.Truncate()}`",
                     $"Add the subset to `subsets` in the service-resolver entry for {service.Truncate()}."
                 );
-            if (
-                _entries.Find("service-defaults", service)?.Has("external_sni") is true
-                && resolver.Count("redirect", "subsets", "failover") > 0
-            )
+            var hasExternalSni = _entries.Find("service-defaults", service)?.Has("external_sni") is true;
+            if (hasExternalSni && resolver.Count("redirect", "subsets", "failover") > 0)
                 Refuse(
                     $"{service.Truncate()} has an `external_sni`, which doesn't work with redirects, "
                         + $"subsets or failover",
                     "Remove these settings from the service-resolver, or remove `external_sni` from its "
                         + "service-defaults."
                 );
-            if (!isFailover && _resolved.Add((service, subset)))
-                FailOver(resolver, service, subset);
+            if (isFailover)
+                return;
+            _resolved.Add((service, subset));
+            FailOver(resolver, service, subset);
             return;
         }
     }

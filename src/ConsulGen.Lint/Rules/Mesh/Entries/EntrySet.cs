@@ -56,10 +56,9 @@ internal sealed class EntrySet(IReadOnlyList<EntryFields> entries, bool isComple
     /// </summary>
     public string? ProtocolOf(string service)
     {
-        var written =
-            Find("service-defaults", service) is { } defaults ? defaults["protocol"]
-            : Find("proxy-defaults", "global") is { } proxies ? proxies.In("config")["protocol"]
-            : null;
+        var written = Find("service-defaults", service) is { } defaults
+            ? defaults["protocol"]
+            : Find("proxy-defaults", "global")?.In("config")["protocol"];
         return written switch
         {
             ScalarValue { Text: { Length: > 0 } protocol } => protocol.ToLowerInvariant(),

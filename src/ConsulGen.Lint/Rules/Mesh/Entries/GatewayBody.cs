@@ -50,7 +50,7 @@ internal sealed partial class GatewayBody(ConsulVersion version, EntryBody.Repor
         if (version.Has(Feature.ApiGatewaysNeedListener) && !entry.Has("listeners"))
             reportProblem(entry.Map, "has no listeners", "Add `listeners` with `name`, `port` and `protocol`.");
         var names = new HashSet<string>();
-        var ports = new Dictionary<string, (string, string)>();
+        var firstOnPort = new Dictionary<string, (string Protocol, string Hostname)>();
         foreach (var listener in entry.Items("listeners"))
         {
             if (!ListenerName().IsMatch(listener.Text("name")))
@@ -74,9 +74,10 @@ internal sealed partial class GatewayBody(ConsulVersion version, EntryBody.Repor
             else if (listener.Text("protocol") == "tcp" && listener.Has("hostname"))
                 reportProblem(listener["hostname"], "has a tcp listener with a `hostname`", "Remove `hostname`.");
             var settings = (listener.Text("protocol").ToLowerInvariant(), listener.Text("hostname"));
+            var port = listener.Text("port");
             if (!listener.Has("port"))
                 reportProblem(listener.Map, "has a listener without a port", "Set `port`.");
-            else if (!ports.TryAdd(listener.Text("port"), settings) && ports[listener.Text("port")] != settings)
+            else if (firstOnPort.GetOrAdd(port, _ => settings) != settings)
                 reportProblem(
                     listener["port"],
                     "has two listeners on one port with different host names or protocols",
@@ -115,10 +116,11 @@ internal sealed partial class GatewayBody(ConsulVersion version, EntryBody.Repor
 
     public void CheckTerminating(EntryFields entry)
     {
-        var seen = new HashSet<string>();
-        foreach (var service in entry.Items("services"))
+        var services = entry.Items("services").ToList();
+        CheckRepeatedServices(services);
+        foreach (var service in services)
         {
-            CheckName(service, seen);
+            CheckName(service);
             if (service.Count("cert_file", "key_file") > 0 && service.Count("ca_file", "cert_file", "key_file") < 3)
                 reportProblem(
                     service.Map,
@@ -137,20 +139,19 @@ internal sealed partial class GatewayBody(ConsulVersion version, EntryBody.Repor
                 "has a listener without services",
                 "Add `services` to the listener, such as `services: [{ name: web }]`."
             );
-        if (
-            services.Count > 1
-            && (protocol == "tcp" || (protocol != "http" && !version.Has(Feature.IngressSharesHttp2)))
-        )
+        var allowsSeveral = protocol == "http" || (protocol != "tcp" && version.Has(Feature.IngressSharesHttp2));
+        if (services.Count > 1 && !allowsSeveral)
             reportProblem(
                 listener["services"],
                 $"has a {protocol} listener with two services",
                 "Use a separate port for each service, or set `protocol: http`."
             );
-        var seen = new HashSet<string>();
+        if (version.Has(Feature.IngressServiceOnce))
+            CheckRepeatedServices(services);
         var hosts = new HashSet<string>();
         foreach (var service in services)
         {
-            CheckName(service, version.Has(Feature.IngressServiceOnce) ? seen : []);
+            CheckName(service);
             if (protocol == "tcp" && service.Text("name") == "*")
                 reportProblem(
                     service["name"],
@@ -181,16 +182,20 @@ internal sealed partial class GatewayBody(ConsulVersion version, EntryBody.Repor
         }
     }
 
-    private void CheckName(EntryFields service, HashSet<string> seen)
+    private void CheckName(EntryFields service)
     {
-        if (service["name"] is SecretValue)
-            return;
         if (!service.Has("name"))
             reportProblem(service.Map, "has a service without a name", "Set `name`.");
-        else if (!seen.Add($"{service.Text("namespace")}/{service.Text("name")}"))
+    }
+
+    private void CheckRepeatedServices(List<EntryFields> services)
+    {
+        var named = services.Where(service => service.Has("name") && service["name"] is not SecretValue);
+        var byName = named.GroupBy(service => $"{service.Text("namespace")}/{service.Text("name")}");
+        foreach (var repeated in byName.SelectMany(namesakes => namesakes.Skip(1)))
             reportProblem(
-                service["name"],
-                $"lists the service `{service.Text("name").Truncate()}` twice",
+                repeated["name"],
+                $"lists the service `{repeated.Text("name").Truncate()}` twice",
                 "Remove one of them."
             );
     }

@@ -84,10 +84,8 @@ internal sealed class IntentionsBody(ConsulVersion version, EntryBody.ReportProb
                 );
             var http = permission.In("http");
             HttpMatch.Check(http, version, reportProblem);
-            if (
-                http.Count("path_exact", "path_prefix", "path_regex", "header", "methods") == 0
-                && !permission.Has("jwt")
-            )
+            var hasHttpCondition = http.Count("path_exact", "path_prefix", "path_regex", "header", "methods") > 0;
+            if (!hasHttpCondition && !permission.Has("jwt"))
                 reportProblem(
                     permission["http"] ?? permission.Map,
                     "has a permission without conditions",

@@ -52,25 +52,38 @@ internal static class JwtBody
                 isLocal ? "has both local and remote keys" : "has neither local nor remote keys",
                 "Set either `local` or `remote`."
             );
-        else if (isRemote && !keys.In("remote").Has("uri"))
-            reportProblem(keys["remote"], "has no `uri` in `json_web_key_set.remote`", "Set `uri`.");
-        else if (isRemote && keys.In("remote")["uri"] is ScalarValue { HasPlaceholders: false } uri)
+        else if (isRemote)
+            CheckUri(keys.In("remote"), reportProblem);
+        else
+            CheckLocal(keys.In("local"), reportProblem);
+    }
+
+    private static void CheckUri(EntryFields remote, EntryBody.ReportProblem reportProblem)
+    {
+        if (!remote.Has("uri"))
         {
-            if (!uri.Text.Contains(':', StringComparison.Ordinal) && !uri.Text.StartsWith('/'))
-                reportProblem(uri, $"has the URI `{uri.Text.Truncate()}` without a scheme", "Begin it with https://.");
+            reportProblem(remote.Map, "has no `uri` in `json_web_key_set.remote`", "Set `uri`.");
+            return;
         }
-        else if (isLocal && keys.In("local").Count("filename", "jwks") != 1)
+
+        if (remote["uri"] is not ScalarValue { HasPlaceholders: false } uri)
+            return;
+        if (!uri.Text.Contains(':', StringComparison.Ordinal) && !uri.Text.StartsWith('/'))
+            reportProblem(uri, $"has the URI `{uri.Text.Truncate()}` without a scheme", "Begin it with https://.");
+    }
+
+    private static void CheckLocal(EntryFields local, EntryBody.ReportProblem reportProblem)
+    {
+        var sources = local.Count("filename", "jwks");
+        if (sources != 1)
             reportProblem(
-                keys["local"],
-                keys.In("local").Count("filename", "jwks") == 0
+                local.Map,
+                sources == 0
                     ? "has neither `filename` nor `jwks` in `json_web_key_set.local`"
                     : "has both `filename` and `jwks` in `json_web_key_set.local`",
                 "Set either `filename` or `jwks`."
             );
-        else if (
-            keys.In("local")["jwks"] is ScalarValue { HasPlaceholders: false, Text.Length: > 0 } jwks
-            && !IsBase64(jwks.Text)
-        )
+        else if (local["jwks"] is ScalarValue { HasPlaceholders: false } jwks && !IsBase64(jwks.Text))
             reportProblem(
                 jwks,
                 "has a `jwks` value that isn't in Base64",

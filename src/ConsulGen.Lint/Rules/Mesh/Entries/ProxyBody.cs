@@ -8,25 +8,24 @@ internal sealed class ProxyBody(ConsulVersion version, EntryBody.ReportProblem r
 {
     private const int MaxSocketDirectory = 70;
 
-    private static readonly ImmutableArray<(string Map, string Key, ImmutableArray<string> Values)> Words =
-    [
-        ("access_logs", "type", ["file", "stderr", "stdout"]),
-        ("failover_policy", "mode", ["sequential", "order-by-locality"]),
-        ("", "balance_inbound_connections", ["exact_balance"]),
-        ("", "mutual_tls_mode", ["strict", "permissive"]),
-    ];
-
     public void Check(EntryFields entry)
     {
-        foreach (var (map, key, values) in Words)
-            EntryBody.CheckWord(map.Length == 0 ? entry : entry.In(map), key, values, reportProblem);
+        EntryBody.CheckWord(entry.In("access_logs"), "type", ["file", "stderr", "stdout"], reportProblem);
+        EntryBody.CheckWord(entry.In("failover_policy"), "mode", ["sequential", "order-by-locality"], reportProblem);
+        EntryBody.CheckWord(entry, "balance_inbound_connections", ["exact_balance"], reportProblem);
+        EntryBody.CheckWord(entry, "mutual_tls_mode", ["strict", "permissive"], reportProblem);
         var upstreams = entry.In("upstream_config");
         foreach (var upstream in upstreams.Items("overrides").Append(upstreams.In("defaults")))
             CheckUpstream(upstream);
         if (entry.In("config").Text("envoy_hcp_metrics_bind_socket_dir").Length > MaxSocketDirectory)
             reportProblem(entry["config"], "has a directory that is too long for a socket", "Use a shorter path.");
+        CheckAccessLogs(entry.In("access_logs"));
+        foreach (var extension in entry.Items("envoy_extensions"))
+            ExtensionBody.Check(extension, version, reportProblem);
+    }
 
-        var logs = entry.In("access_logs");
+    private void CheckAccessLogs(EntryFields logs)
+    {
         if (logs.Has("path") && logs.Text("type") != "file")
             reportProblem(
                 logs["path"],
@@ -41,17 +40,12 @@ internal sealed class ProxyBody(ConsulVersion version, EntryBody.ReportProblem r
                 "has both `json_format` and `text_format` for its access logs",
                 "Remove one of them."
             );
-        if (
-            logs["json_format"] is ScalarValue { HasPlaceholders: false, Text.Length: > 0 } format
-            && !IsJson(format.Text)
-        )
+        if (logs["json_format"].AsLiteral() is { } format && !IsJson(format.Text))
             reportProblem(
                 format,
                 "has a `json_format` for access logs that isn't valid JSON",
                 "Write a JSON object, such as `{\"status\": \"%RESPONSE_CODE%\"}`."
             );
-        foreach (var extension in entry.Items("envoy_extensions"))
-            ExtensionBody.Check(extension, version, reportProblem);
     }
 
     private void CheckUpstream(EntryFields upstream)

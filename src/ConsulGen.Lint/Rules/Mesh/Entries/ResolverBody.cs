@@ -34,14 +34,14 @@ internal sealed class ResolverBody(ConsulVersion version, EntryBody.ReportProble
         CheckBalancer(entry.In("load_balancer"));
     }
 
-    private static bool IsSubsetName(string name) =>
-        KeyPlaceholder.IsIn(name)
-        || (
-            name.Length > 0
-            && !name.StartsWith('-')
-            && !name.EndsWith('-')
-            && name.All(c => c is (>= 'a' and <= 'z') or (>= '0' and <= '9') or '-')
-        );
+    private static bool IsSubsetName(string name)
+    {
+        if (KeyPlaceholder.IsIn(name))
+            return true;
+        if (name.Length == 0 || name.StartsWith('-') || name.EndsWith('-'))
+            return false;
+        return name.All(c => char.IsAsciiLetterLower(c) || char.IsAsciiDigit(c) || c == '-');
+    }
 
     private void CheckPeer(EntryFields target)
     {
@@ -72,17 +72,17 @@ internal sealed class ResolverBody(ConsulVersion version, EntryBody.ReportProble
     private void CheckFilters(EntryFields entry)
     {
         foreach (var subset in entry.In("subsets").Map.Entries)
-            if (
-                subset.Value is MapValue map
-                && new EntryFields(map)["filter"]
-                    is ScalarValue { HasPlaceholders: false, Text.Length: > 0 } filter
-                && !FilterExpression.IsValid(filter.Text)
-            )
+        {
+            if (subset.Value is not MapValue map)
+                continue;
+            var filter = new EntryFields(map)["filter"].AsLiteral();
+            if (filter is not null && !FilterExpression.IsValid(filter.Text))
                 reportProblem(
                     filter,
                     $"has a subset `{subset.Key.Truncate()}` with a syntax error in its `filter`",
                     "Write an expression such as `Service.Meta.version == \"1.2\"`."
                 );
+        }
     }
 
     private void CheckRedirect(EntryFields entry)
@@ -101,10 +101,14 @@ internal sealed class ResolverBody(ConsulVersion version, EntryBody.ReportProble
                         $"redirects to a {key}, which needs Consul Enterprise",
                         $"Remove `{key}`."
                     );
-        if (
-            redirect.Count("service", "service_subset", "namespace", "partition", "datacenter", "peer", "SamenessGroup")
-            == 0
-        )
+        CheckRedirectTarget(entry, redirect);
+    }
+
+    private void CheckRedirectTarget(EntryFields entry, EntryFields redirect)
+    {
+        string[] keys = ["service", "service_subset", "namespace", "partition", "datacenter", "peer", "SamenessGroup"];
+        var subset = redirect.Text("service_subset");
+        if (redirect.Count(keys) == 0)
             reportProblem(
                 entry["redirect"],
                 "has a redirect without a target",
@@ -122,10 +126,7 @@ internal sealed class ResolverBody(ConsulVersion version, EntryBody.ReportProble
                 "has a redirect with `peer`, but without `service`",
                 "Add `service` to `redirect`."
             );
-        else if (
-            redirect.Text("service") == entry.Text("name")
-            && redirect.Text("service_subset") is { Length: > 0 } subset
-        )
+        else if (subset.Length > 0 && redirect.Text("service") == entry.Text("name"))
             CheckSubset(entry, subset, redirect["service_subset"]);
     }
 
@@ -156,10 +157,9 @@ internal sealed class ResolverBody(ConsulVersion version, EntryBody.ReportProble
                     "has a failover with both `targets` and another target",
                     "Move everything to `targets`."
                 );
-            if (
-                fields.Text("service_subset") is { Length: > 0 } subset
-                && (!fields.Has("service") || fields.Text("service") == entry.Text("name"))
-            )
+            var subset = fields.Text("service_subset");
+            var staysInService = !fields.Has("service") || fields.Text("service") == entry.Text("name");
+            if (subset.Length > 0 && staysInService)
                 CheckSubset(entry, subset, fields["service_subset"]);
         }
     }

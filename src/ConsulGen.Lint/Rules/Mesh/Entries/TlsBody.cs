@@ -9,10 +9,8 @@ namespace ConsulGen.Lint;
 /// </summary>
 internal static class TlsBody
 {
-    private static readonly ImmutableArray<string> Versions = AgentKeys
-        .Instance.Find("tls.defaults.tls_min_version")
-        ?.Values
-        ?? [];
+    private static readonly ImmutableArray<string> Versions =
+        AgentKeys.Instance.Find("tls.defaults.tls_min_version")?.Values ?? [];
 
     /// <summary>The cipher suites that Envoy supports. Source: types/tls.go.</summary>
     private static readonly ImmutableArray<string> CipherSuites =
@@ -49,10 +47,7 @@ internal static class TlsBody
         if (min == "TLSv1_3" && tls.Has("cipher_suites"))
             reportProblem(tls["cipher_suites"], "has cipher suites, but TLS 1.3 has fixed ones", "Remove them.");
         foreach (var key in (ReadOnlySpan<string>)["tls_min_version", "tls_max_version"])
-            if (
-                tls[key] is ScalarValue { HasPlaceholders: false, Text.Length: > 0 } version
-                && !Versions.Contains(version.Text)
-            )
+            if (tls[key].AsLiteral() is { } version && !Versions.Contains(version.Text))
                 reportProblem(
                     version,
                     $"has the unknown value `{version.Text.Truncate()}` in `{key}`",
