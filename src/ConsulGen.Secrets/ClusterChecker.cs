@@ -109,7 +109,9 @@ internal sealed class ClusterChecker(
     {
         var chain = ReadCertificates(certificate.Reference).Certificates;
         if (ca.FindError(chain, certificate, now) is { } error)
-            throw new SecretsException($"{_store.Describe(certificate.Reference)} must be replaced, because {error}.");
+            throw new SecretsException(
+                $"{_store.Describe(certificate.Reference)} must be replaced, because {error.Reason}."
+            );
         CheckExpiry(certificate.Reference, CertificateAuthority.GetValidity(chain).Expires, deadline);
     }
 

@@ -8,9 +8,6 @@ namespace ConsulGen.Secrets;
 /// <summary>The CA of a cluster's agents: one that ConsulGen created, or the user's own.</summary>
 internal sealed class CertificateAuthority
 {
-    /// <summary>The result of <see cref="FindError"/> for a certificate of another CA.</summary>
-    public const string OtherIssuerError = "another CA issued it";
-
     private const string Name = "Consul Agent CA";
     private const string ClientAuth = "1.3.6.1.5.5.7.3.2";
     private const string ServerAuth = "1.3.6.1.5.5.7.3.1";
@@ -98,7 +95,9 @@ internal sealed class CertificateAuthority
         if (Validity.Expires <= now)
             throw Unusable("the CA has expired");
         var certificates = Create(required, key, now);
-        return FindError(certificates, required, now.UtcDateTime) is { } error ? throw Unusable(error) : certificates;
+        if (FindError(certificates, required, now.UtcDateTime) is { } error)
+            throw Unusable(error.Reason);
+        return certificates;
 
         SecretsException Unusable(string reason) =>
             new(
@@ -144,32 +143,40 @@ internal sealed class CertificateAuthority
         return [Sign(request, Chain[0].SubjectName, Files.Key!, now, end), .. Chain.Where(c => !IsSelfSigned(c))];
     }
 
-    /// <summary>Why a host can't use its certificate, as in "it has expired". Null if it can.</summary>
+    /// <summary>Why a host can't use its certificate. Null if it can.</summary>
     /// <param name="certificates">The host's certificate, and intermediate ones.</param>
     /// <remarks>These are the checks of <c>Certificate.Verify</c> in Go's crypto/x509, which Consul uses.</remarks>
-    public string? FindError(ImmutableArray<X509Certificate2> certificates, RequiredCertificate required, DateTime now)
+    public CertificateError? FindError(
+        ImmutableArray<X509Certificate2> certificates,
+        RequiredCertificate required,
+        DateTime now
+    )
     {
         var (chain, status) = BuildChain(certificates);
         var issuers = status.HasFlag(X509ChainStatusFlags.NotSignatureValid) ? [] : chain.Skip(1);
         // While a CA is replaced, hosts trust two. Only the one whose key is here stays.
-        if (!(Files.Key is { } key ? issuers.Take(1).Any(key.Matches) : issuers.Any(Files.Certificates.Contains)))
-            return OtherIssuerError;
+        var isOwn = Files.Key is { } key ? issuers.Take(1).Any(key.Matches) : issuers.Any(Files.Certificates.Contains);
+        if (!isOwn)
+            return new(CertificateFault.OtherIssuer, "another CA issued it");
         if (!HasNames(certificates[0], required))
-            return "it doesn't have the host's names";
+            return new(CertificateFault.WrongNames, "it doesn't have the host's names");
         if (status != X509ChainStatusFlags.NoError)
-            return Describe(status, required);
+            return new(CertificateFault.InvalidChain, Describe(status, required));
         string[] needed = required.Agent is { IsServer: true } ? [ClientAuth, ServerAuth] : [ClientAuth];
         if (!Allows(certificates[0], needed))
-            return "its key usage doesn't allow TLS between agents";
+            return new(CertificateFault.WrongUsage, "its key usage doesn't allow TLS between agents");
         if (!issuers.All(issuer => Allows(issuer, needed)))
-            return "the extended key usage of its CA doesn't allow both serverAuth and clientAuth";
+            return new(
+                CertificateFault.WrongUsage,
+                "the extended key usage of its CA doesn't allow both serverAuth and clientAuth"
+            );
         if (chain.Except(Files.Certificates).Any(c => WeakSignatures.Contains(c.SignatureAlgorithm.Value!)))
-            return "it is signed with SHA-1 or MD5";
+            return new(CertificateFault.WeakSignature, "it is signed with SHA-1 or MD5");
         var (notBefore, expires) = GetValidity(chain);
         if (expires <= now)
-            return "it has expired";
+            return new(CertificateFault.OutsideValidity, "it has expired");
         if (notBefore > now)
-            return "it isn't valid yet";
+            return new(CertificateFault.OutsideValidity, "it isn't valid yet");
         return null;
     }
 
@@ -207,7 +214,7 @@ internal sealed class CertificateAuthority
         const X509ChainStatusFlags Ignored =
             X509ChainStatusFlags.PartialChain | X509ChainStatusFlags.UntrustedRoot | X509ChainStatusFlags.NotTimeValid;
         _ = chain.Build(certificates[0]);
-        var status = chain.ChainStatus.Aggregate(X509ChainStatusFlags.NoError, (all, one) => all | one.Status);
+        var status = chain.ChainStatus.Aggregate(X509ChainStatusFlags.NoError, (all, item) => all | item.Status);
         return ([.. chain.ChainElements.Select(e => e.Certificate)], status & ~Ignored);
     }
 

@@ -87,14 +87,19 @@ public sealed record SecretIndex(string Cluster, Guid Id, IDictionary<SecretRefe
         return reference == SecretReference.StateKey ? 2 : 1;
     }
 
-    private static bool IsValid(SecretReference reference, IndexEntry? entry) =>
-        entry is { Hash: not null }
-        && entry.Hash.Length >= IndexEntry.FingerprintLength
-        && entry.Hash.All(char.IsAsciiHexDigit)
-        && entry.Lineage.All(one => one.Length == IndexEntry.FingerprintLength && one.All(char.IsAsciiHexDigit))
-        && (entry.Previous is null) == (entry.PreviousFile is null)
-        && !reference.Text.Any(char.IsControl)
-        && entry.ListValues(reference).All(value => IsInside(value.File) && IsSecretFile(value));
+    private static bool IsValid(SecretReference reference, IndexEntry? entry)
+    {
+        if (entry?.Hash is null || reference.Text.Any(char.IsControl))
+            return false;
+        if (entry.Hash.Length < IndexEntry.FingerprintLength || !entry.Hash.All(char.IsAsciiHexDigit))
+            return false;
+        if (!entry.Lineage.All(IsFingerprint) || (entry.Previous is null) != (entry.PreviousFile is null))
+            return false;
+        return entry.ListValues(reference).All(value => IsInside(value.File) && IsSecretFile(value));
+
+        static bool IsFingerprint(string text) =>
+            text.Length == IndexEntry.FingerprintLength && text.All(char.IsAsciiHexDigit);
+    }
 
     /// <summary>A run deletes a table that has no more values, so the index must not name another file.</summary>
     private static bool IsSecretFile(StoredValue value) => value.HasOwnFile || SecretStore.IsTable(value.File);

@@ -38,8 +38,9 @@ internal sealed class CertificateUpdater(UpdateContext context, UpdateLog log)
             // An unmanaged host can get its certificate elsewhere.
             if (existing.Pem.Certificates.IsEmpty && required.Agent is { IsManaged: false })
                 return;
+            var reason = error?.Reason ?? (isDue ? "it expires soon" : "you rotate it");
             throw new SecretsException(
-                $"Replace {existing.Path}, because {error ?? (isDue ? "it expires soon" : "you rotate it")}. "
+                $"Replace {existing.Path}, because {reason}. "
                     + $"Without {SecretFiles.CaKey}, ConsulGen can't. If another program keeps the files on the "
                     + "hosts, set `tls: { certificates: external }`."
             );
@@ -77,14 +78,14 @@ internal sealed class CertificateUpdater(UpdateContext context, UpdateLog log)
             throw context.CreateMismatchError(required.KeyReference, required.Holder);
     }
 
-    /// <summary>Why the host can't use the certificate, as the end of a sentence. Null if it can.</summary>
-    private string? FindError(RequiredCertificate required, ExistingCertificate existing, CertificateAuthority ca)
+    /// <summary>Why the host can't use the certificate. Null if it can.</summary>
+    private CertificateError? FindError(RequiredCertificate required, ExistingCertificate old, CertificateAuthority ca)
     {
-        if (existing.Pem.Certificates.IsEmpty)
-            return "it is missing";
-        if (!existing.HasKey)
-            return "its key is missing";
-        return ca.FindError(existing.Pem.Certificates, required, context.Now);
+        if (old.Pem.Certificates.IsEmpty)
+            return new(CertificateFault.Missing, "it is missing");
+        if (!old.HasKey)
+            return new(CertificateFault.Missing, "its key is missing");
+        return ca.FindError(old.Pem.Certificates, required, context.Now);
     }
 
     private bool IsDue(PemFile pem, CertificateAuthority ca)
@@ -105,16 +106,21 @@ internal sealed class CertificateUpdater(UpdateContext context, UpdateLog log)
     }
 
     /// <summary>Issues a certificate for the existing key, or for a new one if there is none.</summary>
-    private PemFile Issue(RequiredCertificate required, ExistingCertificate old, CertificateAuthority ca, string? error)
+    private PemFile Issue(
+        RequiredCertificate required,
+        ExistingCertificate old,
+        CertificateAuthority ca,
+        CertificateError? error
+    )
     {
         if (old.Pem.Certificates.IsEmpty && !_store.Entries.ContainsKey(required.Reference))
             log.AddChange(SecretAction.Created, "certificate", required.Holder);
         else if (error is null)
             log.AddChange(SecretAction.Renewed, "certificate", required.Holder);
         else
-            log.AddChange(SecretAction.Replaced, "certificate", required.Holder, reason: error);
+            log.AddChange(SecretAction.Replaced, "certificate", required.Holder, reason: error.Reason);
         // Whoever has a copy from the time of the old CA must not have the key of a new certificate.
-        var keepsKey = old.HasKey && error != CertificateAuthority.OtherIssuerError;
+        var keepsKey = old.HasKey && error?.Fault != CertificateFault.OtherIssuer;
         var key = keepsKey ? old.Pem.Key : PrivateKey.Create();
         var publicKey = key?.PublicKey ?? old.Pem.Certificates[0].PublicKey;
         return new PemFile(ca.Issue(required, publicKey, context.Now), key);

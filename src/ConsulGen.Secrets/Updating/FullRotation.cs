@@ -22,7 +22,7 @@ internal sealed class FullRotation(StoredCluster cluster)
         return ReadCa() switch
         {
             { IsGenerated: true } => values.Append(SecretReference.Ca),
-            { CanIssue: true } => values.Concat(cluster.Required.Certificates.Select(one => one.KeyReference)),
+            { CanIssue: true } => values.Concat(cluster.Required.Certificates.Select(c => c.KeyReference)),
             _ => values,
         };
     }
@@ -36,8 +36,9 @@ internal sealed class FullRotation(StoredCluster cluster)
         else if (!ReplacesCa() && ReadCa() is { IsGenerated: false })
             yield return $"your own CA in {_store.Describe(SecretReference.Ca)}, and so its old certificates";
         var given = cluster.Required.Values.Where(value => !IsGenerated(value)).Select(value => value.Name);
-        var literal = topology.Secrets.Where(one => one.Value.Source == SecretSource.Literal).Select(one => one.Key);
-        if (given.Union(literal).ToList() is [_, ..] names)
+        var literal = topology.Secrets.Where(s => s.Value.Source == SecretSource.Literal).Select(s => s.Key);
+        var names = given.Union(literal).ToList();
+        if (names.Count > 0)
             yield return $"your own secrets: {string.Join(", ", names)}";
         yield return "secrets that are written in the inventory, or that other tools put on the hosts";
         yield return "the CA of the service mesh, if you use one";

@@ -59,7 +59,7 @@ internal sealed class ValueUpdater(UpdateContext context, UpdateLog log)
     private void Rotate(RequiredValue required, string? stored, (string Value, string Origin)? offered)
     {
         var reference = required.Reference;
-        if (offered is var (same, origin) && _store.Matches(reference, same))
+        if (offered is var (offeredValue, origin) && _store.Matches(reference, offeredValue))
             throw new SecretsException(
                 $"{origin} still has the current value of {required.Name}. Change it there first."
             );
