@@ -17,7 +17,7 @@ internal static class NewWarnings
         var warnings = next.Findings.Where(f => f.Severity == Severity.Warning).ToList();
         // The risks say more about a look-up that had an answer, and about any other line that they block.
         var answers = change.Pairs.BrokenLookups.Select(lookup => lookup.New.Answer).ToHashSet();
-        var broken = change.Pairs.Lookups.Where(one => answers.Contains(one.New.Answer)).Select(one => one.New.Span);
+        var broken = change.Pairs.Lookups.Where(l => answers.Contains(l.New.Answer)).Select(l => l.New.Span);
         var blocked = risks.Where(risk => risk.Severity == Severity.Error).Select(risk => risk.Span);
         var reported = broken.Concat(blocked).ToHashSet();
         warnings.RemoveAll(warning => reported.Contains(warning.Span) && !IsKnownBug(warning));
@@ -59,7 +59,7 @@ internal static class NewWarnings
     private static HashSet<SourceSpan> ListSpreadLines(TopologyChange change)
     {
         var lookups = change.Pairs.Lookups.Where(lookup => lookup.Effect == LookupEffect.NewAndEmpty);
-        var settings = change.Differences.Where(one => one is { Old: null, New: not null, NewHost: not null });
+        var settings = change.Differences.Where(d => d is { Old: null, New: not null, NewHost: not null });
         return [.. lookups.Select(lookup => lookup.New.Span), .. settings.Select(setting => setting.Span)];
     }
 

@@ -38,7 +38,7 @@ public static class Planner
         // 3. Judge the pairs and the order, and list what no rule has judged.
         var text = old is null ? new ValueText(next) : new ValueText(old, next);
         var (risks, accepted) = Judge(old, next, change, stages, settings, text);
-        List<Risk> found = [.. risks, .. accepted.Select(one => one.Risk)];
+        List<Risk> found = [.. risks, .. accepted.Select(item => item.Risk)];
         var unexplained = new UnexplainedChanges(change, text).Find(bundle, settings.DeployedBy).ToList();
         var newWarnings = NewWarnings.Find(old, next, found, change);
         var notJudged = new UncheckedChanges(old, next, change, text);
@@ -152,7 +152,7 @@ public static class Planner
                     {
                         Issue = issue,
                         Headline = headline is null ? null : text.Format(headline),
-                        Users = [.. (users ?? []).Distinct().Select(one => one with { Name = text.Format(one.Name) })],
+                        Users = [.. (users ?? []).Distinct().Select(u => u with { Name = text.Format(u.Name) })],
                     }
                 )
             );

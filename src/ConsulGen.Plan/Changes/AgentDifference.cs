@@ -25,99 +25,130 @@ internal sealed class AgentDifference(Topology oldTopology, Topology newTopology
         ReferenceEqualityComparer.Instance
     );
 
+    /// <summary>A value that differs, before it is known what the agent needs to apply it.</summary>
+    private readonly record struct ChangedValue(string Path, Value? Old, Value? New);
+
+    private sealed record RenamedValue(KeyRename Rename, Value? Old, Value? New);
+
     public ImmutableArray<KeyChange> Compare(Agent old, Agent next)
     {
-        var pairs = new List<(string Path, Value? Old, Value? New)>();
-        Collect("", old.Config, next.Config, pairs);
-        CollectServices(old, next, pairs);
-        Collect("consul.", InstallationOf(old), InstallationOf(next), pairs);
-        if (old.Install.Method != next.Install.Method)
-            pairs.Add(("consul.install", old.Install.Source["install"], next.Install.Source["install"]));
-        // Each version has its own checksums.
-        if (old.Version == next.Version)
-            Collect("consul.sha256.", old.Install.Source.Map("sha256"), next.Install.Source.Map("sha256"), pairs);
-        Collect("", old.Settings, next.Settings, pairs);
-        if (next.IsServer)
-            pairs.RemoveAll(p => p.Path == "rejoin");
-        if (old.Pool is { } oldPool && next.Pool is { } newPool)
-        {
-            Collect("pool.", oldPool.Source, newPool.Source, pairs);
-            CollectText("networks", string.Join(", ", oldPool.Networks), string.Join(", ", newPool.Networks));
-        }
-
-        if (
-            withFiles
-            && pairs.Exists(p => IsUnitSetting(p.Path))
-            && HostServiceFiles.HaveSameUnit(old, oldTopology, next, newTopology)
-        )
-            pairs.RemoveAll(p => IsUnitSetting(p.Path));
-        if (
-            oldTopology.Templates != newTopology.Templates
-            && !HostServiceFiles.HaveSameUnit(old, oldTopology, next, newTopology)
-        )
-        {
-            var unit = next.Install.Supervisor ? "supervisor.conf" : "consul.service";
-            Collect("templates.", oldTopology.Templates.Hashes(unit), newTopology.Templates.Hashes(unit), pairs);
-        }
-
-        if (oldTopology.HasCustomFiles || newTopology.HasCustomFiles)
-            Collect("files.", FilesOf(oldTopology, old), FilesOf(newTopology, next), pairs);
-        CollectText("address", old.Address, next.Address);
-        CollectText("host", old.Name, next.Name);
-        CollectText("managed", old.IsManaged ? "true" : "false", next.IsManaged ? "true" : "false");
-        CollectText("wan_address", old.WanAddress, next.WanAddress);
-        if (old.Tls.IsOn && next.Tls.IsOn)
-            CollectText("certificates", NameIssuer(old), NameIssuer(next));
-        CollectText("zone", old.Zone, next.Zone);
+        var changes = new List<ChangedValue>();
+        CollectSettings(old, next, changes);
+        CollectFiles(old, next, changes);
+        CollectHostFacts(old, next, changes);
         foreach (var (key, before, after) in HostServiceFiles.Compare(old, oldTopology, next, newTopology))
-            pairs.Add((key, ValueOf(before), ValueOf(after)));
+            changes.Add(new(key, ValueOf(before), ValueOf(after)));
         if (!old.Apps.IsEmpty || !next.Apps.IsEmpty)
-            CollectApps(old, next, pairs);
-        // Load balancers add their names to the certificate. Other names follow from keys that are already listed.
-        if (
-            (_hasLoadBalancers || pairs.Count > 0)
-            && old.Address == next.Address
-            && old.NodeName == next.NodeName
-            && old.IsServer == next.IsServer
-            && CertificateNamesOf(old, oldTopology) is { } oldNames
-            && CertificateNamesOf(next, newTopology) is { } newNames
-            && !IsSame(oldNames, newNames)
-        )
-            pairs.Add(("certificate", oldNames, newNames));
-        if (pairs.Count == 0)
+            CollectApps(old, next, changes);
+        // Only load balancers can change the names in a certificate without any other change.
+        if (_hasLoadBalancers || changes.Count > 0)
+            CollectCertificateNames(old, next, changes);
+        if (changes.Count == 0)
             return [];
-        // If the agent uses the host's address, bind_addr shows the same change.
-        if (pairs.Exists(p => p.Path == "bind_addr"))
-            pairs.RemoveAll(p => p.Path == "address");
-        if (pairs.Exists(p => p.Path == "node_name"))
-            pairs.RemoveAll(p => p.Path == "host");
-        if (pairs.Exists(p => p.Path == "advertise_addr_wan"))
-            pairs.RemoveAll(p => p.Path == "wan_address");
-        var renames = TakeRenames(pairs, old, next);
+
+        RemoveRepeated(changes, "address", shownBy: "bind_addr");
+        RemoveRepeated(changes, "host", shownBy: "node_name");
+        RemoveRepeated(changes, "wan_address", shownBy: "advertise_addr_wan");
+        return ClassifyAll(old, next, changes);
+    }
+
+    private ImmutableArray<KeyChange> ClassifyAll(Agent old, Agent next, List<ChangedValue> changes)
+    {
+        var renames = TakeRenames(changes, old, next);
         List<KeyChange> keys =
         [
-            .. pairs.Select(p => Judge(p.Path, p.Old, p.New)),
-            .. renames.Select(r => r.Rename.Change(r.Old, r.New, next, Judge)),
+            .. changes.Select(change => Classify(change.Path, change.Old, change.New)),
+            .. renames.Select(renamed => renamed.Rename.Change(renamed.Old, renamed.New, next, Classify)),
         ];
         if (withFiles && next.IsManaged && keys.TrueForAll(k => k.Class < ChangeClass.Restart))
             keys.AddRange(CompareUnits(old, next));
         return [.. keys.OrderBy(k => k.Path, StringComparer.Ordinal)];
 
-        void CollectText(string path, string? before, string? after)
+        KeyChange Classify(string path, Value? before, Value? after)
         {
-            if ((before ?? "") != (after ?? ""))
-                pairs.Add((path, ValueOf(before is "" ? null : before), ValueOf(after is "" ? null : after)));
+            // These can be listed with equal values, if other hosts cause the change.
+            var dependsOnOtherHosts = new KeyPath(path).Root is "apps" or "backup" or "dns_forward";
+            if (dependsOnOtherHosts || !MeanTheSame(before, after))
+                return KeyEffects.Classify(path, before, after, old, next);
+            return new KeyChange(path, before, after, ChangeClass.NoEffect)
+            {
+                KeepsValue = true,
+                Note = "the same secret with another name",
+            };
+        }
+    }
+
+    private void CollectSettings(Agent old, Agent next, List<ChangedValue> changes)
+    {
+        Collect("", old.Config, next.Config, changes);
+        CollectServices(old, next, changes);
+        Collect("consul.", InstallationOf(old), InstallationOf(next), changes);
+        if (old.Install.Method != next.Install.Method)
+            changes.Add(new("consul.install", old.Install.Source["install"], next.Install.Source["install"]));
+        // Each version has its own checksums.
+        if (old.Version == next.Version)
+            Collect("consul.sha256.", old.Install.Source.Map("sha256"), next.Install.Source.Map("sha256"), changes);
+        Collect("", old.Settings, next.Settings, changes);
+        if (next.IsServer)
+            changes.RemoveAll(change => change.Path == "rejoin");
+        if (old.Pool is { } oldPool && next.Pool is { } newPool)
+        {
+            Collect("pool.", oldPool.Source, newPool.Source, changes);
+            CollectText("networks", string.Join(", ", oldPool.Networks), string.Join(", ", newPool.Networks), changes);
+        }
+    }
+
+    /// <summary>Adds changed templates and custom files, and removes overrides that leave the unit as it is.</summary>
+    private void CollectFiles(Agent old, Agent next, List<ChangedValue> changes)
+    {
+        if (withFiles && changes.Exists(IsUnitSetting) && HaveSameUnit(old, next))
+            changes.RemoveAll(IsUnitSetting);
+        if (oldTopology.Templates != newTopology.Templates && !HaveSameUnit(old, next))
+        {
+            var unit = next.Install.Supervisor ? "supervisor.conf" : "consul.service";
+            Collect("templates.", oldTopology.Templates.Hashes(unit), newTopology.Templates.Hashes(unit), changes);
         }
 
-        // If the value is equal, other hosts cause the change.
-        KeyChange Judge(string path, Value? before, Value? after) =>
-            path.Split('.')[0] is not ("apps" or "backup" or "dns_forward") && MeanTheSame(before, after)
-                ? new KeyChange(path, before, after, ChangeClass.NoEffect)
-                {
-                    KeepsValue = true,
-                    Note = "the same secret with another name",
-                }
-                : KeyEffects.Classify(path, before, after, old, next);
+        if (oldTopology.HasCustomFiles || newTopology.HasCustomFiles)
+            Collect("files.", FilesOf(oldTopology, old), FilesOf(newTopology, next), changes);
+    }
+
+    private bool HaveSameUnit(Agent old, Agent next) =>
+        HostServiceFiles.HaveSameUnit(old, oldTopology, next, newTopology);
+
+    private static void CollectHostFacts(Agent old, Agent next, List<ChangedValue> changes)
+    {
+        CollectText("address", old.Address, next.Address, changes);
+        CollectText("host", old.Name, next.Name, changes);
+        CollectText("managed", old.IsManaged ? "true" : "false", next.IsManaged ? "true" : "false", changes);
+        CollectText("wan_address", old.WanAddress, next.WanAddress, changes);
+        if (old.Tls.IsOn && next.Tls.IsOn)
+            CollectText("certificates", NameIssuer(old), NameIssuer(next), changes);
+        CollectText("zone", old.Zone, next.Zone, changes);
+    }
+
+    private static void CollectText(string path, string? before, string? after, List<ChangedValue> changes)
+    {
+        if ((before ?? "") != (after ?? ""))
+            changes.Add(new(path, ValueOf(before is "" ? null : before), ValueOf(after is "" ? null : after)));
+    }
+
+    private void CollectCertificateNames(Agent old, Agent next, List<ChangedValue> changes)
+    {
+        // These keys are already listed, and explain the new names.
+        if (old.Address != next.Address || old.NodeName != next.NodeName || old.IsServer != next.IsServer)
+            return;
+        if (CertificateNamesOf(old, oldTopology) is not { } oldNames)
+            return;
+        if (CertificateNamesOf(next, newTopology) is { } newNames && !IsSame(oldNames, newNames))
+            changes.Add(new("certificate", oldNames, newNames));
+    }
+
+    /// <summary>Removes a change of the host if one of Consul's keys shows it too.</summary>
+    private static void RemoveRepeated(List<ChangedValue> changes, string path, string shownBy)
+    {
+        if (changes.Exists(change => change.Path == shownBy))
+            changes.RemoveAll(change => change.Path == path);
     }
 
     /// <summary>Explains a restart that no key asks for.</summary>
@@ -136,22 +167,21 @@ internal sealed class AgentDifference(Topology oldTopology, Topology newTopology
             ? ListValue.From(certificate.Names.Select(name => name.Split(':', 2)[1]).Order(StringComparer.Ordinal))
             : null;
 
-    private static bool IsUnitSetting(string path) =>
-        path.StartsWith("systemd.", StringComparison.Ordinal)
-        || path.StartsWith("supervisor.", StringComparison.Ordinal);
+    private static bool IsUnitSetting(ChangedValue change) =>
+        new KeyPath(change.Path).IsBelow("systemd") || new KeyPath(change.Path).IsBelow("supervisor");
 
-    private void CollectApps(Agent old, Agent next, List<(string, Value?, Value?)> pairs)
+    private void CollectApps(Agent old, Agent next, List<ChangedValue> changes)
     {
         var before = Describe(old);
         var after = Describe(next);
         foreach (var name in before.Entries.Concat(after.Entries).Select(e => e.Key).Distinct())
             if (before[name] is null || after[name] is null)
-                pairs.Add(($"apps.{name}", before[name], after[name]));
+                changes.Add(new($"apps.{name}", before[name], after[name]));
             else if (!IsSame(before[name], after[name]))
-                Collect($"apps.{name}", before[name], after[name], pairs);
-        if (withFiles && pairs.Count == 0)
+                Collect($"apps.{name}", before[name], after[name], changes);
+        if (withFiles && changes.Count == 0)
             foreach (var (app, file, _) in AppFile.FindChanged(old, oldTopology, next, newTopology))
-                pairs.Add(($"apps.{app.Name}", ValueOf(file.Path), ValueOf(file.Path)));
+                changes.Add(new($"apps.{app.Name}", ValueOf(file.Path), ValueOf(file.Path)));
 
         // Policies and roles change only the app's token, and no file.
         static MapValue Describe(Agent agent) =>
@@ -167,30 +197,34 @@ internal sealed class AgentDifference(Topology oldTopology, Topology newTopology
             );
     }
 
-    private void CollectServices(Agent old, Agent next, List<(string, Value?, Value?)> pairs)
+    private void CollectServices(Agent old, Agent next, List<ChangedValue> changes)
     {
+        // This usual case needs no dictionaries.
         if (HaveSameIds(old.Services, next.Services))
         {
             for (var i = 0; i < old.Services.Length; i++)
-                if (!IsSame(old.Services[i].Definition, next.Services[i].Definition))
-                    Collect(
-                        $"services.{old.Services[i].Id}.",
-                        old.Services[i].Definition,
-                        next.Services[i].Definition,
-                        pairs
-                    );
+            {
+                var service = old.Services[i];
+                if (!IsSame(service.Definition, next.Services[i].Definition))
+                    Collect($"services.{service.Id}.", service.Definition, next.Services[i].Definition, changes);
+            }
+
             return;
         }
 
-        // Duplicate ids are an error. Consul keeps the last one.
-        var before = old.Services.GroupBy(s => s.Id).ToDictionary(g => g.Key, g => g.Last().Definition);
-        foreach (var service in next.Services.GroupBy(s => s.Id).Select(g => g.Last()))
-            if (before.Remove(service.Id, out var definition))
-                Collect($"services.{service.Id}.", definition, service.Definition, pairs);
+        var before = DefinitionsById(old);
+        var after = DefinitionsById(next);
+        foreach (var (id, definition) in after)
+            if (before.TryGetValue(id, out var oldDefinition))
+                Collect($"services.{id}.", oldDefinition, definition, changes);
             else
-                pairs.Add(($"services.{service.Id}", null, service.Definition));
-        foreach (var (id, definition) in before)
-            pairs.Add(($"services.{id}", definition, null));
+                changes.Add(new($"services.{id}", null, definition));
+        foreach (var id in before.Keys.Except(after.Keys))
+            changes.Add(new($"services.{id}", before[id], null));
+
+        // Duplicate ids are an error. Consul keeps the last one.
+        static Dictionary<string, MapValue> DefinitionsById(Agent agent) =>
+            agent.Services.GroupBy(service => service.Id).ToDictionary(g => g.Key, g => g.Last().Definition);
     }
 
     /// <summary>Whether both have a few services with the same ids in the same order.</summary>
@@ -210,38 +244,43 @@ internal sealed class AgentDifference(Topology oldTopology, Topology newTopology
         return true;
     }
 
-    private void Collect(string prefix, MapValue old, MapValue next, List<(string Path, Value? Old, Value? New)> pairs)
+    /// <summary>Walks through the sorted keys of both maps at the same time.</summary>
+    private void Collect(string prefix, MapValue old, MapValue next, List<ChangedValue> changes)
     {
         if (ReferenceEquals(old, next))
             return;
-        int i = 0,
-            j = 0;
+        var i = 0;
+        var j = 0;
         while (i < old.Entries.Length || j < next.Entries.Length)
         {
-            var order =
-                i == old.Entries.Length ? 1
-                : j == next.Entries.Length ? -1
-                : string.CompareOrdinal(old.Entries[i].Key, next.Entries[j].Key);
+            var order = CompareNextKeys();
             var before = order <= 0 ? old.Entries[i++] : null;
             var after = order >= 0 ? next.Entries[j++] : null;
             // Most values are equal, and need no path.
             if (!IsSame(before?.Value, after?.Value))
-                Collect(prefix + (before ?? after)!.Key, before?.Value, after?.Value, pairs);
+                Collect(prefix + (before ?? after)!.Key, before?.Value, after?.Value, changes);
+        }
+
+        int CompareNextKeys()
+        {
+            if (i == old.Entries.Length)
+                return 1;
+            if (j == next.Entries.Length)
+                return -1;
+            return string.CompareOrdinal(old.Entries[i].Key, next.Entries[j].Key);
         }
     }
 
     /// <param name="old">Differs from <paramref name="next"/>.</param>
-    private void Collect(string path, Value? old, Value? next, List<(string Path, Value? Old, Value? New)> pairs)
+    private void Collect(string path, Value? old, Value? next, List<ChangedValue> changes)
     {
         // If a whole map is added or removed, report each of its values.
-        if (
-            old is null or MapValue
-            && next is null or MapValue
-            && (old is MapValue { IsEmpty: false } || next is MapValue { IsEmpty: false })
-        )
-            Collect(path + ".", old as MapValue ?? MapValue.Empty, next as MapValue ?? MapValue.Empty, pairs);
+        var areMaps = old is null or MapValue && next is null or MapValue;
+        var hasEntries = old is MapValue { IsEmpty: false } || next is MapValue { IsEmpty: false };
+        if (areMaps && hasEntries)
+            Collect(path + ".", old as MapValue ?? MapValue.Empty, next as MapValue ?? MapValue.Empty, changes);
         else
-            pairs.Add((path, old, next));
+            changes.Add(new(path, old, next));
     }
 
     private bool IsSame(Value? old, Value? next) => ValueComparison.AreEqual(old, next, _isSameSecret);
@@ -255,71 +294,68 @@ internal sealed class AgentDifference(Topology oldTopology, Topology newTopology
             ? (definition.Source, definition.Text)
             : (SecretSource.Generated, secret.Name);
 
-    /// <summary>Removes renamed keys from the pairs, so that each is one change instead of two.</summary>
-    private List<(KeyRename Rename, Value? Old, Value? New)> TakeRenames(
-        List<(string Path, Value? Old, Value? New)> pairs,
-        Agent old,
-        Agent next
-    )
+    /// <summary>Removes renamed keys from the changes, so that each is one change instead of two.</summary>
+    private List<RenamedValue> TakeRenames(List<ChangedValue> changes, Agent old, Agent next)
     {
-        var added = ByPath(pairs.Where(p => p.Old is null).Select(p => (p.Path, p.New)));
-        var removed = added.Count == 0 ? [] : ByPath(pairs.Where(p => p.New is null).Select(p => (p.Path, p.Old)));
+        var added = ByPath(changes.Where(change => change.Old is null));
+        if (added.Count == 0)
+            return [];
+        var removed = ByPath(changes.Where(change => change.New is null));
         if (removed.Count == 0)
             return [];
-        var renames = new List<(KeyRename Rename, Value? Old, Value? New)>();
-        foreach (
-            var rename in removed
-                .Keys.Select(key => KeyRename.ToNewer(key, next))
-                .Concat(added.Keys.Select(key => KeyRename.ToOlder(key, old)))
-        )
-            if (
-                rename is { } known
-                && removed.TryGetValue(known.From, out var before)
-                && added.TryGetValue(known.To, out var after)
-                && MeanTheSame(before, after)
-                && !renames.Exists(r => r.Rename.From == known.From && r.Rename.To == known.To)
-            )
-                renames.Add((known, before, after));
-        if (renames.Count > 0)
-            pairs.RemoveAll(p => renames.Exists(r => r.Rename.From == p.Path || r.Rename.To == p.Path));
+
+        var upgrades = removed.Keys.Select(key => KeyRename.ToNewer(key, next));
+        var downgrades = added.Keys.Select(key => KeyRename.ToOlder(key, old));
+        var renames = new List<RenamedValue>();
+        foreach (var rename in upgrades.Concat(downgrades).OfType<KeyRename>().DistinctBy(r => (r.From, r.To)))
+        {
+            if (!removed.TryGetValue(rename.From, out var from) || !added.TryGetValue(rename.To, out var to))
+                continue;
+            if (MeanTheSame(from.Old, to.New))
+                renames.Add(new(rename, from.Old, to.New));
+        }
+
+        changes.RemoveAll(change => renames.Exists(r => r.Rename.From == change.Path || r.Rename.To == change.Path));
         return renames;
     }
 
     /// <summary>Paths can be equal, because a key can contain a dot. The first one counts.</summary>
-    private static Dictionary<string, Value?> ByPath(IEnumerable<(string Path, Value? Value)> values) =>
-        values.DistinctBy(v => v.Path).ToDictionary();
+    private static Dictionary<string, ChangedValue> ByPath(IEnumerable<ChangedValue> changes) =>
+        changes.DistinctBy(change => change.Path).ToDictionary(change => change.Path);
 
     private MapValue InstallationOf(Agent agent) => _installations.GetOrAdd(agent.Install, Installation);
 
-    private static MapValue Installation(ConsulInstall install) =>
-        MapValue.Derived(
-            from setting in install
-                .ListSettings()
-                .Append((Key: "commands", Text: string.Join("; ", install.ServiceCommands.Select(c => c.Line))))
-                .Append((Key: "sandbox", Text: install.HasSandbox || !install.Systemd ? "" : "false"))
-            where setting.Text.Length > 0
-            let origin = install.Source[setting.Key]?.Origin ?? Origin.Derived
-            select (setting.Key, (Value)new ScalarValue(ScalarKind.String, setting.Text) { Origin = origin })
-        );
+    private static MapValue Installation(ConsulInstall install)
+    {
+        var commands = string.Join("; ", install.ServiceCommands.Select(command => command.Line));
+        var lacksSandbox = install.Systemd && !install.HasSandbox;
+        (string Key, string Text)[] settings =
+        [
+            .. install.ListSettings(),
+            ("commands", commands),
+            ("sandbox", lacksSandbox ? "false" : ""),
+        ];
+        return MapValue.Derived(settings.Where(s => s.Text.Length > 0).Select(s => (s.Key, ToValue(s.Key, s.Text))));
 
-    /// <summary>The inventory's custom files, by path.</summary>
-    public static MapValue FilesOf(Topology topology, Host host) =>
-        MapValue.Derived(
-            topology
-                .GetCustomFiles(host)
-                .Select(custom =>
-                {
-                    var file = custom.File;
-                    var access = file is { Mode: "0644", Owner: "root", Group: "root" }
-                        ? ""
-                        : $"{file.Mode} {file.Owner}:{file.Group}";
-                    var text = file.IsPrivate ? $"checksum {new Content(custom.Text).Hash[..16]} " : custom.Text;
-                    return (
-                        file.Path,
-                        (Value)new ScalarValue(ScalarKind.String, text + access) { Origin = file.Source.Origin }
-                    );
-                })
-        );
+        Value ToValue(string key, string text) =>
+            new ScalarValue(ScalarKind.String, text) { Origin = install.Source[key]?.Origin ?? Origin.Derived };
+    }
+
+    /// <summary>The inventory's custom files, by path. Each value has the text and any unusual permissions.</summary>
+    public static MapValue FilesOf(Topology topology, Host host)
+    {
+        var files = new List<(string, Value)>();
+        foreach (var custom in topology.GetCustomFiles(host))
+        {
+            var file = custom.File;
+            var hasDefaultAccess = file is { Mode: "0644", Owner: "root", Group: "root" };
+            var access = hasDefaultAccess ? "" : $"{file.Mode} {file.Owner}:{file.Group}";
+            var text = file.IsPrivate ? $"checksum {new Content(custom.Text).Hash[..16]} " : custom.Text;
+            files.Add((file.Path, new ScalarValue(ScalarKind.String, text + access) { Origin = file.Source.Origin }));
+        }
+
+        return MapValue.Derived(files);
+    }
 
     public static ScalarValue? ValueOf(string? text) => text is null ? null : ScalarValue.From(text);
 }
@@ -359,7 +395,7 @@ internal readonly record struct KeyRename(string From, string To, ImmutableArray
         if (old is ScalarValue { Kind: ScalarKind.Boolean, Text: "false" })
             return change;
         foreach (var companion in Companions)
-            if (after.Config.At(companion.Key.Split('.')) is null)
+            if (new KeyPath(companion.Key).FindIn(after.Config) is null)
             {
                 var lost = classify(companion.Key, new ScalarValue(ScalarKind.Boolean, companion.Value), null);
                 change = change with

@@ -82,65 +82,79 @@ internal sealed partial class ClusterObjects(TopologyChange change)
     {
         // Without ACLs, or with the whole cluster gone, nothing is left that could be deleted.
         var remaining = change.New.RequiredSecrets.Acl.Select(a => a.Primary).ToHashSet();
-        var same = FindSameTokens(change);
-        var old = List(change.Old, same).Select(o => MoveToNewPrimary(o, change));
+        var unchangedTokens = FindUnchangedTokens(change);
+        var old = List(change.Old, unchangedTokens).Select(o => MoveToNewPrimary(o, change));
         old = old.Where(o => !AclTypes.Contains(o.Type) || remaining.Contains(o.Scope));
         old = old.Where(o => o.Type is not (Key or Query or Peer or Entry) || IsKept(o.Scope));
         var before = ById(old);
-        var after = ById(List(change.New, same));
-        return
-        [
-            .. from id in before.Keys.Union(after.Keys)
-            let pair = (Old: before.GetValueOrDefault(id), New: after.GetValueOrDefault(id))
-            where pair is not (({ IsCreatedOnce: true }, null) or (not null, { IsCreatedOnce: true }))
-            where
-                pair is not ({ } a, { } b)
-                || !a.Rights.SequenceEqual(b.Rights)
-                || !a.Links.SequenceEqual(b.Links)
-                || !ValueComparison.AreEqual(a.WrittenBody ?? a.Body, b.WrittenBody ?? b.Body)
-            select pair,
-        ];
+        var after = ById(List(change.New, unchangedTokens));
+        var ids = before.Keys.Union(after.Keys);
+        var pairs = ids.Select(id => (Old: before.GetValueOrDefault(id), New: after.GetValueOrDefault(id)));
+        return [.. pairs.Where(pair => NeedsWrite(pair.Old, pair.New))];
 
         bool IsKept(string datacenter) => datacenter.Length == 0 || change.Datacenter(datacenter)?.New is not null;
     }
 
+    /// <summary>Whether a deployment creates, updates or deletes the object.</summary>
+    private static bool NeedsWrite(ClusterObject? old, ClusterObject? next)
+    {
+        if (old is null)
+            return true;
+        // A deployment neither deletes nor updates a key with `once`.
+        if (next is null)
+            return !old.IsCreatedOnce;
+        if (next.IsCreatedOnce)
+            return false;
+        return !old.Rights.SequenceEqual(next.Rights)
+            || !old.Links.SequenceEqual(next.Links)
+            || !ValueComparison.AreEqual(old.WrittenBody ?? old.Body, next.WrittenBody ?? next.Body);
+    }
+
     /// <summary>A secondary datacenter that becomes the primary keeps its copies.</summary>
-    private static ClusterObject MoveToNewPrimary(ClusterObject old, TopologyChange change) =>
-        old.Type is Token or Policy or Role
-        && change.New.RequiredSecrets.Acl is [{ Primary: var primary }]
-        && change.Datacenter(primary)?.Old?.Servers is [var server, ..]
-        && server.Acl.Primary == old.Scope
-            ? old with { Scope = primary }
-            : old;
+    private static ClusterObject MoveToNewPrimary(ClusterObject old, TopologyChange change)
+    {
+        if (old.Type is not (Token or Policy or Role) || change.New.RequiredSecrets.Acl is not [var onlyAcl])
+            return old;
+        var server = change.Datacenter(onlyAcl.Primary)?.Old?.Servers.FirstOrDefault();
+        var hasCopy = server is not null && server.Acl.Primary == old.Scope;
+        return hasCopy ? old with { Scope = onlyAcl.Primary } : old;
+    }
 
     /// <summary>
     /// Old and new tokens of one agent that have the same policies and no roles. Each agent has one, and describing
     /// their rights would take long.
     /// </summary>
-    private static HashSet<AclToken> FindSameTokens(TopologyChange change)
+    private static HashSet<AclToken> FindUnchangedTokens(TopologyChange change)
     {
-        var same = new HashSet<AclToken>(ReferenceEqualityComparer.Instance);
+        var unchanged = new HashSet<AclToken>(ReferenceEqualityComparer.Instance);
         foreach (var next in change.New.RequiredSecrets.Acl)
         {
             if (change.Old.RequiredSecrets.Acl.FirstOrDefault(a => a.Primary == next.Primary) is not { } old)
                 continue;
             var kept = old.Policies.IntersectBy(next.Policies.Select(p => (p.Name, p.Rules)), p => (p.Name, p.Rules));
-            var policies = kept.Select(p => p.Name).ToHashSet();
-            var tokens = old.Tokens.ToDictionary(t => t.Name);
+            var keptPolicies = kept.Select(p => p.Name).ToHashSet();
+            var oldTokens = old.Tokens.ToDictionary(t => t.Name);
             foreach (var token in next.Tokens)
-                if (
-                    token is { Users: [var (agent, _)], Roles.IsEmpty: true }
-                    && tokens.GetValueOrDefault(token.Name) is { Users: [var (was, _)], Roles.IsEmpty: true } former
-                    && was.Name == agent.Name
-                    && was.NodeName == agent.NodeName
-                    && former.NodeIdentities.SequenceEqual(token.NodeIdentities)
-                    && former.Policies.SequenceEqual(token.Policies)
-                    && policies.IsSupersetOf(token.Policies)
-                )
-                    same.UnionWith([former, token]);
+            {
+                if (!oldTokens.TryGetValue(token.Name, out var oldToken))
+                    continue;
+                if (IsSameAgentToken(oldToken, token) && keptPolicies.IsSupersetOf(token.Policies))
+                    unchanged.UnionWith([oldToken, token]);
+            }
         }
 
-        return same;
+        return unchanged;
+    }
+
+    private static bool IsSameAgentToken(AclToken old, AclToken next)
+    {
+        if (old.Users is not [var (oldAgent, _)] || next.Users is not [var (newAgent, _)])
+            return false;
+        if (oldAgent.Name != newAgent.Name || oldAgent.NodeName != newAgent.NodeName)
+            return false;
+        if (!old.Roles.IsEmpty || !next.Roles.IsEmpty)
+            return false;
+        return old.NodeIdentities.SequenceEqual(next.NodeIdentities) && old.Policies.SequenceEqual(next.Policies);
     }
 
     private static Dictionary<(string, string, string), ClusterObject> ById(IEnumerable<ClusterObject> objects) =>
@@ -151,42 +165,48 @@ internal sealed partial class ClusterObjects(TopologyChange change)
     private static IEnumerable<ClusterObject> List(Topology topology, HashSet<AclToken> skipped) =>
         [
             .. topology.RequiredSecrets.Acl.SelectMany(acl => List(acl, new TokenResolver(acl, topology), skipped)),
-            .. topology.ConfigEntries.Select(entry => new ClusterObject(
-                Entry,
-                entry.Datacenter ?? "",
-                Describe(entry),
-                $"entry:{entry.Kind}/{NameOf(entry)}"
-            )
-            {
-                Body = entry.Normalize(),
-                WrittenBody = entry.Body,
-            }),
-            .. topology.ExternalServices.Select(external => new ClusterObject(
-                ExternalService,
-                external.Agent.Datacenter,
-                $"{external.Service.Id} at {external.Agent.Name}",
-                "service:" + external.Service.Id
-            )
-            {
-                Owner = external.Agent,
-                Body = external.Service.Definition,
-            }),
-            .. from pair in topology.KvPairs
-            let name = AddDatacenter(pair.Key, pair.Datacenter, topology)
-            select new ClusterObject(Key, pair.Datacenter, name, "key:" + pair.Key)
-            {
-                Body = MapValue
-                    .Derived(("once", ScalarValue.From(true)), ("value", ScalarValue.From(pair.Value)))
-                    .Without(pair.IsCreatedOnce ? "" : "once"),
-                KvPair = pair,
-            },
-            .. from query in topology.PreparedQueries
-            let name = AddDatacenter(query.Name, query.Datacenter, topology)
-            select new ClusterObject(Query, query.Datacenter, name, "query:" + query.Name) { Body = query.Definition },
-            .. from peering in PeeringSide.Find(topology)
-            let name = $"{peering.Peer.Name} in {peering.Local.Name}"
-            select new ClusterObject(Peer, peering.Local.Name, name, "peering:" + peering.Peer.Name),
+            .. topology.ConfigEntries.Select(FromEntry),
+            .. topology.ExternalServices.Select(FromExternalService),
+            .. topology.KvPairs.Select(pair => FromKey(pair, topology)),
+            .. topology.PreparedQueries.Select(query => FromQuery(query, topology)),
+            .. PeeringSide.Find(topology).Select(FromPeering),
         ];
+
+    private static ClusterObject FromEntry(ConfigEntry entry) =>
+        new(Entry, entry.Datacenter ?? "", Describe(entry), $"entry:{entry.Kind}/{NameOf(entry)}")
+        {
+            Body = entry.Normalize(),
+            WrittenBody = entry.Body,
+        };
+
+    private static ClusterObject FromExternalService(ExternalService external)
+    {
+        var (agent, service) = (external.Agent, external.Service);
+        return new(ExternalService, agent.Datacenter, $"{service.Id} at {agent.Name}", "service:" + service.Id)
+        {
+            Owner = agent,
+            Body = service.Definition,
+        };
+    }
+
+    private static ClusterObject FromKey(KvPair pair, Topology topology)
+    {
+        var body = MapValue.Derived(("value", pair.Value));
+        return new(Key, pair.Datacenter, AddDatacenter(pair.Key, pair.Datacenter, topology), "key:" + pair.Key)
+        {
+            Body = pair.IsCreatedOnce ? body.With("once", true) : body,
+            KvPair = pair,
+        };
+    }
+
+    private static ClusterObject FromQuery(PreparedQuery query, Topology topology) =>
+        new(Query, query.Datacenter, AddDatacenter(query.Name, query.Datacenter, topology), "query:" + query.Name)
+        {
+            Body = query.Definition,
+        };
+
+    private static ClusterObject FromPeering(PeeringSide side) =>
+        new(Peer, side.Local.Name, $"{side.Peer.Name} in {side.Local.Name}", "peering:" + side.Peer.Name);
 
     private static string AddDatacenter(string name, string datacenter, Topology topology) =>
         topology.Datacenters.Length > 1 ? $"{name} in {datacenter}" : name;
@@ -282,11 +302,9 @@ internal sealed partial class ClusterObjects(TopologyChange change)
     {
         var resource = rule.Groups["kind"].Value;
         var name = rule.Groups["name"].Value;
-        var subject =
-            name == "\"\"" && resource.EndsWith("_prefix", StringComparison.Ordinal)
-                ? $"all {resource.Replace("_prefix", "s", StringComparison.Ordinal)}"
-            : name.Length > 0 ? $"{resource} {name}"
-            : resource;
+        var subject = name.Length > 0 ? $"{resource} {name}" : resource;
+        if (name == "\"\"" && resource.EndsWith("_prefix", StringComparison.Ordinal))
+            subject = $"all {resource.Replace("_prefix", "s", StringComparison.Ordinal)}";
         var intentions = rule.Groups["calls"] is { Success: true } access ? $" (intentions: {access.Value})" : "";
         return $"{subject}: {rule.Groups["level"].Value}{intentions}";
     }

@@ -63,15 +63,15 @@ internal sealed class FirewallDifference(Topology oldTopology, Topology newTopol
         var remaining = newTopology.Effects.Reach.OpenPortsOf(next).ToLookup(port => port.Name);
         foreach (var port in oldTopology.Effects.Reach.OpenPortsOf(old).Where(port => remaining.Contains(port.Name)))
         {
-            var callers = remaining[port.Name].SelectMany(one => one.From).ToList();
-            if (callers.Exists(one => one.IsAnyone))
+            var callers = remaining[port.Name].SelectMany(c => c.From).ToList();
+            if (callers.Exists(c => c.IsAnyone))
                 continue;
-            if (port.From.Any(one => one.IsAnyone))
+            if (port.From.Any(c => c.IsAnyone))
                 yield return new LockedOutCaller(port.Name, AllowedSources.Anyone, IsPrometheus: false);
-            foreach (var outside in port.From.Where(one => one.IsPrometheus || one.IsFromAllowList))
+            foreach (var outside in port.From.Where(c => c.IsPrometheus || c.IsFromAllowList))
             {
-                var accepted = new AddressSet(callers.SelectMany(one => one.Networks));
-                foreach (var source in outside.Sources.Where(one => Network.IsValid(one) && !accepted.Contains(one)))
+                var accepted = new AddressSet(callers.SelectMany(c => c.Networks));
+                foreach (var source in outside.Sources.Where(c => Network.IsValid(c) && !accepted.Contains(c)))
                     yield return new LockedOutCaller(port.Name, source, outside.IsPrometheus);
             }
         }

@@ -49,11 +49,8 @@ internal sealed class HostUpdates(Topology before, Topology after, bool withFile
         if (old is null || next is null)
             return old is null ? HostUpdate.Add : HostUpdate.Remove;
         // The engine knows a host by its datacenter and name.
-        if (
-            old.Datacenter != next.Datacenter
-            || old.Name != next.Name
-            || HostIdentity.FromHost(old) != HostIdentity.FromHost(next)
-        )
+        var keepsName = old.Datacenter == next.Datacenter && old.Name == next.Name;
+        if (!keepsName || HostIdentity.FromHost(old) != HostIdentity.FromHost(next))
             return HostUpdate.Replace;
         if (keys.All(k => k.IsInNoFile))
             return HostUpdate.None;
@@ -79,7 +76,7 @@ internal sealed class HostUpdates(Topology before, Topology after, bool withFile
     /// <summary>No file of the bundle shows a takeover, another program or certificate, or a secret's value.</summary>
     private static bool IsOutsideBundle(KeyChange key) =>
         key.Path is "certificate" or "certificates" or "managed" or "software"
-        || key.Path.StartsWith("consul.", StringComparison.Ordinal)
+        || key.KeyPath.IsBelow("consul")
         || key.Old?.HoldsSecret is true
         || key.New?.HoldsSecret is true;
 
@@ -89,16 +86,20 @@ internal sealed class HostUpdates(Topology before, Topology after, bool withFile
         return !ValueComparison.AreEqual(ListServices(old), ListServices(next));
 
         static ListValue ListServices(Host host) =>
-            new([.. ((host as Agent)?.Services ?? []).Select(s => s.Definition).Where(one => one.HoldsSecret)]);
+            new([.. ((host as Agent)?.Services ?? []).Select(s => s.Definition).Where(d => d.HoldsSecret)]);
     }
 
-    private FileEffect? CompareFiles(Host old, Host next, ImmutableArray<KeyChange> keys) =>
-        before.Templates == TemplateSet.BuiltIn
-        && after.Templates == TemplateSet.BuiltIn
-        && before.Alike.GroupOf(old) is { } oldGroup
-        && after.Alike.GroupOf(next) is { } newGroup
-            ? _ofAlike.GetOrAdd((oldGroup, newGroup, string.Join('\n', keys.Select(k => k.Path))), _ =>
-                HostEffects.CompareFiles(old, before, next, after)
-            )
-            : HostEffects.CompareFiles(old, before, next, after);
+    private FileEffect? CompareFiles(Host old, Host next, ImmutableArray<KeyChange> keys)
+    {
+        // A user's template can treat similar agents differently.
+        var hasOwnTemplates = before.Templates != TemplateSet.BuiltIn || after.Templates != TemplateSet.BuiltIn;
+        if (hasOwnTemplates || before.Alike.GroupOf(old) is not { } oldGroup)
+            return Compare();
+        if (after.Alike.GroupOf(next) is not { } newGroup)
+            return Compare();
+        var paths = string.Join('\n', keys.Select(key => key.Path));
+        return _ofAlike.GetOrAdd((oldGroup, newGroup, paths), _ => Compare());
+
+        FileEffect? Compare() => HostEffects.CompareFiles(old, before, next, after);
+    }
 }

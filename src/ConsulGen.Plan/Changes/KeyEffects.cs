@@ -97,28 +97,28 @@ public static class KeyEffects
     /// </summary>
     public static KeyChange Classify(string path, Value? old, Value? next, Agent before, Agent after)
     {
-        var effect = FindInventoryKeyEffect(path, next, after)
+        var found = ClassifyInventoryKey(path, next, after)
             ?? FindEquivalence(path, old, next, before, after)
             ?? FindSpecialCase(path, isReplaced: old is not null && next is not null, before, after)
-            ?? GetDefaultEffect(path, before, after);
+            ?? ClassifyByDefault(path, before, after);
         var port = path switch
         {
             "retry_join" => "serf_lan",
             "retry_join_wan" => "serf_wan",
             _ => PortName.At(path)?.Name,
         };
-        return new KeyChange(path, old, next, effect.Class)
+        return new KeyChange(path, old, next, found.Class)
         {
-            Note = effect.Note,
-            KeepsValue = effect.KeepsValue,
+            Note = found.Note,
+            KeepsValue = found.KeepsValue,
             Ports = port is null ? default : (before.Ports[port], after.Ports[port]),
         };
     }
 
-    private sealed record Effect(ChangeClass Class, string? Note = null, bool KeepsValue = false);
+    private sealed record Classification(ChangeClass Class, string? Note = null, bool KeepsValue = false);
 
     /// <summary>For keys that Consul itself doesn't read.</summary>
-    private static Effect? FindInventoryKeyEffect(string path, Value? next, Agent after) =>
+    private static Classification? ClassifyInventoryKey(string path, Value? next, Agent after) =>
         path switch
         {
             "managed" when after.IsManaged => new(
@@ -131,12 +131,12 @@ public static class KeyEffects
             "backup.after" when next is not null => new(ChangeClass.NoEffect, "a new command, which runs as root"),
             "backup" when next is null => new(ChangeClass.NoEffect, "backups stop; saved snapshots stay"),
             "dns_forward" when next is null => new(ChangeClass.NoEffect, "the host stops resolving Consul's names"),
-            _ when path.StartsWith("apps.", StringComparison.Ordinal) => new(ChangeClass.NoEffect),
-            _ when path.StartsWith("files.", StringComparison.Ordinal) => new(ChangeClass.NoEffect, "your own file"),
+            _ when new KeyPath(path).IsBelow("apps") => new(ChangeClass.NoEffect),
+            _ when new KeyPath(path).IsBelow("files") => new(ChangeClass.NoEffect, "your own file"),
             _ => null,
         };
 
-    private static Effect? FindEquivalence(string path, Value? old, Value? next, Agent before, Agent after)
+    private static Classification? FindEquivalence(string path, Value? old, Value? next, Agent before, Agent after)
     {
         var isDefault = (old, next) switch
         {
@@ -153,7 +153,7 @@ public static class KeyEffects
 
     /// <summary>For keys whose effect depends on the agent's other settings.</summary>
     /// <param name="isReplaced">Whether both inventories set the key.</param>
-    private static Effect? FindSpecialCase(string path, bool isReplaced, Agent before, Agent after)
+    private static Classification? FindSpecialCase(string path, bool isReplaced, Agent before, Agent after)
     {
         switch (path)
         {
@@ -180,14 +180,14 @@ public static class KeyEffects
         return null;
     }
 
-    private static Effect GetDefaultEffect(string path, Agent before, Agent after)
+    private static Classification ClassifyByDefault(string path, Agent before, Agent after)
     {
         if (Known(path) is var (server, client, note))
             return new(before.IsServer || after.IsServer ? server : client, DescribeChange(path, before, after, note));
-        var block = path.AsSpan(0, path.IndexOf('.', StringComparison.Ordinal) + 1);
-        if (block is "services.")
+        var key = new KeyPath(path);
+        if (key.IsBelow("services"))
             return new(ChangeClass.Reload);
-        if (block is "consul." or "systemd." or "supervisor.")
+        if (key.IsBelow("consul") || key.IsBelow("systemd") || key.IsBelow("supervisor"))
             return new(ChangeClass.Restart);
         if (before.IsServer == after.IsServer && Nearest(path)?.AppliesToRole(after.IsServer) is false)
             return new(ChangeClass.NoEffect, $"only {(after.IsServer ? "clients" : "servers")} use it");
@@ -220,26 +220,23 @@ public static class KeyEffects
         };
 
     /// <summary>Only servers open this port by default.</summary>
-    private static string DescribeClosedPort(Agent before, Agent after) =>
-        before.Ports.GrpcTls is { IsOpen: true, Number: var port }
-        && after.Ports.GrpcTls.IsOff
-        && PortName.Find("grpc_tls")?.ExistsIn(before.Version) is true
-            ? $", which closes the grpc_tls port {port}"
-            : "";
+    private static string DescribeClosedPort(Agent before, Agent after)
+    {
+        var closes = before.Ports.GrpcTls.IsOpen && after.Ports.GrpcTls.IsOff;
+        var existed = PortName.Find("grpc_tls")?.ExistsIn(before.Version) is true;
+        return closes && existed ? $", which closes the grpc_tls port {before.Ports.GrpcTls.Number}" : "";
+    }
 
     /// <summary>What servers and clients need for any change of the key. Null if the table of keys is enough.</summary>
     public static (ChangeClass Server, ChangeClass Client, string Note)? Known(string path)
     {
+        var key = new KeyPath(path);
         foreach (var row in Table)
-            if (IsAtOrBelow(row.Path))
+            if (key.IsAtOrBelow(row.Path))
                 return (row.Server, row.Client, row.Note);
-        foreach (var key in RestartSettings.OnlyForStarting)
-            if (IsAtOrBelow(key))
-                return (ChangeClass.NoEffect, ChangeClass.NoEffect, "read at the next start");
+        if (RestartSettings.OnlyForStarting.Any(key.IsAtOrBelow))
+            return (ChangeClass.NoEffect, ChangeClass.NoEffect, "read at the next start");
         return null;
-
-        bool IsAtOrBelow(string key) =>
-            path.StartsWith(key, StringComparison.Ordinal) && (path.Length == key.Length || path[key.Length] == '.');
     }
 
     /// <summary>
@@ -266,15 +263,13 @@ public static class KeyEffects
             case "acl.enabled" or "acl_datacenter" or "primary_datacenter":
                 var old = before.Acl;
                 var next = after.Acl;
-                if (old.Primary != next.Primary || old.IsOn != next.IsOn && path != "primary_datacenter")
+                var togglesAcls = old.IsOn != next.IsOn && path != "primary_datacenter";
+                if (old.Primary != next.Primary || togglesAcls)
                     return null;
                 return path == "acl.enabled"
                     ? $"ACLs stay {(next.IsOn ? "on" : "off")}"
                     : $"the primary datacenter stays {next.Primary}";
-            case "acl.default_policy"
-            or "acl_default_policy"
-                when before.Acl.DeniesByDefault == after.Acl.DeniesByDefault
-                    && (before.Mesh.AllowsCallsByDefault == after.Mesh.AllowsCallsByDefault || !after.Mesh.HasServices):
+            case "acl.default_policy" or "acl_default_policy" when KeepsDefaultAccess(before, after):
                 return $"requests without a rule are still {(after.Acl.DeniesByDefault ? "denied" : "allowed")}";
             case "advertise_addr" when before.AdvertisedAddress == after.AdvertisedAddress:
                 return "each host keeps its advertised address";
@@ -290,9 +285,7 @@ public static class KeyEffects
                 return $"the Raft log stays in {(RaftStore.UsedBy(before) == "wal" ? "the WAL" : "BoltDB")}";
             case "acl.enable_token_replication" when before.Acl.ReplicatesTokens == after.Acl.ReplicatesTokens:
                 return $"tokens are still {(after.Acl.ReplicatesTokens ? "replicated" : "not replicated")}";
-            case "tls.grpc.verify_incoming"
-                when before.Tls.VerifyIncoming(TlsSettings.Grpc) is null
-                    == after.Tls.VerifyIncoming(TlsSettings.Grpc) is null:
+            case "tls.grpc.verify_incoming" when VerifiesGrpc(before) == VerifiesGrpc(after):
                 return "gRPC still has the same certificate check";
             default:
                 if (PortName.At(path) is not { Name: var port } || before.Ports[port] != after.Ports[port])
@@ -300,6 +293,15 @@ public static class KeyEffects
                 return after.Ports[port].IsOpen ? "the same port" : "the agent doesn't open this port";
         }
     }
+
+    private static bool KeepsDefaultAccess(Agent before, Agent after)
+    {
+        if (before.Acl.DeniesByDefault != after.Acl.DeniesByDefault)
+            return false;
+        return before.Mesh.AllowsCallsByDefault == after.Mesh.AllowsCallsByDefault || !after.Mesh.HasServices;
+    }
+
+    private static bool VerifiesGrpc(Agent agent) => agent.Tls.VerifyIncoming(TlsSettings.Grpc) is not null;
 
     public static string Describe(ChangeClass change) =>
         change switch
@@ -311,9 +313,7 @@ public static class KeyEffects
         };
 
     public static bool IsTls(string path) =>
-        OlderTlsKeys.Contains(path)
-        || path.StartsWith("tls.", StringComparison.Ordinal)
-        || path.StartsWith("auto_encrypt.", StringComparison.Ordinal);
+        OlderTlsKeys.Contains(path) || new KeyPath(path).IsBelow("tls") || new KeyPath(path).IsBelow("auto_encrypt");
 
     private static bool IsReloadable(string path, ConsulVersion version) =>
         Nearest(path)?.ReloadableSince is { } since && version >= since;
@@ -321,12 +321,9 @@ public static class KeyEffects
     /// <summary>The key at a path, or its nearest parent in the table.</summary>
     private static AgentKey? Nearest(string path)
     {
-        for (var at = path; ; at = at[..at.LastIndexOf('.')])
-        {
-            if (AgentKeys.Instance.Find(at) is { } key)
+        foreach (var parent in new KeyPath(path).ListWithParents())
+            if (AgentKeys.Instance.Find(parent) is { } key)
                 return key;
-            if (!at.Contains('.', StringComparison.Ordinal))
-                return null;
-        }
+        return null;
     }
 }

@@ -76,7 +76,7 @@ internal sealed record LookupChange(Lookup? Old, Lookup New)
     public static string DescribeLabels(ServiceInstance instance)
     {
         var meta = instance.Definition.Map("meta").Entries.Concat(instance.Agent.Config.Map("node_meta").Entries);
-        var labels = instance.Tags.Order(StringComparer.Ordinal).Concat(meta.Select(one => $"{one.Key}={one.Value}"));
+        var labels = instance.Tags.Order(StringComparer.Ordinal).Concat(meta.Select(e => $"{e.Key}={e.Value}"));
         return $"{HostPairs.ReplaceWord(ScalarValue.From(string.Join('\n', labels)), instance.Agent.Name, "")}";
     }
 

@@ -36,7 +36,7 @@ public sealed record TopologyChange(
     public ImmutableArray<SecretsChange> Secrets { get; init; } = [];
 
     /// <summary>Whether it renews a certificate, or takes a step of a rotation.</summary>
-    public bool ReplacesSecrets => Secrets.Any(one => one.Entries.Exists(e => e.Kind == DifferenceKind.Changed));
+    public bool ReplacesSecrets => Secrets.Any(s => s.Entries.Exists(e => e.Kind == DifferenceKind.Changed));
 
     /// <summary>The start of the day of the change, in UTC. Null if it isn't known.</summary>
     public DateTime? Today { get; init; }
@@ -61,19 +61,17 @@ public sealed record TopologyChange(
     /// <summary>
     /// Whether the agent can get another gossip key. Another name or file for the secret doesn't change its value.
     /// </summary>
-    public bool RotatesGossipKey(AgentChange agent) =>
-        agent.Key("encrypt") is { Old: { } old, New: { } next }
-        && (IsGiven(Old, old, orSource: false) || IsGiven(New, next, orSource: true));
+    public bool RotatesGossipKey(AgentChange agent)
+    {
+        if (agent.Key("encrypt") is not { Old: { } old, New: { } next })
+            return false;
+        var newSource = SourceOf(next, New);
+        return SourceOf(old, Old) is SecretSource.Literal
+            || newSource is SecretSource.Literal or SecretSource.Environment or SecretSource.Command;
 
-    /// <param name="orSource">Also counts a variable or a command, and not only a value in the inventory.</param>
-    private static bool IsGiven(Topology topology, Value key, bool orSource) =>
-        key is not SecretValue secret
-        || topology.Secrets.GetValueOrDefault(secret.Name)?.Source switch
-        {
-            SecretSource.Literal => true,
-            SecretSource.Environment or SecretSource.Command => orSource,
-            _ => false,
-        };
+        static SecretSource? SourceOf(Value key, Topology topology) =>
+            key is SecretValue secret ? topology.Secrets.GetValueOrDefault(secret.Name)?.Source : SecretSource.Literal;
+    }
 
     /// <summary>
     /// Whether a deployment can't see a removed datacenter, because no server stays that has recorded it.
@@ -200,21 +198,18 @@ public sealed record AgentChange(Agent? Old, Agent? New)
     public bool IsSame => Old is not null && New is not null && Keys is ([] or [{ Path: "firewall" }]);
 
     /// <summary>The versions before and after. Null if they are equal, or if one isn't known.</summary>
-    public (ConsulVersion Old, ConsulVersion New)? VersionChange() =>
-        this is { Old: { HasKnownVersion: true } old, New: { HasKnownVersion: true } next }
-        && old.Version != next.Version
-            ? (old.Version, next.Version)
-            : null;
+    public (ConsulVersion Old, ConsulVersion New)? VersionChange()
+    {
+        if (Old is not { HasKnownVersion: true } || New is not { HasKnownVersion: true })
+            return null;
+        return Old.Version == New.Version ? null : (Old.Version, New.Version);
+    }
 
     /// <summary>The change of a key, or null if the effective value stays the same.</summary>
     public KeyChange? Key(string path) => Keys.FirstOrDefault(k => k.Path == path && !k.KeepsValue);
 
     /// <summary>The changes at and below a path.</summary>
-    public IEnumerable<KeyChange> ChangesUnder(string path) =>
-        Keys.Where(k =>
-            k.Path.StartsWith(path, StringComparison.Ordinal)
-            && (k.Path.Length == path.Length || k.Path[path.Length] == '.')
-        );
+    public IEnumerable<KeyChange> ChangesUnder(string path) => Keys.Where(key => key.KeyPath.IsAtOrBelow(path));
 
     /// <summary>The position of the first changed key, or of the host for a derived one.</summary>
     public SourceSpan SpanOf(params ReadOnlySpan<string> paths)
@@ -244,14 +239,20 @@ public sealed record LoadBalancerChange(LoadBalancer? Old, LoadBalancer? New, Im
 /// <param name="New">Null if it is removed.</param>
 public sealed record KeyChange(string Path, Value? Old, Value? New, ChangeClass Class)
 {
+    internal KeyPath KeyPath => new(Path);
+
     /// <summary>Whether no file on the host has the key, so that the deployment changes nothing there.</summary>
-    public bool IsInNoFile =>
-        Class == ChangeClass.NoEffect
-        && Path.Split('.')
-            is ["ansible_name" or "managed" or "optional" or "os_family" or "ssh" or "uses" or "zone", ..]
-                or ["certificates"]
-                or ["apps", _, "registers" or "uses", ..]
-                or ["consul", "install" or "sha256" or "version", ..];
+    public bool IsInNoFile => Class == ChangeClass.NoEffect && IsOnlyForTools;
+
+    private bool IsOnlyForTools =>
+        KeyPath.Names switch
+        {
+            ["ansible_name" or "managed" or "optional" or "os_family" or "ssh" or "uses" or "zone", ..] => true,
+            ["certificates"] => true,
+            ["apps", _, "registers" or "uses", ..] => true,
+            ["consul", "install" or "sha256" or "version", ..] => true,
+            _ => false,
+        };
 
     /// <summary>
     /// Whether the effective value stays, for example if only its key is renamed or a default is written down.

@@ -45,7 +45,7 @@ internal sealed class ClusterDifferences(TopologyChange change, ClusterObjects o
     }
 
     private bool IsApiToken(string name) =>
-        change.Old.AclDefinitions.ApiTokens.Concat(change.New.AclDefinitions.ApiTokens).Any(one => one.Name == name);
+        change.Old.AclDefinitions.ApiTokens.Concat(change.New.AclDefinitions.ApiTokens).Any(t => t.Name == name);
 
     private IEnumerable<Difference> ForEntries()
     {

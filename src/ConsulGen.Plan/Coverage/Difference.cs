@@ -18,6 +18,8 @@ namespace ConsulGen.Plan;
 /// <param name="New">Null if the value is removed.</param>
 public sealed record Difference(string Key, string Name, Value? Old, Value? New)
 {
+    internal KeyPath KeyPath => new(Key);
+
     /// <summary>The type of the object, such as <c>prepared query</c>. Empty for a setting.</summary>
     public string Type { get; init; } = "";
 
@@ -60,13 +62,6 @@ public sealed record Difference(string Key, string Name, Value? Old, Value? New)
     /// <summary>Whether both values are lists with the same items.</summary>
     internal bool ChangesOnlyOrder =>
         Old is ListValue old && New is ListValue next && HasAllItems(old, next) && HasAllItems(next, old);
-
-    /// <summary>A key, and then each of its parents.</summary>
-    internal static IEnumerable<string> ListWithParents(string key)
-    {
-        for (var end = key.Length; end > 0; end = key.LastIndexOf('.', end - 1))
-            yield return key[..end];
-    }
 
     /// <summary>Turns the change of a map, or of a list of checks, into one for each value in it.</summary>
     internal static IEnumerable<(string Path, Value? Old, Value? New)> Split(string path, Value? old, Value? next)

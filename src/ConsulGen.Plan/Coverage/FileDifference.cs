@@ -45,7 +45,7 @@ internal static class FileDifference
     }
 
     private static bool Mentions(string line, Difference key) =>
-        line.Split(' ', '=', '"', ';').Contains(key.Name.Split('.')[^1]);
+        line.Split(' ', '=', '"', ';').Contains(new KeyPath(key.Name).Name);
 
     private static Dictionary<string, string> ReadFiles(Host? host, Topology topology)
     {
@@ -65,7 +65,8 @@ internal static class FileDifference
         var old = oldText.Split('\n', StringSplitOptions.RemoveEmptyEntries);
         var next = newText.Split('\n', StringSplitOptions.RemoveEmptyEntries);
         var start = old.AsSpan().CommonPrefixLength(next);
-        var end = old.Skip(start).Reverse().Zip(next.Skip(start).Reverse()).TakeWhile(p => p.First == p.Second).Count();
+        var linesFromEnd = old.Skip(start).Reverse().Zip(next.Skip(start).Reverse());
+        var end = linesFromEnd.TakeWhile(pair => pair.First == pair.Second).Count();
         var before = old[start..^end];
         var after = next[start..^end];
         if ((long)before.Length * after.Length > MaxComparisons)

@@ -34,9 +34,9 @@ internal sealed class HostDifferences(TopologyChange change)
         if (keys.IsEmpty)
             return [];
         var settings = keys
-            .Where(key => !key.KeepsValue && !PairedKeys.Contains(key.Path.Split('.')[0]))
+            .Where(key => !key.KeepsValue && !PairedKeys.Contains(key.KeyPath.Root))
             .SelectMany(key => ForSetting(key.Path, key.Old, key.New, old, next));
-        return settings.Concat(ForNodeChecks(old, next)).Select(one => one with { OldHost = old, NewHost = next });
+        return settings.Concat(ForNodeChecks(old, next)).Select(found => found with { OldHost = old, NewHost = next });
     }
 
     /// <summary>The host itself, and those of its lines that it neither inherits nor shares with its group.</summary>
@@ -85,7 +85,7 @@ internal sealed class HostDifferences(TopologyChange change)
                select new Difference("agent." + check.Path, check.Path, check.Old, check.New);
 
         static IEnumerable<MapValue> ListChecks(Host? host) =>
-            host is Agent agent ? ServiceCheck.FromAgent(agent, serviceId: null).Select(one => one.Definition) : [];
+            host is Agent agent ? ServiceCheck.FromAgent(agent, serviceId: null).Select(c => c.Definition) : [];
     }
 
     /// <summary>With its watches and own files, a host can do work for the whole cluster.</summary>
@@ -100,21 +100,22 @@ internal sealed class HostDifferences(TopologyChange change)
     {
         foreach (var (path, was, becomes) in Difference.Split(root, before, after))
         {
-            var names = path.Split('.');
+            var names = new KeyPath(path).Names;
             // Consul has an internal key with the name of the inventory's `consul`.
-            if (names[0] != "consul" && AgentKeys.Instance.Find(names[0]) is not null)
+            var isKeyOfConsul = names[0] != "consul" && AgentKeys.Instance.Find(names[0]) is not null;
+            if (isKeyOfConsul)
             {
                 if (IsWritten(names, old) || IsWritten(names, next))
                     yield return new Difference("agent." + path, path, was, becomes);
             }
             else if (names is ["nginx", .., var directive])
                 yield return new Difference("nginx." + directive, path, was, becomes);
-            else if (
-                names is not (["files" or "systemd", ..] or ["consul", "binary" or "unit_dir"])
-                || !IsDerived(was, becomes)
-            )
+            else if (!CanBeDerived(names) || !IsDerived(was, becomes))
                 yield return new Difference(path, path, was, becomes);
         }
+
+        static bool CanBeDerived(string[] names) =>
+            names is ["files" or "systemd", ..] or ["consul", "binary" or "unit_dir"];
     }
 
     public static bool IsDerived(Value? old, Value? next) =>

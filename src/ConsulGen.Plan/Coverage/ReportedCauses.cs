@@ -36,10 +36,11 @@ internal sealed class ReportedCauses
 
     public bool Includes(Difference difference)
     {
+        if (Includes(difference.Span))
+            return true;
         var name = difference.ObjectName;
-        return difference.Key.Split('.') switch
+        return difference.KeyPath.Names switch
         {
-            _ when Includes(difference.Span) => true,
             ["acl", "api_tokens"] => _users.Contains(new(UserKind.Token, name)),
             ["acl", "auth_methods", ..] => _users.Contains(new(UserKind.AuthMethod, name)),
             ["kv"] => _brokenTargets.Exists(target => target.Includes(difference.KvPair!)),
@@ -47,7 +48,7 @@ internal sealed class ReportedCauses
             ["agent", "check", _] => ListNodeChecks().Any(check => Includes(check.Span)),
             ["acl", "roles"] => _roles.Contains(name),
             ["acl", "policies"] => _policies.Contains(name),
-            ["apps", not ("files" or "name")] => _users.Contains(new(UserKind.App, name.Split('.')[1])),
+            ["apps", not ("files" or "name")] => _users.Contains(new(UserKind.App, new KeyPath(name).Names[1])),
             ["services", "address" or "check" or "port", ..] =>
                 _servicesWithBadChecks.Contains(difference.NewOwner?.Text("name") ?? ""),
             _ => false,

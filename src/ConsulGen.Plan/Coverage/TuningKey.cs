@@ -12,7 +12,7 @@ internal sealed record TuningKey(string Key, (double Min, double Max)? Range)
 
     /// <summary>The row of a key such as <c>agent.log_level</c>, or of its nearest parent. Null without one.</summary>
     public static TuningKey? Find(string key) =>
-        Difference.ListWithParents(key).Select(All.GetValueOrDefault).FirstOrDefault(row => row is not null);
+        new KeyPath(key).ListWithParents().Select(All.GetValueOrDefault).FirstOrDefault(row => row is not null);
 
     /// <summary>Parses a number, <c>infinity</c>, or a duration of Go, nginx or systemd. Otherwise null.</summary>
     public static double? ParseNumber(string text) =>

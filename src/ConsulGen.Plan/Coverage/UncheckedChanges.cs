@@ -30,7 +30,7 @@ internal sealed class UncheckedChanges(Compilation? old, Compilation next, Topol
         if (change.IsTakeover)
             return [new UncheckedChange("the takeover of the running cluster", UnknownHosts, SourceSpan.None)];
         var reported = new ReportedCauses(change, risks, warnings);
-        var open = change.Differences.Where(one => !IsJudged(one, change) && !reported.Includes(one)).ToList();
+        var open = change.Differences.Where(found => !IsJudged(found, change) && !reported.Includes(found)).ToList();
         var findings = ForFindings().ToList();
         // The gate is for the review, and does nothing to the cluster.
         var gate = old is null || old.IsDeployedSource ? [] : new GateChanges(old, next).Find();
@@ -47,12 +47,13 @@ internal sealed class UncheckedChanges(Compilation? old, Compilation next, Topol
     }
 
     /// <summary>Whether a difference is harmless tuning, or a rule says that it has judged it.</summary>
-    public static bool IsJudged(Difference difference, TopologyChange change) =>
-        TuningKey.Find(difference.Key)?.IsHarmless(difference.New) is true
-        || Difference
-            .ListWithParents(difference.Key)
-            .SelectMany(key => Judges[key])
-            .Any(r => r.Judges(difference, change));
+    public static bool IsJudged(Difference difference, TopologyChange change)
+    {
+        if (TuningKey.Find(difference.Key)?.IsHarmless(difference.New) is true)
+            return true;
+        var rules = difference.KeyPath.ListWithParents().SelectMany(key => Judges[key]);
+        return rules.Any(rule => rule.Judges(difference, change));
+    }
 
     /// <summary>Hosts with the same keys share an entry.</summary>
     private IEnumerable<UncheckedChange> ForHosts(IEnumerable<Difference> differences)
@@ -73,14 +74,18 @@ internal sealed class UncheckedChanges(Compilation? old, Compilation next, Topol
         }
     }
 
-    private IEnumerable<UncheckedChange> ForCluster(IEnumerable<Difference> differences) =>
-        from difference in differences
-        group difference by (difference.Type, Reason: Explain(difference)) into same
-        let subject = $"{same.Key.Type} {HostNames.Short(same.Select(one => one.Name).Distinct())}".TrimStart()
-        select new UncheckedChange(text.Format(subject), text.Format(same.Key.Reason), same.First().Span);
+    private IEnumerable<UncheckedChange> ForCluster(IEnumerable<Difference> differences)
+    {
+        foreach (var similar in differences.GroupBy(difference => (difference.Type, Reason: Explain(difference))))
+        {
+            var names = HostNames.Short(similar.Select(difference => difference.Name).Distinct());
+            var subject = $"{similar.Key.Type} {names}".TrimStart();
+            yield return new(text.Format(subject), text.Format(similar.Key.Reason), similar.First().Span);
+        }
+    }
 
     private string Explain(Difference difference) =>
-        difference.Key.Split('.') switch
+        difference.KeyPath.Names switch
         {
             ["acl", "auth_methods", ..] => "ConsulGen can't tell what this means for those who log in with it.",
             ["acl" or "federation" or "prepared_queries", ..] => "The inventory may not show all that depends on it.",
@@ -128,14 +133,16 @@ internal sealed class UncheckedChanges(Compilation? old, Compilation next, Topol
         const string Reason = "The inventory doesn't show whether it finds anything after this change.";
         var found = change.Pairs.Lookups.Where(lookup => lookup.New.Answer.Outcome == Outcome.Found);
         var answeredSomewhere = found.Select(lookup => lookup.New.Span).ToHashSet();
-        return from lookup in change.Pairs.Lookups
-               where lookup.Effect == LookupEffect.Unknown
-               // All datacenters inherit a new query, key or job, although only some of them may need it.
-               let isInherited = lookup.Old is null && lookup.New.Hosts.Count == 0
-               where !isInherited || !answeredSomewhere.Contains(lookup.New.Span)
-               group lookup.New by lookup.New.Describe(change.New) into same
-               let reason = text.Format(Reason + LookupRisk.DescribeUsers(same))
-               select new UncheckedChange(text.Format(same.Key), reason, same.First().Span);
+        var unknown = change.Pairs.Lookups.Where(l => l.Effect == LookupEffect.Unknown && !IsUnneeded(l));
+        foreach (var lookups in unknown.Select(lookup => lookup.New).GroupBy(lookup => lookup.Describe(change.New)))
+        {
+            var reason = text.Format(Reason + LookupRisk.DescribeUsers(lookups));
+            yield return new UncheckedChange(text.Format(lookups.Key), reason, lookups.First().Span);
+        }
+
+        // All datacenters inherit a new query, key or job, although only some of them may need it.
+        bool IsUnneeded(LookupChange lookup) =>
+            lookup.Old is null && lookup.New.Hosts.Count == 0 && answeredSomewhere.Contains(lookup.New.Span);
     }
 
     /// <summary>A team that has declared no <c>uses</c> can still have programs that look up a tag.</summary>
@@ -190,15 +197,18 @@ internal sealed class UncheckedChanges(Compilation? old, Compilation next, Topol
         foreach (var finding in NewWarnings.Subtract(unknown, old, change))
             yield return new UncheckedChange("a key or value of a newer Consul", finding.Message, finding.Span);
 
-        // A team that already ignores a warning has decided that it doesn't matter.
-        var hidden = next.Suppressed.Where(finding =>
-            finding.Rule != NewerConsul.Rule
-            && (finding.Severity == Severity.Error || (old is not null && !HasReported(old, finding.Rule)))
-        );
+        var hidden = next.Suppressed.Where(NeedsReview);
         foreach (var finding in NewWarnings.Subtract(hidden, old, change).DistinctBy(finding => finding.Rule))
             yield return new UncheckedChange($"the ignored rule {finding.Rule}", finding.Message, finding.Span);
+    }
 
-        static bool HasReported(Compilation inventory, string rule) =>
-            inventory.Findings.Concat(inventory.Suppressed).Any(finding => finding.Rule == rule);
+    private bool NeedsReview(Finding ignored)
+    {
+        if (ignored.Rule == NewerConsul.Rule)
+            return false;
+        if (ignored.Severity == Severity.Error)
+            return true;
+        // A team that already ignores a warning has decided that it doesn't matter.
+        return old is not null && !old.Findings.Concat(old.Suppressed).Any(finding => finding.Rule == ignored.Rule);
     }
 }

@@ -40,17 +40,17 @@ internal sealed class UnexplainedChanges(TopologyChange change, ValueText text)
             .OrderBy(variant => (IsEngine(variant.Item.First()), variant.Index))
             .Select(variant => variant.Item.ToList())
             .ToList();
-        foreach (var same in variants.Take(MaxFiles))
+        foreach (var equal in variants.Take(MaxFiles))
         {
-            var hosts = same.Select(file => file.Host).OfType<Host>().ToList();
+            var hosts = equal.Select(file => file.Host).OfType<Host>().ToList();
             var place = hosts.Count == 0 ? "" : $" on {PlanText.Describe(hosts, change)}";
-            yield return new UncheckedChange(text.Format(same[0].Path.Truncate(200) + place), Reason, SourceSpan.None)
+            yield return new UncheckedChange(text.Format(equal[0].Path.Truncate(200) + place), Reason, SourceSpan.None)
             {
-                Lines = FileDifference.Shorten(ListLines(same[0]), text),
+                Lines = FileDifference.Shorten(ListLines(equal[0]), text),
             };
         }
 
-        var others = variants.Skip(MaxFiles).SelectMany(same => same).ToList();
+        var others = variants.Skip(MaxFiles).SelectMany(variant => variant).ToList();
         if (others.Count > 0)
         {
             var paths = HostNames.Short(others.Select(file => file.Path.Truncate(200)).Distinct());
@@ -100,6 +100,6 @@ internal sealed class UnexplainedChanges(TopologyChange change, ValueText text)
             yield return Create(changed, "No deployment reaches a pool. Follow \"Rotate secrets\" in docs/pools.md.");
 
         UncheckedChange Create(List<EntryChange> entries, string reason) =>
-            new(text.Format($"secret {secrets.Describe(entries.Select(one => one.Reference))}"), reason, secrets.Span);
+            new(text.Format($"secret {secrets.Describe(entries.Select(e => e.Reference))}"), reason, secrets.Span);
     }
 }

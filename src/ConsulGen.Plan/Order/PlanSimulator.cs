@@ -13,15 +13,15 @@ internal readonly record struct Disconnection(Agent Agent, string Message);
 /// </summary>
 internal sealed class PlanSimulator
 {
+    /// <summary>The gossip pool of all servers that are joined over the WAN. No datacenter has this name.</summary>
+    private const string WanPool = "the WAN";
+
     private readonly HashSet<Agent> _running = new(ReferenceEqualityComparer.Instance);
 
     /// <summary>The agent that has each address or name.</summary>
     private readonly Dictionary<(string, string), Agent> _holders = [];
 
-    /// <summary>
-    /// The number of running agents of each kind, by datacenter. The entry with an empty name counts all servers that
-    /// are joined over the WAN.
-    /// </summary>
+    /// <summary>The number of running agents of each kind, by datacenter or <see cref="WanPool"/>.</summary>
     private readonly Dictionary<string, Dictionary<SecuritySettings, int>> _kinds = [];
 
     /// <summary>Kinds that can't communicate. If they couldn't before the change, the plan isn't the cause.</summary>
@@ -48,9 +48,8 @@ internal sealed class PlanSimulator
         var simulator = new PlanSimulator(change);
         var changes = change.Agents.ToLookup(a => a.Agent.BundlePath);
         // The owners of unmanaged servers change them first.
-        foreach (
-            var server in change.Agents.Where(a => a is { IsSame: false, New: { IsManaged: false, IsServer: true } })
-        )
+        var unmanagedServers = change.Agents.Where(a => !a.IsSame && a.New is { IsManaged: false, IsServer: true });
+        foreach (var server in unmanagedServers)
             simulator.Start(server, isFirst: true);
         foreach (var stage in stages)
         {
@@ -110,37 +109,45 @@ internal sealed class PlanSimulator
             _holders.Remove(held);
         var kind = SecuritySettings.FromAgent(agent);
         foreach (var kinds in Pools(agent).Select(pool => _kinds[pool]))
-            if (--kinds[kind] == 0)
+        {
+            kinds[kind]--;
+            if (kinds[kind] == 0)
                 kinds.Remove(kind);
+        }
     }
 
     private void Run(Agent agent)
     {
         _running.Add(agent);
         foreach (var held in Held(agent))
-            if (!_holders.TryAdd(held, agent))
-                _found.Add(
-                    new(
-                        agent,
-                        $"{agent.Name} would start while {_holders[held].Name} still has the same "
-                            + (held == Endpoint(agent) ? "address" : "name")
-                    )
-                );
+        {
+            if (_holders.TryAdd(held, agent))
+                continue;
+            var what = held == Endpoint(agent) ? "address" : "name";
+            _found.Add(new(agent, $"{agent.Name} would start while {_holders[held].Name} still has the same {what}"));
+        }
+
         var kind = SecuritySettings.FromAgent(agent);
         foreach (var pool in Pools(agent))
         {
             var kinds = _kinds.GetOrAdd(pool, _ => []);
             kinds[kind] = kinds.GetValueOrDefault(kind) + 1;
             foreach (var other in kinds.Keys)
-                if (
-                    (kind.CutOffFrom(other) ?? other.CutOffFrom(kind)) is { } problem
-                    && _disconnected.Add((kind, other))
-                    && _disconnected.Add((other, kind))
-                )
-                    _found.Add(new(agent, $"When {agent.Name} has its new settings, {problem}"));
+                CheckConnection(agent, kind, other);
         }
     }
 
+    private void CheckConnection(Agent agent, SecuritySettings kind, SecuritySettings other)
+    {
+        if (kind == other || _disconnected.Contains((kind, other)))
+            return;
+        if ((kind.CutOffFrom(other) ?? other.CutOffFrom(kind)) is not { } problem)
+            return;
+        _disconnected.UnionWith([(kind, other), (other, kind)]);
+        _found.Add(new(agent, $"When {agent.Name} has its new settings, {problem}"));
+    }
+
+    /// <summary>What no two agents can have at the same time: an address with its port, and a name.</summary>
     private static IEnumerable<(string, string)> Held(Agent agent) =>
         agent.Pool is null ? [Endpoint(agent), (agent.Datacenter, agent.NodeName.ToLowerInvariant())] : [];
 
@@ -148,7 +155,7 @@ internal sealed class PlanSimulator
         (agent.NetworkAddress.ToString(), agent.Ports.SerfLan.ToString());
 
     private static IEnumerable<string> Pools(Agent agent) =>
-        agent.IsServer && WanJoins.IsJoined(agent) ? [agent.Datacenter, ""] : [agent.Datacenter];
+        agent.IsServer && WanJoins.IsJoined(agent) ? [agent.Datacenter, WanPool] : [agent.Datacenter];
 
     /// <summary>The properties of an agent that matter for communication.</summary>
     /// <param name="Denies">Whether it is a server that refuses requests without a token.</param>

@@ -72,12 +72,11 @@ internal sealed class Schedule(TopologyChange change, ClusterObjects objects)
         );
         AddIf(objects.Changes.Any(o => o.New is null), StageAction.Prune);
         if (!opensFirewalls)
-            Add(
-                new Stage(
-                    StageAction.UpdateFirewalls,
-                    [.. change.Hosts.Where(h => IsFirewallOnly(h.Keys)).Select(h => h.Host)]
-                )
-            );
+        {
+            var hosts = change.Hosts.Where(h => IsFirewallOnly(h.Keys)).Select(h => h.Host);
+            Add(new Stage(StageAction.UpdateFirewalls, [.. hosts]));
+        }
+
         return [.. _stages];
     }
 
@@ -168,12 +167,8 @@ internal sealed class Schedule(TopologyChange change, ClusterObjects objects)
         );
         Add(StageAction.Replace, clients[HostUpdate.Replace]);
         Add(StageAction.Add, clients[HostUpdate.Add]);
-        foreach (
-            var restarting in clients[HostUpdate.Restart]
-                .Select(a => a.Agent)
-                .Where(a => a.IsDeployed)
-                .GroupBy(a => a.Datacenter)
-        )
+        var deployed = clients[HostUpdate.Restart].Select(a => a.Agent).Where(agent => agent.IsDeployed);
+        foreach (var restarting in deployed.GroupBy(agent => agent.Datacenter))
         {
             var numbers = RestartBatches.Assign(change.Datacenter(restarting.Key)!.New!);
             var batches = restarting.GroupBy(client => numbers[client.Name]).OrderBy(batch => batch.Key).ToList();
@@ -183,12 +178,8 @@ internal sealed class Schedule(TopologyChange change, ClusterObjects objects)
 
     private void AddBalancers(StageAction action, HostUpdate update)
     {
-        foreach (var balancer in change.LoadBalancers)
-            if (
-                balancer.Update == update
-                && !IsFirewallOnly(balancer.Keys)
-                && !change.IsAbandoned(balancer.Balancer.Datacenter)
-            )
+        foreach (var balancer in change.LoadBalancers.Where(b => b.Update == update))
+            if (!IsFirewallOnly(balancer.Keys) && !change.IsAbandoned(balancer.Balancer.Datacenter))
                 Add(new Stage(action, [balancer.Balancer]));
     }
 
@@ -205,14 +196,9 @@ internal sealed class Schedule(TopologyChange change, ClusterObjects objects)
     private void Add(Stage stage)
     {
         stage = stage with { Hosts = stage.Hosts.RemoveAll(h => !h.IsDeployed) };
-        if (stage.Hosts is not [var first, ..])
+        if (stage.Hosts.IsEmpty)
             return;
-        var isSame =
-            _stages is [.., { Hosts: [var other, ..] } before]
-            && before.Action == stage.Action
-            && HostChange.RoleOf(other) == HostChange.RoleOf(first)
-            && (stage.Voters is null || other.Datacenter == first.Datacenter);
-        if (!isSame)
+        if (_stages.Count == 0 || !Continues(stage, _stages[^1]))
         {
             _stages.Add(stage);
             return;
@@ -225,5 +211,17 @@ internal sealed class Schedule(TopologyChange change, ClusterObjects objects)
             Batches = last.Batches + stage.Batches,
             StopsWrites = last.StopsWrites || stage.StopsWrites,
         };
+    }
+
+    private static bool Continues(Stage stage, Stage previous)
+    {
+        if (previous.Hosts.IsEmpty || previous.Action != stage.Action)
+            return false;
+        var host = stage.Hosts[0];
+        var previousHost = previous.Hosts[0];
+        if (HostChange.RoleOf(host) != HostChange.RoleOf(previousHost))
+            return false;
+        // A number of voters belongs to one datacenter.
+        return stage.Voters is null || host.Datacenter == previousHost.Datacenter;
     }
 }

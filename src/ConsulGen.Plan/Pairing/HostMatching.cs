@@ -10,35 +10,39 @@ internal static class HostMatching
 {
     public static IEnumerable<AgentChange> Match(Topology old, Topology next)
     {
-        var left = old.Agents.ToHashSet(ReferenceEqualityComparer.Instance);
-        var matched = new Dictionary<Agent, Agent>(ReferenceEqualityComparer.Instance);
-        foreach (
-            var key in new Func<Agent, string?>[] { a => a.NodeId, Name, a => $"{a.Name} {a.Address}", Endpoint, Unit }
-        )
+        var unmatched = old.Agents.ToHashSet(ReferenceEqualityComparer.Instance);
+        var predecessors = new Dictionary<Agent, Agent>(ReferenceEqualityComparer.Instance);
+        Func<Agent, string?>[] keys = [agent => agent.NodeId, Name, NameAndAddress, Endpoint, Unit];
+        foreach (var key in keys)
         {
-            var before = Unique(old.Agents.Where(left.Contains), key);
-            foreach (var (id, agent) in Unique(next.Agents.Where(a => !matched.ContainsKey(a)), key))
-                if (before.TryGetValue(id, out var former) && left.Remove(former))
-                    matched[agent] = former;
+            var candidates = Unique(ListUnmatchedOld(), key);
+            foreach (var (id, agent) in Unique(ListUnmatchedNew(), key))
+                if (candidates.TryGetValue(id, out var predecessor))
+                    Pair(predecessor, agent);
         }
 
         // Duplicate names are an error that lint reports. They are matched by their order.
-        var namesakes = old
-            .Agents.Where(left.Contains)
-            .GroupBy(Name)
-            .ToDictionary(g => g.Key, g => new Queue<Agent>(g));
-        foreach (var agent in next.Agents.Where(a => !matched.ContainsKey(a)))
-            if (
-                namesakes.TryGetValue(Name(agent), out var formers)
-                && formers.TryDequeue(out var former)
-                && left.Remove(former)
-            )
-                matched[agent] = former;
+        var namesakes = ListUnmatchedOld().ToLookup(Name);
+        foreach (var agents in ListUnmatchedNew().GroupBy(Name))
+            foreach (var (predecessor, agent) in namesakes[agents.Key].Zip(agents))
+                Pair(predecessor, agent);
 
-        return next
-            .Agents.Select(a => new AgentChange(matched.GetValueOrDefault(a), a))
-            .Concat(old.Agents.Where(left.Contains).Select(a => new AgentChange(a, null)));
+        var keptOrAdded = next.Agents.Select(agent => new AgentChange(predecessors.GetValueOrDefault(agent), agent));
+        var removed = ListUnmatchedOld().Select(agent => new AgentChange(agent, null));
+        return keptOrAdded.Concat(removed);
+
+        IEnumerable<Agent> ListUnmatchedOld() => old.Agents.Where(unmatched.Contains);
+
+        IEnumerable<Agent> ListUnmatchedNew() => next.Agents.Where(agent => !predecessors.ContainsKey(agent));
+
+        void Pair(Agent predecessor, Agent agent)
+        {
+            unmatched.Remove(predecessor);
+            predecessors[agent] = predecessor;
+        }
     }
+
+    private static string NameAndAddress(Agent agent) => $"{agent.Name} {agent.Address}";
 
     private static string Name(Agent agent) => agent.BundlePath;
 

@@ -45,7 +45,7 @@ internal sealed class LookupPairs(TopologyChange change, HostPairs hosts, string
         }
 
         // A user can move to another host, a group can grow, and a splitter can get one more target.
-        matcher.Match(Relation.Replacement, one => (one.Lookup.Kind, one.Lookup.Target), similarity: Compare);
+        matcher.Match(Relation.Replacement, item => (item.Lookup.Kind, item.Lookup.Target), similarity: Compare);
         MatchOnHosts(Relation.Addition, lookup => (lookup.Kind, lookup.Target, NameUser(lookup)));
         MatchOnHosts(Relation.Addition, lookup => IsRouted(lookup) ? NamePurpose(lookup) : lookup);
         return matcher.ToPairs();

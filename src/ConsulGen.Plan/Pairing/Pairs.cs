@@ -39,8 +39,8 @@ internal sealed class Pairs
         Instances = [.. change.Datacenters.SelectMany(PairInstances)];
         Apps = [.. change.Datacenters.SelectMany(PairApps)];
         Holders = [.. PairHolders()];
-        Lookups = [.. change.Datacenters.SelectMany(one => new LookupPairs(change, Hosts, one.Name).Find())];
-        var kept = change.Datacenters.Where(one => one is { Old: not null, New: not null }).ToList();
+        Lookups = [.. change.Datacenters.SelectMany(d => new LookupPairs(change, Hosts, d.Name).Find())];
+        var kept = change.Datacenters.Where(d => d is { Old: not null, New: not null }).ToList();
         Keys = [.. kept.SelectMany(PairKeys)];
         Entries = [.. kept.SelectMany(PairEntries).Distinct()];
 
@@ -74,7 +74,7 @@ internal sealed class Pairs
     public ImmutableArray<LookupChange> Lookups { get; }
 
     /// <summary>The look-ups that certainly lose their answer. Other rules don't repeat what these show.</summary>
-    public List<LookupChange> BrokenLookups => field ??= [.. Lookups.Where(one => one.Effect == LookupEffect.Broken)];
+    public List<LookupChange> BrokenLookups => field ??= [.. Lookups.Where(l => l.Effect == LookupEffect.Broken)];
 
     /// <summary>The keys of the KV store. A key replaces one with another name if its readers move to it.</summary>
     public ImmutableArray<Pair<KvPair>> Keys { get; }
@@ -130,7 +130,7 @@ internal sealed class Pairs
     /// <summary>Whether a key differs only because the hosts are two machines.</summary>
     private static bool IsOwnedByMachine(KeyChange key, Agent old, Agent next)
     {
-        if (key.Path.Split('.')[0] is "ansible_name" or "managed" or "node_id" or "pool" or "ssh")
+        if (key.KeyPath.Root is "ansible_name" or "managed" or "node_id" or "pool" or "ssh")
             return true;
         return key.Old is not null && ValueComparison.AreEqual(HostPairs.Transfer(key.Old, old, next), key.New);
     }
@@ -141,7 +141,7 @@ internal sealed class Pairs
             _change.OldOf(datacenter.Name).Effects.Catalog.ListInstances(datacenter.Name),
             _change.Result.Effects.Catalog.ListInstances(datacenter.Name)
         );
-        matcher.Match(Relation.Same, one => one.IsExternal ? (NameService(one), one.Id) : null, null, Compare);
+        matcher.Match(Relation.Same, IdentifyExternal, similarity: Compare);
         foreach (var relation in Successions)
             MatchOnHosts(relation);
         matcher.Match(Relation.Replacement, NameService, similarity: Compare);
@@ -159,6 +159,9 @@ internal sealed class Pairs
 
         static string NameService(ServiceInstance instance) => instance.Name.ToLowerInvariant();
 
+        static object? IdentifyExternal(ServiceInstance instance) =>
+            instance.IsExternal ? (NameService(instance), instance.Id) : null;
+
         static int Compare(ServiceInstance old, ServiceInstance next) =>
             CountEqualFields(old.Definition, next.Definition);
     }
@@ -172,9 +175,9 @@ internal sealed class Pairs
             MatchOnHosts(relation, app => relation == Relation.Same ? app.Preset : NameWork(app));
         }
 
-        matcher.Match(Relation.Replacement, one => one.App.Name, similarity: Compare);
+        matcher.Match(Relation.Replacement, instance => instance.App.Name, similarity: Compare);
         // The members of one cluster of Vault or Patroni belong together in any group.
-        matcher.Match(Relation.Addition, one => one.App.Preset, similarity: CompareMembers);
+        matcher.Match(Relation.Addition, instance => instance.App.Preset, similarity: CompareMembers);
         MatchOnHosts(Relation.Addition, app => app.Name);
         return matcher.ToPairs();
 
@@ -213,9 +216,10 @@ internal sealed class Pairs
             var running = _change.OldOf(cluster.Key);
             var primaries = running.RequiredSecrets.Acl.Select(acl => acl.Primary).ToList();
             // A secondary datacenter that becomes the primary keeps its copies.
-            if ((primaries.Contains(cluster.Key) ? cluster.Key : primaries.FirstOrDefault()) is not { } primary)
+            var primary = primaries.Contains(cluster.Key) ? cluster.Key : primaries.FirstOrDefault();
+            if (primary is null)
                 continue;
-            var before = running.Effects.Rights.Holders.Where(one => one.App is null && one.Primary == primary);
+            var before = running.Effects.Rights.Holders.Where(h => h.App is null && h.Primary == primary);
             var matcher = new Matcher<TokenHolder>(before, cluster);
             matcher.Match(Relation.Same, holder => holder.Id);
             matcher.Match(Relation.Replacement, NameKind, similarity: ComparePolicies);

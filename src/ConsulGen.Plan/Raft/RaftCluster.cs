@@ -93,7 +93,7 @@ internal sealed class RaftCluster
         );
     }
 
-    private static int Count(bool one) => one ? 1 : 0;
+    private static int Count(bool counts) => counts ? 1 : 0;
 }
 
 /// <param name="Zone">The redundancy zone, in which one server votes. Null if it has none, and for a read

@@ -93,32 +93,36 @@ internal sealed class ChangeList(TopologyChange change, ValueText text)
             yield return new Change(DifferenceKind.Changed, "header", ["header"], "header of the files", "no restart");
     }
 
-    private IEnumerable<Change> ForHosts(IEnumerable<HostChange> changes) =>
-        from host in changes
-        where host.Update != HostUpdate.None || !host.Keys.IsEmpty
-        let role = host.Update >= HostUpdate.Replace || host.Host is not Agent { Pool: null } ? host.Role : ""
-        group host by (host.Update, role, string.Join('\n', host.Keys.Select(k => k.Path))) into hosts
-        orderby hosts.Key.Update switch
+    /// <summary>New hosts, then removed ones, then changed ones. Hosts with the same keys share a line.</summary>
+    private IEnumerable<Change> ForHosts(IEnumerable<HostChange> changes)
+    {
+        var changed = changes.Where(host => host.Update != HostUpdate.None || !host.Keys.IsEmpty);
+        var groups = changed.GroupBy(host => (host.Update, FindShownRole(host), JoinPaths(host)));
+        var lines = groups.Select(hosts => DescribeHosts([.. hosts]));
+        return lines.OrderBy(line => line.Kind == DifferenceKind.Changed).ThenBy(line => line.Kind);
+
+        // Servers and clients that only change their settings share a line.
+        static string? FindShownRole(HostChange host) =>
+            host.Update < HostUpdate.Replace && host.Host is Agent { Pool: null } ? null : host.Role;
+
+        static string JoinPaths(HostChange host) => string.Join('\n', host.Keys.Select(key => key.Path));
+    }
+
+    private Change DescribeHosts(List<HostChange> hosts)
+    {
+        var kind = hosts[0].Update switch
         {
-            HostUpdate.Add => 0,
-            HostUpdate.Remove => 1,
-            _ => 2,
-        }
-        select new Change(
-            hosts.Key.Update switch
-            {
-                HostUpdate.Add => DifferenceKind.Added,
-                HostUpdate.Remove => DifferenceKind.Removed,
-                _ => DifferenceKind.Changed,
-            },
-            "host",
-            [.. hosts.Select(h => $"{h.Host.Datacenter}/{h.Host.Name}")],
-            PlanText.Describe(hosts.Select(h => h.Host), change),
-            DescribeEffect([.. hosts])
-        )
-        {
-            Details = MergeKeys(hosts.First().Keys.SelectMany((key, i) => DescribeKey([.. hosts], key.Path, i))),
+            HostUpdate.Add => DifferenceKind.Added,
+            HostUpdate.Remove => DifferenceKind.Removed,
+            _ => DifferenceKind.Changed,
         };
+        ImmutableArray<string> names = [.. hosts.Select(h => $"{h.Host.Datacenter}/{h.Host.Name}")];
+        var title = PlanText.Describe(hosts.Select(h => h.Host), change);
+        return new Change(kind, "host", names, title, DescribeEffect(hosts))
+        {
+            Details = MergeKeys(hosts[0].Keys.SelectMany((key, i) => DescribeKey(hosts, key.Path, i))),
+        };
+    }
 
     private string DescribeEffect(List<HostChange> hosts)
     {
@@ -154,45 +158,67 @@ internal sealed class ChangeList(TopologyChange change, ValueText text)
         return others == 0 ? rows : rows.Append(($"{path} of {Quantity.Format(others, "more host")}", "other values"));
     }
 
-    /// <summary>Keys that follow each other with the same change share a row, such as a proxy's listeners.</summary>
-    private ImmutableArray<(string, string)> MergeKeys(IEnumerable<(string Key, string Value)> rows) =>
-        [
-            .. rows.GroupBy(r => (r.Key.Split('.')[0] == "listeners" ? "" : r.Key, r.Value), r => r.Key)
-                .Select(keys => (text.Format(HostNames.Short(keys, MaxVariants)), keys.Key.Value)),
-        ];
+    /// <summary>A proxy's listeners with the same change share a row.</summary>
+    private ImmutableArray<(string, string)> MergeKeys(IEnumerable<(string Key, string Value)> rows)
+    {
+        var groups = rows.GroupBy(row => (Key: GroupKey(row.Key), row.Value), row => row.Key);
+        return [.. groups.Select(keys => (text.Format(HostNames.Short(keys, MaxVariants)), keys.Key.Value))];
+
+        static string GroupKey(string key) => new KeyPath(key).IsBelow("listeners") ? "listeners" : key;
+    }
 
     /// <summary>Running services that gain or lose instances.</summary>
-    private IEnumerable<Change> ForServices() =>
-        from service in ServiceChange.Find(change)
-        let left = service.New.Count
-        where left != service.Old.Count
-        let place = change.Datacenters.Length > 1 ? $" in {service.Datacenter}" : ""
-        let effect = $"{service.Old.Count} -> {Quantity.Format(left, "instance")}{place}"
-        group text.Format(service.Name) by (left, Effect: effect) into names
-        select Create(
-            names.Key.left == 0 ? DifferenceKind.Removed : DifferenceKind.Changed,
-            "service",
-            names,
-            names.Key.Effect
-        );
-
-    /// <summary>Derived policies show as the rights of their tokens.</summary>
-    private IEnumerable<Change> ForObjects(ClusterObjects objects) =>
-        from pair in objects.Changes
-        let item = (pair.New ?? pair.Old)!
-        where !item.IsDerived || (pair.New is null && item.Owner is null)
-        let kind = pair.Old is null ? DifferenceKind.Added
-        : pair.New is null ? DifferenceKind.Removed
-        : DifferenceKind.Changed
-        let details = pair.New is null ? [] : MergeKeys(Compare("", ShowBody(pair.Old), ShowBody(item)))
-        let effect = pair.New is null ? "deleted" : DescribeRights(pair.Old, item)
-        group (item, details) by (kind, item.Type, effect, string.Concat(details)) into items
-        let names = items.Select(i => text.Format(i.item.Name))
-        select Create(items.Key.kind, items.Key.Type, names, text.Format(items.Key.effect)) with
+    private IEnumerable<Change> ForServices()
+    {
+        var resized = ServiceChange.Find(change).Where(service => service.New.Count != service.Old.Count);
+        foreach (var services in resized.GroupBy(DescribeCounts))
         {
-            PruneNames = [.. items.Select(i => i.item.PruneName)],
-            Details = items.First().details,
-        };
+            var kind = services.First().New.Count == 0 ? DifferenceKind.Removed : DifferenceKind.Changed;
+            yield return Create(kind, "service", services.Select(service => text.Format(service.Name)), services.Key);
+        }
+
+        string DescribeCounts(ServiceChange service)
+        {
+            var place = change.Datacenters.Length > 1 ? $" in {service.Datacenter}" : "";
+            return $"{service.Old.Count} -> {Quantity.Format(service.New.Count, "instance")}{place}";
+        }
+    }
+
+    /// <summary>What a plan shows about one object in Consul.</summary>
+    private sealed record ObjectRow(
+        ClusterObject Item,
+        DifferenceKind Kind,
+        string Summary,
+        ImmutableArray<(string, string)> Details
+    );
+
+    /// <summary>Objects of one type that change in the same way share a line.</summary>
+    private IEnumerable<Change> ForObjects(ClusterObjects objects)
+    {
+        var rows = objects.Changes.Select(pair => DescribeObject(pair.Old, pair.New)).OfType<ObjectRow>();
+        foreach (var similar in rows.GroupBy(row => (row.Kind, row.Item.Type, row.Summary, string.Concat(row.Details))))
+        {
+            var first = similar.First();
+            var names = similar.Select(row => text.Format(row.Item.Name));
+            yield return Create(first.Kind, first.Item.Type, names, text.Format(first.Summary)) with
+            {
+                PruneNames = [.. similar.Select(row => row.Item.PruneName)],
+                Details = first.Details,
+            };
+        }
+    }
+
+    /// <summary>Null for a derived policy that shows as the rights of its token, or that goes with its host.</summary>
+    private ObjectRow? DescribeObject(ClusterObject? old, ClusterObject? next)
+    {
+        if (next is null)
+            return old!.IsDerived && old.Owner is not null ? null : new(old, DifferenceKind.Removed, "deleted", []);
+        if (next.IsDerived)
+            return null;
+        var kind = old is null ? DifferenceKind.Added : DifferenceKind.Changed;
+        var details = MergeKeys(Compare("", ShowBody(old), ShowBody(next)));
+        return new(next, kind, DescribeRights(old, next), details);
+    }
 
     private static Change Create(DifferenceKind kind, string type, IEnumerable<string> names, string effect) =>
         new(kind, type, [.. names], $"{type} {HostNames.Short(names, MaxVariants + 1)}", effect);
@@ -235,14 +261,23 @@ internal sealed class ChangeList(TopologyChange change, ValueText text)
         && change.Pairs.Hosts.FindOldPath(owner, Relation.Same) != owner.BundlePath
         && !NewApps.Contains(item.App?.Name);
 
-    private IEnumerable<(string, string)> Compare(string prefix, MapValue old, MapValue next) =>
-        from key in old.Entries.Concat(next.Entries).Select(e => e.Key).Distinct()
-        where !ValueComparison.AreEqual(old[key], next[key])
-        where prefix.Length > 0 || key.ToLowerInvariant() is not ("kind" or "name" or "id")
-        from row in (old[key] is null or MapValue) && (next[key] is null or MapValue)
-            ? Compare($"{prefix}{key}.", old.Map(key), next.Map(key))
-            : [(prefix + key, old.IsEmpty ? Short(next[key]) : Describe(new(key, old[key], next[key], default)))]
-        select row;
+    /// <summary>A row for each value that differs between two maps, at any depth.</summary>
+    private IEnumerable<(string, string)> Compare(string prefix, MapValue old, MapValue next)
+    {
+        var rows = new List<(string, string)>();
+        foreach (var (key, before, after) in Difference.CompareFields(old, next))
+        {
+            var isInTitle = prefix.Length == 0 && key.ToLowerInvariant() is "kind" or "name" or "id";
+            if (isInTitle)
+                continue;
+            if (before is null or MapValue && after is null or MapValue)
+                rows.AddRange(Compare($"{prefix}{key}.", old.Map(key), next.Map(key)));
+            else
+                rows.Add((prefix + key, old.IsEmpty ? Short(after) : Describe(new(key, before, after, default))));
+        }
+
+        return rows;
+    }
 
     /// <summary>Such as <c>3 -> 5 (used only to start a new cluster)</c>, or <c>+ 10.0.0.4</c> for a list.</summary>
     private string Describe(KeyChange key)
@@ -258,7 +293,7 @@ internal sealed class ChangeList(TopologyChange change, ValueText text)
 
     private string DescribeValues(KeyChange key)
     {
-        if (key.Path.Split('.') is ["apps", var app] && (key.Old is null || key.New is null))
+        if (key.KeyPath.Names is ["apps", var app] && (key.Old is null || key.New is null))
             return $"{(key.Old is null ? "new" : "removed")} app {text.Format(app)}";
         if (key.IsRename && Short(key.Old) == Short(key.New))
             return Short(key.New);

@@ -95,7 +95,7 @@ public static class PlanText
         var others = risks
             .Where(r => r.Users.IsEmpty)
             .GroupBy(r => (r.Rule, r.Severity, r.Span, gist.Extract(r.Message)))
-            .Select(same => ToFinding(Merge([.. same], plan.Change)));
+            .Select(similar => ToFinding(Merge([.. similar], plan.Change)));
         foreach (var finding in plan.Errors.Concat(others).Concat(plan.NewWarnings).OrderByDescending(f => f.Severity))
             yield return PlanFinding.WithHelp(finding);
         foreach (var (risk, reason, until) in plan.Accepted)

@@ -26,54 +26,52 @@ internal sealed class AclTransition() : Transition("acl", "Enable ACLs")
             );
         var block = SecurityBlockEdit.Read(next, "acl");
         var blockDenies = block.IsWritten && before.Count == 0;
-        var deny = FindDenyPolicies(next);
-        var denying = FindDenyPolicies(old);
-        deny.RemoveAll(d => denying.Exists(d.IsSame));
-        if (deny.Count == 0 && !blockDenies)
+        var oldPolicies = FindDenyPolicies(old);
+        var newPolicies = FindDenyPolicies(next).FindAll(policy => !oldPolicies.Exists(policy.IsSame));
+        if (newPolicies.Count == 0 && !blockDenies)
             return TransitionResult.None(PolicyIsNotPlain);
-        var edits = deny.Select(e => e.Change("allow")).OfType<Fix>().ToList();
-        var changed = edits.ToList();
-        var allow = blockDenies ? block.Set("default_policy", "allow") : [];
-        if (allow is not null)
-            edits.AddRange(allow);
-        else
+        var policyEdits = newPolicies.Select(policy => policy.Change("allow")).OfType<Fix>().ToList();
+        var blockEdits = blockDenies ? block.Set("default_policy", "allow") : [];
+        if (blockEdits is null)
             return TransitionResult.None(block.ExplainFailure("acl", "default_policy"));
-        if (edits.Count < deny.Count)
+        ImmutableArray<Fix> allow = [.. policyEdits, .. blockEdits];
+        if (allow.Length < newPolicies.Count)
             return TransitionResult.None(PolicyIsNotPlain);
-        if (
-            next.Topology?.Agents.FirstOrDefault(a => a.Acl is { HasToken: false, PersistsTokens: false }) is
-            { } lacking
-        )
+        var withoutToken = next.Topology?.Agents.FirstOrDefault(a => !a.Acl.HasToken && !a.Acl.PersistsTokens);
+        if (withoutToken is not null)
             return TransitionResult.None(
-                $"{lacking.Name} has no token in the new inventory, and would lose one that was set over the API when "
-                    + "it restarts. Set `acl.tokens.agent` to a secret, or `acl.enable_token_persistence: true`."
+                $"{withoutToken.Name} has no token in the new inventory, and would lose one that was set over the API "
+                    + "when it restarts. Set `acl.tokens.agent` to a secret, or `acl.enable_token_persistence: true`."
             );
+
+        // Nobody can create tokens before ACLs are on. The block `acl` gives every agent one.
         var tokens = FindTokenSettings(next);
-        // Nobody can create tokens before ACLs are on. The preset gives every agent one.
-        var hasPreset = block.IsWritten;
-        if ((tokens.Count == 0 && !hasPreset) || old.Topology?.Agents.Any(a => a.IsServer && a.Acl.IsOn) is true)
+        var setsTokens = tokens.Count > 0 || block.IsWritten;
+        var aclsAreOn = old.Topology?.Agents.Any(a => a.IsServer && a.Acl.IsOn) is true;
+        if (!setsTokens || aclsAreOn)
             return TransitionResult.WithPhases([
-                new Phase("allow", next, [.. edits], [DeployWithAllow, SetTokens, .. StepsBeforeDeny(next)]),
+                new Phase("allow", next, allow, [DeployWithAllow, SetTokens, .. StepsBeforeDeny(next)]),
                 DenyPhase(next),
             ]);
 
-        if (!hasPreset)
-            changed = edits;
-        else if (block.Set("default_policy", "allow", "agent") is { } withoutToken)
-            changed.AddRange(withoutToken);
-        else
+        var firstBlockEdits = block.IsWritten ? block.Set("default_policy", "allow", "agent") : [];
+        if (firstBlockEdits is null)
             return TransitionResult.None("Can't add a token to the tokens of `acl`. Write them in braces on one line.");
-        var removals = tokens.ConvertAll(t => KeyRemoval.Create(t.Map, t.Entry, hasPreset && t.Path == "tokens.agent"));
-        var kept = removals.FindIndex(r => r is null);
-        if (kept >= 0)
-            return TransitionResult.None(
-                $"Can't remove `{tokens[kept].Entry.Key}`, because its braces span several lines. Write it on one "
-                    + "line, or without braces."
-            );
-        ImmutableArray<Fix> withoutTokens = [.. changed, .. removals.SelectMany(r => r ?? [])];
+        List<Fix> allowWithoutTokens = [.. policyEdits, .. firstBlockEdits];
+        foreach (var token in tokens)
+        {
+            var leavesNull = block.IsWritten && token.Path == "tokens.agent";
+            if (KeyRemoval.Create(token.Map, token.Entry, leavesNull) is not { } removal)
+                return TransitionResult.None(
+                    $"Can't remove `{token.Entry.Key}`, because its braces span several lines. Write it on one "
+                        + "line, or without braces."
+                );
+            allowWithoutTokens.AddRange(removal);
+        }
+
         return TransitionResult.WithPhases([
-            new Phase("allow", next, withoutTokens, [DeployWithAllow]),
-            new Phase("tokens", next, [.. edits], [DeployTokens, .. StepsBeforeDeny(next)]),
+            new Phase("allow", next, [.. allowWithoutTokens], [DeployWithAllow]),
+            new Phase("tokens", next, allow, [DeployTokens, .. StepsBeforeDeny(next)]),
             DenyPhase(next),
         ]);
     }
@@ -111,20 +109,15 @@ internal sealed class AclTransition() : Transition("acl", "Enable ACLs")
     private static List<DeclaredKey> FindTokenSettings(Compilation inventory)
     {
         var first = inventory.Topology?.Agents.Select(a => a.Acl.FirstToken).FirstOrDefault(t => t is not null);
-        return
+        var paths = AclSettings.TokensToCreate.Select(key => $"acl.tokens.{key}").Concat(AclSettings.OldTokensToCreate);
+        var block = SecurityBlockEdit.Read(inventory, "acl");
+        List<DeclaredKey> tokens =
         [
-            .. AclSettings
-                .TokensToCreate.Select(key => $"acl.tokens.{key}")
-                .Concat(AclSettings.OldTokensToCreate)
-                .SelectMany(path => DeclaredKeys.At(inventory, path))
-                .Concat(
-                    AclSettings.TokensToCreate.SelectMany(key =>
-                        SecurityBlockEdit.Read(inventory, "acl").At("tokens", key)
-                    )
-                )
-                .Concat(DeclaredKeys.FindInServices(inventory, "token"))
-                .Where(key => !TokensToCreate.IsSame(key.Value, first)),
+            .. paths.SelectMany(path => DeclaredKeys.At(inventory, path)),
+            .. AclSettings.TokensToCreate.SelectMany(key => block.At("tokens", key)),
+            .. DeclaredKeys.FindInServices(inventory, "token"),
         ];
+        return tokens.FindAll(token => !TokensToCreate.IsSame(token.Value, first));
     }
 
     private static HashSet<string> DenyingDatacenters(Compilation inventory) =>

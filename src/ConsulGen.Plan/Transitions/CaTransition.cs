@@ -36,10 +36,9 @@ internal sealed class CaTransition() : Transition("ca", "Replace the CA")
             return TransitionResult.None("Both inventories have the same ca_file. Use another file for the new CA.");
         var both = CombinedCaPath(to);
         var edits = (Old: before.ConvertAll(e => e.Change(both)), New: after.ConvertAll(e => e.Change(both)));
-        if (
-            SecurityBlockEdit.Read(old, "tls").Set("ca", both) is not { } oldBlock
-            || SecurityBlockEdit.Read(next, "tls").Set("ca", both) is not { } newBlock
-        )
+        var oldBlock = SecurityBlockEdit.Read(old, "tls").Set("ca", both);
+        var newBlock = SecurityBlockEdit.Read(next, "tls").Set("ca", both);
+        if (oldBlock is null || newBlock is null)
             return TransitionResult.None("The ca of a tls block is not a plain path.");
         if (edits.Old.Contains(null) || edits.New.Contains(null))
             return TransitionResult.None("A ca_file is not a plain path.");
@@ -89,19 +88,15 @@ internal sealed class CaTransition() : Transition("ca", "Replace the CA")
                 .Where(e => e.Value is ScalarValue { Kind: ScalarKind.String }),
         ];
 
-    private static List<string> Paths(Compilation inventory, List<DeclaredKey> files) =>
-        [
-            .. files
-                .Select(e => e.Value)
-                .Concat(
-                    SecurityBlockEdit.Read(inventory, "tls").IsWritten
-                        ? inventory.Topology?.Agents.Select(a => a.Tls.Find(TlsSettings.Rpc, "ca_file")?.Value) ?? []
-                        : []
-                )
-                .OfType<ScalarValue>()
-                .Select(v => v.Text)
-                .Distinct(),
-        ];
+    private static List<string> Paths(Compilation inventory, List<DeclaredKey> files)
+    {
+        List<Value?> values = [.. files.Select(file => file.Value)];
+        // The block `tls` derives the key, so only the agents have it.
+        if (SecurityBlockEdit.Read(inventory, "tls").IsWritten)
+            foreach (var agent in inventory.Topology?.Agents ?? [])
+                values.Add(agent.Tls.Find(TlsSettings.Rpc, "ca_file")?.Value);
+        return [.. values.OfType<ScalarValue>().Select(value => value.Text).Distinct()];
+    }
 
     /// <summary>The path of a file with both CAs.</summary>
     private static string CombinedCaPath(string path)

@@ -36,7 +36,7 @@ internal static class DeclaredKeys
     /// <summary>The keys of <c>agent</c> at a path.</summary>
     public static IEnumerable<DeclaredKey> At(Compilation inventory, string path)
     {
-        var keys = path.Split('.');
+        var keys = new KeyPath(path).Names;
         foreach (var level in Levels(inventory))
         {
             var map = level.Settings.Map("agent");
@@ -59,10 +59,15 @@ internal static class DeclaredKeys
     /// <summary>All levels with hosts and their parents, without duplicates.</summary>
     public static IEnumerable<Level> Levels(Compilation inventory)
     {
-        var seen = new HashSet<Level>(ReferenceEqualityComparer.Instance);
-        foreach (var host in inventory.Inventory?.Datacenters.SelectMany(d => d.Hosts) ?? [])
-            for (var level = host.Level; level is not null && seen.Add(level); level = level.Parent)
+        var hosts = inventory.Inventory?.Datacenters.SelectMany(d => d.Hosts) ?? [];
+        var levels = hosts.Select(host => host.Level).Distinct<Level>(ReferenceEqualityComparer.Instance);
+        return levels.SelectMany(ListWithParents).Distinct<Level>(ReferenceEqualityComparer.Instance);
+
+        static IEnumerable<Level> ListWithParents(Level first)
+        {
+            for (var level = first; level is not null; level = level.Parent)
                 yield return level;
+        }
     }
 }
 

@@ -44,79 +44,74 @@ internal sealed class AclEnforced : RiskRule
                 );
             else if (denying is [var first, ..])
                 ReportDenying(datacenter, first, report);
-            else if (
-                enabled is [{ New: { } enabling }, ..]
-                && FindTokensSetBeforeBootstrap(datacenter, change, enabling) is [var early, ..] shown
-            )
-                report(
-                    Severity.Error,
-                    early.Span,
-                    $"{datacenter.Name} enables ACLs, but `{early.Path}` is already set for "
-                        + $"{AgentCount.Describe([.. shown.Select(a => a.Agent)], "agent")}. The token can't exist "
-                        + "before all servers have restarted, so they reject it.",
-                    "First deploy without tokens: `acl: { default_policy: allow, tokens: null }`. Then add "
-                        + "them. `consulgen transition acl old.yml new.yml -o phases` writes an inventory for each "
-                        + "change.",
-                    shown.Select(a => a.Agent.Name)
-                );
-            else if (enabled is [var server, ..])
-                report(
-                    Severity.Info,
-                    server.SpanOf([.. Keys]),
-                    $"{AgentCount.Describe(enabled, "server")} in {datacenter.Name} will start to check ACL tokens. "
-                        + "Requests without a token still work, but those with an unknown token fail.",
-                    "Give every agent a token before you set `default_policy: deny`.",
-                    enabled.Select(a => a.Name)
-                );
+            else if (enabled.Count > 0)
+                ReportEnabling(datacenter, enabled, change, report);
         }
     }
 
-    /// <summary>
-    /// Agents with a token that can't exist yet. Empty if another datacenter, the primary, creates tokens already.
-    /// </summary>
-    private static List<(AgentChange Agent, string Path, SourceSpan Span)> FindTokensSetBeforeBootstrap(
+    /// <param name="servers">Those that turn ACLs on, and don't deny by default yet.</param>
+    private static void ReportEnabling(
         DatacenterChange datacenter,
+        List<AgentChange> servers,
         TopologyChange change,
-        Agent enabling
+        Report report
     )
     {
-        if (
-            change.Agents.Any(a =>
-                a.Old is { IsServer: true } old
-                && old.Acl.IsOn
-                && PrimaryDatacenter.IsPrimary(old.Datacenter, enabling.Acl.Primary)
-            )
-        )
-            return [];
-        var first = datacenter.New?.Servers.Select(s => s.Acl.FirstToken).FirstOrDefault(t => t is not null);
-        var shown = new List<(AgentChange, string, SourceSpan)>();
+        var early = PrimaryCreatesTokens(change, servers[0].Agent) ? [] : FindEarlyTokens(datacenter);
+        if (early.Count > 0)
+            report(
+                Severity.Error,
+                early[0].Span,
+                $"{datacenter.Name} enables ACLs, but `{early[0].Path}` is already set for "
+                    + $"{AgentCount.Describe([.. early.Select(token => token.Agent)], "agent")}. The token can't exist "
+                    + "before all servers have restarted, so they reject it.",
+                "First deploy without tokens: `acl: { default_policy: allow, tokens: null }`. Then add "
+                    + "them. `consulgen transition acl old.yml new.yml -o phases` writes an inventory for each "
+                    + "change.",
+                early.Select(token => token.Agent.Name)
+            );
+        else
+            report(
+                Severity.Info,
+                servers[0].SpanOf([.. Keys]),
+                $"{AgentCount.Describe(servers, "server")} in {datacenter.Name} will start to check ACL tokens. "
+                    + "Requests without a token still work, but those with an unknown token fail.",
+                "Give every agent a token before you set `default_policy: deny`.",
+                servers.Select(a => a.Name)
+            );
+    }
+
+    /// <summary>Whether the server's primary datacenter has had ACLs before the change.</summary>
+    private static bool PrimaryCreatesTokens(TopologyChange change, Agent server)
+    {
+        var withAcls = change.Agents.Select(a => a.Old).OfType<Agent>().Where(old => old.IsServer && old.Acl.IsOn);
+        return withAcls.Any(old => PrimaryDatacenter.IsPrimary(old.Datacenter, server.Acl.Primary));
+    }
+
+    /// <summary>A token that an agent gets before the cluster can create it.</summary>
+    private sealed record EarlyToken(AgentChange Agent, string Path, SourceSpan Span);
+
+    private static List<EarlyToken> FindEarlyTokens(DatacenterChange datacenter)
+    {
+        var managementToken = datacenter.New?.Servers.Select(s => s.Acl.FirstToken).FirstOrDefault(t => t is not null);
+        var tokens = new List<EarlyToken>();
         foreach (var agent in datacenter.Agents)
-            if (
-                agent.New is { } next
-                && next.Datacenter == datacenter.Name
-                && TokensToCreate.FindFirst(next, first) is var (path, token)
-            )
-                shown.Add((agent, path, token.Span.Exists ? token.Span : next.Span));
-        return shown;
+        {
+            if (agent.New is not { } next || next.Datacenter != datacenter.Name)
+                continue;
+            if (TokensToCreate.FindFirst(next, managementToken) is var (path, token))
+                tokens.Add(new(agent, path, token.Span.Exists ? token.Span : next.Span));
+        }
+
+        return tokens;
     }
 
     private static void ReportDenying(DatacenterChange datacenter, AgentChange first, Report report)
     {
-        // A token that is added in the same change does not exist yet when the first server denies.
-        var withoutAgentToken = datacenter
-            .Agents.Where(a =>
-                a.New is not null
-                && (a.Old ?? a.New) is { } agent
-                && agent.Acl is { HasToken: false, PersistsTokens: false }
-            )
-            .ToList();
-        var withoutServiceToken = datacenter
-            .Agents.Where(a =>
-                a.New is not null
-                && (a.Old ?? a.New) is { } agent
-                && agent.Acl is { HasToken: true, PersistsTokens: false, HasServicesWithoutToken: true }
-            )
-            .ToList();
+        var agents = datacenter.Agents.Where(a => a.New is not null && !RunningAcl(a).PersistsTokens).ToList();
+        var withoutAgentToken = agents.FindAll(a => !RunningAcl(a).HasToken);
+        var withToken = agents.FindAll(a => RunningAcl(a).HasToken);
+        var withoutServiceToken = withToken.FindAll(a => RunningAcl(a).HasServicesWithoutToken);
         var denies = $"{datacenter.Name} will deny requests without a token";
         if (withoutAgentToken.Count > 0)
             report(
@@ -147,4 +142,7 @@ internal sealed class AclEnforced : RiskRule
                 datacenter.KeptServers.Select(a => a.Name)
             );
     }
+
+    /// <summary>A token that is added in the same change does not exist yet when the first server denies.</summary>
+    private static AclSettings RunningAcl(AgentChange agent) => (agent.Old ?? agent.Agent).Acl;
 }

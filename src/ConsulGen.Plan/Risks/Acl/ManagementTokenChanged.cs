@@ -21,7 +21,7 @@ internal sealed class ManagementTokenChanged : DatacenterRisk
         var servers = datacenter.KeptServers.Where(s => Keys.Any(k => s.Key(k) is { Old: not null })).ToList();
         if (servers is not [var first, ..])
             return;
-        var isRemoved = Keys.All(k => first.New?.Config.At(k.Split('.')) is null);
+        var isRemoved = Keys.All(key => new KeyPath(key).FindIn(first.Agent.Config) is null);
         report(
             Severity.Warning,
             first.SpanOf([.. Keys]),

@@ -142,7 +142,7 @@ internal sealed class RightsLost : RiskRule
     /// </summary>
     private static bool LeavesUnusedPolicy(string token, TopologyChange change)
     {
-        var policies = change.Old.AclDefinitions.ApiTokens.First(one => one.Name == token).Policies.Select(p => p.Text);
+        var policies = change.Old.AclDefinitions.ApiTokens.First(t => t.Name == token).Policies.Select(p => p.Text);
         var others = change.Old.AclDefinitions.GrantsIn(change.Old).Where(grant => grant.Name != token);
         var own = policies.Except(others.SelectMany(grant => grant.Policies, (_, policy) => policy.Text));
         return own.Intersect(change.New.AclDefinitions.Policies.Select(policy => policy.Name)).Any();

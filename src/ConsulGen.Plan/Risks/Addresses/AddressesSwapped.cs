@@ -15,10 +15,9 @@ internal sealed class AddressesSwapped : RiskRule
         var moving = new List<AgentChange>();
         foreach (var agent in change.Agents)
         {
-            if (
-                agent is not { Old: { Address.Length: > 0 } old, New: { Address.Length: > 0 } next }
-                || old.GossipEndpoint == next.GossipEndpoint
-            )
+            if (agent is not { Old: { } old, New: { } next })
+                continue;
+            if (old.Address.Length == 0 || next.Address.Length == 0 || old.GossipEndpoint == next.GossipEndpoint)
                 continue;
             holders.TryAdd(old.GossipEndpoint, agent);
             moving.Add(agent);

@@ -22,7 +22,7 @@ internal sealed class CallerLockedOut : RiskRule
             return true;
         foreach (var allowed in next.Allowed)
         {
-            var sources = old.Allowed.Where(one => one.Port == allowed.Port).SelectMany(one => one.Sources).ToList();
+            var sources = old.Allowed.Where(a => a.Port == allowed.Port).SelectMany(a => a.Sources).ToList();
             foreach (var added in allowed.Sources.Except(sources).Where(Network.IsValid))
                 if (IsPublic(added) || sources.Where(Network.IsValid).Any(new AddressSet([added]).Contains))
                     return false;
@@ -91,15 +91,15 @@ internal sealed class CallerLockedOut : RiskRule
     private static void ReportNewListeners(TopologyChange change, Report report)
     {
         var agents = change.Pairs.Agents.Where(agent => agent is { IsSame: false, New.Firewall: not null });
-        foreach (var same in agents.GroupBy(agent => Sentences.List(ListUselessListeners(agent, change.New))))
-            if (same.Key != "")
+        foreach (var affected in agents.GroupBy(agent => Sentences.List(ListUselessListeners(agent, change.New))))
+            if (affected.Key != "")
                 report(
                     Severity.Warning,
-                    same.First().SpanOf("addresses", "client_addr", "ports"),
-                    $"{PlanText.Describe(same.Select(agent => agent.Agent), change)} will offer {same.Key} on the "
+                    affected.First().SpanOf("addresses", "client_addr", "ports"),
+                    $"{PlanText.Describe(affected.Select(a => a.Agent), change)} will offer {affected.Key} on the "
                         + "network, but the firewall lets no other machine or container connect.",
                     "Add the networks of the callers to `firewall.allow`. For local callers, listen on 127.0.0.1.",
-                    same.Select(agent => agent.Name)
+                    affected.Select(agent => agent.Name)
                 );
     }
 

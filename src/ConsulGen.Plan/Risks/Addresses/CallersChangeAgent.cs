@@ -9,7 +9,8 @@ internal sealed class CallersChangeAgent : RiskRule
 {
     private const string Headers = "http_config.response_headers";
 
-    private const string Effect = "If they have registered a service, its heartbeats and its deregistration then fail.";
+    private const string Consequence =
+        "If they have registered a service, its heartbeats and its deregistration then fail.";
 
     public override bool InterruptsServices => true;
 
@@ -17,7 +18,7 @@ internal sealed class CallersChangeAgent : RiskRule
 
     /// <summary>Of all headers, it knows only <c>Connection: close</c>.</summary>
     public override bool Judges(Difference difference, TopologyChange change) =>
-        IsConnectionClose(difference.Key.Split('.')[^1], difference.New ?? difference.Old);
+        IsConnectionClose(difference.KeyPath.Name, difference.New ?? difference.Old);
 
     public override void Check(TopologyChange change, Report report)
     {
@@ -51,10 +52,10 @@ internal sealed class CallersChangeAgent : RiskRule
 
         void ReportAll(List<ListenerChange> affected, Severity severity, string cause, string help)
         {
-            var balancers = affected.Select(one => one.Change.Balancer).DistinctBy(one => one.BundlePath).ToList();
+            var balancers = affected.Select(l => l.Change.Balancer).DistinctBy(b => b.BundlePath).ToList();
             if (balancers.Count == 0)
                 return;
-            var message = $"API callers of {PlanText.Describe(balancers, change)} {cause}. {Effect}";
+            var message = $"API callers of {PlanText.Describe(balancers, change)} {cause}. {Consequence}";
             report(severity, balancers[0].Span, message, help, balancers.Select(balancer => balancer.Name));
         }
     }
@@ -84,7 +85,7 @@ internal sealed class CallersChangeAgent : RiskRule
         private static IEnumerable<string> ListEndpoints(Listener listener) =>
             listener.Backends.Select(agent => Listening.EndpointFromOutside(agent, listener.Name.Name));
 
-        private static int CountKeeping(Listener listener) => listener.Backends.Count(one => !ClosesConnections(one));
+        private static int CountKeeping(Listener listener) => listener.Backends.Count(a => !ClosesConnections(a));
 
         private static bool ClosesConnections(Agent agent)
         {

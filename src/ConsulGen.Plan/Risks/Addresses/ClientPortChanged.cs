@@ -24,7 +24,7 @@ internal sealed class ClientPortChanged : RiskRule
 
     /// <summary>Nothing uses the ports of an added host yet. But its own addresses can expose them.</summary>
     public override bool Judges(Difference difference, TopologyChange change) =>
-        difference.Key.Split('.') switch
+        difference.KeyPath.Names switch
         {
             _ when base.Judges(difference, change) => true,
             [_, "addresses", var port] => !Listening.IsOpen((Agent)difference.NewHost!, port),
@@ -34,59 +34,52 @@ internal sealed class ClientPortChanged : RiskRule
 
     public override void Check(TopologyChange change, Report report)
     {
-        var datacenters = change.Datacenters.Select(one => one with { Agents = [.. change.Pairs.AgentsIn(one)] });
+        var datacenters = change.Datacenters.Select(d => d with { Agents = [.. change.Pairs.AgentsIn(d)] });
         foreach (var datacenter in datacenters)
             ReportLoopbackClosed(datacenter, report);
         foreach (var datacenter in datacenters)
             foreach (var port in Ports)
             {
                 ReportLocalOnly(datacenter, port, report);
-                var agents = datacenter
-                    .Agents.Where(a =>
-                        a is { Old: not null, New: not null }
-                        && a.Old.Ports[port].IsOpen
-                        && a.Old.Ports[port] != a.New.Ports[port]
-                        && HasPort(a, port)
-                        && !(port == "dns" && change.Pairs.LosesDns(a.New))
-                    )
-                    .ToList();
-                if (agents is not [var first, ..])
-                    continue;
-                var to = first.New?.Ports[port] ?? default;
-                report(
-                    Severity.Warning,
-                    first.SpanOf("ports." + port),
-                    $"The {port} port of {AgentCount.Describe(agents, "agent")} in {datacenter.Name} "
-                        + $"{Describe(first.Old?.Ports[port], to)}. Programs that use the old port will fail.",
-                    to.IsOpen
-                        ? $"Point these programs to port {to} when their agent restarts. To avoid an outage, first "
-                            + "switch them to another port that stays open"
-                            + (port == "http" ? ", such as the HTTPS port." : ".")
-                        : "Move the programs to another port first, and close this one in a later change.",
-                    agents.Select(a => a.Name)
-                );
+                ReportMoved(datacenter, port, change, report);
             }
+    }
+
+    private static void ReportMoved(DatacenterChange datacenter, string port, TopologyChange change, Report report)
+    {
+        var agents = datacenter.Agents.FindKept((old, next) => MovesPort(old, next, port));
+        // lookup-broken reports these hosts.
+        if (port == "dns")
+            agents.RemoveAll(agent => change.Pairs.LosesDns(agent.Agent));
+        if (agents is not [var first, ..])
+            return;
+        var to = first.Agent.Ports[port];
+        var example = port == "http" ? ", such as the HTTPS port" : "";
+        report(
+            Severity.Warning,
+            first.SpanOf("ports." + port),
+            $"The {port} port of {AgentCount.Describe(agents, "agent")} in {datacenter.Name} "
+                + $"{Describe(first.Old?.Ports[port], to)}. Programs that use the old port will fail.",
+            to.IsOpen
+                ? $"Point these programs to port {to} when their agent restarts. To avoid an outage, first "
+                    + $"switch them to another port that stays open{example}."
+                : "Move the programs to another port first, and close this one in a later change.",
+            agents.Select(a => a.Name)
+        );
     }
 
     /// <summary>Reports a port that stays, but accepts only connections from the same host.</summary>
     private static void ReportLocalOnly(DatacenterChange datacenter, string port, Report report)
     {
-        var agents = datacenter
-            .Agents.Where(a =>
-                a is { IsSame: false, Old: { } old, New: { } next }
-                && next.Ports[port] == old.Ports[port]
-                && Listening.IsOpen(old, port)
-                && Listening.IsLocalOnly(next, port)
-            )
-            .ToList();
-        if (agents is not [{ New: { } agent } first, ..])
+        var agents = datacenter.Agents.Where(a => !a.IsSame).FindKept((old, next) => BecomesLocal(old, next, port));
+        if (agents is not [var first, ..])
             return;
         report(
             Severity.Warning,
             first.SpanOf("addresses." + port, "client_addr"),
             $"The {port} port of {AgentCount.Describe(agents, "agent")} in {datacenter.Name} will listen on "
-                + $"{Listening.Describe(agent, port)}. Programs on other machines lose access, such as Prometheus or "
-                + "DNS forwarders.",
+                + $"{Listening.Describe(first.Agent, port)}. Programs on other machines lose access, such as "
+                + "Prometheus or DNS forwarders.",
             "First let these programs use an agent on their own machine.",
             agents.Select(a => a.Name)
         );
@@ -95,16 +88,7 @@ internal sealed class ClientPortChanged : RiskRule
     /// <summary>Consul's commands and client libraries connect to 127.0.0.1 by default.</summary>
     private static void ReportLoopbackClosed(DatacenterChange datacenter, Report report)
     {
-        var agents = datacenter
-            .Agents.Where(a =>
-                a is { IsSame: false, Old: { } old, New: { } next }
-                && old.Ports.Http.IsOpen
-                && next.Ports.Http.IsOpen
-                && Listening.LocalAddressOf(old, "http") == "127.0.0.1"
-                && Listening.IsKnown(next, "http")
-                && Listening.LocalAddressOf(next, "http") != "127.0.0.1"
-            )
-            .ToList();
+        var agents = datacenter.Agents.Where(a => !a.IsSame).FindKept(LeavesLoopback);
         if (agents is [var first, ..])
             report(
                 Severity.Warning,
@@ -117,12 +101,23 @@ internal sealed class ClientPortChanged : RiskRule
             );
     }
 
-    /// <summary>
-    /// Whether the agent's old version has the port. False for ports that a newer release opens by default. Nothing
-    /// used them before.
-    /// </summary>
-    private static bool HasPort(AgentChange agent, string port) =>
-        PortName.Find(port) is { } name && agent.Old is { } old && name.ExistsIn(old.Version);
+    private static bool MovesPort(Agent old, Agent next, string port)
+    {
+        if (!old.Ports[port].IsOpen || old.Ports[port] == next.Ports[port])
+            return false;
+        // Nothing has used a port that only a newer release opens by default.
+        return PortName.Find(port) is { } name && name.ExistsIn(old.Version);
+    }
+
+    private static bool BecomesLocal(Agent old, Agent next, string port) =>
+        next.Ports[port] == old.Ports[port] && Listening.IsOpen(old, port) && Listening.IsLocalOnly(next, port);
+
+    private static bool LeavesLoopback(Agent old, Agent next)
+    {
+        if (!old.Ports.Http.IsOpen || !next.Ports.Http.IsOpen || Listening.LocalAddressOf(old, "http") != "127.0.0.1")
+            return false;
+        return Listening.IsKnown(next, "http") && Listening.LocalAddressOf(next, "http") != "127.0.0.1";
+    }
 
     private static string Describe(Port? from, Port to) =>
         to.IsOpen ? $"changes from {from} to {to}" : $"({from}) will be closed";

@@ -9,18 +9,21 @@ internal sealed class PoolNetworksReplaced : RiskRule
     public override void Check(TopologyChange change, Report report)
     {
         foreach (var agent in change.Agents)
-            if (
-                agent is { Old: { Pool: { } old, Firewall: not null }, New.Pool: { } next }
-                && !old.Networks.All(new AddressSet(next.Networks).Contains)
-                && !next.Networks.All(new AddressSet(old.Networks).Contains)
-            )
-                report(
-                    Severity.Error,
-                    agent.Agent.Span,
-                    $"Old and new machines of {agent.Name} can't reach each other, because their firewalls accept "
-                        + "different `networks`.",
-                    "Add the new networks, and replace the machines. Then move them, and remove the old networks.",
-                    [agent.Name]
-                );
+        {
+            if (agent.Old?.Pool is not { } old || agent.New?.Pool is not { } next || agent.Old.Firewall is null)
+                continue;
+            var onlyAdds = old.Networks.All(new AddressSet(next.Networks).Contains);
+            var onlyRemoves = next.Networks.All(new AddressSet(old.Networks).Contains);
+            if (onlyAdds || onlyRemoves)
+                continue;
+            report(
+                Severity.Error,
+                agent.Agent.Span,
+                $"Old and new machines of {agent.Name} can't reach each other, because their firewalls accept "
+                    + "different `networks`.",
+                "Add the new networks, and replace the machines. Then move them, and remove the old networks.",
+                [agent.Name]
+            );
+        }
     }
 }

@@ -20,15 +20,15 @@ internal sealed class AppRemoved : RiskRule
         if (difference.Old is null)
             return true;
         var agent = (Agent)difference.OldHost!;
-        var app = agent.Apps.First(one => $"apps.{one.Name}" == difference.Name);
+        var app = agent.Apps.First(owner => $"apps.{owner.Name}" == difference.Name);
         if (!app.Preset.HasState)
             return !app.Preset.RunsJobs;
         var datacenter = change.Datacenter(agent.Datacenter)!;
         var members = CountMembers(datacenter.New);
         return members == 0 || members >= Math.Min(MinMembers, CountMembers(datacenter.Old));
 
-        int CountMembers(Datacenter? one) =>
-            (one?.Agents ?? []).SelectMany(host => host.Apps).Count(other => other.Groups.SequenceEqual(app.Groups));
+        int CountMembers(Datacenter? owner) =>
+            (owner?.Agents ?? []).SelectMany(host => host.Apps).Count(other => other.Groups.SequenceEqual(app.Groups));
     }
 
     public override void Check(TopologyChange change, Report report)

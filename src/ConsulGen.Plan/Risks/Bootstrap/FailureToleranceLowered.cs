@@ -66,10 +66,8 @@ internal sealed class FailureToleranceLowered : DatacenterRisk
         foreach (var server in datacenter.KeptServers)
             if (server is { Old: { } old, New: { } next })
                 zones[old] = old.MachineId == next.MachineId ? next.Zone : old.Zone;
-        if (
-            FindSinglePointOfFailure(after, a => a.Zone) is { } zone
-            && IsSpread(before, a => zones.GetValueOrDefault(a, a.Zone))
-        )
+        var zone = FindSinglePointOfFailure(after, a => a.Zone);
+        if (zone is not null && IsSpread(before, a => zones.GetValueOrDefault(a, a.Zone)))
             Report("zone", zone);
         else if (FindSinglePointOfFailure(after, MachineOf) is { } machine && IsSpread(before, MachineOf))
             Report("machine", machine);

@@ -15,27 +15,24 @@ internal sealed class MinQuorumOutdated : DatacenterRisk
 
     protected override void Check(DatacenterChange datacenter, Report report)
     {
-        if (datacenter is not { Old.Servers: { IsEmpty: false }, New.Servers: { IsEmpty: false } servers })
+        if (!datacenter.StaysLive)
             return;
-        var old = Voters.QuorumOf(datacenter.Old);
-        var next = Voters.QuorumOf(datacenter.New);
-        var quorum = next.Size;
-        if (
-            old == next
-            || servers.FirstOrDefault(s => !Autopilot.IsSuitable(s, next)) is not { } server
-            || Autopilot.MinQuorumOf(server) is not { } least
-        )
+        var quorum = Voters.QuorumOf(datacenter.New);
+        if (quorum == Voters.QuorumOf(datacenter.Old))
             return;
-        var place = Autopilot.MinQuorumSetting(server)?.Span ?? server.Span;
+        var servers = datacenter.New!.Servers;
+        var server = servers.FirstOrDefault(s => !Autopilot.IsSuitable(s, quorum));
+        if (server is null || Autopilot.MinQuorumOf(server) is not { } minQuorum)
+            return;
+        var consequence = minQuorum < quorum.Size
+            ? $"Autopilot could remove failed servers until fewer than {quorum.Size} (the quorum) remain."
+            : $"Autopilot won't remove failed servers below {minQuorum}, although {quorum.Size} are enough.";
         report(
             Severity.Warning,
-            place.Exists ? place : server.Span,
-            $"{datacenter.Name} will have {Quantity.Format(next.Voters, datacenter.Noun)}, but `min_quorum` is "
-                + $"{least}. "
-                + $"{(least < quorum
-                    ? $"Autopilot could remove failed servers until fewer than {quorum} (the quorum) remain."
-                    : $"Autopilot won't remove failed servers below {least}, although {quorum} are enough.")}",
-            $"Set `min_quorum` to {quorum}.",
+            Autopilot.MinQuorumSetting(server) is { Span.Exists: true } setting ? setting.Span : server.Span,
+            $"{datacenter.Name} will have {Quantity.Format(quorum.Voters, datacenter.Noun)}, but `min_quorum` is "
+                + $"{minQuorum}. {consequence}",
+            $"Set `min_quorum` to {quorum.Size}.",
             servers.Select(s => s.Name)
         );
     }

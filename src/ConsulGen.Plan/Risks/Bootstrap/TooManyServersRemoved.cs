@@ -11,11 +11,9 @@ internal sealed class TooManyServersRemoved : DatacenterRisk
 {
     protected override void Check(DatacenterChange datacenter, Report report)
     {
+        var quorum = Voters.QuorumOf(datacenter.Old);
         // A datacenter that is removed completely needs no quorum.
-        if (
-            Voters.QuorumOf(datacenter.Old) is not { Voters: > 1 } quorum
-            || datacenter.New is not { Servers.IsEmpty: false }
-        )
+        if (quorum.Voters <= 1 || datacenter.New is not { Servers.IsEmpty: false })
             return;
         var gone = datacenter.VotersOf(datacenter.RemovedServers);
         if (gone.Count > quorum.Tolerance && !LeaveOneByOne(datacenter))

@@ -9,7 +9,7 @@ internal sealed class UnsafeCombination : RiskRule
 {
     public override void Check(TopologyChange change, Report report)
     {
-        var balanced = change
+        var withChangedBalancers = change
             .LoadBalancers.Where(b => b.Old is null || b.New is null || !b.Keys.IsEmpty)
             .Select(b => b.Balancer.Datacenter)
             .ToHashSet();
@@ -36,11 +36,7 @@ internal sealed class UnsafeCombination : RiskRule
                         .Agents.Where(a => datacenter.OldServer(a) is not null || datacenter.NewServer(a) is not null)
                         .Select(a => a.Name)
                 );
-            else if (
-                servers.Count > 0
-                && datacenter.Clients.Any(c => c is { Old: not null, New: not null, Class: >= ChangeClass.Restart })
-                && balanced.Contains(datacenter.Name)
-            )
+            else if (servers.Count > 0 && RestartsClients(datacenter) && withChangedBalancers.Contains(datacenter.Name))
                 report(
                     Severity.Warning,
                     datacenter.ServersSpan,
@@ -51,6 +47,9 @@ internal sealed class UnsafeCombination : RiskRule
                 );
         }
     }
+
+    private static bool RestartsClients(DatacenterChange datacenter) =>
+        datacenter.Clients.Any(client => client.Class >= ChangeClass.Restart);
 
     /// <summary>The topic of a key, for the message.</summary>
     private static string Kind(string path)

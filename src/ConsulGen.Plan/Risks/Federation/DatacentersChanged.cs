@@ -60,7 +60,7 @@ internal sealed class DatacentersChanged : RiskRule
     {
         NameKind[] kinds = [NameKind.Datacenter, NameKind.Peer];
         var references = kinds.SelectMany(kind => NameReference.Find(topology, kind));
-        var owners = references.Where(one => one.Name.Text == name).Select(one => $"{one.Owner}").Distinct().ToList();
+        var owners = references.Where(r => r.Name.Text == name).Select(r => $"{r.Owner}").Distinct().ToList();
         return owners.Count == 0 ? "" : $" It is still used by {HostNames.Short(owners)}.";
     }
 }

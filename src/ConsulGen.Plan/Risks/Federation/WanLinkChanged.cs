@@ -25,18 +25,18 @@ internal sealed class WanLinkChanged : RiskRule
             ReportAddresses(datacenter, report);
         if (FindLostPrimary(change) is { } primary)
             ReportGateways(primary, report);
-        if (
-            change.New.AreSeparate
-            || change.New.Agents.Any(a => a is { IsServer: true, Mesh.FederatesThroughGateways: true })
-        )
+        var usesGateways = change.New.Agents.Any(agent => agent.IsServer && agent.Mesh.FederatesThroughGateways);
+        if (!change.New.AreSeparate && !usesGateways)
+            ReportJoinLists(change, live, report);
+    }
+
+    private static void ReportJoinLists(TopologyChange change, List<DatacenterChange> live, Report report)
+    {
+        if (FindJoined(change.Old, change.Old, _ => true) is not { } before)
             return;
-        if (Joined(change.Old, change.Old, _ => true) is not { } before)
-            return;
-        var kept = new HashSet<Agent>(
-            live.SelectMany(d => d.KeptServers).Select(s => s.New).OfType<Agent>(),
-            ReferenceEqualityComparer.Instance
-        );
-        if (Joined(change.New, change.Old, kept.Contains) is not { } after)
+        var keptServers = live.SelectMany(d => d.KeptServers).Select(server => server.Agent);
+        var kept = keptServers.ToHashSet<Agent>(ReferenceEqualityComparer.Instance);
+        if (FindJoined(change.New, change.Old, kept.Contains) is not { } after)
             return;
         foreach (var datacenter in live.Where(d => before.Contains(d.Name) && !after.Contains(d.Name)))
         {
@@ -85,13 +85,13 @@ internal sealed class WanLinkChanged : RiskRule
         if (before.Count == 0 || after.Count == 0 || before.Overlaps(after))
             return null;
         var servers = change.Datacenters.Where(d => d.Name != primary.Name).SelectMany(d => d.KeptServers);
+        return servers.FindKept(KnowsOnlyOldGateways).Count > 0 ? primary : null;
+
         // Any other entry, such as a DNS name, can lead to the new gateways.
-        return servers.Any(s =>
-            s is { Old: { Mesh.FederatesThroughGateways: true } old, New.Mesh.FederatesThroughGateways: true }
-            && new EntryFields(old.Config).Scalars("primary_gateways").All(g => before.Contains(g.Text))
-        )
-            ? primary
-            : null;
+        bool KnowsOnlyOldGateways(Agent old, Agent next) =>
+            old.Mesh.FederatesThroughGateways
+            && next.Mesh.FederatesThroughGateways
+            && new EntryFields(old.Config).Scalars("primary_gateways").All(gateway => before.Contains(gateway.Text));
 
         static HashSet<string> GatewaysOf(Datacenter? datacenter) =>
             [.. (datacenter?.Agents ?? []).SelectMany(FindGateways)];
@@ -115,7 +115,8 @@ internal sealed class WanLinkChanged : RiskRule
     }
 
     /// <summary>Datacenters that join another one, or are joined. Null if an entry can mean any host.</summary>
-    private static HashSet<string>? Joined(Topology topology, Topology old, Func<Agent, bool> counts)
+    /// <param name="counts">Whether an entry for this server counts.</param>
+    private static HashSet<string>? FindJoined(Topology topology, Topology old, Func<Agent, bool> counts)
     {
         var known = AgentsByAddress.IndexByWanAddress(topology.Datacenters);
         foreach (var (address, agents) in AgentsByAddress.IndexByWanAddress(old.Datacenters))
@@ -124,22 +125,15 @@ internal sealed class WanLinkChanged : RiskRule
         var joined = new HashSet<string>();
         foreach (var server in topology.Datacenters.SelectMany(d => d.Servers))
         {
-            if (
-                server.Config["start_join_wan"] is not null
-                || server.Config["retry_join_wan"] is ScalarValue { Kind: not ScalarKind.Null }
-            )
+            var isNoList = server.Config["retry_join_wan"] is ScalarValue { Kind: not ScalarKind.Null };
+            if (isNoList || server.Config["start_join_wan"] is not null)
                 return null;
             if (server.RetryJoinWan is not { } list)
                 continue;
             if (targets.Find(list, server) is not { } found)
                 return null;
-            foreach (
-                var name in found
-                    .Where(t => t.Datacenter != server.Datacenter && counts(t))
-                    .Select(t => t.Datacenter)
-                    .Distinct()
-            )
-                joined.UnionWith([name, server.Datacenter]);
+            foreach (var target in found.Where(t => t.Datacenter != server.Datacenter && counts(t)))
+                joined.UnionWith([target.Datacenter, server.Datacenter]);
         }
 
         return joined;

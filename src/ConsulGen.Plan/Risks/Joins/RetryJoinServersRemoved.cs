@@ -27,7 +27,7 @@ internal sealed class RetryJoinServersRemoved : DatacenterRisk
     {
         var added = difference.OldHost is null ? [] : difference.AddedTexts;
         var datacenters = change.New.Datacenters;
-        return added.All(entry => JoinEntry.Parse(entry) is { } join && datacenters.Any(one => Has(one, join.Host)));
+        return added.All(entry => JoinEntry.Parse(entry) is { } join && datacenters.Any(d => Has(d, join.Host)));
 
         static bool Has(Datacenter datacenter, string address) =>
             datacenter.Addresses.ContainsKey(address) || datacenter.Servers.Any(server => server.WanAddress == address);
@@ -50,29 +50,28 @@ internal sealed class RetryJoinServersRemoved : DatacenterRisk
         var single = new List<AgentChange>();
         foreach (var agent in datacenter.Agents)
         {
-            if (
-                agent.New is not { } joiner
-                || joiner.Datacenter != datacenter.Name
-                || Reach(joiner, after, kept) is not { } reached
-            )
+            if (agent.New is not { } joiner || joiner.Datacenter != datacenter.Name)
                 continue;
-            var others = kept.Contains(joiner) ? kept.Count - 1 : kept.Count;
+            if (CountListed(joiner, after, kept) is not { } listed)
+                continue;
+            var otherServers = kept.Contains(joiner) ? kept.Count - 1 : kept.Count;
+            if (listed >= Math.Min(2, otherServers))
+                continue;
             // For a new agent, the length of its list is the most that it can have.
-            var formerly =
-                agent.Old is { } was && was.Datacenter == datacenter.Name
-                    ? Reach(was, before, servers)
-                    : ((ListValue?)joiner.Config[Key])?.Items.Length;
-            if (reached >= Math.Min(2, others) || formerly is not { } count || reached >= count)
+            var listedBefore = agent.Old?.Datacenter == datacenter.Name
+                ? CountListed(agent.Old, before, servers)
+                : joiner.RetryJoin?.Items.Length;
+            if (listedBefore is null || listed >= listedBefore)
                 continue;
-            (reached == 0 ? lost : single).Add(agent);
+            if (listed == 0)
+                lost.Add(agent);
+            else
+                single.Add(agent);
         }
 
         var fresh = lost.Where(StartsFresh).ToList();
-        lost.AddRange(
-            datacenter.Agents.Where(a =>
-                a.Key(Key) is not null && NamesNobody(a.Agent, next) && !NamesNobody(a.Old!, old)
-            )
-        );
+        var withNewList = datacenter.Agents.Where(agent => agent.Key(Key) is not null);
+        lost.AddRange(withNewList.Where(agent => NamesNobody(agent.Agent, next) && !NamesNobody(agent.Old!, old)));
         ReportList(Severity.Error, fresh, "none", "With an empty `data_dir`, such an agent can't join.");
         ReportList(
             Severity.Warning,
@@ -99,14 +98,17 @@ internal sealed class RetryJoinServersRemoved : DatacenterRisk
     }
 
     /// <summary>Whether the list has only IP addresses, and none of them belongs to a host of the inventory.</summary>
-    private static bool NamesNobody(Agent joiner, Datacenter datacenter) =>
-        joiner.Config[Key] is ListValue { Items: [_, ..] } list
-        && list.Items.All(item =>
-            JoinEntry.Parse(item) is { IsLoopback: false, Host: var host }
-            && Address.IsIP(host)
+    private static bool NamesNobody(Agent joiner, Datacenter datacenter)
+    {
+        if (joiner.RetryJoin is not { Items.IsEmpty: false } list)
+            return false;
+        return list.Items.All(item => JoinEntry.Parse(item) is { IsLoopback: false } entry && IsUnknownIP(entry.Host));
+
+        bool IsUnknownIP(string host) =>
+            Address.IsIP(host)
             && !datacenter.Addresses.ContainsKey(host)
-            && !datacenter.LoadBalancers.Any(b => b.Addresses.Contains(host))
-        );
+            && !datacenter.LoadBalancers.Any(balancer => balancer.Addresses.Contains(host));
+    }
 
     private static bool StartsFresh(AgentChange agent) =>
         agent.Update >= HostUpdate.Replace || agent is { Update: HostUpdate.Restart, Old.Stop.Leaves: true };
@@ -114,13 +116,11 @@ internal sealed class RetryJoinServersRemoved : DatacenterRisk
     /// <summary>
     /// How many of the servers the list contains, without the agent itself. Null if an entry can mean any host.
     /// </summary>
-    private static int? Reach(Agent joiner, JoinTargets targets, HashSet<Agent> servers) =>
-        targets.Find(joiner) is { } found
-            ? found
-                .Where(t => servers.Contains(t) && !ReferenceEquals(t, joiner))
-                .Distinct<Agent>(ReferenceEqualityComparer.Instance)
-                .Count()
-            : null;
+    private static int? CountListed(Agent joiner, JoinTargets targets, HashSet<Agent> servers)
+    {
+        var listed = targets.Find(joiner)?.Where(agent => servers.Contains(agent) && !ReferenceEquals(agent, joiner));
+        return listed?.Distinct<Agent>(ReferenceEqualityComparer.Instance).Count();
+    }
 
     /// <summary>Adds the addresses of removed agents, so that they are not taken for unknown hosts.</summary>
     private static Dictionary<string, List<Agent>> WithRemovedAgents(

@@ -20,7 +20,7 @@ internal sealed class KeyDeleted : RiskRule
             group (Key: key, Readers: readers) by Sentences.List(readers);
         foreach (var keys in deleted)
         {
-            var names = keys.Select(one => one.Key.Key).Distinct().ToList();
+            var names = keys.Select(deletion => deletion.Key.Key).Distinct().ToList();
             var (noun, pronoun) = names.Count > 1 ? ("keys", "them") : ("key", "it");
             var readers = keys.Key == "" ? "A program" : keys.Key.Capitalize();
             report(
@@ -29,7 +29,7 @@ internal sealed class KeyDeleted : RiskRule
                 $"The {noun} {Sentences.List(names.Select(name => $"`{name.Truncate()}`"))} will be deleted. "
                     + $"{readers} may still read {pronoun}.",
                 "Check that nothing reads it. To rename a key, keep both names until all its readers have moved.",
-                keys.Select(one => one.Key.Datacenter),
+                keys.Select(deletion => deletion.Key.Datacenter),
                 users: [.. names.Select(name => new ConsulUser(UserKind.Key, name)), .. keys.First().Readers]
             );
         }

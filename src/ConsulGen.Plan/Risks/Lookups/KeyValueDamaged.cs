@@ -19,7 +19,7 @@ internal sealed class KeyValueDamaged : RiskRule
         foreach (var pairs in damaged)
         {
             var (key, (effect, help, isUnreadable)) = pairs.Key;
-            var readers = pairs.SelectMany(pair => KeyReaders.FindDeclared(change, pair), (_, one) => one.New).ToList();
+            var readers = pairs.SelectMany(pair => KeyReaders.FindDeclared(change, pair), (_, r) => r.New).ToList();
             report(
                 isUnreadable && readers.Count > 0 ? Severity.Error : Severity.Warning,
                 pairs.First().Span,

@@ -14,7 +14,7 @@ internal sealed class LookupBroken : LookupRisk
 
     /// <summary>Only a look-up can depend on a new key, query or service.</summary>
     public override bool Judges(Difference difference, TopologyChange change) =>
-        difference.Key.Split('.') switch
+        difference.KeyPath.Names switch
         {
             ["kv"] => difference.Old is null && !HasRunningReader(difference.KvPair!, change),
             ["prepared_queries", ..] => difference.OldOwner is null || IsRetiredQuery(difference, change),

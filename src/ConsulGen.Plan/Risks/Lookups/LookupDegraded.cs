@@ -32,7 +32,7 @@ internal sealed class LookupDegraded : LookupRisk
     protected override LookupEffect JudgedEffect => LookupEffect.Answered;
 
     public override bool Judges(Difference difference, TopologyChange change) =>
-        difference.Key.Split('.') switch
+        difference.KeyPath.Names switch
         {
             ["services", "tags"] => !difference.AddedTexts.Concat(difference.RemovedTexts).Any(ConfiguresProxy),
             ["prepared_queries", ..] =>
@@ -88,7 +88,7 @@ internal sealed class LookupDegraded : LookupRisk
     {
         var remaining = lookup.New.Answer.Instances.ToLookup(instance => instance.Name, InstanceKey.From);
         var lost = new List<string>();
-        foreach (var service in lookup.Old!.Answer.Instances.GroupBy(one => one.Name))
+        foreach (var service in lookup.Old!.Answer.Instances.GroupBy(instance => instance.Name))
         {
             var successors = service.Select(change.Pairs.FindSuccessor).OfType<ServiceInstance>();
             var untagged = successors.Select(InstanceKey.From).Except(remaining[service.Key]).Select(key => key.Host);
@@ -144,7 +144,7 @@ internal sealed class LookupDegraded : LookupRisk
     /// <summary>The instances of one answer that the other lacks, although the other's catalog has them.</summary>
     /// <param name="findTwin">Finds the same instance in the other inventory.</param>
     private static List<ServiceInstance> FindUnchanged(
-        Answer one,
+        Answer answer,
         Answer other,
         Func<ServiceInstance, ServiceInstance?> findTwin
     )
@@ -152,7 +152,7 @@ internal sealed class LookupDegraded : LookupRisk
         var selected = other.Instances.Select(InstanceKey.From).ToHashSet();
         return
         [
-            .. from instance in one.Instances
+            .. from instance in answer.Instances
             let twin = findTwin(instance)
             where twin is not null && !selected.Contains(InstanceKey.From(twin))
             where LookupChange.DescribeLabels(twin) == LookupChange.DescribeLabels(instance)
@@ -164,7 +164,7 @@ internal sealed class LookupDegraded : LookupRisk
     {
         if (old.Instances is not [var leader] || next.Instances.Count < 2)
             return null;
-        var shared = leader.Tags.Where(one => next.Instances.All(instance => instance.HasTag(one, IgnoreCase) is true));
+        var shared = leader.Tags.Where(t => next.Instances.All(instance => instance.HasTag(t, IgnoreCase) is true));
         if (shared.Intersect(LeaderTags, IgnoreCase).FirstOrDefault() is not { } tag)
             return null;
         return new Loss(
@@ -194,12 +194,17 @@ internal sealed class LookupDegraded : LookupRisk
         return percent > 50 ? new Loss($"gets {percent}% of the calls with {instances}", Help) : null;
     }
 
-    private static Loss? FindClosedPort(LookupChange lookup) =>
-        lookup.New is { Kind: LookupKind.KeyValue, Port: { } port } next
-        && lookup.Old!.Answer.Instances.All(instance => instance.Port == lookup.Old.Port)
-        && next.Answer.Instances.Any(instance => instance.Port is { } own && own != port)
-            ? new Loss($"has instances that don't listen on port {port}", "Use the service's port in the key's value.")
-            : null;
+    /// <summary>Finds a key whose value has a service's name with a port that some instances no longer have.</summary>
+    private static Loss? FindClosedPort(LookupChange lookup)
+    {
+        if (lookup.New.Kind != LookupKind.KeyValue || lookup.New.Port is not { } port)
+            return null;
+        var portWasRight = lookup.Old!.Answer.Instances.All(instance => instance.Port == lookup.Old.Port);
+        var portIsWrong = lookup.New.Answer.Instances.Any(instance => instance.Port is { } own && own != port);
+        if (!portWasRight || !portIsWrong)
+            return null;
+        return new($"has instances that don't listen on port {port}", "Use the service's port in the key's value.");
+    }
 
     private static string DescribeHosts(IReadOnlyList<ServiceInstance> instances) =>
         $"`{(instances[0].SidecarFor ?? instances[0].Name).Truncate()}` on "

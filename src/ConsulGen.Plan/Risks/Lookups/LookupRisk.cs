@@ -19,10 +19,10 @@ internal abstract class LookupRisk : RiskRule
             // Look-ups with the same answers have the same loss, which is computed once.
             let question = (lookup.New.Kind, lookup.New.Target, lookup.New.Port, lookup.New.Share, lookup.OldLoad)
             let answers = (lookup.Old!.Answer, lookup.New.Answer)
-            group lookup by (question, answers, lookup.LostWay, lookup.LostRight) into same
-            let loss = FindLoss(same.First(), change)
+            group lookup by (question, answers, lookup.LostWay, lookup.LostRight) into similar
+            let loss = FindLoss(similar.First(), change)
             where loss is not null
-            from lookup in same
+            from lookup in similar
             group lookup by loss;
         foreach (var changes in losses)
         {
@@ -76,7 +76,7 @@ internal abstract class LookupRisk : RiskRule
     protected static List<string> NameUsers(IEnumerable<Lookup> lookups)
     {
         var names = new List<string>();
-        foreach (var user in lookups.GroupBy(one => one.User.IsNamedAfterHosts ? new(one.User.Kind, "") : one.User))
+        foreach (var user in lookups.GroupBy(l => l.User.IsNamedAfterHosts ? new(l.User.Kind, "") : l.User))
         {
             var hosts = user.SelectMany(lookup => lookup.Hosts, (_, host) => host.Name).Distinct();
             var place = HostNames.Short(hosts, maxNames: 3);

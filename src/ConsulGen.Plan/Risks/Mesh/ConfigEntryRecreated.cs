@@ -34,11 +34,10 @@ internal sealed class ConfigEntryRecreated : RiskRule
                 !ValueComparison.AreEqual(present.GetValueOrDefault(id)?.Body, wanted.GetValueOrDefault(id)?.Body)
             )
             .ToList();
-        if (
-            change.New.Agents.FirstOrDefault(a => a.IsServer) is not { } server
-            || pending.Count == 0
-            || (long)pending.Count * (present.Count + wanted.Count) > MaxChecks
-        )
+        var checks = (long)pending.Count * (present.Count + wanted.Count);
+        if (pending.Count == 0 || checks > MaxChecks)
+            return;
+        if (change.New.Agents.FirstOrDefault(a => a.IsServer) is not { } server)
             return;
         List<ConfigEntry> bootstrapped = [.. ConfigEntry.FindBootstrapped(old.Datacenters)];
         // Invalid before or after the change, so they need entries that the inventory doesn't have.

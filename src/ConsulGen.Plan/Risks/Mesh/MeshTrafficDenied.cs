@@ -22,8 +22,8 @@ internal sealed class MeshTrafficDenied : RiskRule
         var entry = new EntryFields(difference.NewOwner ?? difference.OldOwner ?? MapValue.Empty);
         return !entry.Has("jwt") && Tenancy.IsDefault(entry.Map) && changed.All(source => IsSimple(new(source)));
 
-        static bool Contains(List<MapValue> sources, MapValue one) =>
-            sources.Exists(s => ValueComparison.AreEqual(s, one));
+        static bool Contains(List<MapValue> sources, MapValue item) =>
+            sources.Exists(s => ValueComparison.AreEqual(s, item));
 
         static bool IsSimple(EntryFields source) =>
             source.Count("peer", "sameness_group", "namespace", "partition") == 0
@@ -37,19 +37,19 @@ internal sealed class MeshTrafficDenied : RiskRule
             where datacenter is { IsLive: true, New: not null } && change.OldOf(datacenter.Name).UsesMesh
             from denial in FindDenials(datacenter, change)
             group denial by (denial.Call.Called, denial.Requests, denial.Reason);
-        foreach (var same in denials)
+        foreach (var similar in denials)
         {
-            var first = same.First();
-            var users = same.Select(denial => new ConsulUser(UserKind.Service, denial.Call.Caller)).Distinct().ToList();
+            var first = similar.First();
+            var users = similar.Select(d => new ConsulUser(UserKind.Service, d.Call.Caller)).Distinct().ToList();
             var callers = users.Select(u => u.Name == MeshTarget.AnyService ? "services without an upstream" : $"{u}");
             report(
-                same.Any(denial => denial.IsCertain) ? Severity.Error : Severity.Warning,
+                similar.Any(denial => denial.IsCertain) ? Severity.Error : Severity.Warning,
                 first.Span,
                 $"{Sentences.List(callers).Capitalize()} will lose access to "
                     + $"{first.Requests}`{first.Call.Called.Truncate()}` "
-                    + $"in {Sentences.List(same.Select(denial => denial.Datacenter))}{first.Reason}.",
+                    + $"in {Sentences.List(similar.Select(denial => denial.Datacenter))}{first.Reason}.",
                 first.Help + (users.Count == 1 ? "" : " Do the same for each caller."),
-                same.SelectMany(one => one.Call.Hosts.Select(host => host.Name).DefaultIfEmpty(one.Datacenter)),
+                similar.SelectMany(item => item.Call.Hosts.Select(host => host.Name).DefaultIfEmpty(item.Datacenter)),
                 users: users
             );
         }
@@ -130,10 +130,10 @@ internal sealed class MeshTrafficDenied : RiskRule
     {
         var mesh = ServiceMesh.ForTopology(topology);
         var services = topology.Effects.Catalog.ListServices(datacenter.Name).Select(all => all.First()).ToList();
-        var native = services.Where(one => one.App is not null || one.Definition.Map("connect").Flag("native") is true);
-        var proxies = services.Select(one => one.Agent).DistinctBy(agent => agent.Name).SelectMany(mesh.ProxiesOf);
+        var native = services.Where(s => s.App is not null || s.Definition.Map("connect").Flag("native") is true);
+        var proxies = services.Select(item => item.Agent).DistinctBy(agent => agent.Name).SelectMany(mesh.ProxiesOf);
         var transparent = proxies.Where(proxy => proxy.Targets.Any(target => target.Name == MeshTarget.AnyService));
-        return [.. native.Select(one => one.Name), .. transparent.Select(proxy => proxy.ServiceName)];
+        return [.. native.Select(item => item.Name), .. transparent.Select(proxy => proxy.ServiceName)];
     }
 
     private static SourceSpan LocateDefault(DatacenterChange datacenter) =>

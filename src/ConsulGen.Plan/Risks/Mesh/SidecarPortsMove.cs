@@ -77,7 +77,7 @@ internal sealed class SidecarPortsMove : RiskRule
                 instances.Select(instance => instance.Agent.Name)
             );
 
-        static bool HasUnit(Agent agent, string id) => agent.HasEnvoy && agent.Services.Any(one => one.Id == id);
+        static bool HasUnit(Agent agent, string id) => agent.HasEnvoy && agent.Services.Any(s => s.Id == id);
     }
 
     private static IEnumerable<Pair<ServiceInstance>> ListKeptProxies(TopologyChange change) =>
@@ -92,7 +92,7 @@ internal sealed class SidecarPortsMove : RiskRule
         var agent = instance.Agent;
         var inMainFile = agent.AllServices.Skip(agent.Services.Length);
         var inOwnFiles = agent.Services.OrderBy(service => Slug.Create(service.Id) + ".", StringComparer.Ordinal);
-        return inMainFile.Concat(inOwnFiles).Where(HasAutomaticPort).ToList().FindIndex(one => one.Id == instance.Id);
+        return inMainFile.Concat(inOwnFiles).Where(HasAutomaticPort).ToList().FindIndex(s => s.Id == instance.Id);
 
         static bool HasAutomaticPort(Service service) =>
             service.Definition.At("connect", "sidecar_service") is MapValue proxy && proxy["port"] is null;

@@ -41,14 +41,14 @@ internal sealed class UpstreamChanged : RiskRule
             let effect = DescribeLoss(caller, old, difference, change)
             where effect is not null
             group difference by (User: new ConsulUser(UserKind.Service, caller), Effect: effect);
-        foreach (var same in losses)
+        foreach (var differences in losses)
             report(
                 Severity.Warning,
-                same.First().Span,
-                $"{same.Key.User.ToString().Capitalize()} {same.Key.Effect}.",
+                differences.First().Span,
+                $"{differences.Key.User.ToString().Capitalize()} {differences.Key.Effect}.",
                 "Keep the old upstream until the application no longer calls its port. Then remove its intention too.",
-                same.Select(difference => difference.NewHost!.Name),
-                users: [same.Key.User]
+                differences.Select(difference => difference.NewHost!.Name),
+                users: [differences.Key.User]
             );
     }
 

@@ -10,12 +10,12 @@ internal sealed class NodeIdReused : RiskRule
         var names = change.New.Agents.Select(a => (a.Datacenter, a.Name)).ToHashSet();
         foreach (var agent in change.Agents)
         {
-            if (
-                agent is not { Old: { } old, New: { } next }
-                || old.Name == next.Name
-                || old.NodeId is null
-                || !names.Contains((old.Datacenter, old.Name))
-            )
+            if (agent is not { Old: { } old, New: { } next })
+                continue;
+            // HostMatching pairs agents by their node ID first. So a pair with two names shares its ID.
+            var idMovesToAnotherHost = old.NodeId is not null && old.Name != next.Name;
+            var oldHostStays = names.Contains((old.Datacenter, old.Name));
+            if (!idMovesToAnotherHost || !oldHostStays)
                 continue;
             var id = next.Config["node_id"];
             report(

@@ -9,7 +9,7 @@ internal sealed class MonitoringRemoved : RiskRule
     private const string Help = "Keep the old setting. If you don't need it, accept the risk in `risks`.";
 
     /// <summary>What ends if a key is removed or turned off.</summary>
-    private static readonly Dictionary<string, string> Effects = new()
+    private static readonly Dictionary<string, string> Consequences = new()
     {
         ["agent.telemetry.dogstatsd_addr"] = "Agents will no longer send metrics to DogStatsD.",
         ["agent.telemetry.statsd_address"] = "Agents will no longer send metrics to statsd.",
@@ -19,16 +19,16 @@ internal sealed class MonitoringRemoved : RiskRule
         ["prometheus.scrape_agents"] = "Prometheus will no longer scrape the agents.",
     };
 
-    public override ImmutableArray<string> JudgedKeys => ["prometheus", .. Effects.Keys];
+    public override ImmutableArray<string> JudgedKeys => ["prometheus", .. Consequences.Keys];
 
     public override bool Judges(Difference difference, TopologyChange change)
     {
         // The inventory doesn't show what is behind another address.
-        if (Effects.ContainsKey(difference.Key))
+        if (Consequences.ContainsKey(difference.Key))
             return !IsOn(difference.Old) || !IsOn(difference.New);
         if (difference.NewOwner is null)
             return true;
-        return difference.Key.Split('.') switch
+        return difference.KeyPath.Names switch
         {
             [_, "jobs", "relabel_configs"] => OnlyAddsLabels(difference),
             [_, "jobs", "meta_labels"] when difference.Old is not null => !difference.RemovedTexts.Any(),
@@ -42,29 +42,35 @@ internal sealed class MonitoringRemoved : RiskRule
     public override void Check(TopologyChange change, Report report)
     {
         var datacenters = change.Datacenters.Select(datacenter => datacenter.Name);
-        var ended = change.Differences.Where(one => Effects.ContainsKey(one.Key) && IsOn(one.Old) && !IsOn(one.New));
-        foreach (var difference in ended.DistinctBy(one => one.Key))
-            report(Severity.Warning, difference.Span, Effects[difference.Key], Help, datacenters);
+        var ended = change.Differences.Where(d => Consequences.ContainsKey(d.Key) && IsOn(d.Old) && !IsOn(d.New));
+        foreach (var difference in ended.DistinctBy(d => d.Key))
+            report(Severity.Warning, difference.Span, Consequences[difference.Key], Help, datacenters);
 
         var jobs = ListJobs(change.New);
-        var scraped = jobs.SelectMany(job => job).SelectMany(job => job.Answer.Instances, (_, one) => one.Name);
+        var stillScraped = ListServices(jobs.SelectMany(job => job));
         foreach (var job in ListJobs(change.Old).Where(job => !jobs.Contains(job.Key)))
         {
-            var services = job.SelectMany(one => one.Answer.Instances).Select(one => one.Name).Distinct().ToList();
-            var lost = services.Except(scraped).Where(change.New.Effects.Catalog.Declares).ToList();
+            var services = ListServices(job).ToList();
+            var endsWithItsServices = services.Count > 0 && services.TrueForAll(change.RemovesService);
+            if (endsWithItsServices)
+                continue;
+            var lost = services.Except(stillScraped).Where(change.New.Effects.Catalog.Declares).ToList();
             var names = lost.Select(name => $"`{name.Truncate()}`").DefaultIfEmpty("the services with its tag");
-            if (services.Count == 0 || !services.TrueForAll(change.RemovesService))
-                report(
-                    Severity.Warning,
-                    job.First().Span,
-                    lost.Count == 0 && services.Count > 0
-                        ? $"Alerts and dashboards that name {job.Key} will get no data. Another job replaces it."
-                        : $"Without {job.Key}, Prometheus no longer scrapes {Sentences.List(names)}.",
-                    Help,
-                    datacenters,
-                    users: [job.Key, .. lost.Select(name => new ConsulUser(UserKind.Service, name))]
-                );
+            var isReplaced = lost.Count == 0 && services.Count > 0;
+            report(
+                Severity.Warning,
+                job.First().Span,
+                isReplaced
+                    ? $"Alerts and dashboards that name {job.Key} will get no data. Another job replaces it."
+                    : $"Without {job.Key}, Prometheus no longer scrapes {Sentences.List(names)}.",
+                Help,
+                datacenters,
+                users: [job.Key, .. lost.Select(name => new ConsulUser(UserKind.Service, name))]
+            );
         }
+
+        static IEnumerable<string> ListServices(IEnumerable<Lookup> lookups) =>
+            lookups.SelectMany(lookup => lookup.Answer.Instances).Select(instance => instance.Name).Distinct();
     }
 
     private static ILookup<ConsulUser, Lookup> ListJobs(Topology topology) =>
@@ -81,8 +87,14 @@ internal sealed class MonitoringRemoved : RiskRule
             && old.Zip(next).All(step => ValueComparison.AreEqual(step.First, step.Second))
             && next.Skip(old.Count).All(SetsOwnLabel);
 
-        static bool SetsOwnLabel(MapValue step) =>
-            step.Text("action") is null or "replace"
-            && step.Text("target_label") is [not ('_' or '$'), ..] and not ("instance" or "job");
+        static bool SetsOwnLabel(MapValue step)
+        {
+            if (step.Text("action") is not (null or "replace"))
+                return false;
+            if (step.Text("target_label") is not { Length: > 0 } label)
+                return false;
+            // Prometheus reserves labels with `_`, and `$` begins a variable.
+            return label[0] is not ('_' or '$') && label is not ("instance" or "job");
+        }
     }
 }

@@ -40,7 +40,7 @@ internal sealed class PortExposed : RiskRule
             return new Exposure(next, NoFirewall, old.Firewall.Span);
         if (keys.IsEmpty || !old.IsManaged)
             return null;
-        var span = keys.Select(key => key.Span).FirstOrDefault(one => one.Exists);
+        var span = keys.Select(key => key.Span).FirstOrDefault(place => place.Exists);
         var known = ListReachablePorts(old).ToList();
         // A port with TLS exposes nothing that the plain API didn't.
         if (known.Contains("http"))

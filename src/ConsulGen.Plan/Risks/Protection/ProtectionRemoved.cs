@@ -12,8 +12,8 @@ internal sealed class ProtectionRemoved : RiskRule
 
     /// <param name="Keys">The keys at which to report it.</param>
     /// <param name="IsLost">Gets the old and the new agent.</param>
-    /// <param name="Effect">Continues "3 agents in dc1 will".</param>
-    private sealed record Protection(string[] Keys, Func<Agent, Agent, bool> IsLost, string Effect);
+    /// <param name="Consequence">Continues "3 agents in dc1 will".</param>
+    private sealed record Protection(string[] Keys, Func<Agent, Agent, bool> IsLost, string Consequence);
 
     private static readonly ImmutableArray<Protection> Protections =
     [
@@ -169,7 +169,7 @@ internal sealed class ProtectionRemoved : RiskRule
                 report(
                     Severity.Warning,
                     agents[0].SpanOf(protection.Keys),
-                    $"{AgentCount.Describe(agents, "agent")} in {datacenter.Name} will {protection.Effect}",
+                    $"{AgentCount.Describe(agents, "agent")} in {datacenter.Name} will {protection.Consequence}",
                     Help,
                     agents.Select(a => a.Name)
                 );
@@ -194,7 +194,7 @@ internal sealed class ProtectionRemoved : RiskRule
     }
 
     private static Value? FindSetting(Agent agent, string key) =>
-        key.Split('.') switch
+        new KeyPath(key).Names switch
         {
             ["consul", .. var path] => agent.Install.Source.At(path),
             ["services"] => agent.DeclaredServices,
@@ -228,13 +228,13 @@ internal sealed class ProtectionRemoved : RiskRule
 
     private static Func<Agent, Agent, bool> Gains(Func<Agent, bool> has) => (old, next) => !has(old) && has(next);
 
-    private static Protection FromFlag(string key, bool unsafeValue, string effect) =>
-        new([key], Gains(agent => agent.Config.Flag(key) == unsafeValue), effect);
+    private static Protection FromFlag(string key, bool unsafeValue, string consequence) =>
+        new([key], Gains(agent => agent.Config.Flag(key) == unsafeValue), consequence);
 
-    private static Protection FromAllowList(string key, string effect)
+    private static Protection FromAllowList(string key, string consequence)
     {
-        var path = key.Split('.');
-        return new([key], Loses(agent => agent.Config.At(path) is ListValue { Items.IsEmpty: false }), effect);
+        var path = new KeyPath(key).Names;
+        return new([key], Loses(agent => agent.Config.At(path) is ListValue { Items.IsEmpty: false }), consequence);
     }
 
     private static bool StopsVerifying(Agent old, Agent next, string side) =>
@@ -255,7 +255,7 @@ internal sealed class ProtectionRemoved : RiskRule
     private static bool RunsAsRoot(Agent agent) => agent.Install.User == "root" || agent.Install.Group == "root";
 
     private static bool SharesUpstream(Agent agent) =>
-        !agent.AllServices.SelectMany(one => DefinitionKeys.UpstreamsOf(one.Definition)).All(UpstreamChanged.IsLocal);
+        !agent.AllServices.SelectMany(s => DefinitionKeys.UpstreamsOf(s.Definition)).All(UpstreamChanged.IsLocal);
 
     /// <summary>Whether backups stop, become less than half as frequent, or reach back less than half as far.</summary>
     private static bool LosesBackups(Agent old, Agent next)

@@ -10,15 +10,15 @@ internal sealed class RightsWidened : RiskRule
     public override void Check(TopologyChange change, Report report)
     {
         ReportHolders(change, report);
-        foreach (var bound in change.Differences.Where(IsRemovedBound).DistinctBy(one => one.Span))
+        foreach (var bound in change.Differences.Where(IsRemovedBound).DistinctBy(d => d.Span))
             report(
                 Severity.Warning,
                 bound.Span,
-                $"The auth method {bound.Name} loses `{bound.Key.Split('.')[^1]}`, which has limited who can log in.",
+                $"The auth method {bound.Name} loses `{bound.KeyPath.Name}`, which has limited who can log in.",
                 "Keep this key.",
                 change.New.Datacenters.Select(datacenter => datacenter.Name)
             );
-        foreach (var selector in change.Differences.Where(IsRemovedSelector).DistinctBy(one => one.Span))
+        foreach (var selector in change.Differences.Where(IsRemovedSelector).DistinctBy(d => d.Span))
             report(
                 Severity.Warning,
                 selector.Span,
@@ -36,14 +36,16 @@ internal sealed class RightsWidened : RiskRule
     /// <summary>Whether a binding rule loses its selector, or a running method gets a rule without one.</summary>
     private static bool IsRemovedSelector(Difference difference)
     {
-        if (difference.Key.Split('.') is not ["acl", "auth_methods", "binding_rules", var name, var field])
+        if (difference.KeyPath.Names is not ["acl", "auth_methods", "binding_rules", var name, var field])
             return false;
         var isNewRule =
             field == "bind_name" && difference is { OldOwner: not null, Old: null, New.HasPlaceholders: false };
-        return (field == "selector" || isNewRule)
-            && difference.NewOwner?.At("binding_rules", name) is MapValue rule
-            && AdmitsStrangers(rule.Text("selector") ?? "")
-            && (difference.Old is null || !AdmitsStrangers($"{difference.Old}"));
+        if (field != "selector" && !isNewRule)
+            return false;
+        if (difference.NewOwner?.At("binding_rules", name) is not MapValue rule)
+            return false;
+        var admittedStrangers = difference.Old is not null && AdmitsStrangers($"{difference.Old}");
+        return !admittedStrangers && AdmitsStrangers(rule.Text("selector") ?? "");
     }
 
     /// <summary>Whether a selector is empty, or only says who may not log in.</summary>
@@ -62,7 +64,7 @@ internal sealed class RightsWidened : RiskRule
             return;
         var data = OwnedData.Find(change);
         var oldHolders = change.Old.Effects.Rights.Holders;
-        var running = oldHolders.DistinctBy(one => (one.User, one.Rights)).ToLookup(GroupWithPeers);
+        var running = oldHolders.DistinctBy(holder => (holder.User, holder.Rights)).ToLookup(GroupWithPeers);
         var gains =
             from holder in changed
             let gained = Sentences.List(ListNotable(holder, running[GroupWithPeers(holder.New)], data))
@@ -97,9 +99,9 @@ internal sealed class RightsWidened : RiskRule
         var before = holder.MayBeOtherUser ? null : holder.Old?.Rights;
         // One more person in a role is routine. A peer with more rights, such as an administrator, is no precedent.
         var isRoutine = before is null && peers.Any(peer => HaveSameRights(peer, next));
-        var foreign = data.FindAll(one => one.IsForeignTo(next));
+        var foreign = data.FindAll(owned => owned.IsForeignTo(next));
         var broad = new List<AclResource>();
-        foreach (var (resource, access) in ListGains(before, next, foreign.Select(one => one.Resource)))
+        foreach (var (resource, access) in ListGains(before, next, foreign.Select(owned => owned.Resource)))
         {
             var createsTokens = resource.Kind == "acl" && access == Access.Write;
             if ((isRoutine && !createsTokens) || broad.Exists(wider => wider.Includes(resource)))
@@ -110,15 +112,15 @@ internal sealed class RightsWidened : RiskRule
                 broad.Add(resource);
                 yield return createsTokens ? $"{right} (it can create tokens with all rights)" : right;
             }
-            else if (foreign.Find(one => one.Resource.Includes(resource) && access >= one.Harmful) is { } owned)
+            else if (foreign.Find(d => d.Resource.Includes(resource) && access >= d.Harmful) is { } owned)
                 yield return $"{right} (which belongs to {owned.Owner})";
             else if (next.User == ConsulUser.Anonymous || before?.FindRule(resource) == Access.Deny)
                 yield return right;
         }
     }
 
-    private static bool HaveSameRights(TokenHolder one, TokenHolder other) =>
-        ListGains(one.Rights, other, []).Count == 0 && ListGains(other.Rights, one, []).Count == 0;
+    private static bool HaveSameRights(TokenHolder a, TokenHolder b) =>
+        ListGains(a.Rights, b, []).Count == 0 && ListGains(b.Rights, a, []).Count == 0;
 
     /// <summary>The rights that are higher than before, without those that the holder needs to run at all.</summary>
     /// <param name="probes">More resources to compare, besides those that have a rule.</param>

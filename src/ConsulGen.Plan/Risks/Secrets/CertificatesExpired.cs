@@ -11,13 +11,13 @@ internal sealed class CertificatesExpired : RiskRule
             return;
         foreach (var secrets in change.Secrets.Where(secrets => secrets.New is not null && secrets.Cluster.NeedsCa))
         {
-            var due = secrets.New!.Secrets.Where(one => one.Value.Expires - today <= SecretsRequest.DefaultRenewBefore);
-            foreach (var certificates in due.GroupBy(one => one.Value.Expires < today))
+            var due = secrets.New!.Secrets.Where(s => s.Value.Expires - today <= SecretsRequest.DefaultRenewBefore);
+            foreach (var certificates in due.GroupBy(s => s.Value.Expires < today))
             {
                 var haveExpired = certificates.Key;
                 var verb = haveExpired ? "have expired" : "expire soon";
-                var names = secrets.Describe(certificates.Select(one => one.Key));
-                var first = FormattableString.Invariant($"{certificates.Min(one => one.Value.Expires):yyyy-MM-dd}");
+                var names = secrets.Describe(certificates.Select(s => s.Key));
+                var first = FormattableString.Invariant($"{certificates.Min(s => s.Value.Expires):yyyy-MM-dd}");
                 report(
                     haveExpired ? Severity.Warning : Severity.Info,
                     secrets.Span,

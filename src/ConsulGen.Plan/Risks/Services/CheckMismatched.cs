@@ -44,22 +44,25 @@ internal sealed partial class CheckMismatched : RiskRule
     {
         var mismatches =
             from difference in change.Differences
-            where difference.Key.Split('.') is ["services", "address" or "check" or "port", ..]
+            where difference.KeyPath.Names is ["services", "address" or "check" or "port", ..]
             where difference.NewOwner is not null
-            let effect = DescribeMismatch(difference)
-            where effect is not null
+            let problem = DescribeMismatch(difference)
+            where problem is not null
             let user = new ConsulUser(UserKind.Service, difference.NewOwner!.Text("name") ?? "")
-            group difference by (User: user, Effect: effect);
-        foreach (var same in mismatches)
+            group difference by (User: user, Problem: problem);
+        foreach (var differences in mismatches)
+        {
+            var (user, problem) = differences.Key;
             report(
                 Severity.Warning,
-                same.First().Span,
-                $"{same.Key.User.ToString().Capitalize()} {same.Key.Effect}. Either its instances fail the check, or "
+                differences.First().Span,
+                $"{user.ToString().Capitalize()} {problem}. Either its instances fail the check, or "
                     + "callers get instances that don't answer.",
                 "Let the check connect to the address and the port of its own instance.",
-                same.Select(difference => difference.NewHost?.Name ?? difference.Name),
-                users: [same.Key.User]
+                differences.Select(difference => difference.NewHost?.Name ?? difference.Name),
+                users: [user]
             );
+        }
     }
 
     /// <summary>Whether an instance is added on a host of its own, with a port that no running one gets.</summary>

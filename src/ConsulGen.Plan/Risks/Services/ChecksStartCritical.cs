@@ -45,10 +45,10 @@ internal sealed class ChecksStartCritical : RiskRule
 
         ServiceCheck? FindAdded(IEnumerable<ServiceCheck> before, IEnumerable<ServiceCheck> after)
         {
-            var ids = before.Select(one => one.Id);
+            var ids = before.Select(c => c.Id);
             var known = ids.Concat(ids.Select(id => $"{HostPairs.Transfer(id, old.Agent, next.Agent)}"));
-            var added = after.Where(one => !known.Contains(one.Id));
-            return added.FirstOrDefault(one => one.Definition.Text("status") is not ("passing" or "warning"));
+            var added = after.Where(c => !known.Contains(c.Id));
+            return added.FirstOrDefault(c => c.Definition.Text("status") is not ("passing" or "warning"));
         }
     }
 

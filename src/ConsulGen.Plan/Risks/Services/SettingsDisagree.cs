@@ -17,28 +17,36 @@ internal sealed partial class SettingsDisagree : RiskRule
 
     public override void Check(TopologyChange change, Report report)
     {
-        var added =
-            from difference in change.Differences
-            where difference.NewOwner is not null
-            let earlier = List(difference, difference.OldOwner ?? MapValue.Empty, difference.OldHost)
-            from disagreement in List(difference, difference.NewOwner!, difference.NewHost).Except(earlier)
-            select (Disagreement: disagreement, difference.Span, Host: difference.Host?.Name);
-        var everywhere = List(change.New)
-            .ExceptBy(List(change.Old).Select(old => old.Disagreement), next => next.Disagreement)
-            .Concat(ForSessions(change))
-            .Concat(ForKeys(change))
-            .Select(one => (one.Disagreement, one.Span, Host: (string?)null));
-        foreach (var same in added.Concat(everywhere).GroupBy(one => one.Disagreement))
+        var newOfTopology = List(change.New)
+            .ExceptBy(List(change.Old).Select(old => old.Disagreement), next => next.Disagreement);
+        IEnumerable<Occurrence> all =
+        [
+            .. change.Differences.SelectMany(ListAdded),
+            .. newOfTopology,
+            .. ForSessions(change),
+            .. ForKeys(change),
+        ];
+        foreach (var occurrences in all.GroupBy(occurrence => occurrence.Disagreement))
         {
-            var (user, text) = same.Key;
-            var hosts = same.Select(one => one.Host ?? change.Datacenters[0].Name);
+            var (user, text) = occurrences.Key;
+            var hosts = occurrences.Select(occurrence => occurrence.Host ?? change.Datacenters[0].Name);
             var message = $"{user.ToString().Capitalize()} {text}.";
-            report(Severity.Warning, same.First().Span, message, Help, hosts, users: [user]);
+            report(Severity.Warning, occurrences.First().Span, message, Help, hosts, users: [user]);
         }
     }
 
+    /// <summary>The disagreements that the owner of a changed value has only after the change.</summary>
+    private static IEnumerable<Occurrence> ListAdded(Difference difference)
+    {
+        if (difference.NewOwner is null)
+            return [];
+        var before = List(difference, difference.OldOwner ?? MapValue.Empty, difference.OldHost);
+        var after = List(difference, difference.NewOwner, difference.NewHost);
+        return after.Except(before).Select(added => new Occurrence(added, difference.Span, difference.Host?.Name));
+    }
+
     private static IEnumerable<Disagreement> List(Difference difference, MapValue owner, Host? host) =>
-        difference.Key.Split('.') switch
+        difference.KeyPath.Names switch
         {
             // Any service of the host can name the old ID.
             ["services", "id"] when host is Agent agent =>
@@ -49,30 +57,44 @@ internal sealed partial class SettingsDisagree : RiskRule
             _ => [],
         };
 
-    private static IEnumerable<(Disagreement Disagreement, SourceSpan Span)> List(Topology topology) =>
+    private static IEnumerable<Occurrence> List(Topology topology) =>
         [.. ForScrapeJobs(topology), .. ForStateOfApps(topology)];
 
     /// <summary>The rules for sessions name nodes, so they must follow the hosts' names.</summary>
-    private static IEnumerable<(Disagreement Disagreement, SourceSpan Span)> ForSessions(TopologyChange change) =>
-        from pair in change.Pairs.Holders
-        where LacksOwnSessions(pair.New) && !LacksOwnSessions(pair.Old)
-        let holder = pair.New!
-        select (new Disagreement(holder.User, "may create sessions, but not on each of its own hosts"), holder.Span);
+    private static IEnumerable<Occurrence> ForSessions(TopologyChange change)
+    {
+        const string Text = "may create sessions, but not on each of its own hosts";
+        foreach (var (old, next, _) in change.Pairs.Holders)
+            if (next is not null && LacksOwnSessions(next) && !LacksOwnSessions(old))
+                yield return new(new Disagreement(next.User, Text), next.Span);
+    }
 
-    private static bool LacksOwnSessions(TokenHolder? holder) =>
-        holder is { Agent.Pool: null, HasUnknownRights: false, Rights: var rights }
-        && rights.Resources.Any(resource => resource.Kind == "session" && rights.FindRule(resource) == Access.Write)
-        && rights.GetAccess(new AclResource("session", holder.Agent.NodeName)) < Access.Write;
+    private static bool LacksOwnSessions(TokenHolder? holder)
+    {
+        if (holder is not { Agent.Pool: null, HasUnknownRights: false })
+            return false;
+        var rights = holder.Rights;
+        var createsSessions = rights.Resources.Any(r => r.Kind == "session" && rights.FindRule(r) == Access.Write);
+        return createsSessions && rights.GetAccess(new AclResource("session", holder.Agent.NodeName)) < Access.Write;
+    }
 
-    private static IEnumerable<(Disagreement Disagreement, SourceSpan Span)> ForStateOfApps(Topology topology) =>
-        from agent in topology.KvPairs.IsEmpty ? [] : topology.Agents
-        from app in agent.Apps
-        let prefix = app.FindStatePrefix(agent)
-        where !string.IsNullOrEmpty(prefix)
-        from pair in topology.KvPairs
-        where pair.Datacenter == agent.Datacenter && pair.Key.StartsWith(prefix, StringComparison.Ordinal)
-        let text = $"keeps its own data in the key `{pair.Key.Truncate()}`, which the inventory now writes"
-        select (new Disagreement(new(UserKind.App, app.Name), text), pair.Span);
+    private static IEnumerable<Occurrence> ForStateOfApps(Topology topology)
+    {
+        if (topology.KvPairs.IsEmpty)
+            yield break;
+        foreach (var agent in topology.Agents)
+            foreach (var app in agent.Apps)
+            {
+                if (app.FindStatePrefix(agent) is not { Length: > 0 } prefix)
+                    continue;
+                var localKeys = topology.KvPairs.Where(pair => pair.Datacenter == agent.Datacenter);
+                foreach (var pair in localKeys.Where(pair => pair.Key.StartsWith(prefix, StringComparison.Ordinal)))
+                {
+                    var text = $"keeps its own data in the key `{pair.Key.Truncate()}`, which the inventory now writes";
+                    yield return new(new Disagreement(new(UserKind.App, app.Name), text), pair.Span);
+                }
+            }
+    }
 
     private static IEnumerable<Disagreement> ListForService(MapValue service, Agent? agent) =>
         ForService(service, agent).Select(text => new Disagreement(new(UserKind.Service, $"{service["name"]}"), text));
@@ -90,7 +112,7 @@ internal sealed partial class SettingsDisagree : RiskRule
 
         if (agent is null || Catalog.CanRunAnyService(agent) || !agent.Apps.All(app => app.Preset == AppPreset.Envoy))
             yield break;
-        var ids = agent.AllServices.SelectMany(one => new[] { one.Id, one.Id + "-sidecar-proxy" });
+        var ids = agent.AllServices.SelectMany(other => new[] { other.Id, other.Id + "-sidecar-proxy" });
         if (DefinitionKeys.SidecarOf(service)?.Proxy.Text("destination_service_id") is { } id && !ids.Contains(id))
             yield return $"has a proxy for the ID `{id.Truncate()}`, but its host has no such service";
         foreach (var check in AgentDefinitions.ChecksOf(service).Where(check => check["alias_node"] is null))
@@ -111,7 +133,7 @@ internal sealed partial class SettingsDisagree : RiskRule
     }
 
     /// <summary>It understands only steps that name services without any pattern.</summary>
-    private static IEnumerable<(Disagreement Disagreement, SourceSpan Span)> ForScrapeJobs(Topology topology)
+    private static IEnumerable<Occurrence> ForScrapeJobs(Topology topology)
     {
         var jobs = topology.Effects.Lookups.Where(lookup => lookup.Kind == LookupKind.ScrapeJob);
         foreach (var job in jobs.GroupBy(lookup => lookup.User))
@@ -120,7 +142,7 @@ internal sealed partial class SettingsDisagree : RiskRule
             var steps = topology.Monitoring?.Source.At("jobs", job.Key.Name, "relabel_configs");
             foreach (var step in steps.ListItems<MapValue>())
                 if (services.Any() && services.Distinct().All(service => Drops(step, service)))
-                    yield return (new(job.Key, "has a relabeling step that drops all its services"), step.Span);
+                    yield return new(new(job.Key, "has a relabeling step that drops all its services"), step.Span);
         }
 
         static bool Drops(MapValue step, string service)
@@ -133,20 +155,29 @@ internal sealed partial class SettingsDisagree : RiskRule
         }
     }
 
-    private static IEnumerable<(Disagreement Disagreement, SourceSpan Span)> ForKeys(TopologyChange change)
+    /// <summary>Finds keys whose values name an address that its host or service has left.</summary>
+    private static IEnumerable<Occurrence> ForKeys(TopologyChange change)
     {
-        var vacated = ListVacatedAddresses(change).ToLookup(one => one.Address);
-        return from pair in vacated.Count == 0 ? [] : change.Pairs.Keys
-               where pair.New is { IsCreatedOnce: false }
-               from match in AddressAndPort().Matches(pair.New!.Value)
-               let address = match.Groups["address"].Value
-               from former in vacated[address].Where(one => one.AnswersOn(match.Groups["port"].Value)).Take(1)
-               where pair.Old?.Value.Contains(address, StringComparison.Ordinal) is true || !IsInUse(address)
-               let text = $"names {address}, which {former.Owner} no longer has"
-               select (new Disagreement(new(UserKind.Key, pair.New!.Key), text), pair.New!.Span);
-
-        // A key that gets an address in the same change means its new owner, if there is one.
-        bool IsInUse(string address) => change.New.Hosts.Any(host => host.Address == address);
+        var vacated = ListVacatedAddresses(change).ToLookup(former => former.Address);
+        if (vacated.Count == 0)
+            yield break;
+        foreach (var (old, key, _) in change.Pairs.Keys)
+        {
+            if (key is null || key.IsCreatedOnce)
+                continue;
+            foreach (Match match in AddressAndPort().Matches(key.Value))
+            {
+                var address = match.Groups["address"].Value;
+                if (vacated[address].FirstOrDefault(v => v.AnswersOn(match.Groups["port"].Value)) is not { } former)
+                    continue;
+                // A key that gets an address in the same change means its new owner, if there is one.
+                var hadAddress = old?.Value.Contains(address, StringComparison.Ordinal) is true;
+                if (!hadAddress && change.New.Hosts.Any(host => host.Address == address))
+                    continue;
+                var text = $"names {address}, which {former.Owner} no longer has";
+                yield return new(new Disagreement(new(UserKind.Key, key.Key), text), key.Span);
+            }
+        }
     }
 
     /// <summary>The addresses that a host or a service leaves, also if another host gets them.</summary>
@@ -164,7 +195,8 @@ internal sealed partial class SettingsDisagree : RiskRule
             if (pair.IsSuccession && GetAddress(pair.Old) != GetAddress(pair.New))
                 yield return new VacatedAddress(GetAddress(pair.Old), pair.Old.Port, $"`{pair.Old.Name.Truncate()}`");
 
-        static string GetAddress(ServiceInstance one) => one.Definition.Text("address") ?? one.Agent.Address;
+        static string GetAddress(ServiceInstance instance) =>
+            instance.Definition.Text("address") ?? instance.Agent.Address;
     }
 
     [GeneratedRegex(@"(?<=^traefik\..*\.loadbalancer\.server\.port=)[0-9]{1,5}$", RegexOptions.RightToLeft)]
@@ -187,4 +219,7 @@ internal sealed partial class SettingsDisagree : RiskRule
 
     /// <param name="Text">Continues a sentence that starts with the user.</param>
     private sealed record Disagreement(ConsulUser User, string Text);
+
+    /// <param name="Host">Null if the disagreement belongs to no host.</param>
+    private sealed record Occurrence(Disagreement Disagreement, SourceSpan Span, string? Host = null);
 }

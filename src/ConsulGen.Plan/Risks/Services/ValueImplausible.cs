@@ -42,20 +42,20 @@ internal sealed class ValueImplausible : RiskRule
         // A first start disturbs nobody.
         if (change.Old.Datacenters.IsEmpty)
             return;
-        foreach (var same in change.Differences.GroupBy(difference => (difference.Key, difference.Span)))
+        foreach (var differences in change.Differences.GroupBy(difference => (difference.Key, difference.Span)))
         {
-            var first = same.First();
+            var first = differences.First();
             if (DescribeDistance(first) is not { } distance)
                 continue;
             var name = first.Name.Truncate();
             var subject = first.Type == "" ? $"`{name}`" : $"A value of the {first.Type} `{name}`";
-            var service = first.Key.Split('.')[0] == "services" ? first.NewOwner?.Text("name") : null;
+            var service = first.KeyPath.Root == "services" ? first.NewOwner?.Text("name") : null;
             report(
                 Severity.Warning,
                 first.Span,
                 $"{subject} will be {first.New}, which is far {distance}.",
                 "Check the number and its unit: `ms` is milliseconds, `m` minutes, and `M` megabytes.",
-                same.Select(difference => difference.Host?.Name ?? change.Datacenters[0].Name),
+                differences.Select(difference => difference.Host?.Name ?? change.Datacenters[0].Name),
                 users: service is null ? [] : [new(UserKind.Service, service)]
             );
         }
@@ -66,7 +66,8 @@ internal sealed class ValueImplausible : RiskRule
         if (Parse(difference.New) is not { } number)
             return null;
         var old = Parse(difference.Old);
-        if (number < Minimums.GetValueOrDefault(difference.Key.Split('.')[^1]) && !(number > old))
+        var grows = number > old;
+        if (number < Minimums.GetValueOrDefault(difference.KeyPath.Name) && !grows)
             return "less than usual";
 
         var isDuration = IsDuration(difference.New);
@@ -83,12 +84,13 @@ internal sealed class ValueImplausible : RiskRule
         return null;
     }
 
-    private static bool IsDuration(Value? value) => value is ScalarValue { Text: [.., >= 'a' and <= 'z'] };
+    private static bool IsDuration(Value? value) =>
+        value is ScalarValue { Text.Length: > 0 } scalar && char.IsAsciiLetterLower(scalar.Text[^1]);
 
     /// <summary>A count, seconds, or bytes. Null for zero, which often means "no limit".</summary>
     private static double? Parse(Value? value)
     {
-        if (value is not ScalarValue { Text: [>= '0' and <= '9', ..] text })
+        if (value is not ScalarValue { Text: { Length: > 0 } text } || !char.IsAsciiDigit(text[0]))
             return null;
         // These are the suffixes of sizes in systemd.
         var exponent = "KMGT".IndexOf(text[^1], StringComparison.Ordinal) + 1;

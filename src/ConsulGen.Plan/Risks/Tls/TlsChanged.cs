@@ -56,80 +56,77 @@ internal sealed class TlsChanged : RiskRule
 
     /// <summary>The inventory doesn't show which ciphers and curves the clients support.</summary>
     public override bool Judges(Difference difference, TopologyChange change) =>
-        difference.Key.Split('.') is not [_, "tls", .., var name]
+        difference.KeyPath.Names is not [_, "tls", .., var name]
         || name is "ca_file" or "ca_path" or "cert_file" or "key_file" or "tls_min_version"
         || name.StartsWith("verify_", StringComparison.Ordinal);
 
     public override void Check(TopologyChange change, Report report)
     {
-        var remote = change.Agents.Where(a => a.Agent.IsServer && WanJoins.IsJoined(a.Agent)).ToList();
-        var remoteOld = DistinctSettings(remote.Select(a => a.Old));
-        var remoteNew = DistinctSettings(remote.Select(a => a.New));
+        var wanServers = change.Agents.Where(a => a.Agent.IsServer && WanJoins.IsJoined(a.Agent)).ToList();
         foreach (var datacenter in change.Datacenters)
         {
             var changed = datacenter.Agents.Where(IsReconfigured).ToList();
-            if (changed.MaxBy(Steps) is not { Old: { } before, New: { } after } first)
-                continue;
-            var isFederated = remote.Exists(a =>
-                datacenter.OldServer(a) is not null || datacenter.NewServer(a) is not null
-            );
-            var callersOld = DistinctSettings(datacenter.Agents.Select(a => a.Old)).Union(isFederated ? remoteOld : []);
-            var callersNew = DistinctSettings(datacenter.Agents.Select(a => a.New)).Union(isFederated ? remoteNew : []);
-            var serversOld = DistinctSettings(datacenter.Agents.Select(datacenter.OldServer));
-            var serversNew = DistinctSettings(datacenter.Agents.Select(datacenter.NewServer));
-            var conflicts = callersOld
-                .SelectMany(c =>
-                    serversNew
-                        .Except(serversOld)
-                        .Select(s => Conflict(c, s, "haven't restarted yet", "restarted servers"))
-                )
-                .Concat(
-                    callersNew
-                        .Except(callersOld)
-                        .SelectMany(c =>
-                            serversOld.Select(s =>
-                                Conflict(c, s, "have restarted", "servers that haven't restarted yet")
-                            )
-                        )
-                )
-                .OfType<string>()
-                .Distinct()
-                .Order(StringComparer.Ordinal)
-                .ToList();
-            var what =
-                $"{AgentCount.Describe(changed, "agent")} in {datacenter.Name} will change from "
-                + $"{PhaseOf(RpcTls.FromAgent(before))} to "
-                + (
-                    RpcTls.FromAgent(before).UsesAutoEncrypt
-                    && RpcTls.FromAgent(after) is { UsesAutoEncrypt: false, HasCertificate: true }
-                        ? "certificate files"
-                        : PhaseOf(RpcTls.FromAgent(after))
-                );
-            var weakens = Step(RpcTls.FromAgent(after)) < Step(RpcTls.FromAgent(before));
-            if (conflicts is [var conflict, ..])
-                report(
-                    Severity.Error,
-                    first.SpanOf([.. Keys]),
-                    $"{what} in one step. {conflict}",
-                    weakens ? TurnOffInPhases : TurnOnInPhases,
-                    changed.Select(a => a.Name)
-                );
-            else
-                report(
-                    weakens ? Severity.Warning : Severity.Info,
-                    first.SpanOf([.. Keys]),
-                    $"{what}. The agents stay connected"
-                        + (
-                            RpcTls.FromAgent(after).VerifiesName && !RpcTls.FromAgent(before).VerifiesName
-                                ? " if server certificates have the name "
-                                    + $"`server.{datacenter.Name}.{DnsService.DomainOf(after)}`"
-                                : ""
-                        )
-                        + ".",
-                    "Finish this change on all agents before you change TLS again.",
-                    changed.Select(a => a.Name)
-                );
+            if (changed.Count > 0)
+                ReportChange(datacenter, changed, FindConflict(datacenter, wanServers), report);
         }
+    }
+
+    private static void ReportChange(
+        DatacenterChange datacenter,
+        List<AgentChange> changed,
+        string? conflict,
+        Report report
+    )
+    {
+        var furthest = changed.MaxBy(Steps)!;
+        var before = RpcTls.FromAgent(furthest.Old!);
+        var after = RpcTls.FromAgent(furthest.Agent);
+        var movesToFiles = before.UsesAutoEncrypt && !after.UsesAutoEncrypt && after.HasCertificate;
+        var what = $"{AgentCount.Describe(changed, "agent")} in {datacenter.Name} will change from "
+            + $"{PhaseOf(before)} to {(movesToFiles ? "certificate files" : PhaseOf(after))}";
+        var weakens = Step(after) < Step(before);
+        if (conflict is not null)
+        {
+            report(
+                Severity.Error,
+                furthest.SpanOf([.. Keys]),
+                $"{what} in one step. {conflict}",
+                weakens ? TurnOffInPhases : TurnOnInPhases,
+                changed.Select(a => a.Name)
+            );
+            return;
+        }
+
+        var condition = after.VerifiesName && !before.VerifiesName
+            ? $" if server certificates have the name `server.{datacenter.Name}.{DnsService.DomainOf(furthest.Agent)}`"
+            : "";
+        report(
+            weakens ? Severity.Warning : Severity.Info,
+            furthest.SpanOf([.. Keys]),
+            $"{what}. The agents stay connected{condition}.",
+            "Finish this change on all agents before you change TLS again.",
+            changed.Select(a => a.Name)
+        );
+    }
+
+    /// <summary>Why some callers can't reach some servers while old and new settings run together.</summary>
+    private static string? FindConflict(DatacenterChange datacenter, List<AgentChange> wanServers)
+    {
+        var isFederated = wanServers.Exists(a => (datacenter.OldServer(a) ?? datacenter.NewServer(a)) is not null);
+        var callers = datacenter.Agents.Concat(isFederated ? wanServers : []);
+        var oldCallers = DistinctSettings(callers.Select(a => a.Old));
+        var newCallers = DistinctSettings(callers.Select(a => a.New)).Except(oldCallers);
+        var oldServers = DistinctSettings(datacenter.Agents.Select(datacenter.OldServer));
+        var newServers = DistinctSettings(datacenter.Agents.Select(datacenter.NewServer)).Except(oldServers);
+
+        var conflicts = new List<string?>();
+        foreach (var caller in oldCallers)
+            foreach (var server in newServers)
+                conflicts.Add(Conflict(caller, server, "haven't restarted yet", "restarted servers"));
+        foreach (var caller in newCallers)
+            foreach (var server in oldServers)
+                conflicts.Add(Conflict(caller, server, "have restarted", "servers that haven't restarted yet"));
+        return conflicts.OfType<string>().Min(StringComparer.Ordinal);
     }
 
     /// <summary>

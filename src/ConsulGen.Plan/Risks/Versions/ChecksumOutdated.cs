@@ -8,7 +8,7 @@ internal sealed class ChecksumOutdated : RiskRule
 {
     public override void Check(TopologyChange change, Report report)
     {
-        var versions = ListChecksums(change.Old).ToLookup(one => one.Text, one => one.Agent.Version);
+        var versions = ListChecksums(change.Old).ToLookup(sum => sum.Text, sum => sum.Agent.Version);
         var outdated = ListChecksums(change.New)
             .Where(checksum => versions.Contains(checksum.Text))
             .Where(checksum => !versions[checksum.Text].Contains(checksum.Agent.Version));

@@ -14,12 +14,11 @@ internal sealed class EnvoyTooOld : RiskRule
         foreach (var datacenter in change.Datacenters)
             foreach (var agents in ListWithProxies(datacenter, change).GroupBy(a => (a.Old?.Version, a.New?.Version)))
             {
-                if (
-                    agents.Key is not ({ } old, { } next)
-                    || EnvoyVersions.For(old) is not { } before
-                    || EnvoyVersions.For(next) is not { } after
-                    || after.Oldest <= before.Oldest
-                )
+                if (agents.Key is not ({ } old, { } next))
+                    continue;
+                if (EnvoyVersions.For(old) is not { } before || EnvoyVersions.For(next) is not { } after)
+                    continue;
+                if (after.Oldest <= before.Oldest)
                     continue;
                 report(
                     Severity.Warning,

@@ -25,15 +25,17 @@ internal sealed class UpgradeOrder : RiskRule
         var primary = PrimaryDatacenter.NameIn(change.New);
         var servers = upgraded
             .Where(a => a.Agent.IsServer && PrimaryDatacenter.IsUpgradedLast([a.VersionChange()!.Value]))
-            .ToLookup(a => PrimaryDatacenter.IsPrimary(a.Agent.Datacenter, primary));
-        if (servers[true].FirstOrDefault() is { } first && servers[false].Any())
+            .ToList();
+        var ofPrimary = servers.FindAll(a => PrimaryDatacenter.IsPrimary(a.Agent.Datacenter, primary));
+        var upgradesSecondary = servers.Count > ofPrimary.Count;
+        if (upgradesSecondary && ofPrimary is [var first, ..])
             report(
                 Severity.Warning,
                 first.SpanOf("consul.version"),
                 $"In an upgrade to Consul {first.Agent.Version}, the primary datacenter {primary} must be last, but "
                     + "the deployment begins with it. Replication of ACLs can fail meanwhile.",
                 "Upgrade the other datacenters first, in a separate change.",
-                servers[true].Select(s => s.Name)
+                ofPrimary.Select(s => s.Name)
             );
     }
 
@@ -45,25 +47,21 @@ internal sealed class UpgradeOrder : RiskRule
     {
         foreach (var clients in upgraded.Where(a => !a.Agent.IsServer).GroupBy(a => a.Agent.Datacenter))
         {
-            if (
-                change.Datacenter(clients.Key)?.New is not { } datacenter
-                || VersionRange.FromAgents(datacenter.Servers) is not { Oldest.Version: var oldest }
-            )
+            var servers = change.Datacenter(clients.Key)?.New?.Servers ?? [];
+            if (VersionRange.FromAgents(servers) is not { Oldest.Version: var oldest })
                 continue;
             var ahead = clients.Where(c => UpgradePath.MinorsAhead(c.Agent.Version, oldest) > 0).ToList();
             if (ahead is not [var first, ..])
                 continue;
+            var consequence = Feature.ServersFilterByHealth.IsAddedBetween(oldest, first.Agent.Version)
+                ? "Service lookups can return unhealthy instances, because the clients expect the server "
+                    + "to filter them out."
+                : "The server may not support the clients' requests.";
             report(
                 Severity.Warning,
                 first.SpanOf("consul.version"),
                 $"{AgentCount.Describe(ahead, "client")} in {clients.Key} will run Consul {first.Agent.Version}, but "
-                    + $"a server stays at {oldest}. "
-                    + (
-                        Feature.ServersFilterByHealth.IsAddedBetween(oldest, first.Agent.Version)
-                            ? "Service lookups can return unhealthy instances, because the clients expect the server "
-                                + "to filter them out."
-                            : "The server may not support the clients' requests."
-                    ),
+                    + $"a server stays at {oldest}. {consequence}",
                 "Upgrade the servers first.",
                 ahead.Select(c => c.Name)
             );
@@ -73,21 +71,14 @@ internal sealed class UpgradeOrder : RiskRule
     /// <summary>Reports datacenters that will be newer than a primary which stays.</summary>
     private static void CheckSecondariesAhead(TopologyChange change, List<AgentChange> upgraded, Report report)
     {
-        if (
-            PrimaryDatacenter.NameIn(change.New) is not { } name
-            || change.New.Datacenters.FirstOrDefault(d => PrimaryDatacenter.IsPrimary(d.Name, name)) is not { } primary
-            || VersionRange.FromAgents(primary.Servers) is not { Oldest.Version: var oldest }
-        )
+        if (PrimaryDatacenter.NameIn(change.New) is not { } name)
             return;
-        foreach (
-            var servers in upgraded
-                .Where(a =>
-                    a.Agent.IsServer
-                    && a.Agent.Datacenter != primary.Name
-                    && UpgradePath.MinorsAhead(a.Agent.Version, oldest) > 0
-                )
-                .GroupBy(a => a.Agent.Datacenter)
-        )
+        var primary = change.New.Datacenters.FirstOrDefault(d => PrimaryDatacenter.IsPrimary(d.Name, name));
+        if (primary is null || VersionRange.FromAgents(primary.Servers) is not { Oldest.Version: var oldest })
+            return;
+        var secondaryServers = upgraded.Where(a => a.Agent.IsServer && a.Agent.Datacenter != primary.Name);
+        var ahead = secondaryServers.Where(a => UpgradePath.MinorsAhead(a.Agent.Version, oldest) > 0);
+        foreach (var servers in ahead.GroupBy(a => a.Agent.Datacenter))
         {
             var first = servers.First();
             // In an upgrade to 1.6, the primary is upgraded last.
