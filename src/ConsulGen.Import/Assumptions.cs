@@ -34,12 +34,10 @@ internal static class Assumptions
         foreach (var file in (string[])["ca", "cert", "key"])
             if (!Has($"defaults.{file}_file"))
                 block.Add((file, new ScalarValue(ScalarKind.Null, "null")));
-        var hasIncoming = Has("internal_rpc.verify_incoming") || Has("defaults.verify_incoming");
-        if (
-            !Has("defaults.verify_outgoing")
-            || !Has("internal_rpc.verify_server_hostname")
-            || (config.Flag("server") is true && !hasIncoming)
-        )
+        var verifiesServers = Has("defaults.verify_outgoing") && Has("internal_rpc.verify_server_hostname");
+        var verifiesIncoming = Has("internal_rpc.verify_incoming") || Has("defaults.verify_incoming");
+        var isServer = config.Flag("server") is true;
+        if (!verifiesServers || (isServer && !verifiesIncoming))
             block.Add(("verify", ScalarValue.From("none")));
         return MapValue.Derived(block);
 
@@ -83,12 +81,9 @@ internal static class Assumptions
             .OfType<ConsulVersion>()
             .ToList();
         // Servers on one machine would use the same port for gRPC with TLS.
-        if (
-            hosts
-                .Where(h => h.IsServer && h.Agent.Map("ports")["grpc_tls"] is null)
-                .GroupBy(h => h.Address, StringComparer.Ordinal)
-                .Any(g => g.Skip(1).Any())
-        )
+        var withDefaultPort = hosts.Where(h => h.IsServer && h.Agent.Map("ports")["grpc_tls"] is null);
+        var wouldCollide = withDefaultPort.CountBy(h => h.Address).Any(machine => machine.Value > 1);
+        if (wouldCollide)
             removed.Add(Feature.GrpcTlsPort.Since.Earliest);
         return removed.Count == 0 ? ConsulVersion.Recommended : UpgradePath.Lines.Last(line => line < removed.Min());
     }

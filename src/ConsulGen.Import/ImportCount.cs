@@ -35,7 +35,7 @@ public sealed record ImportCount(int Settings, int Files, int ToCheck)
         var owners = hosts
             .SelectMany(h => h.Found.Files.Select(f => (File: f, Host: h)))
             .ToLookup(o => o.File, o => o.Host, (IEqualityComparer<ConfigFile>)ReferenceEqualityComparer.Instance);
-        var counted = new HashSet<(string, int, int)>();
+        var counted = new HashSet<(string Path, int Line, int Column)>();
         var toCheck = 0;
         foreach (var file in files)
             foreach (var setting in file.Settings)
@@ -48,10 +48,9 @@ public sealed record ImportCount(int Settings, int Files, int ToCheck)
                 if (IsRepeated(file, setting, owners[file]))
                     continue;
                 toCheck++;
-                if (
-                    !setting.Around.Concat(setting.Values).Append(setting.Key).Any(p => reported.Contains(Position(p)))
-                    && owners[file].Any()
-                )
+                var spans = setting.Around.Concat(setting.Values).Append(setting.Key);
+                var hasFinding = spans.Any(span => reported.Contains(Position(span)));
+                if (!hasFinding && owners[file].Any())
                     findings.Add(
                         ImportRules.Overridden,
                         setting.Key,
@@ -64,7 +63,7 @@ public sealed record ImportCount(int Settings, int Files, int ToCheck)
         var (flags, lostFlags) = CountFlags(launches, hosts);
         return new ImportCount(
             counted.Count + flags,
-            counted.Select(c => c.Item1).Concat(launches.Select(l => l.Source.Path)).Distinct().Count(),
+            counted.Select(c => c.Path).Concat(launches.Select(l => l.Source.Path)).Distinct().Count(),
             toCheck + lostFlags
         );
     }
@@ -125,14 +124,12 @@ public sealed record ImportCount(int Settings, int Files, int ToCheck)
         var found = Find(file.Config, Position(setting.Key), []);
         if (found is not var (path, value))
             return false;
-        return hosts.Any(h =>
-            ValueComparison.AreEqual(value, h.Agent.At([.. path]))
-            || (
-                path is ["services" or "service", "id" or "name"]
-                && value is ScalarValue { Text: var name }
-                && h.Services.Entries.Any(s => s.Key == name || s.Key == name.TrimEnd('+'))
-            )
-        );
+        if (hosts.Any(host => ValueComparison.AreEqual(value, host.Agent.At([.. path]))))
+            return true;
+        if (path is not ["services" or "service", "id" or "name"] || value is not ScalarValue name)
+            return false;
+        var services = hosts.SelectMany(host => host.Services.Entries);
+        return services.Any(service => service.Key == name.Text || service.Key == name.Text.TrimEnd('+'));
     }
 
     private static (ImmutableArray<string> Path, Value Value)? Find(

@@ -35,26 +35,28 @@ internal static class InventoryWriter
     /// <summary>
     /// Whether the number of voters is even. False if servers are missing from the import, or if some may not vote.
     /// </summary>
-    private static bool HasEvenVoters(List<ImportedHost> servers) =>
-        servers.Count % 2 == 0
-        && !servers.Exists(s =>
-            s.Agent.Number("bootstrap_expect") > servers.Count
-            || Voters.IsMarked(s.Agent)
-            || s.Agent.At("autopilot", "redundancy_zone_tag") is not null
-        );
+    private static bool HasEvenVoters(List<ImportedHost> servers)
+    {
+        var someAreMissing = servers.Exists(server => server.Agent.Number("bootstrap_expect") > servers.Count);
+        return servers.Count % 2 == 0 && !someAreMissing && !servers.Exists(server => MayNotVote(server.Agent));
 
-    private static MapValue Level(ImportedHost host, MapValue agent) =>
-        MapValue.Derived(
-            new[]
-            {
-                ("agent", EscapedPlaceholders.Escape(agent)),
-                ("consul", host.Consul),
-                ("services", EscapedPlaceholders.Escape(host.Services)),
-                ("supervisor", EscapedPlaceholders.Escape(host.Supervisor)),
-                ("systemd", EscapedPlaceholders.Escape(host.Systemd)),
-                ("tls", host.Tls),
-            }.Where(b => b.Item2 is MapValue { IsEmpty: false })
-        );
+        static bool MayNotVote(MapValue config) =>
+            Voters.IsMarked(config) || config.At("autopilot", "redundancy_zone_tag") is not null;
+    }
+
+    private static MapValue Level(ImportedHost host, MapValue agent)
+    {
+        (string Key, Value Value)[] blocks =
+        [
+            ("agent", EscapedPlaceholders.Escape(agent)),
+            ("consul", host.Consul),
+            ("services", EscapedPlaceholders.Escape(host.Services)),
+            ("supervisor", EscapedPlaceholders.Escape(host.Supervisor)),
+            ("systemd", EscapedPlaceholders.Escape(host.Systemd)),
+            ("tls", host.Tls),
+        ];
+        return MapValue.Derived(blocks.Where(block => block.Value is MapValue { IsEmpty: false }));
+    }
 
     /// <summary>Secret references in the inventory's form.</summary>
     private static Value Written(Value value) =>

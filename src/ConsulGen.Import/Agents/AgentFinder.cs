@@ -47,11 +47,8 @@ internal sealed class AgentFinder
                     "With `-config-format`, this agent reads files of any name. Only .hcl and .json files were read.",
                     "Use `consulgen import --hosts`, or add the settings of the other files."
                 );
-            if (
-                launch.Command.IsDev
-                && files.All(f => f.HasOnlyServices)
-                && (launch.Command.Paths.IsEmpty || !files.IsEmpty)
-            )
+            var lacksNamedFiles = !launch.Command.Paths.IsEmpty && files.IsEmpty;
+            if (launch.Command.IsDev && !lacksNamedFiles && files.All(f => f.HasOnlyServices))
                 ReportDev(launch, files);
             else if (files.IsEmpty)
                 open.Add(launch);
@@ -62,12 +59,9 @@ internal sealed class AgentFinder
         var left = InDirectories(SkipSubdirectories(taken), agents);
         agents.AddRange(Started(left, open));
         // A directory with several agents, or with the directories of other agents, isn't named after one of them.
-        var shared = agents
-            .GroupBy(a => a.Location.Host, StringComparer.Ordinal)
-            .Where(g => g.Skip(1).Any())
-            .Select(g => g.Key)
-            .Concat(agents.SelectMany(a => ImportPath.ListParents(a.Location.Host)))
-            .ToHashSet(StringComparer.Ordinal);
+        var withSeveralAgents = agents.CountBy(a => a.Location.Host).Where(host => host.Value > 1).Select(h => h.Key);
+        var parents = agents.SelectMany(a => ImportPath.ListParents(a.Location.Host));
+        HashSet<string> shared = [.. withSeveralAgents, .. parents];
         return
         [
             .. agents
@@ -90,20 +84,19 @@ internal sealed class AgentFinder
         return others;
     }
 
-    private void ReportDev(Launch launch, ImmutableArray<ConfigFile> files) =>
+    private void ReportDev(Launch launch, ImmutableArray<ConfigFile> files)
+    {
+        var help = "To create a first cluster, run `consulgen init`.";
+        var paths = string.Join(", ", files.Select(file => file.Path.Truncate()));
+        if (!files.IsEmpty)
+            help += $" Then add the services of {paths} below `services`.";
         _findings.Add(
             ImportRules.DevAgent,
             launch.Span,
             "This agent runs with `-dev` and keeps nothing on disk, so there is no cluster to import.",
-            "To create a first cluster, run `consulgen init`."
-                + (
-                    files.IsEmpty
-                        ? ""
-                        : " Then add the services of "
-                            + $"{string.Join(", ", files.Select(f => TruncatedText.Truncate(f.Path)))} below "
-                            + "`services`."
-                )
+            help
         );
+    }
 
     private static FoundAgent Started(Launch launch, ImportPath place, ImmutableArray<ConfigFile> files) =>
         new(place, place.Name ?? launch.Name, files) { Launch = launch };
@@ -287,11 +280,8 @@ internal sealed class AgentFinder
         var started = agents.ConvertAll(a => a with { Launch = FindNearestLaunch(a, machines) });
         var used = started.Select(a => a.Launch).ToHashSet(ReferenceEqualityComparer.Instance);
         // A repository often has one unit for all of its hosts.
-        if (
-            open is [{ Command: { IsComplete: false, MayReadFiles: true } } only]
-            && started.Count > 0
-            && started.TrueForAll(a => a.Launch is null)
-        )
+        var noneHasLaunch = started.Count > 0 && started.TrueForAll(a => a.Launch is null);
+        if (noneHasLaunch && open is [{ Command: { IsComplete: false, MayReadFiles: true } } only])
         {
             started = started.ConvertAll(a => a with { Launch = only });
             used.Add(only);

@@ -117,27 +117,22 @@ internal sealed class HostReader(FindingBag findings)
         var addresses = hosts
             .Where(h => Core.Consul.Address.IsIP(h.Address))
             .ToLookup(h => (h.Datacenter, h.Name), h => h.Address);
-        return
-        [
-            .. hosts.Select(h =>
-                h.Agent["retry_join"] is ListValue joins ? h with { Agent = Merge.Maps(h.Agent, Joined(h, joins)) } : h
-            ),
-        ];
+        return [.. hosts.Select(ResolveJoinList)];
 
-        MapValue Joined(ImportedHost host, ListValue joins) =>
-            MapValue.Derived(
-                (
-                    "retry_join",
-                    joins.With([
-                        .. joins.Items.Select(j =>
-                            j is ScalarValue name
-                            && addresses[(host.Datacenter, name.Text)].FirstOrDefault() is { } address
-                                ? new ScalarValue(ScalarKind.String, address) { Origin = name.Origin }
-                                : j
-                        ),
-                    ])
-                )
-            );
+        ImportedHost ResolveJoinList(ImportedHost host)
+        {
+            if (host.Agent["retry_join"] is not ListValue joins)
+                return host;
+            var resolved = joins.With([.. joins.Items.Select(entry => ResolveName(entry, host.Datacenter))]);
+            return host with { Agent = Merge.Maps(host.Agent, MapValue.Derived(("retry_join", resolved))) };
+        }
+
+        Value ResolveName(Value entry, string datacenter)
+        {
+            if (entry is not ScalarValue name || addresses[(datacenter, name.Text)].FirstOrDefault() is not { } address)
+                return entry;
+            return new ScalarValue(ScalarKind.String, address) { Origin = name.Origin };
+        }
     }
 
     /// <summary>Agents on the same machine need their own units and directories.</summary>
@@ -265,16 +260,17 @@ internal sealed class HostReader(FindingBag findings)
     private void ReportRemainingSecrets(ImportedHost host, string configDirectory)
     {
         foreach (var file in host.Found.Files)
-            if (
-                ImportPath.FromPath(file.DirectoryPath).OnHost is { } directory
-                && directory != configDirectory
-                && file.Config.Texts().Any(Secrets.Texts.Contains)
-            )
+        {
+            var directory = ImportPath.FromPath(file.DirectoryPath).OnHost;
+            if (directory is null || directory == configDirectory)
+                continue;
+            if (file.Config.Texts().Any(Secrets.Texts.Contains))
                 NoteAssumption(
                     host.Name,
                     $"After the takeover, {directory}/{Path.GetFileName(file.Path)} stays with its secrets on",
                     "Delete it when you are sure that you won't undo the takeover."
                 );
+        }
     }
 
     private void ReportMixedNames(ImportedHost host)
@@ -296,16 +292,7 @@ internal sealed class HostReader(FindingBag findings)
     private static MapValue InstallOf(FoundAgent agent, MapValue config)
     {
         var install = new List<(string, Value)>();
-        // A takeover moves the other files out of this directory, so it must be the agent's own.
-        var directory = (agent.Launch?.Command.Paths ?? [])
-            .OrderBy(p => IsFile(agent, p))
-            .Select(p => IsFile(agent, p) ? ImportPath.ParentOf(p) : p)
-            .Append(agent.Location.OnHost ?? "")
-            .FirstOrDefault(d =>
-                NamePatterns.IsAbsolutePath(d)
-                && StandardDirectories.OwnerOf(d) == DirectoryOwner.Program
-                && d != config.Text("data_dir")?.TrimEnd('/')
-            );
+        var directory = FindConfigDirectory(agent, config);
         if (directory is not null && directory != ConsulInstall.Default.ConfigDir)
             install.Add(("config_dir", ScalarValue.From(directory)));
         if (agent.Host is null)
@@ -324,6 +311,22 @@ internal sealed class HostReader(FindingBag findings)
         if (agent.Facts.Text("user") is { } user)
             ofUnit = Merge.Maps(ofUnit.Without("user", "group"), UnitReader.Owner(user, agent.Facts.Text("group")));
         return Merge.Maps(MapValue.Derived(install), ofUnit);
+    }
+
+    /// <summary>A takeover moves the other files out of this directory, so it must be the agent's own.</summary>
+    private static string? FindConfigDirectory(FoundAgent agent, MapValue config)
+    {
+        var paths = agent.Launch?.Command.Paths ?? [];
+        string[] candidates =
+        [
+            .. paths.Where(path => !IsFile(agent, path)),
+            .. paths.Where(path => IsFile(agent, path)).Select(ImportPath.ParentOf),
+            agent.Location.OnHost ?? "",
+        ];
+        var dataDirectory = config.Text("data_dir")?.TrimEnd('/');
+        return candidates
+            .Where(directory => NamePatterns.IsAbsolutePath(directory) && directory != dataDirectory)
+            .FirstOrDefault(directory => StandardDirectories.OwnerOf(directory) == DirectoryOwner.Program);
     }
 
     /// <summary>Tells whether a path of the agent's command is a file, and not a directory.</summary>
@@ -401,15 +404,13 @@ internal sealed class HostReader(FindingBag findings)
                 return address;
         if (Address.IsIP(name))
             return name;
-        // All agents are on one machine.
-        if (
-            config["retry_join"] is ListValue { Items.IsEmpty: false } joins
-            && joins.Items.All(j =>
-                j is ScalarValue { Text: var text } && text.StartsWith("127.0.0.1:", StringComparison.Ordinal)
-            )
-        )
+        if (JoinsOnlyOwnMachine(config))
             return "127.0.0.1";
         ReportUnknown(name, "address", AddressHelp);
         return Address.IsName(name) ? name : "unknown";
     }
+
+    private static bool JoinsOnlyOwnMachine(MapValue config) =>
+        config["retry_join"] is ListValue { Items.IsEmpty: false } joins
+        && joins.Items.All(j => j is ScalarValue join && join.Text.StartsWith("127.0.0.1:", StringComparison.Ordinal));
 }

@@ -39,12 +39,16 @@ public sealed record ImportedHost(string Name, string Datacenter, bool IsServer,
     /// <summary>
     /// The host's name in Ansible's inventory, or null if the playbook finds the host by its name or address.
     /// </summary>
-    public string? AnsibleName =>
-        Found.Facts.Text("ansible_name") is { } name
-        && name != Address
-        && !$"{name}.".StartsWith($"{Name}.", StringComparison.Ordinal)
-            ? name
-            : null;
+    public string? AnsibleName
+    {
+        get
+        {
+            if (Found.Facts.Text("ansible_name") is not { } name || name == Address)
+                return null;
+            var isOwnName = name == Name || name.StartsWith(Name + ".", StringComparison.Ordinal);
+            return isOwnName ? null : name;
+        }
+    }
 }
 
 /// <summary>An agent's files and start command, as far as they were found.</summary>

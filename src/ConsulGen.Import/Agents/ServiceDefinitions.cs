@@ -65,7 +65,10 @@ internal static class ServiceDefinitions
                         + "the last one.",
                     "If they run on different hosts, move each to its host. Otherwise, give each its own `id`."
                 );
-            var definition = service.Without(id == key ? "id" : "", name == key || name.Length == 0 ? "name" : "");
+            // The key in `services` is the default of both.
+            var definition = id == key ? service.Without("id") : service;
+            if (name == key || name.Length == 0)
+                definition = definition.Without("name");
             entries[key] = new Entry(key, service.Span, definition);
         }
 

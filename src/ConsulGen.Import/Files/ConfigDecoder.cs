@@ -67,8 +67,8 @@ internal sealed class ConfigDecoder(FindingBag findings, bool isJson = false, Co
             return null;
         if (type == "any")
             return value;
-        if (type.StartsWith("list<", StringComparison.Ordinal))
-            return DecodeList(value, key, type["list<".Length..^1]);
+        if (ListType.Parse(type) is { } listType)
+            return DecodeList(value, key, listType.ItemType);
         if (value is ListValue list)
             return DecodeItemOf(list, key, type);
         var isMap = type.StartsWith("map<", StringComparison.Ordinal);
@@ -171,16 +171,14 @@ internal sealed class ConfigDecoder(FindingBag findings, bool isJson = false, Co
             .Replace("[]", "", StringComparison.Ordinal)
             .Replace(".*", "", StringComparison.Ordinal);
         var close = Suggestion.For(entry.Key, AgentKeys.Instance.GetChildren(prefix).Select(k => k.Name));
+        var help = close is null
+            ? "If your Consul is newer and has this key, set it below `agent`."
+            : $"Did you mean `{close}`?";
         findings.Add(
             ImportRules.UnknownKey,
             entry.KeySpan,
             $"Consul {ConsulVersion.Newest} has no key `{TruncatedText.Truncate(name)}`.",
-            ReplacedKeys.ReplacementFor(name)
-                ?? (
-                    close is null
-                        ? "If your Consul is newer and has this key, set it below `agent`."
-                        : $"Did you mean `{close}`?"
-                )
+            ReplacedKeys.ReplacementFor(name) ?? help
         );
     }
 }

@@ -186,39 +186,48 @@ public sealed record ConfigFile(SourceText Source, MapValue Config)
     /// <summary>
     /// Consul's own <c>server</c> is true or false. Nomad also reads files that have only keys of both programs.
     /// </summary>
-    private static bool IsOfAnotherProgram(MapValue raw, string path) =>
-        OtherBlocks.Any(k => Maps(raw[k] ?? ScalarValue.From("")).Any())
-        || Maps(raw["consul"] ?? ScalarValue.From(""))
-            .Any(m => AgentKeys.Instance.GetChildren("consul.").All(k => m[k.Name] is null))
-        || (
-            path.Split('/') is [.. var directories, var name]
-            && (
-                name.StartsWith("nomad", StringComparison.OrdinalIgnoreCase)
-                || directories.Contains("nomad.d")
-                || directories is [.., "etc", "nomad"]
-            )
-            && !raw.Entries.Any(e => MainFileKeys.Contains(e.Key) && !Common.Contains(e.Key))
-            && !raw.Entries.Any(e => DefinitionKeys.Contains(e.Key))
-        );
+    private static bool IsOfAnotherProgram(MapValue raw, string path)
+    {
+        if (OtherBlocks.Any(key => BlocksAt(key).Any()))
+            return true;
+        // Other programs describe their connection to Consul in a block `consul`.
+        var consulsOwnKeys = AgentKeys.Instance.GetChildren("consul.");
+        if (BlocksAt("consul").Any(block => consulsOwnKeys.All(key => block[key.Name] is null)))
+            return true;
+        return IsPathOfNomad(path) && !raw.Entries.Any(entry => IsOnlyOfConsul(entry.Key));
+
+        IEnumerable<MapValue> BlocksAt(string key) => raw[key] is { } value ? Maps(value) : [];
+
+        static bool IsOnlyOfConsul(string key) =>
+            (MainFileKeys.Contains(key) && !Common.Contains(key)) || DefinitionKeys.Contains(key);
+    }
+
+    private static bool IsPathOfNomad(string path)
+    {
+        var names = path.Split('/');
+        var directories = names[..^1];
+        return names[^1].StartsWith("nomad", StringComparison.OrdinalIgnoreCase)
+            || directories.Contains("nomad.d")
+            || directories is [.., "etc", "nomad"];
+    }
 
     /// <summary>
     /// Whether most keys are an agent's. ACL policies also have <c>service</c> and <c>acl</c>, with another meaning.
     /// </summary>
     private static bool IsConfig(MapValue raw) => raw.Entries.Count(IsAgentKey) * 2 >= raw.Entries.Length;
 
-    private static bool IsAgentKey(Entry entry) =>
-        ConfigDecoder.KeyOf("", entry.Key) is { } key
-        && (
-            AgentKeys.PrefixOf(key) is not { } prefix
-            || AgentKeys.Instance.GetChildren(prefix).IsEmpty
-            || Maps(entry.Value)
-                .Any(m =>
-                    m.IsEmpty
-                    || m.Entries.Any(e =>
-                        ConfigDecoder.KeyOf(prefix, e.Key) is not null || key.Type == "map<string,object>"
-                    )
-                )
-        );
+    /// <summary>Whether Consul has the key. A block must also be empty, or have a key that Consul knows.</summary>
+    private static bool IsAgentKey(Entry entry)
+    {
+        if (ConfigDecoder.KeyOf("", entry.Key) is not { } key)
+            return false;
+        if (AgentKeys.PrefixOf(key) is not { } prefix || AgentKeys.Instance.GetChildren(prefix).IsEmpty)
+            return true;
+        var hasFreeNames = key.Type == "map<string,object>";
+        return Maps(entry.Value).Any(block => hasFreeNames || block.IsEmpty || block.Entries.Any(IsKnown));
+
+        bool IsKnown(Entry inner) => ConfigDecoder.KeyOf(prefix, inner.Key) is not null;
+    }
 
     /// <summary>Whether it is a service for the API, as people send it with <c>curl</c>.</summary>
     private static bool IsService(MapValue raw) =>

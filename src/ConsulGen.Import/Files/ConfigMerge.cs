@@ -23,15 +23,14 @@ internal static class ConfigMerge
     private static MapValue CollectDefinitions(MapValue config) =>
         CollectDefinitions(CollectDefinitions(config, "check", "checks"), "service", "services");
 
-    private static MapValue CollectDefinitions(MapValue config, string one, string many)
+    /// <summary>Moves the value of a key such as <c>service</c> to the end of the list <c>services</c>.</summary>
+    private static MapValue CollectDefinitions(MapValue config, string singular, string plural)
     {
-        if (config.Find(one) is not { Value: { } single } entry)
+        if (config.Find(singular) is not { Value: { } single } entry)
             return config;
-        var list = new ListValue([.. (config[many] as ListValue)?.Items ?? [], single]) { Origin = single.Origin };
-        return MapValue.Sorted(
-            config.Without(one, many).Entries.Add(new Entry(many, entry.KeySpan, list)),
-            config.Origin
-        );
+        var list = new ListValue([.. config[plural].ListItems<Value>(), single]) { Origin = single.Origin };
+        var others = config.Without(singular, plural).Entries;
+        return MapValue.Sorted(others.Add(new Entry(plural, entry.KeySpan, list)), config.Origin);
     }
 
     private static MapValue MergeOver(MapValue first, MapValue second, string prefix)

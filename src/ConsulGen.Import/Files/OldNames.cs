@@ -23,11 +23,13 @@ internal static class OldNames
     ];
 
     /// <summary>The old keys of which another file has another name, or a setting that they imply.</summary>
-    public static IEnumerable<AgentKey> FindMixed(IReadOnlyList<MapValue> files) =>
-        from key in Translated
-        let withKey = files.Where(file => Has(file, key)).ToList()
-        where withKey.Exists(one => files.Any(other => other != one && ListRelated(key).Any(k => Has(other, k))))
-        select key;
+    public static IEnumerable<AgentKey> FindMixed(IReadOnlyList<MapValue> files)
+    {
+        return Translated.Where(key => files.Any(file => Has(file, key) && IsRelatedInOtherFile(key, file)));
+
+        bool IsRelatedInOtherFile(AgentKey key, MapValue file) =>
+            files.Any(other => other != file && ListRelated(key).Any(related => Has(other, related)));
+    }
 
     /// <param name="version">Null for the newest.</param>
     public static IEnumerable<MapValue> Translate(IReadOnlyList<MapValue> files, ConsulVersion? version)

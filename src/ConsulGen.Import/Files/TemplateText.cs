@@ -24,20 +24,18 @@ internal static partial class TemplateText
     /// <summary>
     /// A word in capitals that <c>sed</c> replaces, such as <c>DATACENTER</c> at that key; or else null.
     /// </summary>
-    public static string? NameIn(string value, string key) =>
-        value.Length > 3
-        && value.All(c => char.IsAsciiLetterUpper(c) || c == '_')
-        && (
-            key.EndsWith("_addr", StringComparison.Ordinal)
-            || key.Contains("_join", StringComparison.Ordinal)
-            || string.Equals(
-                value.Replace("_", "", StringComparison.Ordinal),
-                key.Replace("_", "", StringComparison.Ordinal),
-                StringComparison.OrdinalIgnoreCase
-            )
-        )
-            ? value
-            : null;
+    public static string? NameIn(string value, string key)
+    {
+        var isInCapitals = value.Length > 3 && value.All(c => char.IsAsciiLetterUpper(c) || c == '_');
+        if (!isInCapitals)
+            return null;
+        var needsAddress = key.EndsWith("_addr", StringComparison.Ordinal)
+            || key.Contains("_join", StringComparison.Ordinal);
+        var repeatsKey = Letters(value).Equals(Letters(key), StringComparison.OrdinalIgnoreCase);
+        return needsAddress || repeatsKey ? value : null;
+
+        static string Letters(string text) => text.Replace("_", "", StringComparison.Ordinal);
+    }
 
     [GeneratedRegex(
         @"\{\{(?!-?\s*Get[A-Z])[^}]*\}\}|\{%[^%]*%\}|<%[^%]*%>" // Jinja, Go and ERB

@@ -109,10 +109,10 @@ public static partial class AgentFileFindings
         return HelpTexts.GetValueOrDefault(rule) ?? (string.Join(' ', sentences) is [_, ..] rest ? rest : null);
     }
 
-    private static Finding Combine(IEnumerable<Finding> same)
+    private static Finding Combine(IEnumerable<Finding> equal)
     {
-        var first = same.First();
-        var others = same.Skip(1).Select(f => f.Span.Path).ToList();
+        var first = equal.First();
+        var others = equal.Skip(1).Select(f => f.Span.Path).ToList();
         var more = others.Count > 1 ? $" and {Quantity.Format(others.Count - 1, "other file")}" : "";
         return first with
         {

@@ -119,17 +119,16 @@ public sealed class AgentLinter
         || agent.Location.Host == ImportPath.FromPath(ImportPath.ParentOf(path)).Host;
 
     /// <summary>Servers can share a file that has no address, and a directory can lack some servers.</summary>
-    private static bool ShowsAllServers(ImmutableArray<ImportedHost> hosts) =>
-        hosts.Length > 1
-        && hosts.Any(h => h.IsServer)
-        && hosts
-            .Where(h => h.IsServer)
-            .GroupBy(h => h.Datacenter)
-            .All(servers =>
-                servers.Max(s => s.Agent.PositiveNumber("bootstrap_expect")) is { } expected
-                    ? expected <= servers.Count()
-                    : servers.All(s => Address.IsIP(s.Address))
-            );
+    private static bool ShowsAllServers(ImmutableArray<ImportedHost> hosts)
+    {
+        var servers = hosts.Where(host => host.IsServer).ToList();
+        return hosts.Length > 1 && servers.Count > 0 && servers.GroupBy(server => server.Datacenter).All(AreComplete);
+
+        static bool AreComplete(IEnumerable<ImportedHost> servers) =>
+            servers.Max(server => server.Agent.PositiveNumber("bootstrap_expect")) is { } expected
+                ? expected <= servers.Count()
+                : servers.All(server => Address.IsIP(server.Address));
+    }
 
     /// <summary>Import skips what doesn't look like an agent's file. Consul reads all in its directory.</summary>
     internal static IEnumerable<SourceText> FindSkippedFiles(ImportResult import)
@@ -140,13 +139,11 @@ public sealed class AgentLinter
         // A syntax error beside a dollar sign looks like a template.
         var todos = import.Findings.Where(f => f.Rule == ImportRules.Todo).Select(f => f.Span.Path).ToHashSet();
         var named = import.Agents.SelectMany(h => h.Found.Launch?.Command.Paths ?? []).ToHashSet();
-        return import.Files.Where(f =>
-            AgentCommand.IsConfigFile(f.Path)
-            && !read.Contains(f.Path)
-            && Path.GetFileName(f.Path) != CollectedHost.FactsFile
-            && (own.Contains(ImportPath.ParentOf(f.Path)) || todos.Contains(f.Path))
-            && (IsInNamedDirectory(f) || !ConfigFile.BelongsToAnotherProgram(f))
-        );
+        return import.Files
+            .Where(f => AgentCommand.IsConfigFile(f.Path) && Path.GetFileName(f.Path) != CollectedHost.FactsFile)
+            .Where(f => !read.Contains(f.Path))
+            .Where(f => own.Contains(ImportPath.ParentOf(f.Path)) || todos.Contains(f.Path))
+            .Where(f => IsInNamedDirectory(f) || !ConfigFile.BelongsToAnotherProgram(f));
 
         bool IsInNamedDirectory(SourceText file) =>
             ImportPath.FromPath(ImportPath.ParentOf(file.Path)).OnHost is { } directory && named.Contains(directory);

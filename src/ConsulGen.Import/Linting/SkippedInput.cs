@@ -18,10 +18,14 @@ public static class SkippedInput
         judged.UnionWith(AgentLinter.FindSkippedFiles(import).Select(file => file.Path));
 
         var notes = import.Findings.Where(note => note.Rule is ImportRules.OtherFile or ImportRules.NotCarriedOver);
-        foreach (var note in notes.Where(note => note.Span is { Line: 1, Column: 1 } && judged.Add(note.Span.Path)))
-            yield return AgentCommand.IsConfigFile(note.Span.Path) || note.Rule != ImportRules.OtherFile
-                ? (note.Span, note.Message)
-                : (note.Span, "Consul reads only files that end with .hcl or .json, and this one starts no agent.");
+        var aboutWholeFiles = notes.Where(note => note.Span is { Line: 1, Column: 1 });
+        foreach (var note in aboutWholeFiles.ExceptBy(judged, note => note.Span.Path))
+        {
+            var hasOtherEnding = note.Rule == ImportRules.OtherFile && !AgentCommand.IsConfigFile(note.Span.Path);
+            yield return hasOtherEnding
+                ? (note.Span, "Consul reads only files that end with .hcl or .json, and this one starts no agent.")
+                : (note.Span, note.Message);
+        }
 
         var directives = units.SelectMany(unit => IniText.Lines(unit)).Where(IsSkipped);
         foreach (var line in directives.DistinctBy(line => line.Setting!.Value.Key))
@@ -30,9 +34,14 @@ public static class SkippedInput
             yield return (program.Span, "Of a supervisor program, rules read only `command` and `user`.");
     }
 
-    private static bool IsSkipped(IniText.Line line) =>
-        line is { Section: not "Service", Setting: var (key, value) }
-        && !Routine.Contains(key)
-        && value != "network-online.target"
-        && !(StartConditions.Directives.Contains(key) && value.StartsWith("/etc/consul", StringComparison.Ordinal));
+    private static bool IsSkipped(IniText.Line line)
+    {
+        if (line.Section == "Service" || line.Setting is not var (key, value))
+            return false;
+        if (Routine.Contains(key) || value == "network-online.target")
+            return false;
+        var needsConsulsFiles = StartConditions.Directives.Contains(key)
+            && value.StartsWith("/etc/consul", StringComparison.Ordinal);
+        return !needsConsulsFiles;
+    }
 }

@@ -119,12 +119,15 @@ public sealed record AgentSettings(string Version, bool EncryptsGossip, IReadOnl
     {
         var values = new SortedDictionary<string, string>(StringComparer.Ordinal);
         foreach (var (key, fields) in Keys)
-            if (
-                fields.Split(' ').Select(f => Find(self, "DebugConfig." + f)).FirstOrDefault(f => f is not null)
-                    is { } field
-                && Convert(key, field) is { Length: > 0 } value
-            )
+        {
+            // Releases have different names for a field.
+            var candidates = fields.Split(' ').Select(name => Find(self, "DebugConfig." + name));
+            if (candidates.FirstOrDefault(found => found is not null) is not { } field)
+                continue;
+            if (Convert(key, field) is { Length: > 0 } value)
                 values[key] = value;
+        }
+
         if (!RequiredKeys.All(values.ContainsKey) || TextAt(self, "Stats.serf_lan.encrypted") is not { } encrypted)
             return null;
         var edition = TextAt(self, "DebugConfig.VersionMetadata") is { Length: > 0 } metadata ? "+" + metadata : "";

@@ -31,38 +31,53 @@ public sealed record ClusterInventory(string Text, Dictionary<string, string> Fi
     {
         var settings = cluster.Datacenters[0].Agents[0].Settings.Value!;
         var oldest = cluster.Datacenters[0].Members.Value!.Min(member => member.Version) ?? ConsulVersion.Recommended;
-        var hasAcls = settings["acl.enabled"] == "true";
-        var acl = MapValue.Derived(
-            ("enabled", ScalarValue.From(true)),
-            ("default_policy", ScalarValue.From(settings["acl.default_policy"] ?? "allow"))
-        );
-        var agent = MapValue
-            .Derived(("acl", acl), ("primary_datacenter", ScalarValue.From(FindPrimary(cluster))))
-            .Without(hasAcls ? "" : "acl", cluster.Datacenters.Count > 1 ? "" : "primary_datacenter");
-        var members = (
-            from datacenter in cluster.Datacenters
-            from member in datacenter.Members.Value ?? [.. (datacenter.RaftPeers.Value ?? []).Select(ToMember)]
-            where member.IsAlive || member.HasFailed
-            let host = new ImportedHost(member.Name, datacenter.Name, member.IsServer, member.Addr, SourceSpan.None)
+        var agent = DescribeSharedSettings(cluster, settings);
+        var hosts = new List<ImportedHost>();
+        var levels = new List<MapValue>();
+        foreach (var datacenter in cluster.Datacenters)
+            foreach (var member in ListMembers(datacenter).Where(m => m.IsAlive || m.HasFailed))
             {
-                Found = new FoundAgent(new ImportPath("", null), null, []),
+                hosts.Add(
+                    new ImportedHost(member.Name, datacenter.Name, member.IsServer, member.Addr, SourceSpan.None)
+                    {
+                        Found = new FoundAgent(new ImportPath("", null), null, []),
+                    }
+                );
+                var level = MapValue.Derived(("consul", MapValue.Derived(("version", $"{member.Version ?? oldest}"))));
+                levels.Add(agent.IsEmpty ? level : level.With("agent", agent));
             }
-            let consul = MapValue.Derived(("version", ScalarValue.From($"{member.Version ?? oldest}")))
-            select (Host: host, Level: MapValue.Derived(("consul", consul), ("agent", agent)))
-        ).ToList();
+
         var root = MapValue.InOrder([
             ("consulgen", ScalarValue.From(1)),
             ("imported", ScalarValue.From(true)),
             ("managed", ScalarValue.From(false)),
-            .. InventoryTree.Create(
-                [.. members.Select(m => m.Host)],
-                [.. members.Select(m => m.Level.Without(agent.IsEmpty ? "agent" : ""))]
-            ),
+            .. InventoryTree.Create([.. hosts], [.. levels]),
         ]);
         return IgnoreRules(root, "the API doesn't show these settings", f => RulesForUnknownSettings.Contains(f.Rule));
+    }
 
-        static Member ToMember(RaftPeer peer) =>
-            new(peer.Node, peer.Address[..Math.Max(0, peer.Address.LastIndexOf(':'))].Trim('[', ']'), 1, new("consul"));
+    private static MapValue DescribeSharedSettings(ObservedCluster cluster, AgentSettings settings)
+    {
+        var keys = new List<(string, Value)>();
+        var defaultPolicy = settings["acl.default_policy"] ?? "allow";
+        if (settings["acl.enabled"] == "true")
+            keys.Add(("acl", MapValue.Derived(("enabled", true), ("default_policy", defaultPolicy))));
+        if (cluster.Datacenters.Count > 1)
+            keys.Add(("primary_datacenter", FindPrimary(cluster)));
+        return MapValue.Derived(keys);
+    }
+
+    /// <summary>If the members are unknown, the Raft peers show at least the servers.</summary>
+    private static IEnumerable<Member> ListMembers(ObservedDatacenter datacenter)
+    {
+        const int Alive = 1;
+        return datacenter.Members.Value ?? (datacenter.RaftPeers.Value ?? []).Select(ToMember);
+
+        static Member ToMember(RaftPeer peer)
+        {
+            var host = peer.Address[..Math.Max(0, peer.Address.LastIndexOf(':'))].Trim('[', ']');
+            return new(peer.Node, host, Alive, new("consul"));
+        }
     }
 
     /// <summary>Adds the rules with such findings to <c>lint.ignore</c>.</summary>

@@ -152,23 +152,28 @@ public sealed partial class LiveObjects(ApiReader read, string? directory)
             var isLong = rules.Length > MaxInlineRules || Comment().IsMatch(text);
             var hasFile = directory is not null && isLong;
             var body = Rename(ConvertAcl(policy).Without("ID", "Name", "Rules"));
-            var reason =
-                LooksSecret(text) ? Secret
-                : body["datacenters"] is not null ? "an inventory can't limit a policy to some datacenters"
-                : rules.DistinctBy(r => r.Subject).Count() < rules.Length ? "it has two rules for the same name"
-                : findings.Findings is [var first, ..] ? $"its rules have a mistake: {first.Message.TrimEnd('.')}"
-                : null;
             var own = hasFile ? [("file", ScalarValue.From(path))] : rules.GroupBy(r => r.Resource).Select(Describe);
-            Add($"policy {name}", ["acl", "policies", name], Append(body, own), reason, hasFile ? text : null);
+            Add($"policy {name}", ["acl", "policies", name], Append(body, own), FindObstacle(), hasFile ? text : null);
+
+            string? FindObstacle()
+            {
+                if (LooksSecret(text))
+                    return Secret;
+                if (body["datacenters"] is not null)
+                    return "an inventory can't limit a policy to some datacenters";
+                if (rules.DistinctBy(r => r.Subject).Count() < rules.Length)
+                    return "it has two rules for the same name";
+                var mistake = findings.Findings.FirstOrDefault();
+                return mistake is null ? null : $"its rules have a mistake: {mistake.Message.TrimEnd('.')}";
+            }
         }
 
-        static (string, Value) Describe(IGrouping<string, AclRule> rules) =>
-            (
-                rules.Key,
-                rules.First().Label is null
-                    ? ScalarValue.From(rules.First().Access)
-                    : MapValue.InOrder(rules.Select(rule => (rule.Label!, DescribeAccess(rule))))
-            );
+        static (string, Value) Describe(IGrouping<string, AclRule> rules)
+        {
+            if (rules.First().Label is null)
+                return (rules.Key, rules.First().Access);
+            return (rules.Key, MapValue.InOrder(rules.Select(rule => (rule.Label!, DescribeAccess(rule)))));
+        }
 
         static Value DescribeAccess(AclRule rule) =>
             rule.Intentions is { } intentions
@@ -226,11 +231,11 @@ public sealed partial class LiveObjects(ApiReader read, string? directory)
         foreach (var all in methods)
         {
             var body = all.First();
-            var reason =
-                body.Text("type") != "jwt" ? "an inventory has only the type jwt"
-                : all.Count(other => ValueComparison.AreEqual(body, other)) < datacenters.Count
-                    ? "the datacenters have different ones"
-                : null;
+            string? reason = null;
+            if (body.Text("type") != "jwt")
+                reason = "an inventory has only the type jwt";
+            else if (all.Count(other => ValueComparison.AreEqual(body, other)) < datacenters.Count)
+                reason = "the datacenters have different ones";
             Add($"auth method {all.Key}", ["acl", "auth_methods", all.Key], body.Without("type"), reason);
         }
 
@@ -281,18 +286,19 @@ public sealed partial class LiveObjects(ApiReader read, string? directory)
     {
         var name = $"{query["Name"]}".ToLowerInvariant();
         var all = Convert(query, dropsZero: true);
-        var body = Append(
-                Rename(all.Map("Service")),
-                Rename(all.Without("ID", "Name", "Service")).Entries.Select(e => (e.Key, e.Value))
-            )
-            .Select(e =>
-                e.Key is "failover" or "dns" or "template" ? Rename(((MapValue)e.Value).Without("Type")) : e.Value
-            );
-        var reason =
-            all["Token"] is not null ? "it has a token"
-            : all["Session"] is not null ? "it belongs to a program's session"
-            : null;
+        var otherFields = Rename(all.Without("ID", "Name", "Service")).Entries.Select(e => (e.Key, e.Value));
+        var body = Append(Rename(all.Map("Service")), otherFields).Select(RenameBlock);
+        string? reason = null;
+        if (all["Token"] is not null)
+            reason = "it has a token";
+        else if (all["Session"] is not null)
+            reason = "it belongs to a program's session";
         Add($"query \"{name}\"{place}", [.. level, "prepared_queries", name], EscapedPlaceholders.Escape(body), reason);
+
+        static Value RenameBlock(Entry field) =>
+            field.Key is "failover" or "dns" or "template"
+                ? Rename(((MapValue)field.Value).Without("Type"))
+                : field.Value;
     }
 
     private void AddKeys(List<JsonObject> keys, List<string> prefixes, string datacenter, string[] level, string place)
@@ -300,14 +306,7 @@ public sealed partial class LiveObjects(ApiReader read, string? directory)
         var earlier = EarlierKeys.Where(pair => pair.Datacenter == datacenter).ToDictionary(pair => pair.Key);
         HashSet<string> named = [.. earlier.Keys, .. prefixes];
         var newPrefixes = prefixes.FindAll(p => !earlier.Keys.Any(key => key.StartsWith(p, StringComparison.Ordinal)));
-        var owned = (
-            from key in keys.Select(key => $"{key["Key"]}")
-            from storage in StorageKeys
-            where key.EndsWith(storage.Ending, StringComparison.Ordinal)
-            select (Prefix: key[..^storage.Ending.TrimStart('/').Length], storage.Owner)
-        )
-            .Append((Prefix: "consulgen/", Owner: "ConsulGen"))
-            .ToList();
+        var owned = FindOwnedPrefixes(keys);
         var states = TerraformStates.Find(keys);
         foreach (var key in keys)
         {
@@ -331,13 +330,9 @@ public sealed partial class LiveObjects(ApiReader read, string? directory)
             var hasFile =
                 directory is not null
                 && (text.Length > MaxInlineValue || text.Contains('\n', StringComparison.Ordinal));
-            var reason =
-                $"{key["Session"]}".Length > 0 ? "a program has locked it"
-                : $"{key["Flags"]}" != "0" ? "it has flags, which an inventory can't set"
-                : !System.Text.Unicode.Utf8.IsValid(bytes) || NotText().IsMatch(text) ? "its value isn't plain text"
-                : Secrets.IsInKey(name, text) ? Secret
-                : !isWanted ? "the old inventory has only other keys with this prefix. To add one, name it with --kv"
-                : null;
+            var reason = FindObstacleOfKey(key, bytes, text);
+            if (reason is null && !isWanted)
+                reason = "the old inventory has only other keys with this prefix. To add one, name it with --kv";
             var path = $"{directory}/kv{(level.Length > 0 ? "/" + datacenter : "")}/{NameFile(name)}";
             var body = hasFile
                 ? MapValue.InOrder(("file", ScalarValue.From(path)))
@@ -356,6 +351,29 @@ public sealed partial class LiveObjects(ApiReader read, string? directory)
             Slug.CreateCaseSafe(
                 AmbiguousDashes().IsMatch(key) ? key + "/" : key.Replace("/", "--", StringComparison.Ordinal)
             );
+    }
+
+    /// <summary>The prefixes in which ConsulGen or another program keeps its own data.</summary>
+    private static List<(string Prefix, string Owner)> FindOwnedPrefixes(List<JsonObject> keys)
+    {
+        var owned = new List<(string, string)>();
+        foreach (var name in keys.Select(key => $"{key["Key"]}"))
+            foreach (var storage in StorageKeys.Where(s => name.EndsWith(s.Ending, StringComparison.Ordinal)))
+                owned.Add((name[..^storage.Ending.TrimStart('/').Length], storage.Owner));
+        owned.Add(("consulgen/", "ConsulGen"));
+        return owned;
+    }
+
+    /// <summary>Why an inventory can't have the key. Null if it can.</summary>
+    private string? FindObstacleOfKey(JsonObject key, byte[] bytes, string text)
+    {
+        if ($"{key["Session"]}".Length > 0)
+            return "a program has locked it";
+        if ($"{key["Flags"]}" != "0")
+            return "it has flags, which an inventory can't set";
+        if (!System.Text.Unicode.Utf8.IsValid(bytes) || NotText().IsMatch(text))
+            return "its value isn't plain text";
+        return Secrets.IsInKey($"{key["Key"]}", text) ? Secret : null;
     }
 
     private void Add(string title, string[] path, Value body, string? reason = null, string? fileText = null)
@@ -383,17 +401,24 @@ public sealed partial class LiveObjects(ApiReader read, string? directory)
     private bool LooksSecret(string text) => Secrets.IsIn(text);
 
     /// <summary>Without the empty values that mean nothing, and without what Consul sets itself.</summary>
+    /// <param name="isFree">Whether the user chooses the keys of this map, so that all of them stay.</param>
     private static MapValue Convert(JsonObject json, bool isFree = false, bool dropsZero = false)
     {
-        var entries =
-            from field in json
-            let isNamed = json.Parent is JsonObject && LiveFields.NamedBlocks.Contains(json.GetPropertyName())
-            where isFree || isNamed || !LiveFields.Derived.Contains(field.Key)
-            where isFree || !IsDefault(field.Key, $"{field.Value as JsonValue}")
-            let value = ConvertNode(field.Value, isFree || (!isNamed && LiveFields.FreeMaps.Contains(field.Key)))
-            let isBlock = value is MapValue && (isNamed || !LiveFields.WithoutEmptyBlock.Contains(field.Key))
-            where isFree || isBlock || !IsEmpty(value)
-            select (field.Key, value);
+        if (isFree)
+            return MapValue.InOrder(json.Select(field => (field.Key, ConvertNode(field.Value, isInFreeMap: true))));
+        var hasNamedBlocks = json.Parent is JsonObject && LiveFields.NamedBlocks.Contains(json.GetPropertyName());
+        var entries = new List<(string, Value)>();
+        foreach (var (key, node) in json)
+        {
+            var isSetByConsul = !hasNamedBlocks && LiveFields.Derived.Contains(key);
+            if (isSetByConsul || IsDefault(key, $"{node as JsonValue}"))
+                continue;
+            var value = ConvertNode(node, isInFreeMap: !hasNamedBlocks && LiveFields.FreeMaps.Contains(key));
+            var countsIfEmpty = value is MapValue && (hasNamedBlocks || !LiveFields.WithoutEmptyBlock.Contains(key));
+            if (countsIfEmpty || !IsEmpty(value))
+                entries.Add((key, value));
+        }
+
         return MapValue.InOrder(entries);
 
         static bool IsDefault(string key, string text) =>
@@ -406,13 +431,15 @@ public sealed partial class LiveObjects(ApiReader read, string? directory)
             };
 
         bool IsEmpty(Value value) =>
-            value
-                is MapValue { IsEmpty: true }
-                    or ListValue { Items: [] }
-                    or ScalarValue { Kind: ScalarKind.Null }
-                    or ScalarValue { Text: "" }
-                    or ScalarValue { Kind: ScalarKind.Boolean, Text: "false" }
-            || (dropsZero && value is ScalarValue { Kind: ScalarKind.Integer, Text: "0" });
+            value switch
+            {
+                MapValue map => map.IsEmpty,
+                ListValue list => list.Items.IsEmpty,
+                ScalarValue { Kind: ScalarKind.Null } or ScalarValue { Text: "" } => true,
+                ScalarValue { Kind: ScalarKind.Boolean, Text: "false" } => true,
+                ScalarValue { Kind: ScalarKind.Integer, Text: "0" } => dropsZero,
+                _ => false,
+            };
 
         Value ConvertNode(JsonNode? node, bool isInFreeMap) =>
             node switch

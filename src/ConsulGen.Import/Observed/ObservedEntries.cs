@@ -25,10 +25,10 @@ public static partial class ObservedEntries
             case JsonValueKind.Array:
                 return new JsonArray([.. value.EnumerateArray().Select(item => Copy(item, key))]);
             case JsonValueKind.String when value.GetString() is { } text:
-                return text is "" or "/" || LiveFields.Shown.Contains(key) ? text
-                    // An upgrade depends on the version of Envoy's API that custom JSON uses.
-                    : EnvoyType().Match(text) is { Success: true } type ? type.Value
-                    : Hidden;
+                if (text is "" or "/" || LiveFields.Shown.Contains(key))
+                    return text;
+                // An upgrade depends on the version of Envoy's API that custom JSON uses.
+                return EnvoyType().Match(text) is { Success: true } type ? type.Value : Hidden;
             default:
                 return JsonValue.Create(value.Clone());
         }

@@ -37,8 +37,12 @@ internal static partial class TerraformStates
         {
             using var document = JsonDocument.Parse(value, new JsonDocumentOptions { MaxDepth = 1000 });
             var root = document.RootElement;
-            return root.ValueKind == JsonValueKind.Object
-                && Fields.Any(pair => root.TryGetProperty(pair.Item1, out _) && root.TryGetProperty(pair.Item2, out _));
+            if (root.ValueKind != JsonValueKind.Object)
+                return false;
+            foreach (var (first, second) in Fields)
+                if (root.TryGetProperty(first, out _) && root.TryGetProperty(second, out _))
+                    return true;
+            return false;
         }
         catch (JsonException)
         {

@@ -31,16 +31,14 @@ internal static class ShellWords
     /// </summary>
     public static string? VariableIn(string word)
     {
-        var name =
-            word.StartsWith("${", StringComparison.Ordinal) && word.EndsWith('}') ? word[2..^1]
-            : word.StartsWith('$') ? word[1..]
-            : "";
-        return
-            name.Length is > 0 and <= 40
-            && (name[0] == '_' || char.IsAsciiLetterUpper(name[0]))
-            && name.All(c => char.IsAsciiLetterUpper(c) || c == '_' || (char.IsAsciiDigit(c) && word[1] == '{'))
-            ? name
-            : null;
+        if (!word.StartsWith('$'))
+            return null;
+        var hasBraces = word.StartsWith("${", StringComparison.Ordinal) && word.EndsWith('}');
+        var name = hasBraces ? word[2..^1] : word[1..];
+        if (name.Length is 0 or > 40 || char.IsAsciiDigit(name[0]))
+            return null;
+        var isName = name.All(c => char.IsAsciiLetterUpper(c) || c == '_' || (hasBraces && char.IsAsciiDigit(c)));
+        return isName ? name : null;
     }
 
     /// <summary>Reads one word. Afterwards, the position is after it.</summary>

@@ -49,13 +49,15 @@ internal static class DerivedValues
         // Somebody has chosen each value of a bundle.
         var own = host.Found.Host is null ? DefaultValues.Remove(derived with { Config = host.Agent }) : host.Agent;
         foreach (var entry in own.Entries)
-            if (
-                !Keys.Contains(entry.Key)
-                || Merged.Contains(entry.Key)
-                || (isFederated && entry.Key == "primary_datacenter")
-                || !SettingComparison.IsSame(entry.Key, entry.Value, derived.Config[entry.Key], derived)
-            )
+        {
+            var isDerivable = Keys.Contains(entry.Key) && !Merged.Contains(entry.Key);
+            var namesPrimary = isFederated && entry.Key == "primary_datacenter";
+            if (!isDerivable || namesPrimary)
                 entries.Add(entry);
+            else if (!SettingComparison.IsSame(entry.Key, entry.Value, derived.Config[entry.Key], derived))
+                entries.Add(entry);
+        }
+
         // Somebody has joined such an agent by hand. A client leaves when it stops, and would stay alone.
         var needsJoin = !host.Found.Facts.IsEmpty && host.Agent["start_join"] is null;
         foreach (var key in needsJoin ? Keys.Remove("retry_join") : Keys)
@@ -67,28 +69,22 @@ internal static class DerivedValues
     private static Topology Resolve(ImmutableArray<ImportedHost> hosts, Federation federation)
     {
         var root = new Level("inventory", null, MapValue.Empty);
+        var datacenters = hosts.GroupBy(host => host.Datacenter).OrderBy(group => group.Key, StringComparer.Ordinal);
         var inventory = new Inventory("inventory")
         {
             Root = root,
             Federation = new FederationChoice(federation, SourceSpan.None),
-            Datacenters =
-            [
-                .. hosts
-                    .GroupBy(h => h.Datacenter, StringComparer.Ordinal)
-                    .OrderBy(g => g.Key, StringComparer.Ordinal)
-                    .Select(g => new DatacenterEntry(
-                        g.Key,
-                        SourceSpan.None,
-                        [
-                            .. g.Select(h => Entry(h, root))
-                                .OrderBy(h => h.Role.Order)
-                                .ThenBy(h => h.Name, NaturalOrder.Instance),
-                        ]
-                    )),
-            ],
+            Datacenters = [.. datacenters.Select(CreateDatacenter)],
         };
         // Findings are reported for the inventory that is written.
         return TopologyResolver.Resolve(inventory, new FindingBag());
+
+        DatacenterEntry CreateDatacenter(IGrouping<string, ImportedHost> members)
+        {
+            var entries = members.Select(host => Entry(host, root));
+            var sorted = entries.OrderBy(host => host.Role.Order).ThenBy(host => host.Name, NaturalOrder.Instance);
+            return new DatacenterEntry(members.Key, SourceSpan.None, [.. sorted]);
+        }
     }
 
     /// <summary>The defaults of releases before the oldest one that is known are those of the oldest.</summary>

@@ -94,22 +94,20 @@ internal static class HostRanges
         (ImportedHost Host, MapValue Own) b
     )
     {
-        if (
-            a.Host.NodeId is not null
-            || b.Host.NodeId is not null
-            || (a.Host.AnsibleName ?? b.Host.AnsibleName) is not null
-            || a.Host.IsWindows != b.Host.IsWindows
-            || !ValueComparison.AreEqual(a.Own, b.Own)
-            || HasRange(a.Own)
-        )
+        if (HasOwnIdentity(a.Host) || HasOwnIdentity(b.Host) || a.Host.IsWindows != b.Host.IsWindows)
             return null;
-        return
-            NumberedText.Between(a.Host.Name, b.Host.Name) is { } name
-            && NumberedText.Between(a.Host.Address, b.Host.Address) is { } address
-            && NumberedText.Between(a.Host.WanAddress ?? "", b.Host.WanAddress ?? "") is { } wan
-            ? (name, address, wan)
-            : null;
+        if (!ValueComparison.AreEqual(a.Own, b.Own) || HasRange(a.Own))
+            return null;
+        if (NumberedText.Between(a.Host.Name, b.Host.Name) is not { } name)
+            return null;
+        if (NumberedText.Between(a.Host.Address, b.Host.Address) is not { } address)
+            return null;
+        if (NumberedText.Between(a.Host.WanAddress ?? "", b.Host.WanAddress ?? "") is not { } wan)
+            return null;
+        return (name, address, wan);
     }
+
+    private static bool HasOwnIdentity(ImportedHost host) => host.NodeId is not null || host.AnsibleName is not null;
 
     /// <summary>Within a host range, the text would be read as a range too.</summary>
     private static bool HasRange(Value value) => value.Texts().Any(text => HostRange.Parse(text) is not null);

@@ -48,25 +48,22 @@ internal sealed class InventoryTree
         var datacenters = leaves
             .GroupBy(l => l._host?.Datacenter ?? "", StringComparer.Ordinal)
             .OrderBy(g => g.Key, StringComparer.Ordinal)
-            .Select(datacenter =>
-                Level(
-                    datacenter.Key,
-                    [
-                        .. datacenter
-                            .GroupBy(l => l._host?.IsServer is true)
-                            .OrderByDescending(g => g.Key)
-                            .Select(role =>
-                                Level(
-                                    role.Key ? "servers" : "clients",
-                                    Grouped([.. role.OrderBy(l => l.Name, NaturalOrder.Instance)])
-                                )
-                            ),
-                    ]
-                )
-            );
+            .Select(CreateDatacenter);
         var root = Level("", [.. datacenters]);
         return root.OwnEntries()
             .Append(("datacenters", MapValue.InOrder(root._below.Select(d => (d.Name, (Value)d.Datacenter())))));
+
+        static InventoryTree CreateDatacenter(IGrouping<string, InventoryTree> hosts)
+        {
+            var serversFirst = hosts.GroupBy(host => host._host?.IsServer is true).OrderByDescending(role => role.Key);
+            return Level(hosts.Key, [.. serversFirst.Select(role => CreateRole(isServer: role.Key, role))]);
+        }
+
+        static InventoryTree CreateRole(bool isServer, IEnumerable<InventoryTree> hosts)
+        {
+            var sorted = hosts.OrderBy(host => host.Name, NaturalOrder.Instance);
+            return Level(isServer ? "servers" : "clients", Grouped([.. sorted]));
+        }
     }
 
     private static InventoryTree Level(string name, ImmutableArray<InventoryTree> below)
@@ -89,14 +86,18 @@ internal sealed class InventoryTree
             .Select(k => k.Key.Split('\n'))
             .Aggregate((a, b) => [.. a.Intersect(b, StringComparer.Ordinal)]);
         var names = new HashSet<string>(StringComparer.OrdinalIgnoreCase);
-        return
-        [
-            .. kinds.SelectMany(kind =>
-                kind.Skip(1).Any() && kind.Key.Length > 0
-                    ? [Level(NameOf(kind.Key.Split('\n').Except(everywhere, StringComparer.Ordinal), names), [.. kind])]
-                    : kind.AsEnumerable()
-            ),
-        ];
+        var grouped = new List<InventoryTree>();
+        foreach (var kind in kinds)
+        {
+            var hasServices = kind.Key.Length > 0;
+            var ownServices = kind.Key.Split('\n').Except(everywhere, StringComparer.Ordinal);
+            if (hasServices && kind.Count() > 1)
+                grouped.Add(Level(NameOf(ownServices, names), [.. kind]));
+            else
+                grouped.AddRange(kind);
+        }
+
+        return [.. grouped];
     }
 
     private static string NameOf(IEnumerable<string> services, HashSet<string> taken)

@@ -54,10 +54,8 @@ public sealed record AgentCommand(string Binary, MapValue Lists, MapValue Values
                 return Read(words[isRenamed ? 0 : i - 1].TrimStart(Prefixes), words[(i + 1)..], span, findings);
             }
 
-            if (
-                words[i].Contains("consul agent ", StringComparison.Ordinal)
-                && FindInShellLine(words[i], span, findings) is { } inner
-            )
+            var isShellLine = words[i].Contains("consul agent ", StringComparison.Ordinal);
+            if (isShellLine && FindInShellLine(words[i], span, findings) is { } inner)
                 return inner;
         }
 
@@ -115,15 +113,16 @@ public sealed record AgentCommand(string Binary, MapValue Lists, MapValue Values
         {
             if (!words[i].StartsWith('-'))
             {
-                // An unknown flag can contain a secret. The last word can be the start of 2>&1.
-                if (i < words.Length - 1 || words[i] is not ("1" or "2"))
-                    ReportArgument(ShellWords.VariableIn(words[i]) is null ? "" : words[i], span, findings);
+                // The last word can be the start of 2>&1.
+                var startsRedirection = i == words.Length - 1 && words[i] is "1" or "2";
+                if (!startsRedirection)
+                    ReportArgument(words[i], span, findings);
                 continue;
             }
 
-            var (name, value) = words[i].TrimStart('-').Split('=', 2) is [var flag, var text]
-                ? (flag, text)
-                : (words[i].TrimStart('-'), null);
+            var nameAndValue = words[i].TrimStart('-').Split('=', 2);
+            var name = nameAndValue[0];
+            var value = nameAndValue.ElementAtOrDefault(1);
             var key = AgentFlags.KeyOf(name);
             if (!AgentFlags.Exists(name) && !FlagsWithoutKey.Contains(name))
                 findings.Add(ConfigText.FormRule, span, $"Consul has no flag -{name.Split()[0].Truncate()}.");
@@ -172,7 +171,7 @@ public sealed record AgentCommand(string Binary, MapValue Lists, MapValue Values
         findings.Add(
             ImportRules.Todo,
             span,
-            argument == ""
+            ShellWords.VariableIn(argument) is null
                 ? "The command has an argument that belongs to no flag."
                 : $"The command contains {TemplateText.Describe(argument)}, whose value isn't in these files.",
             "Add its settings to the inventory."

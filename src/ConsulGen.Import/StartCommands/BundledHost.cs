@@ -28,28 +28,37 @@ public sealed record BundledHost(
             .Select(l => l.Split('=', 2))
             .Where(l => l.Length == 2)
             .ToLookup(l => l[0], l => l[1]);
-        var tokens = settings["source"]
-            .Select(s => s.Split("tokens.json#", 2).ElementAtOrDefault(1)?.Split(" secrets/", 2))
-            .Where(parts => parts?.Length == 2)
-            .ToLookup(parts => parts![1], parts => parts![0]);
         return new BundledHost(
             settings["role"].FirstOrDefault(""),
             settings["version"].Select(ConsulVersion.Parse).FirstOrDefault(),
             template is null ? MapValue.Empty : (MapValue)Named(ConfigText.Read(template, findings) ?? MapValue.Empty),
-            [
-                .. from secret in settings["secret"].Select(s => s.Split(' ', 2))
-                let token = tokens[secret[0]].FirstOrDefault()
-                // A generated token, such as dc1.web1.agent, needs no source.
-                where token?.Contains('.', StringComparison.Ordinal) is not true
-                select secret is [var name, var path]
-                    ? (name, "file", path)
-                    // Bundles contain the name of a variable only for a token.
-                    : (secret[0], "env", token ?? "CONSUL_" + secret[0].ToUpperInvariant()),
-            ]
+            [.. ReadSecrets(settings)]
         )
         {
             ExtraUnits = [.. settings["extra_unit"].Select(h => h.Split(' ')[0])],
         };
+    }
+
+    /// <summary>Each secret with the kind of its source, and the path or the variable.</summary>
+    private static IEnumerable<(string, string, string)> ReadSecrets(ILookup<string, string> settings)
+    {
+        var tokensBySecret = new Dictionary<string, string>();
+        // The source of a token ends with `tokens.json#TOKEN secrets/SECRET`.
+        foreach (var source in settings["source"])
+            if (source.Split("tokens.json#", 2) is [_, var rest] && rest.Split(" secrets/", 2) is [var from, var to])
+                tokensBySecret.TryAdd(to, from);
+        foreach (var nameAndPath in settings["secret"].Select(line => line.Split(' ', 2)))
+        {
+            var name = nameAndPath[0];
+            var token = tokensBySecret.GetValueOrDefault(name);
+            // A generated token, such as dc1.web1.agent, needs no source.
+            if (token is not null && token.Contains('.', StringComparison.Ordinal))
+                continue;
+            if (nameAndPath is [_, var path])
+                yield return (name, "file", path);
+            else // Bundles contain the name of a variable only for a token.
+                yield return (name, "env", token ?? "CONSUL_" + name.ToUpperInvariant());
+        }
     }
 
     private static Value Named(Value value) =>

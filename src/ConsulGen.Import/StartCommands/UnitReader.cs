@@ -98,10 +98,10 @@ internal static partial class UnitReader
             lines = lines.ConvertAll(l => l with { Text = Instance().Replace(l.Text, _ => instance) });
         var start = lines.FindLast(l => l.Setting is ("ExecStart", { Length: > 0 }));
         var variables = Variables(lines.Select(l => l.Setting!.Value), fileAt);
-        if (
-            start?.Setting is not var (_, text)
-            || (running ?? AgentCommand.Find(Expand(text, variables), start.Span, findings)) is not { } command
-        )
+        if (start?.Setting is not var (_, text))
+            return null;
+        var command = running ?? AgentCommand.Find(Expand(text, variables), start.Span, findings);
+        if (command is null)
             return null;
         // Variables that the command contained aren't needed in the environment.
         var used = VariableName().Matches(text).Select(m => m.Groups[1].Value).ToHashSet(StringComparer.Ordinal);
@@ -163,20 +163,20 @@ internal static partial class UnitReader
         );
 
     /// <summary>An empty value resets a directive. Otherwise, lists grow and the last other value wins.</summary>
-    private static List<IniText.Line> MergeDirectives(ImmutableArray<SourceText> files) =>
-        [
-            .. files
-                .SelectMany(f => IniText.Lines(f))
-                .Where(l => l is { Section: "Service", Setting: not null })
-                .GroupBy(l => l.Setting!.Value.Key, StringComparer.Ordinal)
-                .SelectMany(lines =>
-                    lines
-                        .Reverse()
-                        .TakeWhile(l => l.Setting is not (_, ""))
-                        .Take(IsList(lines.Key) ? int.MaxValue : 1)
-                        .Reverse()
-                ),
-        ];
+    private static List<IniText.Line> MergeDirectives(ImmutableArray<SourceText> files)
+    {
+        var lines = files.SelectMany(f => IniText.Lines(f)).Where(l => l is { Section: "Service", Setting: not null });
+        var merged = new List<IniText.Line>();
+        foreach (var directive in lines.GroupBy(line => line.Setting!.Value.Key))
+        {
+            var all = directive.ToList();
+            var lastReset = all.FindLastIndex(line => line.Setting!.Value.Value == "");
+            var valid = all.Skip(lastReset + 1);
+            merged.AddRange(IsList(directive.Key) ? valid : valid.TakeLast(1));
+        }
+
+        return merged;
+    }
 
     /// <summary>Whether systemd adds the values of a repeated directive.</summary>
     public static bool IsList(string directive) => ListDirective().IsMatch(directive);
@@ -198,10 +198,11 @@ internal static partial class UnitReader
             var key = group.Key;
             var span = group.First().Span;
             var values = group.Select(l => l.Setting!.Value.Value).Where(v => v.Length > 0).ToList();
-            if (
-                (isOurs ? !KeptOfBundle.Any(k => key.StartsWith(k, StringComparison.Ordinal)) : Replaced.Contains(key))
-                || (values is [var written] && Standard.Contains((key, written)))
-            )
+            var isReplaced = isOurs
+                ? !KeptOfBundle.Any(prefix => key.StartsWith(prefix, StringComparison.Ordinal))
+                : Replaced.Contains(key);
+            var hasStandardValue = values is [var written] && Standard.Contains((key, written));
+            if (isReplaced || hasStandardValue)
                 continue;
             // Commands can name the old files, and have passwords. Only a template unit has an instance.
             var isCommand = key.StartsWith("Exec", StringComparison.Ordinal);
@@ -293,16 +294,16 @@ internal static partial class UnitReader
     private static string Assigned(string line) => string.Join(' ', ShellWords.Split(line));
 
     /// <summary><c>$NAME</c> becomes several words, and <c>${NAME}</c> one.</summary>
-    private static ImmutableArray<string> Expand(string command, Dictionary<string, string> variables) =>
-        [
-            .. ShellWords
-                .Split(command)
-                .SelectMany(word =>
-                    word.StartsWith('$') && variables.TryGetValue(word[1..], out var words)
-                        ? ShellWords.Split(words)
-                        : [VariableName().Replace(word, m => variables.GetValueOrDefault(m.Groups[1].Value, m.Value))]
-                ),
-        ];
+    private static ImmutableArray<string> Expand(string command, Dictionary<string, string> variables)
+    {
+        var words = new List<string>();
+        foreach (var word in ShellWords.Split(command))
+            if (word.StartsWith('$') && variables.TryGetValue(word[1..], out var value))
+                words.AddRange(ShellWords.Split(value));
+            else
+                words.Add(VariableName().Replace(word, m => variables.GetValueOrDefault(m.Groups[1].Value, m.Value)));
+        return [.. words];
+    }
 
     [GeneratedRegex(@"\$\{?([A-Za-z_][A-Za-z0-9_]*)\}?")]
     private static partial Regex VariableName();
@@ -346,13 +347,12 @@ internal static partial class UnitReader
     }
 
     /// <summary>Whether the command of a unit or program contains one of these file names.</summary>
-    public static bool StartsAny(SourceText source, IReadOnlySet<string> scripts) =>
-        IniText
-            .Lines(source)
-            .Any(l =>
-                l.Setting is ("ExecStart" or "command", var command)
-                && ShellWords.Split(command).Any(w => scripts.Contains(Path.GetFileName(w)))
-            );
+    public static bool StartsAny(SourceText source, IReadOnlySet<string> scripts)
+    {
+        var commands = IniText.Lines(source).Where(line => line.Setting?.Key is "ExecStart" or "command");
+        var words = commands.SelectMany(line => ShellWords.Split(line.Setting!.Value.Value));
+        return words.Any(word => scripts.Contains(Path.GetFileName(word)));
+    }
 
     private static ScalarValue TextValue(string text) =>
         long.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var number)

@@ -55,11 +55,11 @@ public sealed class ImportVerification
         for (var part = 0; part < bundle.Parts; part++)
         {
             var files = bundle.Part(part);
-            // The parts after the first one are those of hosts.
-            if (
-                files.FirstOrDefault(f => f.Path.EndsWith("/install.conf", StringComparison.Ordinal)) is not { } conf
-                || !agents.Remove(conf.Path[..^"/install.conf".Length], out var agent)
-            )
+            // Only the parts of hosts have this file.
+            var conf = files.FirstOrDefault(f => f.Path.EndsWith("/install.conf", StringComparison.Ordinal));
+            if (conf is null)
+                continue;
+            if (!agents.Remove(conf.Path[..^"/install.conf".Length], out var agent))
                 continue;
             if (!old.Remove((agent.Datacenter, agent.Name), out var host))
             {
@@ -100,16 +100,14 @@ public sealed class ImportVerification
         foreach (var gap in Describe(_gaps))
             yield return gap;
         // Deleting a to-do doesn't make its file readable.
-        var files = import
-            .Notes.Where(n => n.Finding.Span.Exists)
-            .Where(n =>
-                ImportRules.IsTodo(n.Finding.Rule)
-                || n.Finding.Rule == ImportRules.DevAgent
-                || n.Finding.Severity == Severity.Error
-            )
-            .SelectMany(n => n.OtherFiles.Prepend(n.Finding.Span.Path));
-        foreach (var file in files.Distinct())
+        var notes = import.Notes.Where(note => note.Finding.Span.Exists && ShowsGap(note.Finding));
+        foreach (var file in notes.SelectMany(note => note.OtherFiles.Prepend(note.Finding.Span.Path)).Distinct())
             yield return $"{file}: Import skipped or guessed some settings. Compare them by hand.";
+
+        static bool ShowsGap(Finding finding) =>
+            ImportRules.IsTodo(finding.Rule)
+            || finding.Rule == ImportRules.DevAgent
+            || finding.Severity == Severity.Error;
     }
 
     private void Add(Agent agent, string key, Value? before, Value? after) =>
@@ -216,9 +214,7 @@ public sealed class ImportVerification
         {
             var previous = before.GetValueOrDefault(key);
             var becomes = after.GetValueOrDefault(key);
-            if (previous == becomes || previous + "s" == becomes)
-                continue;
-            if ((previous is "true" or "on" && becomes == "yes") || (previous is "false" or "off" && becomes == "no"))
+            if (MeanTheSame(previous, becomes))
                 continue;
             var isReplaced = previous is null
                 ? key is "RuntimeDirectory" or "RuntimeDirectoryMode"
@@ -236,6 +232,14 @@ public sealed class ImportVerification
 
         var inCommand = before.GetValueOrDefault("ExecStart", "").Split(' ', '$', '{', '}', '"', '\'');
         CompareEnvironment(ReadEnvironment(before), inCommand, after, agent);
+
+        // A time without a unit is in seconds, and systemd has several words for yes and no.
+        static bool MeanTheSame(string? previous, string? next) =>
+            (previous, next) switch
+            {
+                ("true" or "on", "yes") or ("false" or "off", "no") => true,
+                _ => previous == next || previous + "s" == next,
+            };
 
         static ScalarValue? ValueOf(string? text) => text is null ? null : ScalarValue.From(text.Replace('\n', ' '));
     }
@@ -264,18 +268,16 @@ public sealed class ImportVerification
         ShellWords.Split(unit.GetValueOrDefault("Environment", "").Replace('\n', ' '));
 
     /// <summary>A build joins agents by address, and old files often by name.</summary>
-    private MapValue WithAddresses(MapValue config, Agent agent) =>
-        config.Select(e =>
-            e is { Key: "retry_join", Value: ListValue list }
-                ? new ListValue([
-                    .. list.Items.Select(i =>
-                        _addresses[(agent.Datacenter, i.ToString() ?? "")].FirstOrDefault() is { } address
-                            ? ScalarValue.From(address)
-                            : i
-                    ),
-                ])
-                : e.Value
-        );
+    private MapValue WithAddresses(MapValue config, Agent agent)
+    {
+        return config.Select(entry => entry.Key == "retry_join" ? ResolveList(entry.Value) : entry.Value);
+
+        Value ResolveList(Value value) =>
+            value is ListValue list ? new ListValue([.. list.Items.Select(ResolveName)]) : value;
+
+        Value ResolveName(Value name) =>
+            _addresses[(agent.Datacenter, $"{name}")].FirstOrDefault() is { } address ? address : name;
+    }
 
     private static FoundAgent ReadBuilt(Agent agent, IReadOnlyList<BundleFile> files, Dictionary<string, string> unit)
     {

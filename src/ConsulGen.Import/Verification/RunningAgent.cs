@@ -46,14 +46,14 @@ internal static class RunningAgent
         var config = document.RootElement.GetProperty("DebugConfig");
         var differences = new List<ImportDifference>();
         foreach (var (path, running) in settings.Values.UnionBy(ReadOtherKeys(config), setting => setting.Key))
-            if (
-                AgentKeys.Instance.Find(path) is { } key
-                && key.IsKnownTo(agent.Version.ClampedToNewest)
-                && !Computed.Contains(path)
-                && FindWanted(key, agent) is { } wanted
-                && !IsSame(key, running, wanted, agent)
-            )
+        {
+            var key = AgentKeys.Instance.Find(path);
+            if (key is null || !key.IsKnownTo(agent.Version.ClampedToNewest) || Computed.Contains(path))
+                continue;
+            if (FindWanted(key, agent) is { } wanted && !IsSame(key, running, wanted, agent))
                 Add("agent." + path, running, wanted);
+        }
+
         if (settings.EncryptsGossip != agent.Gossip.HasKey)
             Add("gossip encryption", Word(settings.EncryptsGossip), Word(agent.Gossip.HasKey));
         var services = (self["DebugConfig"]!["Services"] as JsonArray ?? []).OfType<JsonObject>();
