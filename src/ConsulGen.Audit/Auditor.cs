@@ -30,38 +30,30 @@ public static class Auditor
         var steps = target is { } version ? UpgradeStep.Find(model, version) : [];
         var findings = new List<AuditFinding>();
         var gaps = new List<SkippedCheck>();
-        var passed = new List<string>();
+        var applied = new List<string>();
         foreach (var check in CheckCatalog.All.Concat(steps))
-        {
-            var before = (findings.Count, gaps.Count);
-            var applies = false;
             foreach (var datacenter in cluster.Datacenters)
             {
                 var run = new CheckRun(check, datacenter, model);
                 check.Check(datacenter, run);
-                applies |= run.Applies;
-                findings.AddRange(
-                    run.Findings.Select(f => Qualify(f, datacenter) with { Step = (check as UpgradeStep)?.Hop.To })
-                );
-                gaps.AddRange(
-                    run.Problems.Select(p => new SkippedCheck(check.Name, p.Problem, Locate(p.Agent, datacenter)))
-                );
+                if (run.Applies)
+                    applied.Add(check.Name);
+                var step = (check as UpgradeStep)?.Hop.To;
+                findings.AddRange(run.Findings.Select(finding => Qualify(finding, datacenter) with { Step = step }));
+                foreach (var gap in run.Problems)
+                    gaps.Add(new SkippedCheck(check.Name, gap.Problem, Locate(gap.Agent, datacenter)));
             }
 
-            if (applies && before == (findings.Count, gaps.Count))
-                passed.Add(check.Name);
-        }
-
-        var split = findings
-            .SelectMany(f => f.Objects.Select(name => (Finding: f, Name: name)))
-            .ToLookup(f => IsIgnored(f.Finding.Check, f.Name));
+        var objects = findings.SelectMany(f => f.Objects.Select(name => (Finding: f, Name: name))).ToList();
+        var shown = objects.FindAll(found => !IsIgnored(found.Finding.Check, found.Name));
+        var hidden = objects.FindAll(found => IsIgnored(found.Finding.Check, found.Name));
         var shownGaps = gaps.Where(g => !ignored.Contains(g.Check));
-        return new AuditReport(cluster, Combine(split[false]), Combine(split[true]), Combine(shownGaps))
+        return new AuditReport(cluster, Combine(shown), Combine(hidden), Combine(shownGaps))
         {
-            Passed = [.. passed.Except(findings.Select(f => f.Check)).Except(gaps.Select(g => g.Check))],
+            Passed = [.. applied.Except(findings.Select(f => f.Check)).Except(gaps.Select(g => g.Check))],
             IgnoredChecks =
             [
-                .. split[true].Select(f => f.Finding.Check).Union(gaps.Select(g => g.Check).Where(ignored.Contains)),
+                .. hidden.Select(f => f.Finding.Check).Union(gaps.Select(g => g.Check).Where(ignored.Contains)),
             ],
             Steps = [.. steps.Select(s => s.Hop.To)],
         };
@@ -97,10 +89,10 @@ public static class Auditor
     private static ImmutableArray<NotChecked> Combine(IEnumerable<SkippedCheck> gaps) =>
         [
             .. gaps.GroupBy(g => g.Problem)
-                .Select(same => new NotChecked(
-                    same.Key,
-                    [.. same.Select(g => g.Check).Distinct()],
-                    [.. same.Select(g => g.Place).OfType<string>().Distinct()]
+                .Select(skipped => new NotChecked(
+                    skipped.Key,
+                    [.. skipped.Select(g => g.Check).Distinct()],
+                    [.. skipped.Select(g => g.Place).OfType<string>().Distinct()]
                 )),
         ];
 

@@ -89,9 +89,9 @@ internal sealed class ReleaseCheck(string rule) : LintCheck(rule)
     internal override void Check(ObservedDatacenter datacenter, CheckRun run)
     {
         KnownBugs.RequireVersions(datacenter, run);
-        foreach (var same in run.Model.ListAgents(datacenter).Select(a => a.Host).GroupBy(h => h.Version))
-            foreach (var (message, help) in Lint(ClusterModel.Create(same.Take(1))))
-                run.Report(message, help, "agents", same.SelectMany(h => h.Names));
+        foreach (var hosts in run.Model.ListAgents(datacenter).Select(a => a.Host).GroupBy(h => h.Version))
+            foreach (var (message, help) in Lint(ClusterModel.Create(hosts.Take(1))))
+                run.Report(message, help, "agents", hosts.SelectMany(h => h.Names));
     }
 }
 

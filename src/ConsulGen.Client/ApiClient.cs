@@ -230,15 +230,20 @@ public sealed class ApiClient : IDisposable
         Certificates = ServedCertificates.Describe(chain);
         if (names is null)
             return true;
-        _certificateProblem =
-            chain.ChainStatus.Any(s => s.Status == X509ChainStatusFlags.NotTimeValid)
-                ? "has expired, or isn't valid yet."
-            : (errors & ~SslPolicyErrors.RemoteCertificateNameMismatch) != 0
-                ? "is not from a trusted CA. Set CONSUL_CACERT to the file of the cluster's CA."
-            : !names.Any(n => Uri.CheckHostName(n) != UriHostNameType.Unknown && leaf.MatchesHostname(n, true, false))
-                ? $"is not valid for {names[0]}. Set CONSUL_TLS_SERVER_NAME to a name that it has."
-            : null;
+        var problemsBesideName = errors & ~SslPolicyErrors.RemoteCertificateNameMismatch;
+        if (chain.ChainStatus.Any(s => s.Status == X509ChainStatusFlags.NotTimeValid))
+            _certificateProblem = "has expired, or isn't valid yet.";
+        else if (problemsBesideName != SslPolicyErrors.None)
+            _certificateProblem = "is not from a trusted CA. Set CONSUL_CACERT to the file of the cluster's CA.";
+        else if (!names.Any(IsInCertificate))
+            _certificateProblem = $"is not valid for {names[0]}. Set CONSUL_TLS_SERVER_NAME to a name that it has.";
+        else
+            _certificateProblem = null;
         return _certificateProblem is null;
+
+        bool IsInCertificate(string name) =>
+            Uri.CheckHostName(name) != UriHostNameType.Unknown
+            && leaf.MatchesHostname(name, allowWildcards: true, allowCommonName: false);
     }
 
     private static async ValueTask<Stream> ConnectToSocket(string path, CancellationToken cancel)

@@ -23,41 +23,35 @@ internal sealed record AskedAgent(
     public static async Task<AskedAgent> Connect(ClusterReader.Entry entry, string datacenter, RaftPeer peer)
     {
         var own = entry.Self.Settings;
-        var port =
-            ushort.TryParse(own["ports.https"], out var known) && known > 0 ? known
-            : entry.Self.IsServer ? 0
-            : UsualHttpsPort;
         var agent = new AskedAgent(peer.Node, IsServer: true, null, null);
-        if (port == 0 || !IPEndPoint.TryParse(peer.Address, out var address))
+        if (GuessHttpsPort(entry.Self) is not { } port || !IPEndPoint.TryParse(peer.Address, out var address))
             return agent with
             {
                 Problem = "Other servers are asked only over HTTPS. Set CONSUL_HTTP_ADDR to each in turn.",
             };
         var serverName = $"server.{datacenter}.{own["domain"]?.TrimEnd('.')}";
-        agent = agent with
-        {
-            Client = ApiClient.ForPeer(entry.Settings, entry.Context, new(address.Address, port), serverName),
-        };
+        var client = ApiClient.ForPeer(entry.Settings, entry.Context, new(address.Address, port), serverName);
+        agent = agent with { Client = client };
         try
         {
-            var self = await AgentInfo.Read(agent.Client);
-            return self.Name == peer.Node && self.Datacenter == datacenter
-                ? agent with
-                {
-                    Self = self,
-                }
-                : agent with
-                {
-                    Problem = $"Another agent answers at port {port}.",
-                };
+            var self = await AgentInfo.Read(client);
+            if (self.Name != peer.Node || self.Datacenter != datacenter)
+                return agent with { Problem = $"Another agent answers at port {port}." };
+            return agent with { Self = self };
         }
         catch (ApiException e)
         {
             // Without the address, servers with the same problem share one line of the report.
-            return agent with
-            {
-                Problem = e.Message.Replace(address.Address.ToString(), "HOST", StringComparison.Ordinal),
-            };
+            var problem = e.Message.Replace(address.Address.ToString(), "HOST", StringComparison.Ordinal);
+            return agent with { Problem = problem };
         }
+    }
+
+    /// <summary>Null if the known agent is a server without HTTPS, so that the others probably have none.</summary>
+    private static int? GuessHttpsPort(AgentInfo known)
+    {
+        if (ushort.TryParse(known.Settings["ports.https"], out var port) && port > 0)
+            return port;
+        return known.IsServer ? null : UsualHttpsPort;
     }
 }

@@ -39,18 +39,22 @@ internal sealed class CatalogComparison(ApiClient client, string query, Recheck 
         if (nodes.Count < 2)
             return [];
         var dump = await client.Get<IReadOnlyList<NodeDump>>("internal/ui/nodes" + query);
-        return
-        [
-            .. from node in dump
+        var nodesByEndpoint =
+            from node in dump
             where node.PeerName == ""
             from service in node.Services ?? []
             where Address.IsValid(service.Address) && !Address.IsLoopback(service.Address)
             let namedPorts = string.Join(',', service.Ports ?? [])
-            group node.Node by (service.Service, Address.Canonical(service.Address), service.Port, namedPorts) into same
-            let names = same.Distinct().Order(StringComparer.Ordinal).ToList()
-            where names.Count > 1
-            select new SharedInstance(same.Key.Service, names),
-        ];
+            group node.Node by (service.Service, Address.Canonical(service.Address), service.Port, namedPorts);
+        var shared = new List<SharedInstance>();
+        foreach (var endpoint in nodesByEndpoint)
+        {
+            var names = endpoint.Distinct().Order(StringComparer.Ordinal).ToList();
+            if (names.Count > 1)
+                shared.Add(new SharedInstance(endpoint.Key.Service, names));
+        }
+
+        return shared;
     }
 
     public async Task<IReadOnlyList<Mismatch>> CompareAgent(ApiClient agent, string node)
@@ -95,7 +99,7 @@ internal sealed class CatalogComparison(ApiClient client, string query, Recheck 
     private static List<Mismatch> Compare<T>(ILookup<string, T> own, ILookup<string, T> listed)
     {
         var mismatches = new List<Mismatch>();
-        foreach (var id in own.Concat(listed).Select(same => same.Key).Distinct())
+        foreach (var id in own.Concat(listed).Select(entries => entries.Key).Distinct())
         {
             if (!listed.Contains(id))
                 mismatches.Add(new Mismatch(MismatchKind.NotInCatalog, id));

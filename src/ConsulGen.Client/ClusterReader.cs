@@ -101,11 +101,11 @@ public static class ClusterReader
         }
         catch (ApiException e) when (e.Status is not (HttpStatusCode.InternalServerError or HttpStatusCode.Forbidden))
         {
-            var help =
-                e.Status == HttpStatusCode.Unauthorized ? " If a proxy requires a password, set CONSUL_HTTP_AUTH."
-                : e.IsTlsFailure || e.Status == HttpStatusCode.TooManyRequests ? ""
-                : " Set CONSUL_HTTP_ADDR to the HTTP API of a Consul agent.";
-            throw new ApiException(e.Message + help);
+            if (e.Status == HttpStatusCode.Unauthorized)
+                throw new ApiException($"{e.Message} If a proxy requires a password, set CONSUL_HTTP_AUTH.");
+            if (e.IsTlsFailure || e.Status == HttpStatusCode.TooManyRequests)
+                throw new ApiException(e.Message);
+            throw new ApiException($"{e.Message} Set CONSUL_HTTP_ADDR to the HTTP API of a Consul agent.");
         }
     }
 
@@ -167,13 +167,16 @@ internal sealed record AgentInfo(string Name, string Datacenter, bool IsServer, 
     public static Task<AgentInfo> Read(ApiClient client, bool closes = false) =>
         client.Get<JsonElement, AgentInfo>("agent/self", Parse, closes);
 
-    private static AgentInfo Parse(JsonElement json) =>
-        AgentSettings.TextAt(json, "Config.NodeName") is { } name
-        && AgentSettings.TextAt(json, "Config.Datacenter") is { } datacenter
-        && int.TryParse(AgentSettings.TextAt(json, "Stats.serf_lan.members"), out var members)
-        && AgentSettings.FromSelf(json) is { } settings
-            ? new AgentInfo(name, datacenter, AgentSettings.TextAt(json, "Config.Server") == "true", members, settings)
-            : throw new ApiException(
+    private static AgentInfo Parse(JsonElement json)
+    {
+        var name = AgentSettings.TextAt(json, "Config.NodeName");
+        var datacenter = AgentSettings.TextAt(json, "Config.Datacenter");
+        var hasMembers = int.TryParse(AgentSettings.TextAt(json, "Stats.serf_lan.members"), out var members);
+        if (name is null || datacenter is null || !hasMembers || AgentSettings.FromSelf(json) is not { } settings)
+            throw new ApiException(
                 "The answer to /v1/agent/self is not that of a Consul version that ConsulGen knows."
             );
+        var isServer = AgentSettings.TextAt(json, "Config.Server") == "true";
+        return new AgentInfo(name, datacenter, isServer, members, settings);
+    }
 }

@@ -59,9 +59,8 @@ internal sealed class DatacenterReader(ClusterReader.Entry entry, string name)
         _rights = rights.Value ?? TokenRights.Without(rights.Problem!);
         LacksRights = rights.Value?.FindProblem(RuleKind.Node) is not null;
 
-        var peers = (await Get<RaftConfiguration>("operator/raft/configuration", RuleKind.Operator)).Select(c =>
-            c.Servers
-        );
+        var raft = await Get<RaftConfiguration>("operator/raft/configuration", RuleKind.Operator);
+        var peers = raft.Select(configuration => configuration.Servers);
         var mixed = entry.Agents.Count > 1 ? AskedAgent.BehindLoadBalancer : null;
         List<AskedAgent> asked = _isLocal
             ? [.. entry.Agents.Select(agent => new AskedAgent(agent.Name, agent.IsServer, _client, agent, mixed))]
@@ -82,7 +81,7 @@ internal sealed class DatacenterReader(ClusterReader.Entry entry, string name)
             var members = await ReadMembers(nearest);
             var peerings = ReadPeerings(nearest);
             // A server behind a load balancer may also have answered at its own address.
-            var best = asked.GroupBy(r => r.Name).Select(same => same.MinBy(r => r.Problem is not null)!);
+            var best = asked.GroupBy(r => r.Name).Select(attempts => attempts.MinBy(r => r.Problem is not null)!);
             var agents = Task.WhenAll(best.Select(r => ReadAgent(r, peers.Value ?? [], members.Value ?? [])));
             var nodes = await readingNodes;
             var listed = members.Value!;
@@ -119,14 +118,15 @@ internal sealed class DatacenterReader(ClusterReader.Entry entry, string name)
 
     private async Task<Answer<ILookup<string, string>>> CompareServers(List<AskedAgent> servers)
     {
-        var problem =
-            servers.Count < 2 ? "No second server answers over verified HTTPS."
-            : !_hasLeader ? NoLeader
-            : FindListProblem(RuleKind.Service, RuleKind.Operator);
+        if (servers.Count < 2)
+            return new(Problem: "No second server answers over verified HTTPS.");
+        if (!_hasLeader)
+            return new(Problem: NoLeader);
+        if (FindListProblem(RuleKind.Service, RuleKind.Operator) is { } problem)
+            return new(Problem: problem);
         try
         {
-            var comparison = new ServerComparison([.. Kinds], entry.Context.Clock);
-            return problem is null ? new(await comparison.FindMissing(servers)) : new(Problem: problem);
+            return new(await new ServerComparison([.. Kinds], entry.Context.Clock).FindMissing(servers));
         }
         catch (ApiException e)
         {
@@ -260,9 +260,11 @@ internal sealed class DatacenterReader(ClusterReader.Entry entry, string name)
         where T : class
     {
         problem ??= _hasLeader ? FindListProblem(RuleKind.Node, RuleKind.Service) : NoLeader;
+        if (problem is not null)
+            return new(Problem: problem);
         try
         {
-            return problem is not null ? new(Problem: problem) : new(entry.IsForAudit ? await compare() : null);
+            return new(entry.IsForAudit ? await compare() : null);
         }
         catch (ApiException e)
         {
@@ -295,15 +297,17 @@ internal sealed class DatacenterReader(ClusterReader.Entry entry, string name)
 
     private static TokenList Summarize(IEnumerable<ObservedToken> tokens)
     {
-        var byLogin = tokens.ToLookup(t => t.AuthMethod is { Length: > 0 });
-        var nonExpiring = byLogin[true].Where(t => t.ExpirationTime is null).CountBy(t => t.AuthMethod!).ToDictionary();
-        var created = byLogin[false].Select(token => token with { Description = null });
-        var managed = byLogin[false].Where(t => $"{t.Description}".Contains("(consulgen ", StringComparison.Ordinal));
+        var ofLogins = tokens.Where(IsFromLogin);
+        var nonExpiring = ofLogins.Where(t => t.ExpirationTime is null).CountBy(t => t.AuthMethod!).ToDictionary();
+        var created = tokens.Where(token => !IsFromLogin(token)).ToList();
+        var managed = created.Where(t => $"{t.Description}".Contains("(consulgen ", StringComparison.Ordinal));
         return new TokenList(
-            [.. created],
+            [.. created.Select(token => token with { Description = null })],
             new SortedDictionary<string, int>(nonExpiring, StringComparer.Ordinal),
             managed.SelectMany(token => token.Policies ?? []).Any(policy => policy.Name == "dns")
         );
+
+        static bool IsFromLogin(ObservedToken token) => !string.IsNullOrEmpty(token.AuthMethod);
     }
 
     /// <summary>The agent has no ACLs, but the servers behind it can have them. Null if they don't.</summary>
@@ -389,24 +393,9 @@ internal sealed class DatacenterReader(ClusterReader.Entry entry, string name)
     )
     {
         var hasTls = members.FirstOrDefault(m => m.Name == agent.Name) is not { Tags.UseTls: null };
-        var rpc =
-            !agent.IsServer || !hasTls ? Task.FromResult(new Answer<IReadOnlyList<Certificate>>())
-            : IPEndPoint.TryParse(peers.FirstOrDefault(p => p.Node == agent.Name)?.Address ?? "", out var address)
-                ? ServedCertificates.ReadRpcPort(address, entry.Settings)
-            : Task.FromResult(
-                new Answer<IReadOnlyList<Certificate>>(
-                    Problem: _rights.FindProblem(RuleKind.Operator) ?? "It is no Raft peer."
-                )
-            );
+        var rpc = ReadRpcCertificates();
         var client = agent.Client!;
-        var grants =
-            agent.Self?.Settings["acl.enabled"] == "false"
-                ? Task.FromResult(new Answer<IReadOnlyList<Grant>>())
-                : Ask(
-                    () => _grants.ReadDefault(client),
-                    agent.Problem ?? _aclProblem ?? _rights.FindProblem(RuleKind.Acl),
-                    client
-                );
+        var grants = ReadDefaultGrants();
         var gauges = AskServer(() => ReadMetrics(client), RuleKind.Agent);
         var mismatches = Compare(() => _catalog.CompareAgent(client, agent.Name), agent.Problem);
         var host = AskServer(() => client.Get<HostInfo>("agent/host"), RuleKind.Operator);
@@ -424,6 +413,23 @@ internal sealed class DatacenterReader(ClusterReader.Entry entry, string name)
             )),
             Disk = (await host).Select(h => h.Disk),
         };
+
+        async Task<Answer<IReadOnlyList<Certificate>>> ReadRpcCertificates()
+        {
+            if (!agent.IsServer || !hasTls)
+                return new();
+            if (!IPEndPoint.TryParse(peers.FirstOrDefault(p => p.Node == agent.Name)?.Address ?? "", out var address))
+                return new(Problem: _rights.FindProblem(RuleKind.Operator) ?? "It is no Raft peer.");
+            return await ServedCertificates.ReadRpcPort(address, entry.Settings);
+        }
+
+        async Task<Answer<IReadOnlyList<Grant>>> ReadDefaultGrants()
+        {
+            if (agent.Self?.Settings["acl.enabled"] == "false")
+                return new();
+            var problem = agent.Problem ?? _aclProblem ?? _rights.FindProblem(RuleKind.Acl);
+            return await Ask(() => _grants.ReadDefault(client), problem, client);
+        }
 
         async Task<Answer<T>> AskServer<T>(Func<Task<T>> read, string right)
             where T : class =>

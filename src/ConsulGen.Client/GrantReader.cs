@@ -81,17 +81,18 @@ internal sealed class GrantReader(ApiClient client, string datacenter, string qu
                     : PolicyGrants.FromIdentity(RuleKind.Node, identity.NodeName ?? "")
             );
         // The policy for DNS only reads services, nodes and queries. The identity of a service reads the first two.
-        var templates = all.SelectMany(a => a.TemplatedPolicies ?? []).Select(t => t.TemplateName).ToHashSet();
-        if (templates.Overlaps(["builtin/dns", "builtin/service"]) || all.Any(a => a.ServiceIdentities?.Count > 0))
+        var templates = all.SelectMany(links => links.TemplatedPolicies ?? []).ToList();
+        var readsCatalog = templates.Exists(template => template.TemplateName is "builtin/dns" or "builtin/service")
+            || all.Any(links => links.ServiceIdentities?.Count > 0);
+        if (readsCatalog)
             grants.AddRange(Grants.ForEverything("identity", "read").Where(g => g.Kind is "node" or "service"));
-        foreach (
-            var template in all.SelectMany(a => a.TemplatedPolicies ?? []).Where(t => t.TemplateName != "builtin/dns")
-        )
-            grants.Add(
-                template is { TemplateName: "builtin/service" or "builtin/node", TemplateVariables.Name: var name }
-                    ? PolicyGrants.FromIdentity(template.TemplateName.Split('/')[1], name)
-                    : throw Unknown($"the templated policy \"{template.TemplateName}\"")
-            );
+        foreach (var template in templates.Where(t => t.TemplateName != "builtin/dns"))
+        {
+            if (template is not { TemplateName: "builtin/service" or "builtin/node", TemplateVariables.Name: var name })
+                throw Unknown($"the templated policy \"{template.TemplateName}\"");
+            grants.Add(PolicyGrants.FromIdentity(template.TemplateName.Split('/')[1], name));
+        }
+
         return grants;
     }
 }

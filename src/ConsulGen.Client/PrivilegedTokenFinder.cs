@@ -28,6 +28,7 @@ internal sealed class PrivilegedTokenFinder(GrantReader reader, IEnumerable<Obse
             .Distinct()
             .OrderBy(p => p.Name, StringComparer.Ordinal)
             .ToList();
+        // Policies whose names differ only in digits are probably alike. Those of management tokens come first.
         var chosen = linked
             .GroupBy(policy => string.Concat(policy.Name.Where(c => !char.IsAsciiDigit(c))))
             .OrderBy(similar => (similar.All(policy => policy.Id != AclLink.Management), similar.Count()))
@@ -37,9 +38,7 @@ internal sealed class PrivilegedTokenFinder(GrantReader reader, IEnumerable<Obse
         var problems = await Task.WhenAll(chosen.Select(ReadRules));
         // Weighing the rules of each token would take a tenth of the audit.
         var aboutAcls = _rules.Where(p => p.Value.Any(g => g.Kind == RuleKind.Acl)).Select(p => p.Key).ToHashSet();
-        var suspects = nonExpiring.Where(t =>
-            t is { Roles: [_, ..] } or { TemplatedPolicies: [_, ..] } || (t.Policies ?? []).Any(aboutAcls.Contains)
-        );
+        var suspects = nonExpiring.Where(token => HasIndirectPolicies(token) || HasPolicyAboutAcls(token));
         var found = suspects.Select(Describe).OfType<PrivilegedToken>();
         return new(
             [.. found.OrderBy(t => t.AccessorId, StringComparer.Ordinal)],
@@ -47,6 +46,11 @@ internal sealed class PrivilegedTokenFinder(GrantReader reader, IEnumerable<Obse
                 ? $"Tokens use {linked.Count:N0} policies. Only the {chosen.Count} with the rarest names were read."
                 : problems.FirstOrDefault(problem => problem is not null)
         );
+
+        static bool HasIndirectPolicies(ObservedToken token) =>
+            token.Roles?.Count > 0 || token.TemplatedPolicies?.Count > 0;
+
+        bool HasPolicyAboutAcls(ObservedToken token) => (token.Policies ?? []).Any(aboutAcls.Contains);
     }
 
     /// <summary>Returns why the rules are unknown, or null.</summary>

@@ -47,17 +47,21 @@ internal sealed class ServerComparison(IReadOnlyList<string> kinds, TimeProvider
     {
         var copies = await Task.WhenAll(servers.Select(server => ReadCopy(server.Client!)));
         // During an upgrade, only some servers know a new kind.
-        var common = copies.Select(copy => copy.Keys.AsEnumerable()).Aggregate(Enumerable.Intersect);
-        return
-        [
-            .. from kind in common
-            from name in copies.SelectMany(copy => copy[kind].Keys).Distinct()
-            let newest = copies.Max(copy => copy[kind].GetValueOrDefault(name))
-            from server in servers.Zip(copies)
-            let own = server.Second[kind].GetValueOrDefault(name)
-            where own < newest
-            select new Difference(server.First.Name, $"{kind}/{name}", own, newest),
-        ];
+        var commonKinds = copies.Select(copy => copy.Keys.AsEnumerable()).Aggregate(Enumerable.Intersect);
+        var differences = new HashSet<Difference>();
+        foreach (var kind in commonKinds)
+            foreach (var name in copies.SelectMany(copy => copy[kind].Keys).Distinct())
+            {
+                var newest = copies.Max(copy => copy[kind].GetValueOrDefault(name));
+                foreach (var (server, copy) in servers.Zip(copies))
+                {
+                    var own = copy[kind].GetValueOrDefault(name);
+                    if (own < newest)
+                        differences.Add(new Difference(server.Name, $"{kind}/{name}", own, newest));
+                }
+            }
+
+        return differences;
     }
 
     /// <returns>By kind and name: the Raft index of an entry's last change, and 1 for a service.</returns>

@@ -61,11 +61,12 @@ public sealed class TokenRights
         var own = rights.FindProblem(RuleKind.Acl) is { } problem ? new(Problem: problem) : await grants.ReadOwn();
         rights.UnknownRules = own.Problem;
         foreach (var rule in own.Value ?? [])
-            if (
-                rule.Kind is RuleKind.Node or RuleKind.Service
-                && (rule.Access == "deny" || rule.Intentions == "deny")
-            )
+        {
+            var denies = rule.Access == "deny" || rule.Intentions == "deny";
+            if (denies && rule.Kind is RuleKind.Node or RuleKind.Service)
                 rights._problems.TryAdd(rule.Kind, $"The token's policy \"{rule.Source}\" hides some {rule.Kind}s.");
+        }
+
         return rights;
     }
 

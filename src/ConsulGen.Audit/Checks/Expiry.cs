@@ -19,12 +19,15 @@ internal static class Expiry
         var lifetimeDays = (certificate.NotAfter - certificate.NotBefore).TotalDays;
         // Replacing a CA takes several rounds of restarts.
         var (error, warning) = certificate.IsCa ? (30, 90) : (14, 30);
-        if (left > warning || ((isRenewed || lifetimeDays < ShortLifeDays) && left > lifetimeDays / 4))
+        var isRenewedOften = isRenewed || lifetimeDays < ShortLifeDays;
+        if (left > warning || (isRenewedOften && left > lifetimeDays / 4))
             return null;
-        var when =
-            left < 0 ? "has expired"
-            : left < 1 ? "expires within a day"
-            : $"expires in {Quantity.Format((long)left, "day")}";
+        var when = left switch
+        {
+            < 0 => "has expired",
+            < 1 => "expires within a day",
+            _ => $"expires in {Quantity.Format((long)left, "day")}",
+        };
         return (left > error ? Severity.Warning : Severity.Error, when);
     }
 }

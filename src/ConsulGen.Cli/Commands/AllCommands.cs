@@ -41,11 +41,11 @@ internal static class AllCommands
     public static IEnumerable<Type> Options => All.Select(v => v.Options);
 
     /// <summary>The class that is named after the command, or else all. The parser takes time for each one.</summary>
-    public static Type[] FindOptions(string? command) =>
-        Options.FirstOrDefault(type => type.Name.Equals($"{command}Options", StringComparison.OrdinalIgnoreCase))
-            is { } options
-            ? [options]
-            : [.. Options];
+    public static Type[] FindOptions(string? command)
+    {
+        var named = Options.FirstOrDefault(t => t.Name.Equals($"{command}Options", StringComparison.OrdinalIgnoreCase));
+        return named is null ? [.. Options] : [named];
+    }
 
     /// <summary>The whole command line, for the completions and the manual page.</summary>
     public static ProgramUsage Usage() => ProgramUsage.FromOptions(Options);

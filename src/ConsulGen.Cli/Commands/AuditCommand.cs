@@ -110,16 +110,12 @@ internal static class AuditCommand
     private static HashSet<string> ParseIgnored(string text)
     {
         var ignored = Split(text).ToHashSet();
-        foreach (var name in ignored.Select(item => item.Split(':')[0]).Except(CheckCatalog.Names))
-            throw new InputException(
-                $"Unknown check \"{name}\". "
-                    + (
-                        Suggestion.ForArgument(name, [.. CheckCatalog.Names]) is { } close
-                            ? $"Did you mean \"{close}\"?"
-                            : "Use a name from the report."
-                    )
-            );
-        return ignored;
+        var unknown = ignored.Select(item => item.Split(':')[0]).Except(CheckCatalog.Names).FirstOrDefault();
+        if (unknown is null)
+            return ignored;
+        var close = Suggestion.ForArgument(unknown, [.. CheckCatalog.Names]);
+        var help = close is null ? "Use a name from the report." : $"Did you mean \"{close}\"?";
+        throw new InputException($"Unknown check \"{unknown}\". {help}");
     }
 
     private static ConsulVersion? ParseTarget(string? text)

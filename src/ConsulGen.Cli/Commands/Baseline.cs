@@ -45,28 +45,24 @@ internal sealed partial class Baseline
                 throw new InputException(
                     $"{path} has the format of another ConsulGen version. Create it again with --write-baseline."
                 );
-            var counts = document
-                .RootElement.GetProperty("findings")
-                .EnumerateObject()
-                .ToImmutableSortedDictionary(
-                    f => f.Name,
-                    f => f.Value.GetInt32() > 0 ? f.Value.GetInt32() : throw new FormatException(),
-                    StringComparer.Ordinal
-                );
+            var findings = document.RootElement.GetProperty("findings").EnumerateObject();
+            var counts = findings.ToImmutableSortedDictionary(f => f.Name, ReadCount, StringComparer.Ordinal);
             return new Baseline(path, counts);
         }
-        catch (Exception e)
-            when (e
-                    is JsonException
-                        or KeyNotFoundException
-                        or InvalidOperationException
-                        or FormatException
-                        or ArgumentException
-            )
+        catch (Exception e) when (MeansWrongContent(e))
         {
             throw new InputException($"{path} is not a baseline. Create one with --write-baseline.");
         }
     }
+
+    private static int ReadCount(JsonProperty finding)
+    {
+        var count = finding.Value.GetInt32();
+        return count > 0 ? count : throw new FormatException();
+    }
+
+    private static bool MeansWrongContent(Exception e) =>
+        e is JsonException or KeyNotFoundException or InvalidOperationException or FormatException or ArgumentException;
 
     /// <summary>
     /// The compilations without the findings in the baseline, and how many findings of the baseline no longer exist.

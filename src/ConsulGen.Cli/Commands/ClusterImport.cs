@@ -27,9 +27,10 @@ internal sealed class ClusterImport(ImportOptions options, CliContext context)
         var local = cluster.Datacenters[0];
         var primary = ClusterInventory.FindPrimary(cluster);
         var hasAcls = local.Agents[0].Settings.Value!["acl.enabled"] == "true";
-        var reached = cluster.Datacenters.ToLookup(d => (d.Members.Value?.Count ?? d.RaftPeers.Value?.Count) > 0);
-        live.Problems.AddRange(reached[false].Select(d => $"Can't read {d.Name}. {d.RaftPeers.Problem}"));
-        live.Read([.. reached[true].Select(d => d.Name).OrderBy(name => name != primary)], options.Kv, hasAcls);
+        var unreached = cluster.Datacenters.Where(d => !WasReached(d));
+        live.Problems.AddRange(unreached.Select(d => $"Can't read {d.Name}. {d.RaftPeers.Problem}"));
+        var primaryFirst = cluster.Datacenters.Where(WasReached).Select(d => d.Name).OrderBy(name => name != primary);
+        live.Read([.. primaryFirst], options.Kv, hasAcls);
         // Consul 1.7 hides what the token can't read, and doesn't say so.
         if (hasAcls && !client.MayRead("query"))
             live.Problems.Add($"Prepared queries may be missing. {TokenRights.DescribeMissing("query")}");
@@ -45,6 +46,8 @@ internal sealed class ClusterImport(ImportOptions options, CliContext context)
         var hosts = ClusterInventory.AddDeploy(ClusterInventory.DescribeMembers(cluster), deploy);
         hosts = ClusterInventory.AddIdentity(hosts, new(InventoryId.Choose(options.Output), ReadIds(client, primary)));
         return Finish(ClusterInventory.Create(hosts, "Imported by consulgen.\n", live), live);
+
+        static bool WasReached(ObservedDatacenter d) => (d.Members.Value?.Count ?? d.RaftPeers.Value?.Count) > 0;
     }
 
     /// <param name="use">Gets the collected files. They have secrets, and are deleted afterwards.</param>

@@ -35,10 +35,11 @@ internal sealed class CommittedFiles(GitRevision git, string output)
         var isCommitted = SecretsInGit.IsCommitted(directory, inventory);
         foreach (var cluster in topology.RequiredSecrets.Clusters)
         {
-            var oldCluster = old?.RequiredSecrets.Clusters.FirstOrDefault(one => Overlaps(one, cluster)) ?? cluster;
+            var oldCluster = old?.RequiredSecrets.Clusters.FirstOrDefault(c => Overlaps(c, cluster)) ?? cluster;
             var oldText = oldFiles?.Read([oldCluster.PathOf(SecretFiles.Index)]).Values.SingleOrDefault();
             var path = LocalPath.Join(directory, cluster.PathOf(SecretFiles.Index));
-            if ((oldText is null && !(isCommitted && File.Exists(path))) || cluster.IsEmpty)
+            var hasIndexInGit = oldText is not null || (isCommitted && File.Exists(path));
+            if (!hasIndexInGit || cluster.IsEmpty)
                 continue;
             var index = SecretIndex.TryParse(ReadText(path, inventory) ?? "");
             var files = (index?.ListFiles() ?? [])
@@ -140,7 +141,7 @@ internal sealed class CommittedFiles(GitRevision git, string output)
 
     /// <summary>Whether both have a datacenter in common. Their directory changes with <c>federation</c>.</summary>
     private static bool Overlaps(ClusterSecrets old, ClusterSecrets next) =>
-        old.Datacenters.IntersectBy(next.Datacenters.Select(one => one.Name), one => one.Name).Any();
+        old.Datacenters.IntersectBy(next.Datacenters.Select(d => d.Name), d => d.Name).Any();
 
     /// <summary>Reads a file of the work tree, with the line ends that it has in Git.</summary>
     /// <returns>Null if the file is missing or too large, or outside of the inventory's repository.</returns>

@@ -58,33 +58,8 @@ internal static class ExplainCommand
             return ExitCode.Ok;
         }
 
-        if (
-            options.Rule.StartsWith(Agent, StringComparison.Ordinal)
-            && AgentKeys.Instance.Find(options.Rule[Agent.Length..]) is { } own
-        )
-        {
-            KeyPage.Write(own, context.Out);
+        if (ExplainKey(options.Rule, context))
             return ExitCode.Ok;
-        }
-
-        // Some keys, such as acl, exist at the top of the inventory and below agent, with different meanings.
-        var isOfInventory = InventoryKeyPage.Write(options.Rule, context.Out);
-        if (AgentKeys.Instance.Find(options.Rule) is { } key)
-        {
-            if (isOfInventory)
-                context.Out.WriteLine();
-            KeyPage.Write(key, context.Out, isOfInventory ? Agent + key.Path : null);
-            return ExitCode.Ok;
-        }
-
-        if (isOfInventory)
-            return ExitCode.Ok;
-        if (InventoryKeyPage.FindParent(options.Rule) is { } parent)
-        {
-            InventoryKeyPage.Write($"{parent}.{options.Rule}", context.Out);
-            return ExitCode.Ok;
-        }
-
         var usesDefault = options.Inventory is null && File.Exists(InventoryInput.DefaultPath);
         if (usesDefault && FindCustomPage(options.Rule, InventoryInput.DefaultPath, context) is { } custom)
         {
@@ -100,6 +75,34 @@ internal static class ExplainCommand
             $"Unknown rule or key \"{options.Rule}\". "
                 + (close is null ? Help : $"Did you mean \"{close}\"?")
         );
+    }
+
+    /// <summary>Prints the page of a key of Consul or of the inventory. False if there is no such key.</summary>
+    private static bool ExplainKey(string name, CliContext context)
+    {
+        var namesAgentKey = name.StartsWith(Agent, StringComparison.Ordinal);
+        if (namesAgentKey && AgentKeys.Instance.Find(name[Agent.Length..]) is { } agentKey)
+        {
+            KeyPage.Write(agentKey, context.Out);
+            return true;
+        }
+
+        // Some keys, such as acl, exist at the top of the inventory and below agent, with different meanings.
+        var isOfInventory = InventoryKeyPage.Write(name, context.Out);
+        if (AgentKeys.Instance.Find(name) is { } key)
+        {
+            if (isOfInventory)
+                context.Out.WriteLine();
+            KeyPage.Write(key, context.Out, isOfInventory ? Agent + key.Path : null);
+            return true;
+        }
+
+        if (isOfInventory)
+            return true;
+        if (InventoryKeyPage.FindParent(name) is not { } parent)
+            return false;
+        InventoryKeyPage.Write($"{parent}.{name}", context.Out);
+        return true;
     }
 
     private static string? FindCustomPage(string name, string? path, CliContext context)

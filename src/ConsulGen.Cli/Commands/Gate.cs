@@ -68,7 +68,7 @@ internal sealed class Gate(CheckOptions options, GitRevision? git, CliContext co
         var paths = patterns.SelectMany(pattern => PathPattern.Expand(pattern)).ToList();
         var inventories = new InventoryLoader(paths, options.Profile, context).LoadAll();
         var all = inventories.ConvertAll(loaded => loaded.Inventory);
-        return inventories.ConvertAll(one => new InventoryChange(one.Path, null, one.Inventory.CompareWith(all)));
+        return inventories.ConvertAll(file => new InventoryChange(file.Path, null, file.Inventory.CompareWith(all)));
     }
 
     /// <summary>Errors stay, because an inventory with an error can't be built or deployed.</summary>

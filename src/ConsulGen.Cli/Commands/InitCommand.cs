@@ -53,10 +53,8 @@ internal static class InitCommand
         var isFile = Path.GetExtension(options.Path) is ".yml" or ".yaml" && !Directory.Exists(options.Path);
         var directory = isFile ? InventoryInput.DirectoryOf(options.Path) : options.Path;
         LinkPolicy.Check(directory);
-        var path =
-            isFile ? options.Path
-            : directory == "." ? FileName
-            : LocalPath.Join(directory, FileName);
+        var defaultPath = directory == "." ? FileName : LocalPath.Join(directory, FileName);
+        var path = isFile ? options.Path : defaultPath;
         var preset = Resources.Text($"{Prefix}{options.Preset}.yml", typeof(InitCommand).Assembly);
         var text = preset.Replace(VersionMark, VersionText, StringComparison.Ordinal);
         text = InventoryId.AddTo(text, InventoryId.Create());

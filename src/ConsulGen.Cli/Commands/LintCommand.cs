@@ -63,7 +63,7 @@ internal static class LintCommand
         var inventories = new List<Compilation>();
         if (isComplete)
             isComplete = ForEach(options, context, inventories.Add);
-        var compilations = FindingReport.RemoveRepeated(inventories.Select(one => one.CompareWith(inventories)));
+        var compilations = FindingReport.RemoveRepeated(inventories.Select(i => i.CompareWith(inventories)));
 
         // A baseline can't hide that an inventory can't be read.
         if (!isComplete || options.Baseline is null || compilations.Any(c => c.Topology is null))

@@ -18,18 +18,6 @@ internal static class DriftList
     {
         var changes = plan?.Changes ?? [];
         var planned = changes.Where(c => c.Type == "host").SelectMany(c => c.Names).ToHashSet(StringComparer.Ordinal);
-        var hosts =
-            from host in preview.Hosts
-            let isPlanned = planned.Contains(host.Key) && !host.IsDrift
-            where !isPlanned || host.Drift.Count > 0
-            let hidden = isPlanned ? "" : ListHiddenSentences(host)
-            group host.Name by (host.IsNew, Effect: Describe(host, isPlanned), hidden) into names
-            let lines = names.Key.hidden.Split('\n', StringSplitOptions.RemoveEmptyEntries)
-            let kind = names.Key.IsNew ? DifferenceKind.Added : DifferenceKind.Changed
-            select new Change(kind, "host", [.. names], HostNames.Short(names), names.Key.Effect)
-            {
-                Details = [.. lines.Select(line => ("", line))],
-            };
         // The plan implies the secrets of added and removed hosts.
         var renewals = secrets.Changes.Where(c => c.Action is not (SecretAction.Created or SecretAction.Deleted));
         var objects = changes.SelectMany(change => change.PruneNames).ToHashSet(StringComparer.Ordinal);
@@ -37,7 +25,7 @@ internal static class DriftList
         changing.UnionWith([.. planned, .. preview.NewDatacenters]);
         return
         [
-            .. hosts,
+            .. DescribeHosts(preview, planned),
             .. from renewal in SecretsReport.Describe(renewals)
             select new Change(DifferenceKind.Changed, "", [], renewal.Subject, renewal.Action),
             .. DescribeAll(preview.Differences.FindAll(difference => !IsExplained(difference))),
@@ -53,20 +41,38 @@ internal static class DriftList
             };
     }
 
+    /// <summary>The hosts that change without a plan, or beyond it. Equal changes share a line.</summary>
+    private static IEnumerable<Change> DescribeHosts(EngineMessage preview, HashSet<string> planned)
+    {
+        var groups =
+            from host in preview.Hosts
+            let isPlanned = planned.Contains(host.Key) && !host.IsDrift
+            where !isPlanned || host.Drift.Count > 0
+            group host.Name by (host.IsNew, Describe(host, isPlanned), isPlanned ? "" : ListHiddenSentences(host));
+        foreach (var names in groups)
+        {
+            var (isNew, summary, sentences) = names.Key;
+            var kind = isNew ? DifferenceKind.Added : DifferenceKind.Changed;
+            yield return new Change(kind, "host", [.. names], HostNames.Short(names), summary)
+            {
+                Details = [.. sentences.Split('\n', StringSplitOptions.RemoveEmptyEntries).Select(line => ("", line))],
+            };
+        }
+    }
+
     /// <summary>Replaces many new or changed objects of one type with one line. Removals and adoptions stay.</summary>
-    public static ImmutableArray<Change> GroupObjects(IEnumerable<Change> changes) =>
-        [
-            .. changes
-                .Index()
-                .GroupBy(
-                    one =>
-                        one.Item is { PruneNames: [_, ..], Kind: not DifferenceKind.Removed }
-                            ? $"{one.Item.Kind} {one.Item.Type}"
-                            : $"{one.Index}",
-                    one => one.Item
-                )
-                .SelectMany(group => group.Count() <= MaxObjects ? group.ToList() : [Merge([.. group])]),
-        ];
+    public static ImmutableArray<Change> GroupObjects(IEnumerable<Change> changes)
+    {
+        var groups = changes.Index().GroupBy(change => GroupKey(change.Item, change.Index), change => change.Item);
+        return [.. groups.SelectMany(group => group.Count() <= MaxObjects ? group.ToList() : [Merge([.. group])])];
+
+        // With its index as the key, a change stays in a group of its own.
+        static string GroupKey(Change change, int index)
+        {
+            var writesObject = !change.PruneNames.IsEmpty && change.Kind != DifferenceKind.Removed;
+            return writesObject ? $"{change.Kind} {change.Type}" : $"{index}";
+        }
+    }
 
     private static Change Merge(List<Change> changes)
     {

@@ -26,16 +26,16 @@ internal sealed record PlanGate(ChangePlan? Plan, ImmutableArray<string>? Approv
         var deployed = preview.Sources.ConvertAll(source => source == wanted ? inventory : Compile(source));
         var sources = preview.Sources.FindAll(source => source != wanted);
         var plans = sources.ConvertAll(source => CreatePlan(preview.Sources.IndexOf(source)));
-        if (preview is { Sources: [], NewDatacenters: [_, ..] })
+        var isFirstDeployment = preview.Sources.Count == 0;
+        if (isFirstDeployment && preview.NewDatacenters.Count > 0)
             plans.Add(Planner.CreatePlan(null, inventory, settings));
-        if (preview is { OtherVersions: [_, ..], Sources: [_, ..] } && plans.TrueForAll(plan => plan is null))
+        // Another version of ConsulGen can have made other files from the same inventory.
+        if (!isFirstDeployment && preview.OtherVersions.Count > 0 && plans.TrueForAll(plan => plan is null))
             plans.Add(Planner.CreatePlan(inventory, inventory, settings));
-        return plans.Find(plan => plan is { Verdict: Verdict.Blocked }) is { } blocked
-            ? new PlanGate(blocked, null)
-            : new PlanGate(
-                plans.Find(plan => plan is { Verdict: not Verdict.NoChange }),
-                [.. sources.Select(inventory.Source!.ComputeApproval)]
-            );
+        if (plans.Find(plan => plan is { Verdict: Verdict.Blocked }) is { } blocked)
+            return new PlanGate(blocked, null);
+        var shown = plans.Find(plan => plan is { Verdict: not Verdict.NoChange });
+        return new PlanGate(shown, [.. sources.Select(inventory.Source!.ComputeApproval)]);
 
         ChangePlan? CreatePlan(int index)
         {

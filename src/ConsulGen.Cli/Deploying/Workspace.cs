@@ -140,10 +140,15 @@ internal sealed class Workspace : IDisposable
     {
         if (!IsSaved)
             return "";
-        var paths = ChangedPaths.ToLookup(path => path == SecretsDirectory && _transaction is { IsEncrypted: false });
-        var verb = mayCommit ? "Commit" : "This run has updated";
-        var commit = paths[false].Any() ? $" {verb} {string.Join(", ", paths[false])}." : "";
-        return (commit + (paths[true].Any() ? $" Back up {SecretsDirectory}." : "")).TrimStart();
+        // Secrets without encryption must stay out of Git.
+        var hasPlainSecrets = _transaction is { IsEncrypted: false } && ChangedPaths.Contains(SecretsDirectory);
+        var forGit = ChangedPaths.Where(path => !hasPlainSecrets || path != SecretsDirectory).ToList();
+        var sentences = new List<string>();
+        if (forGit.Count > 0)
+            sentences.Add($"{(mayCommit ? "Commit" : "This run has updated")} {string.Join(", ", forGit)}.");
+        if (hasPlainSecrets)
+            sentences.Add($"Back up {SecretsDirectory}.");
+        return string.Join(' ', sentences);
     }
 
     /// <summary>Releases the lock of the secrets.</summary>

@@ -6,7 +6,10 @@ namespace ConsulGen.Cli;
 /// </summary>
 internal static class DesktopFile
 {
-    public static bool Matches(string path) =>
-        Path.GetFileName(path).ToLowerInvariant()
-            is ".ds_store" or ".directory" or "desktop.ini" or "thumbs.db" or ['.', '_', ..];
+    public static bool Matches(string path)
+    {
+        var name = Path.GetFileName(path).ToLowerInvariant();
+        var holdsMacAttributes = name.StartsWith("._", StringComparison.Ordinal);
+        return holdsMacAttributes || name is ".ds_store" or ".directory" or "desktop.ini" or "thumbs.db";
+    }
 }

@@ -50,8 +50,8 @@ internal sealed class GitDirectory : ICommittedBundle
         var texts = new Dictionary<string, string>();
         if (wanted.Count == 0)
             return texts;
-        var objects = SelectWithinLimit(wanted.Select(same => same.Key));
-        var answers = _runGit(JoinLines(objects.Select(one => one.Name)), ["cat-file", "--batch"]).Bytes;
+        var objects = SelectWithinLimit(wanted.Select(pathsOfObject => pathsOfObject.Key));
+        var answers = _runGit(JoinLines(objects.Select(blob => blob.Name)), ["cat-file", "--batch"]).Bytes;
         var position = 0;
         foreach (var (name, size) in objects)
         {

@@ -93,11 +93,7 @@ internal sealed class ImportInput
             Path.GetExtension(Path.GetFullPath(directory)) == ".d"
             || directory.Contains("etc/consul", StringComparison.Ordinal);
         var hasConfigFiles = Array.Exists(entries, e => AgentCommand.IsConfigFile(e.Name));
-        var listed = entries.Where(e =>
-            isCollected
-            || (!e.Name.StartsWith('.') && !DesktopFile.Matches(e.Name))
-            || (isConfigDirectory && AgentCommand.IsConfigFile(e.Name))
-        );
+        var listed = entries.Where(entry => isCollected || !IsHidden(entry.Name) || IsReadByConsul(entry.Name));
         foreach (var entry in listed.OrderBy(e => e.Name, StringComparer.Ordinal))
         {
             var path = directory == "." ? entry.Name : $"{directory.TrimEnd('/')}/{entry.Name}";
@@ -112,6 +108,10 @@ internal sealed class ImportInput
             else if (entry.Extension is not (".crt" or ".key" or ".md" or ".pem") && hasConfigFiles)
                 _ignored.Add(path);
         }
+
+        static bool IsHidden(string name) => name.StartsWith('.') || DesktopFile.Matches(name);
+
+        bool IsReadByConsul(string name) => isConfigDirectory && AgentCommand.IsConfigFile(name);
     }
 
     /// <summary>Such as /etc/default/consul, an init script or a Puppet manifest.</summary>

@@ -103,14 +103,14 @@ internal sealed record InventoryChange(string InventoryPath, Compilation? Old, C
 
         bool HasSameName(string path) => git.Compile(path)?.Topology?.Name == topology.Name;
 
-        bool IsContinued(Compilation? one) =>
-            one?.Topology is { } other
+        bool IsContinued(Compilation? deletedInventory) =>
+            deletedInventory?.Topology is { } other
             && !changes.Exists(change => change.New?.Topology?.Name == other.Name && !ReferenceEquals(change, added))
             && IsSameCluster(topology, other);
     }
 
-    private static bool IsSameCluster(Topology one, Topology other) =>
-        one.Name == other.Name
-        || (one.Identity.Id.Length > 0 && one.Identity.Id == other.Identity.Id)
-        || InventoryOverlap.Find(one, other).Any(pair => pair.Other.IsServer);
+    private static bool IsSameCluster(Topology topology, Topology other) =>
+        topology.Name == other.Name
+        || (topology.Identity.Id.Length > 0 && topology.Identity.Id == other.Identity.Id)
+        || InventoryOverlap.Find(topology, other).Any(pair => pair.Other.IsServer);
 }

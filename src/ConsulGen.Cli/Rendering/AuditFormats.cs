@@ -18,14 +18,17 @@ internal static class AuditFormats
     public static string Describe(ObservedDatacenter datacenter)
     {
         var alive = datacenter.Members.Value?.Where(m => m.IsAlive).ToList();
-        var servers = Quantity.Format(
-            alive?.Count(m => m.IsServer) ?? datacenter.RaftPeers.Value?.Count ?? 0,
-            "server"
-        );
-        var size =
-            alive is not null ? $"{servers} and {Quantity.Format(alive.Count(m => !m.IsServer), "client")}"
-            : datacenter.RaftPeers.Value is not null ? $"{servers}, clients unknown"
-            : "agents unknown";
+        var size = "agents unknown";
+        if (alive is not null)
+        {
+            var servers = alive.Count(member => member.IsServer);
+            size = $"{Quantity.Format(servers, "server")} and {Quantity.Format(alive.Count - servers, "client")}";
+        }
+        else if (datacenter.RaftPeers.Value is { } peers)
+        {
+            size = $"{Quantity.Format(peers.Count, "server")}, clients unknown";
+        }
+
         var versions = (alive ?? []).Select(m => m.Version).OfType<ConsulVersion>().Distinct().Order().ToList() switch
         {
             [] => "",
@@ -37,11 +40,9 @@ internal static class AuditFormats
             asked.Count == 0
                 ? "No settings were read."
                 : $"Settings are those of {HostNames.Short(asked.Order(NaturalOrder.Instance))}.";
-        var scope = datacenter.Agents.Any(a =>
-            ConsulVersion.Parse(a.Settings.Value?.Version ?? "")?.IsEnterprise is true
-        )
-            ? " Only one namespace and partition were read."
-            : "";
+        var releases = datacenter.Agents.Select(a => ConsulVersion.Parse(a.Settings.Value?.Version ?? ""));
+        var isEnterprise = releases.Any(release => release?.IsEnterprise is true);
+        var scope = isEnterprise ? " Only one namespace and partition were read." : "";
         return $"{datacenter.Name}: {size}{versions}. {settings}{scope}";
     }
 

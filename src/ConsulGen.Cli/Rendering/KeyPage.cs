@@ -28,16 +28,10 @@ internal static class KeyPage
             yield return ("for", $"{user} only{(key.IsRefusedElsewhere ? $". A {other} doesn't start with it." : "")}");
         }
 
-        if (key.IsEnterprise)
-            yield return (
-                "edition",
-                "Enterprise. "
-                    + (
-                        key.IsRefusedByCommunity
-                            ? "The community edition doesn't start with it."
-                            : "It has no effect in the community edition."
-                    )
-            );
+        if (key.IsEnterprise && key.IsRefusedByCommunity)
+            yield return ("edition", "Enterprise. The community edition doesn't start with it.");
+        else if (key.IsEnterprise)
+            yield return ("edition", "Enterprise. It has no effect in the community edition.");
         if (!key.Values.IsEmpty)
             yield return ("values", string.Join(", ", key.Values));
         if (DefaultChanges.All.FirstOrDefault(c => c.Key == key.Path) is { } changed)
@@ -88,10 +82,9 @@ internal static class KeyPage
                 + note;
         }
 
-        var effect =
-            key.ReloadableSince is not { } reloadable ? "restart"
-            : reloadable <= key.Since.Earliest ? "reload"
-            : $"reload since {reloadable}, restart before";
+        var effect = "restart";
+        if (key.ReloadableSince is { } since)
+            effect = since <= key.Since.Earliest ? "reload" : $"reload since {since}, restart before";
         return KeyEffects.IsTls(key.Path) ? $"{effect}; a reload changes TLS only for new connections" : effect;
     }
 }

@@ -19,14 +19,17 @@ internal sealed class SchemaNode
     public string? Description => Text(_own, "description") ?? Text(_schema, "description");
 
     /// <summary>The keys that the schema names, in its order.</summary>
-    public IEnumerable<(string Name, SchemaNode Schema)> Keys =>
-        Members("properties")
-            .Select(p => (p.Name, new SchemaNode(p.Value)))
-            .Concat(
-                Members("patternProperties")
-                    .Select(p => (Name: InventorySchema.WordOf(p.Name) ?? "", new SchemaNode(p.Value)))
-                    .Where(p => p.Name.Length > 0)
-            );
+    public IEnumerable<(string Name, SchemaNode Schema)> Keys
+    {
+        get
+        {
+            foreach (var property in Members("properties"))
+                yield return (property.Name, new SchemaNode(property.Value));
+            foreach (var pattern in Members("patternProperties"))
+                if (InventorySchema.WordOf(pattern.Name) is { Length: > 0 } name)
+                    yield return (name, new SchemaNode(pattern.Value));
+        }
+    }
 
     /// <summary>The allowed words, or examples if any text is allowed.</summary>
     public IEnumerable<string> Values
@@ -35,12 +38,11 @@ internal sealed class SchemaNode
         {
             if (_schema.TryGetProperty("enum", out var words))
                 return Words(words);
-            var examples = Words(
-                _own.TryGetProperty("examples", out var own) ? own
-                : _schema.TryGetProperty("examples", out var all) ? all
-                : default
-            );
-            return Types.Contains("boolean") ? ["true", "false"] : examples;
+            if (Types.Contains("boolean"))
+                return ["true", "false"];
+            if (_own.TryGetProperty("examples", out var ownExamples))
+                return Words(ownExamples);
+            return _schema.TryGetProperty("examples", out var examples) ? Words(examples) : [];
         }
     }
 
@@ -80,17 +82,10 @@ internal sealed class SchemaNode
     }
 
     private static IEnumerable<string> Words(JsonElement list) =>
-        list.ValueKind != JsonValueKind.Array
-            ? []
-            : list.EnumerateArray()
-                .Where(w =>
-                    w.ValueKind
-                        is JsonValueKind.String
-                            or JsonValueKind.Number
-                            or JsonValueKind.True
-                            or JsonValueKind.False
-                )
-                .Select(w => w.ToString());
+        list.ValueKind == JsonValueKind.Array ? list.EnumerateArray().Where(IsScalar).Select(w => w.ToString()) : [];
+
+    private static bool IsScalar(JsonElement json) =>
+        json.ValueKind is JsonValueKind.String or JsonValueKind.Number or JsonValueKind.True or JsonValueKind.False;
 
     private JsonElement.ObjectEnumerator Members(string keyword) =>
         _schema.TryGetProperty(keyword, out var members) ? members.EnumerateObject() : default;

@@ -15,14 +15,19 @@ internal static class SecretsReport
         foreach (var group in changes.GroupBy(c => c with { Name = "" }, c => c.Name))
         {
             var (cluster, action, kind, _, reason) = group.Key;
-            var what =
-                group.First() == "" ? kind
-                : group.Count() <= MaxNames ? $"{kind} of {string.Join(", ", group)}"
-                : Quantity.Format(group.Count(), kind);
+            var what = NameSubject(kind, [.. group]);
             var place = cluster == "" ? "" : $" in {cluster}";
             var verb = action == SecretAction.TakenOver ? "taken over" : action.ToString().ToLowerInvariant();
             yield return (verb, $"{what}{place}{(reason is null ? "" : $": {reason}")}");
         }
+    }
+
+    /// <param name="names">The name of a secret that belongs to the whole cluster is empty.</param>
+    private static string NameSubject(string kind, List<string> names)
+    {
+        if (names[0] == "")
+            return kind;
+        return names.Count <= MaxNames ? $"{kind} of {string.Join(", ", names)}" : Quantity.Format(names.Count, kind);
     }
 
     public static void PrintChanges(IEnumerable<SecretChange> changes, CliContext context)

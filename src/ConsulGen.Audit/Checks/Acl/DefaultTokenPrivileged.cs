@@ -6,10 +6,13 @@ namespace ConsulGen.Audit;
 internal sealed class DefaultTokenPrivileged : AuditCheck
 {
     private static bool IsPrivileged(Grant grant) =>
-        grant
-            is { Kind: "acl" or "keyring" }
-                or { Kind: "key", CoversAll: true }
-                or { Kind: "operator" or "mesh", Access: "write" };
+        grant.Kind switch
+        {
+            "acl" or "keyring" => true,
+            "key" => grant.CoversAll,
+            "operator" or "mesh" => grant.Access == "write",
+            _ => false,
+        };
 
     /// <summary>Such a token can replace any service or node, release any lock, or stop any agent.</summary>
     private static bool WritesAll(Grant grant) =>

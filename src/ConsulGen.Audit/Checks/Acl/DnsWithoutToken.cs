@@ -7,22 +7,26 @@ internal sealed class DnsWithoutToken : AuditCheck
 {
     internal override void Check(ObservedDatacenter datacenter, CheckRun run)
     {
-        if (run.Read(datacenter.AnonymousGrants) is not { } anonymous)
+        if (run.Read(datacenter.AnonymousGrants) is not { } anonymousGrants)
             return;
         if (run.Model.Cluster.Datacenters.Any(d => d.Tokens.Value is { HasManagedDnsToken: true }))
             return;
-        foreach (var (agent, grants) in run.ReadEach(a => a.DefaultGrants))
-            if (
-                run.Read(agent.Settings, agent) is { } settings
-                && settings["acl.default_policy"] == "deny"
-                && settings["addresses.dns"] is not null
-                && !(grants.Count > 0 ? grants : anonymous).AllowLookups()
-            )
-                run.Report(
-                    "DNS answers NXDOMAIN for healthy services, unless the agent has a DNS token. Consul doesn't show "
-                        + "that token, which may have been set through the API.",
-                    "Look up a service. If that fails, set `acl.tokens.dns` to a token that reads nodes and services.",
-                    agent
-                );
+        foreach (var (agent, defaultGrants) in run.ReadEach(a => a.DefaultGrants))
+        {
+            if (run.Read(agent.Settings, agent) is not { } settings)
+                continue;
+            if (settings["acl.default_policy"] != "deny" || settings["addresses.dns"] is null)
+                continue;
+            // Without a default token, DNS uses the anonymous one.
+            var grants = defaultGrants.Count > 0 ? defaultGrants : anonymousGrants;
+            if (grants.AllowLookups())
+                continue;
+            run.Report(
+                "DNS answers NXDOMAIN for healthy services, unless the agent has a DNS token. Consul doesn't show "
+                    + "that token, which may have been set through the API.",
+                "Look up a service. If that fails, set `acl.tokens.dns` to a token that reads nodes and services.",
+                agent
+            );
+        }
     }
 }

@@ -2,21 +2,24 @@ namespace ConsulGen.Audit;
 
 internal sealed class MemberWithoutAcl : AuditCheck
 {
+    /// <summary>The value of the gossip tag <c>acls</c> on an agent without ACLs.</summary>
+    private const string AclsOff = "0";
+
     internal override void Check(ObservedDatacenter datacenter, CheckRun run)
     {
         var members = (run.Read(datacenter.Members) ?? [])
             .Where(m => m is { IsAlive: true, Tags.Acls: not null })
             .ToList();
+        var someAgentHasAcls = members.Exists(member => member.Tags.Acls != AclsOff)
+            || datacenter.Agents.Any(agent => agent.Settings.Value?["acl.enabled"] == "true");
         // If ACLs are off everywhere, acl-off reports it.
-        if (
-            members.Exists(m => m.Tags.Acls != "0")
-            || datacenter.Agents.Any(a => a.Settings.Value?["acl.enabled"] == "true")
-        )
-            run.Report(
-                "ACLs are off on some agents. Their own endpoints accept any request, such as one to register a check.",
-                "Set `acl.enabled: true` and `acl.default_policy: deny` on them, and restart them.",
-                "agents",
-                members.Where(m => m.Tags.Acls == "0").Select(m => m.Name)
-            );
+        if (!someAgentHasAcls)
+            return;
+        run.Report(
+            "ACLs are off on some agents. Their own endpoints accept any request, such as one to register a check.",
+            "Set `acl.enabled: true` and `acl.default_policy: deny` on them, and restart them.",
+            "agents",
+            members.Where(member => member.Tags.Acls == AclsOff).Select(member => member.Name)
+        );
     }
 }

@@ -9,14 +9,15 @@ internal sealed class ConnectionLimitLow : AuditCheck
     internal override void Check(ObservedDatacenter datacenter, CheckRun run)
     {
         foreach (var (agent, settings) in run.ReadEach(a => a.Settings))
-            if (
-                int.TryParse(settings[Key], CultureInfo.InvariantCulture, out var limit)
-                && limit is > 0 and < DefaultLimit
-            )
+        {
+            if (!int.TryParse(settings[Key], CultureInfo.InvariantCulture, out var limit))
+                continue;
+            if (limit is > 0 and < DefaultLimit)
                 run.Report(
                     $"The API accepts only {limit} connections from one address. Each watch of a service needs one.",
                     $"Set `{Key}` to {DefaultLimit} or more.",
                     agent
                 );
+        }
     }
 }

@@ -8,12 +8,12 @@ internal sealed class CatalogOutdated : AuditCheck
         foreach (var (agent, mismatches) in run.ReadEach(a => a.Mismatches))
         {
             var hasSynced = datacenter.Mismatches.Value?.Contains(new(MismatchKind.NeverSynced, agent.Name)) != true;
-            foreach (var same in mismatches.GroupBy(m => m.Kind, m => $"{agent.Name}/{m.Name}"))
+            foreach (var objects in mismatches.GroupBy(m => m.Kind, m => $"{agent.Name}/{m.Name}"))
                 run.Report(
-                    Describe(same.Key),
-                    hasSynced ? Advise(same.Key) : "The agent has never synced. Fix agent-never-synced first.",
+                    Describe(objects.Key),
+                    hasSynced ? Advise(objects.Key) : "The agent has never synced. Fix agent-never-synced first.",
                     "services and checks",
-                    same
+                    objects
                 );
         }
     }
@@ -28,10 +28,8 @@ internal sealed class CatalogOutdated : AuditCheck
         };
 
     private static string Advise(MismatchKind kind) =>
-        "Read the agent's log. With ACLs, "
-        + (
-            kind == MismatchKind.OnlyInCatalog
-                ? "its agent token needs `node:write`. Old versions also need `service:write` in its default token."
-                : "register them again with a token that exists and has `service:write`."
-        );
+        kind == MismatchKind.OnlyInCatalog
+            ? "Read the agent's log. With ACLs, its agent token needs `node:write`. Old versions also need "
+                + "`service:write` in its default token."
+            : "Read the agent's log. With ACLs, register them again with a token that exists and has `service:write`.";
 }

@@ -25,12 +25,12 @@ internal sealed class RaftLogBloated : AuditCheck
     /// A server with an older <c>raft.db</c> keeps using BoltDB. A BoltDB server that reports any gauges also
     /// reports freePageBytes.
     /// </summary>
-    private static bool UsesWal(ObservedAgent agent, ServerGauges gauges) =>
-        gauges.Keys is not null
-        && agent.Settings.Value is { } settings
-        && (
-            settings["raft_logstore.backend"] is { } backend
-                ? backend == "wal"
-                : ConsulVersion.Parse(settings.Version)?.Has(Feature.WalByDefault) is true
-        );
+    private static bool UsesWal(ObservedAgent agent, ServerGauges gauges)
+    {
+        if (gauges.Keys is null || agent.Settings.Value is not { } settings)
+            return false;
+        if (settings["raft_logstore.backend"] is { } backend)
+            return backend == "wal";
+        return ConsulVersion.Parse(settings.Version)?.Has(Feature.WalByDefault) is true;
+    }
 }

@@ -9,7 +9,7 @@ internal sealed class ServerLacksData : AuditCheck
     internal override void Check(ObservedDatacenter datacenter, CheckRun run)
     {
         var servers = run.ReadEach(agent => agent.MissingData ?? new());
-        foreach (var (server, missing) in servers.Where(one => one.Value.Count > 0))
+        foreach (var (server, missing) in servers.Where(found => found.Value.Count > 0))
             run.Report(
                 $"A server lacks data that another one has, or has an older version: {HostNames.Short(missing)}.",
                 "Take no snapshot on it. Restart it, and audit again. If it still differs, stop it, move its "

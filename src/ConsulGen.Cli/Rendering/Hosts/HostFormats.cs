@@ -59,12 +59,16 @@ internal sealed class HostJsonFormat(ValueText text)
         {
             ["key"] = text.Format(value.Key),
             ["value"] = text.ToJson(value.Value),
-            ["from"] =
-                value.IsDefault ? "default"
-                : value.Origins.IsEmpty ? "derived"
-                : "inventory",
+            ["from"] = NameSource(value),
             ["places"] = JsonText.List(value.Origins.Select(Describe)),
         };
+
+    private static string NameSource(HostValue value)
+    {
+        if (value.IsDefault)
+            return "default";
+        return value.Origins.IsEmpty ? "derived" : "inventory";
+    }
 
     private JsonObject Describe(Origin origin)
     {

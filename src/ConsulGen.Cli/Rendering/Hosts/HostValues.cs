@@ -61,17 +61,16 @@ internal sealed class HostValues
 
     private void AddBackup(Backup backup)
     {
-        foreach (
-            var (key, value) in new[]
-            {
-                ("every", FormattableString.Invariant($"{backup.EveryMinutes}m")),
-                ("keep", FormattableString.Invariant($"{backup.Keep}")),
-                ("dir", backup.Dir),
-                ("run_on", backup.OnEveryServer ? "all" : "leader"),
-                ("token_file", backup.TokenFile),
-                ("textfile_dir", backup.TextfileDir),
-            }
-        )
+        (string Key, string? Value)[] settings =
+        [
+            ("every", FormattableString.Invariant($"{backup.EveryMinutes}m")),
+            ("keep", FormattableString.Invariant($"{backup.Keep}")),
+            ("dir", backup.Dir),
+            ("run_on", backup.OnEveryServer ? "all" : "leader"),
+            ("token_file", backup.TokenFile),
+            ("textfile_dir", backup.TextfileDir),
+        ];
+        foreach (var (key, value) in settings)
             if (value is not null)
                 Add("backup." + key, value, backup.Source[key]?.Origin);
     }

@@ -33,12 +33,14 @@ internal sealed class PlanMarkdownFormat(TextWriter output)
         var findings = PlanText.Findings(plan).ToList();
         var affected = findings.FindAll(finding => finding.NamesUsers);
         var sizes = PlanText.UnchangedSizes(plan).ToList();
-        var news = PlanText.Summary(plan).Except(sizes).Select(Bullet);
-        var others = news.Concat(findings.Where(finding => !finding.NamesUsers).SelectMany(Describe));
-        var usersLead = PlanText.LeadsWithUsers(findings);
-        WriteSection(null, usersLead ? [] : others);
+        var summary = PlanText.Summary(plan).Except(sizes).Select(Bullet);
+        var notes = summary.Concat(findings.Where(finding => !finding.NamesUsers).SelectMany(Describe));
+        var leadsWithUsers = PlanText.LeadsWithUsers(findings);
+        if (!leadsWithUsers)
+            WriteSection(null, notes);
         WriteSection("**Who is affected**", affected.SelectMany(Describe));
-        WriteSection("**Also note**", usersLead ? others : []);
+        if (leadsWithUsers)
+            WriteSection("**Also note**", notes);
         WriteSection("**Not checked**", Fence("diff", PlanTextFormat.Describe(plan.Unchecked)));
         WriteSection("**Changes**", Fence("diff", PlanTextFormat.Describe(plan.Changes)));
         WriteSection("**Before**", plan.Before.Select(Bullet));
@@ -46,7 +48,8 @@ internal sealed class PlanMarkdownFormat(TextWriter output)
 
         string[] closing = PlanText.Closing(plan) is { } sentence ? [Markdown.Sentence(sentence)] : [];
         var hasUsualRollback = plan.Deployment is not null && PlanText.DescribeIrreversible(plan) is null;
-        WriteSection(null, hasUsualRollback ? [] : closing);
+        if (!hasUsualRollback)
+            WriteSection(null, closing);
         if (PlanTextFormat.ListCommands(plan).Any())
             WriteRoutine(plan, sizes, hasUsualRollback ? closing : []);
     }
