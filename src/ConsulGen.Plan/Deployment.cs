@@ -28,16 +28,17 @@ public sealed record Deployment(ImmutableArray<string> Prune, bool StartsCluster
         }
 
         ImmutableArray<string> prune = [.. FindRemovals(change, objects).Distinct()];
-        var starts = change.Datacenters.Any(d => !d.IsLive && d.New?.Servers.Any(s => s.IsManaged) is true);
+        var starts = change.Datacenters.Any(d => !d.IsLive && d.New is not null && HasManagedServers(d.New));
         var createsSecrets = change.New.RequiredSecrets.Clusters.Any(c => HasFirstSecrets(c, change));
+        var installsHosts = !change.New.Deploy.HasExternalHosts;
         List<string> words = ["consulgen", "apply", inventory];
         if (prune.Length > MaxNames)
             words.Add("--prune-all");
         else if (!prune.IsEmpty)
             words.AddRange(["--prune", NameList.Format(prune)]);
-        if ((starts || createsSecrets) && !change.New.Deploy.HasExternalHosts)
+        if (installsHosts && (starts || createsSecrets))
             words.Add("--new-cluster");
-        else if (prune.IsEmpty && !change.New.Deploy.HasExternalHosts && LeavesMostHostsAlone(change))
+        else if (installsHosts && prune.IsEmpty && LeavesMostHostsAlone(change))
             words.Add("--changed");
         var deployment = new Deployment(prune, starts, createsSecrets, Shell.Line(words));
         return deployment with { ExportCommands = [.. deployment.ListExportCommands(change, inventory)] };
@@ -61,8 +62,9 @@ public sealed record Deployment(ImmutableArray<string> Prune, bool StartsCluster
         var needsToken = change.New.Agents.Any(HasAcls) && !change.Old.Agents.Any(HasAcls);
         if (!change.New.RequiredSecrets.IsEmpty)
             yield return Shell.Line("consulgen", "secrets", inventory) + (CreatesSecrets ? " --new-cluster" : "");
+        var canWriteTokens = !needsToken && !CreatesSecrets && change.Datacenters.All(d => d.IsLive);
         // Hosts may still use what the command prunes, but a new host can't work without its token.
-        if (!needsToken && !CreatesSecrets && change.Datacenters.All(d => d.IsLive) && (Prune.IsEmpty || adds))
+        if (canWriteTokens && (Prune.IsEmpty || adds))
             yield return Command + " # creates the tokens that the new files use";
         var export = Shell.Line("consulgen", "export", inventory, "-o", "export");
         yield return needsToken ? export + " --new-cluster" : export;
@@ -81,36 +83,38 @@ public sealed record Deployment(ImmutableArray<string> Prune, bool StartsCluster
     }
 
     /// <summary>Unmanaged servers have secrets that only their owners can provide.</summary>
-    private static bool HasFirstSecrets(ClusterSecrets cluster, TopologyChange change) =>
-        !cluster.IsEmpty
-        && cluster.Datacenters.Any(d => d.Servers.Any(s => s.IsManaged))
-        && !change.Old.RequiredSecrets.Clusters.Any(old =>
-            !old.IsEmpty && old.Datacenters.Any(d => cluster.Datacenters.Any(next => next.Name == d.Name))
-        );
+    private static bool HasFirstSecrets(ClusterSecrets cluster, TopologyChange change)
+    {
+        if (cluster.IsEmpty || !cluster.Datacenters.Any(HasManagedServers))
+            return false;
+        var hadSecrets = change.Old.RequiredSecrets.Clusters.Where(old => !old.IsEmpty).SelectMany(NameDatacenters);
+        return !hadSecrets.Intersect(NameDatacenters(cluster)).Any();
+
+        static IEnumerable<string> NameDatacenters(ClusterSecrets secrets) => secrets.Datacenters.Select(d => d.Name);
+    }
+
+    private static bool HasManagedServers(Datacenter datacenter) => datacenter.Servers.Any(server => server.IsManaged);
 
     /// <summary>The name of a host or datacenter covers what belongs to it.</summary>
     private static IEnumerable<string> FindRemovals(TopologyChange change, ClusterObjects objects)
     {
         var datacenters = change.Datacenters.Where(d => d.New is null).Select(d => d.Name).ToHashSet();
-        var hosts = change
-            .Agents.Where(a => a.Update is HostUpdate.Remove or HostUpdate.Replace)
-            .Select(a => (Host)a.Old!)
-            .Concat(
-                change.LoadBalancers.Where(b => b.Update is HostUpdate.Remove or HostUpdate.Replace).Select(b => b.Old!)
-            )
-            .Where(h => h.IsDeployed)
-            .ToList();
-        var paths = hosts.Select(h => h.BundlePath).ToHashSet();
-        var hostsByName = change.Old.Hosts.ToLookup(h => h.Name);
+        var agents = change.Agents.Where(a => RemovesOldHost(a.Update)).Select(a => (Host)a.Old!);
+        var balancers = change.LoadBalancers.Where(b => RemovesOldHost(b.Update)).Select(b => b.Old!);
+        var hosts = agents.Concat(balancers).Where(host => host.IsDeployed).ToList();
+        var paths = hosts.Select(host => host.BundlePath).ToHashSet();
+        var removedObjects = objects.Changes.Where(o => o.New is null).Select(o => o.Old!);
+        var hostsByName = change.Old.Hosts.ToLookup(host => host.Name);
         return
         [
-            .. datacenters.Where(d => !change.IsAbandoned(d)).Select(d => "datacenter:" + d),
-            .. hosts
-                .Where(h => !datacenters.Contains(h.Datacenter))
-                .Select(h => hostsByName[h.Name].Count() > 1 ? $"{h.Datacenter}/{h.Name}" : h.Name),
-            .. objects
-                .Changes.Where(o => o.New is null && !paths.Contains(o.Old!.Owner?.BundlePath ?? ""))
-                .Select(o => o.Old!.PruneName),
+            .. datacenters.Where(name => !change.IsAbandoned(name)).Select(name => "datacenter:" + name),
+            .. hosts.Where(host => !datacenters.Contains(host.Datacenter)).Select(NameUniquely),
+            .. removedObjects.Where(o => !paths.Contains(o.Owner?.BundlePath ?? "")).Select(o => o.PruneName),
         ];
+
+        static bool RemovesOldHost(HostUpdate update) => update is HostUpdate.Remove or HostUpdate.Replace;
+
+        string NameUniquely(Host host) =>
+            hostsByName[host.Name].Count() > 1 ? $"{host.Datacenter}/{host.Name}" : host.Name;
     }
 }

@@ -21,32 +21,32 @@ internal static class ManualTasks
         TopologyChange change,
         List<Risk> risks,
         bool canBuild
-    ) =>
-        [
-            .. from risk in risks
-            let timing = RiskCatalog.All[risk.Rule].ManualTask
-            where timing is not null
-            select (timing.Value, $"{risk.Message} {risk.Help}"),
-            .. ForManagementToken(change).Select(text => (Timing.Before, text)),
-            .. ForGossipKey(change).Select(text => (Timing.Before, text)),
-            .. ForExternalBinaries(change).Select(text => (Timing.Before, text)),
-            .. ForApiAddresses(change).Select(text => (Timing.Before, text)),
-            .. change.IsTakeover ? [] : ForUnmanagedHosts(change),
-            .. ForPools(change),
-            .. ForDatacenters(change).Select(text => (Timing.After, text)),
-            .. (canBuild ? ForApps(change) : []).Select(text => (Timing.After, text)),
-            .. (canBuild ? ForPermissions(change) : []).Select(text => (Timing.After, text)),
-            .. (canBuild ? ForPrometheus(change) : []).Select(text => (Timing.After, text)),
-        ];
+    )
+    {
+        var tasks = new List<(Timing, string)>();
+        foreach (var risk in risks)
+            if (RiskCatalog.All[risk.Rule].ManualTask is { } timing)
+                tasks.Add((timing, $"{risk.Message} {risk.Help}"));
+        Add(Timing.Before, [.. ForManagementToken(change), .. ForGossipKey(change), .. ForExternalBinaries(change)]);
+        Add(Timing.Before, ForApiAddresses(change));
+        if (!change.IsTakeover)
+            tasks.AddRange(ForUnmanagedHosts(change));
+        tasks.AddRange(ForPools(change));
+        Add(Timing.After, ForDatacenters(change));
+        if (canBuild)
+            Add(Timing.After, [.. ForApps(change), .. ForPermissions(change), .. ForPrometheus(change)]);
+        return tasks;
+
+        void Add(Timing timing, IEnumerable<string> texts) => tasks.AddRange(texts.Select(text => (timing, text)));
+    }
 
     /// <summary>Before Consul 1.5.0, the cluster has a management token, but its secrets don't.</summary>
     private static IEnumerable<string> ForManagementToken(TopologyChange change) =>
         from cluster in change.New.RequiredSecrets.Clusters
         where cluster.SharedValues.Any(v => v is { Kind: SecretKind.ManagementToken, Definition: null })
         let server = cluster.Datacenters.SelectMany(d => change.Datacenter(d.Name)?.Old?.Servers ?? []).FirstOrDefault()
-        where
-            server is { Acl.IsOn: true }
-            && change.OldOf(server.Datacenter).RequiredSecrets.ClusterOf(server).ManagementToken?.Reference is null
+        where server is { Acl.IsOn: true }
+        where change.OldOf(server.Datacenter).RequiredSecrets.ClusterOf(server).ManagementToken?.Reference is null
         select $"Save the cluster's management token as `{cluster.PathOf(SecretFiles.ManagementToken)}` in the "
             + "directory of secrets.";
 
@@ -60,9 +60,8 @@ internal static class ManualTasks
     /// <summary>With <c>install: external</c>, the deployment restarts agents, but keeps their binary.</summary>
     private static IEnumerable<string> ForExternalBinaries(TopologyChange change) =>
         from agent in change.Agents
-        where
-            agent is { Old: { } old, New: { IsDeployed: true, Install.Method: InstallMethod.External } next }
-            && old.Version != next.Version
+        where agent is { Old: not null, New: { IsDeployed: true, Install.Method: InstallMethod.External } }
+        where agent.Old!.Version != agent.New!.Version
         group agent.Name by agent.Agent.Version into hosts
         select $"Install the package of Consul {hosts.Key} on {HostNames.Short(hosts)} (`install: external`). "
             + "Don't let it restart the agents.";
@@ -80,12 +79,12 @@ internal static class ManualTasks
             HostUpdate.Restart => "update and restart",
             _ => "update and reload",
         }
+        let goesFirst = hosts.Key is { IsServer: true, Update: not HostUpdate.Remove }
+        let pace = hosts.Key.IsServer && hosts.Count() > 1 ? ", one at a time" : ""
+        let pronoun = hosts.Count() > 1 ? "them" : "it"
         select (
-            hosts.Key is { IsServer: true, Update: not HostUpdate.Remove } ? Timing.Before : Timing.After,
-            $"Ask the owner to {task} {HostNames.Short(hosts)}"
-                + (hosts.Key.IsServer && hosts.Count() > 1 ? ", one at a time" : "")
-                + ". ConsulGen doesn't manage "
-                + (hosts.Count() > 1 ? "them." : "it.")
+            goesFirst ? Timing.Before : Timing.After,
+            $"Ask the owner to {task} {HostNames.Short(hosts)}{pace}. ConsulGen doesn't manage {pronoun}."
         );
 
     /// <summary>
@@ -177,10 +176,11 @@ internal static class ManualTasks
         return PrometheusEmitter.ListCredentialFiles(change.New).Except(old).Any();
     }
 
-    private static IEnumerable<BundleFile> PrometheusFiles(Topology topology) =>
-        topology.Monitoring is null
-            ? []
-            : BundleBuilder
-                .ClusterFiles(topology)
-                .Where(f => f.Path.StartsWith("prometheus/", StringComparison.Ordinal));
+    private static IEnumerable<BundleFile> PrometheusFiles(Topology topology)
+    {
+        if (topology.Monitoring is null)
+            return [];
+        var files = BundleBuilder.ClusterFiles(topology);
+        return files.Where(file => file.Path.StartsWith("prometheus/", StringComparison.Ordinal));
+    }
 }

@@ -99,18 +99,20 @@ internal sealed class BundleDifference
             LoadBalancers = [.. change.LoadBalancers.Select(UpdateBalancer)],
         };
 
-        DatacenterChange UpdateDatacenter(DatacenterChange one) =>
-            new(one.Name, one.Old, one.New, [.. one.Agents.Select(UpdateAgent)]);
+        DatacenterChange UpdateDatacenter(DatacenterChange datacenter) =>
+            new(datacenter.Name, datacenter.Old, datacenter.New, [.. datacenter.Agents.Select(UpdateAgent)]);
 
-        AgentChange UpdateAgent(AgentChange agent) =>
-            updates.GetValueOrDefault(agent.Agent.BundlePath) is var update && update > agent.Update
-                ? agent with { Update = update, Keys = agent.Keys.Add(key) }
-                : agent;
+        AgentChange UpdateAgent(AgentChange agent)
+        {
+            var update = updates.GetValueOrDefault(agent.Agent.BundlePath);
+            return update > agent.Update ? agent with { Update = update, Keys = agent.Keys.Add(key) } : agent;
+        }
 
-        LoadBalancerChange UpdateBalancer(LoadBalancerChange balancer) =>
-            updates.GetValueOrDefault(balancer.Balancer.BundlePath) is var update && update > balancer.Update
-                ? balancer with { Update = update, Keys = balancer.Keys.Add(key) }
-                : balancer;
+        LoadBalancerChange UpdateBalancer(LoadBalancerChange host)
+        {
+            var update = updates.GetValueOrDefault(host.Balancer.BundlePath);
+            return update > host.Update ? host with { Update = update, Keys = host.Keys.Add(key) } : host;
+        }
     }
 
     /// <summary>Returns the new text of each file that differs by its path, and the paths of all files.</summary>

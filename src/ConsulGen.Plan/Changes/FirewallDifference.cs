@@ -16,9 +16,9 @@ internal sealed record LockedOutCaller(string Port, string Source, bool IsPromet
 internal sealed class FirewallDifference(Topology oldTopology, Topology newTopology)
 {
     // Thousands of hosts have the same callers, each with thousands of addresses.
-    private readonly ConcurrentDictionary<string, (string Opened, string Closed)> _known = [];
+    private readonly ConcurrentDictionary<string, CallerChange> _callerChanges = [];
 
-    private readonly ConcurrentDictionary<(AlikeGroup Old, AlikeGroup New), KeyChange?> _ofAlike = [];
+    private readonly ConcurrentDictionary<(AlikeGroup Old, AlikeGroup New), KeyChange?> _groupChanges = [];
 
     /// <returns>Null if the firewall stays the same.</returns>
     public KeyChange? Compare(Host old, Host next)
@@ -26,13 +26,13 @@ internal sealed class FirewallDifference(Topology oldTopology, Topology newTopol
         if (old.Firewall is null && next.Firewall is null)
             return null;
         // The inventories' own templates can print anything of a host.
-        return old.Name == next.Name
-            && oldTopology.Templates == TemplateSet.BuiltIn
-            && newTopology.Templates == TemplateSet.BuiltIn
-            && oldTopology.Alike.GroupOf(old) is { } before
-            && newTopology.Alike.GroupOf(next) is { } after
-            ? _ofAlike.GetOrAdd((before, after), pair => CompareFiles(pair.Old.Common, pair.New.Common))
-            : CompareFiles(old, next);
+        var hasOwnTemplates =
+            oldTopology.Templates != TemplateSet.BuiltIn || newTopology.Templates != TemplateSet.BuiltIn;
+        if (hasOwnTemplates || old.Name != next.Name)
+            return CompareFiles(old, next);
+        if (oldTopology.Alike.GroupOf(old) is not { } before || newTopology.Alike.GroupOf(next) is not { } after)
+            return CompareFiles(old, next);
+        return _groupChanges.GetOrAdd((before, after), pair => CompareFiles(pair.Old.Common, pair.New.Common));
     }
 
     private KeyChange? CompareFiles(Host old, Host next)
@@ -43,7 +43,7 @@ internal sealed class FirewallDifference(Topology oldTopology, Topology newTopol
         var after = CallersByPort(next, newTopology);
         var effects =
             from port in before.Concat(after).Select(p => p.Key).Distinct()
-            let change = Compare([.. before[port]], [.. after[port]], $"{old.Datacenter} {next.Datacenter}")
+            let change = CompareCallers([.. before[port]], [.. after[port]], $"{old.Datacenter} {next.Datacenter}")
             from effect in new[] { (Verb: "opens", For: change.Opened), (Verb: "closes", For: change.Closed) }
             where effect.For.Length > 0
             group port by effect into ports
@@ -85,12 +85,15 @@ internal sealed class FirewallDifference(Topology oldTopology, Topology newTopol
             .SelectMany(port => port.From, (port, callers) => (port.Ports, callers))
             .ToLookup(p => p.Ports, p => p.callers);
 
-    private (string Opened, string Closed) Compare(List<Callers> old, List<Callers> next, string datacenters)
+    /// <param name="datacenters">Part of the cache's key, because a name such as "servers" depends on them.</param>
+    private CallerChange CompareCallers(List<Callers> old, List<Callers> next, string datacenters)
     {
-        if (old.Count == 0 || next.Count == 0 || old.Exists(c => c.IsAnyone) != next.Exists(c => c.IsAnyone))
-            return (next.Exists(c => c.IsAnyone) || old.Count == 0 ? Names(next) : "", DescribeClosed(old, next));
+        var isOpenToAnyone = next.Exists(c => c.IsAnyone);
+        var wasOpenToAnyone = old.Exists(c => c.IsAnyone);
+        if (old.Count == 0 || next.Count == 0 || wasOpenToAnyone != isOpenToAnyone)
+            return new CallerChange(isOpenToAnyone || old.Count == 0 ? Names(next) : "", DescribeClosed(old, next));
         var key = $"{datacenters} {Names(old)} -> {Names(next)}";
-        return _known.GetOrAdd(key, _ => (Only(next, old), Only(old, next)));
+        return _callerChanges.GetOrAdd(key, _ => new(DescribeExcept(next, old), DescribeExcept(old, next)));
     }
 
     private static string DescribeClosed(List<Callers> old, List<Callers> next)
@@ -104,7 +107,7 @@ internal sealed class FirewallDifference(Topology oldTopology, Topology newTopol
 
     private static string Names(List<Callers> callers) => string.Join(", ", callers.Select(c => c.Name).Distinct());
 
-    private static string Only(List<Callers> callers, List<Callers> others)
+    private static string DescribeExcept(List<Callers> callers, List<Callers> others)
     {
         var accepted = new AddressSet(others.SelectMany(c => c.Networks));
         var sources = callers
@@ -113,4 +116,7 @@ internal sealed class FirewallDifference(Topology oldTopology, Topology newTopol
             .Where(source => !accepted.Contains(source));
         return HostNames.Short(sources.Select(source => accepted.Overlaps(source) ? "the rest of " + source : source));
     }
+
+    /// <summary>For whom one port is opened and closed, in words. Empty for nobody.</summary>
+    private readonly record struct CallerChange(string Opened, string Closed);
 }

@@ -20,16 +20,15 @@ internal static class TopologyDifference
         ParallelWork.For(matches.Length, i =>
         {
             var (before, after) = matches[i];
-            var keys =
-                before is null || after is null
-                    ? []
-                    : With(difference.Compare(before, after), firewalls.Compare(before, after));
+            ImmutableArray<KeyChange> keys = [];
+            if (before is not null && after is not null)
+                keys = AddFirewall(difference.Compare(before, after), firewalls.Compare(before, after));
             keys = AddTemplates(keys, before, after);
             matches[i] = matches[i] with { Keys = keys, Update = updates.Find(before, after, keys) };
         });
-        var agents = StableOrder.Sort(matches, (a, b) => Compare(a.Agent, b.Agent));
+        var agents = StableOrder.Sort(matches, (a, b) => CompareNames(a.Agent, b.Agent));
         var byDatacenter = agents
-            .SelectMany(a => Identities(a).Select(name => (Name: name, Agent: a)))
+            .SelectMany(a => ListDatacenters(a).Select(name => (Name: name, Agent: a)))
             .ToLookup(a => a.Name, a => a.Agent);
         var names = old
             .Datacenters.Concat(next.Datacenters)
@@ -38,7 +37,7 @@ internal static class TopologyDifference
             .Order(StringComparer.Ordinal);
         var datacenters = names.Select(n => new DatacenterChange(n, Find(old, n), Find(next, n), [.. byDatacenter[n]]));
         var balancers =
-            from balancer in LoadBalancers(old, next, firewalls, withFiles)
+            from balancer in CompareLoadBalancers(old, next, firewalls, withFiles)
             let keys = AddTemplates(balancer.Keys, balancer.Old, balancer.New)
             select balancer with { Keys = keys, Update = updates.Find(balancer.Old, balancer.New, keys) };
         return new TopologyChange(old, next, [.. datacenters], agents) { LoadBalancers = [.. balancers] };
@@ -68,48 +67,50 @@ internal static class TopologyDifference
         CompareTemplateInputs(old.Templates.Hashes(""), next.Templates.Hashes(""));
 
     private static List<KeyChange> CompareTemplateInputs(MapValue old, MapValue next) =>
-        [.. Compare(old, next).Select(k => k with { Path = "templates." + k.Path, Class = ChangeClass.NoEffect })];
+        [.. CompareKeys(old, next).Select(k => k with { Path = "templates." + k.Path, Class = ChangeClass.NoEffect })];
 
-    private static ImmutableArray<KeyChange> With(IEnumerable<KeyChange> keys, KeyChange? firewall) =>
+    private static ImmutableArray<KeyChange> AddFirewall(IEnumerable<KeyChange> keys, KeyChange? firewall) =>
         firewall is null ? [.. keys] : [.. keys.Append(firewall).OrderBy(k => k.Path, StringComparer.Ordinal)];
 
-    private static int Compare(Host a, Host b)
+    private static int CompareNames(Host a, Host b)
     {
         var order = string.CompareOrdinal(a.Datacenter, b.Datacenter);
         return order != 0 ? order : NaturalOrder.Instance.Compare(a.Name, b.Name);
     }
 
-    private static IEnumerable<string> Identities(AgentChange change) =>
+    private static IEnumerable<string> ListDatacenters(AgentChange change) =>
         new[] { change.Old?.Datacenter, change.New?.Datacenter }.OfType<string>().Distinct();
 
     private static Datacenter? Find(Topology topology, string name) =>
         topology.Datacenters.FirstOrDefault(d => d.Name == name);
 
-    private static ImmutableArray<LoadBalancerChange> LoadBalancers(
+    private static ImmutableArray<LoadBalancerChange> CompareLoadBalancers(
         Topology old,
         Topology next,
         FirewallDifference firewalls,
         bool withFiles
     )
     {
-        var before = old.LoadBalancers.GroupBy(b => b.BundlePath).ToDictionary(g => g.Key, g => g.First());
+        var unmatched = old.LoadBalancers.DistinctBy(b => b.BundlePath).ToDictionary(b => b.BundlePath);
         var changes = new List<LoadBalancerChange>();
         foreach (var balancer in next.LoadBalancers)
-            changes.Add(
-                before.Remove(balancer.BundlePath, out var former)
-                    ? new(former, balancer, With(FindKeys(former, balancer), firewalls.Compare(former, balancer)))
-                    : new(null, balancer, [])
-            );
-        changes.AddRange(before.Values.Select(b => new LoadBalancerChange(b, null, [])));
-        return StableOrder.Sort(changes, (a, b) => Compare(a.Balancer, b.Balancer));
+        {
+            ImmutableArray<KeyChange> keys = [];
+            if (unmatched.Remove(balancer.BundlePath, out var former))
+                keys = AddFirewall(FindKeys(former, balancer), firewalls.Compare(former, balancer));
+            changes.Add(new LoadBalancerChange(former, balancer, keys));
+        }
+
+        changes.AddRange(unmatched.Values.Select(b => new LoadBalancerChange(b, null, [])));
+        return StableOrder.Sort(changes, (a, b) => CompareNames(a.Balancer, b.Balancer));
 
         // Its files also depend on other hosts: on the peers of its address, and on how its backends answer.
         List<KeyChange> FindKeys(LoadBalancer former, LoadBalancer balancer)
         {
-            var keys = Compare(Describe(former, old), Describe(balancer, next)).ToList();
-            return keys.TrueForAll(k => k.IsInNoFile) && withFiles && balancer.IsManaged
-                ? [.. keys, .. Compare(ProxyFiles(former, old), ProxyFiles(balancer, next))]
-                : keys;
+            var keys = CompareKeys(ListSettings(former, old), ListSettings(balancer, next)).ToList();
+            if (withFiles && balancer.IsManaged && keys.TrueForAll(k => k.IsInNoFile))
+                keys.AddRange(CompareKeys(ProxyFiles(former, old), ProxyFiles(balancer, next)));
+            return keys;
         }
     }
 
@@ -120,57 +121,57 @@ internal static class TopologyDifference
             select ("files." + file.Path, (Value)ScalarValue.From("checksum " + file.Content.Hash[..8]))
         );
 
-    private static IEnumerable<KeyChange> Compare(MapValue before, MapValue after) =>
-        before
-            .Entries.Select(e => e.Key)
-            .Union(after.Entries.Select(e => e.Key))
-            .Order(StringComparer.Ordinal)
-            .Where(k => !ValueComparison.AreEqual(before[k], after[k]))
-            .Select(k =>
-                k is "ansible_name" or "optional" or "os_family" or "ssh" or "uses"
-                    ? new KeyChange(k, before[k], after[k], ChangeClass.NoEffect) { Note = KeyEffects.Known(k)?.Note }
-                    : new KeyChange(k, before[k], after[k], k == "software" ? ChangeClass.Restart : ChangeClass.Reload)
-            );
+    private static IEnumerable<KeyChange> CompareKeys(MapValue before, MapValue after)
+    {
+        var keys = before.Entries.Select(e => e.Key).Union(after.Entries.Select(e => e.Key));
+        foreach (var key in keys.Order(StringComparer.Ordinal))
+        {
+            var (old, next) = (before[key], after[key]);
+            if (ValueComparison.AreEqual(old, next))
+                continue;
+            var changeClass = key == "software" ? ChangeClass.Restart : ChangeClass.Reload;
+            if (key is "ansible_name" or "optional" or "os_family" or "ssh" or "uses")
+                yield return new KeyChange(key, old, next, ChangeClass.NoEffect) { Note = KeyEffects.Known(key)?.Note };
+            else
+                yield return new KeyChange(key, old, next, changeClass);
+        }
+    }
 
-    private static List<string> Neighbors(LoadBalancer balancer, Topology topology) =>
-        [
-            .. topology
-                .MachineOf(balancer)
-                .LoadBalancers.Where(b => b.BundlePath != balancer.BundlePath)
-                .Select(b => $"{b.Name} of {b.Datacenter}"),
-        ];
+    private static List<string> ListNeighbors(LoadBalancer balancer, Topology topology)
+    {
+        var others = topology.MachineOf(balancer).LoadBalancers.Where(b => b.BundlePath != balancer.BundlePath);
+        return [.. others.Select(b => $"{b.Name} of {b.Datacenter}")];
+    }
 
-    private static MapValue Describe(LoadBalancer balancer, Topology topology) =>
-        MapValue.Derived(
-            balancer
-                .Listeners.Select(l =>
-                    (
-                        $"listeners.{l.Role.Key}.{l.Name.Name}",
-                        (Value)
-                            ListValue.From(
-                                l.Backends.Select(b => Listening.EndpointFromOutside(b, l.Name.Name))
-                                    .Prepend(l.Port.ToString(CultureInfo.InvariantCulture))
-                            )
-                    )
-                )
-                .Append(("address", ScalarValue.From(balancer.Address)))
-                .Concat(balancer.Settings.Entries.Select(e => (e.Key, e.Value)))
-                .Append(("software", ScalarValue.From(balancer.Software)))
-                .Concat(balancer.Vip is { } vip ? [("vip", (Value)vip)] : [])
-                // A load balancer that is added or removed changes the proxy that others on the machine share.
-                .Concat(
-                    Neighbors(balancer, topology) is { Count: > 0 } others
-                        ? [("shares_machine_with", (Value)ListValue.From(others))]
-                        : []
-                )
-                .Concat(AgentDifference.FilesOf(topology, balancer).Entries.Select(f => ("files." + f.Key, f.Value)))
-                .Concat(
-                    topology
-                        .Templates.Hashes(balancer.Software, balancer.Vip is null ? balancer.Software : "keepalived")
-                        .Entries.Select(t => ("templates." + t.Key, t.Value))
-                )
-                .Append(("managed", ScalarValue.From(balancer.IsManaged)))
-        );
+    /// <summary>What defines a load balancer, under the keys that a plan shows.</summary>
+    private static MapValue ListSettings(LoadBalancer balancer, Topology topology)
+    {
+        var settings = new List<(string Key, Value Value)>();
+        foreach (var listener in balancer.Listeners)
+        {
+            var port = listener.Port.ToString(CultureInfo.InvariantCulture);
+            var name = listener.Name.Name;
+            var backends = listener.Backends.Select(b => Listening.EndpointFromOutside(b, name));
+            settings.Add(($"listeners.{listener.Role.Key}.{name}", ListValue.From(backends.Prepend(port))));
+        }
+
+        settings.Add(("address", ScalarValue.From(balancer.Address)));
+        settings.AddRange(balancer.Settings.Entries.Select(e => (e.Key, e.Value)));
+        settings.Add(("software", ScalarValue.From(balancer.Software)));
+        if (balancer.Vip is { } vip)
+            settings.Add(("vip", vip));
+        // A load balancer that is added or removed changes the proxy that others on the machine share.
+        if (ListNeighbors(balancer, topology) is { Count: > 0 } neighbors)
+            settings.Add(("shares_machine_with", ListValue.From(neighbors)));
+        var files = AgentDifference.FilesOf(topology, balancer);
+        settings.AddRange(files.Entries.Select(file => ("files." + file.Key, file.Value)));
+        var templates = balancer.Vip is null
+            ? topology.Templates.Hashes(balancer.Software)
+            : topology.Templates.Hashes(balancer.Software, "keepalived");
+        settings.AddRange(templates.Entries.Select(template => ("templates." + template.Key, template.Value)));
+        settings.Add(("managed", ScalarValue.From(balancer.IsManaged)));
+        return MapValue.Derived(settings);
+    }
 }
 
 /// <summary>Finds datacenters that keep their servers but get another name.</summary>

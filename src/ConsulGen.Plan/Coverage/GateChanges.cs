@@ -33,9 +33,12 @@ internal sealed class GateChanges(Compilation old, Compilation next)
     /// <summary>The plan doesn't know which profile the team's gate uses, so each of them counts.</summary>
     private bool IsLowered(RuleDescriptor before, RuleDescriptor after) =>
         Array.Exists(Enum.GetValues<Profile>(), profile =>
-            Nullable.Compare(next.LintSettings.SeverityOf(after, profile), old.LintSettings.SeverityOf(before, profile))
-            < 0
-        );
+        {
+            var was = old.LintSettings.SeverityOf(before, profile);
+            var becomes = next.LintSettings.SeverityOf(after, profile);
+            // Null, for a rule that is off, compares as the lowest.
+            return Nullable.Compare(becomes, was) < 0;
+        });
 
     private static bool ChangesCondition(RuleDescriptor before, CustomRule after)
     {
@@ -68,8 +71,11 @@ internal sealed class GateChanges(Compilation old, Compilation next)
             acceptance.Span
         );
 
-    private static bool Includes(RiskAcceptance wider, RiskAcceptance other) =>
-        wider.Accept == other.Accept
-        && string.CompareOrdinal(wider.Until, other.Until) >= 0
-        && (wider.Hosts.IsEmpty || (!other.Hosts.IsEmpty && !other.Hosts.Except(wider.Hosts).Any()));
+    private static bool Includes(RiskAcceptance wider, RiskAcceptance other)
+    {
+        if (wider.Accept != other.Accept || string.CompareOrdinal(wider.Until, other.Until) < 0)
+            return false;
+        // An entry without hosts covers all of them.
+        return wider.Hosts.IsEmpty || (!other.Hosts.IsEmpty && other.Hosts.All(wider.Hosts.Contains));
+    }
 }

@@ -60,36 +60,33 @@ internal sealed class RaftCluster
     public RaftCluster Promote(string server)
     {
         var promoted = Servers[server];
-        return promoted.Zone is { } zone && Servers.Values.Any(s => s.IsVoter && s.Zone == zone)
-            ? this
-            : With(server, promoted with { IsVoter = true });
+        var zoneHasVoter = promoted.Zone is { } zone && Servers.Values.Any(s => s.IsVoter && s.Zone == zone);
+        return zoneHasVoter ? this : With(server, promoted with { IsVoter = true });
     }
 
     /// <summary>Removes the server. Another one in its zone gets its vote.</summary>
     public RaftCluster Leave(string server)
     {
         var rest = With(server, null);
-        return
-            Servers.TryGetValue(server, out var left)
-            && left is { IsVoter: true, Zone: { } zone }
-            && rest.Servers.FirstOrDefault(s => s.Value is { IsRunning: true } && s.Value.Zone == zone).Key is { } heir
-            ? rest.Promote(heir)
-            : rest;
+        if (Servers.GetValueOrDefault(server) is not { IsVoter: true, Zone: { } zone })
+            return rest;
+        string? heir = rest.Servers.FirstOrDefault(other => other.Value.IsRunning && other.Value.Zone == zone).Key;
+        return heir is null ? rest : rest.Promote(heir);
     }
 
     /// <summary>Stops the server, which still counts for the quorum.</summary>
     public RaftCluster Stop(string server) => With(server, Servers[server] with { IsRunning = false });
 
+    /// <param name="next">Null to remove the server.</param>
     private RaftCluster With(string server, RaftServer? next)
     {
-        var old = Servers.TryGetValue(server, out var known) ? known : default;
+        // A missing server is the default value, which neither votes nor runs.
+        var old = Servers.GetValueOrDefault(server);
         var now = next ?? default;
         return new RaftCluster(
             next is { } state ? Servers.SetItem(server, state) : Servers.Remove(server),
             Voters + Count(now.IsVoter) - Count(old.IsVoter),
-            RunningVoters
-                + Count(now is { IsVoter: true, IsRunning: true })
-                - Count(old is { IsVoter: true, IsRunning: true })
+            RunningVoters + Count(now.IsVoter && now.IsRunning) - Count(old.IsVoter && old.IsRunning)
         );
     }
 

@@ -233,8 +233,8 @@ internal sealed class ChangeList(TopologyChange change, ValueText text)
         where pair is { Old: not null, Relation: not Relation.Replacement } && (pair.New ?? pair.Old).IsCreatedOnce
         let hasOtherValue = pair.New is not null && pair.New.Value != pair.Old!.Value
         where hasOtherValue || pair.Old!.IsCreatedOnce != pair.New?.IsCreatedOnce
-        let effect = hasOtherValue ? "the new value isn't written" : "Consul keeps its current value"
-        group text.Format(pair.Old!.Key) by effect into keys
+        let outcome = hasOtherValue ? "the new value isn't written" : "Consul keeps its current value"
+        group text.Format(pair.Old!.Key) by outcome into keys
         select Create(DifferenceKind.Changed, ClusterObjects.Key, keys.Distinct(), $"{keys.Key}, because of `once`");
 
     private string DescribeRights(ClusterObject? old, ClusterObject item)
@@ -319,10 +319,11 @@ internal sealed class ChangeList(TopologyChange change, ValueText text)
         static string ListItems(List<string> items) =>
             HostNames.Short(items.Select(item => item.Truncate(MaxValue)), MaxVariants + 1);
 
-        string OrDefault(Value? value, Port port) =>
-            value is null && port.IsOpen && key.Ports.Old != key.Ports.New && (key.Old ?? key.New) is ScalarValue
-                ? $"{port.Number} (default)"
-                : Format(value);
+        string OrDefault(Value? value, Port port)
+        {
+            var changesPort = key.Ports.Old != key.Ports.New && (key.Old ?? key.New) is ScalarValue;
+            return value is null && port.IsOpen && changesPort ? $"{port.Number} (default)" : Format(value);
+        }
     }
 
     /// <summary>Shortens two long texts at the start, so that their difference survives the truncation.</summary>

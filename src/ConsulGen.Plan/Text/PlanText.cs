@@ -68,15 +68,18 @@ public static class PlanText
     }
 
     /// <summary>The lines of <see cref="Summary"/> for the datacenters that keep their size.</summary>
-    public static IEnumerable<string> UnchangedSizes(ChangePlan plan) =>
-        ListSizes(
-            from datacenter in plan.Change.Datacenters
-            where datacenter is { Old: not null, New: not null }
-            let unchanged = datacenter with { Old = datacenter.New }
-            where DescribeSize(datacenter, plan.Change) == DescribeSize(unchanged, plan.Change)
-            select datacenter,
-            plan.Change
-        );
+    public static IEnumerable<string> UnchangedSizes(ChangePlan plan)
+    {
+        return ListSizes(plan.Change.Datacenters.Where(KeepsSize), plan.Change);
+
+        bool KeepsSize(DatacenterChange datacenter)
+        {
+            if (datacenter.Old is null || datacenter.New is null)
+                return false;
+            var unchanged = datacenter with { Old = datacenter.New };
+            return DescribeSize(datacenter, plan.Change) == DescribeSize(unchanged, plan.Change);
+        }
+    }
 
     private static IEnumerable<string> ListSizes(IEnumerable<DatacenterChange> datacenters, TopologyChange change) =>
         from datacenter in datacenters
@@ -195,17 +198,15 @@ public static class PlanText
             return $"{string.Join(" and ", roles)} in {HostNames.Short(datacenters.Select(d => d.Key))}";
         }
 
-        return string.Join(
-            " and ",
-            datacenters.Select(d =>
-                HostNames.Short(
-                    d.OrderBy(h => h is not Agent { IsServer: true })
-                        .ThenBy(h => h.Name, NaturalOrder.Instance)
-                        .Select(h => h.Name),
-                    5
-                ) + (change.Datacenters.Length > 1 ? $" in {d.Key}" : "")
-            )
-        );
+        return string.Join(" and ", datacenters.Select(NameHosts));
+
+        string NameHosts(IGrouping<string, Host> datacenter)
+        {
+            var serversFirst = datacenter.OrderBy(host => host is not Agent { IsServer: true });
+            var sorted = serversFirst.ThenBy(host => host.Name, NaturalOrder.Instance);
+            var names = HostNames.Short(sorted.Select(host => host.Name), maxNames: 5);
+            return change.Datacenters.Length > 1 ? $"{names} in {datacenter.Key}" : names;
+        }
     }
 
     private static bool NeedsOwnTools(ChangePlan plan) =>
@@ -215,14 +216,8 @@ public static class PlanText
     {
         var hosts = Describe(stage.Hosts, plan.Change);
         var isServer = stage.Hosts is [Agent { IsServer: true }, ..];
-        var pace =
-            stage.Batches == 1 ? ""
-            : stage.Batches == stage.Hosts.Length ? ", one at a time"
-            : $" in {stage.Batches} batches";
-        var outcome =
-            stage.StopsWrites ? ". Writes fail meanwhile"
-            : stage.Voters is { } voters ? $" ({Quantity.Format(voters, "voter")})"
-            : "";
+        var pace = DescribePace(stage);
+        var outcome = DescribeOutcome(stage);
         var votes = stage.Hosts.All(h => h is Agent { IsServer: true } server && Voters.MayVote(server));
         var wait = votes ? $", and wait until {(stage.Hosts.Length > 1 ? "each" : "it")} votes" : "";
         return stage.Action switch
@@ -246,14 +241,28 @@ public static class PlanText
             StageAction.EstablishPeerings => "establish the peerings",
             StageAction.WriteKeys => "write the keys and prepared queries",
             StageAction.RegisterServices => "register the external services",
-            _ => "delete "
-                + HostNames.Short(
-                    plan.Changes.Where(c => c is { Kind: DifferenceKind.Removed, PruneNames.IsEmpty: false })
-                        .Select(c => c.Title)
-                        .DefaultIfEmpty("old policies"),
-                    3
-                ),
+            _ => "delete " + NameDeletedObjects(plan),
         };
+    }
+
+    private static string DescribePace(Stage stage)
+    {
+        if (stage.Batches == 1)
+            return "";
+        return stage.Batches == stage.Hosts.Length ? ", one at a time" : $" in {stage.Batches} batches";
+    }
+
+    private static string DescribeOutcome(Stage stage)
+    {
+        if (stage.StopsWrites)
+            return ". Writes fail meanwhile";
+        return stage.Voters is { } voters ? $" ({Quantity.Format(voters, "voter")})" : "";
+    }
+
+    private static string NameDeletedObjects(ChangePlan plan)
+    {
+        var deleted = plan.Changes.Where(c => c is { Kind: DifferenceKind.Removed, PruneNames.IsEmpty: false });
+        return HostNames.Short(deleted.Select(c => c.Title).DefaultIfEmpty("old policies"), maxNames: 3);
     }
 
     /// <summary>Such as <c>3 -> 5 servers, tolerates 1 -> 2 server failures, 20 clients</c>.</summary>

@@ -11,17 +11,16 @@ internal sealed class AddressTransition() : Transition("address", "Move servers 
 {
     public override TransitionResult Phases(Compilation old, Compilation next)
     {
-        var target = Servers(next)
+        var newAddresses = ListServers(next)
             .DistinctBy(s => (s.Datacenter, s.Host.Name))
             .ToDictionary(s => (s.Datacenter, s.Host.Name), s => s.Host.Address?.Text);
-        var moved = Servers(old)
-            .Where(s =>
-                s.Host.Address is { } address
-                && target.TryGetValue((s.Datacenter, s.Host.Name), out var to)
-                && to is not null
-                && to != address.Text
-            )
-            .ToList();
+        List<Move> moved =
+        [
+            .. from server in ListServers(old)
+            let address = newAddresses.GetValueOrDefault((server.Datacenter, server.Host.Name))
+            where server.Host.Address is not null && address is not null && address != server.Host.Address.Text
+            select new Move(server.Datacenter, server.Host, server.Host.Address!.Text, address),
+        ];
         if (moved.Count == 0)
             return TransitionResult.None("No server has another address in the new inventory.");
         var edits = new List<Fix>();
@@ -29,18 +28,14 @@ internal sealed class AddressTransition() : Transition("address", "Move servers 
         while (moved.Count > 0)
         {
             // If servers take over each other's addresses, start with the one whose new address is free.
-            var index = moved.FindIndex(m =>
-                !moved.Exists(o => o.Host != m.Host && o.Host.Address?.Text == target[(m.Datacenter, m.Host.Name)])
-            );
+            var index = moved.FindIndex(move => !moved.Exists(other => other.From == move.To));
             if (index < 0)
                 return TransitionResult.None(
                     $"{string.Join(" and ", moved.Select(m => m.Host.Name))} exchange their addresses. First move one "
                         + "of them to a spare address, with an inventory of its own."
                 );
-            var (datacenter, host) = moved[index];
+            var (datacenter, host, from, to) = moved[index];
             moved.RemoveAt(index);
-            var from = host.Address?.Text ?? "";
-            var to = target[(datacenter, host.Name)] ?? "";
             var networks = old.Inventory!.Datacenters.First(d => d.Name == datacenter).Networks;
             if (!networks.IsEmpty && Address.IsIP(to) && !new AddressSet(networks).Contains(to))
                 return TransitionResult.None(
@@ -62,9 +57,12 @@ internal sealed class AddressTransition() : Transition("address", "Move servers 
         return TransitionResult.WithPhases(phases.ToImmutable());
     }
 
-    private static IEnumerable<(string Datacenter, HostEntry Host)> Servers(Compilation inventory) =>
-        inventory.Inventory?.Datacenters.SelectMany(d =>
-            d.Hosts.Where(h => h.Role == Role.Server).Select(h => (d.Name, h))
-        )
-        ?? [];
+    private static IEnumerable<(string Datacenter, HostEntry Host)> ListServers(Compilation inventory) =>
+        from datacenter in inventory.Inventory?.Datacenters ?? []
+        from host in datacenter.Hosts
+        where host.Role == Role.Server
+        select (datacenter.Name, host);
+
+    /// <summary>A server that goes from one address to another.</summary>
+    private sealed record Move(string Datacenter, HostEntry Host, string From, string To);
 }

@@ -43,6 +43,9 @@ internal sealed class CaTransition() : Transition("ca", "Replace the CA")
         if (edits.Old.Contains(null) || edits.New.Contains(null))
             return TransitionResult.None("A ca_file is not a plain path.");
         var isGenerated = next.Topology?.RequiredSecrets.Clusters.Any(c => c.NeedsCa) is true;
+        string[] restartSteps = next.Topology?.Agents.Any(a => a.Tls.NeedsRestartForGrpc("cert_file")) is true
+            ? ["Restart agents that serve gRPC. In this release, a reload doesn't change that certificate."]
+            : [];
         return TransitionResult.WithPhases(
             new Phase(
                 "trust-both",
@@ -65,9 +68,7 @@ internal sealed class CaTransition() : Transition("ca", "Replace the CA")
                         ? "Add `--activate ca` to `consulgen secrets`. It issues new certificates."
                         : "First put new certificates and keys on every host, and reload the agents.",
                     "Agents use the new certificates, and still trust both CAs.",
-                    .. next.Topology?.Agents.Any(a => a.Tls.NeedsRestartForGrpc("cert_file")) is true
-                        ? ["Restart agents that serve gRPC. In this release, a reload doesn't change that certificate."]
-                        : ImmutableArray<string>.Empty,
+                    .. restartSteps,
                 ]
             ),
             new Phase(

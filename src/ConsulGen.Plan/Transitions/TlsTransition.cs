@@ -86,16 +86,16 @@ internal sealed class TlsTransition() : Transition("tls", "Enable TLS")
     /// <summary>Keys that are true now and weren't before on the same level.</summary>
     private static List<DeclaredKey> Added(Compilation old, Compilation next, ImmutableArray<string> keys)
     {
-        var before = True(old, keys).ToList();
-        return [.. True(next, keys).Where(k => !before.Exists(k.IsSame))];
+        var before = FindEnabled(old, keys).ToList();
+        return [.. FindEnabled(next, keys).Where(k => !before.Exists(k.IsSame))];
     }
 
-    private static IEnumerable<DeclaredKey> True(Compilation inventory, ImmutableArray<string> keys) =>
-        Stanzas
-            .SelectMany(stanza => keys.SelectMany(key => DeclaredKeys.At(inventory, stanza + key)))
-            .Where(e =>
-                e.Value
-                    is ScalarValue { Kind: ScalarKind.Boolean, Text: "true" }
-                        or ScalarValue { HasPlaceholders: true }
-            );
+    /// <summary>The declared keys that are true, or that a variable can make true.</summary>
+    private static IEnumerable<DeclaredKey> FindEnabled(Compilation inventory, ImmutableArray<string> keys) =>
+        from stanza in Stanzas
+        from key in keys
+        from declared in DeclaredKeys.At(inventory, stanza + key)
+        let value = declared.Value as ScalarValue
+        where value is { Kind: ScalarKind.Boolean, Text: "true" } or { HasPlaceholders: true }
+        select declared;
 }

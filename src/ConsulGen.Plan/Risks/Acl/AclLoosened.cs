@@ -24,27 +24,24 @@ internal sealed class AclLoosened : DatacenterRisk
 
     protected override void Check(DatacenterChange datacenter, Report report)
     {
-        var off = datacenter.KeptServers.FindKept((old, next) => old.Acl.IsOn && !next.Acl.IsOn);
-        if (off is [{ Old: { } old } first, ..])
-        {
-            var implied = old.Config.Map("acl").Flag("enabled") is null;
-            report(
-                // Turning ACLs off while the default policy is deny skips a phase.
-                implied || old.Acl.DeniesByDefault ? Severity.Error : Severity.Warning,
-                first.SpanOf([.. Keys]),
-                $"{AgentCount.Describe(off, "server")} in {datacenter.Name} will disable ACLs. Anyone who can "
-                    + "reach the API will have full access."
-                    + (
-                        implied
-                            ? " The cause is the switch from `acl_datacenter`, which also turns on ACLs, to "
-                                + "`primary_datacenter`, which doesn't."
-                            : ""
-                    ),
-                implied
-                    ? "Set `acl.enabled: true` next to `primary_datacenter`."
-                    : "Keep `acl.enabled: true`. To turn ACLs off, first deploy `default_policy: allow`.",
-                off.Select(a => a.Name)
-            );
-        }
+        var disabling = datacenter.KeptServers.FindKept((old, next) => old.Acl.IsOn && !next.Acl.IsOn);
+        if (disabling is not [{ Old: { } before } first, ..])
+            return;
+        var wasImplied = before.Config.Map("acl").Flag("enabled") is null;
+        var cause = wasImplied
+            ? " The cause is the switch from `acl_datacenter`, which also turns on ACLs, to `primary_datacenter`, "
+                + "which doesn't."
+            : "";
+        report(
+            // Turning ACLs off while the default policy is deny skips a phase.
+            wasImplied || before.Acl.DeniesByDefault ? Severity.Error : Severity.Warning,
+            first.SpanOf([.. Keys]),
+            $"{AgentCount.Describe(disabling, "server")} in {datacenter.Name} will disable ACLs. Anyone who can "
+                + $"reach the API will have full access.{cause}",
+            wasImplied
+                ? "Set `acl.enabled: true` next to `primary_datacenter`."
+                : "Keep `acl.enabled: true`. To turn ACLs off, first deploy `default_policy: allow`.",
+            disabling.Select(a => a.Name)
+        );
     }
 }

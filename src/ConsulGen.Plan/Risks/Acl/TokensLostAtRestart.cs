@@ -19,13 +19,8 @@ internal sealed class TokensLostAtRestart : DatacenterRisk
     {
         if (!datacenter.KeptServers.Any(s => s.Old is { } old && old.Acl.DeniesByDefault))
             return;
-        var agents = datacenter
-            .Agents.Where(a =>
-                a is { Old: { } old, New: { } next, Class: >= ChangeClass.Restart }
-                && old.Acl is { IsOn: true, HasToken: false, PersistsTokens: false }
-                && !next.Acl.HasToken
-            )
-            .ToList();
+        var restarting = datacenter.Agents.Where(agent => agent.Class >= ChangeClass.Restart);
+        var agents = restarting.FindKept((old, next) => HasTokensOnlyInMemory(old) && !next.Acl.HasToken);
         if (agents is not [var first, ..])
             return;
         report(
@@ -38,5 +33,8 @@ internal sealed class TokensLostAtRestart : DatacenterRisk
                 + "{ secret: agent_token }`. Or run `consul acl set-agent-token` again after each restart.",
             agents.Select(a => a.Name)
         );
+
+        static bool HasTokensOnlyInMemory(Agent agent) =>
+            agent.Acl is { IsOn: true, HasToken: false, PersistsTokens: false };
     }
 }

@@ -24,8 +24,11 @@ internal sealed class CallerLockedOut : RiskRule
         {
             var sources = old.Allowed.Where(a => a.Port == allowed.Port).SelectMany(a => a.Sources).ToList();
             foreach (var added in allowed.Sources.Except(sources).Where(Network.IsValid))
-                if (IsPublic(added) || sources.Where(Network.IsValid).Any(new AddressSet([added]).Contains))
+            {
+                var widensSource = sources.Where(Network.IsValid).Any(new AddressSet([added]).Contains);
+                if (IsPublic(added) || widensSource)
                     return false;
+            }
         }
 
         return true;

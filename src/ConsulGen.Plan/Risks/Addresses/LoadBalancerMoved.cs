@@ -17,7 +17,7 @@ internal sealed class LoadBalancerMoved : RiskRule
     {
         ReportLastSpare(change, report);
         var offered = change.New.LoadBalancers.SelectMany(Endpoints).ToHashSet();
-        // Several load balancers can share a virtual IP.
+        // Several load balancers can share a virtual IP, which is reported for the first one.
         var reported = new HashSet<Endpoint>();
         foreach (var moved in change.LoadBalancers)
         {
@@ -32,7 +32,8 @@ internal sealed class LoadBalancerMoved : RiskRule
                     $"Install {next.Software} first, and check that programs reconnect.",
                     [old.Name]
                 );
-            var gone = Endpoints(old).Where(d => !offered.Contains(d) && reported.Add(d)).ToList();
+            var gone = Endpoints(old).Except(offered).Except(reported).ToList();
+            reported.UnionWith(gone);
             if (gone.Count == 0)
                 continue;
             report(

@@ -20,15 +20,15 @@ internal sealed class AppRemoved : RiskRule
         if (difference.Old is null)
             return true;
         var agent = (Agent)difference.OldHost!;
-        var app = agent.Apps.First(owner => $"apps.{owner.Name}" == difference.Name);
+        var app = agent.Apps.First(candidate => $"apps.{candidate.Name}" == difference.Name);
         if (!app.Preset.HasState)
             return !app.Preset.RunsJobs;
         var datacenter = change.Datacenter(agent.Datacenter)!;
         var members = CountMembers(datacenter.New);
         return members == 0 || members >= Math.Min(MinMembers, CountMembers(datacenter.Old));
 
-        int CountMembers(Datacenter? owner) =>
-            (owner?.Agents ?? []).SelectMany(host => host.Apps).Count(other => other.Groups.SequenceEqual(app.Groups));
+        int CountMembers(Datacenter? place) =>
+            (place?.Agents ?? []).SelectMany(host => host.Apps).Count(other => other.Groups.SequenceEqual(app.Groups));
     }
 
     public override void Check(TopologyChange change, Report report)
@@ -36,7 +36,7 @@ internal sealed class AppRemoved : RiskRule
         foreach (var datacenter in change.Datacenters.Where(d => d is { Old: not null, New: not null }))
         {
             var services = change.OldOf(datacenter.Name).Effects.Catalog.ListServices(datacenter.Name);
-            var registering = services.SelectMany(all => all, (_, instance) => instance.App?.Name).ToHashSet();
+            var registering = services.SelectMany(instances => instances).Select(i => i.App?.Name).ToHashSet();
             var apps = change.Pairs.Apps.Where(pair => pair.Old?.Agent.Datacenter == datacenter.Name);
             foreach (var pairs in apps.GroupBy(pair => pair.Old!.App.Name).Where(app => !registering.Contains(app.Key)))
             {

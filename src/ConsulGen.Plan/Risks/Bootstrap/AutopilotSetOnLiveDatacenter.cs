@@ -16,10 +16,10 @@ internal sealed class AutopilotSetOnLiveDatacenter : DatacenterRisk
 
     protected override void Check(DatacenterChange datacenter, Report report)
     {
-        var servers = datacenter.KeptServers.Where(s => Settings(s).Any()).ToList();
+        var servers = datacenter.KeptServers.Where(s => ListIgnoredChanges(s).Any()).ToList();
         if (servers is not [var first, ..])
             return;
-        var keys = Settings(first).ToList();
+        var keys = ListIgnoredChanges(first).ToList();
         report(
             Severity.Info,
             first.SpanOf("autopilot"),
@@ -35,10 +35,9 @@ internal sealed class AutopilotSetOnLiveDatacenter : DatacenterRisk
         + (key.New?.ToString() ?? AgentKeys.Instance.Find(key.Path)?.Default);
 
     /// <summary>A deployment writes the keys that managed servers have, and leaves all others alone.</summary>
-    private static IEnumerable<KeyChange> Settings(AgentChange agent) =>
-        agent.Keys.Where(k =>
-            !k.KeepsValue
-            && k.Path.StartsWith(Prefix, StringComparison.Ordinal)
-            && (k.New is null || !agent.Agent.IsManaged)
-        );
+    private static IEnumerable<KeyChange> ListIgnoredChanges(AgentChange agent) =>
+        from key in agent.Keys
+        where !key.KeepsValue && key.Path.StartsWith(Prefix, StringComparison.Ordinal)
+        where key.New is null || !agent.Agent.IsManaged
+        select key;
 }

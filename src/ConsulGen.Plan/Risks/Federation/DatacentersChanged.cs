@@ -37,12 +37,9 @@ internal sealed class DatacentersChanged : RiskRule
             else if (datacenter is { IsLive: false, New.Servers: { IsEmpty: false } servers })
             {
                 var isPeer = federation == Federation.Peering;
-                var connection =
-                    isPeer ? $"servers and those of its peers must reach each other on the port `{PeeringSide.Port}`"
-                    : servers.All(s => s.Mesh.FederatesThroughGateways)
-                        ? "mesh gateways must reach the gateways of the other datacenters at their WAN addresses"
-                    : "servers and the servers of the other datacenters must reach each other on the ports `server` "
-                        + "and `serf_wan`";
+                var connection = isPeer
+                    ? $"servers and those of its peers must reach each other on the port `{PeeringSide.Port}`"
+                    : DescribeWanTraffic(servers);
                 report(
                     Severity.Info,
                     datacenter.New.Span,
@@ -54,6 +51,12 @@ internal sealed class DatacentersChanged : RiskRule
             }
         }
     }
+
+    private static string DescribeWanTraffic(IEnumerable<Agent> servers) =>
+        servers.All(s => s.Mesh.FederatesThroughGateways)
+            ? "mesh gateways must reach the gateways of the other datacenters at their WAN addresses"
+            : "servers and the servers of the other datacenters must reach each other on the ports `server` and "
+                + "`serf_wan`";
 
     /// <summary>A peer usually has the name of its datacenter.</summary>
     private static string DescribeUsers(Topology topology, string name)

@@ -15,12 +15,8 @@ internal sealed class PrimaryDatacenterChanged : RiskRule
     {
         CheckRemoved(change, report);
         // If each datacenter was its own primary, all but one get another primary, whichever is chosen.
-        var wereSeparate = change
-            .Datacenters.SelectMany(d => d.KeptServers)
-            .Select(s => s.Old?.Acl.Primary)
-            .Distinct()
-            .Skip(1)
-            .Any();
+        var oldPrimaries = change.Datacenters.SelectMany(d => d.KeptServers).Select(s => s.Old?.Acl.Primary);
+        var wereSeparate = oldPrimaries.Distinct().Count() > 1;
         foreach (var datacenter in change.Datacenters)
         {
             var servers = datacenter.KeptServers.FindKept((old, next) => old.Acl.Primary != next.Acl.Primary);
@@ -39,43 +35,41 @@ internal sealed class PrimaryDatacenterChanged : RiskRule
             var export =
                 $"export policies, roles, tokens and configuration entries from {from}, and create them in {to}. "
                 + "Then accept this risk.";
-            var (message, help) = isPromotion
-                ? (
+            var span = derived
+                ? change.Datacenter(to)?.New?.Span ?? first.Agent.Span
+                : first.SpanOf("primary_datacenter", "acl_datacenter");
+            if (isPromotion)
+                report(
+                    Severity.Error,
+                    span,
                     $"{to}{(derived ? reason + "," : "")} will become the primary datacenter in place of {from}. It "
                         + "keeps its copies of policies, roles, global tokens, intentions and configuration entries, "
                         + $"but doesn't get the keys, local tokens and auth methods of {from}. A service mesh gets a "
                         + "new root, and keeps trusting the old one.",
-                    $"{keep} If it is lost, restore its backup. If you have none, accept this risk."
-                )
-                : (
+                    $"{keep} If it is lost, restore its backup. If you have none, accept this risk.",
+                    servers.Select(a => a.Name)
+                );
+            else
+                report(
+                    Severity.Error,
+                    span,
                     $"For the servers in {datacenter.Name}, the primary datacenter will change from {from} to "
                         + $"{to}{reason}. Consul doesn't copy ACLs, intentions and configuration entries to the new "
                         + "primary, and the service mesh gets another CA.",
-                    wereSeparate ? $"First {export}" : $"{keep} If it must change, first {export}"
+                    wereSeparate ? $"First {export}" : $"{keep} If it must change, first {export}",
+                    servers.Select(a => a.Name)
                 );
-            var span = derived
-                ? change.Datacenter(to)?.New?.Span ?? first.Agent.Span
-                : first.SpanOf("primary_datacenter", "acl_datacenter");
-            report(Severity.Error, span, message, help, servers.Select(a => a.Name));
         }
     }
 
     /// <summary>Reports a primary that is removed while other datacenters still use it.</summary>
     private static void CheckRemoved(TopologyChange change, Report report)
     {
-        foreach (
-            var datacenter in change.Datacenters.Where(d =>
-                d is { IsLive: true, Old: not null } && d.New is null or { Servers.IsEmpty: true }
-            )
-        )
+        foreach (var datacenter in change.Datacenters.Where(LosesAllServers))
         {
-            var orphans = change
-                .Agents.Where(a =>
-                    a is { Old.IsServer: true, New: { IsServer: true } next }
-                    && PrimaryDatacenter.IsPrimary(datacenter.Name, next.Acl.NamedPrimary)
-                    && next.Datacenter != datacenter.Name
-                )
-                .ToList();
+            var orphans = change.Agents.FindKept((old, next) =>
+                old.IsServer && next.IsServer && IsSecondaryOf(datacenter.Name, next)
+            );
             if (orphans is not [var first, ..])
                 continue;
             report(
@@ -91,5 +85,11 @@ internal sealed class PrimaryDatacenterChanged : RiskRule
                 orphans.Select(o => o.Name)
             );
         }
+
+        static bool LosesAllServers(DatacenterChange datacenter) =>
+            datacenter is { IsLive: true, Old: not null, New: null or { Servers.IsEmpty: true } };
+
+        static bool IsSecondaryOf(string primary, Agent server) =>
+            PrimaryDatacenter.IsPrimary(primary, server.Acl.NamedPrimary) && server.Datacenter != primary;
     }
 }

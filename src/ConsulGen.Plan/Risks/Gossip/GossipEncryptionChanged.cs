@@ -42,13 +42,12 @@ internal sealed class GossipEncryptionChanged : RiskRule
             return false;
         var was = agents.Select(a => a.Old).OfType<Agent>().Select(GossipPhase.FromAgent).Distinct().ToList();
         var becomes = agents.Select(a => a.New).OfType<Agent>().Select(GossipPhase.FromAgent).Distinct().ToList();
-        var conflicts = was.SelectMany(old =>
-                becomes
-                    .Where(next => !old.IsCompatibleWith(next) && !was.Contains(next))
-                    .Select(next => (Old: old, New: next))
-            )
-            .ToList();
-        if (conflicts is [var conflict, ..])
+        var conflicts =
+            from old in was
+            from next in becomes.Except(was)
+            where !old.IsCompatibleWith(next)
+            select (Old: old, New: next);
+        if (conflicts.ToList() is [var conflict, ..])
         {
             report(
                 Severity.Error,
@@ -85,6 +84,11 @@ internal sealed class GossipEncryptionChanged : RiskRule
                 + "inventory for each change.";
     }
 
-    private static int Strictness(GossipPhase phase) =>
-        !phase.HasKey ? 0 : 1 + (phase.VerifiesOutgoing ? 1 : 0) + (phase.VerifiesIncoming ? 1 : 0);
+    /// <summary>How many of the three protections a phase has. Without a key, the other two do nothing.</summary>
+    private static int Strictness(GossipPhase phase)
+    {
+        if (!phase.HasKey)
+            return 0;
+        return 1 + (phase.VerifiesOutgoing ? 1 : 0) + (phase.VerifiesIncoming ? 1 : 0);
+    }
 }

@@ -31,10 +31,11 @@ internal sealed class ClientsLoseServers : DatacenterRisk
         );
     }
 
-    private static bool ForgetsMembers(AgentChange server) =>
-        server.Update == HostUpdate.Replace
-        || (
-            server is { Update: HostUpdate.Restart, Old.Stop.Leaves: true }
-            && server.Old.Config.Flag("rejoin_after_leave") is not true
-        );
+    private static bool ForgetsMembers(AgentChange server)
+    {
+        if (server.Update == HostUpdate.Replace)
+            return true;
+        var leaves = server is { Update: HostUpdate.Restart, Old.Stop.Leaves: true };
+        return leaves && server.Old!.Config.Flag("rejoin_after_leave") is not true;
+    }
 }

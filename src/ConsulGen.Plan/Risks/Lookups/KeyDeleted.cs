@@ -12,7 +12,9 @@ internal sealed class KeyDeleted : RiskRule
         var deleted =
             from pair in change.Pairs.Keys
             where pair is { Old.IsCreatedOnce: false, Relation: not Relation.Same }
+            // A key has one copy in each datacenter.
             group pair.Old! by pair.Old!.Key into copies
+            // lookup-broken reports a key that a look-up loses.
             where !change.Pairs.BrokenLookups.Exists(lookup => copies.Any(lookup.New.Target.Includes))
             let readers = copies.SelectMany(key => FindReaders(key, change)).Distinct().ToList()
             where readers.Count > 0 || !copies.Any(key => IsRetired(key, change))

@@ -76,6 +76,7 @@ internal abstract class LookupRisk : RiskRule
     protected static List<string> NameUsers(IEnumerable<Lookup> lookups)
     {
         var names = new List<string>();
+        // Users that are only known by their hosts share one name for each kind.
         foreach (var user in lookups.GroupBy(l => l.User.IsNamedAfterHosts ? new(l.User.Kind, "") : l.User))
         {
             var hosts = user.SelectMany(lookup => lookup.Hosts, (_, host) => host.Name).Distinct();
@@ -94,7 +95,8 @@ internal abstract class LookupRisk : RiskRule
     {
         var answers = lookups.Select(lookup => lookup.Old!.Answer);
         var counts = answers.Select(answer => answer.Outcome == Outcome.Found ? answer.Instances.Count : 0);
-        return counts.Distinct().ToList() is [> 0 and var count] ? $" ({count} -> 0 instances)" : "";
+        var distinct = counts.Distinct().ToList();
+        return distinct is [> 0] ? $" ({distinct[0]} -> 0 instances)" : "";
     }
 
     private static string ChooseVerb(Lookup lookup) =>

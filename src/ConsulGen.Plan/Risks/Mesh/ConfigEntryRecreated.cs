@@ -28,12 +28,7 @@ internal sealed class ConfigEntryRecreated : RiskRule
         var old = change.OldOf(datacenter);
         var present = ById(old.EntriesIn(datacenter));
         var wanted = ById(change.New.EntriesIn(datacenter));
-        var pending = wanted
-            .Keys.Union(present.Keys)
-            .Where(id =>
-                !ValueComparison.AreEqual(present.GetValueOrDefault(id)?.Body, wanted.GetValueOrDefault(id)?.Body)
-            )
-            .ToList();
+        var pending = wanted.Keys.Union(present.Keys).Where(IsChanged).ToList();
         var checks = (long)pending.Count * (present.Count + wanted.Count);
         if (pending.Count == 0 || checks > MaxChecks)
             return;
@@ -42,6 +37,7 @@ internal sealed class ConfigEntryRecreated : RiskRule
         List<ConfigEntry> bootstrapped = [.. ConfigEntry.FindBootstrapped(old.Datacenters)];
         // Invalid before or after the change, so they need entries that the inventory doesn't have.
         HashSet<EntryId> unknown = [.. FindRejected(present), .. FindRejected(wanted)];
+        // Apply each change that breaks no entry, until none is left or all that are left would break one.
         while (pending.Count > 0)
         {
             var next = pending.FindIndex(id => !FindBroken(id).Any());
@@ -64,6 +60,9 @@ internal sealed class ConfigEntryRecreated : RiskRule
             $"Use two changes. First remove `{name}`. Then change the other entries, and add it again.",
             [server.Name]
         );
+
+        bool IsChanged(EntryId id) =>
+            !ValueComparison.AreEqual(present.GetValueOrDefault(id)?.Body, wanted.GetValueOrDefault(id)?.Body);
 
         Dictionary<EntryId, ConfigEntry> Apply(EntryId id) =>
             present.Where(e => e.Key != id).Concat(wanted.Where(e => e.Key == id)).ToDictionary();

@@ -25,14 +25,14 @@ internal sealed class MeshCaSetOnLiveDatacenter : DatacenterRisk
     protected override void Check(DatacenterChange datacenter, Report report)
     {
         var servers = datacenter
-            .KeptServers.Where(s => s is { Old.Mesh.IsOn: true, New.Mesh.IsOn: true } && Settings(s).Any())
+            .KeptServers.Where(s => s is { Old.Mesh.IsOn: true, New.Mesh.IsOn: true } && ListCaChanges(s).Any())
             .ToList();
         if (servers is not [var first, ..])
             return;
-        var keys = Settings(first).ToList();
+        var keys = ListCaChanges(first).ToList();
         report(
             Severity.Info,
-            keys.Select(k => k.Span).FirstOrDefault(s => s.Exists) is { Exists: true } place ? place : first.Agent.Span,
+            keys.Select(k => k.Span).FirstOrDefault(span => span.Exists, first.Agent.Span),
             $"{datacenter.Name} ignores the new {string.Join(", ", keys.Select(k => $"`{k.Path}`"))}. A running "
                 + "service mesh reads its CA settings from Raft, not from the configuration files.",
             "Run `consul connect ca get-config >ca.json`, edit the file, and run `consul connect ca set-config "
@@ -56,7 +56,7 @@ internal sealed class MeshCaSetOnLiveDatacenter : DatacenterRisk
         server.Old?.Config.Map("connect").Text("ca_provider") == "vault"
         && keys.Exists(k => k.Path is "connect.ca_provider" or "connect.ca_config.root_pki_path");
 
-    private static IEnumerable<KeyChange> Settings(AgentChange agent) =>
+    private static IEnumerable<KeyChange> ListCaChanges(AgentChange agent) =>
         agent
             .ChangesUnder("connect.ca_config")
             .Concat(agent.ChangesUnder("connect.ca_provider"))

@@ -21,15 +21,13 @@ internal sealed class MeshRemoved : RiskRule
             if (datacenter is not { IsLive: true, Old: { } old, New: { } next })
                 continue;
             if (old.Servers.Any(s => s.Mesh.IsOn) && !next.Servers.Any(s => s.Mesh.IsOn))
-                Off(datacenter, report);
+                ReportRemainingServices(datacenter, report);
         }
     }
 
-    private static void Off(DatacenterChange datacenter, Report report)
+    private static void ReportRemainingServices(DatacenterChange datacenter, Report report)
     {
-        var left = datacenter
-            .Agents.Where(a => a is { Old: not null, New: { } next } && next.Mesh.HasServices)
-            .ToList();
+        var left = datacenter.Agents.Where(a => a is { Old: not null, New.Mesh.HasServices: true }).ToList();
         if (left.Count == 0)
             return;
         report(

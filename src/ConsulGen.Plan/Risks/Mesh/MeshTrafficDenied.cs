@@ -49,7 +49,7 @@ internal sealed class MeshTrafficDenied : RiskRule
                     + $"{first.Requests}`{first.Call.Called.Truncate()}` "
                     + $"in {Sentences.List(similar.Select(denial => denial.Datacenter))}{first.Reason}.",
                 first.Help + (users.Count == 1 ? "" : " Do the same for each caller."),
-                similar.SelectMany(item => item.Call.Hosts.Select(host => host.Name).DefaultIfEmpty(item.Datacenter)),
+                similar.SelectMany(d => d.Call.Hosts.Select(host => host.Name).DefaultIfEmpty(d.Datacenter)),
                 users: users
             );
         }
@@ -58,21 +58,22 @@ internal sealed class MeshTrafficDenied : RiskRule
     private static IEnumerable<Denial> FindDenials(DatacenterChange datacenter, TopologyChange change)
     {
         var running = change.OldOf(datacenter.Name);
-        var were = running.Effects.IntentionsIn(datacenter.Old!);
-        var are = change.Result.Effects.IntentionsIn(datacenter.New!);
+        var oldIntentions = running.Effects.IntentionsIn(datacenter.Old!);
+        var newIntentions = change.Result.Effects.IntentionsIn(datacenter.New!);
         // The deployment writes entries after the agents have restarted. The leader writes bootstrap entries earlier.
         var meanwhile = new Intentions(running, datacenter.New!);
         var bootstrapped = change.Result.AllConfigEntries.Except(change.New.ConfigEntries)
             .SelectMany(entry => new EntryFields(entry.Body).Items("sources"), (_, source) => source.Map);
-        foreach (var call in ListCalls(datacenter, change, were.Pairs.Union(are.Pairs)))
+        foreach (var call in ListCalls(datacenter, change, oldIntentions.Pairs.Union(newIntentions.Pairs)))
         {
-            var before = were.For(call.WasCaller, call.WasCalled);
-            var after = are.For(call.Caller, call.Called);
+            var before = oldIntentions.For(call.WasCaller, call.WasCalled);
+            var after = newIntentions.For(call.Caller, call.Called);
             var allowed = SampleRequest.ListFor(before, after).FindAll(request => before.Decide(request) is true);
             var lost = allowed.FindAll(request => after.Decide(request) is false);
             var isWritten = after.Allows is true && !bootstrapped.Contains(after.Source);
             var isLate = isWritten && meanwhile.For(call.WasCaller, call.WasCalled).Allows is false;
-            if (lost.Count == 0 && !(isLate && allowed.Count > 0))
+            var isInterrupted = isLate && allowed.Count > 0;
+            if (lost.Count == 0 && !isInterrupted)
                 continue;
 
             var intention = SuggestIntention(call, datacenter.Old!.Servers[0].Version);
@@ -131,9 +132,9 @@ internal sealed class MeshTrafficDenied : RiskRule
         var mesh = ServiceMesh.ForTopology(topology);
         var services = topology.Effects.Catalog.ListServices(datacenter.Name).Select(all => all.First()).ToList();
         var native = services.Where(s => s.App is not null || s.Definition.Map("connect").Flag("native") is true);
-        var proxies = services.Select(item => item.Agent).DistinctBy(agent => agent.Name).SelectMany(mesh.ProxiesOf);
+        var proxies = services.Select(s => s.Agent).DistinctBy(agent => agent.Name).SelectMany(mesh.ProxiesOf);
         var transparent = proxies.Where(proxy => proxy.Targets.Any(target => target.Name == MeshTarget.AnyService));
-        return [.. native.Select(item => item.Name), .. transparent.Select(proxy => proxy.ServiceName)];
+        return [.. native.Select(service => service.Name), .. transparent.Select(proxy => proxy.ServiceName)];
     }
 
     private static SourceSpan LocateDefault(DatacenterChange datacenter) =>

@@ -38,13 +38,13 @@ internal sealed class ProtocolChanged : RiskRule
         {
             var (before, after, span) = services.Key;
             var names = Sentences.List(services.Select(service => $"`{service.Name.Truncate()}`"));
-            var effect = after == "tcp"
+            var consequence = after == "tcp"
                 ? "They no longer balance single requests, or report metrics about them."
                 : "Calls fail unless the service speaks that protocol.";
             report(
                 Severity.Warning,
                 span,
-                $"Proxies will treat {names} as `{after}` instead of `{before}`. {effect}",
+                $"Proxies will treat {names} as `{after}` instead of `{before}`. {consequence}",
                 $"To keep the protocol of a service, give it a `service-defaults` entry with `protocol: {before}`.",
                 services.Select(service => service.Datacenter),
                 users: services.Select(service => new ConsulUser(UserKind.Service, service.Name))

@@ -38,14 +38,14 @@ internal sealed class UpstreamChanged : RiskRule
             where difference.OldHost is not null
             let caller = DefinitionKeys.SidecarOf(difference.OldOwner!)?.Service ?? difference.Name
             from old in difference.Old.ListItems<MapValue>()
-            let effect = DescribeLoss(caller, old, difference, change)
-            where effect is not null
-            group difference by (User: new ConsulUser(UserKind.Service, caller), Effect: effect);
+            let loss = DescribeLoss(caller, old, difference, change)
+            where loss is not null
+            group difference by (User: new ConsulUser(UserKind.Service, caller), Loss: loss);
         foreach (var differences in losses)
             report(
                 Severity.Warning,
                 differences.First().Span,
-                $"{differences.Key.User.ToString().Capitalize()} {differences.Key.Effect}.",
+                $"{differences.Key.User.ToString().Capitalize()} {differences.Key.Loss}.",
                 "Keep the old upstream until the application no longer calls its port. Then remove its intention too.",
                 differences.Select(difference => difference.NewHost!.Name),
                 users: [differences.Key.User]

@@ -34,52 +34,46 @@ internal sealed class NodeIdChanged : DatacenterRisk
 
     protected override void Check(DatacenterChange datacenter, Report report)
     {
-        foreach (var isServer in new[] { true, false })
+        var agents = datacenter.Agents.Where(a => a.Update != HostUpdate.Replace && a.Key("node_id") is not null);
+        var byIsServer = agents.ToLookup(a => datacenter.OldServer(a) is not null);
+        CheckRole(datacenter, [.. byIsServer[true]], areServers: true, report);
+        CheckRole(datacenter, [.. byIsServer[false]], areServers: false, report);
+    }
+
+    private static void CheckRole(DatacenterChange datacenter, List<AgentChange> agents, bool areServers, Report report)
+    {
+        var changed = agents.FindAll(a => a.Old?.NodeId is not null && a.Key("node_id")!.Class > ChangeClass.NoEffect);
+        if (changed.Count > 0)
+            ReportAgents(
+                changed,
+                areServers && datacenter.StopsWithout(changed) ? Severity.Error : Severity.Warning,
+                "changes. An agent can't join with a new ID while the cluster knows its name under the old ID."
+                    + (areServers ? " The old ID also still counts for the quorum." : ""),
+                "Keep the old `node_id`. Or change the ID of one agent per deployment, and first run "
+                    + "`consul leave` there and clear its `data_dir`."
+            );
+        var unpinned = agents.FindAll(a => a.Key("node_id") is { Class: ChangeClass.NoEffect, New: null });
+        if (unpinned.Count > 0)
+            ReportAgents(
+                unpinned,
+                Severity.Warning,
+                "is no longer set. An agent uses the ID in its `data_dir`, or creates a new one.",
+                "Write each agent's current ID into the file `node-id` in its `data_dir`."
+            );
+        var pinned = agents.FindAll(a => a is { Old.NodeId: null, New.NodeId: not null });
+        if (pinned.Count > 0)
+            ReportAgents(
+                pinned,
+                Severity.Warning,
+                "is set for the first time. If it isn't the agent's current ID, the agent can't join.",
+                "Compare it with the file `node-id` in `data_dir`. If they differ, use the ID in the file."
+            );
+
+        void ReportAgents(List<AgentChange> affected, Severity severity, string predicate, string help)
         {
-            var agents = datacenter
-                .Agents.Where(a =>
-                    a.Update != HostUpdate.Replace
-                    && a.Key("node_id") is not null
-                    && (datacenter.OldServer(a) is not null) == isServer
-                )
-                .ToList();
-            var changed = agents
-                .Where(a => a.Old?.NodeId is not null && a.Key("node_id") is { Class: > ChangeClass.NoEffect })
-                .ToList();
-            if (changed is [var first, ..])
-                report(
-                    isServer && datacenter.StopsWithout(changed) ? Severity.Error : Severity.Warning,
-                    first.SpanOf("node_id"),
-                    $"The node ID of {AgentCount.Describe(changed, isServer ? "server" : "client")} in "
-                        + $"{datacenter.Name} changes. An agent can't join with a new ID while the cluster knows "
-                        + $"its name under the old ID."
-                        + (isServer ? " The old ID also still counts for the quorum." : ""),
-                    "Keep the old `node_id`. Or change the ID of one agent per deployment, and first run "
-                        + "`consul leave` there and clear its `data_dir`.",
-                    changed.Select(a => a.Name)
-                );
-            var unpinned = agents.Where(a => a.Key("node_id") is { Class: ChangeClass.NoEffect, New: null }).ToList();
-            if (unpinned is [var second, ..])
-                report(
-                    Severity.Warning,
-                    second.SpanOf("node_id"),
-                    $"The node ID of {AgentCount.Describe(unpinned, isServer ? "server" : "client")} in "
-                        + $"{datacenter.Name} is no longer set. An agent uses the ID in its `data_dir`, or creates "
-                        + "a new one.",
-                    "Write each agent's current ID into the file `node-id` in its `data_dir`.",
-                    unpinned.Select(a => a.Name)
-                );
-            var pinned = agents.Where(a => a is { Old.NodeId: null, New.NodeId: not null }).ToList();
-            if (pinned is [var third, ..])
-                report(
-                    Severity.Warning,
-                    third.SpanOf("node_id"),
-                    $"The node ID of {AgentCount.Describe(pinned, isServer ? "server" : "client")} in "
-                        + $"{datacenter.Name} is set for the first time. If it isn't the agent's current ID, the "
-                        + "agent can't join.",
-                    "Compare it with the file `node-id` in `data_dir`. If they differ, use the ID in the file.",
-                    pinned.Select(a => a.Name)
-                );
+            var count = AgentCount.Describe(affected, areServers ? "server" : "client");
+            var message = $"The node ID of {count} in {datacenter.Name} {predicate}";
+            report(severity, affected[0].SpanOf("node_id"), message, help, affected.Select(a => a.Name));
         }
     }
 }

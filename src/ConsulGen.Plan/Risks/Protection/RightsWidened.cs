@@ -128,16 +128,28 @@ internal sealed class RightsWidened : RiskRule
         Authorizer? before,
         TokenHolder next,
         IEnumerable<AclResource> probes
-    ) =>
-        [
-            .. from resource in next.Rights.Resources.Union(before?.Resources ?? []).Union(probes)
-            let was = before?.FindRule(resource)
-            let access = was == Access.Deny ? next.Rights.GetAccess(resource) : next.Rights.FindRule(resource)
-            where access > (was ?? Access.Deny) && !RightsChange.IsOwnNode(resource, next)
-            where resource.Kind != "intention" || access == Access.Write
-            where resource.Kind != "service" || next.App?.Preset.RunsJobs is not true
-            select (resource, access.Value),
-        ];
+    )
+    {
+        var gains = new List<(AclResource, Access)>();
+        foreach (var resource in next.Rights.Resources.Union(before?.Resources ?? []).Union(probes))
+        {
+            var was = before?.FindRule(resource);
+            // Without an old `deny`, the default policy grants nothing new.
+            var access = was == Access.Deny ? next.Rights.GetAccess(resource) : next.Rights.FindRule(resource);
+            if (access > (was ?? Access.Deny) && !IsBasicNeed(resource, access.Value, next))
+                gains.Add((resource, access.Value));
+        }
+
+        return gains;
+    }
+
+    private static bool IsBasicNeed(AclResource resource, Access access, TokenHolder holder) =>
+        resource.Kind switch
+        {
+            "intention" => access != Access.Write,
+            "service" => holder.App?.Preset.RunsJobs is true,
+            _ => RightsChange.IsOwnNode(resource, holder),
+        };
 
     /// <summary>Each program that takes a lock needs to write sessions.</summary>
     private static bool IsBroad(AclResource resource, Access access) =>

@@ -13,12 +13,14 @@ internal sealed class UnmanagedHostsNeedSecrets : RiskRule
                 .Entries.Where(entry => entry.Kind == DifferenceKind.Changed)
                 .Select(entry => entry.Reference)
                 .ToHashSet();
+            if (changed.Count == 0)
+                continue;
             var needs = (
                 from agent in secrets.Cluster.Datacenters.SelectMany(datacenter => datacenter.Agents)
-                where changed.Count > 0 && !agent.IsManaged
+                where !agent.IsManaged
                 from copy in change.New.RequiredSecrets.For(agent)
                 where changed.Contains(copy.Reference)
-                select new { Host = agent.Name, copy.Reference }
+                select (Host: agent.Name, copy.Reference)
             ).ToList();
             if (needs.Count == 0)
                 continue;

@@ -206,11 +206,13 @@ internal sealed class BehaviorChanged : RiskRule
             }
     }
 
-    private static bool Affects(Loss loss, AgentChange agent) =>
-        agent is { Keys.IsEmpty: false, Old: { } old, New: { } next }
-        && (!agent.IsSame || loss.Keys is ["firewall"])
-        && HasChange(agent, loss.Keys)
-        && loss.Applies(old, next);
+    private static bool Affects(Loss loss, AgentChange agent)
+    {
+        if (agent is not { Keys.IsEmpty: false, Old: { } old, New: { } next })
+            return false;
+        var canMatter = !agent.IsSame || loss.Keys is ["firewall"];
+        return canMatter && HasChange(agent, loss.Keys) && loss.Applies(old, next);
+    }
 
     private static bool HasChange(AgentChange agent, string[] keys) =>
         Array.Exists(keys, key => agent.ChangesUnder(key).Any(k => !k.KeepsValue));

@@ -96,7 +96,7 @@ internal sealed class ChecksStartCritical : RiskRule
     /// </summary>
     private static void CheckSidecars(TopologyChange change, Report report)
     {
-        List<ConfigEntry> changed =
+        List<ConfigEntry> changedDefaults =
         [
             .. from pair in change.Pairs.Entries
             let entry = (pair.New ?? pair.Old)!
@@ -104,13 +104,13 @@ internal sealed class ChecksStartCritical : RiskRule
             where !ValueComparison.AreEqual(pair.Old?.Normalize(), pair.New?.Normalize())
             select entry,
         ];
+        if (changedDefaults.Count == 0)
+            return;
         var sidecars =
-            from agent in changed.Count == 0 ? [] : change.Pairs.Agents
+            from agent in change.Pairs.Agents
             from service in agent.Old!.AllServices
-            let sidecar = service.Definition.At("connect", "sidecar_service") as MapValue
-            where sidecar is not null && !AgentDefinitions.ChecksOf(sidecar).Any(c => c.Text("status") == "passing")
-            let used = DefinitionKeys.UpstreamsOf(service.Definition).Select(u => u.Text("destination_name"))
-            let entry = changed.Find(e => e.Kind == "proxy-defaults" || used.Append(service.Name).Contains(e.Name))
+            where HasCriticalSidecar(service)
+            let entry = changedDefaults.Find(defaults => AppliesTo(defaults, service))
             where entry is not null
             group (Host: agent.Name, Service: service.Name) by entry;
         foreach (var affected in sidecars)
@@ -123,6 +123,18 @@ internal sealed class ChecksStartCritical : RiskRule
                 "Before this change, deploy a check with `status: passing` for each sidecar. `envoy: true` adds one.",
                 affected.Select(s => s.Host).Distinct()
             );
+    }
+
+    /// <summary>Whether a service has a sidecar, none of whose checks starts as passing.</summary>
+    private static bool HasCriticalSidecar(Service service) =>
+        service.Definition.At("connect", "sidecar_service") is MapValue sidecar
+        && !AgentDefinitions.ChecksOf(sidecar).Any(check => check.Text("status") == "passing");
+
+    private static bool AppliesTo(ConfigEntry defaults, Service service)
+    {
+        if (defaults.Kind == "proxy-defaults" || defaults.Name == service.Name)
+            return true;
+        return DefinitionKeys.UpstreamsOf(service.Definition).Any(u => u.Text("destination_name") == defaults.Name);
     }
 
     /// <summary>A running instance that is critical until a new check has passed.</summary>

@@ -29,34 +29,31 @@ internal sealed class ClientCertificatesChanged : DatacenterRisk
     private static void Check(DatacenterChange datacenter, string side, Report report)
     {
         var listening = datacenter
-            .Agents.Where(a =>
-                a is { Old: { } old, New: { } next, IsSame: false } && Listens(old, side) && Listens(next, side)
-            )
-            .ToList();
-        var name = side == TlsSettings.Grpc ? "The gRPC port" : "The HTTPS API";
-        var begin = listening.Where(a => !VerifiesIncoming(a.Old, side) && VerifiesIncoming(a.New, side)).ToList();
-        if (begin is [var first, ..])
+            .Agents.Where(agent => !agent.IsSame)
+            .FindKept((old, next) => Listens(old, side) && Listens(next, side));
+        var isGrpc = side == TlsSettings.Grpc;
+        var name = isGrpc ? "The gRPC port" : "The HTTPS API";
+        var consequence = isGrpc
+            ? "Envoy has none, so sidecars and gateways get no configuration."
+            : "Browsers, scripts and the `consul` command fail without one.";
+        var stricter = listening.FindAll(a => !VerifiesIncoming(a.Old, side) && VerifiesIncoming(a.New, side));
+        if (stricter.Count > 0)
             report(
-                begin.Exists(a => side == TlsSettings.Grpc && ServesEnvoy(a.New)) ? Severity.Error : Severity.Warning,
-                first.SpanOf([.. Keys]),
-                $"{name} of {AgentCount.Describe(begin, "agent")} in {datacenter.Name} will require client "
-                    + "certificates. "
-                    + (
-                        side == TlsSettings.Grpc
-                            ? "Envoy has none, so sidecars and gateways get no configuration."
-                            : "Browsers, scripts and the `consul` command fail without one."
-                    ),
-                side == TlsSettings.Grpc
+                isGrpc && stricter.Exists(a => ServesEnvoy(a.New)) ? Severity.Error : Severity.Warning,
+                stricter[0].SpanOf([.. Keys]),
+                $"{name} of {AgentCount.Describe(stricter, "agent")} in {datacenter.Name} will require client "
+                    + $"certificates. {consequence}",
+                isGrpc
                     ? "Set `tls.grpc.verify_incoming: false`."
                     : "First give every caller a certificate (`CONSUL_CLIENT_CERT` and `CONSUL_CLIENT_KEY`). Or set "
                         + "`tls.https.verify_incoming: false`.",
-                begin.Select(a => a.Name)
+                stricter.Select(a => a.Name)
             );
-        var relaxed = listening.Where(a => VerifiesIncoming(a.Old, side) && !VerifiesIncoming(a.New, side)).ToList();
-        if (relaxed is [var last, ..])
+        var relaxed = listening.FindAll(a => VerifiesIncoming(a.Old, side) && !VerifiesIncoming(a.New, side));
+        if (relaxed.Count > 0)
             report(
                 Severity.Warning,
-                last.SpanOf([.. Keys]),
+                relaxed[0].SpanOf([.. Keys]),
                 $"{name} of {AgentCount.Describe(relaxed, "agent")} in {datacenter.Name} will no longer require client "
                     + "certificates. Anyone who can reach the port can send requests.",
                 "Check that ACLs deny by default and that a firewall protects the port. Or keep "

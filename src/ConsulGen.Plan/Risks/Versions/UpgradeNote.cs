@@ -247,23 +247,27 @@ public sealed record UpgradeNote(
     /// <summary>Sentences about the keys that a hop renames or removes.</summary>
     public static IEnumerable<string> ForKeys(UpgradeHop hop, ImmutableArray<AgentKey> keys)
     {
-        var removed = keys.Where(k => k.Removed is { } release && hop.Crosses(release))
-            .ToLookup(k => k.ReplacementFor(hop.To) is null);
-        if (removed[true].Any())
-            yield return $"Remove {string.Join(", ", removed[true].Select(k => $"`{k.Path}`"))}.";
-        var renamed = removed[false]
-            .Concat(keys.Where(k => k.WarnsSince is { } since && hop.Crosses(since) && k.Removed is null))
-            .Select(k => (k.Path, New: k.ReplacementFor(hop.To)?.Key))
-            .Where(k => k.New is not null)
-            .ToList();
-        var moved = renamed.ToLookup(k =>
-            k.New!.EndsWith("." + k.Path, StringComparison.Ordinal) ? k.New[..^(k.Path.Length + 1)] : ""
-        );
-        foreach (var block in moved.Where(b => b.Key.Length > 0))
-            yield return $"Move {string.Join(", ", block.Select(k => $"`{k.Path}`"))} into `{block.Key}`.";
-        if (moved[""].Any())
-            yield return $"Replace {string.Join(", ", moved[""].Select(k => $"`{k.Path}` with `{k.New}`"))}.";
+        var removed = keys.Where(k => k.Removed is { } release && hop.Crosses(release)).ToList();
+        var withoutReplacement = removed.FindAll(k => k.ReplacementFor(hop.To) is null);
+        if (withoutReplacement.Count > 0)
+            yield return $"Remove {string.Join(", ", withoutReplacement.Select(k => $"`{k.Path}`"))}.";
+
+        var deprecated = keys.Where(k => k.WarnsSince is { } since && hop.Crosses(since) && k.Removed is null);
+        var renamed =
+            from key in removed.Concat(deprecated)
+            let newPath = key.ReplacementFor(hop.To)?.Key
+            where newPath is not null
+            select (Old: key.Path, New: newPath);
+        var byBlock = renamed.ToLookup(k => FindNewBlock(k.Old, k.New));
+        foreach (var block in byBlock.Where(b => b.Key is not null))
+            yield return $"Move {string.Join(", ", block.Select(k => $"`{k.Old}`"))} into `{block.Key}`.";
+        if (byBlock[null].Any())
+            yield return $"Replace {string.Join(", ", byBlock[null].Select(k => $"`{k.Old}` with `{k.New}`"))}.";
     }
+
+    /// <summary>The block into which a key moves with its name. Null if it gets another name.</summary>
+    private static string? FindNewBlock(string oldPath, string newPath) =>
+        newPath.EndsWith("." + oldPath, StringComparison.Ordinal) ? newPath[..^(oldPath.Length + 1)] : null;
 
     /// <summary>The keys that the inventory uses in a datacenter, each once.</summary>
     public static ImmutableArray<AgentKey> KeysOf(Datacenter datacenter)

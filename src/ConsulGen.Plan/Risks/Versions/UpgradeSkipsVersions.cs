@@ -21,36 +21,37 @@ internal sealed class UpgradeSkipsVersions : RiskRule
         {
             if (datacenter.Old is not { } old)
                 continue;
-            foreach (
-                var servers in ServerUpgrades
-                    .OfServers(datacenter)
-                    .Where(g => UpgradePath.AreTooFarApart(g.Key.Old, g.Key.New))
-            )
+            foreach (var servers in ServerUpgrades.OfServers(datacenter))
             {
-                if (servers.Key.Old < ConsulVersion.Oldest)
+                var (from, to) = servers.Key;
+                if (!UpgradePath.AreTooFarApart(from, to))
+                    continue;
+                if (from < ConsulVersion.Oldest)
                 {
                     report(
                         Severity.Error,
                         servers.First().SpanOf("consul.version"),
-                        $"ConsulGen doesn't know the steps from Consul {servers.Key.Old} to {servers.Key.New}.",
+                        $"ConsulGen doesn't know the steps from Consul {from} to {to}.",
                         $"Upgrade to {ConsulVersion.Oldest} as Consul's documentation says. Then use the plan.",
                         servers.Select(s => s.Name)
                     );
                     continue;
                 }
 
-                var hops = UpgradePath.FindHops(servers.Key.Old, servers.Key.New.ClampedToNewest);
+                var hops = UpgradePath.FindHops(from, to.ClampedToNewest);
                 var keys = UpgradeNote.KeysOf(old);
                 var running = change.OldOf(old.Name);
-                var notes = hops.Select(h => (h.To, Text: string.Join(" ", UpgradeNote.For(h, old, running, keys))))
-                    .Where(n => n.Text.Length > 0)
-                    .Select(n => $" For the upgrade to {n.To}: {n.Text}");
+                var notes =
+                    from hop in hops
+                    let text = string.Join(" ", UpgradeNote.For(hop, old, running, keys))
+                    where text.Length > 0
+                    select $" For the upgrade to {hop.To}: {text}";
                 report(
                     Severity.Error,
                     servers.First().SpanOf("consul.version"),
                     $"{AgentCount.Describe([.. servers], "server")} in {datacenter.Name} can't upgrade from Consul "
-                        + $"{servers.Key.Old} to {servers.Key.New} in one step. The supported path is "
-                        + $"{servers.Key.Old} -> {string.Join(" -> ", hops.Select(h => h.To))}.",
+                        + $"{from} to {to} in one step. The supported path is "
+                        + $"{from} -> {string.Join(" -> ", hops.Select(hop => hop.To))}.",
                     $"Use one change per release on this path, servers before clients.{string.Concat(notes)}",
                     servers.Select(s => s.Name)
                 );

@@ -11,16 +11,14 @@ internal sealed class UpgradeToBadRelease : RiskRule
         {
             if (datacenter.New is not { } next)
                 continue;
-            var issues = datacenter
-                .Agents.Where(a => a.VersionChange() is not null)
-                .GroupBy(a => a.Agent.Version)
-                .SelectMany(g =>
-                    KnownIssue
-                        .In(g.Key)
-                        .Where(f => f.AffectsCluster(change.New))
-                        .Select(f => (Issue: f, Agents: g.Where(a => IsNew(f, a) && Affects(f, a.Agent)).ToList()))
-                )
-                .Where(f => f.Agents.Count > 0);
+            var byVersion = datacenter.Agents.Where(a => a.VersionChange() is not null).GroupBy(a => a.Agent.Version);
+            var issues =
+                from upgraded in byVersion
+                from issue in KnownIssue.In(upgraded.Key)
+                where issue.AffectsCluster(change.New)
+                let affected = upgraded.Where(a => IsNew(issue, a) && Affects(issue, a.Agent)).ToList()
+                where affected.Count > 0
+                select (issue, affected);
             foreach (var (issue, agents) in issues)
                 report(
                     Severity.Warning,
@@ -41,5 +39,5 @@ internal sealed class UpgradeToBadRelease : RiskRule
 
     /// <summary>A vulnerability that the old release has too is no reason against the upgrade.</summary>
     private static bool IsNew(KnownIssue issue, AgentChange agent) =>
-        !(issue.NeedsAttacker && agent.Old is { } old && issue.IsIn(old.Version));
+        !issue.NeedsAttacker || agent.Old is null || !issue.IsIn(agent.Old.Version);
 }

@@ -16,31 +16,41 @@ internal sealed class UpgradeUnprepared : RiskRule
         foreach (var datacenter in change.Datacenters)
             CheckKeyNames(datacenter, change.New, report);
         foreach (var datacenter in change.Datacenters)
-            foreach (var servers in ServerUpgrades.OfServers(datacenter))
+            CheckNotes(datacenter, change, report);
+    }
+
+    private static void CheckNotes(DatacenterChange datacenter, TopologyChange change, Report report)
+    {
+        if (datacenter.Old is not { } old)
+            return;
+        foreach (var servers in ServerUpgrades.OfServers(datacenter))
+        {
+            var (from, to) = servers.Key;
+            // Longer upgrades are reported by upgrade-skips-versions, with their preparations.
+            if (UpgradePath.FindHops(from, to) is not [var hop])
+                continue;
+            foreach (var note in UpgradeNote.All)
             {
-                var hop = UpgradePath.FindHops(servers.Key.Old, servers.Key.New);
-                // Longer upgrades are reported by upgrade-skips-versions, with their preparations.
-                if (hop is not [var only] || datacenter.Old is not { } old)
+                var topology = note.IsPartOfUpgrade ? change.New : change.OldOf(datacenter.Name);
+                if (!note.IsNeeded(hop, old, topology) || note.Before is not { } level)
                     continue;
-                var notes = UpgradeNote.All.Where(n =>
-                    n.IsNeeded(only, old, n.IsPartOfUpgrade ? change.New : change.OldOf(datacenter.Name))
+                report(
+                    level,
+                    servers.First().SpanOf("consul.version"),
+                    $"{datacenter.Name} {(level == Severity.Error ? "isn't" : "may not be")} ready for the upgrade "
+                        + $"from Consul {from} to {to}. {note.Effect}",
+                    $"{note.Help} Do this {DescribeTiming(note)} the upgrade.",
+                    servers.Select(s => s.Name)
                 );
-                foreach (var note in notes)
-                {
-                    if (note.Before is not { } level)
-                        continue;
-                    report(
-                        level,
-                        servers.First().SpanOf("consul.version"),
-                        $"{datacenter.Name} {(level == Severity.Error ? "isn't" : "may not be")} ready for the upgrade "
-                            + $"from Consul {servers.Key.Old} to {servers.Key.New}. {note.Effect}",
-                        note.IsPartOfUpgrade ? $"{note.Help} Do this together with the upgrade."
-                            : level == Severity.Info ? $"{note.Help} Do this before the upgrade."
-                            : $"{note.Help} Do this in a separate change before the upgrade.",
-                        servers.Select(s => s.Name)
-                    );
-                }
             }
+        }
+    }
+
+    private static string DescribeTiming(UpgradeNote note)
+    {
+        if (note.IsPartOfUpgrade)
+            return "together with";
+        return note.Before == Severity.Info ? "before" : "in a separate change before";
     }
 
     /// <inheritdoc cref="Feature.KeyNamesValidated"/>
@@ -61,22 +71,21 @@ internal sealed class UpgradeUnprepared : RiskRule
                 servers.Select(s => s.Name)
             );
 
-        static bool IsRefused(string key) =>
-            key.Trim(' ') != key
-            || key.Split('/').Contains("..")
-            || (Uri.UnescapeDataString(key) != key && Uri.UnescapeDataString(key).Any(c => c == ' '));
+        static bool IsRefused(string key) => key.Trim(' ') != key || key.Split('/').Contains("..") || HasBadEscape(key);
+
+        static bool HasBadEscape(string key)
+        {
+            var decoded = Uri.UnescapeDataString(key);
+            return decoded != key && decoded.Contains(' ', StringComparison.Ordinal);
+        }
     }
 
     /// <summary>Consul rejects an unknown token even if the default policy is <c>allow</c>.</summary>
     private static void CheckDefaultToken(TopologyChange change, Report report)
     {
         var primaries = change.Datacenters.Where(GetsTokenApi).Select(d => d.Name).ToList();
-        // The primary's clients restart after the deployment has created the tokens.
         var agents = change.Agents.FindKept((old, next) =>
-            !old.Acl.HasDefaultToken
-            && (next.IsServer || !next.Acl.IsInPrimary)
-            && primaries.Exists(p => PrimaryDatacenter.IsPrimary(p, next.Acl.Primary))
-            && GetsGeneratedToken(next)
+            !old.Acl.HasDefaultToken && RestartsBeforeTokensExist(next) && GetsGeneratedToken(next)
         );
         if (agents is not [var first, ..])
             return;
@@ -90,6 +99,13 @@ internal sealed class UpgradeUnprepared : RiskRule
                 + "`acl: { tokens: { default: null } }`.",
             agents.Select(a => a.Name)
         );
+
+        // The primary's clients restart after the deployment has created the tokens.
+        bool RestartsBeforeTokensExist(Agent agent)
+        {
+            var isClientOfPrimary = !agent.IsServer && agent.Acl.IsInPrimary;
+            return !isClientOfPrimary && primaries.Exists(p => PrimaryDatacenter.IsPrimary(p, agent.Acl.Primary));
+        }
     }
 
     /// <summary>Whether the primary's servers upgrade from a release that can't create a given token.</summary>
@@ -100,10 +116,15 @@ internal sealed class UpgradeUnprepared : RiskRule
         );
 
     /// <summary>A value from the inventory or the environment can be a token that the cluster already has.</summary>
-    private static bool GetsGeneratedToken(Agent agent) =>
-        agent.Acl.DefaultToken is SecretValue token
-        && agent.Secrets.GetValueOrDefault(token.Name)
-            is not ({ Source: SecretSource.Literal } or { Source: SecretSource.Environment, Text.Length: > 0 });
+    private static bool GetsGeneratedToken(Agent agent)
+    {
+        if (agent.Acl.DefaultToken is not SecretValue token)
+            return false;
+        var secret = agent.Secrets.GetValueOrDefault(token.Name);
+        var isLiteral = secret is { Source: SecretSource.Literal };
+        var isFromEnvironment = secret is { Source: SecretSource.Environment, Text.Length: > 0 };
+        return !isLiteral && !isFromEnvironment;
+    }
 
     /// <summary>
     /// Datacenters are upgraded one after another, so the first ones query older servers for a while
@@ -113,16 +134,8 @@ internal sealed class UpgradeUnprepared : RiskRule
     {
         foreach (var pool in WanPool.Find(change.Old))
         {
-            var oldest = pool.Members.Select(d => d.Servers.MinBy(s => s.Version)).OfType<Agent>().ToList();
-            var agents = change
-                .Agents.Where(a =>
-                    a is { Old: { } old, New: { } next }
-                    && a.VersionChange() is var (before, after)
-                    && Feature.StreamsByNamedSubject.IsAddedBetween(before, after)
-                    && oldest.Exists(s => s.Datacenter == old.Datacenter)
-                    && oldest.Exists(s => s.Datacenter != old.Datacenter && next.Streaming.IsTooNewFor(s))
-                )
-                .ToList();
+            var oldestServers = pool.Members.Select(d => d.Servers.MinBy(s => s.Version)).OfType<Agent>().ToList();
+            var agents = change.Agents.Where(agent => OutgrowsOtherDatacenter(agent, oldestServers)).ToList();
             if (agents is not [var first, ..])
                 continue;
             report(
@@ -135,5 +148,16 @@ internal sealed class UpgradeUnprepared : RiskRule
                 agents.Select(a => a.Name)
             );
         }
+    }
+
+    /// <param name="oldestServers">One for each datacenter of a WAN pool.</param>
+    private static bool OutgrowsOtherDatacenter(AgentChange agent, List<Agent> oldestServers)
+    {
+        if (agent is not { Old: { } old, New: { } next } || agent.VersionChange() is not var (before, after))
+            return false;
+        if (!Feature.StreamsByNamedSubject.IsAddedBetween(before, after))
+            return false;
+        var isInPool = oldestServers.Exists(s => s.Datacenter == old.Datacenter);
+        return isInPool && oldestServers.Exists(s => s.Datacenter != old.Datacenter && next.Streaming.IsTooNewFor(s));
     }
 }

@@ -13,39 +13,45 @@ internal sealed class VersionDowngraded : DatacenterRisk
     protected override void Check(DatacenterChange datacenter, Report report)
     {
         var agents = datacenter.Agents.Where(a => a.VersionChange() is var (old, next) && next < old).ToList();
-        var servers = agents.Where(a => datacenter.OldServer(a) is not null).ToList();
-        if (servers is [var first, ..] && first.VersionChange() is var (before, after))
-        {
-            var isPatch = servers.TrueForAll(s =>
-                s.VersionChange() is var (old, next) && UpgradePath.MinorsAhead(next, old) == 0
-            );
-            report(
-                Severity.Error,
-                first.SpanOf("consul.version"),
-                $"{AgentCount.Describe(servers, "server")} in {datacenter.Name} will be downgraded from Consul "
-                    + $"{before} to {after}. "
-                    + (
-                        isPatch
-                            ? "Consul isn't tested with data of a later patch release."
-                            : "Servers don't start with data of a newer release."
-                    ),
-                isPatch
-                    ? "If a later patch release exists, upgrade to it instead."
-                    : "Avoid the downgrade. If you need it, accept this risk, start with empty data directories, and "
-                        + "restore a snapshot from the older release. Changes after that snapshot are lost.",
-                servers.Select(s => s.Name)
-            );
-        }
+        CheckServers(agents.FindAll(a => datacenter.OldServer(a) is not null), datacenter, report);
+        CheckClients(agents.FindAll(a => datacenter.OldServer(a) is null), datacenter, report);
+    }
 
-        var clients = agents.Where(a => datacenter.OldServer(a) is null).ToList();
-        if (clients is [var client, ..] && client.VersionChange() is var (from, to))
-            report(
-                Severity.Warning,
-                client.SpanOf("consul.version"),
-                $"{AgentCount.Describe(clients, "client")} in {datacenter.Name} will be downgraded from Consul "
-                    + $"{from} to {to}. Services that were registered over the API may be lost.",
-                "Try it with one client first, and check its services in the catalog.",
-                clients.Select(c => c.Name)
-            );
+    private static void CheckServers(List<AgentChange> servers, DatacenterChange datacenter, Report report)
+    {
+        if (servers is not [var first, ..] || first.VersionChange() is not var (from, to))
+            return;
+        var isPatch = servers.TrueForAll(KeepsMinorVersion);
+        var problem = isPatch
+            ? "Consul isn't tested with data of a later patch release."
+            : "Servers don't start with data of a newer release.";
+        report(
+            Severity.Error,
+            first.SpanOf("consul.version"),
+            $"{AgentCount.Describe(servers, "server")} in {datacenter.Name} will be downgraded from Consul "
+                + $"{from} to {to}. {problem}",
+            isPatch
+                ? "If a later patch release exists, upgrade to it instead."
+                : "Avoid the downgrade. If you need it, accept this risk, start with empty data directories, and "
+                    + "restore a snapshot from the older release. Changes after that snapshot are lost.",
+            servers.Select(s => s.Name)
+        );
+
+        static bool KeepsMinorVersion(AgentChange server) =>
+            server.VersionChange() is var (old, next) && UpgradePath.MinorsAhead(next, old) == 0;
+    }
+
+    private static void CheckClients(List<AgentChange> clients, DatacenterChange datacenter, Report report)
+    {
+        if (clients is not [var first, ..] || first.VersionChange() is not var (from, to))
+            return;
+        report(
+            Severity.Warning,
+            first.SpanOf("consul.version"),
+            $"{AgentCount.Describe(clients, "client")} in {datacenter.Name} will be downgraded from Consul "
+                + $"{from} to {to}. Services that were registered over the API may be lost.",
+            "Try it with one client first, and check its services in the catalog.",
+            clients.Select(c => c.Name)
+        );
     }
 }
