@@ -15,11 +15,13 @@ internal sealed class UpgradeStep(UpgradeHop hop) : AuditCheck(CheckName)
     public UpgradeHop Hop { get; } = hop;
 
     /// <summary>The steps from the oldest version that runs, in its edition. Empty if none is older.</summary>
-    public static ImmutableArray<UpgradeStep> Find(ClusterModel model, ConsulVersion target) =>
-        model.Hosts.MinBy(h => h.Version)?.Version is { } oldest && oldest < target
-            ?
-            [.. UpgradePath.FindHops(oldest, target with { Edition = oldest.Edition }).Select(h => new UpgradeStep(h))]
-            : [];
+    public static ImmutableArray<UpgradeStep> Find(ClusterModel model, ConsulVersion target)
+    {
+        if (model.Hosts.MinBy(host => host.Version)?.Version is not { } oldest || oldest >= target)
+            return [];
+        var hops = UpgradePath.FindHops(oldest, target with { Edition = oldest.Edition });
+        return [.. hops.Select(step => new UpgradeStep(step))];
+    }
 
     internal override void Check(ObservedDatacenter datacenter, CheckRun run)
     {
@@ -89,7 +91,8 @@ internal sealed class UpgradeStep(UpgradeHop hop) : AuditCheck(CheckName)
 
     private void CheckKeys(Datacenter datacenter, CheckRun run)
     {
-        if (string.Join(' ', UpgradeNote.ForKeys(Hop, UpgradeNote.KeysOf(datacenter))) is [_, ..] help)
+        var help = string.Join(' ', UpgradeNote.ForKeys(Hop, UpgradeNote.KeysOf(datacenter)));
+        if (help.Length > 0)
             run.Report($"Consul {Hop.To} has new names for settings that agents use.", help, Severity.Info);
         if (AgentKeys.Instance.All.Any(k => k is { IsInternal: false, Removed: { } removed } && Hop.Crosses(removed)))
             run.Skip(

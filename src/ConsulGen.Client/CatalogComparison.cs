@@ -70,11 +70,10 @@ internal sealed class CatalogComparison(ApiClient client, string query, Recheck 
             var listedChecks = client.Get<IReadOnlyList<CheckStatus>>("health/node/" + path);
             await Task.WhenAll(services, checks, listedServices, listedChecks);
             // The leader registers the service `consul` and the check `serfHealth`.
+            var agentServices = ((await listedServices).Services ?? []).Where(s => s.Id != "consul");
             var ofServices = Compare(
                 (await services).Values.ToLookup(s => s.Id, DescribeEndpoint),
-                ((await listedServices).Services ?? [])
-                    .Where(s => s.Id != "consul")
-                    .ToLookup(s => s.Id, DescribeEndpoint)
+                agentServices.ToLookup(s => s.Id, DescribeEndpoint)
             );
             var ofChecks = Compare(
                 (await checks).Values.ToLookup(c => c.CheckId),
@@ -134,6 +133,10 @@ internal sealed class CatalogComparison(ApiClient client, string query, Recheck 
             .Where(n => !n.IsOrchestrated && n.Meta?.Segment is null or "")
             .ExceptBy(members.Select(m => m.Name), n => n.Node, StringComparer.OrdinalIgnoreCase);
 
-    private static bool HadAgent(CatalogNode node) =>
-        !node.IsExternal && (node.Meta?.Segment is not null || node is { TaggedAddresses.Lan: not null, Meta: null });
+    private static bool HadAgent(CatalogNode node)
+    {
+        if (node.IsExternal)
+            return false;
+        return node.Meta is null ? node.TaggedAddresses?.Lan is not null : node.Meta.Segment is not null;
+    }
 }

@@ -70,9 +70,10 @@ internal sealed class GrantReader(ApiClient client, string datacenter, string qu
     {
         if (token.Rules is { Length: > 0 })
             throw Unknown("the rules of a legacy token");
-        AclLinks[] all = [token, .. await Task.WhenAll((token.Roles ?? []).Select(r => GetOnce(_roles, "role", r)))];
+        var roles = await Task.WhenAll((token.Roles ?? []).Select(role => GetOnce(_roles, "role", role)));
+        AclLinks[] all = [token, .. roles];
         var grants = new List<Grant>();
-        foreach (var link in all.SelectMany(a => a.Policies ?? []).Distinct())
+        foreach (var link in all.SelectMany(links => links.Policies ?? []).Distinct())
             grants.AddRange(await ReadPolicy(link));
         foreach (var identity in all.SelectMany(a => (a.ServiceIdentities ?? []).Concat(a.NodeIdentities ?? [])))
             grants.Add(

@@ -28,29 +28,31 @@ internal sealed class PrivilegedTokenFinder(GrantReader reader, IEnumerable<Obse
             .Distinct()
             .OrderBy(p => p.Name, StringComparer.Ordinal)
             .ToList();
-        // Policies whose names differ only in digits are probably alike. Those of management tokens come first.
-        var chosen = linked
-            .GroupBy(policy => string.Concat(policy.Name.Where(c => !char.IsAsciiDigit(c))))
-            .OrderBy(similar => (similar.All(policy => policy.Id != AclLink.Management), similar.Count()))
-            .SelectMany(similar => similar.Take(MaxSimilarPolicies))
-            .Take(MaxPolicies)
-            .ToList();
+        var chosen = ChoosePolicies(linked);
         var problems = await Task.WhenAll(chosen.Select(ReadRules));
         // Weighing the rules of each token would take a tenth of the audit.
         var aboutAcls = _rules.Where(p => p.Value.Any(g => g.Kind == RuleKind.Acl)).Select(p => p.Key).ToHashSet();
         var suspects = nonExpiring.Where(token => HasIndirectPolicies(token) || HasPolicyAboutAcls(token));
         var found = suspects.Select(Describe).OfType<PrivilegedToken>();
-        return new(
-            [.. found.OrderBy(t => t.AccessorId, StringComparer.Ordinal)],
-            chosen.Count < linked.Count
-                ? $"Tokens use {linked.Count:N0} policies. Only the {chosen.Count} with the rarest names were read."
-                : problems.FirstOrDefault(problem => problem is not null)
-        );
+        var problem = chosen.Count < linked.Count
+            ? $"Tokens use {linked.Count:N0} policies. Only the {chosen.Count} with the rarest names were read."
+            : problems.OfType<string>().FirstOrDefault();
+        return new([.. found.OrderBy(t => t.AccessorId, StringComparer.Ordinal)], problem);
 
         static bool HasIndirectPolicies(ObservedToken token) =>
             token.Roles?.Count > 0 || token.TemplatedPolicies?.Count > 0;
 
         bool HasPolicyAboutAcls(ObservedToken token) => (token.Policies ?? []).Any(aboutAcls.Contains);
+    }
+
+    /// <summary>Policies whose names differ only in digits are probably alike, so rare names go first.</summary>
+    private static List<AclLink> ChoosePolicies(List<AclLink> policies)
+    {
+        var groups = policies.GroupBy(policy => string.Concat(policy.Name.Where(c => !char.IsAsciiDigit(c))));
+        var sorted = groups
+            .OrderByDescending(similar => similar.Any(policy => policy.Id == AclLink.Management))
+            .ThenBy(similar => similar.Count());
+        return [.. sorted.SelectMany(similar => similar.Take(MaxSimilarPolicies)).Take(MaxPolicies)];
     }
 
     /// <summary>Returns why the rules are unknown, or null.</summary>

@@ -25,8 +25,11 @@ public sealed class Fixer
     {
         var fixer = new Fixer();
         var state = new State(inventory, []);
-        for (var pass = 0; pass < YamlReader.MaxDepth && fixer.Fixes(state) is { Count: > 0 } fixes; pass++)
+        for (var pass = 0; pass < YamlReader.MaxDepth; pass++)
         {
+            var fixes = fixer.ListFixes(state);
+            if (fixes.Count == 0)
+                break;
             var refused = fixer._refused.Count;
             var next = fixer.Try(state, fixes, [.. fixes]);
             if (ReferenceEquals(next, state) && refused == fixer._refused.Count)
@@ -60,7 +63,8 @@ public sealed class Fixer
     {
         for (var pass = 0; pass < YamlReader.MaxDepth; pass++)
         {
-            if (Fixes(state).FindAll(p => !waiting.Contains(p)) is not { Count: > 0 } fixes)
+            var fixes = ListFixes(state).FindAll(id => !waiting.Contains(id));
+            if (fixes.Count == 0)
                 break;
             var next = ApplyFixes(state, [.. fixes]);
             if (ReferenceEquals(next, state))
@@ -79,22 +83,19 @@ public sealed class Fixer
         var counts = state.Counts.ToBuilder();
         var edited = state.Inventory.Edit(file =>
         {
-            var (source, count) = ConsulGen.Lint.Fixes.Apply(file, findings);
+            var (source, count) = Fixes.Apply(file, findings);
             counts[file.Path] = counts.GetValueOrDefault(file.Path) + count;
             return source;
         });
         return new State(edited, counts.ToImmutable());
     }
 
-    private List<FixId> Fixes(State state) =>
-        [
-            .. state
-                .Inventory.Findings.Select(f => f.Fix)
-                .OfType<Fix>()
-                .Select(IdOf)
-                .Distinct()
-                .Where(p => !_refused.Contains(p)),
-        ];
+    /// <summary>The fixes that the findings offer, without the refused ones.</summary>
+    private List<FixId> ListFixes(State state)
+    {
+        var fixes = state.Inventory.Findings.Select(finding => finding.Fix).OfType<Fix>();
+        return [.. fixes.Select(IdOf).Except(_refused)];
+    }
 
     private static FixId IdOf(Fix fix) => new(fix.Span.Source?.Path ?? "", fix.Span.Line, fix.Span.Text, fix.Text);
 }

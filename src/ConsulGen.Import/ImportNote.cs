@@ -11,23 +11,32 @@ public sealed record ImportNote(Finding Finding, int Others)
     /// <summary>Further notes are only on standard error.</summary>
     private const int MaxInComment = 30;
 
+    private static readonly Comparer<Finding> FindingOrder = Comparer<Finding>.Create(Finding.Compare);
+
     /// <summary>The other files with the same message.</summary>
     public ImmutableArray<string> OtherFiles { get; private init; } = [];
 
     /// <summary>Makes one note of all findings that differ only in their position.</summary>
-    public static ImmutableArray<ImportNote> FromFindings(FindingBag findings) =>
-        [
-            .. findings
-                .Findings.Concat(findings.FirstOmitted is { } first ? [TooManyNotes(first)] : [])
-                .Select(f => f with { Severity = ImportRules.SeverityOf(f.Rule) })
-                .GroupBy(f => (f.Rule, f.Message, f.Help))
-                .Select(g => g.Order(Comparer<Finding>.Create(Finding.Compare)).ToList())
-                .Select(g => new ImportNote(g[0], g.Select(f => f.Span).Distinct().Count() - 1)
-                {
-                    OtherFiles = [.. g.Select(f => f.Span.Path).Distinct(StringComparer.Ordinal).Skip(1)],
-                })
-                .OrderBy(n => n.Finding, Comparer<Finding>.Create(Finding.Compare)),
-        ];
+    public static ImmutableArray<ImportNote> FromFindings(FindingBag findings)
+    {
+        var all = findings.Findings.ToList();
+        if (findings.FirstOmitted is { } omitted)
+            all.Add(TooManyNotes(omitted));
+        var notes = all.Select(f => f with { Severity = ImportRules.SeverityOf(f.Rule) })
+            .GroupBy(f => (f.Rule, f.Message, f.Help))
+            .Select(Combine);
+        return [.. notes.OrderBy(note => note.Finding, FindingOrder)];
+    }
+
+    private static ImportNote Combine(IEnumerable<Finding> equalFindings)
+    {
+        var sorted = equalFindings.Order(FindingOrder).ToList();
+        var spans = sorted.Select(finding => finding.Span).Distinct().ToList();
+        return new ImportNote(sorted[0], spans.Count - 1)
+        {
+            OtherFiles = [.. sorted.Select(finding => finding.Span.Path).Distinct(StringComparer.Ordinal).Skip(1)],
+        };
+    }
 
     /// <summary>The notes that didn't fit can include to-dos, so this one stops the build.</summary>
     private static Finding TooManyNotes(Finding firstLeftOut) =>

@@ -21,17 +21,13 @@ public static class Linter
         topology = topology.AsRegistered();
         var rules = RuleCatalog.Rules;
         var found = rules.Select(_ => new FindingBag()).ToArray();
-        var ofKeys = Enumerable.Range(0, rules.Length).Where(i => rules[i] is AgentKeyRule).ToList();
+        var indexes = Enumerable.Range(0, rules.Length);
+        var ofKeys = indexes.Where(i => rules[i] is AgentKeyRule).ToList();
         // The walk takes longest, so it starts first.
-        Action[] work =
-        [
-            CheckKeys,
-            .. Enumerable
-                .Range(0, rules.Length)
-                .Except(ofKeys)
-                .Select(i => (Action)(() => rules[i].Check(topology, ReportOf(i)))),
-        ];
-        ParallelWork.For(work.Length, i => work[i](), portion: 1);
+        List<Action> work = [CheckKeys];
+        foreach (var i in indexes.Except(ofKeys))
+            work.Add(() => rules[i].Check(topology, ReportOf(i)));
+        ParallelWork.For(work.Count, i => work[i](), portion: 1);
         foreach (var bag in found)
             findings.Add(bag);
 
@@ -154,8 +150,9 @@ public static class Linter
         if (findings.Count <= MaxPerSpan || ReportsList(place.Key.Rule))
             return findings;
         var last = findings[MaxPerSpan - 1];
-        var more = $"{last.Message} {Quantity.Format(findings.Count - MaxPerSpan, "more finding")} like this "
-            + $"{(findings.Count - MaxPerSpan == 1 ? "is" : "are")} not shown.";
+        var omitted = findings.Count - MaxPerSpan;
+        var more = $"{last.Message} {Quantity.Format(omitted, "more finding")} like this "
+            + $"{(omitted == 1 ? "is" : "are")} not shown.";
         return [.. findings.Take(MaxPerSpan - 1), last with { Message = more }];
     }
 }

@@ -52,10 +52,12 @@ internal static class ExportCommand
         var export = new HostExport(topology, InstallScript.File);
         var hosts = SelectHosts(topology, options);
         // Each export takes the management token from all servers. Their lists of files change with it.
-        var servers = topology
-            .DeployedHosts.Where(host => !options.NewCluster && HasManagementToken(host))
-            .ExceptBy(hosts.Select(host => host.BundlePath), host => host.BundlePath)
-            .ToList();
+        var servers = options.NewCluster
+            ? []
+            : topology
+                .DeployedHosts.Where(HasManagementToken)
+                .ExceptBy(hosts.Select(host => host.BundlePath), host => host.BundlePath)
+                .ToList();
         hosts.AddRange(servers);
         var arguments = new SecretsArguments(topology, options.Inventory, options.Secrets, options.VaultPasswordFile);
         var stored = arguments.Open(arguments.FindVault(context));

@@ -18,8 +18,10 @@ internal sealed class SkippedClusters(GitRevision git, List<InventoryChange> cha
         foreach (var bundle in Directory.Exists(output) ? Directory.GetDirectories(output) : [])
         {
             var name = Path.GetFileName(bundle);
+            if (IsListed(name))
+                continue;
             foreach (var pattern in patterns.Where(PathPattern.IsPattern))
-                if (!IsListed(name) && FindInventory(name, pattern) is { } path && Explain(name, path) is { } problem)
+                if (FindInventory(name, pattern) is { } path && Explain(name, path) is { } problem)
                     problems[name] = problem;
         }
 
@@ -54,12 +56,13 @@ internal sealed class SkippedClusters(GitRevision git, List<InventoryChange> cha
         if (EarlierBuilds.ReadManifests(LocalPath.Join(output, name)) is not [{ Inventory: { } inventory }, ..])
             return null;
         var fileName = inventory == "." ? name : Path.GetFileName(inventory);
-        if (fileName is "" or ['.', ..] or { Length: > 200 } || fileName.Any(char.IsControl))
+        if (!IsPlainFileName(fileName))
             return null;
         var directory = LocalPath.GetDirectoryName(pattern);
         var forms = ListForms(LocalPath.Join(directory, fileName));
         // A manifest has the name of the inventory's parent only if that is the usual one.
-        var isHere = Path.GetFileName(Path.GetFullPath(InventoryInput.DirectoryOf(pattern))) == Inventory.UsualDirectory
+        var parent = Path.GetFileName(Path.GetFullPath(InventoryInput.DirectoryOf(pattern)));
+        var isHere = parent == Inventory.UsualDirectory
             ? LocalPath.GetDirectoryName(inventory) == Inventory.UsualDirectory
             : forms.Any(HasYaml);
         if (!isHere)
@@ -68,6 +71,10 @@ internal sealed class SkippedClusters(GitRevision git, List<InventoryChange> cha
             .Where(form => FileSystemName.MatchesSimpleExpression(pattern, form))
             .FirstOrDefault(form => Path.GetFileName(form) == fileName || git.EverHad(form));
     }
+
+    /// <summary>A stranger can have written the manifest, and messages show the name.</summary>
+    private static bool IsPlainFileName(string name) =>
+        name.Length is > 0 and <= 200 && !name.StartsWith('.') && !name.Any(char.IsControl);
 
     /// <summary>Says how the cluster has left the job, and what to do.</summary>
     /// <returns>Null if the job checks the cluster, or if both its inventory and its bundle are gone.</returns>

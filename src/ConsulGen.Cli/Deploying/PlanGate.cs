@@ -37,15 +37,21 @@ internal sealed record PlanGate(ChangePlan? Plan, ImmutableArray<string>? Approv
         var shown = plans.Find(plan => plan is { Verdict: not Verdict.NoChange });
         return new PlanGate(shown, [.. sources.Select(inventory.Source!.ComputeApproval)]);
 
+        // Plans the change from one deployed inventory. Datacenters that don't run it are compared with their own.
         ChangePlan? CreatePlan(int index)
         {
+            if (deployed[index] is not { } old)
+                return null;
             var others = new Dictionary<string, Compilation>();
-            foreach (var (datacenter, own) in preview.SourceIndexes)
-                if (own is [var first, ..] && !own.Contains(index) && deployed[first] is { Topology: not null } other)
+            foreach (var (datacenter, indexes) in preview.SourceIndexes)
+            {
+                if (indexes is not [var first, ..] || indexes.Contains(index))
+                    continue;
+                if (deployed[first] is { Topology: not null } other)
                     others[datacenter] = other;
-            return deployed[index] is { } old
-                ? Planner.CreatePlan(old, inventory, settings with { Others = others })
-                : null;
+            }
+
+            return Planner.CreatePlan(old, inventory, settings with { Others = others });
         }
 
         Compilation? Compile(string source)

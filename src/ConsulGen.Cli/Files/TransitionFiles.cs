@@ -25,8 +25,9 @@ internal sealed class TransitionFiles(string directory, string bundle)
             var inventory = AddInventoryName(phase.Compile());
             var paths = Place(inventory.Files, LocalPath.Join(directory, name));
             files.AddRange(paths.Zip(inventory.Files, (path, source) => (path, source.Text)));
-            var own = paths[inventory.Files.TakeWhile(f => !f.IsSameFile(inventory.Sources[0])).Count()];
-            written.Add((inventory.Sources.Length == 1 ? own : LocalPath.GetDirectoryName(own), inventory));
+            var mainIndex = inventory.Files.TakeWhile(file => !file.IsSameFile(inventory.Sources[0])).Count();
+            var main = paths[mainIndex];
+            written.Add((inventory.Sources.Length == 1 ? main : LocalPath.GetDirectoryName(main), inventory));
             readme.Line().Line($"## {name}").Line();
             readme.Line(string.Join('\n', phase.Notes));
         }

@@ -27,11 +27,13 @@ internal sealed class GitDirectory : ICommittedBundle
         // is one file, and Git skips equal directories when it compares that with a commit.
         var staged = runGit("", ["--literal-pathspecs", "ls-files", "--stage", "-z", "--", directory + "/"]);
         foreach (var line in SplitAtNulls(staged.Bytes))
+            // Each line is "MODE NAME STAGE", a tab, and the path.
             if (line.Split('\t', 2) is [var head, var path] && head.Split(' ') is [var mode, var name, _])
                 SetEntry(path, mode, name);
 
         string[] diff = ["diff-index", "--cached", "--no-renames", "--ignore-submodules=none", "-z", commit];
         var changes = runGit("", ["--literal-pathspecs", .. diff, "--", directory + "/"]);
+        // Each change is ":OLD_MODE NEW_MODE OLD_NAME NEW_NAME STATUS", and then the path.
         foreach (var change in SplitAtNulls(changes.Bytes).Chunk(2))
             if (change is [var head, var path] && head.Split(':', ' ') is ["", var oldMode, _, var oldName, ..])
                 SetEntry(path, oldMode, oldName);

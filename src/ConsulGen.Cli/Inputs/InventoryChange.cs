@@ -98,19 +98,27 @@ internal sealed record InventoryChange(string InventoryPath, Compilation? Old, C
                 .Where(path => IsContinued(git.Compile(path)))
                 .OrderByDescending(HasSameName)
                 .ThenByDescending(path => Path.GetFileName(path) == Path.GetFileName(added.InventoryPath))
+                // Last, because it holds the inventories of a project, and is rarely one itself.
                 .ThenBy(path => Path.GetFileName(path) == Inventory.UsualDirectory)
                 .FirstOrDefault();
 
         bool HasSameName(string path) => git.Compile(path)?.Topology?.Name == topology.Name;
 
-        bool IsContinued(Compilation? deletedInventory) =>
-            deletedInventory?.Topology is { } other
-            && !changes.Exists(change => change.New?.Topology?.Name == other.Name && !ReferenceEquals(change, added))
-            && IsSameCluster(topology, other);
+        bool IsContinued(Compilation? deletedInventory)
+        {
+            if (deletedInventory?.Topology is not { } other)
+                return false;
+            var otherChanges = changes.Where(change => !ReferenceEquals(change, added));
+            var isTaken = otherChanges.Any(change => change.New?.Topology?.Name == other.Name);
+            return !isTaken && IsSameCluster(topology, other);
+        }
     }
 
-    private static bool IsSameCluster(Topology topology, Topology other) =>
-        topology.Name == other.Name
-        || (topology.Identity.Id.Length > 0 && topology.Identity.Id == other.Identity.Id)
-        || InventoryOverlap.Find(topology, other).Any(pair => pair.Other.IsServer);
+    private static bool IsSameCluster(Topology topology, Topology other)
+    {
+        var hasSameId = topology.Identity.Id.Length > 0 && topology.Identity.Id == other.Identity.Id;
+        if (topology.Name == other.Name || hasSameId)
+            return true;
+        return InventoryOverlap.Find(topology, other).Any(pair => pair.Other.IsServer);
+    }
 }

@@ -64,11 +64,13 @@ internal sealed partial class MaskedSource(params IReadOnlyCollection<Compilatio
         return new string(masked);
     }
 
-    private bool IsBelowSecret(SourceSpan span) =>
-        _secrets.Count > 0
-        && Enumerable
-            .Range(1, MaxLines - 1)
-            .Any(above => _secrets[(span.Source, span.Line - above)].Any(ContinuesOnNextLine));
+    private bool IsBelowSecret(SourceSpan span)
+    {
+        if (_secrets.Count == 0)
+            return false;
+        var linesAbove = Enumerable.Range(1, MaxLines - 1).Select(distance => span.Line - distance);
+        return linesAbove.Any(line => _secrets[(span.Source, line)].Any(ContinuesOnNextLine));
+    }
 
     /// <summary>
     /// Whether the secret continues after its line, as a block scalar, an open quote, or indented lines.

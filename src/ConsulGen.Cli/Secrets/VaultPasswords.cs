@@ -22,10 +22,10 @@ internal sealed partial class VaultPasswords : IVaultPasswords
         if (file is var (path, directory))
             Add(label, LocalPath.WithSlashes(Path.Combine(directory, Expand(path))));
         foreach (var item in ReadSetting("vault_identity_list")?.Text.Split(',', StringSplitOptions.TrimEntries) ?? [])
-            if (item.Trim('"', '\'').Split('@', 2) is [.., not ("" or "prompt" or "prompt_ask_vault_pass")] parts)
-                Add(parts is [[_, ..] own, _] ? own : label, Expand(parts[^1]));
+            AddIdentity(item.Trim('"', '\''), label);
         var chosen = passwordFile is null ? ReadSetting("vault_encrypt_identity")?.Text : null;
-        _encryptionLabel = chosen ?? (file is not null || _identities.Count == 1 ? _identities[0].Label : null);
+        var encryptsWithFirst = file is not null || _identities.Count == 1;
+        _encryptionLabel = chosen ?? (encryptsWithFirst ? _identities[0].Label : null);
     }
 
     /// <summary>Null if neither the option nor Ansible's settings name a password file.</summary>
@@ -71,13 +71,27 @@ internal sealed partial class VaultPasswords : IVaultPasswords
     }
 
     /// <exception cref="SecretsException">The password can't be read, or the settings don't choose one.</exception>
-    public (string Label, byte[] Password) ReadForEncryption() =>
-        _identities.Find(identity => identity.Label == _encryptionLabel) is ({ } label, var password)
-            ? (label, password.Value)
-            : throw new SecretsException(
-                $"Choose the vault ID for the secrets: {string.Join(", ", _identities.Select(i => i.Label))}. "
-                    + "Set vault_encrypt_identity in ansible.cfg, or add --vault-password-file FILE."
-            );
+    public (string Label, byte[] Password) ReadForEncryption()
+    {
+        foreach (var (label, password) in _identities)
+            if (label == _encryptionLabel)
+                return (label, password.Value);
+        throw new SecretsException(
+            $"Choose the vault ID for the secrets: {string.Join(", ", _identities.Select(i => i.Label))}. "
+                + "Set vault_encrypt_identity in ansible.cfg, or add --vault-password-file FILE."
+        );
+    }
+
+    /// <param name="identity"><c>LABEL@SOURCE</c> or only the source. Prompts are left out.</param>
+    private void AddIdentity(string identity, string defaultLabel)
+    {
+        var parts = identity.Split('@', 2);
+        var source = parts[^1];
+        if (source is "" or "prompt" or "prompt_ask_vault_pass")
+            return;
+        var hasLabel = parts.Length == 2 && parts[0].Length > 0;
+        Add(hasLabel ? parts[0] : defaultLabel, Expand(source));
+    }
 
     private void Add(string label, string path) => _identities.Add((label, new(() => Read(label, path))));
 
@@ -86,7 +100,8 @@ internal sealed partial class VaultPasswords : IVaultPasswords
     {
         if (!File.Exists(path))
             throw new SecretsException($"The Vault password file {path} doesn't exist.");
-        const UnixFileMode AnyExecute = (UnixFileMode)0b001_001_001;
+        const UnixFileMode AnyExecute =
+            UnixFileMode.UserExecute | UnixFileMode.GroupExecute | UnixFileMode.OtherExecute;
         byte[] password;
         if (OperatingSystem.IsWindows() || (File.GetUnixFileMode(path) & AnyExecute) == 0)
         {

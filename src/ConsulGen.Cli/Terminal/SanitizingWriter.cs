@@ -84,18 +84,15 @@ internal sealed class SanitizingWriter(TextWriter inner) : TextWriter(inner.Form
         var shown = new StringBuilder(text.Length);
         for (var i = 0; i < text.Length; i++)
         {
-            var length = i + 1 < text.Length && char.IsSurrogatePair(text[i], text[i + 1]) ? 2 : 1;
-            var color = AllowsColor ? ColorAt(text[i..]) : 0;
-            if (color > 0)
-                length = color;
+            var colorLength = AllowsColor ? MeasureColorCode(text[i..]) : 0;
+            var characterLength = i + 1 < text.Length && char.IsSurrogatePair(text[i], text[i + 1]) ? 2 : 1;
+            var length = colorLength > 0 ? colorLength : characterLength;
             var piece = text.Slice(i, length);
             var c = text[i];
             // The second colon at the start of a line, or the bracket after "##vso".
-            var isOrder = (c == ':' && _last == ':' && _isAtStart) || (c == '[' && _isArmed);
-            if (isOrder || (length < 3 && ForbiddenCharacters.IndexIn(piece, allowLineFeed: true) >= 0))
-                shown.Append('?');
-            else
-                shown.Append(piece);
+            var completesCommand = (c == ':' && _last == ':' && _isAtStart) || (c == '[' && _isArmed);
+            var isForbidden = colorLength == 0 && ForbiddenCharacters.IndexIn(piece, allowLineFeed: true) >= 0;
+            shown.Append(completesCommand || isForbidden ? "?" : piece);
             _isAtStart = c == '\n' || (_isAtStart && (char.IsWhiteSpace(c) || (c == ':' && _last != ':')));
             _isArmed = (c == '#' && _last == '#') || (_isArmed && char.IsAsciiLetter(c));
             _last = c;
@@ -106,15 +103,17 @@ internal sealed class SanitizingWriter(TextWriter inner) : TextWriter(inner.Form
     }
 
     /// <summary>The length of a color or bold code at the start of the text. 0 for other control sequences.</summary>
-    private static int ColorAt(ReadOnlySpan<char> text)
+    private static int MeasureColorCode(ReadOnlySpan<char> text)
     {
         if (!text.StartsWith("\u001b["))
             return 0;
         var end = text.IndexOf('m');
+        // A code is as short as ESC[0m, and as long as ESC[31;36m.
         if (end is <= 2 or >= 8)
             return 0;
-        foreach (var part in text[2..end].Split(';'))
-            if (text[2..end][part] is not ("0" or "1" or "31" or "32" or "33" or "34" or "36"))
+        var numbers = text[2..end];
+        foreach (var part in numbers.Split(';'))
+            if (numbers[part] is not ("0" or "1" or "31" or "32" or "33" or "34" or "36"))
                 return 0;
         return end + 1;
     }

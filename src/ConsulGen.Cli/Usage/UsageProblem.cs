@@ -71,13 +71,13 @@ internal static class UsageProblem
             _ => $"Can't read this command line ({error.Tag}).",
         };
 
-    public static string DescribeUnknownCommand(string name, ProgramUsage usage) =>
-        $"Unknown command \"{name}\"."
-        + name switch
-        {
-            _ when Synonyms.TryGetValue(name, out var synonym) => $" Did you mean {synonym}?",
-            _ => DidYouMean(name, usage.Commands.Select(v => v.Name).Except(Destructive)),
-        };
+    public static string DescribeUnknownCommand(string name, ProgramUsage usage)
+    {
+        var suggestion = Synonyms.TryGetValue(name, out var synonym)
+            ? $" Did you mean {synonym}?"
+            : DidYouMean(name, usage.Commands.Select(command => command.Name).Except(Destructive));
+        return $"Unknown command \"{name}\".{suggestion}";
+    }
 
     /// <summary>Names a similar option of this command, or else the only other command that has this one.</summary>
     private static string SuggestOption(string name, CommandUsage? command, ProgramUsage usage)
@@ -105,8 +105,9 @@ internal static class UsageProblem
         {
             if (option.Spellings.Contains(args[i]))
                 return i + 1 < args.Count ? args[i + 1] : null;
-            if (args[i].StartsWith($"--{option.Long}=", StringComparison.Ordinal))
-                return args[i][(option.Long.Length + 3)..];
+            var prefix = $"--{option.Long}=";
+            if (args[i].StartsWith(prefix, StringComparison.Ordinal))
+                return args[i][prefix.Length..];
         }
 
         return null;

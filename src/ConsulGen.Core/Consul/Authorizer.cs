@@ -19,9 +19,12 @@ public sealed record AclResource(string Kind, string? Label = null, bool IsPrefi
     public bool CoversAll => Label is null || (IsPrefix && Label.Length == 0);
 
     /// <summary>Whether each name of the other resource also belongs to this one.</summary>
-    public bool Includes(AclResource other) =>
-        this == other
-        || (IsPrefix && Kind == other.Kind && other.Label?.StartsWith(Label!, StringComparison.Ordinal) is true);
+    public bool Includes(AclResource other)
+    {
+        if (!IsPrefix)
+            return this == other;
+        return Kind == other.Kind && other.Label?.StartsWith(Label!, StringComparison.Ordinal) is true;
+    }
 
     /// <summary>The resource as in a policy, such as <c>key_prefix "shop/"</c>.</summary>
     public override string ToString() => Label is null ? Kind : $"{Kind}{(IsPrefix ? "_prefix" : "")} \"{Label}\"";

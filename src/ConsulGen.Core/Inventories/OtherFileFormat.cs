@@ -18,8 +18,9 @@ public static partial class OtherFileFormat
     /// <returns>True if the file is not an inventory, which is then reported.</returns>
     public static bool Report(SourceText source, YamlMapping? root, FindingBag findings)
     {
-        HashSet<string> keys =
-        [.. root?.Entries.Select(e => e.Key.Text) ?? TopLevelKey().Matches(source.Text).Select(m => m.Groups[1].Value)];
+        HashSet<string> keys = root is null
+            ? [.. TopLevelKey().Matches(source.Text).Select(match => match.Groups[1].Value)]
+            : [.. root.Entries.Select(entry => entry.Key.Text)];
         if (keys.Contains("datacenters") || Recognize(source.Text, keys, root) is not var (format, help))
             return false;
         var message = format is null
@@ -69,11 +70,13 @@ public static partial class OtherFileFormat
             && (root[key] as YamlMapping)?["servers"] is null;
     }
 
-    private static bool HasContainers(YamlMapping root) =>
-        root["services"] is YamlMapping services
-        && services.Entries.Any(s =>
-            s.Value is YamlMapping service && (service["image"] ?? service["build"]) is not null
-        );
+    private static bool HasContainers(YamlMapping root)
+    {
+        if (root["services"] is not YamlMapping services)
+            return false;
+        var definitions = services.Entries.Select(entry => entry.Value).OfType<YamlMapping>();
+        return definitions.Any(service => service["image"] is not null || service["build"] is not null);
+    }
 
     [GeneratedRegex("^\"?([A-Za-z][A-Za-z0-9_]*)\"?:(?=\\s|$)", RegexOptions.Multiline | RegexOptions.CultureInvariant)]
     private static partial Regex TopLevelKey();

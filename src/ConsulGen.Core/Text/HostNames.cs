@@ -34,33 +34,32 @@ public static class HostNames
     /// </summary>
     private static bool AreConsecutive(string a, string b)
     {
-        if (Split(a) is not { } x || Split(b) is not { } y)
+        if (NumberedName.Parse(a) is not { } x || NumberedName.Parse(b) is not { } y)
             return false;
         if (x.Stem != y.Stem || x.Tail != y.Tail || y.Number != x.Number + 1)
             return false;
         return x.Digits.Length == y.Digits.Length || (x.Digits[0] != '0' && y.Digits[0] != '0');
     }
 
-    private static string Range(string first, string last) =>
-        Split(first) is { } a && Split(last) is { } b ? $"{a.Stem}[{a.Digits}:{b.Digits}]{a.Tail}" : first;
-
-    private static (string Stem, string Digits, long Number, string Tail)? Split(string name)
+    private static string Range(string first, string last)
     {
-        var end = name.Length;
-        while (end > 0 && !char.IsAsciiDigit(name[end - 1]))
-            end--;
-        var start = end;
-        while (start > 0 && char.IsAsciiDigit(name[start - 1]))
-            start--;
-        return
-            start < end
-            && long.TryParse(
-                name.AsSpan(start, end - start),
-                NumberStyles.None,
-                CultureInfo.InvariantCulture,
-                out var number
-            )
-            ? (name[..start], name[start..end], number, name[end..])
-            : null;
+        if (NumberedName.Parse(first) is not { } from || NumberedName.Parse(last) is not { } to)
+            return first;
+        return $"{from.Stem}[{from.Digits}:{to.Digits}]{from.Tail}";
+    }
+
+    /// <summary>A name, split at its last number: <c>web</c>, <c>01</c> and <c>.eu</c>.</summary>
+    private readonly record struct NumberedName(string Stem, string Digits, long Number, string Tail)
+    {
+        /// <summary>Null for a name without a number.</summary>
+        public static NumberedName? Parse(string name)
+        {
+            var end = name.AsSpan().LastIndexOfAnyInRange('0', '9') + 1;
+            var start = name.AsSpan(0, end).LastIndexOfAnyExceptInRange('0', '9') + 1;
+            var digits = name[start..end];
+            if (!long.TryParse(digits, NumberStyles.None, CultureInfo.InvariantCulture, out var number))
+                return null;
+            return new NumberedName(name[..start], digits, number, name[end..]);
+        }
     }
 }

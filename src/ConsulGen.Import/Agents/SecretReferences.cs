@@ -44,42 +44,47 @@ internal sealed class SecretReferences(FindingBag findings)
         _sources[name] = (kind, source);
     }
 
-    public void Collect(MapValue map, string prefix) => Walk(map, prefix, (name, secret) =>
-        {
-            Texts.Add(secret.Text);
-            if (!_texts.TryGetValue(name, out var texts))
-                _texts[name] = texts = new(StringComparer.Ordinal);
-            texts.TryAdd(secret.Text, texts.Count + 1);
-            return secret;
-        });
+    /// <summary>Notes the secrets of a map, for <see cref="ReplaceIn"/>.</summary>
+    public void Collect(MapValue map, string prefix) => Walk(map, prefix, Remember);
 
     /// <summary>Replaces the secrets in a map that was read before.</summary>
-    public MapValue ReplaceIn(MapValue map, string prefix) => Walk(map, prefix, (name, secret) =>
-        {
-            if (name.EndsWith("token", StringComparison.Ordinal))
-                name = MainTokens.FirstOrDefault(main => HasValue(main, secret.Text), name);
-            var isOwn = name == AgentToken && _texts[name].Count > 1;
-            var number = isOwn ? 1 : _texts[name][secret.Text];
-            var full = number == 1 ? name : $"{name}_{number}";
-            var reference = new SecretValue(full) { Origin = secret.Origin };
-            // A script can have written the file with the value of a variable.
-            var isEncrypted = secret.Text.StartsWith("$ANSIBLE_VAULT", StringComparison.Ordinal);
-            var written = isEncrypted ? null : ShellWords.VariableIn(secret.Text);
-            var variable = written ?? "CONSUL_" + full.ToUpperInvariant();
-            if (!isOwn)
-                _sources[full] = ("env", variable);
-            if (written is null && !isEncrypted)
-                Values[reference] = secret.Text;
-            findings.Add(
-                ImportRules.Secret,
-                secret.Span,
-                secret.Span.Exists
-                    ? $"This file contains a secret. The inventory refers to it as {full}."
-                    : $"The inventory needs the secret {full}.",
-                Values.ContainsKey(reference) ? null : $"`consulgen secrets` reads it from the variable {variable}."
-            );
-            return reference;
-        });
+    public MapValue ReplaceIn(MapValue map, string prefix) => Walk(map, prefix, CreateReference);
+
+    private ScalarValue Remember(string name, ScalarValue secret)
+    {
+        Texts.Add(secret.Text);
+        if (!_texts.TryGetValue(name, out var texts))
+            _texts[name] = texts = new(StringComparer.Ordinal);
+        texts.TryAdd(secret.Text, texts.Count + 1);
+        return secret;
+    }
+
+    private SecretValue CreateReference(string name, ScalarValue secret)
+    {
+        if (name.EndsWith("token", StringComparison.Ordinal))
+            name = MainTokens.FirstOrDefault(main => HasValue(main, secret.Text), name);
+        var isPerHost = name == AgentToken && _texts[name].Count > 1;
+        var number = isPerHost ? 1 : _texts[name][secret.Text];
+        var fullName = number == 1 ? name : $"{name}_{number}";
+        var reference = new SecretValue(fullName) { Origin = secret.Origin };
+        var isEncrypted = secret.Text.StartsWith("$ANSIBLE_VAULT", StringComparison.Ordinal);
+        // A script can have written the file with the value of a variable.
+        var writtenVariable = isEncrypted ? null : ShellWords.VariableIn(secret.Text);
+        var variable = writtenVariable ?? "CONSUL_" + fullName.ToUpperInvariant();
+        if (!isPerHost)
+            _sources[fullName] = ("env", variable);
+        if (writtenVariable is null && !isEncrypted)
+            Values[reference] = secret.Text;
+        findings.Add(
+            ImportRules.Secret,
+            secret.Span,
+            secret.Span.Exists
+                ? $"This file contains a secret. The inventory refers to it as {fullName}."
+                : $"The inventory needs the secret {fullName}.",
+            Values.ContainsKey(reference) ? null : $"`consulgen secrets` reads it from the variable {variable}."
+        );
+        return reference;
+    }
 
     private bool HasValue(string name, string text) => _texts.TryGetValue(name, out var all) && all.ContainsKey(text);
 

@@ -50,10 +50,14 @@ internal static class OldNames
     public static MapValue RenameUiKeys(MapValue config, ConsulVersion version)
     {
         foreach (var newest in UiKeys)
-            if (KeySpellings.For(newest, version) is { } wanted)
-                foreach (var key in KeySpellings.Find(newest).Where(key => key != wanted))
-                    if (config.At(key.Names.AsSpan()) is { } value)
-                        config = Merge.Maps(Nest(wanted.Path, value), Remove(config, key.Names.AsSpan()));
+        {
+            if (KeySpellings.For(newest, version) is not { } wanted)
+                continue;
+            foreach (var key in KeySpellings.Find(newest).Where(key => key != wanted))
+                if (config.At(key.Names.AsSpan()) is { } value)
+                    config = Merge.Maps(Nest(wanted.Path, value), Remove(config, key.Names.AsSpan()));
+        }
+
         return config;
     }
 

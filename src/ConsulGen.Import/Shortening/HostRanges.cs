@@ -27,7 +27,9 @@ internal readonly record struct NumberedText(string Before, string Behind, long 
         if (!first.AsSpan(at + a.Length).SequenceEqual(second.AsSpan(at + b.Length)))
             return null;
         // Both numbers have the same width, or no leading zeros.
-        if (a.Length > 1 && a[0] == '0' ? b.Length != a.Length : b[0] == '0')
+        var isPadded = a.Length > 1 && a[0] == '0';
+        var hasSameFormat = isPadded ? b.Length == a.Length : b[0] != '0';
+        if (!hasSameFormat)
             return null;
         var step = long.Parse(b, CultureInfo.InvariantCulture) - long.Parse(a, CultureInfo.InvariantCulture);
         return step > 0 ? new(first[..at], first[(at + a.Length)..], step) : null;
@@ -60,39 +62,43 @@ internal static class HostRanges
     /// <param name="hosts">In natural order of names, with their own settings.</param>
     public static IEnumerable<(string Key, MapValue Entry)> Find(IReadOnlyList<(ImportedHost Host, MapValue Own)> hosts)
     {
-        for (int from = 0, to; from < hosts.Count; from = to + 1)
+        var from = 0;
+        while (from < hosts.Count)
         {
-            to = from;
-            (NumberedText Name, NumberedText Address, NumberedText Wan)? step = null;
-            while (to + 1 < hosts.Count && Step(hosts[to], hosts[to + 1]) is { } next && (step is null || step == next))
+            var to = from;
+            HostStep? step = null;
+            while (to + 1 < hosts.Count && FindStep(hosts[to], hosts[to + 1]) is { } next)
             {
+                if (step is not null && next != step)
+                    break;
                 step = next;
                 to++;
             }
 
-            var first = hosts[from].Host;
-            var last = hosts[to].Host;
-            var entry = new List<(string, Value)>
-            {
-                ("address", ScalarValue.From(step?.Address.Range(first.Address, last.Address) ?? first.Address)),
-            };
-            if (first.AnsibleName is { } ansibleName)
-                entry.Add(("ansible_name", ScalarValue.From(ansibleName)));
-            if (first.IsWindows)
-                entry.Add(("managed", ScalarValue.From(false)));
-            if (first.WanAddress is { } wan)
-                entry.Add(("wan_address", ScalarValue.From(step?.Wan.Range(wan, last.WanAddress ?? wan) ?? wan)));
-            if (first.NodeId is { } id)
-                entry.Add(("node_id", EscapedPlaceholders.Escape(id)));
-            entry.AddRange(hosts[from].Own.Entries.Select(e => (e.Key, e.Value)));
-            yield return (step?.Name.Range(first.Name, last.Name) ?? first.Name, MapValue.InOrder(entry));
+            yield return CreateEntry(hosts[from].Host, hosts[to].Host, step, hosts[from].Own);
+            from = to + 1;
         }
     }
 
-    private static (NumberedText Name, NumberedText Address, NumberedText Wan)? Step(
-        (ImportedHost Host, MapValue Own) a,
-        (ImportedHost Host, MapValue Own) b
-    )
+    /// <param name="step">Null for a single host.</param>
+    private static (string, MapValue) CreateEntry(ImportedHost first, ImportedHost last, HostStep? step, MapValue own)
+    {
+        var address = step?.Address.Range(first.Address, last.Address) ?? first.Address;
+        List<(string, Value)> entry = [("address", ScalarValue.From(address))];
+        if (first.AnsibleName is { } ansibleName)
+            entry.Add(("ansible_name", ScalarValue.From(ansibleName)));
+        if (first.IsWindows)
+            entry.Add(("managed", ScalarValue.From(false)));
+        if (first.WanAddress is { } wan)
+            entry.Add(("wan_address", ScalarValue.From(step?.Wan.Range(wan, last.WanAddress ?? wan) ?? wan)));
+        if (first.NodeId is { } id)
+            entry.Add(("node_id", EscapedPlaceholders.Escape(id)));
+        entry.AddRange(own.Entries.Select(e => (e.Key, e.Value)));
+        return (step?.Name.Range(first.Name, last.Name) ?? first.Name, MapValue.InOrder(entry));
+    }
+
+    /// <summary>Null if the two hosts can't be in one range.</summary>
+    private static HostStep? FindStep((ImportedHost Host, MapValue Own) a, (ImportedHost Host, MapValue Own) b)
     {
         if (HasOwnIdentity(a.Host) || HasOwnIdentity(b.Host) || a.Host.IsWindows != b.Host.IsWindows)
             return null;
@@ -104,11 +110,14 @@ internal static class HostRanges
             return null;
         if (NumberedText.Between(a.Host.WanAddress ?? "", b.Host.WanAddress ?? "") is not { } wan)
             return null;
-        return (name, address, wan);
+        return new HostStep(name, address, wan);
     }
 
     private static bool HasOwnIdentity(ImportedHost host) => host.NodeId is not null || host.AnsibleName is not null;
 
     /// <summary>Within a host range, the text would be read as a range too.</summary>
     private static bool HasRange(Value value) => value.Texts().Any(text => HostRange.Parse(text) is not null);
+
+    /// <summary>How the name and the addresses count up from one host to the next.</summary>
+    private sealed record HostStep(NumberedText Name, NumberedText Address, NumberedText Wan);
 }

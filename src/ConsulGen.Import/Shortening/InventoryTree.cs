@@ -80,6 +80,7 @@ internal sealed class InventoryTree
         var kinds = hosts
             .GroupBy(h => string.Join('\n', h._own.Map("services").Entries.Select(e => e.Key)), StringComparer.Ordinal)
             .ToList();
+        // Groups don't pay off if they have fewer than two hosts on average.
         if (kinds.Count == 1 || kinds.Count * 2 > hosts.Length)
             return hosts;
         var everywhere = kinds
@@ -105,8 +106,9 @@ internal sealed class InventoryTree
         var joined = string.Join('-', services.Take(3));
         var name = NamePatterns.IsNode(joined) && joined.Length <= 60 ? joined : "group";
         var unique = name;
-        for (var i = 2; !taken.Add(unique); i++)
+        for (var i = 2; taken.Contains(unique); i++)
             unique = $"{name}-{i}";
+        taken.Add(unique);
         return unique;
     }
 

@@ -23,10 +23,11 @@ public static class IssueConditions
         || HasEntry(topology, "service-defaults", e => e.Text("mode") == "transparent")
         || topology.DistinctAgents.Any(a => a.Services.Any(s => DefinitionKeys.IsTransparentProxy(s.Definition)));
 
-    public static bool FailsOverToPeer(EntryFields resolver) =>
-        resolver
-            .In("failover")
-            .Map.Entries.Any(f => f.Value is MapValue map && new EntryFields(map).Items("targets").Any(IsPeer));
+    public static bool FailsOverToPeer(EntryFields resolver)
+    {
+        var failovers = resolver.In("failover").Map.Entries.Select(entry => entry.Value).OfType<MapValue>();
+        return failovers.Any(failover => new EntryFields(failover).Items("targets").Any(IsPeer));
+    }
 
     public static bool IsPeer(EntryFields target) => target.Has("peer");
 
@@ -71,11 +72,11 @@ public static class IssueConditions
     /// that defines none. Use it with a condition for the cluster that shows such a gateway.
     /// </summary>
     public static bool RunsGateway(Agent agent, Datacenter datacenter, params string[] kinds) =>
-        HasKind(agent, kinds) || agent.IsServer && !datacenter.Agents.Any(a => HasKind(a, kinds));
+        HasKind(agent, kinds) || (agent.IsServer && !datacenter.Agents.Any(a => HasKind(a, kinds)));
 
     /// <summary>Like <see cref="RunsGateway"/>, for services in the mesh.</summary>
     public static bool RunsProxies(Agent agent, Datacenter datacenter) =>
-        agent.Mesh.HasServices || agent.IsServer && !datacenter.Agents.Any(a => a.Mesh.HasServices);
+        agent.Mesh.HasServices || (agent.IsServer && !datacenter.Agents.Any(a => a.Mesh.HasServices));
 
     /// <summary>Whether a service or a configuration entry shows such a gateway.</summary>
     public static bool HasGateway(Topology topology, params string[] kinds) =>
@@ -112,12 +113,16 @@ public static class IssueConditions
         HasEntry(topology, "proxy-defaults", affects) || HasEntry(topology, "service-defaults", affects);
 
     /// <summary>The mode can be in configuration entries, in a proxy, or in one of its upstreams.</summary>
-    public static bool HasGatewayMode(Topology topology, params string[] modes) =>
-        HasDefaults(topology, e => modes.Contains(e.In("mesh_gateway").Text("mode")))
-        || topology
-            .Definitions.SelectMany(d => d.Services)
-            .SelectMany(s => DefinitionKeys.UpstreamsOf(s).Append(DefinitionKeys.SidecarOf(s)?.Proxy ?? s.Map("proxy")))
-            .Any(owner => modes.Contains(owner.Map("mesh_gateway").Text("mode")));
+    public static bool HasGatewayMode(Topology topology, params string[] modes)
+    {
+        if (HasDefaults(topology, e => modes.Contains(e.In("mesh_gateway").Text("mode"))))
+            return true;
+        var owners = topology.Definitions.SelectMany(d => d.Services).SelectMany(ListProxyAndUpstreams);
+        return owners.Any(owner => modes.Contains(owner.Map("mesh_gateway").Text("mode")));
+
+        static IEnumerable<MapValue> ListProxyAndUpstreams(MapValue service) =>
+            [.. DefinitionKeys.UpstreamsOf(service), DefinitionKeys.SidecarOf(service)?.Proxy ?? service.Map("proxy")];
+    }
 
     /// <summary>Peerings are data of the servers, so only settings that need one can show it.</summary>
     public static bool UsesPeering(Topology topology) =>

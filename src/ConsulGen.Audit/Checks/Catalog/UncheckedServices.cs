@@ -20,10 +20,7 @@ internal sealed class UncheckedServices : AuditCheck
             return;
         var external = nodes.Where(n => n.IsExternal).Select(n => n.Node).ToHashSet();
         var hasMonitor = services.Any(name => name.Split('-', '_').Contains("esm"));
-        // On an external node, a check without an interval is a status that somebody sets on purpose.
-        var idle = checks.Where(c =>
-            !external.Contains(c.Node) || (!hasMonitor && c.Definition?.Interval is not (null or "0s"))
-        );
+        var idle = checks.Where(check => !external.Contains(check.Node) || (!hasMonitor && HasInterval(check)));
         run.Report(
             "Services on nodes without an agent have passing checks, but nothing in Consul runs these checks.",
             "Run consul-esm, and give the nodes the meta `external-node: true`. If another tool updates the checks, "
@@ -32,5 +29,8 @@ internal sealed class UncheckedServices : AuditCheck
             idle.Select(c => c.Node),
             Severity.Warning
         );
+
+        // On an external node, a check without an interval is a status that somebody sets on purpose.
+        static bool HasInterval(ObservedCheck check) => check.Definition?.Interval is not (null or "0s");
     }
 }

@@ -8,6 +8,7 @@ internal sealed class DeadRaftPeer : AuditCheck
         if (run.Read(datacenter.RaftPeers) is not { } peers || run.Read(datacenter.Members) is not { } members)
             return;
         var alive = members.Where(m => m is { IsServer: true, IsAlive: true }).Select(m => m.Name).ToHashSet();
+        var deadVoters = peers.Where(peer => peer.Voter && !alive.Contains(peer.Node));
         run.Report(
             "Raft peers are not alive, but they still count for the quorum.",
             run.Read(datacenter.Leader) is { Length: > 0 }
@@ -15,7 +16,7 @@ internal sealed class DeadRaftPeer : AuditCheck
                 : "Start them, and keep the other servers and their data. If most are gone for good, recover the "
                     + "quorum with `consulgen recover`, or with a `peers.json`.",
             "servers",
-            peers.Where(p => p.Voter && !alive.Contains(p.Node)).Select(p => p.Node == "(unknown)" ? p.Address : p.Node)
+            deadVoters.Select(peer => peer.Node == "(unknown)" ? peer.Address : peer.Node)
         );
     }
 }

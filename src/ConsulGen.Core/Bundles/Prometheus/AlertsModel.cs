@@ -87,11 +87,12 @@ internal sealed class AlertsModel(Topology topology)
                 yield return [("job", job.Name)];
     }
 
-    private static string FirstTarget(Value job) =>
-        ((job as MapValue)?["static_configs"] as ListValue)?.Items[0] is MapValue group
-        && group["targets"] is ListValue { Items: [ScalarValue target, ..] }
-            ? target.Text
-            : "";
+    private static string FirstTarget(Value job)
+    {
+        var groups = ((job as MapValue)?["static_configs"]).ListItems<MapValue>();
+        var targets = (groups.FirstOrDefault()?["targets"]).ListItems<ScalarValue>();
+        return targets.FirstOrDefault()?.Text ?? "";
+    }
 
     private static string Selector(IEnumerable<(string Name, string Value)> labels) =>
         $"up{{{string.Join(", ", labels.Select(l => $"{l.Name}=\"{Escape(l.Value)}\""))}}}";

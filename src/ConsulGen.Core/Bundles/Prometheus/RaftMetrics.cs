@@ -9,7 +9,9 @@ internal static class RaftMetrics
     /// Whether no server reports metrics of Raft and gossip: see <see cref="Feature.RaftMetricsMissing"/>.
     /// </summary>
     public static bool AreMissing(Topology topology) =>
-        topology.Agents.All(a => !a.IsServer || a.Install.IsPinned && a.Version.Has(Feature.RaftMetricsMissing));
+        topology
+            .Agents.Where(agent => agent.IsServer)
+            .All(server => server.Install.IsPinned && server.Version.Has(Feature.RaftMetricsMissing));
 }
 
 /// <summary>
@@ -24,7 +26,7 @@ internal sealed class LeaderMetric
 
     private readonly bool _hasGauge;
     private readonly bool _needsCounter;
-    private readonly ImmutableArray<string> _alone;
+    private readonly ImmutableArray<string> _withOneVoter;
     private readonly string _window;
 
     private LeaderMetric(Topology topology)
@@ -32,10 +34,10 @@ internal sealed class LeaderMetric
         var older = topology.Datacenters.Where(d => d.Servers.Any(s => !HasLeaderGauge(s))).ToList();
         _hasGauge = topology.Agents.Any(a => a.IsServer && a.Version.Has(Feature.LeaderGauge));
         // A single server has no followers, so it reports no contact to them.
-        _alone = [.. older.Where(d => Voters.QuorumOf(d).Voters == 1).Select(d => d.Name)];
-        _needsCounter = older.Count > _alone.Length;
-        var interval =
-            topology.Monitoring?.ScrapeInterval is { } text && GoDuration.Seconds(text) is { } seconds ? seconds : 15;
+        _withOneVoter = [.. older.Where(d => Voters.QuorumOf(d).Voters == 1).Select(d => d.Name)];
+        _needsCounter = older.Count > _withOneVoter.Length;
+        var interval = GoDuration.Seconds(topology.Monitoring?.ScrapeInterval ?? "15s") ?? 15;
+        // At least a minute, and four scrapes.
         _window = string.Create(CultureInfo.InvariantCulture, $"{Math.Max(60, Math.Ceiling(4 * interval))}s");
     }
 
@@ -51,8 +53,9 @@ internal sealed class LeaderMetric
                 parts.Add($"{IsLeader}{{{AlertsModel.Job}}} == 1");
             if (_needsCounter)
                 parts.Add($"increase({LastContact}{{{AlertsModel.Job}}}[{_window}]) > 0");
-            if (!_alone.IsEmpty)
-                parts.Add($"{AutopilotHealthy}{{{AlertsModel.Job}, datacenter=~\"{string.Join('|', _alone)}\"}} >= 0");
+            var datacenters = string.Join('|', _withOneVoter);
+            if (!_withOneVoter.IsEmpty)
+                parts.Add($"{AutopilotHealthy}{{{AlertsModel.Job}, datacenter=~\"{datacenters}\"}} >= 0");
             return $"({string.Join(" or ", parts)})";
         }
     }

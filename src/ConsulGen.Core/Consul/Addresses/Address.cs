@@ -16,23 +16,26 @@ public static class Address
 
     public static bool IsIPv4(string text)
     {
-        int dots = 0,
-            digits = 0,
-            number = 0;
+        var dots = 0;
+        var digits = 0;
+        var number = 0;
         foreach (var c in text)
         {
             if (c == '.')
             {
-                if (digits == 0 || ++dots > 3)
+                if (digits == 0)
                     return false;
-                digits = number = 0;
+                dots++;
+                (digits, number) = (0, 0);
                 continue;
             }
 
-            if (!char.IsAsciiDigit(c) || (digits > 0 && number == 0))
+            var followsLeadingZero = digits > 0 && number == 0;
+            if (!char.IsAsciiDigit(c) || followsLeadingZero)
                 return false;
+            digits++;
             number = (number * 10) + (c - '0');
-            if (++digits > 3 || number > byte.MaxValue)
+            if (number > byte.MaxValue)
                 return false;
         }
 
@@ -111,11 +114,11 @@ public static class Address
     public static bool IsValid(string text) => IsIP(text) || IsName(text);
 
     /// <summary>Writes <c>ADDRESS:PORT</c> for URLs and nginx, with IPv6 addresses in brackets.</summary>
-    public static string WithPort(string address, int port) =>
-        string.Create(
-            CultureInfo.InvariantCulture,
-            $"{(address.Contains(':', StringComparison.Ordinal) ? $"[{address}]" : address)}:{port}"
-        );
+    public static string WithPort(string address, int port)
+    {
+        var host = address.Contains(':', StringComparison.Ordinal) ? $"[{address}]" : address;
+        return string.Create(CultureInfo.InvariantCulture, $"{host}:{port}");
+    }
 
     /// <inheritdoc cref="WithPort(string, int)"/>
     public static string WithPort(string address, Port port) => WithPort(address, port.Number);

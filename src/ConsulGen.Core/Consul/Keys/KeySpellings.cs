@@ -6,6 +6,7 @@ namespace ConsulGen.Core.Consul;
 /// </summary>
 public static class KeySpellings
 {
+    /// <summary>The old names of each key, newest first.</summary>
     private static readonly Lazy<ILookup<string, AgentKey>> Older = new(() =>
         AgentKeys
             .Instance.With("replacement")
@@ -14,6 +15,7 @@ public static class KeySpellings
             .ToLookup(p => p.New, p => p.Old)
     );
 
+    /// <summary>For each key, the old keys that set it in addition to their own replacement.</summary>
     private static readonly Lazy<ILookup<string, AgentKey>> Wider = new(() =>
         AgentKeys
             .Instance.With("replacement")
@@ -31,10 +33,11 @@ public static class KeySpellings
     /// <summary>
     /// Other keys that can set the same setting: its other names, and older keys that set several settings.
     /// </summary>
-    public static IEnumerable<AgentKey> FindAlternatives(AgentKey key) =>
-        Find(key.Replacements is [.., var newest] ? newest.Key : key.Path)
-            .Where(k => k != key)
-            .Concat(Wider.Value[key.Path]);
+    public static IEnumerable<AgentKey> FindAlternatives(AgentKey key)
+    {
+        var newestPath = key.Replacements is [.., var newest] ? newest.Key : key.Path;
+        return Find(newestPath).Where(other => other != key).Concat(Wider.Value[key.Path]);
+    }
 
     /// <summary>The name that a release uses. Null if it doesn't have the setting.</summary>
     public static AgentKey? For(string newest, ConsulVersion version) =>

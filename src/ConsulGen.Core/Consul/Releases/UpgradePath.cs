@@ -79,14 +79,18 @@ public static class UpgradePath
         foreach (var (first, last, stop) in Dedicated)
             if (from >= first && from <= last && stop < to)
                 return stop with { Edition = from.Edition };
-        // A later patch of the same line is a stop only if it brings the license that the target needs.
-        return ReleaseLine
-            .All.Select(line => line.LastRelease(from.Edition))
-            .Where(stop => stop > from && stop < to && !AreTooFarApart(from, stop))
-            .Where(stop => !stop.IsSameLine(from) || (RejectsLicense(from, to) && !RejectsLicense(stop, to)))
-            .OrderBy(IsLts)
-            .Cast<ConsulVersion?>()
-            .LastOrDefault();
+        var stops = ReleaseLine.All.Select(line => line.LastRelease(from.Edition)).Where(IsPossibleStop).ToList();
+        if (stops.Count == 0)
+            return null;
+        return stops.LastOrDefault(IsLts, stops[^1]);
+
+        bool IsPossibleStop(ConsulVersion stop)
+        {
+            if (stop <= from || stop >= to || AreTooFarApart(from, stop))
+                return false;
+            // A later patch of the same line is a stop only if it brings the license that the target needs.
+            return !stop.IsSameLine(from) || (RejectsLicense(from, to) && !RejectsLicense(stop, to));
+        }
     }
 
     /// <summary>Whether the newer release needs a license with which the older one doesn't start.</summary>
@@ -99,8 +103,8 @@ public static class UpgradePath
     private static bool IsLts(ConsulVersion version) =>
         version.IsEnterprise && ReleaseLine.Find(version) is { IsLts: true };
 
-    private static int Index(ConsulVersion version) =>
-        version.Major == 1 ? version.Minor : ((version.Major - 1) * (LastMinorOfOne + 1)) + version.Minor;
+    /// <summary>The position of a version's line among all lines.</summary>
+    private static int Index(ConsulVersion version) => ((version.Major - 1) * (LastMinorOfOne + 1)) + version.Minor;
 }
 
 /// <summary>One step of an upgrade.</summary>

@@ -35,7 +35,8 @@ public static class Markdown
     private static string MarkWord(string word)
     {
         var parts = word.Split('`');
-        if (word == "->" || parts.Where((_, i) => i % 2 == 0).All(IsPlain))
+        var outsideCode = parts.Where((_, index) => index % 2 == 0);
+        if (word == "->" || outsideCode.All(IsPlain))
             return word;
         var text = string.Concat(parts);
         var name = text.TrimEnd('.', ',', ':', ';');

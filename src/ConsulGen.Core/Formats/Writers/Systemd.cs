@@ -90,6 +90,7 @@ public static partial class Systemd
                 throw new FormatException($"Write directives below `{name}`.");
         }
 
+        // Sections that have only their heading are left out.
         sections.RemoveAll(lines => lines is [var only] && (only == "" || only.StartsWith('[')));
         return string.Join("\n\n", sections.Select(lines => string.Join('\n', lines))) + "\n";
 

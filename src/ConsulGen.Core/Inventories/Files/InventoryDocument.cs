@@ -30,8 +30,11 @@ public sealed class InventoryDocument(ReferencedFiles files, FindingBag findings
     public YamlMapping? Read(IReadOnlyList<SourceText> sources)
     {
         var documents = sources.Select(source => (Source: source, Root: Parse(source))).ToList();
-        if (documents.Exists(d => d.Root is null) || !documents.TrueForAll(d => AddBases(d.Root!, [d.Source])))
+        if (documents.Exists(document => document.Root is null))
             return null;
+        foreach (var (source, document) in documents)
+            if (!AddBases(document!, [source]))
+                return null;
         // A directory can contain a base of its inventory.
         var parts = documents.Where(d => !Bases.Any(d.Source.IsSameFile)).Select(d => d.Root!).ToList();
         if (YamlMerge.Merge(parts, findings) is not { } own)
@@ -60,9 +63,12 @@ public sealed class InventoryDocument(ReferencedFiles files, FindingBag findings
     /// <returns>False after a finding.</returns>
     private bool AddBases(YamlMapping document, ImmutableArray<SourceText> chain)
     {
-        var value = document["extends"];
-        return value is null or { IsNull: true }
-            || (value is YamlSequence list ? list.Items : [value]).All(name => AddBase(name, chain));
+        if (document["extends"] is not { IsNull: false } value)
+            return true;
+        foreach (var name in value is YamlSequence list ? list.Items : [value])
+            if (!AddBase(name, chain))
+                return false;
+        return true;
     }
 
     private bool AddBase(YamlNode node, ImmutableArray<SourceText> chain)

@@ -27,8 +27,7 @@ public readonly struct AclSettings(Agent agent)
 
     /// <summary>Whether the agent has a token for services in configuration files that have none themselves.</summary>
     public bool HasServiceToken =>
-        HasDefaultToken
-        || agent.Version.Has(Feature.FileServiceToken) && IsSet(_acl.At("tokens", "config_file_service_registration"));
+        HasDefaultToken || (agent.Version.Has(Feature.FileServiceToken) && IsSet(FileServiceToken));
 
     /// <summary>Whether services in configuration files are registered without a token.</summary>
     public bool HasServicesWithoutToken => ServicesWithoutToken.Any();
@@ -39,7 +38,7 @@ public readonly struct AclSettings(Agent agent)
             ? []
             : agent.AllServices.Where(s => !DefinitionKeys.IsSet(s.Definition, "token")).Select(s => s.Id);
 
-    public bool HasDnsToken => HasDefaultToken || DnsTokenKey is not null && IsSet(_acl.At("tokens", "dns"));
+    public bool HasDnsToken => HasDefaultToken || (DnsTokenKey is not null && IsSet(_acl.At("tokens", "dns")));
 
     /// <summary>The key of the token for DNS queries, or null before 1.17.0, which has no DNS token.</summary>
     public string? DnsTokenKey => agent.Version.Has(Feature.DnsToken) ? "acl.tokens.dns" : null;
@@ -134,8 +133,15 @@ public readonly struct AclSettings(Agent agent)
     public static ImmutableArray<string> FirstTokenKeys { get; } =
     ["acl.tokens.initial_management", "acl.tokens.master", "acl_master_token"];
 
-    private bool IsSwitchedOn(bool? enabled, bool byOlderKey) =>
-        (enabled ?? byOlderKey) || (byOlderKey && agent.Version.Has(Feature.OldAclKeysSwitchOn));
+    private Value? FileServiceToken => _acl.At("tokens", "config_file_service_registration");
+
+    /// <summary>In some releases, an older key switches a feature on even against <c>false</c>.</summary>
+    private bool IsSwitchedOn(bool? enabled, bool byOlderKey)
+    {
+        if (byOlderKey && agent.Version.Has(Feature.OldAclKeysSwitchOn))
+            return true;
+        return enabled ?? byOlderKey;
+    }
 
     private static bool IsSet(Value? value) => NullIfEmpty(value) is not null;
 

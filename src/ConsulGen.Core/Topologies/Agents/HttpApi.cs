@@ -71,14 +71,16 @@ public sealed record HttpApi
     /// <summary>The port of <see cref="Address"/>. Null if the API has a Unix socket.</summary>
     internal string? Port => Socket is null ? Address.Split(':')[^1] : null;
 
-    private static HttpApi? Plain(Agent agent) =>
-        agent.Ports.Http.IsOpen && At(agent, "http") is var (address, guessed)
-            ? new HttpApi { Address = address, IsGuessed = guessed }
-            : null;
+    private static HttpApi? Plain(Agent agent)
+    {
+        if (!agent.Ports.Http.IsOpen || FindLocalAddress(agent, "http") is not var (address, guessed))
+            return null;
+        return new HttpApi { Address = address, IsGuessed = guessed };
+    }
 
     private static HttpApi? Encrypted(Agent agent)
     {
-        if (agent.Ports.Https.IsOff || At(agent, "https") is not var (address, guessed))
+        if (agent.Ports.Https.IsOff || FindLocalAddress(agent, "https") is not var (address, guessed))
             return null;
         var tls = agent.Tls;
         var file = Text(tls, "ca_file");
@@ -100,7 +102,7 @@ public sealed record HttpApi
         tls.Find(TlsSettings.Https, key) is { IsSet: true, Value: var value } ? value.ToString() : null;
 
     /// <summary>The local address for a scheme, or null if the agent doesn't listen.</summary>
-    private static (string Address, bool IsGuessed)? At(Agent agent, string scheme)
+    private static (string Address, bool IsGuessed)? FindLocalAddress(Agent agent, string scheme)
     {
         var binds = Listening.KnownBindsOf(agent, scheme);
         var isKnown = Listening.IsKnown(agent, scheme);
@@ -154,9 +156,7 @@ public static class AgentCommands
 
     /// <summary>All words of <c>args</c>, because the script can follow its interpreter.</summary>
     public static IEnumerable<string> WordsOf(MapValue check) =>
-        check["args"] is ListValue args
-            ? args
-                .Items.OfType<ScalarValue>()
-                .SelectMany(a => a.Text.Split(Blanks, StringSplitOptions.RemoveEmptyEntries))
-            : [];
+        check["args"]
+            .ListItems<ScalarValue>()
+            .SelectMany(argument => argument.Text.Split(Blanks, StringSplitOptions.RemoveEmptyEntries));
 }

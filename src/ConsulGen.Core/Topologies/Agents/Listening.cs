@@ -31,9 +31,8 @@ public static partial class Listening
             .ToList();
         if (binds.Count == 0)
             return null;
-        return binds.Exists(b => Address.IsAny(b) || b == agent.Address) || !Address.IsIP(agent.Address)
-            ? agent.Address
-            : binds[0];
+        var listensOnOwnAddress = binds.Exists(b => Address.IsAny(b) || b == agent.Address);
+        return listensOnOwnAddress || !Address.IsIP(agent.Address) ? agent.Address : binds[0];
     }
 
     /// <summary>Address and port for other machines. If the inventory doesn't say, the most likely ones.</summary>
@@ -88,12 +87,11 @@ public static partial class Listening
     public static string? SocketOf(Agent agent, string port) =>
         Words(Setting(agent, port)).FirstOrDefault(w => w.StartsWith(SocketScheme, StringComparison.Ordinal));
 
-    public static bool HasSocket(Agent agent) =>
-        agent
-            .Config.Map("addresses")
-            .Entries.Any(e =>
-                e.Value is ScalarValue address && address.Text.Contains(SocketScheme, StringComparison.Ordinal)
-            );
+    public static bool HasSocket(Agent agent)
+    {
+        var addresses = agent.Config.Map("addresses").Entries.Select(entry => entry.Value).OfType<ScalarValue>();
+        return addresses.Any(address => address.Text.Contains(SocketScheme, StringComparison.Ordinal));
+    }
 
     /// <summary>All settings for addresses, by their keys.</summary>
     public static IEnumerable<(string Key, ScalarValue Value)> SettingsOf(Agent agent)

@@ -49,11 +49,12 @@ public readonly struct MetricsSettings(Agent agent)
     /// <remarks>A prefix with both signs is blocked (UpdateFilterAndLabels of go-metrics).</remarks>
     public bool Allows(string metric)
     {
-        var rules = _telemetry["prefix_filter"].ListItems<ScalarValue>().Select(i => i.Text);
-        var rule = rules
-            .Where(r => r.Length > 1 && r[0] is '+' or '-' && metric.StartsWith(r[1..], StringComparison.Ordinal))
-            .MaxBy(r => (r.Length, r[0] == '-'));
-        return rule is null ? _telemetry.Flag("filter_default") != false : rule[0] == '+';
+        var filters = _telemetry["prefix_filter"].ListItems<ScalarValue>().Select(item => item.Text);
+        var rules = filters.Where(filter => filter is ['+' or '-', _, ..]);
+        var matching = rules.Where(rule => metric.StartsWith(rule[1..], StringComparison.Ordinal));
+        if (matching.MaxBy(rule => (rule.Length, Blocks: rule[0] == '-')) is { } deciding)
+            return deciding[0] == '+';
+        return _telemetry.Flag("filter_default") is not false;
     }
 }
 

@@ -31,8 +31,9 @@ public static class RaftReplay
     public static bool CanSkipEntries(Agent agent) => IsAffected(agent) && !IsProtected(agent);
 
     /// <summary>Whether the agent binds to an IPv6 address, or to <c>::</c>.</summary>
-    public static bool BindsToIPv6(Agent agent) =>
-        Address.IsIPv6(
-            agent.Config.Text("bind_addr")?.Trim('[', ']') is { } bind && Address.IsIP(bind) ? bind : agent.Address
-        );
+    public static bool BindsToIPv6(Agent agent)
+    {
+        var bind = agent.Config.Text("bind_addr")?.Trim('[', ']') ?? "";
+        return Address.IsIPv6(Address.IsIP(bind) ? bind : agent.Address);
+    }
 }

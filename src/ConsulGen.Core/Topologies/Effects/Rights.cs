@@ -156,8 +156,9 @@ public sealed class Rights
     /// <summary>The tokens that a binding rule can issue. A name with a variable can bind to several roles.</summary>
     private static IEnumerable<AclToken> ListLoginTokens(string ruleName, MapValue rule, AclDefinitions definitions)
     {
-        var bindsRole = rule.Text("bind_type") == "role";
-        if ((!bindsRole && rule.Text("bind_type") != "policy") || rule.Text("bind_name") is not { } pattern)
+        var bindType = rule.Text("bind_type");
+        var bindsRole = bindType == "role";
+        if (bindType is not ("role" or "policy") || rule.Text("bind_name") is not { } pattern)
             return [];
         var variable = pattern.IndexOf("${", StringComparison.Ordinal);
         if (variable < 0)

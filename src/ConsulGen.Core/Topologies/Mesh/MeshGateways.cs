@@ -27,11 +27,11 @@ public static class MeshGateways
         foreach (var definition in services.Where(LeadsToServers).Select(s => s.Definition))
         {
             var wan = definition.Map("tagged_addresses").Map("wan");
-            var address = wan.Text("address")
-                ?? wanHost
-                ?? (definition.Text("address") is { Length: > 0 } own ? own : host);
-            if ((wan.Number("port") ?? definition.Number("port")) is { } port && address.Length > 0)
-                yield return Address.WithPort(address, port);
+            var lanAddress = definition.Text("address") is { Length: > 0 } own ? own : host;
+            var address = wan.Text("address") ?? wanHost ?? lanAddress;
+            var port = wan.Number("port") ?? definition.Number("port");
+            if (port is not null && address.Length > 0)
+                yield return Address.WithPort(address, port.Value);
         }
     }
 }

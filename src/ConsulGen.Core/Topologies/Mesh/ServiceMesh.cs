@@ -77,12 +77,17 @@ public sealed class ServiceMesh
         where DefinitionKeys.HasProxy(service)
         select new MeshProxy(agent, service, entries);
 
-    private IEnumerable<(Agent, MeshTarget)> ListRemoteCalls() =>
-        from agent in _topology.Datacenters.Length > 1 ? _topology.Agents : []
-        from first in ProxiesOf(agent).SelectMany(proxy => proxy.Targets).Distinct()
-        from target in first.IsQuery ? FollowQuery(agent, first) : [first]
-        where target.Peer.Length > 0 || (target.Datacenter.Length > 0 && target.Datacenter != agent.Datacenter)
-        select (agent, target);
+    private IEnumerable<(Agent, MeshTarget)> ListRemoteCalls()
+    {
+        if (_topology.Datacenters.Length < 2)
+            return [];
+        return from agent in _topology.Agents
+               from named in ProxiesOf(agent).SelectMany(proxy => proxy.Targets).Distinct()
+               from target in named.IsQuery ? FollowQuery(agent, named) : [named]
+               let isInOtherDatacenter = target.Datacenter.Length > 0 && target.Datacenter != agent.Datacenter
+               where isInOtherDatacenter || target.Peer.Length > 0
+               select (agent, target);
+    }
 
     private List<MeshTarget> FollowQuery(Agent caller, MeshTarget target)
     {

@@ -29,6 +29,7 @@ internal sealed class UnknownDatacenter : LintRule
             if (name.Length == 0 || value.HasPlaceholders || (isPrimary && !DatacenterName.IsValid(name)))
                 continue;
             var shown = value.Text.Truncate();
+            var crossesDatacenters = !isPrimary && owner.Datacenter is not null && owner.Datacenter != name;
             if (!names.Contains(name))
                 report(
                     value.Span,
@@ -40,7 +41,7 @@ internal sealed class UnknownDatacenter : LintRule
                     (Suggestion.Ask(name, names) ?? "Correct or remove it.")
                         + " If the datacenter exists, add its servers to `retry_join_wan`."
                 );
-            else if (topology.AreSeparate && !isPrimary && name != (owner.Datacenter ?? name))
+            else if (topology.AreSeparate && crossesDatacenters)
                 report(
                     value.Span,
                     $"Requests of {owner} can't reach the datacenter `{shown}`, because `federation` is "

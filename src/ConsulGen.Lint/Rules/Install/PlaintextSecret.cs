@@ -25,41 +25,43 @@ internal sealed class PlaintextSecret : LintRule
             );
         AgentKeyWalk.WalkDeclared(topology.Agents, visit =>
         {
-            if (
-                visit.Key is { IsSecret: true }
-                && visit.Entry.Value is ScalarValue { Kind: not ScalarKind.Null, Text.Length: > 0 } value
-            )
-            {
-                if (!IsHarmlessHeader(visit.Map))
-                    report(
-                        value.Span,
-                        $"`{visit.Name}` is in plain text, so it would also be in the generated files and in Git.",
-                        $"Write `{visit.Entry.Key}: {{ secret: my_secret }}`, and add `my_secret: {{ env: MY_SECRET "
-                            + $"}}` to `secrets`. Put the value into this environment variable when you run `consulgen "
-                            + $"secrets`."
-                    );
-            }
-            else if (visit.Key is not { } key)
-            {
-                CheckFreeForm(visit.Entry.Value, SecretNames.IsName(visit.Entry.Key), visit.Name, report);
-            }
-            // If Consul defines the keys below this one, the walk visits them too.
-            else if (AgentKeys.Instance.In(key).IsEmpty)
-            {
-                CheckFreeForm(visit.Entry.Value, named: false, visit.Name, report);
-            }
-
+            CheckAgentKey(visit, report);
             return true;
         });
-        var overrides = topology
-            .Agents.Select(a => (a.Systemd, Name: "systemd"))
-            .Concat(topology.Agents.Select(a => (a.Supervisor, Name: "supervisor")))
-            .Concat(topology.Datacenters.SelectMany(d => d.LoadBalancers).Select(b => (b.Nginx, Name: "nginx")));
-        var checkedMaps = new HashSet<MapValue>(ReferenceEqualityComparer.Instance);
-        foreach (var (map, name) in overrides)
-            if (!map.IsEmpty && checkedMaps.Add(map))
-                CheckFreeForm(map, named: false, name, report);
+        // Hosts share the map of their level, which is checked once.
+        var overrides = ListOverrides(topology).Where(setting => !setting.Map.IsEmpty);
+        foreach (var (key, map) in overrides.DistinctBy(setting => setting.Map, ReferenceEqualityComparer.Instance))
+            CheckFreeForm(map, named: false, key, report);
     }
+
+    private static void CheckAgentKey(AgentKeyWalk.Visit visit, Report report)
+    {
+        var value = visit.Entry.Value;
+        if (visit.Key is not { } key)
+        {
+            CheckFreeForm(value, SecretNames.IsName(visit.Entry.Key), visit.Name, report);
+            return;
+        }
+
+        var isPlainSecret = key.IsSecret && value is ScalarValue { Kind: not ScalarKind.Null, Text.Length: > 0 };
+        if (isPlainSecret && !IsHarmlessHeader(visit.Map))
+            report(
+                value.Span,
+                $"`{visit.Name}` is in plain text, so it would also be in the generated files and in Git.",
+                $"Write `{visit.Entry.Key}: {{ secret: my_secret }}`, and add `my_secret: {{ env: MY_SECRET }}` to "
+                    + "`secrets`. Put the value into this environment variable when you run `consulgen secrets`."
+            );
+        // If Consul defines the keys below this one, the walk visits them too.
+        if (!isPlainSecret && AgentKeys.Instance.In(key).IsEmpty)
+            CheckFreeForm(value, named: false, visit.Name, report);
+    }
+
+    private static IEnumerable<(string Key, MapValue Map)> ListOverrides(Topology topology) =>
+        [
+            .. topology.Agents.Select(agent => ("systemd", agent.Systemd)),
+            .. topology.Agents.Select(agent => ("supervisor", agent.Supervisor)),
+            .. topology.Datacenters.SelectMany(d => d.LoadBalancers).Select(balancer => ("nginx", balancer.Nginx)),
+        ];
 
     /// <summary>A secret, if the inventory contains its value. Messages must never show it.</summary>
     public static (string Text, SourceSpan Span)? Find(Value? value, Agent agent, Topology topology) =>

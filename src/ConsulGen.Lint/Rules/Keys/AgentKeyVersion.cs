@@ -13,11 +13,14 @@ internal sealed class AgentKeyVersion : LintRule
         AgentKeyWalk.WalkDeclared(topology.Agents, visit => Check(visit, renames, report));
     }
 
+    /// <returns>Whether to check the keys below this one.</returns>
     private static bool Check(AgentKeyWalk.Visit visit, IReadOnlyDictionary<SourceSpan, Fix> renames, Report report)
     {
+        if (visit.Key is not { } key)
+            return false;
         // The keys of older releases are not known: unsupported-version.
-        if (visit.Key is not { } key || visit.Version < ConsulVersion.Oldest || key.IsKnownTo(visit.Version))
-            return visit.Key is not null;
+        if (visit.Version < ConsulVersion.Oldest || key.IsKnownTo(visit.Version))
+            return true;
         // deprecated-agent-key reports keys that only cause a warning.
         if (key.ToleratedFrom is { } tolerated && visit.Version >= tolerated)
             return false;

@@ -60,8 +60,9 @@ internal sealed class OldTlsKeys : LintRule
     {
         var replacement = AgentKeys.Instance.Find(old.Key)!.Replacements[0];
         var text = ((ScalarValue)old.Value).Text;
-        if (old.Key == "tls_min_version" && text is { Length: 5 } && text.StartsWith("tls1", StringComparison.Ordinal))
-            text = "TLSv1_" + text[^1];
+        // The new key has other values: `tls12` becomes `TLSv1_2`.
+        if (old.Key == "tls_min_version" && text is ['t', 'l', 's', '1', var minor])
+            text = "TLSv1_" + minor;
         yield return At(replacement.Key, PlainWord.QuoteIfNeeded(text), old);
         foreach (var companion in replacement.Companions.Where(c => c.Value != text))
             yield return At(companion.Key, companion.Value, null);

@@ -47,9 +47,9 @@ internal sealed class AppInterrupted : RiskRule
             group (agent.Name, app.Span) by (app.Name, problem);
         foreach (var hosts in affected)
         {
-            var (app, (severity, effect, help)) = hosts.Key;
+            var (app, (severity, consequence, help)) = hosts.Key;
             var names = hosts.Select(h => h.Name);
-            var message = $"{app} on {HostNames.Short(names)} {effect}.";
+            var message = $"{app} on {HostNames.Short(names)} {consequence}.";
             report(severity, hosts.First().Span, message, help, names, users: [new(UserKind.App, app)]);
         }
     }

@@ -13,17 +13,18 @@ public static class WebUi
 
     /// <summary>The web UI of each datacenter that has one: at a load balancer, or else at the first agent.</summary>
     public static IEnumerable<string> ListUrls(Topology topology) =>
-        topology.Datacenters.SelectMany(d =>
-            d.LoadBalancers.SelectMany(ListUrls).Concat(d.Agents.Select(UrlOf).OfType<string>()).Take(1)
-        );
+        topology.Datacenters.Select(FindUrl).OfType<string>();
 
+    private static string? FindUrl(Datacenter datacenter) =>
+        datacenter.LoadBalancers.SelectMany(ListUrls).FirstOrDefault()
+        ?? datacenter.Agents.Select(UrlOf).FirstOrDefault(url => url is not null);
+
+    /// <summary>HTTPS comes first.</summary>
     private static IEnumerable<string> ListUrls(LoadBalancer balancer) =>
         from listener in balancer.Listeners
         let port = listener.Name.Name
-        where
-            port is "http" or "https"
-            && listener.Backends.Any()
-            && listener.Backends.All(a => a.Security.Ui is not null)
+        where port is "http" or "https"
+        where listener.Backends.Any() && listener.Backends.All(a => a.Security.Ui is not null)
         orderby port descending
         select $"{port}://{Address.WithPort(balancer.PublicAddress, listener.Port)}";
 
