@@ -36,7 +36,7 @@ internal sealed class CheckRun(AuditCheck check, ObservedDatacenter datacenter, 
     /// Returns the answer's value, or null if there is nothing to check. If that is a problem, the check counts as not
     /// checked.
     /// </summary>
-    public T? Read<T>(Answer<T> answer, ObservedAgent? agent = null)
+    public T? Read<T>(Observation<T> answer, ObservedAgent? agent = null)
         where T : class
     {
         if (answer.Problem is not null)
@@ -47,7 +47,7 @@ internal sealed class CheckRun(AuditCheck check, ObservedDatacenter datacenter, 
     }
 
     /// <summary>The answers of all agents that have one.</summary>
-    public List<(ObservedAgent Agent, T Value)> ReadEach<T>(Func<ObservedAgent, Answer<T>> select)
+    public List<(ObservedAgent Agent, T Value)> ReadEach<T>(Func<ObservedAgent, Observation<T>> select)
         where T : class
     {
         // Without the Raft peers, nobody has asked the other servers.

@@ -121,7 +121,7 @@ public sealed class ApiClient : IDisposable
 
     /// <summary>Returns any JSON, or why it can't be read. For status 404, the answer has neither.</summary>
     /// <param name="path">Below <c>/v1/</c>, with its query.</param>
-    public async Task<Answer<JsonNode>> GetJson(string path)
+    public async Task<Observation<JsonNode>> GetJson(string path)
     {
         try
         {

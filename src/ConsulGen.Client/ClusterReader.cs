@@ -113,7 +113,7 @@ public static class ClusterReader
     /// <exception cref="OutageException">That is the case.</exception>
     private static async Task RequireServers(ApiClient client, ConnectionSettings settings)
     {
-        var leader = new Answer<string>();
+        var leader = new Observation<string>();
         try
         {
             leader = new(await client.Get<string>("status/leader?stale", sendsToken: false));
@@ -152,10 +152,10 @@ public static class ClusterReader
         public AgentInfo Self => Agents[0];
     }
 
-    private sealed class OutageException(Answer<string> leader)
+    private sealed class OutageException(Observation<string> leader)
         : Exception("The agent can't look up the token while the servers are unavailable.")
     {
-        public Answer<string> Leader { get; } = leader;
+        public Observation<string> Leader { get; } = leader;
     }
 }
 

@@ -38,7 +38,7 @@ internal sealed class DatacenterReader(ClusterReader.Entry entry, string name)
         AllowedValues.ConfigEntryKinds.KnownTo(ConsulVersion.Newest).Except(SkippedKinds);
 
     /// <summary>Set by <see cref="Read"/>, in the datacenter of the given address.</summary>
-    public Answer<IReadOnlyList<JsonObject>> ConfigEntries { get; private set; } = new();
+    public Observation<IReadOnlyList<JsonObject>> ConfigEntries { get; private set; } = new();
 
     /// <summary>Whether Consul has said that the token can't read all nodes. Set by <see cref="Read"/>.</summary>
     public bool LacksRights { get; private set; }
@@ -116,7 +116,7 @@ internal sealed class DatacenterReader(ClusterReader.Entry entry, string name)
         }
     }
 
-    private async Task<Answer<ILookup<string, string>>> CompareServers(List<AskedAgent> servers)
+    private async Task<Observation<ILookup<string, string>>> CompareServers(List<AskedAgent> servers)
     {
         if (servers.Count < 2)
             return new(Problem: "No second server answers over verified HTTPS.");
@@ -134,7 +134,7 @@ internal sealed class DatacenterReader(ClusterReader.Entry entry, string name)
         }
     }
 
-    private static ObservedAgent AddMissing(ObservedAgent server, Answer<ILookup<string, string>> missing) =>
+    private static ObservedAgent AddMissing(ObservedAgent server, Observation<ILookup<string, string>> missing) =>
         server with
         {
             // The same reasons keep a server out of both comparisons.
@@ -143,7 +143,7 @@ internal sealed class DatacenterReader(ClusterReader.Entry entry, string name)
                 : missing.Select<IReadOnlyList<string>>(all => [.. all[server.Name]]),
         };
 
-    private async Task<ObservedDatacenter> ReadLists(Answer<string> leader, Answer<IReadOnlyList<RaftPeer>> peers)
+    private async Task<ObservedDatacenter> ReadLists(Observation<string> leader, Observation<IReadOnlyList<RaftPeer>> peers)
     {
         var tokens = AskAcl(() => _client.Get<IReadOnlyList<ObservedToken>>("acl/tokens" + _query));
         var critical = GetList<IReadOnlyList<ObservedCheck>>(
@@ -157,7 +157,7 @@ internal sealed class DatacenterReader(ClusterReader.Entry entry, string name)
         var replication = AskAcl(() => _client.Get<AclReplication>("acl/replication" + _query));
         var autopilot = _hasLeader
             ? Get<AutopilotHealth>("operator/autopilot/health", RuleKind.Operator)
-            : Task.FromResult(new Answer<AutopilotHealth>(Problem: leader.Problem ?? NoLeader));
+            : Task.FromResult(new Observation<AutopilotHealth>(Problem: leader.Problem ?? NoLeader));
         var mesh = Ask(
             async () => ServedCertificates.DescribeMeshCa(await _client.Get<CaRoots>("connect/ca/roots" + _query))!,
             leader.Problem
@@ -185,8 +185,8 @@ internal sealed class DatacenterReader(ClusterReader.Entry entry, string name)
         };
     }
 
-    private async Task<Answer<IReadOnlyList<PrivilegedToken>>> FindPrivilegedTokens(
-        Answer<IEnumerable<ObservedToken>> tokens
+    private async Task<Observation<IReadOnlyList<PrivilegedToken>>> FindPrivilegedTokens(
+        Observation<IEnumerable<ObservedToken>> tokens
     )
     {
         if (tokens.Value is not { } all || !entry.IsForAudit)
@@ -217,7 +217,7 @@ internal sealed class DatacenterReader(ClusterReader.Entry entry, string name)
     }
 
     /// <summary>Autopilot tolerates 250 missing entries, which can take a quiet datacenter an hour to write.</summary>
-    private async Task<Answer<IReadOnlyList<string>>> FindStalledServers(Answer<AutopilotHealth> autopilot)
+    private async Task<Observation<IReadOnlyList<string>>> FindStalledServers(Observation<AutopilotHealth> autopilot)
     {
         if (autopilot.Value is not { } first || !entry.IsForAudit)
             return new(Problem: autopilot.Problem);
@@ -256,7 +256,7 @@ internal sealed class DatacenterReader(ClusterReader.Entry entry, string name)
     }
 
     /// <summary>Runs a comparison with the catalog, unless its answers would be incomplete.</summary>
-    private async Task<Answer<T>> Compare<T>(Func<Task<T>> compare, string? problem)
+    private async Task<Observation<T>> Compare<T>(Func<Task<T>> compare, string? problem)
         where T : class
     {
         problem ??= _hasLeader ? FindListProblem(RuleKind.Node, RuleKind.Service) : NoLeader;
@@ -289,7 +289,7 @@ internal sealed class DatacenterReader(ClusterReader.Entry entry, string name)
     }
 
     /// <summary>Servers without the service mesh, peering or token replication answer with an error.</summary>
-    private static Answer<T> UnlessDisabled<T>(Answer<T> answer)
+    private static Observation<T> UnlessDisabled<T>(Observation<T> answer)
         where T : class =>
         Array.Exists(Disabled, text => answer.Problem?.Contains(text, StringComparison.Ordinal) is true)
             ? new()
@@ -321,7 +321,7 @@ internal sealed class DatacenterReader(ClusterReader.Entry entry, string name)
             : null;
     }
 
-    private async Task<Answer<IReadOnlyList<Member>>> ReadMembers(AskedAgent? agent)
+    private async Task<Observation<IReadOnlyList<Member>>> ReadMembers(AskedAgent? agent)
     {
         if (agent is not { Client: { } client, Self: { } self })
             return new(Problem: _rights.FindProblem(RuleKind.Operator) ?? AskedAgent.NoServerAnswers);
@@ -338,7 +338,7 @@ internal sealed class DatacenterReader(ClusterReader.Entry entry, string name)
     }
 
     /// <remarks>Consul ignores <c>dc</c> for peerings (agent/peering_endpoint.go).</remarks>
-    private async Task<Answer<IReadOnlyList<Peering>>> ReadPeerings(AskedAgent? agent)
+    private async Task<Observation<IReadOnlyList<Peering>>> ReadPeerings(AskedAgent? agent)
     {
         if (agent is not { Client: { } client, Self: { } self })
             return new(Problem: _rights.FindProblem(RuleKind.Operator) ?? AskedAgent.NoServerAnswers);
@@ -414,7 +414,7 @@ internal sealed class DatacenterReader(ClusterReader.Entry entry, string name)
             Disk = (await host).Select(h => h.Disk),
         };
 
-        async Task<Answer<IReadOnlyList<Certificate>>> ReadRpcCertificates()
+        async Task<Observation<IReadOnlyList<Certificate>>> ReadRpcCertificates()
         {
             if (!agent.IsServer || !hasTls)
                 return new();
@@ -423,7 +423,7 @@ internal sealed class DatacenterReader(ClusterReader.Entry entry, string name)
             return await ServedCertificates.ReadRpcPort(address, entry.Settings);
         }
 
-        async Task<Answer<IReadOnlyList<Grant>>> ReadDefaultGrants()
+        async Task<Observation<IReadOnlyList<Grant>>> ReadDefaultGrants()
         {
             if (agent.Self?.Settings["acl.enabled"] == "false")
                 return new();
@@ -431,7 +431,7 @@ internal sealed class DatacenterReader(ClusterReader.Entry entry, string name)
             return await Ask(() => _grants.ReadDefault(client), problem, client);
         }
 
-        async Task<Answer<T>> AskServer<T>(Func<Task<T>> read, string right)
+        async Task<Observation<T>> AskServer<T>(Func<Task<T>> read, string right)
             where T : class =>
             agent.IsServer ? await Ask(read, agent.Problem ?? _rights.FindProblem(right), client) : new();
 
@@ -444,20 +444,20 @@ internal sealed class DatacenterReader(ClusterReader.Entry entry, string name)
     private string? FindListProblem(params string[] resources) =>
         _aclProblem ?? _rights.FindProblem(resources) ?? _rights.UnknownRules;
 
-    private Task<Answer<T>> Get<T>(string path, string resource)
+    private Task<Observation<T>> Get<T>(string path, string resource)
         where T : class => Ask(() => _client.Get<T>(path + _query), _rights.FindProblem(resource));
 
-    private Task<Answer<T>> GetList<T>(string path, params string[] resources)
+    private Task<Observation<T>> GetList<T>(string path, params string[] resources)
         where T : class => Ask(() => _client.Get<T>(path + _query), FindListProblem(resources));
 
-    private async Task<Answer<T>> AskAcl<T>(Func<Task<T>> read)
+    private async Task<Observation<T>> AskAcl<T>(Func<Task<T>> read)
         where T : class =>
         _rights.HasAcls ? await Ask(read, _rights.FindProblem(RuleKind.Acl)) : new(Problem: _aclProblem);
 
     /// <param name="problem">Why the answer would be missing or incomplete. Nothing is asked then.</param>
     /// <param name="client">The one that <paramref name="read"/> uses, if it isn't that of the given address.</param>
     /// <exception cref="ApiException">The connection to the given address failed, for its own datacenter.</exception>
-    private async Task<Answer<T>> Ask<T>(Func<Task<T>> read, string? problem = null, ApiClient? client = null)
+    private async Task<Observation<T>> Ask<T>(Func<Task<T>> read, string? problem = null, ApiClient? client = null)
         where T : class
     {
         try

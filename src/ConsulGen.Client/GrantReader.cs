@@ -11,7 +11,7 @@ internal sealed class GrantReader(ApiClient client, string datacenter, string qu
     private readonly ConcurrentDictionary<string, Lazy<Task<AclLinks>>> _roles = [];
 
     /// <summary>Without a token of our own, that is the agent's default token, or else the anonymous one.</summary>
-    public async Task<Answer<IReadOnlyList<Grant>>> ReadOwn()
+    public async Task<Observation<IReadOnlyList<Grant>>> ReadOwn()
     {
         try
         {

@@ -20,7 +20,7 @@ internal sealed class PrivilegedTokenFinder(GrantReader reader, IEnumerable<Obse
     private readonly ConcurrentDictionary<AclLink, Grant[]> _rules = [];
 
     /// <summary>Returns a problem beside the tokens if some policies weren't read.</summary>
-    public async Task<Answer<IReadOnlyList<PrivilegedToken>>> Find(IEnumerable<ObservedToken> tokens)
+    public async Task<Observation<IReadOnlyList<PrivilegedToken>>> Find(IEnumerable<ObservedToken> tokens)
     {
         var nonExpiring = tokens.Where(t => t.ExpirationTime is null).ToList();
         var linked = nonExpiring

@@ -18,12 +18,12 @@ internal static class ServedCertificates
     private const byte RpcOverTls = 3;
 
     /// <summary>Starts a TLS handshake with a server's RPC port, and breaks it off. It sends no secret.</summary>
-    public static async Task<Answer<IReadOnlyList<Certificate>>> ReadRpcPort(
+    public static async Task<Observation<IReadOnlyList<Certificate>>> ReadRpcPort(
         IPEndPoint server,
         ConnectionSettings settings
     )
     {
-        var shown = new Answer<IReadOnlyList<Certificate>>(
+        var shown = new Observation<IReadOnlyList<Certificate>>(
             Problem: "The RPC port isn't reachable from here, or shows no certificate."
         );
         var options = new SslClientAuthenticationOptions

@@ -101,10 +101,10 @@ internal sealed class ClusterImport(ImportOptions options, CliContext context)
 
     /// <summary>Asks each running agent for its settings. It writes only below the directory.</summary>
     /// <param name="directory">From <see cref="Collect"/>.</param>
-    public Dictionary<ImportedHost, Answer<JsonNode>> AskAgents(ImportResult import, string directory)
+    public Dictionary<ImportedHost, Observation<JsonNode>> AskAgents(ImportResult import, string directory)
     {
         var hosts = import.Agents.Where(host => host.Found.IsRunning).ToList();
-        var answers = new Dictionary<ImportedHost, Answer<JsonNode>>();
+        var answers = new Dictionary<ImportedHost, Observation<JsonNode>>();
         var problem = HasErrors;
         try
         {

@@ -146,7 +146,7 @@ internal static class ImportCommand
         ImportResult import,
         ImportInput input,
         Compilation compilation,
-        Dictionary<ImportedHost, Answer<JsonNode>> answers,
+        Dictionary<ImportedHost, Observation<JsonNode>> answers,
         CliContext context
     )
     {

@@ -19,7 +19,7 @@ internal sealed class EngineMessage
     public Dictionary<string, string> Variables { get; set; } = [];
 
     /// <summary>Consul's response for each requested path.</summary>
-    public List<Answer<JsonNode>> Responses { get; set; } = [];
+    public List<Observation<JsonNode>> Responses { get; set; } = [];
 
     /// <summary>A preview says how many hosts the engine has compared with the bundle.</summary>
     public int Compared { get; set; }

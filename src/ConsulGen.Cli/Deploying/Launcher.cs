@@ -225,7 +225,7 @@ internal sealed class Launcher(Workspace workspace, LauncherOptions options, Cli
         throw engine.DescribeFailure();
     }
 
-    private List<Answer<JsonNode>> Get(EngineProcess engine, IReadOnlyList<string> paths)
+    private List<Observation<JsonNode>> Get(EngineProcess engine, IReadOnlyList<string> paths)
     {
         engine.Send("paths", JsonText.List(paths));
         // If a host is slow, notices come before the answer.

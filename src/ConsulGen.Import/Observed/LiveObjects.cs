@@ -8,7 +8,7 @@ namespace ConsulGen.Import;
 
 /// <summary>Sends GET requests to Consul. An answer has neither a value nor a problem for the status 404.</summary>
 /// <param name="paths">Below <c>/v1/</c>, with their queries.</param>
-public delegate IReadOnlyList<Answer<JsonNode>> ApiReader(IReadOnlyList<string> paths);
+public delegate IReadOnlyList<Observation<JsonNode>> ApiReader(IReadOnlyList<string> paths);
 
 /// <summary>An object of a running cluster, as an inventory has it.</summary>
 /// <param name="Title">Such as "policy billing".</param>

@@ -11,18 +11,18 @@ public sealed record ObservedCluster(int Format, DateTimeOffset Time, IReadOnlyL
     public const int CurrentFormat = 2;
 
     /// <summary>All datacenters share them. See <see cref="ObservedEntries"/> for what is left out.</summary>
-    public required Answer<IReadOnlyList<JsonObject>> ConfigEntries { get; init; }
+    public required Observation<IReadOnlyList<JsonObject>> ConfigEntries { get; init; }
 }
 
 /// <summary>
 /// A complete answer, or why there is none. With neither, there is nothing to ask for, such as tokens without ACLs.
 /// </summary>
 /// <param name="Problem">In sentences. It names the missing right, if that is the cause.</param>
-public sealed record Answer<T>(T? Value = null, string? Problem = null)
+public sealed record Observation<T>(T? Value = null, string? Problem = null)
     where T : class
 {
     /// <summary>Converts the value if there is one, and keeps the problem.</summary>
-    public Answer<TResult> Select<TResult>(Func<T, TResult?> convert)
+    public Observation<TResult> Select<TResult>(Func<T, TResult?> convert)
         where TResult : class => new(Value is null ? null : convert(Value), Problem);
 }
 
@@ -30,60 +30,60 @@ public sealed record Answer<T>(T? Value = null, string? Problem = null)
 public sealed record ObservedDatacenter(string Name)
 {
     /// <summary>The leader's Raft address, which is empty without a leader. A problem if no server answers.</summary>
-    public required Answer<string> Leader { get; init; }
+    public required Observation<string> Leader { get; init; }
 
-    public required Answer<IReadOnlyList<Member>> Members { get; init; }
+    public required Observation<IReadOnlyList<Member>> Members { get; init; }
 
-    public required Answer<IReadOnlyList<RaftPeer>> RaftPeers { get; init; }
+    public required Observation<IReadOnlyList<RaftPeer>> RaftPeers { get; init; }
 
     /// <summary>The agent at the given address, if it is in this datacenter, and then the Raft peers.</summary>
     public required IReadOnlyList<ObservedAgent> Agents { get; init; }
 
-    public required Answer<AutopilotHealth> Autopilot { get; init; }
+    public required Observation<AutopilotHealth> Autopilot { get; init; }
 
-    public required Answer<IReadOnlyList<CatalogNode>> Nodes { get; init; }
+    public required Observation<IReadOnlyList<CatalogNode>> Nodes { get; init; }
 
-    public required Answer<IReadOnlyList<string>> Services { get; init; }
+    public required Observation<IReadOnlyList<string>> Services { get; init; }
 
-    public required Answer<IReadOnlyList<ObservedCheck>> CriticalChecks { get; init; }
+    public required Observation<IReadOnlyList<ObservedCheck>> CriticalChecks { get; init; }
 
     /// <summary>The passing checks of services on nodes that are neither members nor orchestrated.</summary>
-    public required Answer<IReadOnlyList<ObservedCheck>> AgentlessChecks { get; init; }
+    public required Observation<IReadOnlyList<ObservedCheck>> AgentlessChecks { get; init; }
 
     /// <summary>Where the catalog's nodes differ from the members.</summary>
-    public required Answer<IReadOnlyList<Mismatch>> Mismatches { get; init; }
+    public required Observation<IReadOnlyList<Mismatch>> Mismatches { get; init; }
 
     /// <summary>The followers that autopilot calls healthy, but that didn't reach an index of the leader.</summary>
-    public required Answer<IReadOnlyList<string>> StalledServers { get; init; }
+    public required Observation<IReadOnlyList<string>> StalledServers { get; init; }
 
     /// <summary>The live members whose network coordinate stays at zero. Null in an older saved file.</summary>
-    public Answer<IReadOnlyList<string>>? MembersAtOrigin { get; init; }
+    public Observation<IReadOnlyList<string>>? MembersAtOrigin { get; init; }
 
     /// <summary>The service instances that several nodes have. Null in an older saved file.</summary>
-    public Answer<IReadOnlyList<SharedInstance>>? SharedInstances { get; init; }
+    public Observation<IReadOnlyList<SharedInstance>>? SharedInstances { get; init; }
 
     /// <summary>The ACL tokens. In a secondary datacenter, only its local tokens.</summary>
-    public required Answer<TokenList> Tokens { get; init; }
+    public required Observation<TokenList> Tokens { get; init; }
 
     /// <summary>Those of <see cref="Tokens"/> that can write ACLs. With a problem too, there can be more.</summary>
-    public required Answer<IReadOnlyList<PrivilegedToken>> PrivilegedTokens { get; init; }
+    public required Observation<IReadOnlyList<PrivilegedToken>> PrivilegedTokens { get; init; }
 
     /// <summary>The auth methods of the type jwt.</summary>
-    public required Answer<IReadOnlyList<ObservedAuthMethod>> AuthMethods { get; init; }
+    public required Observation<IReadOnlyList<ObservedAuthMethod>> AuthMethods { get; init; }
 
-    public required Answer<IReadOnlyList<Grant>> AnonymousGrants { get; init; }
+    public required Observation<IReadOnlyList<Grant>> AnonymousGrants { get; init; }
 
-    public required Answer<AclReplication> Replication { get; init; }
+    public required Observation<AclReplication> Replication { get; init; }
 
     /// <summary>The active root and its signing intermediate, if it has one.</summary>
-    public required Answer<IReadOnlyList<Certificate>> MeshCertificates { get; init; }
+    public required Observation<IReadOnlyList<Certificate>> MeshCertificates { get; init; }
 
-    public required Answer<IReadOnlyList<ObservedIntention>> Intentions { get; init; }
+    public required Observation<IReadOnlyList<ObservedIntention>> Intentions { get; init; }
 
-    public required Answer<IReadOnlyList<Peering>> Peerings { get; init; }
+    public required Observation<IReadOnlyList<Peering>> Peerings { get; init; }
 
     /// <summary>Creates a datacenter that has the same problem in all answers but the leader.</summary>
-    public static ObservedDatacenter CreateUnknown(string name, Answer<string> leader, string problem) =>
+    public static ObservedDatacenter CreateUnknown(string name, Observation<string> leader, string problem) =>
         new(name)
         {
             Leader = leader,
@@ -150,27 +150,27 @@ public sealed record ObservedAuthMethod(string Name, bool TokensExpire, IReadOnl
 /// <summary>What only an agent itself can tell.</summary>
 public sealed record ObservedAgent(string Name, bool IsServer)
 {
-    public required Answer<AgentSettings> Settings { get; init; }
+    public required Observation<AgentSettings> Settings { get; init; }
 
     /// <summary>The rights of its default token. Empty if it has none.</summary>
-    public required Answer<IReadOnlyList<Grant>> DefaultGrants { get; init; }
+    public required Observation<IReadOnlyList<Grant>> DefaultGrants { get; init; }
 
     /// <summary>
     /// That of the RPC port and those of its CAs, and the same for HTTPS if the agent was asked there.
     /// </summary>
-    public required Answer<IReadOnlyList<Certificate>> Certificates { get; init; }
+    public required Observation<IReadOnlyList<Certificate>> Certificates { get; init; }
 
     /// <summary>Where its services and checks differ from the catalog.</summary>
-    public required Answer<IReadOnlyList<Mismatch>> Mismatches { get; init; }
+    public required Observation<IReadOnlyList<Mismatch>> Mismatches { get; init; }
 
-    public required Answer<ServerGauges> Gauges { get; init; }
+    public required Observation<ServerGauges> Gauges { get; init; }
 
     /// <summary>The root file system of a server. Consul reports no other one (agent/debug/host.go).</summary>
-    public required Answer<DiskUsage> Disk { get; init; }
+    public required Observation<DiskUsage> Disk { get; init; }
 
     /// <summary>What this server lacks or has older than another, such as <c>service-defaults/web</c>.</summary>
     /// <remarks>Null for a client, and for the only server.</remarks>
-    public Answer<IReadOnlyList<string>>? MissingData { get; init; }
+    public Observation<IReadOnlyList<string>>? MissingData { get; init; }
 }
 
 /// <summary>A server's metrics about the size of its data. Null stands for a missing metric.</summary>

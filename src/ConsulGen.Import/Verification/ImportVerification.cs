@@ -45,7 +45,7 @@ public sealed class ImportVerification
     public static ImportVerification Run(
         ImportResult import,
         Topology topology,
-        IReadOnlyDictionary<ImportedHost, Answer<JsonNode>> answers
+        IReadOnlyDictionary<ImportedHost, Observation<JsonNode>> answers
     )
     {
         var verification = new ImportVerification(import, topology);
@@ -113,7 +113,7 @@ public sealed class ImportVerification
     private void Add(Agent agent, string key, Value? before, Value? after) =>
         _found.Add(new(agent.Datacenter, [agent.Name], key, Masked(before, key), after));
 
-    private void CompareRunning(ImportedHost host, Agent agent, Answer<JsonNode> answer)
+    private void CompareRunning(ImportedHost host, Agent agent, Observation<JsonNode> answer)
     {
         if (answer.Value is null || RunningAgent.Compare(answer.Value, agent) is not { } differences)
         {

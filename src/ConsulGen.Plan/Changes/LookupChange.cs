@@ -33,7 +33,7 @@ internal sealed record LookupChange(Lookup? Old, Lookup New)
     public string? LostWay { get; init; }
 
     /// <summary>The denial, if the old inventory gave the user its right, and the new one doesn't.</summary>
-    public Answer? LostRight => Old is { Denial: null } ? New.Denial : null;
+    public LookupResult? LostRight => Old is { Denial: null } ? New.Denial : null;
 
     /// <summary>Decides what the change means for its user. The table is in <c>docs/affected.md</c>.</summary>
     public LookupEffect Effect

@@ -56,7 +56,7 @@ public sealed class ImportMergeTests
     {
         using var consul = new RecordedConsul();
         var import = Import("1.21.4", Allow, "");
-        var answers = import.Agents.ToDictionary(host => host, _ => new Answer<JsonNode>(consul["agent/self"]));
+        var answers = import.Agents.ToDictionary(host => host, _ => new Observation<JsonNode>(consul["agent/self"]));
 
         var differences = ImportVerification.Run(import, Compile(import), answers).Differences;
 

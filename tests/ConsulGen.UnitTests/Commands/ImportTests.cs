@@ -157,7 +157,7 @@ public class ImportTests
         var import = ImportResult.FromFiles(files);
         var compilation = Inputs.CompileFiles([new SourceText("new.yml", import.Inventory)], "new");
         Assert.NotNull(compilation.Topology);
-        var answers = new Dictionary<ImportedHost, Answer<JsonNode>>();
+        var answers = new Dictionary<ImportedHost, Observation<JsonNode>>();
         Assert.Empty(ImportVerification.Run(import, compilation.Topology, answers).Differences);
     }
 

@@ -30,13 +30,13 @@ public enum LookupKind
 /// <param name="Span">The place that names the target.</param>
 public sealed record Lookup(LookupKind Kind, ConsulUser User, string Datacenter, LookupTarget Target, SourceSpan Span)
 {
-    public Answer Answer { get; init; } = Answer.Unknown;
+    public LookupResult Answer { get; init; } = LookupResult.Unknown;
 
     /// <summary>
     /// The denial that follows from the token's policies in the inventory, or null if they allow the look-up. It isn't
     /// the <see cref="Answer"/> if the token also has policies that the inventory doesn't show.
     /// </summary>
-    public Answer? Denial { get; init; }
+    public LookupResult? Denial { get; init; }
 
     /// <summary>The hosts that ask. Empty if any host can.</summary>
     public IReadOnlyList<Host> Hosts { get; init; } = [];

@@ -12,7 +12,7 @@ internal sealed class LookupResolver(Topology topology)
 
     private static readonly StringComparer IgnoreCase = StringComparer.OrdinalIgnoreCase;
 
-    private readonly Dictionary<(LookupTarget, string, Authorizer?), Answer> _answers = [];
+    private readonly Dictionary<(LookupTarget, string, Authorizer?), LookupResult> _answers = [];
 
     private readonly ILookup<string, PreparedQuery> _queries =
         topology.PreparedQueries.ToLookup(query => query.Name, IgnoreCase);
@@ -23,10 +23,10 @@ internal sealed class LookupResolver(Topology topology)
 
     /// <param name="origin">The datacenter of the user.</param>
     /// <param name="rights">Null if the user can read everything, or if its rights are unknown.</param>
-    public Answer Resolve(LookupTarget target, string origin, Authorizer? rights) =>
+    public LookupResult Resolve(LookupTarget target, string origin, Authorizer? rights) =>
         _answers.GetOrAdd((target, origin, rights), _ => ResolveUncached(target, origin, rights));
 
-    private Answer ResolveUncached(LookupTarget target, string origin, Authorizer? rights)
+    private LookupResult ResolveUncached(LookupTarget target, string origin, Authorizer? rights)
     {
         if (target.Kind == TargetKind.Mesh)
             return ResolveInMesh(target, origin);
@@ -42,17 +42,17 @@ internal sealed class LookupResolver(Topology topology)
         };
     }
 
-    private Answer ResolveInMesh(LookupTarget target, string origin)
+    private LookupResult ResolveInMesh(LookupTarget target, string origin)
     {
         var entries = ServiceMesh.ForTopology(topology).EntriesIn(origin);
         var first = new MeshTarget(target.Name, target.Datacenter, target.Peer) { Subset = target.Subset };
         return SearchSubset(first).AddFailovers([.. entries.ListFailovers(first).Select(SearchSubset)]);
 
-        Answer SearchSubset(MeshTarget next)
+        LookupResult SearchSubset(MeshTarget next)
         {
             var defaults = entries.Find("service-defaults", next.Name);
             if (next.IsInOtherTenancy || defaults.Has("destination"))
-                return Answer.Unknown;
+                return LookupResult.Unknown;
             var subset = entries.Find("service-resolver", next.Name).In("subsets").Map.Map(next.Subset);
             var filter = new EntryFields(subset).Text("filter");
             var selection = new Selection(ServiceFilter.Parse(filter) ?? (_ => null), "matches the filter");
@@ -62,13 +62,13 @@ internal sealed class LookupResolver(Topology topology)
         }
     }
 
-    private Answer ResolveQuery(LookupTarget target, Datacenter datacenter, Authorizer? rights)
+    private LookupResult ResolveQuery(LookupTarget target, Datacenter datacenter, Authorizer? rights)
     {
         if (FindQuery(target.Name, datacenter.Name) is not { } query)
-            return new Answer(Outcome.UndeclaredObject, "the inventory has no such prepared query");
+            return new LookupResult(Outcome.UndeclaredObject, "the inventory has no such prepared query");
         var definition = query.IsTemplate ? QueryTemplate.Render(query, target.Name) : query.Definition;
         if (definition?.Text("service") is not { } service)
-            return Answer.Unknown;
+            return LookupResult.Unknown;
 
         var kind = target.IsForProxy || definition.Flag("connect") is true ? TargetKind.Mesh : TargetKind.Service;
         var local = new LookupTarget(kind, service, datacenter.Name);
@@ -76,10 +76,10 @@ internal sealed class LookupResolver(Topology topology)
         var failover = new EntryFields(definition.Map("failover"));
         var failovers = ListFailovers(local, failover).Select(SearchIn).ToList();
         if (failover.Has("nearest_n") && !InventoryScope.ShowsAllDatacenters(topology))
-            failovers.Add(new Answer(Outcome.OutsideInventory, "the inventory has no other datacenter"));
+            failovers.Add(new LookupResult(Outcome.OutsideInventory, "the inventory has no other datacenter"));
         return SearchIn(local).AddFailovers(failovers);
 
-        Answer SearchIn(LookupTarget place) => Search(place, datacenter.Name, selection, rights);
+        LookupResult SearchIn(LookupTarget place) => Search(place, datacenter.Name, selection, rights);
     }
 
     /// <summary>The query with the exact name, or else the template with the longest prefix.</summary>
@@ -106,18 +106,18 @@ internal sealed class LookupResolver(Topology topology)
                 : local with { Datacenter = target.Text("datacenter") };
     }
 
-    private Answer ResolveTag(string tag, Datacenter datacenter)
+    private LookupResult ResolveTag(string tag, Datacenter datacenter)
     {
         var all = Catalog.ListServices(datacenter.Name).SelectMany(instances => instances);
         var matches = all.Where(IsRegistered).ToLookup(instance => instance.HasTag(tag, StringComparer.Ordinal));
         if (matches.Contains(true))
-            return new Answer(Outcome.Found) { Instances = [.. matches[true]] };
+            return new LookupResult(Outcome.Found) { Instances = [.. matches[true]] };
         var isInDoubt = matches.Contains(null) || Catalog.MayHaveUndeclared(datacenter.Name, service: null);
         var outcome = isInDoubt ? Outcome.OutsideInventory : Outcome.UndeclaredService;
-        return new Answer(outcome, "no service of the inventory has this tag");
+        return new LookupResult(outcome, "no service of the inventory has this tag");
     }
 
-    private Answer ResolveKey(LookupTarget target, Datacenter datacenter, Authorizer? rights)
+    private LookupResult ResolveKey(LookupTarget target, Datacenter datacenter, Authorizer? rights)
     {
         var key = target.Name;
         var isPrefix = target.IsPrefix;
@@ -140,18 +140,18 @@ internal sealed class LookupResolver(Topology topology)
         }
 
         if (pairs.Count == 0)
-            return new Answer(Outcome.UndeclaredObject, "the inventory doesn't set it");
+            return new LookupResult(Outcome.UndeclaredObject, "the inventory doesn't set it");
         // A key with `once` belongs to the application as soon as it exists.
-        return pairs.TrueForAll(pair => pair.IsCreatedOnce) ? Answer.Unknown : new Answer(Outcome.Found);
+        return pairs.TrueForAll(pair => pair.IsCreatedOnce) ? LookupResult.Unknown : new LookupResult(Outcome.Found);
     }
 
-    private static Answer ResolveNode(string name, Datacenter datacenter) =>
+    private static LookupResult ResolveNode(string name, Datacenter datacenter) =>
         datacenter.Agents.Any(agent => IgnoreCase.Equals(agent.NodeName, name))
-            ? new Answer(Outcome.Found)
-            : new Answer(Outcome.UndeclaredObject, "the inventory has no such node");
+            ? new LookupResult(Outcome.Found)
+            : new LookupResult(Outcome.UndeclaredObject, "the inventory has no such node");
 
     /// <summary>Searches one service in one datacenter or peer, without a failover.</summary>
-    private Answer Search(LookupTarget target, string origin, Selection selection, Authorizer? rights)
+    private LookupResult Search(LookupTarget target, string origin, Selection selection, Authorizer? rights)
     {
         if (target.Peer != "")
             return SearchPeer(target, origin, selection);
@@ -170,7 +170,7 @@ internal sealed class LookupResolver(Topology topology)
 
         var shown = service.Truncate();
         if (instances.Exists(instance => instance.App is not null || !instance.Agent.IsManaged))
-            return new Answer(Outcome.Unknown) { Service = service, Instances = instances };
+            return new LookupResult(Outcome.Unknown) { Service = service, Instances = instances };
         if (instances.Count > 0)
         {
             var mayHaveGateway = MayHaveUndeclaredGateway(service, datacenter);
@@ -186,12 +186,12 @@ internal sealed class LookupResolver(Topology topology)
             : $"the inventory has no service `{shown}`";
         return Miss(isInDoubt ? Outcome.OutsideInventory : outcome, reason);
 
-        Answer Miss(Outcome outcome, string reason) => new(outcome, reason) { Service = service };
+        LookupResult Miss(Outcome outcome, string reason) => new(outcome, reason) { Service = service };
     }
 
     private bool IsRegistered(ServiceInstance instance) => !topology.Effects.Rights.DeniesRegistration(instance);
 
-    private Answer Select(string service, List<ServiceInstance> all, Selection selection, Authorizer? rights)
+    private LookupResult Select(string service, List<ServiceInstance> all, Selection selection, Authorizer? rights)
     {
         // The result of a test is null if the inventory doesn't show it.
         var matches = all.ToLookup(instance => selection.Test(instance));
@@ -199,9 +199,9 @@ internal sealed class LookupResolver(Topology topology)
         var visible = selected.Where(instance => rights is null || CanRead(rights, instance)).ToList();
         var registered = visible.FindAll(IsRegistered);
         if (registered.Count > 0)
-            return new Answer(Outcome.Found) { Service = service, Instances = registered };
+            return new LookupResult(Outcome.Found) { Service = service, Instances = registered };
         if (matches.Contains(null))
-            return new Answer(Outcome.Unknown) { Service = service, Instances = [.. matches[null]] };
+            return new LookupResult(Outcome.Unknown) { Service = service, Instances = [.. matches[null]] };
         if (visible is [{ App: { } app } denied, ..])
             return new(Outcome.Unregistered, $"the app `{app.Name}` may not register `{denied.Name.Truncate()}`")
             {
@@ -216,20 +216,20 @@ internal sealed class LookupResolver(Topology topology)
             };
         if (!rights!.CanRead("service", hidden.Name))
             return Deny(new AclResource("service", hidden.Name));
-        return new Answer(Outcome.Denied, "the token lacks `read` on the nodes of the instances")
+        return new LookupResult(Outcome.Denied, "the token lacks `read` on the nodes of the instances")
         {
             DeniedResource = new AclResource("node", hidden.Agent.NodeName),
         };
     }
 
-    private Answer SearchPeer(LookupTarget target, string origin, Selection selection)
+    private LookupResult SearchPeer(LookupTarget target, string origin, Selection selection)
     {
         var sides = PeeringSide.Find(topology);
         var peering = sides.FirstOrDefault(side => side.Local.Name == origin && side.Peer.Name == target.Peer);
         if (peering is null)
-            return new Answer(Outcome.OutsideInventory, $"the inventory has no peer `{target.Peer.Truncate()}`");
+            return new LookupResult(Outcome.OutsideInventory, $"the inventory has no peer `{target.Peer.Truncate()}`");
         if (!peering.Imports(target.Name, topology))
-            return new Answer(Outcome.Unreachable, $"{target.Peer} doesn't export `{target.Name.Truncate()}`");
+            return new LookupResult(Outcome.Unreachable, $"{target.Peer} doesn't export `{target.Name.Truncate()}`");
         return Search(target with { Datacenter = target.Peer, Peer = "" }, target.Peer, selection, rights: null);
     }
 
@@ -269,13 +269,13 @@ internal sealed class LookupResolver(Topology topology)
             ? null
             : topology.Datacenters.FirstOrDefault(datacenter => IgnoreCase.Equals(datacenter.Name, name));
 
-    private Answer DescribeUnreachable(string datacenter, string origin)
+    private LookupResult DescribeUnreachable(string datacenter, string origin)
     {
         var outcome = InventoryScope.ShowsAllDatacenters(topology) ? Outcome.Unreachable : Outcome.OutsideInventory;
-        return new Answer(outcome, $"{origin} isn't federated with a datacenter `{datacenter.Truncate()}`");
+        return new LookupResult(outcome, $"{origin} isn't federated with a datacenter `{datacenter.Truncate()}`");
     }
 
-    private static Answer Deny(AclResource resource, string access = "read") =>
+    private static LookupResult Deny(AclResource resource, string access = "read") =>
         new(Outcome.Denied, $"the token lacks `{access}` on `{resource.ToString().Truncate()}`")
         {
             DeniedResource = resource,

@@ -43,6 +43,6 @@ internal sealed class LookupFindsNothing : LintRule
     private static bool ShowsAllQueries(Topology topology) =>
         InventoryScope.ShowsAllObjects(topology) && topology.Datacenters.All(InventoryScope.ShowsServers);
 
-    private static bool HasEmptyFailover(Answer answer) =>
+    private static bool HasEmptyFailover(LookupResult answer) =>
         answer is { IsEmpty: false, Failovers.Count: > 0 } && answer.Failovers.All(f => f.Outcome == Outcome.NoMatch);
 }

@@ -105,7 +105,7 @@ internal sealed class LookupDegraded : LookupRisk
         return lost.Count == 0 ? null : new Loss($"no longer finds {Sentences.List(lost)}", Help);
     }
 
-    private static Loss? FindFailover(Answer old, Answer next)
+    private static Loss? FindFailover(LookupResult old, LookupResult next)
     {
         if (next.HasFailedOver && !old.HasFailedOver)
             return new Loss(
@@ -118,10 +118,10 @@ internal sealed class LookupDegraded : LookupRisk
             return new Loss("can no longer fail over", "Keep `failover`, and an instance in one of its targets.");
         return null;
 
-        bool Loses(Func<Answer, bool> counts) => CanFailOver(old, counts) && !CanFailOver(next, counts);
+        bool Loses(Func<LookupResult, bool> counts) => CanFailOver(old, counts) && !CanFailOver(next, counts);
 
         // A list that all datacenters inherit can name the datacenter itself.
-        static bool CanFailOver(Answer answer, Func<Answer, bool> counts) =>
+        static bool CanFailOver(LookupResult answer, Func<LookupResult, bool> counts) =>
             answer.Failovers.Any(other => counts(other) && !other.Instances.SequenceEqual(answer.Instances));
     }
 
@@ -144,8 +144,8 @@ internal sealed class LookupDegraded : LookupRisk
     /// <summary>The instances of one answer that the other lacks, although the other's catalog has them.</summary>
     /// <param name="findTwin">Finds the same instance in the other inventory.</param>
     private static List<ServiceInstance> FindUnchanged(
-        Answer answer,
-        Answer other,
+        LookupResult answer,
+        LookupResult other,
         Func<ServiceInstance, ServiceInstance?> findTwin
     )
     {
@@ -160,7 +160,7 @@ internal sealed class LookupDegraded : LookupRisk
         ];
     }
 
-    private static Loss? FindSecondLeader(Answer old, Answer next)
+    private static Loss? FindSecondLeader(LookupResult old, LookupResult next)
     {
         if (old.Instances is not [var leader] || next.Instances.Count < 2)
             return null;

@@ -83,7 +83,7 @@ public sealed class AgentFilesTests : IDisposable
         var lost = old.Settings.Except(built.Settings).Select(line => "- " + line);
         AssertNone("The agents differ", lost.Concat(built.Settings.Except(old.Settings).Select(line => "+ " + line)));
 
-        var answers = new Dictionary<ImportedHost, Answer<JsonNode>> { [import.Agents.Single()] = new(old.Self) };
+        var answers = new Dictionary<ImportedHost, Observation<JsonNode>> { [import.Agents.Single()] = new(old.Self) };
         var verification = ImportVerification.Run(import, topology, answers);
         var alarms = verification.Differences.Select(d => $"{d.Key} {d.Before} -> {d.After}, running: {d.IsRunning}");
         AssertNone("--verify fails", alarms.Concat(verification.Unasked));

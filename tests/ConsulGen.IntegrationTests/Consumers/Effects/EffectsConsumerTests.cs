@@ -206,7 +206,7 @@ public sealed class EffectsConsumerTests(ITestOutputHelper output)
     }
 
     /// <summary>Nothing registers undeclared services here, so an unknown answer must be empty too.</summary>
-    private static string Describe(Answer answer) =>
+    private static string Describe(LookupResult answer) =>
         answer.Outcome == Outcome.Found ? Sort(answer.Instances.Select(instance => instance.Agent.Address)) : "";
 
     private static string ListAddresses(JsonNode? instances) =>

@@ -36,9 +36,9 @@ public enum Outcome
 
 /// <summary>What Consul answers to a look-up if all instances are healthy. Equal look-ups share one object.</summary>
 /// <param name="reason">Why nothing is found, to follow "because". Empty if the answer is found or unknown.</param>
-public sealed class Answer(Outcome outcome, string reason = "")
+public sealed class LookupResult(Outcome outcome, string reason = "")
 {
-    public static Answer Unknown { get; } = new(Outcome.Unknown);
+    public static LookupResult Unknown { get; } = new(Outcome.Unknown);
 
     public Outcome Outcome => outcome;
 
@@ -51,7 +51,7 @@ public sealed class Answer(Outcome outcome, string reason = "")
     public string Service { get; init; } = "";
 
     /// <summary>The answers of the targets for failover, in their order. Empty without a failover.</summary>
-    public IReadOnlyList<Answer> Failovers { get; private init; } = [];
+    public IReadOnlyList<LookupResult> Failovers { get; private init; } = [];
 
     /// <summary>Whether it comes from a target for failover, because the first target has no instance.</summary>
     public bool HasFailedOver { get; private init; }
@@ -66,7 +66,7 @@ public sealed class Answer(Outcome outcome, string reason = "")
     public AclResource? DeniedResource { get; init; }
 
     /// <summary>The answer of a look-up that tries other targets if this answer is empty.</summary>
-    internal Answer AddFailovers(List<Answer> failovers)
+    internal LookupResult AddFailovers(List<LookupResult> failovers)
     {
         var chosen = this;
         if (outcome != Outcome.Found)
@@ -74,7 +74,7 @@ public sealed class Answer(Outcome outcome, string reason = "")
         if (chosen.IsMissingFromInventory)
             chosen = failovers.Find(other => other.Outcome == Outcome.Unknown) ?? this;
         var isInDoubt = chosen.IsEmpty && failovers.Exists(other => other.Outcome == Outcome.OutsideInventory);
-        return new Answer(isInDoubt ? Outcome.OutsideInventory : chosen.Outcome, chosen.Reason)
+        return new LookupResult(isInDoubt ? Outcome.OutsideInventory : chosen.Outcome, chosen.Reason)
         {
             DeniedResource = chosen.DeniedResource,
             Instances = chosen.Instances,
