@@ -100,7 +100,7 @@ internal sealed class ExpiringNomadTokens() : LintCheck("nomad-tokens-expire")
 {
     internal override void Check(ObservedDatacenter datacenter, CheckRun run) =>
         run.Report(
-            $"The tokens of an auth method for Nomad expire. {NomadTokensExpire.Effect}",
+            $"The tokens of an auth method for Nomad expire. {NomadTokensExpire.Consequence}",
             "Remove `MaxTokenTTL`. Then restart the jobs, so that they get tokens that last.",
             "auth methods",
             from method in run.Read(datacenter.AuthMethods) ?? []
@@ -141,7 +141,7 @@ internal sealed class KnownBugs() : LintCheck("known-bad-release")
         foreach (var (host, agent, modeled) in run.Model.ListAgents(datacenter))
             foreach (var issue in KnownIssue.In(agent.Version).Where(i => i.Affects(agent, modeled, topology)))
                 run.Report(
-                    $"Consul {agent.Version} has a known bug. {issue.Effect}",
+                    $"Consul {agent.Version} has a known bug. {issue.Consequence}",
                     issue.Fix(agent, modeled, topology),
                     "agents",
                     host.Names

@@ -36,7 +36,7 @@ internal sealed class UpgradeStep(UpgradeHop hop) : AuditCheck(CheckName)
             foreach (var change in DefaultChanges.All.Where(d => host.Settings is not null && d.Affects(before, after)))
                 run.Report(
                     $"The default of `{change.Key}` changes from {change.In(before.Version)} to {change.In(Hop.To)}. "
-                        + change.Effect,
+                        + change.Consequence,
                     change.Help,
                     "agents",
                     host.Names,
@@ -46,7 +46,7 @@ internal sealed class UpgradeStep(UpgradeHop hop) : AuditCheck(CheckName)
             foreach (var issue in KnownIssue.In(Hop.To).Where(i => !i.NeedsAttacker && !i.IsIn(agent.Version)))
                 if (issue.Affects(after, modeled, run.Model.Whole))
                     run.Report(
-                        $"Consul {Hop.To} has a known bug. {issue.Effect}",
+                        $"Consul {Hop.To} has a known bug. {issue.Consequence}",
                         issue.Fix(after, modeled, run.Model.Whole),
                         "agents",
                         host.Names,
@@ -74,19 +74,19 @@ internal sealed class UpgradeStep(UpgradeHop hop) : AuditCheck(CheckName)
         if (note.Release == Feature.LegacyAclsGone)
         {
             var legacy = (run.Read(datacenter.Tokens)?.Created ?? []).Where(t => t.Legacy).Select(t => t.AccessorId);
-            run.Report(note.Effect, "Replace them with tokens that have policies.", "tokens", legacy);
+            run.Report(note.Consequence, "Replace them with tokens that have policies.", "tokens", legacy);
             return;
         }
 
         var severity = note.Before ?? Severity.Error;
         var affected = agents.Where(a => note.Affects(a.Agent)).SelectMany(a => a.Host.Names);
-        run.Report(note.Effect, note.Help, "agents", affected, severity);
+        run.Report(note.Consequence, note.Help, "agents", affected, severity);
         if (!note.AffectsCluster(run.Model.Whole))
             return;
         var entries = (run.Model.Cluster.ConfigEntries.Value ?? [])
             .Where(entry => note.AffectsCluster(ClusterModel.Create([], [entry])))
             .Select(entry => $"{entry["Kind"]}/{entry["Name"]}");
-        run.Report(note.Effect, note.Help, "entries", entries.DefaultIfEmpty("several"), severity);
+        run.Report(note.Consequence, note.Help, "entries", entries.DefaultIfEmpty("several"), severity);
     }
 
     private void CheckKeys(Datacenter datacenter, CheckRun run)

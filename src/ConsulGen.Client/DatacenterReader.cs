@@ -143,7 +143,10 @@ internal sealed class DatacenterReader(ClusterReader.Entry entry, string name)
                 : missing.Select<IReadOnlyList<string>>(all => [.. all[server.Name]]),
         };
 
-    private async Task<ObservedDatacenter> ReadLists(Observation<string> leader, Observation<IReadOnlyList<RaftPeer>> peers)
+    private async Task<ObservedDatacenter> ReadLists(
+        Observation<string> leader,
+        Observation<IReadOnlyList<RaftPeer>> peers
+    )
     {
         var tokens = AskAcl(() => _client.Get<IReadOnlyList<ObservedToken>>("acl/tokens" + _query));
         var critical = GetList<IReadOnlyList<ObservedCheck>>(

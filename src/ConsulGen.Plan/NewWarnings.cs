@@ -58,7 +58,7 @@ internal static class NewWarnings
     /// <summary>The lines that reach a group for the first time. An old warning about one is new for it.</summary>
     private static HashSet<SourceSpan> ListSpreadLines(TopologyChange change)
     {
-        var lookups = change.Pairs.Lookups.Where(lookup => lookup.Effect == LookupEffect.NewAndEmpty);
+        var lookups = change.Pairs.Lookups.Where(lookup => lookup.Impact == LookupImpact.NewAndEmpty);
         var settings = change.Differences.Where(d => d is { Old: null, New: not null, NewHost: not null });
         return [.. lookups.Select(lookup => lookup.New.Span), .. settings.Select(setting => setting.Span)];
     }

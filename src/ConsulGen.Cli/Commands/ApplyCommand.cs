@@ -191,8 +191,8 @@ internal sealed class ApplyCommand(ApplyOptions options, Workspace workspace, Cl
         }
 
         _launcher.Change = string.Join("; ", (plan?.Changes ?? []).Concat(others).Select(Summarize));
-        foreach (var effect in preview.SideEffects)
-            context.Out.Write($"\n{SafeText.Sanitize(effect)}\n");
+        foreach (var sideEffect in preview.SideEffects)
+            context.Out.Write($"\n{SafeText.Sanitize(sideEffect)}\n");
         foreach (var loss in preview.Losses)
             context.Out.Write($"\nWarning: {SafeText.Sanitize(loss.Text)}.\n");
         foreach (var host in preview.Hosts.Where(host => host.Diff is [_, ..]))
@@ -202,7 +202,7 @@ internal sealed class ApplyCommand(ApplyOptions options, Workspace workspace, Cl
     /// <summary>Has the names of changed keys, and none of their values.</summary>
     private static string Summarize(Change change)
     {
-        var what = change.Details.IsEmpty ? change.Effect : string.Join(", ", change.Details.Select(d => d.Key));
+        var what = change.Details.IsEmpty ? change.Summary : string.Join(", ", change.Details.Select(d => d.Key));
         return change.Kind switch
         {
             DifferenceKind.Added => $"add {change.Title}",

@@ -119,7 +119,7 @@ internal static class ExplainCommand
         context.Out.WriteLine($"# Consul {version}\n\nIt has {Quantity.Format(issues.Length, "known bug")}.");
         foreach (var issue in issues)
         {
-            context.Out.WriteLine($"\n- {issue.Effect}\n  affects: {issue.Condition}");
+            context.Out.WriteLine($"\n- {issue.Consequence}\n  affects: {issue.Condition}");
             if (issue.FixedIn is { } fix)
                 context.Out.WriteLine($"  fixed in: {fix.FirstAfter(version)}");
             if (issue.Workaround is { } workaround)

@@ -82,9 +82,9 @@ internal static class KeyPage
                 + note;
         }
 
-        var effect = "restart";
+        var action = "restart";
         if (key.ReloadableSince is { } since)
-            effect = since <= key.Since.Earliest ? "reload" : $"reload since {since}, restart before";
-        return KeyEffects.IsTls(key.Path) ? $"{effect}; a reload changes TLS only for new connections" : effect;
+            action = since <= key.Since.Earliest ? "reload" : $"reload since {since}, restart before";
+        return KeyEffects.IsTls(key.Path) ? $"{action}; a reload changes TLS only for new connections" : action;
     }
 }

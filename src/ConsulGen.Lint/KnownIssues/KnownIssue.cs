@@ -7,13 +7,13 @@ namespace ConsulGen.Lint;
 /// <param name="since">The first releases with the bug, or the oldest known release.</param>
 /// <param name="fixedIn">The first releases without it. Null if none is known.</param>
 /// <param name="condition">What an affected inventory has, in Markdown.</param>
-/// <param name="effect">What happens, as sentences.</param>
+/// <param name="consequence">What happens, as sentences.</param>
 public sealed class KnownIssue(
     string since,
     string? fixedIn,
     string condition,
     Func<Agent, Datacenter, bool> affectsAgent,
-    string effect,
+    string consequence,
     string source,
     Func<Topology, bool>? affectsCluster = null,
     string? workaround = null,
@@ -50,7 +50,7 @@ public sealed class KnownIssue(
     /// <summary>What else the cluster needs to be affected.</summary>
     public Func<Topology, bool> AffectsCluster { get; } = affectsCluster ?? (_ => true);
 
-    public string Effect { get; } = effect;
+    public string Consequence { get; } = consequence;
 
     public string Source { get; } = source;
 

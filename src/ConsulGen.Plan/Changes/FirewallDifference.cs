@@ -41,14 +41,14 @@ internal sealed class FirewallDifference(Topology oldTopology, Topology newTopol
             return null;
         var before = CallersByPort(old, oldTopology);
         var after = CallersByPort(next, newTopology);
-        var effects =
+        var sentences =
             from port in before.Concat(after).Select(p => p.Key).Distinct()
             let change = CompareCallers([.. before[port]], [.. after[port]], $"{old.Datacenter} {next.Datacenter}")
-            from effect in new[] { (Verb: "opens", For: change.Opened), (Verb: "closes", For: change.Closed) }
-            where effect.For.Length > 0
-            group port by effect into ports
+            from action in new[] { (Verb: "opens", For: change.Opened), (Verb: "closes", For: change.Closed) }
+            where action.For.Length > 0
+            group port by action into ports
             select $"{ports.Key.Verb} {string.Join(", ", ports)} for {ports.Key.For}";
-        var note = becomes is null ? "Consul's ports are no longer filtered" : string.Join("; ", effects);
+        var note = becomes is null ? "Consul's ports are no longer filtered" : string.Join("; ", sentences);
         return new KeyChange("firewall", AgentDifference.ValueOf(was), AgentDifference.ValueOf(becomes), default)
         {
             Note = note.Length > 0 ? note : "the same ports stay open",

@@ -4,7 +4,7 @@ using ConsulGen.Core.Topologies;
 namespace ConsulGen.Plan;
 
 /// <summary>What a change means for the user of a look-up.</summary>
-internal enum LookupEffect
+internal enum LookupImpact
 {
     /// <summary>It loses nothing.</summary>
     None,
@@ -36,7 +36,7 @@ internal sealed record LookupChange(Lookup? Old, Lookup New)
     public LookupResult? LostRight => Old is { Denial: null } ? New.Denial : null;
 
     /// <summary>Decides what the change means for its user. The table is in <c>docs/affected.md</c>.</summary>
-    public LookupEffect Effect
+    public LookupImpact Impact
     {
         get
         {
@@ -45,19 +45,19 @@ internal sealed record LookupChange(Lookup? Old, Lookup New)
             var before = Old.Answer;
             var after = New.Answer;
             if (before.Outcome is Outcome.Denied or Outcome.NoMatch or Outcome.Unreachable)
-                return Old.Target == New.Target ? LookupEffect.None : DecideForNewLookup();
+                return Old.Target == New.Target ? LookupImpact.None : DecideForNewLookup();
             if (LostWay is not null || LostRight is not null)
-                return LookupEffect.Broken;
+                return LookupImpact.Broken;
 
             if (after.Outcome == Outcome.Found)
-                return before.Outcome == Outcome.Found && !UsesOtherName ? LookupEffect.Answered : LookupEffect.None;
+                return before.Outcome == Outcome.Found && !UsesOtherName ? LookupImpact.Answered : LookupImpact.None;
             if (UsesOtherName && after.Outcome is not (Outcome.NoMatch or Outcome.Unreachable))
-                return LookupEffect.Unknown;
+                return LookupImpact.Unknown;
             // An app can register with a token that the inventory lacks.
             var hadAnswer = before.Outcome is Outcome.Found or Outcome.Unregistered;
             if (hadAnswer && after.IsMissingFromInventory && after.Outcome != before.Outcome)
-                return LookupEffect.Broken;
-            return MayTouchUnknownAnswer(Old) ? LookupEffect.Unknown : LookupEffect.None;
+                return LookupImpact.Broken;
+            return MayTouchUnknownAnswer(Old) ? LookupImpact.Unknown : LookupImpact.None;
         }
     }
 
@@ -80,12 +80,12 @@ internal sealed record LookupChange(Lookup? Old, Lookup New)
         return $"{HostPairs.ReplaceWord(ScalarValue.From(string.Join('\n', labels)), instance.Agent.Name, "")}";
     }
 
-    private LookupEffect DecideForNewLookup()
+    private LookupImpact DecideForNewLookup()
     {
         var isUnknown = New.Answer.Outcome is Outcome.Unknown or Outcome.OutsideInventory or Outcome.UndeclaredService;
         if (isUnknown && !MayBeOutsideInventory)
-            return LookupEffect.Unknown;
-        return New.Answer.IsEmpty ? LookupEffect.NewAndEmpty : LookupEffect.None;
+            return LookupImpact.Unknown;
+        return New.Answer.IsEmpty ? LookupImpact.NewAndEmpty : LookupImpact.None;
     }
 
     private bool MayTouchUnknownAnswer(Lookup old)

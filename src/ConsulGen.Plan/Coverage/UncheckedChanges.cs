@@ -133,7 +133,7 @@ internal sealed class UncheckedChanges(Compilation? old, Compilation next, Topol
         const string Reason = "The inventory doesn't show whether it finds anything after this change.";
         var found = change.Pairs.Lookups.Where(lookup => lookup.New.Answer.Outcome == Outcome.Found);
         var answeredSomewhere = found.Select(lookup => lookup.New.Span).ToHashSet();
-        var unknown = change.Pairs.Lookups.Where(l => l.Effect == LookupEffect.Unknown && !IsUnneeded(l));
+        var unknown = change.Pairs.Lookups.Where(l => l.Impact == LookupImpact.Unknown && !IsUnneeded(l));
         foreach (var lookups in unknown.Select(lookup => lookup.New).GroupBy(lookup => lookup.Describe(change.New)))
         {
             var reason = text.Format(Reason + LookupRisk.DescribeUsers(lookups));

@@ -74,7 +74,7 @@ internal sealed class Pairs
     public ImmutableArray<LookupChange> Lookups { get; }
 
     /// <summary>The look-ups that certainly lose their answer. Other rules don't repeat what these show.</summary>
-    public List<LookupChange> BrokenLookups => field ??= [.. Lookups.Where(l => l.Effect == LookupEffect.Broken)];
+    public List<LookupChange> BrokenLookups => field ??= [.. Lookups.Where(l => l.Impact == LookupImpact.Broken)];
 
     /// <summary>The keys of the KV store. A key replaces one with another name if its readers move to it.</summary>
     public ImmutableArray<Pair<KvPair>> Keys { get; }

@@ -17,8 +17,14 @@ public enum DifferenceKind
 /// <param name="Type">Such as <c>host</c>, <c>service</c> or <c>token</c>.</param>
 /// <param name="Names">All of them. Hosts have the form <c>dc1/web1</c>.</param>
 /// <param name="Title">The names in short, such as <c>web[01:20]</c> or <c>token dc1.web1.agent</c>.</param>
-/// <param name="Effect">Such as <c>restart</c>. Can be empty.</param>
-public sealed record Change(DifferenceKind Kind, string Type, ImmutableArray<string> Names, string Title, string Effect)
+/// <param name="Summary">Such as <c>restart</c>. Can be empty.</param>
+public sealed record Change(
+    DifferenceKind Kind,
+    string Type,
+    ImmutableArray<string> Names,
+    string Title,
+    string Summary
+)
 {
     /// <summary>Keys with their changed values, without secrets. A value can have several lines.</summary>
     public ImmutableArray<(string Key, string Value)> Details { get; init; } = [];
@@ -72,8 +78,8 @@ internal sealed class ChangeList(TopologyChange change, ValueText text)
             where entry.Kind == DifferenceKind.Changed
                 || entry.Reference is not ({ IsToken: true } or { IsIssued: true, IsPrivateKey: true })
             let type = entry.IsCertificate ? "certificate" : "secret"
-            group text.Format(secrets.NameOf(entry.Reference)) by (entry.Kind, Type: type, Effect: entry.Describe());
-        return changes.Select(names => Create(names.Key.Kind, names.Key.Type, names, names.Key.Effect));
+            group text.Format(secrets.NameOf(entry.Reference)) by (entry.Kind, Type: type, Summary: entry.Describe());
+        return changes.Select(names => Create(names.Key.Kind, names.Key.Type, names, names.Key.Summary));
     }
 
     private IEnumerable<Change> ForPrometheus()
@@ -220,8 +226,8 @@ internal sealed class ChangeList(TopologyChange change, ValueText text)
         return new(next, kind, DescribeRights(old, next), details);
     }
 
-    private static Change Create(DifferenceKind kind, string type, IEnumerable<string> names, string effect) =>
-        new(kind, type, [.. names], $"{type} {HostNames.Short(names, MaxVariants + 1)}", effect);
+    private static Change Create(DifferenceKind kind, string type, IEnumerable<string> names, string summary) =>
+        new(kind, type, [.. names], $"{type} {HostNames.Short(names, MaxVariants + 1)}", summary);
 
     /// <summary>The value of a key can be an application's settings, with its passwords.</summary>
     private MapValue ShowBody(ClusterObject? item) =>

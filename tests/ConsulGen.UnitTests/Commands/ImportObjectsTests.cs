@@ -15,7 +15,9 @@ public sealed class ImportObjectsTests
     {
         var known = answers.ToDictionary(a => a.Path, a => a.Json);
         var live = new LiveObjects(
-            paths => [.. paths.Select(p => new Observation<JsonNode>(JsonNode.Parse(known.GetValueOrDefault(p, "[]"))))],
+            paths => [.. paths.Select(p =>
+                new Observation<JsonNode>(JsonNode.Parse(known.GetValueOrDefault(p, "[]")))
+            )],
             "files"
         )
         {

@@ -78,7 +78,8 @@ public sealed class TableTests
     public void lists_the_known_bugs_of_releases()
     {
         var rows = KnownIssue.All.Select(f =>
-            $"| {f.Since} | {f.FixedIn?.ToString() ?? "none yet"} | {f.Condition} | {f.Effect} | {f.Workaround ?? ""} "
+            $"| {f.Since} | {f.FixedIn?.ToString() ?? "none yet"} | {f.Condition} | {f.Consequence} | "
+            + $"{f.Workaround ?? ""} "
             + $"| {f.Source} |\n"
         );
         const string head =
@@ -106,7 +107,7 @@ public sealed class TableTests
     {
         var rows = DefaultChanges.All.Select(d =>
             $"| `{d.Key}` | {d.First} | {string.Join("; ", d.Later.Select(l => $"{l.Value} from {l.Since}"))} | "
-            + $"{d.Effect} | {d.Help} | {d.Source} |\n"
+            + $"{d.Consequence} | {d.Help} | {d.Source} |\n"
         );
         const string head =
             "| key | old default | new default | effect | what to do | source |\n| --- | --- | --- | --- | --- | --- "

@@ -30,7 +30,7 @@ public sealed class KnownIssueTests
     [Fact]
     public void every_known_bug_has_a_row() =>
         Assert.All(KnownIssue.All, f =>
-            Assert.Contains(Rows, r => f.Effect.StartsWith(r[0], StringComparison.Ordinal))
+            Assert.Contains(Rows, r => f.Consequence.StartsWith(r[0], StringComparison.Ordinal))
         );
 
     /// <summary>A release that fixes one bug can have another.</summary>
@@ -70,7 +70,7 @@ public sealed class KnownIssueTests
     [Fact]
     public void only_security_holes_need_an_attacker() =>
         Assert.All(KnownIssue.All.Where(f => f.NeedsAttacker), f =>
-            Assert.Contains("CVE-", f.Effect, StringComparison.Ordinal)
+            Assert.Contains("CVE-", f.Consequence, StringComparison.Ordinal)
         );
 
     /// <summary>Gateways and proxies often register themselves, so an inventory has only their entries.</summary>
@@ -84,7 +84,8 @@ public sealed class KnownIssueTests
     public void a_configuration_entry_stands_for_its_proxies(string version, string entry, string text) =>
         Assert.Contains(Affecting(version, $"config_entries: [{entry}]"), f => IsOf(text, f));
 
-    private static bool IsOf(string text, KnownIssue issue) => issue.Effect.StartsWith(text, StringComparison.Ordinal);
+    private static bool IsOf(string text, KnownIssue issue) =>
+        issue.Consequence.StartsWith(text, StringComparison.Ordinal);
 
     private static List<KnownIssue> Affecting(string version, string keys)
     {

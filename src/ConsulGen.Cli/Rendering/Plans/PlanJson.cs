@@ -83,7 +83,7 @@ internal static class PlanJson
             ["type"] = change.Type,
             ["names"] = List(change.Names),
             ["title"] = change.Title,
-            ["effect"] = change.Effect,
+            ["effect"] = change.Summary,
             ["details"] = List(change.Details.Select(d => new JsonObject { ["key"] = d.Key, ["value"] = d.Value })),
         };
 

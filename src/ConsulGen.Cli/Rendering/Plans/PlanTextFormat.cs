@@ -34,7 +34,7 @@ internal sealed class PlanTextFormat(bool color, TextWriter output)
                 DifferenceKind.Removed => '-',
                 _ => '~',
             };
-            yield return $"{sign} {change.Title.PadRight(width)}  {change.Effect}".TrimEnd();
+            yield return $"{sign} {change.Title.PadRight(width)}  {change.Summary}".TrimEnd();
             var keyWidth = ColumnWidth(change.Details.Select(d => d.Key));
             foreach (var (key, value) in change.Details)
                 foreach (var (index, line) in value.Split('\n').Index())

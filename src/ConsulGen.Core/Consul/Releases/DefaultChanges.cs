@@ -158,13 +158,13 @@ public static class DefaultChanges
 /// <summary>A default that later Consul releases change, so that an upgrade changes a key that nobody sets.</summary>
 /// <param name="Key">Path below <c>agent</c>.</param>
 /// <param name="First">The default before the first change, in YAML or in words.</param>
-/// <param name="Effect">One or two sentences.</param>
+/// <param name="Consequence">One or two sentences.</param>
 /// <param name="Help">How to keep the old behavior, or what to do before the upgrade.</param>
 public sealed record DefaultChange(
     string Key,
     string First,
     ImmutableArray<(FirstReleases Since, string Value)> Later,
-    string Effect,
+    string Consequence,
     string Help,
     string Source
 )

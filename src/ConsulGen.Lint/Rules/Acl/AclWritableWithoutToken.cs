@@ -8,7 +8,7 @@ namespace ConsulGen.Lint;
 /// <remarks>A request without a token uses the agent's default token, or else the anonymous one.</remarks>
 internal sealed class AclWritableWithoutToken : LintRule
 {
-    private const string Effect = "Anyone who can reach the API can create a management token.";
+    private const string Consequence = "Anyone who can reach the API can create a management token.";
 
     public override void Check(Topology topology, Report report)
     {
@@ -20,7 +20,7 @@ internal sealed class AclWritableWithoutToken : LintRule
             if (topology.Effects.Rights.FindAnonymous(acl.Primary)?.Rights.Grants.FindAclWrite() is { } grant)
                 report(
                     acl.Definitions.Anonymous!.Span,
-                    $"The policy `{grant.Source.Truncate()}` lets the anonymous token write ACLs. {Effect}",
+                    $"The policy `{grant.Source.Truncate()}` lets the anonymous token write ACLs. {Consequence}",
                     "Remove the policy from `acl.anonymous` and its roles. Give it to a token in `acl.api_tokens`."
                 );
             CheckDefaultTokens(acl, topology, report);
@@ -40,7 +40,7 @@ internal sealed class AclWritableWithoutToken : LintRule
             if (resolver.Resolve(token).Grants.FindAclWrite() is { } grant)
                 report(
                     agent.SpanOf(agent.Acl.DefaultToken),
-                    $"The policy `{grant.Source}` lets the default token of {agent.Name} write ACLs. {Effect}",
+                    $"The policy `{grant.Source}` lets the default token of {agent.Name} write ACLs. {Consequence}",
                     $"Give `{agent.Acl.KeyOf("default")}` a secret of its own."
                 );
     }

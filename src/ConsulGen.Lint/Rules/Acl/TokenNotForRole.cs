@@ -6,7 +6,7 @@ namespace ConsulGen.Lint;
 /// <remarks>Only servers use these tokens: agent/consul/leader.go, acl_replication.go.</remarks>
 internal sealed class TokenNotForRole : LintRule
 {
-    private const string Effect = "Anyone who can read the files of one client gets full access to the cluster.";
+    private const string Consequence = "Anyone who can read the files of one client gets full access to the cluster.";
 
     public override void Check(Topology topology, Report report)
     {
@@ -28,7 +28,7 @@ internal sealed class TokenNotForRole : LintRule
                 if (tokens.Exists(token => topology.IsSameSecret(value!, token)))
                     report(
                         client.SpanOf(value),
-                        "Clients get the management token here. " + Effect,
+                        "Clients get the management token here. " + Consequence,
                         "Use a token that allows only what this key needs. ConsulGen creates one for each agent if you "
                             + "set `acl: true` and no agent token."
                     );
@@ -39,7 +39,7 @@ internal sealed class TokenNotForRole : LintRule
             if (topology.AclDefinitions.PoliciesOf(app.Grant).Any(p => p.Text == AclDefinitions.GlobalManagement))
                 report(
                     app.Span,
-                    $"{app.Name} gets a token with the policy `{AclDefinitions.GlobalManagement}`. {Effect}",
+                    $"{app.Name} gets a token with the policy `{AclDefinitions.GlobalManagement}`. {Consequence}",
                     "Give it a policy that allows only what it needs."
                 );
     }

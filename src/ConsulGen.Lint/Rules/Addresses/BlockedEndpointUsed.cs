@@ -16,18 +16,18 @@ internal sealed class BlockedEndpointUsed : LintRule
         foreach (var conflict in conflicts)
         {
             var (first, path) = conflict.First();
-            var (caller, effect) = Describe(first);
+            var (caller, consequence) = Describe(first);
             var hosts = conflict.Select(c => c.Connection.Agent).DistinctBy(a => a.BundlePath).ToList();
             report(
                 first.Agent.SpanOf(conflict.Key),
                 $"{HostList.Summarize(hosts)} {(hosts.Count == 1 ? "blocks" : "block")} the API path {path}, which "
-                    + $"{caller} needs. {effect}.",
+                    + $"{caller} needs. {consequence}.",
                 $"Remove the prefix `{conflict.Key.Text}` from `block_endpoints`. Restrict access with ACLs instead."
             );
         }
     }
 
-    private static (string Caller, string Effect) Describe(Connection connection) =>
+    private static (string Caller, string Consequence) Describe(Connection connection) =>
         connection.Purpose switch
         {
             ConnectionPurpose.Backup => ("the backup", "Backups fail"),

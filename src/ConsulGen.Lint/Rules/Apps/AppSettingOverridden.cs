@@ -13,10 +13,10 @@ internal sealed class AppSettingOverridden : AgentRule
             {
                 var need = (MapValue)value;
                 var path = key.Split('.');
-                if (!IsMet(agent, path, need) && need.Text("otherwise") is { } effect)
+                if (!IsMet(agent, path, need) && need.Text("otherwise") is { } consequence)
                     report(
                         agent.DeclaredConfig.At(path) is { Span.Exists: true } written ? written.Span : app.Span,
-                        $"{app.Name} needs `{key}: {need.Text("value")}`. Otherwise, {effect}.",
+                        $"{app.Name} needs `{key}: {need.Text("value")}`. Otherwise, {consequence}.",
                         $"Remove `{key}` for the hosts of {app.Name}. Its preset then sets it."
                     );
             }

@@ -9,7 +9,7 @@ namespace ConsulGen.Lint;
 /// <remarks>github.com/hashicorp/nomad issue 24354. Tried with Consul 1.21.4.</remarks>
 public sealed class NomadTokensExpire : LintRule
 {
-    public const string Effect =
+    public const string Consequence =
         "Nomad never logs in again, so the catalog keeps the last status of its services after their tokens expire. A "
         + "failing service stays healthy.";
 
@@ -30,7 +30,7 @@ public sealed class NomadTokensExpire : LintRule
             if (tokensExpire && IsForNomad(method.Name, claims))
                 report(
                     ttl.Span,
-                    $"The tokens of the auth method `{method.Name.Truncate()}` expire. {Effect}",
+                    $"The tokens of the auth method `{method.Name.Truncate()}` expire. {Consequence}",
                     "Remove `max_token_ttl`. Then restart the jobs, so that they get tokens that last."
                 );
         }

@@ -9,11 +9,11 @@ internal sealed class SingleServer : DatacenterRule
         if (Voters.QuorumOf(datacenter) is not { Voters: 1 } quorum)
             return;
         var noun = quorum.VoterNoun(datacenter.ServerCount);
-        var effect = "If its disk fails, the catalog, the KV store and the ACLs are lost.";
+        var consequence = "If its disk fails, the catalog, the KV store and the ACLs are lost.";
         var help = $"Use 3 {noun}s to tolerate 1 failure.";
         if (datacenter.Servers.Length > 1)
         {
-            effect = "The other servers don't vote, so all writes fail while it is down.";
+            consequence = "The other servers don't vote, so all writes fail while it is down.";
             help += datacenter.Servers.All(Voters.MayVote)
                 ? " Only one server in each redundancy zone votes."
                 : " Read replicas (`read_replica` or `non_voting_server`) don't count.";
@@ -21,7 +21,7 @@ internal sealed class SingleServer : DatacenterRule
 
         report(
             datacenter.ServersSpan,
-            $"{datacenter.Name} has only 1 {noun}. {effect}",
+            $"{datacenter.Name} has only 1 {noun}. {consequence}",
             $"{help} For a test cluster, add `single-server: \"your reason\"` to `lint.ignore`."
         );
     }

@@ -10,11 +10,11 @@ internal sealed class OverrideBreaksAgent : LintRule
     {
         foreach (var agent in topology.DistinctConfigs.Where(a => a.Install.Systemd))
             foreach (var entry in agent.Systemd.Map("Service").Entries)
-                if (entry.Value is ScalarValue value && FindEffect(agent, entry.Key, value.Text) is { } effect)
-                    report(agent.SpanOf(value), effect, $"Remove `{entry.Key}`.");
+                if (entry.Value is ScalarValue value && FindProblem(agent, entry.Key, value.Text) is { } problem)
+                    report(agent.SpanOf(value), problem, $"Remove `{entry.Key}`.");
     }
 
-    private static string? FindEffect(Agent agent, string directive, string value) =>
+    private static string? FindProblem(Agent agent, string directive, string value) =>
         (directive, value) switch
         {
             ("Type", "forking") when agent.Systemd.At("Service", "ExecStart") is null =>

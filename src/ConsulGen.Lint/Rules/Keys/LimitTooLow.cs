@@ -7,16 +7,16 @@ internal sealed class LimitTooLow : ConfigRule
 {
     protected override void Check(Agent agent, Report report)
     {
-        foreach (var (key, effect) in FindProblems(agent))
+        foreach (var (key, consequence) in FindProblems(agent))
             report(
                 agent.SpanOf(agent.Config.At(key.Split('.'))),
-                $"`{key}` is too low. {effect}",
+                $"`{key}` is too low. {consequence}",
                 "Increase it, or remove it to use the default."
             );
     }
 
     /// <remarks>The limits of servers were tried with 1.21.4. Clients: agent/consul/client.go.</remarks>
-    private static IEnumerable<(string Key, string Effect)> FindProblems(Agent agent)
+    private static IEnumerable<(string Key, string Consequence)> FindProblems(Agent agent)
     {
         var limits = agent.Config.Map("limits");
         if (agent.IsServer && limits.Number("rpc_max_conns_per_client") == 1)

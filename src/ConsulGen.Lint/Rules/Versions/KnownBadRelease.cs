@@ -19,7 +19,8 @@ public sealed class KnownBadRelease : LintRule
             else
                 report(
                     span,
-                    $"Consul {agent.Version} has {count} known bugs that affect you. The most urgent: {issue.Effect}",
+                    $"Consul {agent.Version} has {count} known bugs that affect you. The most urgent: "
+                        + $"{issue.Consequence}",
                     $"{fix} To see the others, run `consulgen explain {agent.Version}`."
                 );
         }

@@ -16,13 +16,13 @@ internal sealed class LocalityWithoutRegion : LintRule
         }
     }
 
-    private static void Check(Agent agent, MapValue owner, string name, string effect, Report report)
+    private static void Check(Agent agent, MapValue owner, string name, string consequence, Report report)
     {
         var locality = owner.Map("locality");
         if (DefinitionKeys.IsSet(locality, "zone") && !DefinitionKeys.IsSet(locality, "region"))
             report(
                 agent.SpanOf(locality["zone"]),
-                $"`{name}.zone` is set without `{name}.region`. {effect}.",
+                $"`{name}.zone` is set without `{name}.region`. {consequence}.",
                 $"Set `{name}.region`."
             );
     }

@@ -85,6 +85,6 @@ internal sealed class AppInterrupted : RiskRule
         return teamKeepsSessions && !old.Acl.DeniesByDefault ? MayMissLockChanges : null;
     }
 
-    /// <param name="Effect">Continues "vault on app1".</param>
-    private sealed record Problem(Severity Severity, string Effect, string Help);
+    /// <param name="Consequence">Continues "vault on app1".</param>
+    private sealed record Problem(Severity Severity, string Consequence, string Help);
 }

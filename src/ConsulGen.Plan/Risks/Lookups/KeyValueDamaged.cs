@@ -18,12 +18,12 @@ internal sealed class KeyValueDamaged : RiskRule
             group pair.New! by (pair.New!.Key, damage);
         foreach (var pairs in damaged)
         {
-            var (key, (effect, help, isUnreadable)) = pairs.Key;
+            var (key, (consequence, help, isUnreadable)) = pairs.Key;
             var readers = pairs.SelectMany(pair => KeyReaders.FindDeclared(change, pair), (_, r) => r.New).ToList();
             report(
                 isUnreadable && readers.Count > 0 ? Severity.Error : Severity.Warning,
                 pairs.First().Span,
-                $"The key `{key.Truncate()}` {effect}.{LookupRisk.DescribeUsers(readers)}",
+                $"The key `{key.Truncate()}` {consequence}.{LookupRisk.DescribeUsers(readers)}",
                 help,
                 pairs.Select(pair => pair.Datacenter),
                 users: [new(UserKind.Key, key), .. readers.Select(reader => reader.User)]
@@ -71,7 +71,7 @@ internal sealed class KeyValueDamaged : RiskRule
         return GoDuration.Seconds(text) is null ? null : "a duration";
     }
 
-    /// <param name="Effect">Continues "The key `shop/limit`".</param>
+    /// <param name="Consequence">Continues "The key `shop/limit`".</param>
     /// <param name="IsUnreadable">Whether a program that could parse the old value certainly fails.</param>
-    private sealed record Damage(string Effect, string Help, bool IsUnreadable = false);
+    private sealed record Damage(string Consequence, string Help, bool IsUnreadable = false);
 }

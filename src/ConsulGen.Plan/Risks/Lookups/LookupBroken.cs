@@ -10,7 +10,7 @@ internal sealed class LookupBroken : LookupRisk
     public override ImmutableArray<string> JudgedKeys =>
         ["apps.registers", "apps.uses", "config_entries", "kv", "prepared_queries", "services", "uses"];
 
-    protected override LookupEffect JudgedEffect => LookupEffect.Broken;
+    protected override LookupImpact JudgedImpact => LookupImpact.Broken;
 
     /// <summary>Only a look-up can depend on a new key, query or service.</summary>
     public override bool Judges(Difference difference, TopologyChange change) =>

@@ -29,7 +29,7 @@ internal sealed class LookupDegraded : LookupRisk
             "services.tags",
         ];
 
-    protected override LookupEffect JudgedEffect => LookupEffect.Answered;
+    protected override LookupImpact JudgedImpact => LookupImpact.Answered;
 
     public override bool Judges(Difference difference, TopologyChange change) =>
         difference.KeyPath.Names switch

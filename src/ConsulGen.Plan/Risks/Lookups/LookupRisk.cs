@@ -9,13 +9,13 @@ internal abstract class LookupRisk : RiskRule
     public sealed override bool InterruptsServices => true;
 
     /// <summary>Which look-ups it gets.</summary>
-    protected abstract LookupEffect JudgedEffect { get; }
+    protected abstract LookupImpact JudgedImpact { get; }
 
     public sealed override void Check(TopologyChange change, Report report)
     {
         var losses =
             from lookup in change.Pairs.Lookups
-            where lookup.Effect == JudgedEffect
+            where lookup.Impact == JudgedImpact
             // Look-ups with the same answers have the same loss, which is computed once.
             let question = (lookup.New.Kind, lookup.New.Target, lookup.New.Port, lookup.New.Share, lookup.OldLoad)
             let answers = (lookup.Old!.Answer, lookup.New.Answer)
@@ -38,7 +38,7 @@ internal abstract class LookupRisk : RiskRule
             report(
                 lookups.Max(lookup => ChooseSeverity(lookup, change)),
                 lookups[0].Span,
-                $"{subject.Capitalize()}{place} {loss.Effect}{reason}.{DescribeUsers(lookups, pronoun)}",
+                $"{subject.Capitalize()}{place} {loss.Consequence}{reason}.{DescribeUsers(lookups, pronoun)}",
                 loss.Help,
                 lookups.SelectMany(lookup => lookup.Hosts.Select(host => host.Name).DefaultIfEmpty(lookup.Datacenter)),
                 users: lookups.Select(lookup => lookup.User),
@@ -107,7 +107,7 @@ internal abstract class LookupRisk : RiskRule
             _ => "use",
         };
 
-    /// <param name="Effect">Continues "`db.service.consul`".</param>
+    /// <param name="Consequence">Continues "`db.service.consul`".</param>
     /// <param name="Reason">Why nothing is found, to follow "because". Null if something is.</param>
-    protected sealed record Loss(string Effect, string Help, string? Reason = null);
+    protected sealed record Loss(string Consequence, string Help, string? Reason = null);
 }

@@ -106,7 +106,7 @@ internal sealed class MeshTrafficDenied : RiskRule
         IEnumerable<(string Called, string Caller)> intentions
     )
     {
-        var answered = change.Pairs.Lookups.Where(lookup => lookup.Effect != LookupEffect.Broken);
+        var answered = change.Pairs.Lookups.Where(lookup => lookup.Impact != LookupImpact.Broken);
         foreach (var (old, next) in answered.Where(lookup => lookup.New.Kind == LookupKind.Upstream))
             if (old is not null && next.Target.Peer == "" && next.Target.Datacenter == datacenter.Name)
                 yield return new(next.User.Name, NameService(next), old.User.Name, NameService(old), next.Hosts);

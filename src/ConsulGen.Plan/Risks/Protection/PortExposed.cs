@@ -18,7 +18,7 @@ internal sealed class PortExposed : RiskRule
             select Describe(pair.Old, pair.New, [], hadFirewalls);
         var agents = change.Pairs.Agents.Select(a => Describe(a.Old, a.New, a.Keys, hadFirewalls)).Concat(added);
         var balancers = change.LoadBalancers.Select(b => Describe(b.Old, b.New, b.Keys, hadFirewalls));
-        foreach (var exposed in agents.Concat(balancers).OfType<Exposure>().GroupBy(e => e.Effect))
+        foreach (var exposed in agents.Concat(balancers).OfType<Exposure>().GroupBy(e => e.Consequence))
             report(
                 Severity.Warning,
                 exposed.Select(e => e.Span).FirstOrDefault(span => span.Exists, exposed.First().Host.Span),
@@ -59,6 +59,6 @@ internal sealed class PortExposed : RiskRule
             ? ClientPorts.Where(port => Listening.IsOpen(agent, port))
             : ((LoadBalancer)host).Listeners.Select(listener => listener.Name.Name);
 
-    /// <param name="Effect">Continues "web1 will".</param>
-    private sealed record Exposure(Host Host, string Effect, SourceSpan Span);
+    /// <param name="Consequence">Continues "web1 will".</param>
+    private sealed record Exposure(Host Host, string Consequence, SourceSpan Span);
 }

@@ -30,10 +30,10 @@ internal sealed class SecretsReplaced : RiskRule
             problems.Add($"The index lists {Quantity.Format(files.Length, "lost file")}, such as {first.Truncate()}.");
         return problems;
 
-        void Add(string effect, Predicate<EntryChange> matches)
+        void Add(string consequence, Predicate<EntryChange> matches)
         {
             if (secrets.Entries.FindAll(matches) is [_, ..] entries)
-                problems.Add($"These secrets {effect}: {secrets.Describe(entries.Select(entry => entry.Reference))}.");
+                problems.Add($"These secrets {consequence}: {secrets.Describe(entries.Select(e => e.Reference))}.");
         }
 
         // After a cancel, the key of another new CA has no predecessor.

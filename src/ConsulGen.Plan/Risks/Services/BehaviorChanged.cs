@@ -9,8 +9,8 @@ internal sealed class BehaviorChanged : RiskRule
 {
     /// <param name="Keys">One of these keys, or a key below them, changes.</param>
     /// <param name="Applies">Gets the old and the new agent.</param>
-    /// <param name="Effect">Continues "3 agents in dc1 will".</param>
-    private sealed record Loss(string[] Keys, Func<Agent, Agent, bool> Applies, string Effect, string Help);
+    /// <param name="Consequence">Continues "3 agents in dc1 will".</param>
+    private sealed record Loss(string[] Keys, Func<Agent, Agent, bool> Applies, string Consequence, string Help);
 
     private static readonly ImmutableArray<string> ProgramPorts = ["http", "https", "dns"];
 
@@ -199,7 +199,7 @@ internal sealed class BehaviorChanged : RiskRule
                     report(
                         Severity.Warning,
                         first.SpanOf(loss.Keys),
-                        $"{AgentCount.Describe(agents, "agent")} in {datacenter.Name} will {loss.Effect}",
+                        $"{AgentCount.Describe(agents, "agent")} in {datacenter.Name} will {loss.Consequence}",
                         loss.Help,
                         agents.Select(a => a.Name)
                     );

@@ -26,7 +26,7 @@ internal sealed class DefaultChanged : DatacenterRisk
                 first.SpanOf("consul.version"),
                 $"The default of `{row.Key}` changes from {row.In(before.Version)} to {row.In(after.Version)} for "
                     + $"{AgentCount.Describe(agents, "agent")} in {datacenter.Name}."
-                    + (isRestored ? "" : " " + row.Effect),
+                    + (isRestored ? "" : " " + row.Consequence),
                 isRestored ? KeepValue(row, before, after) : row.Help,
                 agents.Select(a => a.Name)
             );

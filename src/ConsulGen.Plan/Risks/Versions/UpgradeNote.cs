@@ -11,13 +11,13 @@ namespace ConsulGen.Plan;
 /// How bad it is if the preparation is missing while the older release still runs. Null if another risk reports it.
 /// Info if the inventory doesn't show whether the cluster needs it.
 /// </param>
-/// <param name="Effect">What the release changes, as a sentence.</param>
+/// <param name="Consequence">What the release changes, as a sentence.</param>
 /// <param name="Help">What to do, as a sentence.</param>
 public sealed record UpgradeNote(
     Feature Release,
     Severity? Before,
     Func<Agent, bool> Affects,
-    string Effect,
+    string Consequence,
     string Help
 )
 {

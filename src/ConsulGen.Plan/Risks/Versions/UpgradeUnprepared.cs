@@ -38,7 +38,7 @@ internal sealed class UpgradeUnprepared : RiskRule
                     level,
                     servers.First().SpanOf("consul.version"),
                     $"{datacenter.Name} {(level == Severity.Error ? "isn't" : "may not be")} ready for the upgrade "
-                        + $"from Consul {from} to {to}. {note.Effect}",
+                        + $"from Consul {from} to {to}. {note.Consequence}",
                     $"{note.Help} Do this {DescribeTiming(note)} the upgrade.",
                     servers.Select(s => s.Name)
                 );
