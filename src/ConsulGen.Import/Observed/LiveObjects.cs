@@ -163,8 +163,9 @@ public sealed partial class LiveObjects(ApiReader read, string? directory)
                     return "an inventory can't limit a policy to some datacenters";
                 if (rules.DistinctBy(r => r.Subject).Count() < rules.Length)
                     return "it has two rules for the same name";
-                var mistake = findings.Findings.FirstOrDefault();
-                return mistake is null ? null : $"its rules have a mistake: {mistake.Message.TrimEnd('.')}";
+                if (findings.Findings is [var mistake, ..])
+                    return $"its rules have a mistake: {mistake.Message.TrimEnd('.')}";
+                return null;
             }
         }
 

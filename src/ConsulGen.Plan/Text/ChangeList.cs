@@ -268,7 +268,7 @@ internal sealed class ChangeList(TopologyChange change, ValueText text)
         && !NewApps.Contains(item.App?.Name);
 
     /// <summary>A row for each value that differs between two maps, at any depth.</summary>
-    private IEnumerable<(string, string)> Compare(string prefix, MapValue old, MapValue next)
+    private List<(string, string)> Compare(string prefix, MapValue old, MapValue next)
     {
         var rows = new List<(string, string)>();
         foreach (var (key, before, after) in Difference.CompareFields(old, next))

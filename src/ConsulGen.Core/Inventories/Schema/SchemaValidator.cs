@@ -375,7 +375,7 @@ internal sealed class SchemaFindings(YamlJsonReader reader, FindingBag findings)
     }
 
     /// <summary>The fix for a typical mistake in a scalar. Null if it shows none.</summary>
-    private string? FindScalarCorrection(YamlScalar scalar, JsonSchema schema, JsonObjectType type)
+    private static string? FindScalarCorrection(YamlScalar scalar, JsonSchema schema, JsonObjectType type)
     {
         var text = scalar.Text;
         var isAddress = IPAddress.TryParse(text, out _);

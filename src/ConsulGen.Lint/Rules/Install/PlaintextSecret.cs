@@ -49,7 +49,7 @@ internal sealed class PlaintextSecret : LintRule
                 value.Span,
                 $"`{visit.Name}` is in plain text, so it would also be in the generated files and in Git.",
                 $"Write `{visit.Entry.Key}: {{ secret: my_secret }}`, and add `my_secret: {{ env: MY_SECRET }}` to "
-                    + "`secrets`. Put the value into this environment variable when you run `consulgen secrets`."
+                    + $"`secrets`. Put the value into this environment variable when you run `consulgen secrets`."
             );
         // If Consul defines the keys below this one, the walk visits them too.
         if (!isPlainSecret && AgentKeys.Instance.In(key).IsEmpty)
