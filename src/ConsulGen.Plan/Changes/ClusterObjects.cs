@@ -283,11 +283,14 @@ internal sealed partial class ClusterObjects(TopologyChange change)
             var followsService = resource.Kind == "intention" && access != Access.Write;
             if (followsService || access <= (otherAccess ?? Access.Deny))
                 continue;
-            var subject = resource is { IsPrefix: true, Label: "" } ? $"all {resource.Kind}s" : $"{resource}";
+            var subject = resource is { IsPrefix: true, Label: "" } ? DescribeAll(resource.Kind) : $"{resource}";
             var right = $"{subject}: {PlanText.Describe(access)}";
             yield return item.Owner is null ? right : NameOwnNode(right, item.Owner);
         }
     }
+
+    /// <param name="kind">Of an ACL rule, such as <c>service</c>.</param>
+    private static string DescribeAll(string kind) => kind == "query" ? "all queries" : $"all {kind}s";
 
     private static string NameOwnNode(string right, Agent owner) =>
         right.Split($" \"{owner.NodeName}\"") is [var resource, var access]
@@ -304,7 +307,7 @@ internal sealed partial class ClusterObjects(TopologyChange change)
         var name = rule.Groups["name"].Value;
         var subject = name.Length > 0 ? $"{resource} {name}" : resource;
         if (name == "\"\"" && resource.EndsWith("_prefix", StringComparison.Ordinal))
-            subject = $"all {resource.Replace("_prefix", "s", StringComparison.Ordinal)}";
+            subject = DescribeAll(resource.Replace("_prefix", "", StringComparison.Ordinal));
         var intentions = rule.Groups["calls"] is { Success: true } access ? $" (intentions: {access.Value})" : "";
         return $"{subject}: {rule.Groups["level"].Value}{intentions}";
     }
