@@ -127,28 +127,35 @@ internal static class ManualTasks
 
     /// <summary>An app's health check can ask the old address, and the deployment would then roll back.</summary>
     private static IEnumerable<string> ForApiAddresses(TopologyChange change) =>
-        from agent in change.Agents
-        where agent.New is { IsDeployed: true }
-        from app in agent.Agent.Apps
-        where AppInterrupted.LosesApiAddress(agent, app)
-        group agent.Name by app.Name into hosts
+        from app in change.Pairs.Apps.Where(AppInterrupted.LosesApiAddress)
+        where app.New!.Agent.IsDeployed
+        group app.Old!.Agent.Name by app.Old!.App.Name into hosts
         select $"Stop {hosts.Key} on {HostNames.Short(hosts)}, and wait until it has left DNS. The address of its "
             + "agent changes."
             + (hosts.Count() > 1 ? " To keep it up, take all steps for one host at a time, with `--limit`." : "");
 
     /// <summary>The deployment restarts no app but Envoy. A restart also does what a reload would.</summary>
-    private static IEnumerable<string> ForApps(TopologyChange change) =>
-        from agent in change.Agents
-        where agent is { Old: not null, New: { IsDeployed: true, Apps.IsEmpty: false } }
-        let old = change.OldOf(agent.Agent.Datacenter)
-        let changed = AppFile.FindChanged(agent.Old!, old, agent.Agent, change.New).Where(f => f.Action != "none")
-        from files in changed.GroupBy(f => f.App.Name)
-        let restartOrReload = files.Any(f => f.Action == "restart") ? "Restart" : "Reload"
-        let action = AppInterrupted.LosesApiAddress(agent, files.First().App) ? "Start" : restartOrReload
-        group agent.Name by (action, App: files.Key, Directory: files.First().App.DirectoryOn(agent.Agent)) into hosts
-        select $"{hosts.Key.action} {hosts.Key.App} on {HostNames.Short(hosts)}"
+    private static IEnumerable<string> ForApps(TopologyChange change)
+    {
+        var stoppedBefore = change
+            .Pairs.Apps.Where(AppInterrupted.LosesApiAddress)
+            .Select(app => (app.New!.Agent.BundlePath, app.New.App.Name))
+            .ToHashSet();
+        var tasks =
+            from agent in change.Agents
+            where agent is { Old: not null, New: { IsDeployed: true, Apps.IsEmpty: false } }
+            let old = change.OldOf(agent.Agent.Datacenter)
+            let changed = AppFile.FindChanged(agent.Old!, old, agent.Agent, change.New).Where(f => f.Action != "none")
+            from files in changed.GroupBy(f => f.App.Name)
+            let restartOrReload = files.Any(f => f.Action == "restart") ? "Restart" : "Reload"
+            let action = stoppedBefore.Contains((agent.Agent.BundlePath, files.Key)) ? "Start" : restartOrReload
+            group agent.Name by (action, App: files.Key, Directory: files.First().App.DirectoryOn(agent.Agent));
+        return tasks.Select(hosts =>
+            $"{hosts.Key.action} {hosts.Key.App} on {HostNames.Short(hosts)}"
             + (hosts.Count() > 1 ? ", one at a time" : "")
-            + $". Its files in `{hosts.Key.Directory}` change.";
+            + $". Its files in `{hosts.Key.Directory}` change."
+        );
+    }
 
     private static IEnumerable<string> ForPermissions(TopologyChange change) =>
         from holder in RightsChange.Find(change)

@@ -38,13 +38,14 @@ internal sealed class AppInterrupted : RiskRule
 
     public override void Check(TopologyChange change, Report report)
     {
+        var restarted = change.Agents.Where(agent => agent is { Old: not null, Update: >= HostUpdate.Restart });
+        var apps = change.Pairs.Apps.ToLookup(pair => pair.New?.Agent.BundlePath);
         var affected =
-            from agent in change.Agents
-            where agent is { Old: not null, New: not null, Update: >= HostUpdate.Restart }
-            from app in agent.Agent.Apps
-            where app.Preset != AppPreset.Envoy
-            from problem in FindProblems(agent, app, change.OldOf(agent.Old!.Datacenter).Effects.Rights)
-            group (agent.Name, app.Span) by (app.Name, problem);
+            from agent in restarted
+            where agent.New is not null
+            from pair in apps[agent.Agent.BundlePath]
+            from problem in FindProblems(agent, pair, change.OldOf(agent.Old!.Datacenter).Effects.Rights)
+            group (agent.Name, pair.New!.App.Span) by (pair.New!.App.Name, problem);
         foreach (var hosts in affected)
         {
             var (app, (severity, consequence, help)) = hosts.Key;
@@ -54,20 +55,22 @@ internal sealed class AppInterrupted : RiskRule
         }
     }
 
-    /// <summary>Whether an app that the host already has must use another address for its agent.</summary>
-    public static bool LosesApiAddress(AgentChange change, App app)
+    /// <summary>Whether an app that the machine already has must use another address for its agent.</summary>
+    public static bool LosesApiAddress(Pair<AppInstance> app)
     {
-        if (change.Old is not { } old || app.Preset == AppPreset.Envoy || !old.Apps.Any(a => a.Name == app.Name))
+        if (app is not { Relation: Relation.Same, Old.Agent: var old, New.Agent: var next })
             return false;
         var before = HttpApi.FromAgent(old)?.Address;
-        return before is not null && before != HttpApi.FromAgent(change.Agent)?.Address;
+        return before is not null && before != HttpApi.FromAgent(next)?.Address;
     }
 
-    private static IEnumerable<Problem> FindProblems(AgentChange change, App app, Rights rights)
+    private static IEnumerable<Problem> FindProblems(AgentChange change, Pair<AppInstance> app, Rights rights)
     {
-        if (FindSessionProblem(change, app, rights) is { } problem)
+        // An app that the inventory adds can run already. One that gets a new name still has its old token.
+        var running = app.Relation == Relation.Same ? app.Old!.App : app.New!.App;
+        if (FindSessionProblem(change, running, rights) is { } problem)
             yield return problem;
-        if (LosesApiAddress(change, app))
+        if (LosesApiAddress(app))
             yield return LosesAddress;
     }
 
