@@ -19,14 +19,14 @@ internal static partial class AgentPaths
         directories.Sort((a, b) => string.CompareOrdinal(a.Path, b.Path));
         return [.. directories];
 
-        // Keep the owner of directories that don't belong to a program. Giving them to Consul's user would break other
+        // Only a program's own directory gets a new owner. Giving another one to Consul's user would break other
         // programs, or give that user root rights.
         void Add(string path, string owner)
         {
-            var place = StandardDirectories.OwnerOf(path);
-            if (place == DirectoryOwner.Program)
+            var ownerKind = StandardDirectories.OwnerOf(path);
+            if (ownerKind == DirectoryOwner.Program)
                 directories.Add(new HostDirectory(path, ModeOf(agent, path), owner, install.Group));
-            else if (place == DirectoryOwner.System && owner == "root")
+            else if (ownerKind == DirectoryOwner.System && owner == "root")
                 directories.Add(new HostDirectory(path, "", owner, owner));
         }
     }
@@ -37,7 +37,8 @@ internal static partial class AgentPaths
     /// </summary>
     public static string ModeOf(Agent agent, string directory)
     {
-        // At each start, systemd gives all directories below /run the same mode.
+        // At each start, systemd gives all of the agent's directories below /run the same mode, so decide for /run as a
+        // whole.
         if (StandardDirectories.IsBelow(directory, "/run"))
         {
             if (agent.Systemd.Map("Service").Text("RuntimeDirectoryMode") is { } own && OctalMode().IsMatch(own))
@@ -46,6 +47,7 @@ internal static partial class AgentPaths
         }
 
         var sockets = agent.Config.Map("unix_sockets");
+        // The last octal digit is for other users, and these four digits have the write bit.
         var othersMayWrite = sockets.Text("mode")?.LastOrDefault() is '2' or '3' or '6' or '7';
         var isForOthers = othersMayWrite || (sockets["group"] ?? sockets["user"]) is not null;
         var hasSocket = AgentFiles
@@ -55,7 +57,10 @@ internal static partial class AgentPaths
         return isForOthers && hasSocket ? "0751" : "0750";
     }
 
-    /// <summary>Root owns the file. The token of backups can read all tokens, so the agent must not read it.</summary>
+    /// <summary>
+    /// The mode and group of a file with a secret, which root owns. The agent can't read the token for backups, because
+    /// that token can read all others. An app's copy of the CA is public.
+    /// </summary>
     public static (string Mode, string Group, bool IsForApp) AccessOfSecret(
         Agent agent,
         string path,

@@ -15,8 +15,8 @@ public sealed record HostFile(string Path, Content Content, string Mode, string 
         : this(path, new Content(text), mode, "root", "root") { }
 
     /// <summary>
-    /// What Consul or the proxy needs at least after the file has changed. <see cref="RestartHash"/> says whether a
-    /// reload of the agent's configuration is enough.
+    /// The least that Consul or the proxy must do after the file has changed. For the agent's configuration,
+    /// <see cref="RestartHash"/> decides whether a reload is enough.
     /// </summary>
     public FileEffect Effect { get; init; }
 
@@ -43,7 +43,8 @@ public sealed record HostFile(string Path, Content Content, string Mode, string 
     /// <summary>The unit or supervisor program of an agent. The inventory can replace its template.</summary>
     internal static HostFile CreateUnit(string path, string text)
     {
-        // These lines only name the host, and check for its configuration file before a start.
+        // A change of these lines needs no restart: they are comments, name the host, or only check a file before a
+        // start.
         string[] ignored = ["#", ";", "Description=", "AssertFileNotEmpty="];
         var directives = text.Split('\n', StringSplitOptions.RemoveEmptyEntries)
             .Where(line => !Array.Exists(ignored, start => line.StartsWith(start, StringComparison.Ordinal)));

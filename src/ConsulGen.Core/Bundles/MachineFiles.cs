@@ -25,7 +25,10 @@ public static class MachineFiles
         return found;
     }
 
-    /// <summary>Our own directories are in lower case, so the files of other hosts needn't be rendered.</summary>
+    /// <summary>
+    /// Whether the inventory gives the host a path with a capital letter. ConsulGen's own directories are in lower
+    /// case, so only such a host can have two directories that differ in case.
+    /// </summary>
     private static bool HasCapitalsInPaths(Host host, Topology topology)
     {
         var install = (host as Agent)?.Install;
@@ -35,7 +38,10 @@ public static class MachineFiles
             .Any(path => path.AsSpan().ContainsAnyInRange('A', 'Z'));
     }
 
-    /// <summary>A disk that ignores case would merge <c>/etc/App</c> and <c>/etc/app</c>.</summary>
+    /// <summary>
+    /// Reports directories that differ only in case, such as <c>/etc/App</c> and <c>/etc/app</c>. A disk that ignores
+    /// case would merge them. Returns whether it has reported any.
+    /// </summary>
     private static bool CheckCaseOfDirectories(Host host, Topology topology, FindingBag findings)
     {
         var own = BundleBuilder.PlacedFiles(host, topology, withCustomFiles: false).Select(f => (f.Path, host.Span));
@@ -44,8 +50,8 @@ public static class MachineFiles
         var found = false;
         foreach (var (path, span) in own.Concat(custom))
         {
-            var directories = Enumerable.Range(0, path.Length).Where(i => path[i] == '/').Select(i => path[..i]);
-            if (directories.FirstOrDefault(path => spellings.GetOrAdd(path, _ => path) != path) is not { } directory)
+            var directory = RecordSpellings(path, spellings);
+            if (directory is null)
                 continue;
             found = true;
             findings.Add(
@@ -61,12 +67,27 @@ public static class MachineFiles
         return found;
     }
 
+    /// <summary>Records the first spelling of each directory in a path, from the root down.</summary>
+    /// <returns>The first directory that an earlier path has in another case. Null if there is none.</returns>
+    private static string? RecordSpellings(string path, Dictionary<string, string> spellings)
+    {
+        var directories = Enumerable.Range(0, path.Length).Where(i => path[i] == '/').Select(i => path[..i]);
+        foreach (var directory in directories)
+        {
+            spellings.TryAdd(directory, directory);
+            if (spellings[directory] != directory)
+                return directory;
+        }
+
+        return null;
+    }
+
     private sealed record PlacedFile(Host Host, HostFile File);
 
     /// <summary>A file of a host, and the file of an earlier host that is in its way.</summary>
     private sealed record Conflict(string Path, Host OtherHost, string OtherPath);
 
-    /// <summary>Hosts on one machine can share a file only if it has the same content.</summary>
+    /// <summary>Reports hosts on one machine that have different files at the same path.</summary>
     /// <returns>Whether it has reported a conflict.</returns>
     private static bool CheckHosts(Machine machine, Topology topology, FindingBag findings)
     {
@@ -78,19 +99,19 @@ public static class MachineFiles
             var files = BundleBuilder.PlacedFiles(host, topology);
             var conflicts = new List<Conflict>();
             foreach (var file in files)
-                if (FindInTheWay(file, earlier, topology) is { } other)
-                    conflicts.Add(new(file.Path, other.Host, other.File.Path));
+                if (FindConflict(file, earlier, topology) is { } other)
+                    conflicts.Add(new Conflict(file.Path, other.Host, other.File.Path));
             foreach (var withOneHost in conflicts.GroupBy(conflict => conflict.OtherHost))
-                ReportConflicts(host, [.. withOneHost], topology, findings);
+                ReportCollision(host, [.. withOneHost], topology, findings);
             found |= conflicts.Count > 0;
             foreach (var file in files)
-                earlier.TryAdd(file.Path, new(host, file));
+                earlier.TryAdd(file.Path, new PlacedFile(host, file));
         }
 
         return found;
     }
 
-    private static PlacedFile? FindInTheWay(HostFile file, Dictionary<string, PlacedFile> earlier, Topology topology)
+    private static PlacedFile? FindConflict(HostFile file, Dictionary<string, PlacedFile> earlier, Topology topology)
     {
         if (earlier.TryGetValue(file.Path, out var other))
             return other.File == file ? null : other;
@@ -100,7 +121,7 @@ public static class MachineFiles
         return earlier.Values.FirstOrDefault(o => IsBelow(o.File.Path, file.Path) || IsBelow(file.Path, o.File.Path));
     }
 
-    private static void ReportConflicts(Host host, List<Conflict> conflicts, Topology topology, FindingBag findings)
+    private static void ReportCollision(Host host, List<Conflict> conflicts, Topology topology, FindingBag findings)
     {
         var other = conflicts[0].OtherHost;
         var paths = conflicts.SelectMany(conflict => new[] { conflict.Path, conflict.OtherPath }).Distinct();
@@ -130,9 +151,10 @@ public static class MachineFiles
             .PlacedFiles(host, topology, withCustomFiles: false)
             .Select(f => f.Path)
             .ToHashSet(StringComparer.OrdinalIgnoreCase);
-        // install.sh writes these.
+        // These two paths aren't in the bundle, but install.sh writes them.
         if (host is Agent agent)
             taken.UnionWith([agent.Install.Binary, agent.Install.ConfigDir + "/secrets.json"]);
+        // The machines of a pool use these two paths at boot.
         if (host is Agent { Pool: not null } pool)
             taken.UnionWith([Pool.Directory, PoolImage.PathOfMachineConfig(pool)]);
         foreach (var file in custom.Select(f => f.File))

@@ -18,7 +18,9 @@ public sealed record Manifest(IReadOnlyList<string> Paths, IReadOnlyDictionary<s
     /// </summary>
     public const int OwnFormat = 1;
 
-    /// <summary>Such as <c>0.1.0</c>. With a commit, each build of ConsulGen would change all bundles.</summary>
+    /// <summary>
+    /// ConsulGen's version, such as <c>0.1.0</c>. It has no commit ID, so that a rebuild changes no bundle.
+    /// </summary>
     public static readonly string OwnVersion = typeof(Manifest)
         .Assembly.GetCustomAttribute<AssemblyInformationalVersionAttribute>()!
         .InformationalVersion;
@@ -38,7 +40,7 @@ public sealed record Manifest(IReadOnlyList<string> Paths, IReadOnlyDictionary<s
     /// <summary>The <see cref="Inventories.Inventory.Path"/> of a bundle. Null for an export.</summary>
     public string? Inventory { get; init; }
 
-    /// <summary>Only the numbers count, and no suffix such as <c>-rc.1</c>.</summary>
+    /// <summary>Whether a newer ConsulGen wrote it. A suffix such as <c>-rc.1</c> is ignored.</summary>
     public bool IsFromNewerVersion => ParseRelease(Version) > ParseRelease(OwnVersion);
 
     /// <summary>Reads a manifest from its JSON. One with a newer format has no paths.</summary>
@@ -47,7 +49,7 @@ public sealed record Manifest(IReadOnlyList<string> Paths, IReadOnlyDictionary<s
     {
         try
         {
-            // Someone who resolves a conflict by hand easily leaves a comma.
+            // Accept trailing commas, which are easily left when someone resolves a merge conflict by hand.
             using var document = JsonDocument.Parse(json, new JsonDocumentOptions { AllowTrailingCommas = true });
             var root = document.RootElement;
             var head = new Manifest([], ImmutableDictionary<string, string>.Empty)
@@ -88,7 +90,8 @@ public sealed record Manifest(IReadOnlyList<string> Paths, IReadOnlyDictionary<s
     /// <summary>Returns the JSON, with a line for each path and for each hash.</summary>
     public Content Write()
     {
-        // A buffer that grows would need three times the memory. Each line has 8 characters besides its path.
+        // Allocate the buffer once, because growing it would need three times the memory. Each line has 8 characters
+        // besides its path.
         var bytes = new ArrayBufferWriter<byte>(initialCapacity: Paths.Sum(path => path.Length + 8) + 8192);
         using var json = new Utf8JsonWriter(bytes, JsonOptions);
         json.WriteStartObject();

@@ -42,8 +42,9 @@ public sealed record AclRule(string Resource, string? Label, string Access, stri
 }
 
 /// <summary>
-/// Reads rules with a closed grammar. Consul ignores unknown words, and accepts values that grant nothing (tried with
-/// 1.7.3 and 1.21.4). The bundle gets the rules as they were read, so Consul can't understand a file in another way.
+/// Reads ACL rules, and reports each word that it doesn't know. Consul itself ignores unknown words, and accepts values
+/// that grant nothing (tried with 1.7.3 and 1.21.4). The bundle gets the parsed rules and not the original text, so
+/// Consul sees exactly the rules that were checked.
 /// </summary>
 public sealed class AclRuleReader
 {
@@ -86,7 +87,7 @@ public sealed class AclRuleReader
         return new AclRuleReader(findings, isYaml: false, scopes).Read(rules ?? MapValue.Empty);
     }
 
-    /// <summary>Reports each rule whose subject an earlier one of these distinct rules has too.</summary>
+    /// <summary>Reports different rules for the same subject. The caller must remove identical rules first.</summary>
     internal static void ReportContradictions(IEnumerable<AclRule> rules, FindingBag findings)
     {
         foreach (var repeated in rules.GroupBy(r => r.Subject).SelectMany(equal => equal.Skip(1)))
@@ -115,11 +116,16 @@ public sealed class AclRuleReader
         return [.. _rules];
     }
 
+    /// <summary>The index of a namespace or partition block in <see cref="_scopes"/>. -1 for other resources.</summary>
     private int FindScope(string resource) => Array.FindIndex(_scopes, s => resource == s || resource == s + "_prefix");
 
-    /// <summary>Keeps well-formed rules, for an inventory whose Consul is newer than this list of resources.</summary>
+    /// <summary>
+    /// Reports an unknown resource. A newer Consul may know the resource, so its rules are kept if they are
+    /// well-formed.
+    /// </summary>
     private void ReadUnknown(string resource, SourceSpan span, Value value)
     {
+        // A separate reader tries the rules, so that its findings don't reach the user.
         var reader = new AclRuleReader(new FindingBag(), _isYaml);
         if (value is not ScalarValue)
             reader.ReadLabels(resource, value);
@@ -137,10 +143,12 @@ public sealed class AclRuleReader
             _rules.AddRange(reader._rules);
     }
 
+    /// <summary>Reads the rules of a resource with names, such as each <c>NAME</c> in <c>service "NAME"</c>.</summary>
     private void ReadLabels(string resource, Value labels)
     {
         foreach (var item in Items(labels))
         {
+            // A `policy` at this level means that the name between the resource and its body is missing.
             if (item is not MapValue map || map.IsEmpty || map["policy"] is ScalarValue)
             {
                 var example = resource + (_isYaml ? ": { NAME: read }" : " \"NAME\" { policy = \"read\" }");
@@ -160,6 +168,7 @@ public sealed class AclRuleReader
         var body = value as MapValue ?? MapValue.Empty;
         if (FindScope(resource) >= 0 && value is MapValue)
         {
+            // A partition can contain namespaces, but a namespace can contain only plain rules.
             var reader = new AclRuleReader(_findings, _isYaml, _scopes[(FindScope(resource) + 1)..]);
             var inner = reader.Read(body.Without("policy"));
             var own = body["policy"] is { } level ? ReadAccess(level, resource) : null;
@@ -171,7 +180,10 @@ public sealed class AclRuleReader
         foreach (var other in body.Entries.Where(e => !attributes.Contains(e.Key)))
             _findings.Add(DescribeUnknown(other.Key, other.KeySpan, "attribute", attributes));
         var intentions = body["intentions"] is { } written ? ReadAccess(written, resource) : null;
-        if ((_isYaml && value is ScalarValue ? value : body["policy"]) is not { } policy)
+        // In YAML, `web: write` is short for `web: { policy: write }`.
+        var isShortForm = _isYaml && value is ScalarValue;
+        var policy = isShortForm ? value : body["policy"];
+        if (policy is null)
             _findings.Add(Rule, span, $"This `{resource}` rule has no `policy`.", "Set it to read, write or deny.");
         else if (label.Contains("${", StringComparison.Ordinal))
             _findings.Add(Rule, span, "Consul doesn't replace placeholders in rules.", "Write the name itself.");
@@ -217,6 +229,6 @@ public sealed class AclRuleReader
         };
     }
 
-    /// <summary>Repeated blocks are a list.</summary>
+    /// <summary>The items of a list, or a single value. The parser turns repeated blocks into a list.</summary>
     private static ImmutableArray<Value> Items(Value value) => value is ListValue list ? list.Items : [value];
 }

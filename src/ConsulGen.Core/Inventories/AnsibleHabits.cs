@@ -24,7 +24,7 @@ public static partial class AnsibleHabits
         Visit(root, key: "", parent: "", isLiquid: false);
         ReportVariables(variables, texts, findings);
 
-        // With an Ansible inventory of the team's own, these directories can be for Ansible.
+        // If the team has its own Ansible inventory, these directories can belong to it, so don't report them.
         if ((root["deploy"] as YamlMapping)?["ansible_inventory"] is null)
             foreach (var directory in directories)
                 findings.Add(

@@ -37,7 +37,7 @@ public sealed partial record DocumentSecret(int Line, string Text)
         return inUrlOrPem.Success ? inUrlOrPem.Index : null;
     }
 
-    /// <summary>Only the last words of a name decide, so the start of a long one doesn't matter.</summary>
+    /// <summary>Checks only the last two parts of a dotted name, because the whole name can be too long.</summary>
     private static bool IsSecretName(string name) => SecretNames.IsName(string.Join('.', name.Split('.').TakeLast(2)));
 
     private static bool IsSecret(string value, bool isQuoted)
@@ -46,13 +46,15 @@ public sealed partial record DocumentSecret(int Line, string Text)
             return false;
         if (!isQuoted && SyntaxStarts.Contains(value[0]))
             return false;
-        // The lines of a block follow these marks.
+        // These marks start a block of YAML, whose lines are the secret.
         if (!isQuoted && value is ['|' or '>', ..])
             return true;
         return value.Length >= MinLength && !OrdinaryValue().IsMatch(value);
     }
 
-    /// <summary>The value is in a lookahead, because it can contain more settings, as the URL of JDBC does.</summary>
+    /// <summary>
+    /// A name with its value. The value is in a lookahead, so that settings inside it match too, as in a JDBC URL.
+    /// </summary>
     [GeneratedRegex(
         """
         (?<![\w.-]|\$\{) (?<name>(?>[\w.-]+)) ["']? [ \t]* [:=] [ \t]*
@@ -69,7 +71,9 @@ public sealed partial record DocumentSecret(int Line, string Text)
     [GeneratedRegex(@"^((?i:null|true|false|none|always|never)|\d{1,4}|\d+[smhd]|/[a-z/._-]+|@[\w.-]+@|\$[A-Z_]+)\z")]
     private static partial Regex OrdinaryValue();
 
-    /// <summary>A quote can make the sign a part of a value, so a comment with one stays.</summary>
+    /// <summary>
+    /// A comment. After other text, it must contain no quote, because the sign could be inside a quoted value.
+    /// </summary>
     [GeneratedRegex(@"^\s*#.*|\s#(?>[^""'#]*)\z")]
     private static partial Regex Comment();
 }

@@ -46,7 +46,7 @@ internal static class EmptyValues
         else if (value is YamlSequence list)
             foreach (var item in list.Items.Where(item => item is not YamlScalar))
                 Check(key, item, findings);
-        // Where null isn't allowed, the schema check has said what is.
+        // Skip a value that already has a finding. The schema check reports it where null isn't allowed.
         else if (value.IsBlank && !findings.IsFull && findings.Findings.All(f => f.Span != value.Span))
             Report(key, findings, isSwitch);
     }

@@ -212,6 +212,7 @@ internal static class RangedValue
                     );
                 return false;
             case ListValue list:
+                // Don't stop at the first range, because each one is checked.
                 return list.Items.Aggregate(false, (has, item) => Has(item, key, keyText, findings) || has);
             case MapValue map:
                 return map.Entries.Aggregate(false, (has, entry) => Has(entry.Value, key, keyText, findings) || has);

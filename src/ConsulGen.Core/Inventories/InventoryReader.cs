@@ -125,7 +125,8 @@ public sealed class InventoryReader
                 );
             var settings = new YamlMapping(acl.Span, acl.Entries.RemoveAll(IsAclObject));
             map = new(map.Span, [.. map.Entries.Select(e => e.Key.Text == "acl" ? e with { Value = settings } : e)]);
-            // The preset would give new tokens to agents that have theirs.
+            // In an imported inventory, an `acl` with only objects doesn't turn the preset on. The preset would give
+            // new tokens to agents that already have theirs.
             if (settings.Entries.IsEmpty && IsImported(map))
                 map = new(map.Span, map.Entries.RemoveAll(e => e.Key.Text == "acl"));
         }
@@ -240,7 +241,8 @@ public sealed class InventoryReader
     {
         var level = ReadLevel(map, label, WithTraits(map, parent));
         var hasSettings = !level.Settings.IsEmpty || !ReferenceEquals(level.Parent, parent);
-        // A key that is unknown, or has another type, can be meant as the hosts. The schema check reports it.
+        // Report a group with settings but no hosts. Skip one with an unknown or mistyped key, which can be meant as
+        // its hosts, and which the schema check reports.
         if (hasSettings && map.Entries.All(IsSettingOrEmpty) && name.Text != Role.Server.Key)
             _findings.Add(
                 UnusedGroupRule,
@@ -252,7 +254,8 @@ public sealed class InventoryReader
         if (map["hosts"] is YamlMapping hostMap)
             foreach (var (key, value) in hostMap.Entries)
                 ReadHosts(key, value as YamlMapping, level, role, members, hostMap.Excluded);
-        if (map["pool"] is YamlMapping && role != Role.LoadBalancer && IsNodeName(name, name.Text) && HasRoom(name, 1))
+        var isPool = map["pool"] is YamlMapping && role != Role.LoadBalancer;
+        if (isPool && IsNodeName(name, name.Text) && TryCountHosts(name, 1))
             members.Add(ReadPool(name, map, level, role));
         hosts.AddRange(members.Select(member => member with { Group = path }));
         var prefix = path is null ? "" : path + "/";
@@ -294,7 +297,7 @@ public sealed class InventoryReader
         group = WithTraits(map, group);
         if (HostRange.Parse(key.Text) is not { } range)
         {
-            if (IsNodeName(key, key.Text) && HasRoom(key, 1))
+            if (IsNodeName(key, key.Text) && TryCountHosts(key, 1))
                 hosts.Add(ReadHost(key.Text, key.Span, map, group, role));
             return;
         }
@@ -311,7 +314,7 @@ public sealed class InventoryReader
         }
 
         var count = (int)range.Count;
-        if (!HasRoom(key, count) || !Enumerable.Range(0, count).All(i => IsNodeName(key, range[i])))
+        if (!TryCountHosts(key, count) || !Enumerable.Range(0, count).All(i => IsNodeName(key, range[i])))
             return;
         var template = ReadHost(key.Text, key.Span, map, group, role);
         var ranged = new RangedHost(template, !ReferenceEquals(template.Level, group), range, key.Text, _findings);
@@ -353,7 +356,8 @@ public sealed class InventoryReader
         return false;
     }
 
-    private bool HasRoom(YamlScalar key, int more)
+    /// <summary>Adds hosts to the total. Returns false if that exceeds the limit, which it reports once.</summary>
+    private bool TryCountHosts(YamlScalar key, int more)
     {
         if (_hostCount > Limits.Hosts)
             return false;

@@ -26,7 +26,9 @@ public static class NamePatterns
     private static readonly SearchValues<char> OfNode = SearchValues.Create(Letters + Digits + "._-");
     private static readonly SearchValues<char> OfPath = SearchValues.Create(Letters + Digits + "/._@+,=: -");
 
-    /// <summary>Consul allows nearly any node name, but directories, DNS names and Ansible hosts don't.</summary>
+    /// <summary>
+    /// Whether the name is valid for a host. Consul allows nearly any name, but directories, DNS and Ansible don't.
+    /// </summary>
     public static bool IsNode(string name) =>
         name.Length is > 0 and <= 128
         && !name.AsSpan().ContainsAnyExcept(OfNode)

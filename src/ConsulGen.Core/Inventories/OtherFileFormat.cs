@@ -58,11 +58,11 @@ public static partial class OtherFileFormat
         var agentKeys = InventorySchema.File.GetProperty("definitions").GetProperty("agent").GetProperty("properties");
         if (keys.All(k => agentKeys.TryGetProperty(k, out _)) && !keys.IsSubsetOf(known))
             return ("the configuration of a Consul agent", Import);
-        // Many formats have keys such as name and services, so a few known keys prove nothing.
+        // Many formats have keys such as `name` and `services`, so decide by the majority of the keys.
         var isMostlyForeign = !keys.Contains("consulgen") && 2 * keys.Count(IsForeign) > keys.Count;
         return isMostlyForeign ? (null, Create) : null;
 
-        // Misplaced agent keys and datacenters get findings that say where they belong.
+        // Misplaced agent keys and datacenters don't count, because their own findings say where they belong.
         bool IsForeign(string key) =>
             !known.Contains(key)
             && KeySynonyms.Suggest(key, known) is null

@@ -12,8 +12,10 @@ namespace ConsulGen.Core.Inventories;
 /// </summary>
 public sealed class SecretFinder
 {
-    /// <summary>Shorter texts are no secrets. It also finds the start of a secret that a message truncated.</summary>
+    /// <summary>Shorter texts aren't hidden in messages.</summary>
     private const int MinSecretLength = 4;
+
+    /// <summary>A message can truncate a secret, so this many characters of its start are hidden too.</summary>
     private const int PrefixLength = 40;
 
     /// <summary>A longer variable name with upper and lower case is probably a token.</summary>
@@ -44,7 +46,7 @@ public sealed class SecretFinder
     /// <summary>
     /// Secret keys whose names also have another meaning. For example, <c>dns</c> is a token, a port and an address.
     /// </summary>
-    private static readonly Lazy<HashSet<string>> Shared = new(() =>
+    private static readonly Lazy<HashSet<string>> AmbiguousNames = new(() =>
         AgentKeys
             .Instance.All.Where(k => Names.Contains(k.Name) && !k.IsSecret)
             .Select(k => k.Name)
@@ -54,7 +56,7 @@ public sealed class SecretFinder
     private readonly HashSet<SourceSpan> _spans = [];
     private readonly HashSet<string> _texts = [];
     private readonly HashSet<string> _defined = [];
-    private readonly Dictionary<string, bool> _telling = [];
+    private readonly Dictionary<string, bool> _isSecretByKey = [];
     private SearchValues<string>? _search;
 
     public IReadOnlySet<SourceSpan> Spans => _spans;
@@ -69,7 +71,7 @@ public sealed class SecretFinder
             if (entry.Key.Text == "secrets")
                 secrets.AddDefinitions(entry.Value);
             else if (entry.Key.Text == "lint")
-                continue; // names of rules, plaintext-secret among them
+                continue; // Its keys are names of rules, such as plaintext-secret, and no secrets.
             else
                 secrets.Walk(entry, "");
         return secrets;
@@ -159,7 +161,7 @@ public sealed class SecretFinder
                 AddSecretsOfDocuments(entry.Value);
         if (node is not YamlScalar { Span: var span } document)
             return;
-        // A finding shows only the first line of a value.
+        // A finding shows only the first line of a value, so only secrets in that line need a position.
         var line = span.Source!.Line(span.Line);
         foreach (var secret in DocumentSecret.Find(document.Text))
         {
@@ -181,7 +183,8 @@ public sealed class SecretFinder
 
     private void Walk(YamlEntry entry, string parent)
     {
-        // Their names are the author's choice, such as deploy-token, and they contain only names and rules.
+        // Skip references to secrets. Also skip ACL objects: they contain no secrets, even if the author has given one
+        // a name such as deploy-token.
         if (IsReference(entry.Value) || (parent == "acl" && entry.Key.Text is "api_tokens" or "policies" or "roles"))
             return;
         // The path of a file with a header's value is no secret.
@@ -197,7 +200,7 @@ public sealed class SecretFinder
 
     private bool HoldsOnlySecrets(string parent, YamlEntry entry)
     {
-        if (IsSecretKey(entry.Key.Text) && !IsBlock(entry))
+        if (IsSecretKey(entry.Key.Text) && !IsAuthorizationBlock(entry))
             return true;
         if (IsScrapeCredential(parent, entry))
             return true;
@@ -213,17 +216,19 @@ public sealed class SecretFinder
     {
         if (!Names.Contains(key))
             return false;
-        if (!Shared.Value.Contains(key))
+        if (!AmbiguousNames.Value.Contains(key))
             return true;
         var isHarmless = text is "true" or "false" || IsListener(text) || IsListenerAddress(parent, text);
         return !isHarmless;
     }
 
-    /// <summary>In other places, a placeholder can stand for a secret.</summary>
+    /// <summary>
+    /// Whether the text is a placeholder for an address or a port. Elsewhere, a placeholder can stand for a secret.
+    /// </summary>
     private static bool IsListenerAddress(string parent, string text) =>
         parent is "addresses" or "ports" && text.Contains("${", StringComparison.Ordinal);
 
-    /// <summary>In other blocks, <c>key</c> is a path or a key of the KV store.</summary>
+    /// <summary>Whether the entry is <c>gossip</c>, the only block whose <c>key</c> is a secret.</summary>
     private static bool IsGossipBlock(YamlEntry entry) => entry is { Key.Text: "gossip", Value: YamlMapping };
 
     private void AddKey(YamlMapping gossip)
@@ -234,7 +239,8 @@ public sealed class SecretFinder
     }
 
     /// <summary><c>auto_config.authorization</c> is a block of settings. A header with this name is secret.</summary>
-    private static bool IsBlock(YamlEntry entry) => entry is { Key.Text: "authorization", Value: YamlMapping };
+    private static bool IsAuthorizationBlock(YamlEntry entry) =>
+        entry is { Key.Text: "authorization", Value: YamlMapping };
 
     /// <summary>Whether the text is a port, a list of addresses and sockets, or a template.</summary>
     private static bool IsListener(string text) =>
@@ -264,9 +270,9 @@ public sealed class SecretFinder
         text.Length <= 32 && text.All(c => char.IsAsciiLetterLower(c) || char.IsAsciiDigit(c) || c is '_' or '-');
 
     /// <summary>Caches results, because all hosts have the same few keys.</summary>
-    private bool IsSecretKey(string key) => _telling.GetOrAdd(key, IsClose);
+    private bool IsSecretKey(string key) => _isSecretByKey.GetOrAdd(key, ResemblesSecretKey);
 
-    private static bool IsClose(string key) =>
+    private static bool ResemblesSecretKey(string key) =>
         AlwaysSecretKeys.Contains(key, StringComparer.OrdinalIgnoreCase)
         || SecretNames.IsName(key)
         || (key.Length is > 4 and < 20 && Suggestion.For(key, AlwaysSecretKeys) is not null);
@@ -356,7 +362,7 @@ public static partial class SecretNames
     /// <summary>
     /// The last two words of secret names, such as <c>gossip_key</c>. <c>tls_key</c> isn't one, because it is a path.
     /// </summary>
-    private static readonly ImmutableHashSet<string> LastTwo =
+    private static readonly ImmutableHashSet<string> SecretWordPairs =
     [
         "access secret",
         "account key",
@@ -384,7 +390,7 @@ public static partial class SecretNames
     ];
 
     /// <summary>The last word of a secret header that starts with <c>X-</c>.</summary>
-    private static readonly ImmutableHashSet<string> OfHeader = ["auth", "key", "secret", "signature"];
+    private static readonly ImmutableHashSet<string> SecretHeaderSuffixes = ["auth", "key", "secret", "signature"];
 
     /// <summary>
     /// Whether a name such as <c>private_key</c>, <c>PrivateKey</c>, <c>CONSUL_HTTP_TOKEN</c>, <c>X-Api-Key</c> or
@@ -402,9 +408,9 @@ public static partial class SecretNames
         if (words is [.., "secret", "access", "key"])
             return true;
         var isCustomHeader = words is ["x", _, ..] && name.Contains('-', StringComparison.Ordinal);
-        if (isCustomHeader && OfHeader.Contains(last))
+        if (isCustomHeader && SecretHeaderSuffixes.Contains(last))
             return true;
-        return words is [.., var before, _] && LastTwo.Contains(before + " " + last);
+        return words is [.., var before, _] && SecretWordPairs.Contains(before + " " + last);
     }
 
     /// <summary>Whether the text is an option or variable with a secret, such as <c>-encrypt=…</c>.</summary>
@@ -462,10 +468,10 @@ public static partial class SecretNames
         return words.Zip(FindArguments(words)).Any(w => w.Second && !w.First.AsSpan().ContainsAny("$%{"));
     }
 
-    private static bool Any(Regex form, string text, Func<string, bool> tells)
+    private static bool Any(Regex form, string text, Func<string, bool> isSecretName)
     {
         foreach (Match match in form.Matches(text))
-            if (tells(match.Groups[1].Value))
+            if (isSecretName(match.Groups[1].Value))
                 return true;
         return false;
     }

@@ -10,7 +10,7 @@ namespace ConsulGen.Core.Inventories;
 internal sealed class Traits
 {
     private readonly SortedDictionary<string, Trait> _traits = new(StringComparer.Ordinal);
-    private readonly Dictionary<(Level Above, string Name), Level> _taken = [];
+    private readonly Dictionary<(Level Above, string Name), Level> _appliedLevels = [];
     private readonly FindingBag _findings;
 
     /// <summary>Whether the inventory has too many traits. Later findings would be noise.</summary>
@@ -69,8 +69,8 @@ internal sealed class Traits
         var seen = new HashSet<Trait>(ReferenceEqualityComparer.Instance);
         foreach (var name in names)
             if (Find(name) is { } trait)
-                above = Take(trait, above, seen);
-        if (_taken.Count <= Limits.TraitLevels || _isExceeded)
+                above = Apply(trait, above, seen);
+        if (_appliedLevels.Count <= Limits.TraitLevels || _isExceeded)
             return above;
         _isExceeded = true;
         Limits.Report(
@@ -95,14 +95,14 @@ internal sealed class Traits
 
     /// <param name="seen">Traits that the level uses already. If there are several ways to a trait, the first one
     /// counts.</param>
-    private Level Take(Trait trait, Level above, HashSet<Trait> seen)
+    private Level Apply(Trait trait, Level above, HashSet<Trait> seen)
     {
         trait.IsUsed = true;
         if (!seen.Add(trait))
             return above;
         foreach (var inner in trait.ResolvedTraits ?? [])
-            above = Take(inner, above, seen);
-        return _taken.GetOrAdd((above, trait.Key.Text), _ => trait.Level with { Parent = above });
+            above = Apply(inner, above, seen);
+        return _appliedLevels.GetOrAdd((above, trait.Key.Text), _ => trait.Level with { Parent = above });
     }
 
     /// <param name="path">The traits that are being resolved.</param>
@@ -147,6 +147,7 @@ internal sealed class Traits
         if (_traits.TryGetValue(name.Text, out var trait))
             return trait;
         var close = Suggestion.For(name.Text, _traits.Keys);
+        // Don't also report the trait that was probably meant as unused.
         if (close is not null)
             _traits[close].IsUsed = true;
         var names = string.Join(", ", _traits.Keys.Take(MaxNames)) + (_traits.Count > MaxNames ? ", …" : ".");

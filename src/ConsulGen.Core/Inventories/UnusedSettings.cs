@@ -11,6 +11,7 @@ public static class UnusedSettings
 {
     public static void Check(Inventory inventory, FindingBag findings)
     {
+        // For each level, collect the kinds of the hosts below it.
         var below = new Dictionary<Level, HostKinds>(ReferenceEqualityComparer.Instance);
         foreach (var host in inventory.Datacenters.SelectMany(d => d.Hosts))
         {

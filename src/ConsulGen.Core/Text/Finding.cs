@@ -41,7 +41,7 @@ public enum Severity
 /// <summary>Collects the findings of all stages. Their severities are set at the end.</summary>
 public sealed class FindingBag
 {
-    /// <summary>Findings at the same position are combined later, so this is more than a report can have.</summary>
+    /// <summary>Larger than the limit of a report, because findings at the same position are combined later.</summary>
     private const int Capacity = 4 * Limits.Findings;
 
     private readonly List<Finding> _findings = [];

@@ -27,9 +27,10 @@ public static class TruncatedText
             return text;
         int available = maxLength - Ellipsis.Length,
             end = 0;
+        // Find the end of the last whole character that fits.
         for (var next = 0; end + next <= available; next = StringInfo.GetNextTextElementLength(text, end))
             end += next;
-        // A character can have any number of combining marks. Then it is cut anyway.
+        // A character can have any number of combining marks. If it is that long, cut inside it.
         return text[..(end < available - LongestCharacter ? Border(text, available) : end)] + Ellipsis;
     }
 

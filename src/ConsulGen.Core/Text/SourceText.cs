@@ -46,7 +46,7 @@ public sealed class SourceText(string path, string text)
             return last.Text;
         var start = LineStarts[line - 1];
         var end = line < LineStarts.Length ? LineStarts[line] : Text.Length;
-        // Many findings can be on one line, and the line can be the whole file.
+        // Cache the line, because many findings can be on one line, which can be the whole file.
         var text = Text[start..end].TrimEnd('\n', '\r');
         _lastLine = new NumberedLine(line, text);
         return text;

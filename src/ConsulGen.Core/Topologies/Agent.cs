@@ -18,8 +18,8 @@ public sealed record Agent(string Name, string Datacenter, string Address, Sourc
     public ConsulVersion Version => Install.Version;
 
     /// <summary>
-    /// Whether the inventory determines its version. Without <c>consul.version</c>, a managed agent gets the default
-    /// one. Others can run any, and a mistyped version says nothing.
+    /// Whether the agent's version is known. A managed agent without <c>consul.version</c> gets the default version. It
+    /// is unknown for an unmanaged agent without a version, and if the version is invalid.
     /// </summary>
     public bool HasKnownVersion => Install.IsPinned || (IsManaged && Install.Source.Text("version") is null);
 

@@ -192,8 +192,8 @@ public static class DefinitionKeys
         };
 
     /// <summary>
-    /// Whether the version knows all keys of a service or check. False if another rule reports one of its keys, so that
-    /// its meaning isn't clear.
+    /// Whether the version knows all keys of a service or check. If not, another rule reports the unknown key, and the
+    /// definition's meaning isn't clear.
     /// </summary>
     public static bool IsKnown(MapValue definition, string prefix, ConsulVersion version)
     {

@@ -72,7 +72,10 @@ public sealed class AlikeAgents
         return (T)group.Results.GetOrAdd(typeof(T), create(group.Common));
     }
 
-    /// <summary>The files of the others depend on their address, or on the other hosts of their machine.</summary>
+    /// <summary>
+    /// Whether a client can share work. The files of other agents depend on their address, on their own secrets, or on
+    /// the other hosts of their machine.
+    /// </summary>
     private static bool CanShare(Agent agent, Topology topology) =>
         !agent.IsServer
         && Address.IsIP(agent.Address)
@@ -107,7 +110,7 @@ public sealed class AlikeAgents
     private static Service WithoutOwnValues(Service service)
     {
         var common = service.Definition.Without("address", "meta", "tags");
-        // A gateway can listen on the ports of its tagged addresses, which its firewall must know.
+        // A gateway keeps its tagged addresses, because its firewall must open their ports.
         if (!DefinitionKeys.IsGateway(common))
             common = common.Without("tagged_addresses");
         return service with
@@ -124,7 +127,9 @@ public sealed class AlikeAgents
             _ => checks,
         };
 
-    /// <summary>The record compares all other properties, so a new one can't be forgotten here.</summary>
+    /// <summary>
+    /// Compares three properties by content, and all others through the record, so that none is forgotten.
+    /// </summary>
     private static bool AreEqual(Agent a, Agent b) =>
         a == (b with { Config = a.Config, Settings = a.Settings, Services = a.Services })
         && ValueComparison.AreEqual(a.Config, b.Config)

@@ -16,7 +16,9 @@ public sealed record Backup(SourceSpan Span)
     /// <summary>The minutes between two snapshots, at least 1.</summary>
     public int EveryMinutes { get; init; } = 60;
 
-    /// <summary>Another server can become the leader, so two intervals without a backup are normal.</summary>
+    /// <summary>
+    /// The age at which the last backup is late: three intervals. A change of the leader can skip two.
+    /// </summary>
     public int MaxAgeSeconds => EveryMinutes * 60 * 3;
 
     /// <summary>The number of snapshots that a host keeps.</summary>

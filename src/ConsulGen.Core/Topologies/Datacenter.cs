@@ -76,10 +76,11 @@ public sealed record Datacenter(
 
         ImmutableArray<Agent> All(ImmutableArray<Agent> agents) => [.. agents.Select(Next).OfType<Agent>()];
 
-        // Hosts that something else manages can be behind a load balancer without being in this list.
+        // A load balancer can have unmanaged backends that aren't among the agents. Those stay as they are.
         Agent? Next(Agent agent) => changed.TryGetValue(agent, out var next) ? next : agent;
     }
 
+    /// <summary>The datacenter in which each agent also has the external services that it registers.</summary>
     public Datacenter AsRegistered()
     {
         var external = External.ToLookup(s => s.Agent.Name, s => s.Service);

@@ -30,7 +30,7 @@ public sealed record PreparedQuery(string Datacenter, string Name, MapValue Defi
             )
             .Without(IsTemplate ? "" : "Template");
 
-    /// <summary>Consul has only this one.</summary>
+    /// <summary>The only type of template that Consul has.</summary>
     private static MapValue TemplateType => MapValue.Derived(("type", ScalarValue.From("name_prefix_match")));
 
     private static MapValue Rename(MapValue map) =>
@@ -49,6 +49,8 @@ public sealed record PreparedQuery(string Datacenter, string Name, MapValue Defi
             select (entry.Key == "ttl" ? "TTL" : string.Concat(words), value)
         );
 
-    /// <summary>A placeholder can stand for a number, which Consul would reject.</summary>
+    /// <summary>
+    /// Turns all scalars into strings. A placeholder can expand to a number, which Consul would reject.
+    /// </summary>
     private static Value ToStrings(Value value) => value.ReplaceScalars(scalar => ScalarValue.From(scalar.Spelling));
 }

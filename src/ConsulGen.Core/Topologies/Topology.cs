@@ -52,6 +52,9 @@ public sealed class Topology
     /// <summary>The agents of all datacenters, with the servers of each first.</summary>
     public ImmutableArray<Agent> Agents { get; }
 
+    /// <summary>
+    /// One agent for each combination of settings and services, so that rules report each mistake once.
+    /// </summary>
     public ImmutableArray<Agent> DistinctAgents => _distinct.Value;
 
     /// <summary>
@@ -149,7 +152,9 @@ public sealed class Topology
     /// <summary>The configuration entries that a deployment writes, in the order of the inventory.</summary>
     public ImmutableArray<ConfigEntry> ConfigEntries { get; init; } = [];
 
-    /// <summary>Those of <see cref="ConfigEntries"/> that it gets. Its own replace those with the same name.</summary>
+    /// <summary>
+    /// The <see cref="ConfigEntries"/> for a datacenter. Its own entries replace common ones with the same name.
+    /// </summary>
     public IEnumerable<ConfigEntry> EntriesIn(string datacenter)
     {
         var own = ConfigEntries.Where(e => e.Datacenter == datacenter).ToList();

@@ -38,6 +38,7 @@ internal static class AgentConfigFile
 /// </summary>
 internal static class HclLimits
 {
+    /// <summary>Whether the map has a value that needs JSON.</summary>
     /// <param name="prefix">The prefix of the map's keys in Consul's table: empty, or <c>service.</c>.</param>
     public static bool Exceeds(MapValue map, string prefix)
     {
@@ -45,14 +46,14 @@ internal static class HclLimits
         {
             if (!HasListOfOne(entry.Value) || AgentKeys.Instance.Find(prefix, entry.Key) is not { } key)
                 continue;
-            if (IsFree(key) || Maps(entry.Value, key).Any(inner => Exceeds(inner, AgentKeys.PrefixOf(key) ?? "")))
+            if (HasFreeKeys(key) || Maps(entry.Value, key).Any(inner => Exceeds(inner, AgentKeys.PrefixOf(key) ?? "")))
                 return true;
         }
 
         return false;
     }
 
-    private static bool IsFree(AgentKey key) =>
+    private static bool HasFreeKeys(AgentKey key) =>
         key.Type is "map<string,any>" or "any"
         || (AgentKeys.PrefixOf(key) is not null && AgentKeys.Instance.In(key).IsEmpty);
 

@@ -26,7 +26,8 @@ internal static class ApiWait
     }
 
     /// <summary>
-    /// The inventory's directives, with the wait before its own <c>ExecStartPost</c>, which would otherwise replace it.
+    /// Returns the inventory's directives. If they set <c>ExecStartPost</c>, which would replace the wait, the wait is
+    /// inserted as the first command.
     /// </summary>
     public static MapValue AddToOverrides(Agent agent)
     {
@@ -42,7 +43,9 @@ internal static class ApiWait
             MapValue.Derived(map.Entries.Select(e => (e.Key, e.Key == key ? value : e.Value)));
     }
 
-    /// <summary>In seconds. systemd stops the agent if the wait outlasts the unit's own timeout.</summary>
+    /// <summary>
+    /// The longest wait in seconds: at most half of the unit's own timeout, after which systemd stops the agent.
+    /// </summary>
     private static double FindLimit(Agent agent)
     {
         var limit = MaxSeconds;
@@ -50,7 +53,8 @@ internal static class ApiWait
         {
             if (agent.Systemd.At("Service", directive) is not ScalarValue timeout)
                 continue;
-            // Such as 10, 10s or "10 seconds". Minutes are long enough, and 0 means no timeout.
+            // Read seconds, such as 10, 10s or "10 seconds". Skip other units, because minutes are long enough, and
+            // skip 0, which means no timeout.
             var number = timeout.Text.Split('s')[0];
             if (double.TryParse(number, CultureInfo.InvariantCulture, out var seconds) && seconds > 0)
                 limit = Math.Min(limit, seconds / 2);

@@ -29,9 +29,10 @@ internal sealed partial class BindAddressEmitter : IAgentEmitter
     }
 
     /// <summary>
-    /// Starts the agent through a shell, whoever wrote the unit's <c>ExecStart</c>. With <c>Environment</c>, the
-    /// unit's other commands would talk to the socket too, and an <c>EnvironmentFile</c> could replace the value.
-    /// The <c>env</c> of uutils 0.0.30 would stay the main process, and a reload would kill it and the agent.
+    /// Rewrites the unit's <c>ExecStart</c>, so that a shell sets <c>CONSUL_HTTP_ADDR</c> to the socket and then starts
+    /// the agent. <c>Environment</c> would also affect the unit's other commands, and an <c>EnvironmentFile</c> could
+    /// replace the value. The <c>env</c> of uutils 0.0.30 would stay the main process, so a reload would kill it and
+    /// the agent.
     /// </summary>
     public static string PassSocketToAgent(string unit, Agent agent)
     {
@@ -43,20 +44,23 @@ internal sealed partial class BindAddressEmitter : IAgentEmitter
         string Wrap(Match command)
         {
             var text = new StringBuilder();
-            // The journal would name the agent "sh".
+            // Without this line, the journal would name the agent "sh".
             if (!hasIdentifier)
                 text.Line("SyslogIdentifier=consul");
             text.Line($"# The variable works around a bug of Consul, which {socket}.socket describes.");
             var prefix = string.Concat(command.Groups["prefix"].Captures);
             var start = $"""/bin/sh -c 'export "$0" && exec "$@"' {variable} {command.Groups["program"].Value}""";
-            // After the prefix ":", systemd leaves dollars alone.
+            // Escape dollars, except after the prefix ":", with which systemd leaves them alone.
             if (!prefix.Contains(':', StringComparison.Ordinal))
                 start = start.Replace("$", "$$", StringComparison.Ordinal);
             return $"{text}ExecStart={prefix}{start}";
         }
     }
 
-    /// <summary>Up to the arguments. After the prefix <c>@</c>, the second word only names the process.</summary>
+    /// <summary>
+    /// Matches <c>ExecStart</c> up to the program's arguments. After the prefix <c>@</c>, it includes the second word,
+    /// which only names the process.
+    /// </summary>
     [GeneratedRegex(
         """^ExecStart *= *(?:(?<prefix>[-:+!])|(?<renamed>@))*(?<program>"[^"\n]*"|[^\s\\]+)(?(renamed) +\S+)""",
         RegexOptions.Multiline
@@ -71,6 +75,6 @@ internal sealed class BindAddressModel(Agent agent)
 
     public string User => agent.Install.User;
 
-    /// <summary>Consul looks only at the family of the address.</summary>
+    /// <summary>Whether the socket answers with an IPv6 address. Consul looks only at the address family.</summary>
     public bool IsIpv6 => RaftReplay.BindsToIPv6(agent);
 }

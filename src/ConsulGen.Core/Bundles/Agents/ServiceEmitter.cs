@@ -13,6 +13,7 @@ internal sealed class ServiceEmitter : IAgentEmitter
         if (agent.Services.IsEmpty)
             yield break;
         var names = new HashSet<string>(StringComparer.OrdinalIgnoreCase);
+        // A service with a secret gets no file here, because install.sh writes it to secrets.json.
         foreach (var service in agent.Services.Where(s => !s.Definition.HoldsSecret))
         {
             var document = MapValue.InOrder(("service", service.Definition));
@@ -20,7 +21,7 @@ internal sealed class ServiceEmitter : IAgentEmitter
                 agent.Install.ConfigFormat == ConfigFormat.Json || HclLimits.Exceeds(service.Definition, "service.");
             var text = json ? JsonWriter.Write(document) : HclWriter.Write(document, GeneratedComment.Text);
             var name = Slug.Create(service.Id);
-            // Ids can differ only in case, which some file systems ignore.
+            // Some file systems ignore case, so add hyphens if two IDs differ only in case.
             while (!names.Add(name))
                 name += "-";
             var path = $"{agent.Install.ConfigDir}/service-{name}.{(json ? "json" : "hcl")}";

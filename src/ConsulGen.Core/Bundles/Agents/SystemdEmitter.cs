@@ -17,6 +17,8 @@ internal sealed class SystemdEmitter : IAgentEmitter, ICachedEmitter
             return [];
         var unit = templates.Render("consul.service", Systemd.Argument, new SystemdModel(agent));
         unit = Systemd.Override(unit, ApiWait.AddToOverrides(agent));
+        // In some versions, a starting server asks its own API for its address before that API is up, and then skips
+        // entries of its Raft log. Point such a server to the socket unit that answers in time.
         if (RaftReplay.IsProtected(agent))
             unit = BindAddressEmitter.PassSocketToAgent(unit, agent);
         var path = $"{agent.Install.UnitDir}/{agent.Install.Unit}.service";
@@ -33,8 +35,8 @@ internal sealed class SystemdModel(Agent agent)
     private static readonly string[] TempDirectories = ["/tmp", "/var/tmp"];
     private static readonly string[] HomeDirectories = ["/home", "/root", "/run/user"];
 
-    private readonly List<string> _written = [.. AgentPaths.WritableDirectories(agent)];
-    private readonly List<string> _read = [.. AgentFiles.ReadFiles(agent), agent.Install.Binary];
+    private readonly List<string> _writtenDirectories = [.. AgentPaths.WritableDirectories(agent)];
+    private readonly List<string> _readFiles = [.. AgentFiles.ReadFiles(agent), agent.Install.Binary];
 
     public string NodeName => agent.Name;
 
@@ -62,33 +64,36 @@ internal sealed class SystemdModel(Agent agent)
         Math.Max(StandardFileLimit, RequiredFileLimit.ForAgent(agent)).ToString(CultureInfo.InvariantCulture);
 
     /// <summary>
-    /// systemd doesn't start the agent if one of these is missing. The agent creates those below /tmp, which is empty
-    /// after a reboot. The others exist since the installation.
+    /// The directories outside /run that the agent can write to. systemd doesn't start the agent if one of them is
+    /// missing. /tmp is empty after a reboot, so /tmp and /var/tmp are listed in place of their subdirectories.
     /// </summary>
     public IEnumerable<string> WritableDirectories =>
-        _written
+        _writtenDirectories
             .Where(path => !path.StartsWith(Run, StringComparison.Ordinal))
             .Select(path => Array.Find(TempDirectories, top => StandardDirectories.IsBelow(path, top)) ?? path)
             .Distinct();
 
-    /// <summary>Relative to /run. systemd creates them.</summary>
+    /// <summary>The agent's directories below /run, relative to /run. systemd creates them at each start.</summary>
     public IEnumerable<string> RuntimeDirectories =>
-        _written.Where(path => path.StartsWith(Run, StringComparison.Ordinal)).Select(path => path[Run.Length..]);
+        _writtenDirectories
+            .Where(path => path.StartsWith(Run, StringComparison.Ordinal))
+            .Select(path => path[Run.Length..]);
 
     public string RuntimeDirectoryMode => AgentPaths.ModeOf(agent, "/run");
 
     public bool HasSandbox => agent.Install.HasSandbox;
 
-    public bool UsesHome => Uses(HomeDirectories);
+    public bool UsesHome => UsesPathBelow(HomeDirectories);
 
-    public bool UsesTmp => Uses(TempDirectories);
+    public bool UsesTmp => UsesPathBelow(TempDirectories);
 
-    /// <summary>Whether it has a port below 1024.</summary>
+    /// <summary>Whether the agent listens on a port below 1024.</summary>
     public bool HasPrivilegedPort => PortName.All.Any(name => agent.Ports[name.Name].Number is > 0 and < 1024);
 
     /// <summary>
-    /// Servers write each snapshot to TMPDIR first (hashicorp/consul issue 3997). The directory can be shared, so we
-    /// don't create it or change its owner. /tmp and /var/tmp are writable anyway.
+    /// The directories that the inventory's unit sets as TMPDIR, except /tmp and /var/tmp, which are always writable.
+    /// Servers write each snapshot to TMPDIR first (hashicorp/consul issue 3997). Other programs can share the
+    /// directory, so ConsulGen doesn't create it or change its owner.
     /// </summary>
     public IEnumerable<string> TemporaryDirectories
     {
@@ -105,9 +110,9 @@ internal sealed class SystemdModel(Agent agent)
         }
     }
 
-    private bool Uses(string[] directories) =>
-        _read
-            .Concat(_written)
+    private bool UsesPathBelow(string[] directories) =>
+        _readFiles
+            .Concat(_writtenDirectories)
             .Concat(TemporaryDirectories)
             .Append(ConfigDir)
             .Any(path => Array.Exists(directories, top => StandardDirectories.IsBelow(path, top)));

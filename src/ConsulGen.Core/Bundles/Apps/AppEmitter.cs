@@ -15,7 +15,9 @@ internal sealed class AppEmitter : IHostEmitter
 /// <c>none</c> if the app notices it, or if a deployment restarts the app.</param>
 public sealed record AppFile(App App, HostFile File, string Action)
 {
-    /// <summary>Whether the inventory has its text. That may contain a secret, so plans don't show it.</summary>
+    /// <summary>
+    /// Whether the inventory has the file's text. Plans don't show such a text, which may contain a secret.
+    /// </summary>
     public bool IsOwn { get; private init; }
 
     /// <summary>The files that are new or differ after a change.</summary>
@@ -33,6 +35,7 @@ public sealed record AppFile(App App, HostFile File, string Action)
                 var text = AppTemplates.RenderFile(app, name, variables, topology.TemplatesFor(agent));
                 var isOwn = app.OwnFiles.ContainsKey(name);
                 var file = new HostFile(path, text);
+                // Only an Envoy has a unit. Its file belongs to root, and other files with secrets to the app's user.
                 if (ExtraUnit.ForApp(app, agent) is { } unit)
                     file = file with { Mode = "0600", ExtraUnit = unit };
                 else if (isOwn || text.Contains(App.TokenMark, StringComparison.Ordinal))

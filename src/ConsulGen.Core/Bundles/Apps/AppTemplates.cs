@@ -79,7 +79,10 @@ public static class AppTemplates
 
     private static bool HasToken(MapValue variables) => variables.Text("token") == App.TokenMark;
 
-    /// <summary>Whether the host, by replacing the mark, gets another text than a real token would give.</summary>
+    /// <summary>
+    /// Whether a template changes the token, for example with a filter. The host replaces a mark with the token, so the
+    /// result must be the same as if the template had been rendered with a real token.
+    /// </summary>
     private static bool ChangesToken(MapValue variables, Func<MapValue, string> render)
     {
         var withSample = Merge.Maps(variables, MapValue.Derived(("token", SampleToken)));

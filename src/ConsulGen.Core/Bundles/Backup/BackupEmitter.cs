@@ -28,7 +28,7 @@ internal sealed class BackupEmitter : IAgentEmitter
         }
         else if (model.CronTimes is not null)
         {
-            // cron ignores files with a dot in their name.
+            // Replace dots, because cron ignores a file with a dot in its name.
             var path = $"/etc/cron.d/{model.Unit.Replace('.', '_')}-backup";
             yield return new HostFile(path, templates.Render("backup.cron", Shell.Word, model));
         }
@@ -58,7 +58,10 @@ internal sealed class BackupModel(Agent agent, Backup backup, HttpApi api)
 
     public string TextfileDir => backup.TextfileDir;
 
-    /// <summary>Whether the script tells Consul about its success. The engine can't look at a pool's disks.</summary>
+    /// <summary>
+    /// Whether the server is in a pool. The script then records its success in Consul, because the engine can't look at
+    /// a pool's disks.
+    /// </summary>
     public bool IsInPool => agent.Pool is not null;
 
     public int EveryMinutes => backup.EveryMinutes;

@@ -14,7 +14,7 @@ internal sealed class ClusterEmitter : ITopologyEmitter
     public IEnumerable<BundleFile> Emit(Topology topology) =>
         [.. topology.RequiredSecrets.Clusters.Where(HasAcl).SelectMany(EmitAcl), .. EmitOthers(topology)];
 
-    /// <summary>Doesn't create the list of tokens, which has one for each host.</summary>
+    /// <summary>Whether <see cref="Emit"/> writes any file. It avoids rendering the long list of tokens.</summary>
     public static bool HasFiles(Topology topology) =>
         topology.RequiredSecrets.Clusters.Any(HasAcl) || EmitOthers(topology).Length > 0;
 
@@ -129,14 +129,14 @@ internal sealed class ClusterEmitter : ITopologyEmitter
             JsonWriter.Write(MapValue.InOrder(sides.Select(p => (p.Peer.Name, (Value)(p.Dials ? "dial" : "accept")))))
         );
 
-    /// <summary>The names sort in the order in which Consul accepts the entries.</summary>
+    /// <summary>The entry's file name. Such names sort in the order in which Consul accepts the entries.</summary>
     private static string FileOf(ConfigEntry entry)
     {
         var name = entry.Name.Length == 0 ? entry.Kind : $"{entry.Kind}-{entry.Name}";
         return $"{entry.Order}-{Slug.CreateCaseSafe(name + string.Concat(Tenancy.Options(entry.Body)))}";
     }
 
-    /// <summary>The playbook needs <c>Kind</c> and <c>Name</c> in one spelling.</summary>
+    /// <summary>The entry with the keys <c>Kind</c> and <c>Name</c> in the spelling that the playbook needs.</summary>
     private static MapValue BodyOf(ConfigEntry entry)
     {
         return MapValue.Sorted(entry.Body.Entries.Select(e => e with { Key = SpellingOf(e.Key) }), entry.Body.Origin);

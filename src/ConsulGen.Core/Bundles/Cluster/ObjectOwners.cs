@@ -11,6 +11,7 @@ public static class ObjectOwners
     /// The one agent that uses the token, or null if the token is shared, as in a pool, or if the inventory defines it.
     /// </summary>
     public static Agent? FindOwner(AclToken token) =>
+        // The name of a token that ConsulGen derives for one agent contains the name of that agent.
         token.Users is [({ Pool: null } agent, _)] && token.Name.Contains(agent.Name, StringComparison.Ordinal)
             ? agent
             : null;

@@ -4,7 +4,8 @@ using ConsulGen.Core.Topologies;
 namespace ConsulGen.Core.Bundles;
 
 /// <summary>
-/// Writes the inventory's <c>files</c> after their templates are expanded. Only their directory says who reads them.
+/// Writes the inventory's <c>files</c> after their templates are expanded. A file's directory decides which service
+/// reloads or restarts when the file changes.
 /// </summary>
 internal sealed class CustomFileEmitter : IHostEmitter
 {

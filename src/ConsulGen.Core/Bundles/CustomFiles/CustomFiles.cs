@@ -37,7 +37,8 @@ public sealed class CustomFiles
         _findings = findings;
         _limits = new TemplateLimits(Math.Max(MinSteps, TemplateLimits.TotalSteps / files), MaxCharacters);
         _datacenters = new ListValue([.. topology.Datacenters.Select(Datacenter)]);
-        // A pool has no list of addresses, so a template that needs one gets a finding.
+        // Leave out datacenters whose servers are a pool, which has no list of addresses. A template that uses
+        // `servers` gets a finding there.
         _servers = topology
             .Datacenters.Where(d => d.ServerPool is null)
             .ToDictionary(d => d.Name, d => ListValue.From(d.Servers.Select(s => s.Address)));
@@ -88,6 +89,7 @@ public sealed class CustomFiles
 
     private (SourceText? Text, Template Template)? TemplateOf(CustomFile file)
     {
+        // An inline template is cached by its position. A template file is cached once for each file that names it.
         var key = (file.Source.Text, file.IsInline ? file.Source.Span : new(file.Source.Span.Source, 1, 1, 0));
         return _templates.GetOrAdd(key, _ => Read(file));
     }

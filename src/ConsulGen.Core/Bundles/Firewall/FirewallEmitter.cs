@@ -90,7 +90,8 @@ internal sealed class FirewallRules(Topology topology)
     public string Render(FirewallTool tool, List<Host> hosts, FirewallUnitModel unit)
     {
         var openPorts = hosts.SelectMany(_connections.OpenPortsOf);
-        // In nftables, a table can't accept what another one drops. The other firewalls only have rules that accept.
+        // In nftables, one table can't accept what another drops. So also accept the callers of other hosts that
+        // use the same port on this machine. The other firewalls only have rules that accept.
         if (tool == FirewallTool.Nftables)
             openPorts = openPorts.Concat(hosts.SelectMany(_connections.OpenPortsBeside));
         var peers = Network.Aggregate(hosts.SelectMany(PeersOf)).ToList();
@@ -163,7 +164,7 @@ internal sealed class FirewallRules(Topology topology)
             && x.Port == y.Port
             && x.LastPort == y.LastPort
             && x.Udp == y.Udp
-            // A topology has one object for each group of callers.
+            // Comparing references is enough, because a topology has one object for each group of callers.
             && x.From.AsSpan().SequenceEqual(y.From.AsSpan(), ReferenceEqualityComparer.Instance);
 
         public int GetHashCode(OpenPort port) => HashCode.Combine(port.Port, port.LastPort, port.Udp, port.From.Length);

@@ -46,8 +46,8 @@ internal sealed class FirewallModel(string hosts, string name, ImmutableArray<Op
     }
 
     /// <summary>
-    /// Callers with the same id can have different addresses, for example if only one port has a load balancer.
-    /// Most are the same object, which is faster to compare than their many addresses.
+    /// Whether two groups have the same ID and addresses. The addresses can differ, for example if only one port has a
+    /// load balancer. References are compared first, because that is faster.
     /// </summary>
     private static bool IsSame(Callers a, Callers b) =>
         ReferenceEquals(a, b) || (a.Id == b.Id && a.Sources.AsSpan().SequenceEqual(b.Sources.AsSpan()));
@@ -67,7 +67,8 @@ internal sealed class CallersModel(string id, Callers callers, List<OpenPort> po
     public List<NetworkModel> Networks => [.. callers.Networks.Select(network => new NetworkModel(network))];
 
     /// <summary>
-    /// ufw shows a rule for all of IPv4 or all of IPv6 like one for everyone, so the script could not recognize it.
+    /// The networks for ufw, with all of IPv4 or IPv6 split into two halves. ufw would show such a rule like one for
+    /// everyone, and the script could not recognize it.
     /// </summary>
     public IEnumerable<string> UfwSources =>
         callers.Networks.SelectMany(IEnumerable<string> (network) =>

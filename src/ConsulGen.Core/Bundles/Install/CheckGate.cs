@@ -14,8 +14,11 @@ namespace ConsulGen.Core.Bundles;
 /// <param name="Seconds">After this time, a check that fails is critical.</param>
 public sealed record CheckGate(string Service, string Hash, int Seconds)
 {
-    /// <summary>Consul's default for network checks. Scripts get 30 s (agent/checks/check.go).</summary>
-    private const double DefaultTimeout = 10;
+    /// <summary>Consul's default timeout for network checks, in seconds (agent/checks/check.go).</summary>
+    private const double NetworkTimeout = 10;
+
+    /// <summary>Consul's default timeout for script checks, in seconds.</summary>
+    private const double ScriptTimeout = 30;
 
     public static IEnumerable<CheckGate> FromAgent(Agent agent)
     {
@@ -26,8 +29,9 @@ public sealed record CheckGate(string Service, string Hash, int Seconds)
     }
 
     /// <summary>
-    /// For hosts that pull, which can all reload at once. So a hash also covers the service's ID, with which its checks
-    /// start anew, and each sidecar has a gate.
+    /// The gates for hosts that install an export themselves, and can therefore all reload at once. Unlike in
+    /// <see cref="FromAgent(Agent)"/>, each sidecar has a gate, and a hash also covers the service's ID, because a new
+    /// ID starts the checks anew.
     /// </summary>
     public static IEnumerable<CheckGate> ForExport(Agent agent)
     {
@@ -73,12 +77,16 @@ public sealed record CheckGate(string Service, string Hash, int Seconds)
         return new(checks.Key, new Content(string.Concat(texts)).Hash[..8], checks.Max(CountSeconds));
     }
 
-    /// <summary>The first run is at a random moment of the interval. A TTL check has none.</summary>
+    /// <summary>
+    /// The longest time until a failing check is critical. Its first run can take a whole interval to start. A TTL
+    /// check has no interval, and gives 0.
+    /// </summary>
     private static int CountSeconds(MapValue check)
     {
         if (GoDuration.Seconds(check.Text("interval")) is not { } interval)
             return 0;
-        var timeout = GoDuration.Seconds(check.Text("timeout")) ?? DefaultTimeout * (check["args"] is null ? 1 : 3);
+        var defaultTimeout = check["args"] is null ? NetworkTimeout : ScriptTimeout;
+        var timeout = GoDuration.Seconds(check.Text("timeout")) ?? defaultTimeout;
         var runs = Math.Max(1, check.Number("failures_before_critical") ?? 1);
         return (int)Math.Min(int.MaxValue, Math.Ceiling(runs * (interval + timeout)));
     }

@@ -9,11 +9,12 @@ internal static class HostRequirements
     public static IEnumerable<(string Name, string? Value)> List(Host host, List<HostFile> files)
     {
         var agent = host as Agent;
-        var hasLayout =
+        // The paths of nginx, Unbound and supervisor depend on the distribution. By default, they are Debian's.
+        var usesDistributionPaths =
             host is LoadBalancer { IsHaproxy: false }
             || agent?.Resolver == DnsResolver.Unbound
             || agent is { Install.Supervisor: true, SupervisorDirectory: null };
-        yield return ("os_family", (host.OsFamily ?? (hasLayout ? OsFamily.Debian : null))?.ToWord());
+        yield return ("os_family", (host.OsFamily ?? (usesDistributionPaths ? OsFamily.Debian : null))?.ToWord());
         foreach (var program in ListPrograms(host, files))
             yield return ("program", program);
         if (RunsEnvoy(agent) && EnvoyVersions.For(agent!.Version) is { } envoy)
@@ -35,7 +36,9 @@ internal static class HostRequirements
 
     public static bool RunsEnvoy(Agent? agent) => agent?.Apps.Any(app => app.Preset == AppPreset.Envoy) is true;
 
-    /// <summary>Each program with its package.</summary>
+    /// <summary>
+    /// Each required program as "COMMAND PACKAGE". An item is null if the host doesn't need that program.
+    /// </summary>
     private static IEnumerable<string?> ListPrograms(Host host, List<HostFile> files)
     {
         var agent = host as Agent;

@@ -20,7 +20,7 @@ internal static class InstallConf
     public static StringBuilder Create(
         Agent agent,
         Topology topology,
-        SecretsTemplate hidden,
+        SecretsTemplate secretsTemplate,
         List<HostFile> files,
         bool withHashes
     )
@@ -35,7 +35,7 @@ internal static class InstallConf
         Set(text, "ca", api?.Ca);
         Set(text, "cert", api?.Client?.Certificate);
         Set(text, "key", api?.Client?.Key);
-        // The API starts last.
+        // An agent opens its API last, so that port shows that it has started. Without one, use the gossip port.
         Set(text, "listens", api?.Port ?? $"{agent.Ports.SerfLan.Number}");
         Set(text, "restart_hash", withHashes ? RestartHash.Compute(agent, topology) : null);
         var unit = files.Find(f => f.UnitHash is not null);
@@ -60,7 +60,7 @@ internal static class InstallConf
         foreach (var app in agent.Apps.Where(app => app.Preset == AppPreset.Envoy))
             Set(text, "proxy", DescribeProxy(app, agent, topology));
 
-        var secrets = hidden.Names.ConvertAll(name => agent.Secrets[name]);
+        var secrets = secretsTemplate.Names.ConvertAll(name => agent.Secrets[name]);
         // The files that the agent reads and the bundle doesn't have.
         var paths = common
             .RequiredFiles.Union(secrets.Where(s => s.Source == SecretSource.File).Select(s => s.Text))
@@ -74,7 +74,7 @@ internal static class InstallConf
 
         foreach (var secret in secrets)
             Set(text, "secret", secret.Source == SecretSource.File ? $"{secret.Name} {secret.Text}" : secret.Name);
-        foreach (var name in hidden.RestartNames)
+        foreach (var name in secretsTemplate.RestartNames)
             Set(text, "restart_secret", name);
         AppendSources(text, copies);
         return text;

@@ -18,8 +18,9 @@ internal static class RestartHash
     }
 
     /// <summary>
-    /// Turning TLS, gossip encryption or token replication on or off needs a restart, whatever its keys are. Another
-    /// gossip key needs none, because the keyring is rotated.
+    /// Hashes the settings that <see cref="AlikeAgents"/> share. Turning TLS, gossip encryption or token replication on
+    /// or off needs a restart, so the hash covers these switches. It leaves out the gossip key, because a new key is
+    /// rotated in without a restart.
     /// </summary>
     private static CommonPart HashCommonPart(Agent agent)
     {

@@ -11,9 +11,10 @@ namespace ConsulGen.Core.Bundles;
 /// </summary>
 internal sealed class KeepalivedEmitter : IHostEmitter
 {
-    /// <summary>Higher than the priority of a machine whose check fails, for any number of machines.</summary>
+    /// <summary>The priority of the first machine. Each later machine gets one less.</summary>
     private const int MaxPriority = 200;
 
+    /// <summary>What a failed check subtracts from the priority.</summary>
     private const int Penalty = 100;
 
     public IEnumerable<HostFile> Emit(Host host, Topology topology)
@@ -91,7 +92,7 @@ internal sealed class KeepalivedEmitter : IHostEmitter
                 .Select(b => ids.GetValueOrDefault(b.PublicAddress))
                 .ToHashSet();
             var id = Math.Max((int)IPAddress.Parse(sharing.Key).GetAddressBytes()[^1], 1);
-            // All 255 and the 0 of addresses without an ID: the machine has too many.
+            // Stop if all IDs are taken. The set then has 256 items, because addresses without an ID count as 0.
             while (taken.Contains(id) && taken.Count <= 255)
                 id = (id % 255) + 1;
             if (sharing.Key == vip)
@@ -123,5 +124,5 @@ internal sealed record VrrpInstanceModel(
 internal sealed record VrrpCheckModel(string Name, string? Listener, int? Port);
 
 /// <param name="PasswordFile">Empty without a password.</param>
-/// <param name="IsIpv4">Whether the shared address is.</param>
+/// <param name="IsIpv4">Whether the shared address is an IPv4 address.</param>
 internal sealed record VipScriptModel(string Script, string Address, string PasswordFile, bool IsIpv4);

@@ -13,7 +13,8 @@ namespace ConsulGen.Core.Bundles;
 internal sealed class DnsForwardEmitter : IAgentEmitter
 {
     /// <summary>
-    /// Names of network interfaces have at most 15 characters, and the other end's name has one more.
+    /// The longest name of the link. An interface's name has at most 15 characters, and the name of the link's other
+    /// end is one character longer.
     /// </summary>
     private const int LongestLink = 14;
 
@@ -21,7 +22,7 @@ internal sealed class DnsForwardEmitter : IAgentEmitter
     {
         if (agent.DnsForward is not { Resolver: var resolver } || DnsService.FromAgent(agent) is not { } dns)
             return [];
-        // A rule reports invalid names.
+        // Skip invalid domains, which a rule reports.
         var domains = DnsService.DomainsOf(agent).Where(Address.IsName).ToList();
         if (domains.Count == 0)
             return [];

@@ -20,7 +20,8 @@ internal sealed partial class NginxEmitter : ILoadBalancerEmitter
         balancers = balancers.RemoveAll(b => b.IsHaproxy);
         if (balancers.IsEmpty)
             return [];
-        // nginx rejects an empty upstream. The rule listener-without-backend reports it.
+        // Skip listeners without a backend, because nginx rejects an empty upstream. The rule listener-without-backend
+        // reports them.
         var listeners = ListenerModel.FromLoadBalancers(balancers).FindAll(l => l.Backends.Any());
         var model = new NginxModel(listeners, balancers.Length > 1);
         var streams = Block().Replace(Render("nginx.conf"), b => Override(b, listeners));
@@ -35,8 +36,8 @@ internal sealed partial class NginxEmitter : ILoadBalancerEmitter
     }
 
     /// <summary>
-    /// nginx.conf includes this directory at its top, while conf.d is within <c>http</c>. The name sorts after the
-    /// files that load modules.
+    /// The path of the file that includes the stream configuration. It is in the directory for modules, because
+    /// nginx.conf includes conf.d only within <c>http</c>. Its name sorts after the files that load modules.
     /// </summary>
     public static string IncludeFile(Host host) =>
         host.IsRedHat

@@ -25,6 +25,8 @@ public sealed class PoolImage
         var templates = new List<Value>();
         foreach (var (file, secrets) in ListFiles())
         {
+            // A file with another owner, a secret or a stand-in becomes a template, which the machine completes at
+            // boot.
             var isFinal = file is { Owner: "root", Group: "root" } && secrets.IsEmpty;
             if (isFinal && !_pool.HasStandIns(file.Content.Text))
             {
@@ -64,7 +66,9 @@ public sealed class PoolImage
         ];
     }
 
-    /// <summary>docs/pools.md promises these keys.</summary>
+    /// <summary>
+    /// The content of <c>pool.json</c>. Its keys are a public interface, which docs/pools.md describes.
+    /// </summary>
     private MapValue DescribeForTerraform(string userData)
     {
         var ports =
@@ -171,8 +175,9 @@ public sealed class PoolImage
         select Describe(copy.Path!, access.Mode, "root", access.Group);
 
     /// <summary>
-    /// By default, a part of the user data replaces the lists of earlier parts. <c>runcmd</c> of all parts becomes one
-    /// shell script, so it must not change the shell's options (tried with cloud-init 22.4.2).
+    /// Writes the user data for cloud-init. It sets <c>merge_how</c>, because by default a part replaces the lists of
+    /// earlier parts. Its <c>runcmd</c> leaves the shell's options alone, because the commands of all parts become one
+    /// script (tried with cloud-init 22.4.2).
     /// </summary>
     private string WriteCloudInit()
     {

@@ -9,7 +9,10 @@ public sealed record AlertMetric(string Alert, string Name, bool IsReadFromClien
 {
     private const string CertificateExpiry = "consul.agent.tls.cert.expiry";
 
-    /// <summary>Prometheus has underscores for dots and dashes, so an expression doesn't tell these names.</summary>
+    /// <summary>
+    /// Consul's names of the metrics. They can't be derived from an expression, because Prometheus turns both dots and
+    /// dashes into underscores.
+    /// </summary>
     private static readonly ImmutableArray<string> Names =
     [
         CertificateExpiry,

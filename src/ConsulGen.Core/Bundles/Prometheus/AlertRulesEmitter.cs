@@ -25,7 +25,7 @@ internal sealed class AlertRulesEmitter : ITopologyEmitter
             "prometheus/rules/README.md",
             templates.Render("alerts.md", Escapes.Markdown, runbook)
         );
-        // The tests' series fit only our own expressions.
+        // The tests only fit the built-in expressions, so a replaced template gets no tests.
         if (!templates.IsReplaced(Template))
             yield return new BundleFile(
                 "prometheus/rules/consul.rules.test.yml",

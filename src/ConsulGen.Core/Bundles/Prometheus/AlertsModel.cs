@@ -13,7 +13,9 @@ internal sealed class AlertsModel(Topology topology)
 
     private readonly LeaderMetric _leader = LeaderMetric.ForTopology(topology);
 
-    /// <summary>Prometheus' own placeholders, whose braces Liquid would take for its own.</summary>
+    /// <summary>
+    /// Placeholders of Prometheus. They are variables, because Liquid would expand their braces in a template.
+    /// </summary>
     public AlertLabelsModel Labels { get; } =
         new("{{ $labels.datacenter }}", "{{ $labels.node }}", "{{ $labels.job }}");
 
@@ -81,7 +83,8 @@ internal sealed class AlertsModel(Topology topology)
             yield return [("job", PrometheusEmitter.AgentJob)];
         foreach (var job in ProbeJobs.Create(topology, monitoring).OfType<MapValue>())
             yield return [("job", job.Text("job_name") ?? "")];
-        // Other programs can register the services of these jobs, so there may be none yet.
+        // Expect targets only if the inventory has a service with the job's tag. Other programs may not have registered
+        // theirs yet.
         foreach (var job in monitoring.Jobs)
             if (topology.Agents.Any(a => a.Services.Any(s => DefinitionKeys.HasTag(s.Definition, job.Tag))))
                 yield return [("job", job.Name)];

@@ -83,12 +83,13 @@ public sealed class PrometheusEmitter : ITopologyEmitter
     {
         if (!monitoring.ScrapeAgents)
             yield break;
-        var areSplit = monitoring.HasSeparateClusters && ScrapeTls.Client(monitoring, topology.Agents) is not null;
+        var hasCertificatePerCluster =
+            monitoring.HasSeparateClusters && ScrapeTls.Client(monitoring, topology.Agents) is not null;
         var agentsWithAddress = topology.Agents.Where(a => a.Address.Length > 0 && a.Pool is null);
         // A scrape job has only one scheme, one token and one client certificate.
         var groups =
             from agent in agentsWithAddress
-            let cluster = areSplit ? agent.Acl.Primary : null
+            let cluster = hasCertificatePerCluster ? agent.Acl.Primary : null
             group agent by (Port: MetricsPort.Find(agent), Token: ScrapeToken.FileFor(monitoring, agent), cluster);
         foreach (var group in groups.OrderBy(g => g.Key.Port, StringComparer.Ordinal))
         {
@@ -97,11 +98,11 @@ public sealed class PrometheusEmitter : ITopologyEmitter
             var agents = group.ToList();
             var name = port == "http" ? AgentJob : AgentJob + "-https";
             var hasOwnToken = group.Key.Token is not null && group.Key.Token != monitoring.TokenFile;
-            if (areSplit || hasOwnToken)
+            if (hasCertificatePerCluster || hasOwnToken)
                 name += "@" + agents[0].Acl.Primary;
             var job = StartAgentJob(name, port, agents, monitoring);
             job.Add(("static_configs", new ListValue([.. agents.Select(a => Target(a, port, monitoring))])));
-            // Names of jobs must be unique, but alert rules expect the same one.
+            // Names of jobs must be unique, but the alert rules expect one value of the label `job`, so set that.
             if (name != AgentJob)
                 job.Add(("relabel_configs", new ListValue([Relabel.Set("job", AgentJob)])));
             yield return MapValue.InOrder(job);
@@ -123,10 +124,13 @@ public sealed class PrometheusEmitter : ITopologyEmitter
             ("params", MapValue.InOrder(("format", ListValue.From(["prometheus"])))),
         };
         AddToken(job, ScrapeToken.FileFor(monitoring, agents[0]));
-        // A certificate that all machines of a pool share has none of their addresses.
-        var shared = agents is [{ Pool: not null, Tls.GetsCertificate: false } pool] ? pool : null;
-        if (port == "https")
-            AddTls(job, agents, monitoring, shared is null ? null : CertificateNames.ForAgent(shared, [])[0][4..]);
+        if (port != "https")
+            return job;
+        // The machines of a pool can share a certificate. It has none of their addresses, so verify its first name.
+        string? serverName = null;
+        if (agents is [{ Pool: not null, Tls.GetsCertificate: false } pool])
+            serverName = CertificateNames.ForAgent(pool, [])[0]["DNS:".Length..];
+        AddTls(job, agents, monitoring, serverName);
         return job;
     }
 
@@ -246,7 +250,8 @@ public sealed class PrometheusEmitter : ITopologyEmitter
     }
 
     /// <summary>
-    /// Prometheus escapes a <c>?</c> in <c>metrics_path</c> (github.com/prometheus/prometheus issue 9418).
+    /// Splits a path into <c>metrics_path</c> and <c>params</c>, because Prometheus would escape a <c>?</c> in the path
+    /// (github.com/prometheus/prometheus issue 9418).
     /// </summary>
     private static void AddPathAndQuery(List<(string, Value)> job, string pathAndQuery)
     {
@@ -264,7 +269,9 @@ public sealed class PrometheusEmitter : ITopologyEmitter
         static string Unescape(string text) => Uri.UnescapeDataString(text.Replace('+', ' '));
     }
 
-    /// <summary>Sidecars have the same tags as their service (agent/sidecar_service.go).</summary>
+    /// <summary>
+    /// Whether a service with the tag has a sidecar, which inherits the tag (agent/sidecar_service.go).
+    /// </summary>
     private static bool HasSidecars(Topology topology, string tag)
     {
         var tagged = topology.Definitions.SelectMany(d => d.Services).Where(s => DefinitionKeys.HasTag(s, tag));
@@ -272,8 +279,8 @@ public sealed class PrometheusEmitter : ITopologyEmitter
     }
 
     /// <summary>
-    /// Sets the datacenter, because Prometheus would otherwise request it from /v1/agent/self, which needs another ACL
-    /// rule.
+    /// The endpoints at which Prometheus looks up a datacenter's services. Each names the datacenter, because
+    /// Prometheus would otherwise request it from /v1/agent/self, which needs another ACL rule.
     /// </summary>
     private static IEnumerable<ConsulEndpoint> Discoveries(Datacenter datacenter, Monitoring monitoring)
     {
@@ -296,7 +303,7 @@ public sealed class PrometheusEmitter : ITopologyEmitter
         }
     }
 
-    /// <summary>The Prometheus machine doesn't trust your own CA by default.</summary>
+    /// <summary>Adds <c>tls_config</c> with the CA and the client certificate, if the agents need them.</summary>
     private static void AddTls(
         List<(string, Value)> section,
         IEnumerable<Agent> asked,
@@ -419,7 +426,7 @@ internal static class Relabel
             ("regex", $"(?s).*,{Escape(scrape.Tag)},.*"),
             ("action", "keep")
         );
-        // No label contains the kind of a service.
+        // Drop sidecars by their name, because no label contains the kind of a service.
         if (hasSidecars)
             yield return MapValue.InOrder(
                 ("source_labels", ListValue.From(["__meta_consul_service"])),

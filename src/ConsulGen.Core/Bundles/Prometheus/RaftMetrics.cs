@@ -33,7 +33,7 @@ internal sealed class LeaderMetric
     {
         var older = topology.Datacenters.Where(d => d.Servers.Any(s => !HasLeaderGauge(s))).ToList();
         _hasGauge = topology.Agents.Any(a => a.IsServer && a.Version.Has(Feature.LeaderGauge));
-        // A single server has no followers, so it reports no contact to them.
+        // A single server reports no contact with followers, so autopilot's metric stands in for it.
         _withOneVoter = [.. older.Where(d => Voters.QuorumOf(d).Voters == 1).Select(d => d.Name)];
         _needsCounter = older.Count > _withOneVoter.Length;
         var interval = GoDuration.Seconds(topology.Monitoring?.ScrapeInterval ?? "15s") ?? 15;
@@ -61,8 +61,8 @@ internal sealed class LeaderMetric
     }
 
     /// <summary>
-    /// Whether the leader changes more than twice in 15 minutes. Without the gauge, the counters only show who led, so
-    /// it needs a third leader. Null if no datacenter has several servers.
+    /// An expression for more than two changes of the leader in 15 minutes. Without the gauge, it can only count the
+    /// servers that have led, so it needs three different leaders. Null if neither metric is available.
     /// </summary>
     public string? Flaps
     {

@@ -37,7 +37,7 @@ internal sealed class ReadmeModel(Topology topology)
 
     /// <summary>The commands that verify a datacenter, on one of its hosts.</summary>
     /// <param name="Voters">Such as "3 voters". Null without servers.</param>
-    /// <param name="TokenFile">Null without ACLs. It goes through a pipe, so no list of processes shows it.</param>
+    /// <param name="TokenFile">Null without ACLs. The token is piped, so that `ps` doesn't show it.</param>
     public sealed record Check(string Address, string ListMembers, string ListPeers, string? Voters, string? TokenFile);
 
     public string Name => topology.Name;

@@ -24,6 +24,7 @@ public sealed class AddressSet(IEnumerable<string> sources)
     private UInt128? EndOfRangeBefore(int bits, UInt128 address)
     {
         var index = _ranges.BinarySearch((bits, address, UInt128.MaxValue));
+        // Without an exact match, BinarySearch returns the complement of the next range's index.
         index = index < 0 ? ~index - 1 : index;
         return index >= 0 && _ranges[index].Bits == bits ? _ranges[index].Last : null;
     }

@@ -20,7 +20,10 @@ public static class Network
 
     public static bool IsIPv4(string network) => Address.IsIPv4(network.Split('/')[0]);
 
-    /// <summary>Doesn't accept bits after the prefix, because firewalls treat these differently.</summary>
+    /// <summary>
+    /// Whether the text is an address or a network. It rejects bits after the prefix, such as 10.0.0.5/8, because
+    /// firewalls disagree on what that means.
+    /// </summary>
     public static bool IsValid(string text) =>
         Address.IsIP(text) || Parse(text)?.BaseAddress.Equals(IPAddress.Parse(text.Split('/')[0])) == true;
 
@@ -51,7 +54,8 @@ public static class Network
         Merge(sources).SelectMany(r => Split(r.First, r.Last, r.Bits));
 
     /// <summary>
-    /// Like <see cref="Aggregate"/>, but addresses that are no network are a range, such as <c>10.0.0.1-10.0.0.9</c>.
+    /// Like <see cref="Aggregate"/>, but consecutive addresses that don't form one network become a range, such as
+    /// <c>10.0.0.1-10.0.0.9</c>.
     /// </summary>
     public static IEnumerable<string> Ranges(IEnumerable<string> sources) =>
         Merge(sources)
@@ -64,21 +68,21 @@ public static class Network
     /// <summary>Ranges that don't touch each other, in order, IPv4 first.</summary>
     internal static IEnumerable<(int Bits, UInt128 First, UInt128 Last)> Merge(IEnumerable<string> sources)
     {
-        (int Bits, UInt128 First, UInt128 Last)? open = null;
+        (int Bits, UInt128 First, UInt128 Last)? pending = null;
         foreach (var next in sources.Where(IsValid).Select(RangeOf).Order())
         {
-            if (open is { } range && range.Bits == next.Bits && Touches(range.Last, next.First))
+            if (pending is { } range && range.Bits == next.Bits && Touches(range.Last, next.First))
             {
-                open = range with { Last = UInt128.Max(range.Last, next.Last) };
+                pending = range with { Last = UInt128.Max(range.Last, next.Last) };
                 continue;
             }
 
-            if (open is { } complete)
+            if (pending is { } complete)
                 yield return complete;
-            open = next;
+            pending = next;
         }
 
-        if (open is { } last)
+        if (pending is { } last)
             yield return last;
 
         // The comparison comes first, because the addition overflows at the last address.
@@ -92,29 +96,31 @@ public static class Network
         var cidr = Parse(network);
         var address = cidr?.BaseAddress ?? IPAddress.Parse(network);
         var bits = address.GetAddressBytes().Length * 8;
-        var free = bits - (cidr?.PrefixLength ?? bits);
-        if (address.IsIPv4MappedToIPv6 && free <= 32)
+        var hostBits = bits - (cidr?.PrefixLength ?? bits);
+        if (address.IsIPv4MappedToIPv6 && hostBits <= 32)
         {
             address = address.MapToIPv4();
             bits = 32;
         }
         var first = NumberOf(address);
-        return (bits, first, first | HostMask(free));
+        return (bits, first, first | HostMask(hostBits));
     }
 
+    /// <summary>Covers a range of addresses with the fewest networks.</summary>
     private static IEnumerable<string> Split(UInt128 first, UInt128 last, int bits)
     {
         while (true)
         {
             // Finds the largest network that starts here and doesn't exceed the end.
-            var free = 0;
-            while (free < bits && (first & HostMask(free + 1)) == 0 && (first | HostMask(free + 1)) <= last)
-                free++;
+            var hostBits = 0;
+            while (hostBits < bits && (first & HostMask(hostBits + 1)) == 0 && (first | HostMask(hostBits + 1)) <= last)
+                hostBits++;
             var text = TextOf(first, bits);
-            yield return free == 0 ? text : string.Create(CultureInfo.InvariantCulture, $"{text}/{bits - free}");
-            if ((first | HostMask(free)) == last)
+            var prefixLength = bits - hostBits;
+            yield return hostBits == 0 ? text : string.Create(CultureInfo.InvariantCulture, $"{text}/{prefixLength}");
+            if ((first | HostMask(hostBits)) == last)
                 yield break;
-            first = (first | HostMask(free)) + 1;
+            first = (first | HostMask(hostBits)) + 1;
         }
     }
 

@@ -13,13 +13,9 @@ public sealed class AgentKey
     {
         _json = json;
         Path = path;
-        Name = path[
-            (
-                path.EndsWith(".disable_compat_1.9", StringComparison.Ordinal)
-                    ? "telemetry.".Length
-                    : path.LastIndexOf('.') + 1
-            )..
-        ];
+        var hasDotInName = path.EndsWith(".disable_compat_1.9", StringComparison.Ordinal);
+        var nameStart = hasDotInName ? "telemetry.".Length : path.LastIndexOf('.') + 1;
+        Name = path[nameStart..];
     }
 
     /// <summary>

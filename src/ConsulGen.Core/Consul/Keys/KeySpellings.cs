@@ -7,7 +7,7 @@ namespace ConsulGen.Core.Consul;
 public static class KeySpellings
 {
     /// <summary>The old names of each key, newest first.</summary>
-    private static readonly Lazy<ILookup<string, AgentKey>> Older = new(() =>
+    private static readonly Lazy<ILookup<string, AgentKey>> OldNames = new(() =>
         AgentKeys
             .Instance.With("replacement")
             .SelectMany(old => old.Replacements.Select(r => (New: r.Key, Old: old)))
@@ -16,7 +16,7 @@ public static class KeySpellings
     );
 
     /// <summary>For each key, the old keys that set it in addition to their own replacement.</summary>
-    private static readonly Lazy<ILookup<string, AgentKey>> Wider = new(() =>
+    private static readonly Lazy<ILookup<string, AgentKey>> OldKeysWithSideEffect = new(() =>
         AgentKeys
             .Instance.With("replacement")
             .SelectMany(old => old.Replacements.SelectMany(r => r.Companions).Select(c => (c.Key, Old: old)))
@@ -27,7 +27,7 @@ public static class KeySpellings
     /// <param name="newest">Its path in the newest release.</param>
     public static IEnumerable<AgentKey> Find(string newest) =>
         AgentKeys.Instance.Find(newest) is { } key
-            ? Older.Value[newest].Prepend(key)
+            ? OldNames.Value[newest].Prepend(key)
             : throw new ArgumentException($"no key {newest}", nameof(newest));
 
     /// <summary>
@@ -36,7 +36,7 @@ public static class KeySpellings
     public static IEnumerable<AgentKey> FindAlternatives(AgentKey key)
     {
         var newestPath = key.Replacements is [.., var newest] ? newest.Key : key.Path;
-        return Find(newestPath).Where(other => other != key).Concat(Wider.Value[key.Path]);
+        return Find(newestPath).Where(other => other != key).Concat(OldKeysWithSideEffect.Value[key.Path]);
     }
 
     /// <summary>The name that a release uses. Null if it doesn't have the setting.</summary>

@@ -9,7 +9,10 @@ namespace ConsulGen.Core.Consul;
 /// </summary>
 internal static class RegistrationKeys
 {
-    /// <summary>In a file a missing weight is 1. The API takes it as 0 (Consul 1.12 to 1.21).</summary>
+    /// <summary>
+    /// The defaults of a configuration file. They are added, because the API reads a missing weight as 0 (Consul 1.12
+    /// to 1.21).
+    /// </summary>
     private static readonly MapValue DefaultWeights = MapValue.Derived(
         ("passing", ScalarValue.From(1)),
         ("warning", ScalarValue.From(1))
@@ -22,12 +25,12 @@ internal static class RegistrationKeys
             map.Entries.Select(e => new Entry(
                 NameOf(e.Key, prefix),
                 e.KeySpan,
-                ConvertChildren(AgentKeys.Instance.Find(prefix, e.Key), Complete(e))
+                ConvertChildren(AgentKeys.Instance.Find(prefix, e.Key), AddDefaultWeights(e))
             )),
             map.Origin
         );
 
-    private static Value Complete(Entry entry) =>
+    private static Value AddDefaultWeights(Entry entry) =>
         entry is { Key: "weights", Value: MapValue weights } ? Merge.Maps(DefaultWeights, weights) : entry.Value;
 
     /// <summary>Keys that users choose keep their names.</summary>

@@ -106,9 +106,11 @@ public sealed record ReleaseLine(int Major, int Minor, int Community, int Enterp
 
     private int MaxPatches(bool isEnterprise)
     {
-        // No public list has all patches of Enterprise since 1.15. A last community patch can follow the next line.
-        var isOpen = isEnterprise ? Release(0) >= new ConsulVersion(1, 15, 0) : All.IndexOf(this) >= All.Length - 2;
-        return (isEnterprise ? Enterprise : Community) + (isOpen ? MaxNewPatches : 0);
+        // The table can lack patches of Enterprise 1.15 and later, which have no complete public list. It can also lack
+        // community patches of the last two lines, because a last patch can follow the next line.
+        var canGetMorePatches =
+            isEnterprise ? Release(0) >= new ConsulVersion(1, 15, 0) : All.IndexOf(this) >= All.Length - 2;
+        return (isEnterprise ? Enterprise : Community) + (canGetMorePatches ? MaxNewPatches : 0);
     }
 
     /// <summary>The help for a text that is not a version.</summary>

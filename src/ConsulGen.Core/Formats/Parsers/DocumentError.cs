@@ -8,7 +8,7 @@ namespace ConsulGen.Core.Formats;
 /// <param name="IsDuplicateKey">Whether a mapping repeats a key there, which YAML forbids, and Spring rejects.</param>
 public sealed record DocumentError(int Line, bool IsDuplicateKey = false)
 {
-    /// <summary>The time of YAML's parser grows with the square of the nesting. What is deeper isn't read.</summary>
+    /// <summary>Deeper YAML isn't checked, because the parser's time grows with the square of the nesting.</summary>
     private const int MaxDepth = 200;
 
     /// <returns>Null if the text is valid JSON.</returns>
@@ -47,22 +47,24 @@ public sealed record DocumentError(int Line, bool IsDuplicateKey = false)
         }
     }
 
-    /// <summary>Finds what the parser accepts: a repeated key, and an alias without an anchor.</summary>
+    /// <summary>
+    /// Finds two errors that the parser doesn't report: a repeated key, and an alias without an anchor.
+    /// </summary>
     /// <exception cref="YamlException">The text has another error.</exception>
     private static DocumentError? FindInNodes(Parser parser)
     {
-        var open = new Stack<Collection>();
+        var unclosed = new Stack<Collection>();
         var anchors = new HashSet<AnchorName>();
-        while (open.Count <= MaxDepth && parser.MoveNext())
+        while (unclosed.Count <= MaxDepth && parser.MoveNext())
         {
             var current = parser.Current!;
             if (current is MappingEnd or SequenceEnd)
-                open.Pop();
+                unclosed.Pop();
             if (current is NodeEvent node)
                 anchors.Add(node.Anchor);
             if (current is AnchorAlias alias && !anchors.Contains(alias.Value))
                 return new DocumentError((int)current.Start.Line);
-            if (current is NodeEvent or AnchorAlias && open.TryPeek(out var parent))
+            if (current is NodeEvent or AnchorAlias && unclosed.TryPeek(out var parent))
             {
                 if (parent.IsRepeatedKey(current))
                     return new DocumentError((int)current.Start.Line, IsDuplicateKey: true);
@@ -70,7 +72,7 @@ public sealed record DocumentError(int Line, bool IsDuplicateKey = false)
             }
 
             if (current is MappingStart or SequenceStart)
-                open.Push(new Collection(isMapping: current is MappingStart));
+                unclosed.Push(new Collection(isMapping: current is MappingStart));
         }
 
         return null;
@@ -85,7 +87,9 @@ public sealed record DocumentError(int Line, bool IsDuplicateKey = false)
         /// <summary>In a mapping, keys and values alternate.</summary>
         private bool ExpectsKey => isMapping && _nodes % 2 == 0;
 
-        /// <summary>Parsers accept several merge keys.</summary>
+        /// <summary>
+        /// Whether the next event repeats a key. The merge key can be repeated, because parsers accept that.
+        /// </summary>
         public bool IsRepeatedKey(ParsingEvent next) =>
             ExpectsKey && next is Scalar { Value: not "<<" } key && _keys.Contains(key.Value);
 

@@ -104,13 +104,14 @@ internal sealed class HclParser
             case HclTokenKind.OpenBracket:
                 return List();
             case HclTokenKind.Text:
-                value = new ScalarValue(ScalarKind.String, HclLiterals.Text(Unix(Text), _token.Start))
+                value = new ScalarValue(ScalarKind.String, HclLiterals.Text(WithLineFeeds(Text), _token.Start))
                 {
                     Origin = origin,
                 };
                 break;
             case HclTokenKind.HereDocument:
-                value = new ScalarValue(ScalarKind.String, HclLiterals.HereDocument(Unix(Text))) { Origin = origin };
+                var content = HclLiterals.HereDocument(WithLineFeeds(Text));
+                value = new ScalarValue(ScalarKind.String, content) { Origin = origin };
                 break;
             case HclTokenKind.Boolean:
                 value = new ScalarValue(ScalarKind.Boolean, Text) { Origin = origin };
@@ -177,8 +178,8 @@ internal sealed class HclParser
             );
     }
 
-    /// <summary>HCL reads Windows line ends as line feeds.</summary>
-    private static string Unix(string text) => text.Replace("\r\n", "\n", StringComparison.Ordinal);
+    /// <summary>Replaces Windows line ends with line feeds, as HCL does.</summary>
+    private static string WithLineFeeds(string text) => text.Replace("\r\n", "\n", StringComparison.Ordinal);
 
     private SyntaxException SyntaxError(string message, string help) => new(_token.Start, _token.Length, message, help);
 }

@@ -8,16 +8,16 @@ namespace ConsulGen.Core.Formats;
 /// </summary>
 internal sealed class HclScanner(string text)
 {
-    private int _at;
+    private int _position;
 
     /// <exception cref="SyntaxException">The next characters are no token.</exception>
     public HclToken Next()
     {
         SkipBlanks();
-        var start = _at;
-        if (_at == text.Length)
+        var start = _position;
+        if (_position == text.Length)
             return new HclToken(HclTokenKind.End, start, 0);
-        var kind = text[_at] switch
+        var kind = text[_position] switch
         {
             '=' => Single(HclTokenKind.Assign),
             ',' => Single(HclTokenKind.Comma),
@@ -33,30 +33,30 @@ internal sealed class HclScanner(string text)
             '\'' => throw SyntaxError(1, "This string has single quotes.", "Use double quotes."),
             _ => throw SyntaxError(1, "This character is not allowed here.", "Remove it, or put it in double quotes."),
         };
-        return new HclToken(kind, start, _at - start);
+        return new HclToken(kind, start, _position - start);
     }
 
-    private char Current => _at < text.Length ? text[_at] : '\0';
+    private char Current => _position < text.Length ? text[_position] : '\0';
 
-    private char NextCharacter => _at + 1 < text.Length ? text[_at + 1] : '\0';
+    private char NextCharacter => _position + 1 < text.Length ? text[_position + 1] : '\0';
 
     private static bool IsLetter(char c) =>
         char.IsAsciiLetter(c) || c == '_' || (c >= 0x80 && (char.IsLetter(c) || char.IsSurrogate(c)));
 
     private HclTokenKind Single(HclTokenKind kind)
     {
-        _at++;
+        _position++;
         return kind;
     }
 
     private void SkipBlanks()
     {
-        while (_at < text.Length)
+        while (_position < text.Length)
         {
             if (Current is ' ' or '\t' or '\n' or '\r')
-                _at++;
+                _position++;
             else if (Current == '#' || (Current == '/' && NextCharacter == '/'))
-                _at = EndOfLine(_at);
+                _position = EndOfLine(_position);
             else if (Current == '/' && NextCharacter == '*')
                 SkipComment();
             else
@@ -66,10 +66,10 @@ internal sealed class HclScanner(string text)
 
     private void SkipComment()
     {
-        var end = text.IndexOf("*/", _at + 2, StringComparison.Ordinal);
+        var end = text.IndexOf("*/", _position + 2, StringComparison.Ordinal);
         if (end < 0)
             throw SyntaxError(2, "This comment is not closed.", "Add the missing `*/`.");
-        _at = end + 2;
+        _position = end + 2;
     }
 
     private int EndOfLine(int from)
@@ -80,36 +80,37 @@ internal sealed class HclScanner(string text)
 
     private HclTokenKind Word()
     {
-        var start = _at;
-        while (_at < text.Length && (IsLetter(Current) || char.IsDigit(Current) || Current is '-' or '.'))
-            _at++;
-        return text.AsSpan(start, _at - start) is "true" or "false" ? HclTokenKind.Boolean : HclTokenKind.Identifier;
+        var start = _position;
+        while (_position < text.Length && (IsLetter(Current) || char.IsDigit(Current) || Current is '-' or '.'))
+            _position++;
+        var word = text.AsSpan(start, _position - start);
+        return word is "true" or "false" ? HclTokenKind.Boolean : HclTokenKind.Identifier;
     }
 
     private HclTokenKind Number()
     {
         if (Current == '-' && !char.IsAsciiDigit(NextCharacter))
             throw SyntaxError(1, "Expected a number after the hyphen.", "Put it in double quotes.");
-        var start = _at++;
+        var start = _position++;
         while (char.IsAsciiLetterOrDigit(Current) || Current is '.' || IsSignOfExponent())
-            _at++;
-        if (HclLiterals.Number(text.AsSpan(start, _at - start)) is not null)
+            _position++;
+        if (HclLiterals.Number(text.AsSpan(start, _position - start)) is not null)
             return HclTokenKind.Number;
-        var length = _at - start;
-        _at = start;
+        var length = _position - start;
+        _position = start;
         throw SyntaxError(length, "This is not a number.", "Put it in double quotes.");
 
-        bool IsSignOfExponent() => Current is '+' or '-' && text[_at - 1] is 'e' or 'E';
+        bool IsSignOfExponent() => Current is '+' or '-' && text[_position - 1] is 'e' or 'E';
     }
 
     private HclTokenKind Text()
     {
-        var start = _at++;
-        for (var braces = 0; ; _at++)
+        var start = _position++;
+        for (var braces = 0; ; _position++)
         {
-            if (_at >= text.Length || (Current == '\n' && braces == 0))
+            if (_position >= text.Length || (Current == '\n' && braces == 0))
             {
-                _at = start;
+                _position = start;
                 throw SyntaxError(
                     EndOfLine(start) - start,
                     "This string is not closed.",
@@ -121,12 +122,13 @@ internal sealed class HclScanner(string text)
                 break;
             if (Current == '\\')
             {
-                _at++;
+                _position++;
             }
             else if (braces == 0 ? Current == '$' && NextCharacter == '{' : Current == '{')
             {
+                // The first brace comes after a dollar sign, so skip both characters.
                 if (braces++ == 0)
-                    _at++;
+                    _position++;
             }
             else if (braces > 0 && Current == '}')
             {
@@ -134,13 +136,13 @@ internal sealed class HclScanner(string text)
             }
         }
 
-        _at++;
+        _position++;
         return HclTokenKind.Text;
     }
 
     private HclTokenKind HereDocument()
     {
-        var start = _at;
+        var start = _position;
         var mark = HclLiterals.MarkOf(text, start);
         if (mark.Length == 0)
             throw SyntaxError(2, "This heredoc has no delimiter.", "Start it with `<<EOF` and a line break.");
@@ -149,7 +151,7 @@ internal sealed class HclScanner(string text)
             var end = EndOfLine(line + 1);
             if (HclLiterals.IsMark(text.AsSpan(line + 1, end - line - 1), mark))
             {
-                _at = end;
+                _position = end;
                 return HclTokenKind.HereDocument;
             }
 
@@ -159,7 +161,8 @@ internal sealed class HclScanner(string text)
         throw SyntaxError(mark.Length + 2, "This heredoc is not closed.", $"Add a line with only `{mark.Truncate()}`.");
     }
 
-    private SyntaxException SyntaxError(int length, string message, string help) => new(_at, length, message, help);
+    private SyntaxException SyntaxError(int length, string message, string help) =>
+        new(_position, length, message, help);
 }
 
 internal enum HclTokenKind
@@ -209,8 +212,8 @@ internal static class HclLiterals
         return Integer(negative ? -octal : octal);
     }
 
-    /// <summary>What a text in quotes means; what stands within <c>${ }</c> is kept as it is.</summary>
-    /// <param name="start">Of the literal, for what is wrong in it.</param>
+    /// <summary>Decodes a string in double quotes. Text within <c>${ }</c> stays as it is.</summary>
+    /// <param name="start">The index of the literal in the file, for the position of an error.</param>
     public static string Text(ReadOnlySpan<char> literal, int start)
     {
         var content = literal[1..^1];
@@ -323,7 +326,7 @@ internal static class HclLiterals
             else if (Rune.IsValid(code))
                 result.Append(new Rune(code).ToString());
             else
-                throw Wrong();
+                throw UnknownEscape();
             return 2 + digits;
         }
 
@@ -345,12 +348,13 @@ internal static class HclLiterals
                 't' => '\t',
                 'v' => '\v',
                 '\\' or '"' => c,
-                _ => throw Wrong(),
+                _ => throw UnknownEscape(),
             }
         );
         return 2;
 
-        SyntaxException Wrong() => new(at, 2, "This escape sequence is unknown.", "Write a backslash as `\\\\`.");
+        SyntaxException UnknownEscape() =>
+            new(at, 2, "This escape sequence is unknown.", "Write a backslash as `\\\\`.");
     }
 
     /// <summary>The code after the first two characters of an escape sequence. Null for 0 digits.</summary>

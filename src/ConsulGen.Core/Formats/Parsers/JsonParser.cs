@@ -34,7 +34,7 @@ internal sealed partial class JsonParser(SourceText source, FindingBag findings)
             reader.Read();
             return root;
         }
-        // The parser's messages can contain parts of a secret.
+        // Use only the position of the exception, because its message can contain parts of a secret.
         catch (JsonException e)
         {
             var start = 0;

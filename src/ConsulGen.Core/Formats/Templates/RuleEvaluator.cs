@@ -79,7 +79,7 @@ public sealed class RuleEvaluator
             return IsTrue(both.Left) && IsTrue(both.Right);
         if (condition is OrBinaryExpression either)
             return IsTrue(either.Left) || IsTrue(either.Right);
-        // As an operand, a comparison has the value of its left side in Fluid, and not true or false.
+        // Evaluate a nested comparison here. In Fluid, it would have the value of its left side, and not true or false.
         if (condition is EqualBinaryExpression { Left: BinaryExpression } equal)
             return IsTrue(equal.Left) == IsTrue(equal.Right);
         if (condition is NotEqualBinaryExpression { Left: BinaryExpression } unequal)

@@ -58,11 +58,11 @@ internal sealed partial class Template(string text, IFluidTemplate template)
     )
     {
         var root = new TemplateMapping(variables, models, "");
-        var more = new TemplateMapping(defaults ?? MapValue.Empty, models, "");
+        var fallbacks = new TemplateMapping(defaults ?? MapValue.Empty, models, "");
         var context = new RenderContext(Options, escape);
         context.Undefined = (name, _) =>
         {
-            context.Missing.Add((name, root.Keys.Union(more.Keys)));
+            context.Missing.Add((name, root.Keys.Union(fallbacks.Keys)));
             return NilValue.Instance;
         };
         if (limits is not null)
@@ -71,7 +71,7 @@ internal sealed partial class Template(string text, IFluidTemplate template)
             context.MaxOutputSize = limits.Characters;
             context.MaxCollectionSize = Limits.Hosts;
         }
-        foreach (var (name, value) in more.Entries.Concat(root.Entries))
+        foreach (var (name, value) in fallbacks.Entries.Concat(root.Entries))
             context.SetValue(name, value);
 
         var rendered = "";
@@ -129,7 +129,7 @@ internal sealed partial class Template(string text, IFluidTemplate template)
     private static TemplateProblem Missing(string text, string path, IEnumerable<string>? others)
     {
         var name = path[(path.LastIndexOf('.') + 1)..].TrimEnd('[', ']');
-        var (said, help) = others switch
+        var (problem, help) = others switch
         {
             null => ("is a secret, which templates can't read", "Read it on the host instead, where it is a file."),
             { } known when !known.Any() => ("is a mapping, not text", "Use one of its keys."),
@@ -143,16 +143,16 @@ internal sealed partial class Template(string text, IFluidTemplate template)
         };
         var startOfPath = WordIn(text, path);
         var at = startOfPath >= 0 ? startOfPath + path.Length - name.Length : Math.Max(0, WordIn(text, name));
-        return new TemplateProblem($"The template variable `{path.Truncate()}` {said}.", at, name.Length, help);
+        return new TemplateProblem($"The template variable `{path.Truncate()}` {problem}.", at, name.Length, help);
     }
 
     private static TemplateProblem Failure(string text, Exception e)
     {
-        var isOther = e is FileNotFoundException;
-        var message = isOther ? "A template can't include another file" : e.Message.TrimEnd('.');
-        // The template's name, or the quoted word in the message.
+        var isInclude = e is FileNotFoundException;
+        var message = isInclude ? "A template can't include another file" : e.Message.TrimEnd('.');
+        // Point to the name of the included file, or else to the word that the message has in single quotes.
         var quoted = message.Split('\'') is [_, var named, _] ? named : "";
-        var word = isOther ? e.Message : quoted;
+        var word = isInclude ? e.Message : quoted;
         return new TemplateProblem(
             char.ToUpperInvariant(message[0]) + message[1..] + ".",
             Math.Max(0, WordIn(text, word)),
@@ -168,7 +168,8 @@ internal sealed partial class Template(string text, IFluidTemplate template)
         for (var at = text.IndexOf(word, StringComparison.Ordinal); at >= 0; at = IndexAfter(at))
         {
             var end = at + word.Length;
-            var isWholeWord = (at == 0 || !IsPart(text[at - 1])) && (end == text.Length || !IsPart(text[end]));
+            var isWholeWord =
+                (at == 0 || !IsWordCharacter(text[at - 1])) && (end == text.Length || !IsWordCharacter(text[end]));
             var open = text.LastIndexOf('{', at);
             var isInBraces = open > 0 && text.IndexOf('}', open, at - open) < 0;
             if (isWholeWord && isInBraces)
@@ -180,7 +181,7 @@ internal sealed partial class Template(string text, IFluidTemplate template)
         int IndexAfter(int previous) => text.IndexOf(word, previous + 1, StringComparison.Ordinal);
     }
 
-    private static bool IsPart(char c) => char.IsLetterOrDigit(c) || c is '_' or '-';
+    private static bool IsWordCharacter(char c) => char.IsLetterOrDigit(c) || c is '_' or '-';
 
     [GeneratedRegex(@"^([ \t]*)\{%(?!-)((?:(?!%\}).)*)(?<!-)%\}([ \t]*\r?\n)", RegexOptions.Multiline)]
     private static partial Regex TagLine();

@@ -49,7 +49,7 @@ internal sealed class TemplateMapping(object source, JsonSerializerContext? mode
             return NilValue.Instance;
         if (scalar.Kind == ScalarKind.Boolean)
             return BooleanValue.Create(scalar.Text == "true");
-        var isNumber = scalar.Kind != ScalarKind.String && !IsCode(scalar);
+        var isNumber = scalar.Kind != ScalarKind.String && !WouldLoseZero(scalar);
         if (isNumber && decimal.TryParse(scalar.Text, NumberStyles.Float, CultureInfo.InvariantCulture, out var number))
             return NumberValue.Create(number);
         return StringValue.Create(scalar.Spelling);
@@ -130,13 +130,15 @@ internal sealed class TemplateMapping(object source, JsonSerializerContext? mode
         };
 
     /// <summary>
-    /// Whether the value would lose a zero as a number, such as release 1.20 or mode 0640. Liquid's filters can also
-    /// calculate with strings.
+    /// Whether the value would lose a zero as a number, such as version 1.20 or mode 0640. Such a value stays a string,
+    /// with which Liquid's filters can still calculate.
     /// </summary>
-    private static bool IsCode(ScalarValue scalar) =>
+    private static bool WouldLoseZero(ScalarValue scalar) =>
         scalar.Spelling != scalar.Text && scalar.Spelling.All(c => c == '.' || char.IsAsciiDigit(c));
 
-    /// <summary>Each custom file gets the lists of all hosts, but few read them.</summary>
+    /// <summary>
+    /// Converts an item only when it is read. Each custom file gets the lists of all hosts, but few read them.
+    /// </summary>
     private sealed class LazyItems(ImmutableArray<Value> items, Func<Value, FluidValue> convert)
         : IReadOnlyList<FluidValue>
     {

@@ -151,7 +151,9 @@ public sealed class MapValue : Value
         return changed is null ? this : new MapValue(changed.DrainToImmutable(), _isSorted) { Origin = Origin };
     }
 
-    /// <summary>Two of 64 bits. A shift uses only the lowest 6 bits of its count.</summary>
+    /// <summary>
+    /// Hashes a key to two of the Bloom filter's 64 bits. A shift uses only the lowest 6 bits of its count.
+    /// </summary>
     private static ulong HashToBits(string key) =>
         key.Length == 0 ? 0 : (1UL << (key[0] + (7 * key.Length))) | (1UL << (key[^1] + (5 * key[key.Length / 2])));
 

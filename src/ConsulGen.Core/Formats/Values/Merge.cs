@@ -21,7 +21,7 @@ public static class Merge
     public static MapValue Maps(ReadOnlySpan<Entry> above, MapValue below)
     {
         var under = below.Entries.AsSpan();
-        var merged = new Entry[above.Length + under.Length - Shared(above, under)];
+        var merged = new Entry[above.Length + under.Length - CountSharedKeys(above, under)];
         var i = 0;
         var j = 0;
         for (var k = 0; k < merged.Length; k++)
@@ -38,7 +38,7 @@ public static class Merge
         return MapValue.Sorted(merged, below.Origin);
     }
 
-    /// <summary>An empty list counts as last.</summary>
+    /// <summary>Compares the first keys of two lists. An empty list sorts last.</summary>
     private static int CompareFirstKeys(ReadOnlySpan<Entry> left, ReadOnlySpan<Entry> right)
     {
         if (left.IsEmpty)
@@ -70,8 +70,8 @@ public static class Merge
         return tags.With([.. tags.Items.DistinctBy(tag => tag is ScalarValue scalar ? scalar.Spelling : (object)tag)]);
     }
 
-    /// <summary>The number of keys in both.</summary>
-    private static int Shared(ReadOnlySpan<Entry> above, ReadOnlySpan<Entry> below)
+    /// <summary>The number of keys that both sorted lists have.</summary>
+    private static int CountSharedKeys(ReadOnlySpan<Entry> above, ReadOnlySpan<Entry> below)
     {
         var shared = 0;
         for (int i = 0, j = 0; i < above.Length && j < below.Length;)

@@ -22,7 +22,7 @@ public static partial class JsonWriter
         var buffer = new ArrayBufferWriter<byte>(initialCapacity: 1024);
         using (var json = new Utf8JsonWriter(buffer, Options))
             Write(json, root);
-        // Callers replace ForbiddenCharacters.Mark, which the encoder has escaped.
+        // The encoder has escaped ForbiddenCharacters.Mark. Restore it, because callers replace it later.
         var text = Encoding.UTF8.GetString(buffer.WrittenSpan);
         var hasMark = text.Contains(@"\uE123", StringComparison.Ordinal);
         return (hasMark ? EscapedMark().Replace(text, "$1" + ForbiddenCharacters.Mark) : text) + "\n";
@@ -78,7 +78,7 @@ public static partial class JsonWriter
             _ => throw new InvalidOperationException($"{value.GetType().Name} cannot be written as JSON"),
         };
 
-    /// <summary>After an even number of backslashes, which are escaped ones.</summary>
+    /// <summary>The escaped mark. An odd number of backslashes before it would make it literal text.</summary>
     [GeneratedRegex(@"(?<!\\)((?:\\\\)*)\\uE123")]
     private static partial Regex EscapedMark();
 }

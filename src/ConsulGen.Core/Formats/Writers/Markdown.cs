@@ -12,7 +12,8 @@ public static class Markdown
         var longestRun = Regex.Matches(code, "`+").Select(run => run.Length).DefaultIfEmpty().Max();
         var fence = new string('`', longestRun + 1);
 
-        // Markdown removes a space from both ends if both have one and there is other text.
+        // Markdown removes a space from both ends if both have one and there is other text. Padding makes up for that,
+        // and keeps a backtick at an end apart from the fence.
         var losesBlanks = code[0] == ' ' && code[^1] == ' ' && code.AsSpan().ContainsAnyExcept(' ');
         var pad = losesBlanks || code[0] == '`' || code[^1] == '`' ? " " : "";
         return $"{fence}{pad}{code}{pad}{fence}";

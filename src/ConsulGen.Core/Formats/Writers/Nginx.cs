@@ -37,7 +37,7 @@ public static class Nginx
     {
         PlainWord.OneLine(text);
         var quote = '\0';
-        var starts = true;
+        var isStartOfWord = true;
         for (var i = 0; i < text.Length; i++)
         {
             var c = text[i];
@@ -54,11 +54,11 @@ public static class Nginx
                 if (i + 1 < text.Length && text[i + 1] != ' ')
                     throw new FormatException("Add a space after the closing quote.");
             }
-            else if (starts && c is '"' or '\'')
+            else if (isStartOfWord && c is '"' or '\'')
             {
                 quote = c;
             }
-            else if (c is ';' or '{' or '}' || (starts && c == '#'))
+            else if (c is ';' or '{' or '}' || (isStartOfWord && c == '#'))
             {
                 throw new FormatException(
                     $"Remove `{c}` from the value. If it is part of the text, quote it for both YAML and nginx: "
@@ -66,7 +66,7 @@ public static class Nginx
                 );
             }
 
-            starts = c == ' ' && quote == '\0';
+            isStartOfWord = c == ' ' && quote == '\0';
         }
 
         return quote == '\0' ? text : throw new FormatException("Add the missing quote.");

@@ -77,6 +77,7 @@ public static class Supervisor
                 break;
         }
 
+        // Only supervisor knows what an expression such as %(ENV_X)s expands to, so skip the other checks.
         if (value.Contains("%(", StringComparison.Ordinal))
             return value;
         var isNumber = int.TryParse(value, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out _);

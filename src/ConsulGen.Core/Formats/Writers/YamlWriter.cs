@@ -74,7 +74,9 @@ public sealed partial class YamlWriter
         return column + line.Length <= Columns ? line : null;
     }
 
-    /// <summary>Whether it contains only scalars, and lists of scalars and simple mappings.</summary>
+    /// <summary>
+    /// Whether the value is nested little enough for one line. A mapping in it must be empty, or an item of a list.
+    /// </summary>
     private static bool IsFlat(Value value, int depth) =>
         value switch
         {

@@ -66,6 +66,7 @@ internal static class YamlMerge
                 entries[entry.Key.Text] = entry;
             else if (known.Value is YamlMapping a && entry.Value is YamlMapping b)
                 entries[entry.Key.Text] = known with { Value = Merge(a, b, conflicts) };
+            // Each file can repeat `consulgen`, the version of the format, with the same value.
             else if (!IsSameScalar(known.Value, entry.Value) || entry.Key.Text != "consulgen")
             {
                 conflicts.Add((entry.Key, known.Key.Span));
@@ -76,7 +77,6 @@ internal static class YamlMerge
         return new YamlMapping(first.Span, [.. entries.Values]) { Duplicates = duplicates.ToImmutable() };
     }
 
-    // Each file can have `consulgen`, the version of the format.
     private static bool IsSameScalar(YamlNode a, YamlNode b) =>
         a is YamlScalar x && b is YamlScalar y && x.Text == y.Text;
 }

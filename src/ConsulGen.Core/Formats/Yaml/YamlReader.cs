@@ -77,7 +77,7 @@ public sealed partial class YamlReader
         }
         catch (Exception e) when (IsErrorWithoutPosition(e))
         {
-            // The scanner's position is close.
+            // This exception has no position, but the scanner has stopped close to the mistake.
             reader.ReportSyntax(
                 reader._scanner.CurrentPosition,
                 "A bracket, brace or quote isn't closed, here or above"
@@ -224,7 +224,7 @@ public sealed partial class YamlReader
         if (node is YamlMapping map)
             return map.With(map.Entries.Select(e => new YamlEntry((YamlScalar)CopyChild(e.Key), CopyChild(e.Value))));
         var scalar = (YamlScalar)node;
-        // The copies of a long text must not exceed the size of the largest file.
+        // A long text counts as several nodes, so that its copies can't exceed the size of the largest file.
         _remainingNodes -= scalar.Text.Length / (Limits.Bytes / Limits.Nodes);
         return new YamlScalar(scalar.Span, scalar.Text, scalar.Plain);
 
@@ -367,6 +367,7 @@ public sealed partial class YamlReader
         return taken;
     }
 
+    /// <summary>Reports a finding, and returns the exception that ends the reading.</summary>
     private YamlSyntaxException Stop(string rule, SourceSpan span, string message, string help)
     {
         _findings.Add(rule, span, message, help);
@@ -379,7 +380,7 @@ public sealed partial class YamlReader
         var column = (int)e.Start.Column;
         if (e.End.Line == e.Start.Line)
             return new SourceSpan(_source, line, column, (int)(e.End.Column - e.Start.Column));
-        // A position never has several lines.
+        // A span can't have several lines, so end it in the first one.
         var length = e is Scalar ? Math.Max(1, _source.Line(line).Length - column + 1) : 1;
         return new SourceSpan(_source, line, column, length);
     }
@@ -441,7 +442,7 @@ public sealed partial class YamlReader
     /// </summary>
     private SourceSpan? FindUnclosedBracket(int errorLine)
     {
-        // In a list, `key: value` starts a mapping without a brace.
+        // Skip mappings without a brace, which `key: value` starts in a list.
         var bracket = _openBrackets.FirstOrDefault(b => CharacterAt(b) is '{' or '[');
         if (!bracket.Exists || bracket.Line >= errorLine)
             return null;

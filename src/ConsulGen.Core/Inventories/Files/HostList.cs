@@ -28,7 +28,8 @@ internal sealed partial class HostList
         Source = source;
         _root = source.Text.AsSpan().TrimStart().StartsWith('{') ? ConfigText.Read(source, _syntax) : null;
         _hasRedactions = source.Text.Contains(Redacted, StringComparison.Ordinal);
-        // A redacted number has no quotes, and redacted keys can repeat.
+        // Redactions can break the syntax: a redacted number has no quotes, and redacted keys can repeat. So a syntax
+        // error in such a file counts as a redaction.
         _redaction = _hasRedactions ? SyntaxError : null;
     }
 
@@ -42,7 +43,7 @@ internal sealed partial class HostList
     {
         get
         {
-            // Masked keys can repeat in a copy that `transition` wrote.
+            // Ignore repeated keys that consist of asterisks. They are masked keys in a copy that `transition` wrote.
             var mistake = _syntax.Findings.FirstOrDefault(f => _root is null || f.Span.Text.Trim('"', '*').Length > 0);
             if (mistake is not null)
                 return mistake.Span with { Source = Source };
@@ -98,7 +99,7 @@ internal sealed partial class HostList
     public Value? Variable(Value host, string path)
     {
         var value = path.Length == 0 ? host : path.Split('.').Aggregate((Value?)host, Get);
-        // Ansible wraps text that it must not treat as a template, which includes all from a cloud's API.
+        // Unwrap text that Ansible has marked as no template. That includes all text from a cloud's API.
         value = Get(value, "__ansible_unsafe") ?? value;
         return value is ScalarValue { Kind: ScalarKind.Null } ? null : value;
     }
@@ -160,7 +161,7 @@ internal sealed partial class HostList
     /// <summary>The hosts of a group and of its children, at any depth, or the host with this name.</summary>
     private List<ScalarValue> Members(string group, SourceSpan at)
     {
-        // An empty group appears only as the child of another.
+        // Collect the children too, because an empty group appears only as the child of another.
         _groups ??= [.. Keys().SelectMany(name => Names(name, "children").Select(c => c.Text).Append(name))];
         if (!_groups.Contains(group))
             return [FindHost(group) ?? throw NotFound(at, "group", group, _groups)];
@@ -190,7 +191,7 @@ internal sealed partial class HostList
         ).ToLookup(pair => pair.Host.Text);
         if (!_hosts.Contains(name))
             return null;
-        // The export must keep the host, and the keys that lead to it.
+        // Mark the host and the keys that lead to it as used, so that the export keeps them.
         var (group, host) = _hosts[name].First();
         Get(Get(_root, group), "hosts");
         Use(host.Span);
@@ -211,6 +212,7 @@ internal sealed partial class HostList
 
     private IEnumerable<string> Keys() => _root!.Entries.Select(e => e.Key);
 
+    /// <summary>Returns the value at a key, and records that the key is used. Null if it is missing.</summary>
     private Value? Get(Value? parent, string key)
     {
         if (parent is not MapValue map)
@@ -223,7 +225,7 @@ internal sealed partial class HostList
             return entry.Value;
         }
 
-        // A redacted key can be the missing one.
+        // The missing key can be a redacted one, so record the first redacted key.
         if (_hasRedactions)
             foreach (var other in map.Entries)
                 NoteRedaction(other.Key, other.KeySpan);

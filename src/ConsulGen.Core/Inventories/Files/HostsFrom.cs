@@ -69,7 +69,7 @@ public sealed class HostsFrom
             return group;
         // The schema check reports other types.
         var canMergeHosts = group["hosts"] is null or YamlMapping or { IsNull: true };
-        if (!canMergeHosts || Open(at, options) is not { } list)
+        if (!canMergeHosts || OpenList(at, options) is not { } list)
             return group;
         var own = group["hosts"] as YamlMapping ?? new YamlMapping(at, []);
         var isShort = options.GetValueOrDefault("short_names")?.Text.ToLowerInvariant() == "true";
@@ -83,7 +83,7 @@ public sealed class HostsFrom
             var written = overrides[key.Text].LastOrDefault();
             if (written is { IsNull: true })
                 hosts.Add(new YamlEntry(key, written));
-            else if (!own.Excluded.Contains(key.Text) && Take(key, name, path))
+            else if (!own.Excluded.Contains(key.Text) && AssignToGroup(key, name, path))
                 hosts.Add(new(key, new YamlMapping(key.Span, [.. Read(list, host, key, options, written)])));
         }
 
@@ -94,7 +94,7 @@ public sealed class HostsFrom
             new(list.Use(host.KeySpan), isShort && !Address.IsIP(host.Key) ? host.Key.Split('.')[0] : host.Key, false);
     }
 
-    private HostList? Open(SourceSpan at, Options options)
+    private HostList? OpenList(SourceSpan at, Options options)
     {
         if (!options.TryGetValue("file", out var name))
         {
@@ -194,7 +194,7 @@ public sealed class HostsFrom
     /// Assigns a host to a group. False if the host can't be in this group. That is no mistake if a nested group has
     /// it.
     /// </summary>
-    private bool Take(YamlScalar host, YamlScalar group, string path)
+    private bool AssignToGroup(YamlScalar host, YamlScalar group, string path)
     {
         var name = host.Text.Truncate();
         if (!NamePatterns.IsNode(host.Text))
@@ -240,14 +240,16 @@ public sealed class HostsFrom
             address = older;
         }
 
-        // Without the variable, Ansible connects to the name. One without a dot is often only an alias of SSH.
+        // Without the variable, Ansible connects to the host's name, so use that name. A name without a dot is often
+        // only an alias of SSH, and doesn't count.
         var lacksAddress = address is null && chosen is null;
         if (lacksAddress && host.Key.AsSpan().Contains('.') && Address.IsValid(host.Key))
             yield return Entry("address", new YamlScalar(key.Span, host.Key, plain: false));
         else
             yield return Entry("address", Check("address", variable, address, Address.IsValid));
 
-        // A wrong value can be a secret, so it stays masked. Its host still counts, with its name instead.
+        // Returns a valid value. An invalid one can be a secret, so it is reported without its text, and the host's
+        // name takes its place.
         YamlScalar Check(string what, string variable, Value? value, Func<string, bool> isValid)
         {
             if (value is ScalarValue { Kind: ScalarKind.String or ScalarKind.Integer } scalar && isValid(scalar.Text))

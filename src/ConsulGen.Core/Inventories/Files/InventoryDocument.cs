@@ -35,7 +35,7 @@ public sealed class InventoryDocument(ReferencedFiles files, FindingBag findings
         foreach (var (source, document) in documents)
             if (!AddBases(document!, [source]))
                 return null;
-        // A directory can contain a base of its inventory.
+        // If a file of the directory is also a base, use it only as a base.
         var parts = documents.Where(d => !Bases.Any(d.Source.IsSameFile)).Select(d => d.Root!).ToList();
         if (YamlMerge.Merge(parts, findings) is not { } own)
             return null;
@@ -51,11 +51,11 @@ public sealed class InventoryDocument(ReferencedFiles files, FindingBag findings
 
     private YamlMapping? Parse(SourceText source)
     {
-        var unread = new FindingBag();
-        var document = YamlReader.Read(source, unread, ref _remainingNodes);
+        var syntaxFindings = new FindingBag();
+        var document = YamlReader.Read(source, syntaxFindings, ref _remainingNodes);
         if (OtherFileFormat.Report(source, document, findings))
             return null;
-        findings.Add(unread);
+        findings.Add(syntaxFindings);
         return document;
     }
 

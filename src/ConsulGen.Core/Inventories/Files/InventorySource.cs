@@ -67,6 +67,7 @@ public sealed partial class InventorySource
     /// </summary>
     public (SourceText Inventory, FileReader Reader)? ParseEarlier(string json)
     {
+        // Writing this inventory fills _secrets.
         _ = Text;
         try
         {
@@ -100,7 +101,8 @@ public sealed partial class InventorySource
         }
 
         List<string> lines = [];
-        // A pool's servers have the API's name in their certificate, and external hosts get rights for their lock.
+        // Keep the keys of `deploy` that affect the cluster. A pool's servers have the API's name in their certificate,
+        // and external hosts get rights for their restart lock.
         var deploy = root["deploy"] as YamlMapping;
         if (deploy?.Entries.Where(e => e.Key.Text is "api" or "allow_http" or "hosts").ToList() is [_, ..] settings)
             lines.Add($"deploy: {Format(deploy.With(settings))}");

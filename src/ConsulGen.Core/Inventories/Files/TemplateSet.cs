@@ -142,7 +142,8 @@ public sealed class TemplateSet
         var replacement = _replacements[name];
         if (replacement.HasFailed)
             return "";
-        // The limit falls with each file, so that 10,000 hosts don't take 10,000 times as long.
+        // While templates are checked, each further use gets fewer steps, so that 10,000 hosts don't take 10,000 times
+        // as long.
         var steps = Math.Max(MinSteps, TemplateLimits.TotalSteps / (_findings is null ? 1 : ++replacement.Uses));
         var limits = new TemplateLimits(steps, MaxCharacters);
         var (text, problems) = replacement.Template.Render(model, escape, limits, models, Variables);

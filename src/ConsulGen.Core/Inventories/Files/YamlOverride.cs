@@ -63,7 +63,10 @@ internal sealed class YamlOverride(FindingBag findings)
         }
     }
 
-    /// <summary>The new key is inherited like any other, so the nearest level's rules come first.</summary>
+    /// <summary>
+    /// Adds a key that says whether <c>allow</c> or <c>deny</c> comes first. It is inherited like any other key, so the
+    /// nearest level decides.
+    /// </summary>
     private static YamlMapping AddAccessOrder(YamlMapping directives)
     {
         var entries = directives
@@ -146,6 +149,7 @@ internal sealed class YamlOverride(FindingBag findings)
         var excluded = lower.Excluded.Union(upper.Excluded).ToBuilder();
         upper = section == Section.Hosts ? SplitRanges(upper, lower) : upper;
         if (section == Section.Hosts)
+            // An overridden member of a base's range leaves that range, and gets an entry of its own.
             foreach (var host in FindInRanges(lower, [.. upper.Entries.Select(e => e.Key.Text).Except(entries.Keys)]))
                 if (excluded.Add(host.Key.Text))
                     entries[host.Key.Text] = host;
@@ -231,6 +235,7 @@ internal sealed class YamlOverride(FindingBag findings)
                         yield return new(new YamlScalar(key.Span, range[i], plain: false), Pick(value, range, i));
     }
 
+    /// <summary>Replaces each range in a host range's values with the item for the host at an index.</summary>
     private YamlNode Pick(YamlNode node, HostRange hosts, int index)
     {
         _remainingSteps--;

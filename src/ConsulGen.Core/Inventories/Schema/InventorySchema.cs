@@ -125,8 +125,8 @@ public sealed class InventorySchema
     public static string NameOf(JsonElement reference) => (reference.GetString() ?? "")["#/definitions/".Length..];
 
     /// <summary>
-    /// The only key that a pattern matches. Null if it matches several. Editors insert properties when they complete a
-    /// mapping, so rarely used keys are patterns.
+    /// The only key that a pattern matches, or null if it matches several. The schema lists rarely used keys as
+    /// patterns, so that editors don't insert them when they complete a mapping.
     /// </summary>
     public static string? WordOf(string pattern)
     {

@@ -77,8 +77,8 @@ internal sealed class YamlJsonReader : JsonReader, IJsonLineInfo
     }
 
     /// <summary>
-    /// The schema accepts any name and any string as an address. So of all hosts that have nothing else, the first one
-    /// stands for the others.
+    /// Keeps only the first of the hosts that have nothing but an address. The schema accepts any name and any string
+    /// there, so validating the others would only take time.
     /// </summary>
     private static ImmutableArray<YamlEntry> WithoutAlikeHosts(YamlMapping hosts)
     {

@@ -45,7 +45,8 @@ public sealed partial class AclDefinitionReader
                 .DistinctBy(a => a.App.Preset)
                 .Aggregate(MapValue.Empty, (all, a) => Merge.Maps(all, a.App.RenderAcl(a.Agent)));
             acl = Merge.Maps(local, acl);
-            // Secondary datacenters reject a method with global tokens (agent/consul/acl_endpoint.go).
+            // Remove `token_locality` in secondary datacenters, which reject a method with global tokens
+            // (agent/consul/acl_endpoint.go).
             var isPrimary = datacenter.Agents.FirstOrDefault(a => a.Acl.IsOn)?.Acl.IsInPrimary ?? true;
             foreach (var (name, span, body) in Objects(Merge.Maps(local, own), "auth_methods"))
                 methods.Add(new(datacenter.Name, name, span, isPrimary ? body : body.Without("token_locality")));
@@ -96,7 +97,7 @@ public sealed partial class AclDefinitionReader
         Check(NameReference.Find(topology, NameKind.Policy).Select(r => r.Name), policies, "policy", "policies");
         Check(definitions.GrantsIn(topology).SelectMany(grant => grant.Roles), roles, "role", "roles");
 
-        // A binding rule with a variable names another role for each login.
+        // Check the roles of binding rules, except names with a variable, which differ for each login.
         var bound =
             from method in definitions.AuthMethods
             from rule in Objects(method.Body, "binding_rules")
@@ -136,7 +137,7 @@ public sealed partial class AclDefinitionReader
         );
     }
 
-    /// <summary>Consul compares names without case.</summary>
+    /// <summary>Reports invalid, reserved and repeated names. Like Consul, it ignores case.</summary>
     private void CheckNames(string kind, IEnumerable<(string Name, SourceSpan Span)> names, IEnumerable<string> others)
     {
         var reserved = others.ToHashSet(StringComparer.OrdinalIgnoreCase);

@@ -10,7 +10,9 @@ public static class AgentFiles
 
     private static readonly ImmutableArray<string> TlsFileKeys = ["ca_file", "ca_path", "cert_file", "key_file"];
 
-    /// <summary>Devices exist on every host and keep their owner.</summary>
+    /// <summary>
+    /// An audit log can go to these devices. They don't count as files, because they exist on every host.
+    /// </summary>
     private static readonly ImmutableArray<string> Devices = ["/dev/null", "/dev/stderr", "/dev/stdout"];
 
     /// <summary>Unix sockets, and files of the audit log (Enterprise).</summary>

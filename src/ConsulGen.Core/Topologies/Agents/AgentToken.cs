@@ -54,6 +54,8 @@ public sealed record AgentToken(string Name)
         var tokens = new List<AgentToken>(3);
         ForSlot("agent").WritesNode = true;
         var definitions = AgentDefinitions.FromAgent(agent);
+        // Services in files use the token for registration if the version has it. But if the inventory sets only a
+        // default token, they use that.
         var usesRegistrationToken =
             agent.Version.Has(Feature.FileServiceToken)
             && (!agent.Acl.HasDefaultToken || agent.Acl.TokenFor(ServiceRegistration) is not null);

@@ -17,14 +17,14 @@ public enum DirectoryOwner
 }
 
 /// <summary>
-/// Directories of the Filesystem Hierarchy Standard. It says where programs have their own directories. At the root and
-/// below <c>/var</c>, each name that the standard doesn't define also belongs to a program. All others belong to the
-/// system.
+/// Tells who owns a directory, by the Filesystem Hierarchy Standard. A program owns its subdirectory in a place such as
+/// <c>/opt</c>, and each name at the root or below <c>/var</c> that the standard doesn't define. All other directories
+/// belong to the system.
 /// </summary>
 public static class StandardDirectories
 {
     /// <summary>Directories whose subdirectories belong to programs.</summary>
-    private static readonly FrozenSet<string> Parents = Set(
+    private static readonly FrozenSet<string> ParentsOfPrograms = Set(
         "/etc /etc/opt /home /media /mnt /opt /run /srv /tmp /usr/local/etc /usr/local/var /usr/local/var/lib "
             + "/usr/local/var/log /usr/local/var/run /var/cache /var/lib /var/local /var/log /var/opt /var/tmp"
     );
@@ -41,7 +41,7 @@ public static class StandardDirectories
     );
 
     /// <summary>Parents in which the operating system has directories too.</summary>
-    private static readonly FrozenSet<string> Common = Set("/etc /run /var/cache /var/lib /var/log");
+    private static readonly FrozenSet<string> ParentsSharedWithSystem = Set("/etc /run /var/cache /var/lib /var/log");
 
     /// <summary>
     /// Names in these parents that belong to the operating system, or to programs that a bundle configures.
@@ -65,20 +65,20 @@ public static class StandardDirectories
     public static DirectoryOwner OwnerOf(string directory)
     {
         var path = Current(directory).TrimEnd('/');
-        if (path.Length == 0 || path is "/usr/local" or "/var" || Parents.Contains(path))
+        if (path.Length == 0 || path is "/usr/local" or "/var" || ParentsOfPrograms.Contains(path))
             return DirectoryOwner.Shared;
         for (var parent = path; parent.Length > 0; parent = parent[..parent.LastIndexOf('/')])
         {
             if (StandardPaths.Contains(parent))
                 return IsLocal(path) ? DirectoryOwner.Program : DirectoryOwner.System;
             var slash = parent.LastIndexOf('/');
-            if (Common.Contains(parent[..slash]) && ReservedNames.Contains(parent[(slash + 1)..]))
+            if (ParentsSharedWithSystem.Contains(parent[..slash]) && ReservedNames.Contains(parent[(slash + 1)..]))
                 return DirectoryOwner.System;
         }
 
         return DirectoryOwner.Program;
 
-        // The distribution owns everything below /usr except this.
+        // The distribution owns everything below /usr, except the directories that programs add to /usr/local.
         static bool IsLocal(string path) =>
             path.StartsWith("/usr/local/", StringComparison.Ordinal)
             && !StandardPaths.Contains("/usr/local/" + path.Split('/')[3]);
@@ -122,8 +122,10 @@ public readonly record struct WritableDirectory(string Key, string Path, string 
             yield return ParentDirectory(key, path, source);
     }
 
-    /// <summary>The value of the setting with another directory.</summary>
-    public string WithDirectory(string directory) => directory + (File.Length > 1 ? File : "");
+    /// <summary>
+    /// The value that the setting would have in another directory. It keeps the file's name, if there is one.
+    /// </summary>
+    public string WithDirectory(string directory) => File is "" or "/" ? directory : directory + File;
 
     private static WritableDirectory ParentDirectory(string key, string file, Value source)
     {

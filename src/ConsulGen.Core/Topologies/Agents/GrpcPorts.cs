@@ -42,9 +42,10 @@ public static class GrpcPorts
         if (agent.Version.Has(Feature.GrpcTlsPort))
             return false;
         var tls = agent.Version.Has(Feature.TlsStanza) ? agent.Config.Map("tls") : MapValue.Empty;
-        var isNew = tls.Map("grpc")["cert_file"] is not null || tls.Map("defaults")["cert_file"] is not null;
+        var hasCertificateInTlsBlock =
+            tls.Map("grpc")["cert_file"] is not null || tls.Map("defaults")["cert_file"] is not null;
         var hasHttps = agent.Ports.Https.IsOpen;
-        return isNew
+        return hasCertificateInTlsBlock
             ? hasHttps || agent.Version.Has(Feature.GrpcTlsWithoutHttps)
             : hasHttps && agent.Config["cert_file"] is not null;
     }

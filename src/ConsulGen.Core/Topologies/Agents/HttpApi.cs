@@ -110,7 +110,7 @@ public sealed record HttpApi
             return (socket, false);
         if (binds.IsEmpty && isKnown)
             return null;
-        // If only the host can know the address, it is probably the host's own.
+        // If a template hides the bind address, guess the host's address from the inventory.
         var host = Listening.LocalAddressOf(agent, scheme);
         return ($"{scheme}://{Consul.Address.WithPort(host ?? agent.Address, agent.Ports[scheme])}", host is null);
     }

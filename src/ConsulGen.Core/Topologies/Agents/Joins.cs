@@ -64,7 +64,7 @@ public static class SelfJoin
             return true;
         if (port == "serf_wan" && join.Host == (AdvertisedAddress.WanSettingOf(agent)?.Text ?? agent.WanAddress))
             return true;
-        // Hosts in other datacenters can have the same name.
+        // The agent's name counts only on the LAN, because hosts in other datacenters can have the same name.
         if (port == "serf_lan" && join.Host.Equals(agent.Name, StringComparison.OrdinalIgnoreCase))
             return true;
         return join.Host is "127.0.0.1" or "localhost" && Listening.LocalAddressOf(agent, port) == "127.0.0.1";

@@ -8,7 +8,9 @@ namespace ConsulGen.Core.Topologies;
 /// </summary>
 internal static class License
 {
-    /// <summary>An environment file on the host can contain it, so that counts as a license.</summary>
+    /// <summary>
+    /// Whether the agent can have a license. Any <c>EnvironmentFile</c> counts, because it can contain one.
+    /// </summary>
     public static bool IsConfigured(Agent agent)
     {
         if (agent.Config["license_path"] is not null)

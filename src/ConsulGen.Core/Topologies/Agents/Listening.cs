@@ -25,7 +25,7 @@ public static partial class Listening
     /// </summary>
     public static string? AddressFromOutside(Agent agent, string port)
     {
-        // If hosts have loopback addresses, all of them are on one machine.
+        // Others can't reach a loopback address, unless the host's own address is one: then all hosts share a machine.
         var binds = (BindsOf(agent, port) ?? [])
             .Where(b => !Address.IsLoopback(b) || Address.IsLoopback(agent.Address))
             .ToList();
@@ -80,6 +80,7 @@ public static partial class Listening
             return "127.0.0.1";
         if (binds.Any(b => b is "::1"))
             return "::1";
+        // Take the first IP address. A pool's stand-in counts, because each machine replaces it with its IP address.
         return binds.FirstOrDefault(Pool.BecomesIP);
     }
 

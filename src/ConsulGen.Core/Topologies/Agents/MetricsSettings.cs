@@ -9,8 +9,8 @@ public readonly struct MetricsSettings(Agent agent)
     private readonly MapValue _telemetry = agent.Config.Map("telemetry");
 
     /// <summary>
-    /// Whether the agent answers Prometheus. Otherwise, it responds with status 415. Another rule reports values that
-    /// can't be parsed.
+    /// Whether the agent serves metrics to Prometheus, and not status 415. An invalid retention time counts as on,
+    /// because another rule reports it.
     /// </summary>
     public bool AreForPrometheus =>
         _telemetry["prometheus_retention_time"] switch

@@ -19,8 +19,9 @@ public static class RaftReplay
         agent.IsServer && agent.Version.Has(Feature.VirtualIpsFollowBindAddress);
 
     /// <summary>
-    /// Whether a socket unit answers that request in time. The variable would also mislead the programs that the agent
-    /// starts, so a server with script checks or watches gets no such unit.
+    /// Whether the server gets a socket unit that answers its request for the bind address. The unit needs
+    /// <c>CONSUL_HTTP_ADDR</c>, which would mislead the programs that the agent starts. So a server with script checks
+    /// or watches gets no such unit.
     /// </summary>
     public static bool IsProtected(Agent agent) =>
         IsAffected(agent)

@@ -40,7 +40,7 @@ public readonly record struct StopBehavior(bool Leaves, string Setting, Value? V
         var signal = agent.Install.Supervisor ? agent.Supervisor["stopsignal"] : service["KillSignal"];
         if (signal is ScalarValue { Text: "SIGINT" or "INT" or "2" })
         {
-            // The signal is the exception here, so it is to blame for a default.
+            // SIGINT isn't the usual signal. So if the key isn't set, findings point to the signal's setting.
             const string Skip = "skip_leave_on_interrupt";
             return new(!(agent.Config.Flag(Skip) ?? agent.IsServer), Skip, agent.Config[Skip] ?? signal);
         }

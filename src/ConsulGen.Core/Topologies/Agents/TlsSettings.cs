@@ -73,7 +73,10 @@ public readonly struct TlsSettings(Agent agent)
     public bool HasCertificate(string side) =>
         Find(side, "cert_file") is { IsSet: true } && Find(side, "key_file") is { IsSet: true };
 
-    /// <summary>How far RPC uses TLS: 0 not at all, 1 has a certificate, 2 verifies outgoing, 3 incoming too.</summary>
+    /// <summary>
+    /// How far RPC uses TLS: 0 without TLS, 1 with a certificate, 2 if the agent verifies outgoing connections, and 3
+    /// if it verifies incoming ones too.
+    /// </summary>
     public int RpcPhase
     {
         get
@@ -87,8 +90,8 @@ public readonly struct TlsSettings(Agent agent)
     }
 
     /// <summary>
-    /// Whether another <see cref="RpcPhase"/> needs a restart. A deployment asks each server for its phase, and an old
-    /// version reports that of its start.
+    /// Whether a change of <see cref="RpcPhase"/> needs a restart. A deployment asks each server for its phase, and
+    /// after a reload, an old version still reports the phase with which it started.
     /// </summary>
     public bool NeedsRestartForPhase => agent.IsServer && IsOn && !agent.Version.Has(Feature.ReloadedSettingsReported);
 
@@ -105,7 +108,7 @@ public readonly struct TlsSettings(Agent agent)
         // Before 1.12.0, either key is enough, and neither applies to gRPC.
         if (agent.Version.Has(Feature.TlsStanza))
             return On(Find(side, "verify_incoming"));
-        return side == Grpc ? null : On(Old("verify_incoming")) ?? On(Old(OldName(side, "verify_incoming")));
+        return side == Grpc ? null : On(TopLevel("verify_incoming")) ?? On(TopLevel(OldName(side, "verify_incoming")));
     }
 
     /// <summary>
@@ -134,20 +137,22 @@ public readonly struct TlsSettings(Agent agent)
     /// <summary>The setting that applies to an interface. Null if there is none.</summary>
     public TlsSetting? Find(string side, string key)
     {
-        if (New(side, key) is { } own)
+        if (FindInBlock(side, key) is { } own)
             return own;
-        if (OldName(side, key) is { } specific && Old(specific) is { } older)
+        if (OldName(side, key) is { } specific && TopLevel(specific) is { } older)
             return older;
         // A top-level verify_incoming doesn't apply to gRPC, as in older releases.
-        if (side == Grpc && key == "verify_incoming" && Old(key) is not null)
+        if (side == Grpc && key == "verify_incoming" && TopLevel(key) is not null)
             return null;
-        return New("defaults", key) ?? Old(key);
+        return FindInBlock("defaults", key) ?? TopLevel(key);
     }
 
-    private TlsSetting? New(string stanza, string key) =>
+    /// <summary>A setting in a part of the <c>tls</c> block, such as <c>defaults</c>.</summary>
+    private TlsSetting? FindInBlock(string stanza, string key) =>
         SettingOf(_tls.Map(stanza)[key]) is { } value ? new TlsSetting(stanza, key, value) : null;
 
-    private TlsSetting? Old(string? key) =>
+    /// <summary>A setting at the top level of the configuration, where versions before 1.12.0 have it.</summary>
+    private TlsSetting? TopLevel(string? key) =>
         key is not null && SettingOf(agent.Config[key]) is { } value ? new TlsSetting(null, key, value) : null;
 
     private static Value? SettingOf(Value? value) => value is ScalarValue { Kind: ScalarKind.Null } ? null : value;
@@ -224,7 +229,7 @@ public static class TlsCurves
     /// <summary>Whether an interface with TLS uses the new default groups.</summary>
     public static bool IsAutomatic(Agent agent) => AutomaticOn(agent) is not null;
 
-    /// <summary>The setting of the minimum TLS version that causes it. Null if nothing does.</summary>
+    /// <summary>The <c>tls_min_version</c> that turns the new default groups on. Null if there is none.</summary>
     private static TlsSetting? AutomaticOn(Agent agent)
     {
         var tls = agent.Tls;

@@ -8,7 +8,7 @@ namespace ConsulGen.Core.Topologies;
 /// <param name="HostVariables">The values of placeholders, which the template can use under the same names.</param>
 internal sealed record AppTemplate(ScalarValue Source, Template Template, MapValue HostVariables)
 {
-    /// <summary>They are low, because each host renders the template.</summary>
+    /// <summary>The limits are low, because each host renders the template.</summary>
     private static readonly TemplateLimits Limits = new(Steps: 2_000, Characters: 64 * 1024);
 
     /// <summary>The text, which is empty or ends with a line feed, and the problems with these variables.</summary>

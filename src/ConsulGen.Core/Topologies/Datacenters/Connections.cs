@@ -12,7 +12,7 @@ namespace ConsulGen.Core.Topologies;
 public sealed class Connections
 {
     private readonly Topology _topology;
-    private readonly Dictionary<string, Side> _sides;
+    private readonly Dictionary<string, DatacenterCallers> _groups;
     private readonly Callers? _prometheus;
     private readonly Lazy<Callers> _everyAgent;
     private readonly ConcurrentDictionary<AllowedSources, Callers> _allowed = new(ReferenceEqualityComparer.Instance);
@@ -21,9 +21,9 @@ public sealed class Connections
     {
         _topology = topology;
         var pools = WanPool.Find(topology).ToList();
-        _sides = topology.Datacenters.ToDictionary(
+        _groups = topology.Datacenters.ToDictionary(
             d => d.Name,
-            d => new Side(
+            d => new DatacenterCallers(
                 topology,
                 d,
                 [.. pools.Where(p => p.Members.Contains(d)).SelectMany(p => p.Members).Distinct()]
@@ -130,7 +130,7 @@ public sealed class Connections
             return false;
         if (host is Agent agent && FindScrapedPort(agent, monitoring) == port)
             return true;
-        return !monitoring.Jobs.IsEmpty && _sides[host.Datacenter].Asked.Contains((host.Name, port));
+        return !monitoring.Jobs.IsEmpty && _groups[host.Datacenter].Asked.Contains((host.Name, port));
     }
 
     private static string? FindScrapedPort(Agent agent, Monitoring? monitoring) =>
@@ -138,13 +138,14 @@ public sealed class Connections
 
     private IEnumerable<OpenPort> ListOpenPorts(Agent agent)
     {
-        var side = _sides[agent.Datacenter];
+        var side = _groups[agent.Datacenter];
         foreach (var name in PortName.All)
         {
             var port = agent.Ports[name.Name].Number;
             if (port <= 0)
                 continue;
             var callers = new List<Callers>();
+            // The servers of a pool have no known addresses, so their WAN port is open to the whole datacenter.
             if (name.Name is "server" or "serf_lan" || (name.Name is "serf_wan" && agent.Pool is not null))
                 callers.Add(side.Agents);
             // In the WAN pool, servers also probe the others of their own datacenter, at their WAN addresses.
@@ -153,12 +154,12 @@ public sealed class Connections
                     side.WanServers.Sources.Length > side.Servers.Sources.Length ? side.WanServers : side.Servers
                 );
             if (AcrossDatacenters.Contains(name.Name) && agent.IsServer && !agent.Mesh.FederatesThroughGateways)
-                callers.AddRange(side.ServersElsewhere(_sides));
+                callers.AddRange(side.ServersElsewhere(_groups));
             if (name.Name == PeeringSide.Port && agent.IsServer)
                 callers.AddRange(
                     from peering in PeeringSide.Find(_topology)
                     where peering.Local.Name == agent.Datacenter && !peering.Dials
-                    select _sides[peering.Peer.Name].WanServers
+                    select _groups[peering.Peer.Name].WanServers
                 );
             if (side.Balancers.TryGetValue((name.Name, agent.IsServer), out var balancers))
                 callers.Add(balancers);
@@ -218,18 +219,18 @@ public sealed class Connections
 
     private ImmutableArray<Callers> ListCallers(Agent agent, MeshProxy proxy)
     {
-        // Callers outside the inventory use gateways too.
+        // Callers outside the inventory use gateways too, so accept anyone unless `firewall.allow` lists the callers.
         if (proxy.IsGateway && !Allowed(agent, OpenPort.Proxies).Any())
             return [Callers.Anyone];
         var callers = ListSidecarCallers(agent);
-        return proxy.IsMeshGateway ? callers.Add(_sides[agent.Datacenter].GatewayCallers) : callers;
+        return proxy.IsMeshGateway ? callers.Add(_groups[agent.Datacenter].GatewayCallers) : callers;
     }
 
     private ImmutableArray<Callers> ListSidecarCallers(Agent agent) =>
-        [_sides[agent.Datacenter].Agents, _sides[agent.Datacenter].Callers, .. Allowed(agent, OpenPort.Proxies)];
+        [_groups[agent.Datacenter].Agents, _groups[agent.Datacenter].Callers, .. Allowed(agent, OpenPort.Proxies)];
 
     /// <summary>The groups of callers that a datacenter has.</summary>
-    private sealed class Side(Topology topology, Datacenter datacenter, ImmutableArray<Datacenter> pool)
+    private sealed class DatacenterCallers(Topology topology, Datacenter datacenter, ImmutableArray<Datacenter> pool)
     {
         private readonly Lazy<Callers> _callers = new(() =>
             Callers.FromAgents(
@@ -295,7 +296,7 @@ public sealed class Connections
         public HashSet<(string Host, string Port)> Asked { get; } =
         [.. ServiceDiscovery.FindEndpoints(datacenter, topology.Monitoring).Select(d => (d.Host.Name, d.Scheme))];
 
-        public IEnumerable<Callers> ServersElsewhere(Dictionary<string, Side> sides) =>
+        public IEnumerable<Callers> ServersElsewhere(Dictionary<string, DatacenterCallers> sides) =>
             pool.Where(d => d.Name != datacenter.Name && !datacenter.Servers.All(s => s.Mesh.FederatesThroughGateways))
                 .Select(d => sides[d.Name].WanServers);
 

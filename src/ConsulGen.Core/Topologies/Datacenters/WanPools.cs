@@ -25,7 +25,7 @@ public sealed record WanPool(ImmutableArray<Datacenter> Members, bool IsCertain)
 /// </summary>
 public sealed class JoinedDatacenters(List<Datacenter> datacenters)
 {
-    private readonly Dictionary<string, string> _next = datacenters.ToDictionary(d => d.Name, d => d.Name);
+    private readonly Dictionary<string, string> _parents = datacenters.ToDictionary(d => d.Name, d => d.Name);
 
     /// <summary>The first datacenter of the largest group.</summary>
     public Datacenter Largest =>
@@ -50,10 +50,10 @@ public sealed class JoinedDatacenters(List<Datacenter> datacenters)
             {
                 if (HasUnknownJoinTargets(server))
                     return null;
-                // Servers share the list of their group.
                 var port = server.Ports.SerfWan.Number;
                 if (server.RetryJoinWan is not { } list)
                     continue;
+                // Servers share the list of their group, so each list is followed only once.
                 if (!known.Add((list, port)))
                     continue;
                 foreach (var item in list.Items)
@@ -63,7 +63,7 @@ public sealed class JoinedDatacenters(List<Datacenter> datacenters)
                     if (!addresses.TryGetValue(entry.Host, out var targets))
                         return null;
                     foreach (var target in targets.Where(t => t.Ports.SerfWan.Number == (entry.Port ?? port)))
-                        groups._next[groups.Root(target.Datacenter)] = groups.Root(datacenter.Name);
+                        groups._parents[groups.Root(target.Datacenter)] = groups.Root(datacenter.Name);
                 }
             }
 
@@ -77,10 +77,18 @@ public sealed class JoinedDatacenters(List<Datacenter> datacenters)
         || server.Config["retry_join_wan"] is not (null or ListValue)
         || server.Mesh.FederatesThroughGateways;
 
+    /// <summary>
+    /// The datacenter that represents a group, as in a union-find structure. It shortens the path on its way.
+    /// </summary>
     private string Root(string name)
     {
-        while (_next[name] != name)
-            name = _next[name] = _next[_next[name]];
+        while (_parents[name] != name)
+        {
+            var grandparent = _parents[_parents[name]];
+            _parents[name] = grandparent;
+            name = grandparent;
+        }
+
         return name;
     }
 }

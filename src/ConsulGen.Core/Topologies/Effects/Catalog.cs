@@ -19,7 +19,7 @@ public sealed class Catalog
     private readonly Dictionary<string, ILookup<string, ServiceInstance>> _sidecars = new(IgnoreCase);
 
     /// <summary>The datacenters in which any service can appear.</summary>
-    private readonly HashSet<string> _openDatacenters = new(IgnoreCase);
+    private readonly HashSet<string> _datacentersWithAnyService = new(IgnoreCase);
 
     internal Catalog(Topology topology)
     {
@@ -32,7 +32,7 @@ public sealed class Catalog
             _byName[datacenter.Name] = instances.ToLookup(instance => instance.Name, IgnoreCase);
             _sidecars[datacenter.Name] = sidecars.ToLookup(sidecar => sidecar.SidecarFor!, IgnoreCase);
             if (datacenter.Servers.IsEmpty || datacenter.Agents.Any(CanRunAnyService))
-                _openDatacenters.Add(datacenter.Name);
+                _datacentersWithAnyService.Add(datacenter.Name);
         }
     }
 
@@ -79,8 +79,10 @@ public sealed class Catalog
     public bool MayHaveUndeclared(string datacenter, string? service)
     {
         if (service is not null && Declares(service))
-            return _openDatacenters.Contains(datacenter);
-        return _openDatacenters.Count > 0 || _topology.IsImported || _topology.Effects.Rights.CanRegister(service);
+            return _datacentersWithAnyService.Contains(datacenter);
+        return _datacentersWithAnyService.Count > 0
+            || _topology.IsImported
+            || _topology.Effects.Rights.CanRegister(service);
     }
 
     private static IEnumerable<ServiceInstance> ListDefined(Datacenter datacenter)
@@ -92,7 +94,8 @@ public sealed class Catalog
         foreach (var defined in AgentDefinitions.FromAgent(datacenter.Agents))
         {
             var agent = defined.Agent;
-            // The agents of Topology.AsRegistered have their external services already.
+            // Union avoids duplicates, because the agents of Topology.AsRegistered already have their external
+            // services.
             foreach (var service in defined.Services.Union(external[agent.Name]))
             {
                 if (service.Text("name") is not { } name)
@@ -126,7 +129,10 @@ public sealed class Catalog
             (DefinitionKeys.IsSet(sidecar, key) ? sidecar : service.Definition)[key] ?? MapValue.Empty;
     }
 
-    /// <summary>Any instance can become the leader, and the first one stands for it.</summary>
+    /// <summary>
+    /// Lists the instances that apps register. Any instance can become the leader, so the first one gets the leader's
+    /// tags.
+    /// </summary>
     private static IEnumerable<ServiceInstance> ListRegisteredByApps(Datacenter datacenter)
     {
         var servicesWithLeader = new HashSet<string>();
@@ -136,6 +142,7 @@ public sealed class Catalog
                 {
                     var isLeader = servicesWithLeader.Add(service.Name);
                     yield return new ServiceInstance(service.Name, agent, service.Define(isLeader)) { App = app };
+                    // A pool stands for several machines, so it has followers too.
                     if (isLeader && agent.Pool is not null && service.ElectsLeader)
                         yield return new(service.Name, agent, service.Define(isLeader: false)) { App = app };
                 }

@@ -12,17 +12,14 @@ public sealed class Intentions
     private readonly Dictionary<(string Called, string Caller), Intention> _written = [];
     private readonly Intention _default;
 
-    /// <param name="reported">The topology whose configuration entries the cluster has.</param>
+    /// <param name="topology">The topology whose configuration entries the cluster has.</param>
     /// <param name="datacenter">The datacenter whose agents run the proxies.</param>
-    public Intentions(Topology reported, Datacenter datacenter)
+    public Intentions(Topology topology, Datacenter datacenter)
     {
-        _default = new Intention(
-            datacenter.Agents.Select(a => a.Mesh.AllowsCallsByDefault).Distinct().ToList() is [var takes]
-                ? takes
-                : null,
-            null
-        );
-        foreach (var entry in reported.LiveEntriesIn(datacenter.Name))
+        // The default is unknown unless all agents agree.
+        var defaults = datacenter.Agents.Select(a => a.Mesh.AllowsCallsByDefault).Distinct().ToList();
+        _default = new Intention(Allows: defaults.Count == 1 ? defaults[0] : null, Source: null);
+        foreach (var entry in topology.LiveEntriesIn(datacenter.Name))
             Add(new EntryFields(entry.Body));
     }
 
@@ -51,6 +48,7 @@ public sealed class Intentions
             if (source.Has("peer"))
                 continue;
             var key = (entry.Text("name"), source.Text("name"));
+            // The result is unknown for a repeated pair, and for one that depends on a JWT or an Enterprise feature.
             var isClear =
                 !_written.ContainsKey(key)
                 && !entry.Has("jwt")

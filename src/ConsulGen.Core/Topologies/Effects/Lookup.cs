@@ -149,6 +149,7 @@ public sealed record LookupTarget(TargetKind Kind, string Name, string Datacente
     {
         var labels = name.ToLowerInvariant().Split('.');
         var marker = Array.FindLastIndex(labels, label => label is "service" or "query" or "node");
+        // A name must precede the marker. After it, there can be nothing, `DATACENTER`, or `DATACENTER.dc`.
         if (marker < 1 || labels[(marker + 1)..] is not ([] or [_] or [_, "dc"]))
             return null;
         datacenter = labels.ElementAtOrDefault(marker + 1) ?? datacenter;

@@ -19,7 +19,7 @@ internal sealed partial class LookupFinder(Topology topology, Datacenter datacen
 
     private readonly List<Lookup> _lookups = [];
     private readonly MeshEntries _entries = ServiceMesh.ForTopology(topology).EntriesIn(datacenter.Name);
-    private readonly Dictionary<(string Rules, bool HasUnknownRights), TokenHolder> _readRights = [];
+    private readonly Dictionary<(string Rules, bool HasUnknownRights), TokenHolder> _holdersByRules = [];
 
     public static ImmutableArray<Lookup> Find(Topology topology)
     {
@@ -42,7 +42,10 @@ internal sealed partial class LookupFinder(Topology topology, Datacenter datacen
         return _lookups;
     }
 
-    /// <summary>A template with variables has an answer only for the names that its users ask for.</summary>
+    /// <summary>
+    /// Adds a look-up for each prepared query. It skips templates with variables, whose answer depends on the name that
+    /// a user asks for.
+    /// </summary>
     private void AddQueries()
     {
         foreach (var query in topology.PreparedQueries.Where(query => query.Datacenter == datacenter.Name))
@@ -78,8 +81,12 @@ internal sealed partial class LookupFinder(Topology topology, Datacenter datacen
                 AddServices(entry.Text("name"), listener.Items("services"));
         foreach (var route in _entries.FindAll("http-route").Concat(_entries.FindAll("tcp-route")))
             foreach (var parent in route.Items("parents"))
-                foreach (var rule in route.Items("rules").Append(route))
+            {
+                // An HTTP route lists its services in its rules, and a TCP route lists them itself.
+                foreach (var rule in route.Items("rules"))
                     AddServices(parent.Text("name"), rule.Items("services"));
+                AddServices(parent.Text("name"), route.Items("services"));
+            }
 
         void AddServices(string gateway, IEnumerable<EntryFields> services)
         {
@@ -101,18 +108,24 @@ internal sealed partial class LookupFinder(Topology topology, Datacenter datacen
             Add(lookup with { Hosts = hosts, Port = port });
     }
 
-    /// <summary>Callers without an upstream get these subsets too, in each datacenter that has the service.</summary>
+    /// <summary>
+    /// Adds a look-up for each subset that a router, splitter or resolver leads to, in each datacenter that has the
+    /// service. Callers reach these subsets even if they declare no upstream.
+    /// </summary>
     private void AddSubsets()
     {
         string[] kinds = ["service-router", "service-splitter", "service-resolver"];
         foreach (var name in kinds.SelectMany(_entries.FindAll).Select(entry => entry.Text("name")).Distinct())
-            foreach (var lookup in ListRouted(LookupKind.Subset, new(UserKind.Entry, name), new(name), default))
+            foreach (var lookup in ListRoutedBy(name))
             {
                 var target = lookup.Target;
                 var subset = _entries.Find("service-resolver", target.Name).In("subsets").Map.Find(target.Subset);
                 if (subset is not null && topology.Effects.Catalog.FindInMesh(target.Datacenter, target.Name).Any())
                     Add(lookup with { Span = subset.KeySpan });
             }
+
+        IEnumerable<Lookup> ListRoutedBy(string service) =>
+            ListRouted(LookupKind.Subset, new ConsulUser(UserKind.Entry, service), new MeshTarget(service), default);
     }
 
     private IEnumerable<Lookup> ListRouted(LookupKind kind, ConsulUser user, MeshTarget destination, SourceSpan span)
@@ -138,6 +151,7 @@ internal sealed partial class LookupFinder(Topology topology, Datacenter datacen
             from host in datacenter.Hosts
             where host.Settings["uses"] is MapValue
             let agent = host as Agent
+            // Without a DNS token, the anonymous token's rights limit the answers. Otherwise, assume no limit.
             let holder = agent is { Acl.HasDnsToken: false } ? topology.Effects.Rights.FindForDns(agent) : null
             select (host, host.Settings.Map("uses"), holder);
         AddUses(hosts, app: null);
@@ -156,20 +170,23 @@ internal sealed partial class LookupFinder(Topology topology, Datacenter datacen
 
     private void AddUses(IEnumerable<(Host Host, MapValue Uses, TokenHolder? Holder)> users, string? app)
     {
-        var lists =
+        // Hosts that inherit a list share one object, so group by that object first.
+        var sharedLists =
             from user in users
-            let rights = ShareReadRights(user.Holder)
+            let holder = GetOrAddEquivalentHolder(user.Holder)
             from key in UsesKeys
             where user.Uses[key.Key] is ListValue
-            group user.Host by (key.Kind, Names: user.Uses[key.Key], rights);
-        // With a placeholder, each host has a list of its own.
-        foreach (var equal in lists.GroupBy(list => (list.Key.Kind, Identify(list.Key.Names!), list.Key.rights)))
+            group user.Host by new UsedNames(key.Kind, user.Uses[key.Key]!, holder);
+        // A list with a placeholder is copied for each host. Join the copies that have the same position and text.
+        var equalLists = sharedLists.GroupBy(list => (list.Key.Kind, Identify(list.Key.Names), list.Key.Holder));
+        foreach (var equal in equalLists)
         {
             var (kind, names, rights) = equal.First().Key;
             List<Host> hosts = [.. equal.SelectMany(list => list)];
             var user = app is null ? ConsulUser.FromHosts(UserKind.Hosts, hosts) : new ConsulUser(UserKind.App, app);
             foreach (var name in names.ListItems<ScalarValue>().Where(name => !name.HasPlaceholders))
             {
+                // Each machine of a pool completes such a name at boot, so the name is unknown here.
                 if (hosts[0].Pool?.HasStandIns(name.Text) is true)
                     continue;
                 var target = LookupTarget.Parse(kind, name.Text, datacenter.Name);
@@ -181,17 +198,20 @@ internal sealed partial class LookupFinder(Topology topology, Datacenter datacen
     }
 
     /// <summary>
-    /// One holder for all tokens with the same rules for services, nodes and keys. Many tokens differ only in the rule
-    /// for their own agent. Null without a holder.
+    /// Returns the first holder that had the same rules for services, nodes and keys as this one, or null for null.
+    /// Many tokens differ only in the rule for their own agent, so their hosts can share one look-up.
     /// </summary>
-    private TokenHolder? ShareReadRights(TokenHolder? holder)
+    private TokenHolder? GetOrAddEquivalentHolder(TokenHolder? holder)
     {
         if (holder is not { Rights: var rights })
             return null;
         var resources = rights.Resources.Where(resource => resource.Kind is "service" or "node" or "key");
         var rules = string.Join('\n', resources.Select(resource => $"{resource} {rights.GetAccess(resource)}"));
-        return _readRights.GetOrAdd((rules, holder.HasUnknownRights), _ => holder);
+        return _holdersByRules.GetOrAdd((rules, holder.HasUnknownRights), _ => holder);
     }
+
+    /// <summary>One list in <c>uses</c>, with the holder of the token that looks its names up.</summary>
+    private readonly record struct UsedNames(TargetKind Kind, Value Names, TokenHolder? Holder);
 
     private void AddPresets()
     {
@@ -276,12 +296,16 @@ internal sealed partial class LookupFinder(Topology topology, Datacenter datacen
     {
         var answer = resolver.Resolve(lookup.Target, datacenter.Name, holder?.Rights);
         var denial = answer.Outcome == Outcome.Denied ? answer : null;
+        // The token has rights that the inventory doesn't show, so assume that they allow the look-up.
         if (holder is { HasUnknownRights: true })
             answer = resolver.Resolve(lookup.Target, datacenter.Name, rights: null);
         _lookups.Add(lookup with { Answer = answer, Denial = denial });
     }
 
-    /// <summary>A whole name. After one of the excluded signs, it is only the end of a template or a pattern.</summary>
+    /// <summary>
+    /// A host name with an optional port. It doesn't match the rest of a name after a template or a wildcard, such as
+    /// <c>${x}.service.consul</c>.
+    /// </summary>
     [GeneratedRegex(@"(?<![\w.}>*%$\\-])(?<host>\w[\w.-]*)(:(?<port>[0-9]{1,5})\b)?")]
     private static partial Regex HostAndPort();
 }

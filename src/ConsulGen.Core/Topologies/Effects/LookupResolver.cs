@@ -131,7 +131,8 @@ internal sealed class LookupResolver(Topology topology)
             var mustList = isPrefix && datacenter.Servers.Any(server => server.Acl.ChecksKeyLists);
             if (mustList && rights.GetAccess(new AclResource("key", key)) < Access.List)
                 return Deny(resource, "list");
-            // Consul silently leaves out the keys below a prefix that the token can't read.
+            // Consul silently leaves out the keys below a prefix that the token can't read. So the look-up is denied
+            // only if the token can read none of them.
             var parts = rights.Resources.Where(resource.Includes).Append(resource);
             if (parts.All(part => rights.GetAccess(part) == Access.Deny))
                 return Deny(resource);
@@ -141,7 +142,7 @@ internal sealed class LookupResolver(Topology topology)
 
         if (pairs.Count == 0)
             return new LookupResult(Outcome.UndeclaredObject, "the inventory doesn't set it");
-        // A key with `once` belongs to the application as soon as it exists.
+        // The application can change or delete a key with `once`, so such a key's answer is unknown.
         return pairs.TrueForAll(pair => pair.IsCreatedOnce) ? LookupResult.Unknown : new LookupResult(Outcome.Found);
     }
 
@@ -243,7 +244,10 @@ internal sealed class LookupResolver(Topology topology)
         return hasGateway ? [.. Catalog.Find(datacenter, service)] : [];
     }
 
-    /// <summary>A gateway can register itself, and something else can write its entry.</summary>
+    /// <summary>
+    /// Whether a terminating gateway that the inventory doesn't fully show can lead to the service. A gateway can
+    /// register itself, and something else can write its entry.
+    /// </summary>
     private bool MayHaveUndeclaredGateway(string service, string datacenter)
     {
         var entries = ServiceMesh.ForTopology(topology).EntriesIn(datacenter);

@@ -28,7 +28,8 @@ internal static class QueryTemplate
     /// <summary>The text of each group. Empty if there is no pattern, or if only Go can read it.</summary>
     private static List<string> MatchGroups(string? pattern, string name)
     {
-        // .NET takes a class such as [[:alpha:]] for a list of characters, and numbers named groups differently.
+        // Skip patterns that mean something else in .NET than in Go: classes such as [[:alpha:]], and named groups,
+        // which are numbered differently.
         string[] otherInGo = ["[:", "(?<"];
         if (pattern is null || otherInGo.Any(pattern.Contains))
             return [];

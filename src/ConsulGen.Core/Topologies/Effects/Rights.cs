@@ -116,12 +116,14 @@ public sealed class Rights
 
         var anonymous = definitions.Anonymous ?? new AclGrant("anonymous", SourceSpan.None, MapValue.Empty);
         holders.Add(FromGrant(UserKind.Token, "token:", anonymous));
+        // The anonymous token of an imported cluster can have policies that the inventory doesn't show.
         if (topology.IsImported && definitions.Anonymous is null)
             holders[0] = holders[0] with { HasUnknownRights = true };
         holders.AddRange(definitions.ApiTokens.Select(token => FromGrant(UserKind.Token, "token:", token)));
 
         foreach (var token in acl.Tokens)
         {
+            // Only the tokens of apps are left to add. An Envoy is skipped, because ConsulGen derives its rights.
             if (token is not { App: { } app, Users: [var (agent, _)] } || app.Preset == AppPreset.Envoy)
                 continue;
             var holder = Create(new(UserKind.App, app.Name), IdentifyApp(agent, app), token, app.Span);

@@ -7,7 +7,7 @@ namespace ConsulGen.Core.Topologies;
 /// <summary>The configuration entries that apply to the proxies of one datacenter. Thread-safe.</summary>
 internal sealed class MeshEntries
 {
-    /// <summary>Ends the search in entries that form a loop, which Consul rejects.</summary>
+    /// <summary>Limits a search, so that it ends even if entries form a loop. Consul rejects such entries.</summary>
     private const int MaxSteps = 100;
 
     private static readonly EntryFields None = new(MapValue.Empty);
@@ -82,8 +82,8 @@ internal sealed class MeshEntries
 
     private IEnumerable<(MeshTarget Target, double Share)> Split(MeshTarget start)
     {
-        var open = new Queue<(MeshTarget Target, double Share)>([(start, 1)]);
-        for (var step = 0; step < MaxSteps && open.TryDequeue(out var current); step++)
+        var waiting = new Queue<(MeshTarget Target, double Share)>([(start, 1)]);
+        for (var step = 0; step < MaxSteps && waiting.TryDequeue(out var current); step++)
         {
             // A subset bypasses the splitter of its service.
             var splitter = Find("service-splitter", current.Target.Name);
@@ -102,7 +102,7 @@ internal sealed class MeshEntries
                 if (next.Name == current.Target.Name)
                     yield return (ApplyResolvers(next), share);
                 else
-                    open.Enqueue((next, share));
+                    waiting.Enqueue((next, share));
             }
         }
     }
@@ -125,11 +125,11 @@ internal sealed class MeshEntries
     private HashSet<MeshTarget> Search(MeshTarget start)
     {
         var reached = new HashSet<MeshTarget>();
-        var open = new Queue<MeshTarget>([start]);
-        while (open.TryDequeue(out var target))
+        var waiting = new Queue<MeshTarget>([start]);
+        while (waiting.TryDequeue(out var target))
             if (reached.Add(target))
                 foreach (var next in ListNext(target))
-                    open.Enqueue(next);
+                    waiting.Enqueue(next);
         return reached;
     }
 

@@ -123,7 +123,10 @@ public sealed class MeshProxy
             yield return Create(ListenerPurpose.Public, bind.Text("address"), bind["port"]);
     }
 
-    /// <summary>Consul gives a gateway only the listeners that have a service.</summary>
+    /// <summary>
+    /// Creates a gateway's listener from its entry. Consul opens only listeners that have a service, so one that may
+    /// have none is optional.
+    /// </summary>
     private ProxyListener CreateFromEntry(string address, EntryFields listener)
     {
         var routes = _entries

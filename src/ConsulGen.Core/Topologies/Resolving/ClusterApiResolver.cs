@@ -12,7 +12,7 @@ namespace ConsulGen.Core.Topologies;
 internal sealed class ClusterApiResolver(HostReferences others, FindingBag findings)
 {
     private readonly Dictionary<Level, EffectiveLevel> _levels = new(ReferenceEqualityComparer.Instance);
-    private readonly ExpansionLimit _room = new(Limits.ExpandedText, findings);
+    private readonly ExpansionLimit _expansionLimit = new(Limits.ExpandedText, findings);
     private readonly ExpandedTypes _types = new(findings);
 
     public ImmutableArray<ConfigEntry> Entries(Inventory inventory) =>
@@ -23,7 +23,7 @@ internal sealed class ClusterApiResolver(HostReferences others, FindingBag findi
 
     private IEnumerable<ConfigEntry> Entries(ImmutableArray<MapValue> written, Level level, string? datacenter) =>
         from entry in written
-        let body = EntryKeys.Instance.SpellForApi(Open(Merge.Prune(PlaceholdersOf(level).Expand(entry))))
+        let body = EntryKeys.Instance.SpellForApi(RejectSecrets(Merge.Prune(PlaceholdersOf(level).Expand(entry))))
         where !body.IsEmpty
         select new ConfigEntry(EntryKeys.Text(body, "kind"), EntryKeys.Text(body, "name"), body, datacenter);
 
@@ -46,7 +46,7 @@ internal sealed class ClusterApiResolver(HostReferences others, FindingBag findi
                 continue;
             else if (query["service"] is not ScalarValue { Text.Length: > 0 })
                 findings.Add("missing-key", span, $"The query `{name}` has no `service`.", "Name the service to find.");
-            // The keys are sorted, so `targets` follows `datacenters` and `nearest_n`.
+            // This finds `targets` beside another key. The keys are sorted, so `targets` is the last one.
             else if (query.Map("failover").Entries is [_, .., { Key: "targets" } targets])
                 findings.Add(
                     "value-not-allowed",
@@ -71,7 +71,7 @@ internal sealed class ClusterApiResolver(HostReferences others, FindingBag findi
         map.IsEmpty ? map : Merge.Prune(PlaceholdersOf(datacenter.Level!).Expand(map));
 
     private Placeholders PlaceholdersOf(Level level, HostFacts? facts = null) =>
-        new(facts, EffectiveLevel.Resolve(level, _levels).Vars, _room, findings) { HostReferences = others };
+        new(facts, EffectiveLevel.Resolve(level, _levels).Vars, _expansionLimit, findings) { HostReferences = others };
 
     public ImmutableArray<ExternalService> Services(
         string inventory,
@@ -135,7 +135,7 @@ internal sealed class ClusterApiResolver(HostReferences others, FindingBag findi
                 continue;
             // Several machines can have the same service, but each agent needs unique IDs.
             var derived = MapValue.Derived(("address", facts.Address), ("id", $"{machine.Name}-{key}"), ("name", key));
-            var definition = Open(
+            var definition = RejectSecrets(
                 Merge.Prune(Merge.Maps(derived, _types.Fit(value, placeholders.Expand(value), "service.")))
             );
             if (definition.IsEmpty)
@@ -154,7 +154,7 @@ internal sealed class ClusterApiResolver(HostReferences others, FindingBag findi
     }
 
     /// <summary>The same map, or an empty one if it contains a secret, which the bundle would show.</summary>
-    private MapValue Open(MapValue map)
+    private MapValue RejectSecrets(MapValue map)
     {
         if (!map.HoldsSecret)
             return map;

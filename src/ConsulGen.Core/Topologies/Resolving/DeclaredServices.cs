@@ -28,7 +28,8 @@ internal sealed class DeclaredServices
             var (key, definition) = _declared[i];
             if (!definition.HasPlaceholders)
                 services.Add(_services[i]);
-            // Keys can't contain placeholders, so the text stays as it is.
+            // The key becomes the ID and the name. Expand the definition first, so that a `${` in the key stays
+            // literal.
             else if (key.Contains('$', StringComparison.Ordinal))
                 services.Add(CreateNamedService(key, Expand(definition)));
             else

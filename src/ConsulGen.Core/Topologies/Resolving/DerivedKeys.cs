@@ -56,21 +56,22 @@ internal sealed class DerivedKeys(
     public MapValue AddDerivedKeys(MapValue declared, Member member, MapValue? ports, bool hasResolver)
     {
         var local = _byDatacenter.TryGetValue(member.Datacenter, out var known) ? known : [];
-        // In ordinal order, like the map's keys.
+        // The keys must be added in ordinal order, because Merge.Maps needs sorted entries.
         _keys.Clear();
         if (federation.AddressesOf(member, declared) is { } addresses)
             Add("addresses", addresses);
         if (member.WanAddress is { } wan && Address.IsIP(wan))
             Add("advertise_addr_wan", wan);
-        // Other agents forget a dead client after this time, and not after three days.
+        // Let other agents forget a pool's dead client after 30 seconds, instead of three days.
         if (member is { Pool: not null, IsServer: false })
             Add("advertise_reconnect_timeout", "30s");
-        // Autopilot removes a dead server only once another one has replaced it.
+        // Let autopilot remove a pool's dead server only after another one has replaced it.
         if (member is { Pool.Size: var size, IsServer: true })
             Add("autopilot", MapValue.Derived(("min_quorum", size)));
+        // Consul can't bind to a DNS name. A pool's stand-in becomes an IP address at boot.
         if (Pool.BecomesIP(member.Address))
             Add("bind_addr", member.Address);
-        // A read replica would elect itself if it expected one server.
+        // A read replica gets no bootstrap_expect, because it would elect itself if it expected one server.
         if (member is { IsServer: true, IsReplica: false })
             Add("bootstrap_expect", member.Pool?.Size ?? local.Count(s => !s.IsReplica));
         if (federation.ConnectOf(member) is { } connect)
@@ -121,9 +122,9 @@ internal sealed class DerivedKeys(
     private readonly MapValue? _telemetry = monitoring is { ScrapeAgents: true } ? Telemetry(monitoring) : null;
 
     /// <summary>
-    /// Without a retention time, /v1/agent/metrics responds with status 415. With host names in gauges, no alert
-    /// matches them (1.1.0 and later). One minute is two to four scrapes. A longer time would keep the gauges of a
-    /// former leader.
+    /// The settings for Prometheus. Without a retention time, /v1/agent/metrics responds with status 415. The time
+    /// covers at least two scrapes, but stays short, so that a former leader's gauges expire. Host names are turned
+    /// off, because no alert would match the gauges (1.1.0 and later).
     /// </summary>
     private static MapValue Telemetry(Monitoring monitoring)
     {
@@ -138,23 +139,23 @@ internal sealed class DerivedKeys(
     }
 
     /// <summary>
-    /// All servers except the agent itself. After joining itself, it would never retry the others. Clients share one
-    /// list.
+    /// The agent's <c>retry_join</c>: the servers except the agent itself, because after joining itself it would never
+    /// retry the others. Agents with the same list share one object.
     /// </summary>
     private ListValue Join(Member member, Member[] local)
     {
         var own = member.Ports.SerfLan.Number;
         var named = local.Where(s => s.Advertised.Length > 0);
-        var isNamed = member.IsServer && named.Take(EnoughToJoin).Any(IsItself);
+        var isInOwnList = member.IsServer && named.Take(EnoughToJoin).Any(IsItself);
         var key = (member.Datacenter, own, member.IsServer);
-        if (!isNamed && _joins.TryGetValue(key, out var known))
+        if (!isInOwnList && _joins.TryGetValue(key, out var known))
             return known;
         var join = ListValue.From(
             (member.IsServer ? named.Where(s => !IsItself(s)).Take(EnoughToJoin) : named).Select(s =>
                 Entry(s.Advertised, s.Ports.SerfLan.Number, own, StandardSerfLan)
             )
         );
-        if (!isNamed)
+        if (!isInOwnList)
             _joins[key] = join;
         return join;
 

@@ -64,7 +64,8 @@ internal sealed class EnvoyProxies
     private static MapValue? FindSidecar(MapValue service) => service.At("connect", "sidecar_service") as MapValue;
 
     /// <summary>
-    /// Consul's automatic ports follow the order of the files, and move at a reload. A hash of the ID doesn't.
+    /// Gives a sidecar without a port one that follows from a hash of the service's ID. Consul's own choice depends on
+    /// the order of the files, so it can move at a reload.
     /// </summary>
     private MapValue AssignSidecarPort(MapValue service)
     {
@@ -88,7 +89,8 @@ internal sealed class EnvoyProxies
         var port = Math.Clamp(definition.Number("port") ?? 0, 0, ushort.MaxValue);
         var adminPort = TakePort(FirstAdminPort, AdminPorts, port);
         _apps.Add(CreateApp(service, proxy, port, adminPort));
-        // One wrong listener in an entry must not take all instances out of DNS, with their other listeners.
+        // For a gateway whose listeners are in a configuration entry, check the admin port. Otherwise, one wrong
+        // listener would take all instances of the gateway out of DNS.
         var endpoint = proxy.HasPortsInEntry
             ? Address.WithPort("127.0.0.1", adminPort)
             : proxy.PublicListeners.FirstOrDefault()?.LocalEndpoint;
@@ -126,7 +128,7 @@ internal sealed class EnvoyProxies
     private App CreateApp(MapValue service, MeshProxy proxy, int port, int adminPort)
     {
         var name = (service.Text("name") ?? proxy.ServiceId) + (proxy.IsNested ? "-sidecar-proxy" : "");
-        // A gateway can get a new port from an entry that the inventory doesn't have.
+        // Let every gateway bind low ports, because an entry that the inventory doesn't have can give it one.
         var bindsLowPorts = proxy.IsGateway || proxy.Listeners.Any(listener => listener.Port < FirstUnprivilegedPort);
         var settings = MapValue.Derived(
             ("proxy_id", proxy.Id),
@@ -140,7 +142,16 @@ internal sealed class EnvoyProxies
         return new App(appName, _agent.Settings["envoy"]!.Span, AppPreset.Envoy, settings);
     }
 
-    /// <summary>The first free port of a range from an offset on. 0 if there is none.</summary>
-    private int TakePort(int first, int count, int offset) =>
-        Enumerable.Range(0, count).Select(i => first + ((offset + i) % count)).FirstOrDefault(_takenPorts.Add);
+    /// <summary>Reserves the first free port of a range, searching from an offset. Returns 0 if none is free.</summary>
+    private int TakePort(int first, int count, int offset)
+    {
+        for (var i = 0; i < count; i++)
+        {
+            var port = first + ((offset + i) % count);
+            if (_takenPorts.Add(port))
+                return port;
+        }
+
+        return 0;
+    }
 }

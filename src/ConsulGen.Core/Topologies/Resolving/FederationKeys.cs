@@ -49,8 +49,9 @@ internal sealed class FederationKeys(
             : null;
 
     /// <summary>
-    /// A server's <c>addresses</c>. A peering token names its own address, but the port for peers listens only on
-    /// <c>client_addr</c> (run with 1.21.4). Null if that includes the address.
+    /// A server's <c>addresses</c>, which make the port for peers listen on the server's own address. A peering token
+    /// names that address, but by default the port listens only on <c>client_addr</c> (run with 1.21.4). Null if no
+    /// change is needed.
     /// </summary>
     public MapValue? AddressesOf(DerivedKeys.Member member, MapValue declared)
     {

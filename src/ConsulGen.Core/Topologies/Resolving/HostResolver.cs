@@ -128,7 +128,8 @@ internal sealed class HostResolver
             var pool = HostSettingsReader.ReadPool(host.Name, block, datacenter.Networks);
             if (host.Role == Role.Server && Uri.TryCreate(_inventory.Deploy.Api, UriKind.Absolute, out var api))
                 pool = pool with { Api = api.Host is "" ? null : api };
-            // Pools have the same stand-in for their address, but share no machine.
+            // All pools have the same stand-in for their address. A network of its own keeps each pool from counting as
+            // the same machine as another.
             draft = draft with { Pool = pool, Network = $"{datacenter.Name}/{host.Name}" };
         }
 
@@ -145,12 +146,14 @@ internal sealed class HostResolver
         var blocks = level.Security.Select(placeholders.Expand);
         if (host.Pool is not null && !isServer)
             blocks = blocks with { Tls = Tls.AddPoolDefaults(blocks.Tls) };
+        // A client gets the web UI only if its role, its group or the host itself sets `ui`.
         if (blocks.Ui is not null && !isServer && !SetsUi(host.Level, datacenter.Level))
             blocks = blocks with { Ui = null };
         var declared = blocks.AreUnset ? level.GetAgent(install.Version) : ApplyPresets(draft, blocks, install);
         placeholders.HasExpandedCollection = false;
         var agent = Expand(declared, placeholders);
-        // Rules can't find a position for values within such a placeholder.
+        // If a placeholder stood for a whole list or map, keep the expanded settings as the declared ones. Otherwise,
+        // rules couldn't find a position for the values inside.
         if (placeholders.HasExpandedCollection)
             declared = agent;
         var ports = PortsOf(isServer, install.Version, agent.Map("ports"), portSet, draft.Offset);
@@ -216,6 +219,7 @@ internal sealed class HostResolver
         draft.Placeholders.HasExpandedCollection = false;
         var services = Services(draft.Level, draft.Placeholders);
         var declared = draft.Level.Services;
+        // As in AddAgent, rules need the expanded values if a placeholder stood for a whole list or map.
         if (draft.Placeholders.HasExpandedCollection)
             declared = MapValue.Sorted(services.Select(ToEntry), declared.Origin);
         return draft with { Services = services, DeclaredServices = declared };
@@ -302,7 +306,7 @@ internal sealed class HostResolver
             IsManaged = draft.Level.IsManaged,
             Pool = draft.Pool,
             Firewall = Firewall(draft),
-            // The function would keep the placeholders of each host in memory.
+            // Without variables, avoid a function that would keep each host's placeholders in memory.
             Vars = draft.Level.Vars.IsEmpty ? () => MapValue.Empty : draft.Placeholders.Vars,
             DnsForward = resolver,
             CustomFiles = CustomFiles(draft),
@@ -367,7 +371,10 @@ internal sealed class HostResolver
         return "";
     }
 
-    /// <summary>Load balancers forward TLS connections unchanged, so callers check the clients' certificates.</summary>
+    /// <summary>
+    /// The addresses of load balancers that forward TLS connections to clients. Callers check a client's certificate
+    /// against these addresses.
+    /// </summary>
     private ImmutableArray<string> TlsBalancerAddresses(DatacenterEntry datacenter) =>
         _balancerAddresses.GetOrAdd(datacenter, FindTlsBalancerAddresses);
 

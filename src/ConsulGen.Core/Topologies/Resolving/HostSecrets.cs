@@ -13,7 +13,7 @@ internal sealed class HostSecrets(ImmutableSortedDictionary<string, SecretDefini
         select KeyValuePair.Create(name, new SecretDefinition(name, SourceSpan.None, SecretSource.Generated, ""))
     );
 
-    private readonly ImmutableArray<SecretDefinition> _own =
+    private readonly ImmutableArray<SecretDefinition> _withPlaceholders =
     [.. secrets.Values.Where(s => s.Source == SecretSource.File && s.Text.Contains("${", StringComparison.Ordinal))];
 
     public ImmutableSortedDictionary<string, SecretDefinition> Read(
@@ -22,11 +22,13 @@ internal sealed class HostSecrets(ImmutableSortedDictionary<string, SecretDefini
         Placeholders placeholders
     )
     {
-        if (_own.IsEmpty || (!config.HoldsSecret && !services.Any(s => s.Definition.HoldsSecret)))
+        if (_withPlaceholders.IsEmpty || (!config.HoldsSecret && !services.Any(s => s.Definition.HoldsSecret)))
             return _all;
         var needed = SecretValue.NamesIn(config).Union(services.SelectMany(s => SecretValue.NamesIn(s.Definition)));
         return _all.SetItems(
-            _own.Where(s => needed.Contains(s.Name)).Select(s => KeyValuePair.Create(s.Name, Expanded(s, placeholders)))
+            _withPlaceholders
+                .Where(s => needed.Contains(s.Name))
+                .Select(s => KeyValuePair.Create(s.Name, Expanded(s, placeholders)))
         );
     }
 

@@ -141,7 +141,7 @@ internal sealed class InstallReader(FindingBag findings)
 internal sealed class PathChecks(FindingBag findings)
 {
     private readonly Dictionary<SourceSpan, string> _reported = [];
-    private readonly HashSet<object> _checked = new(ReferenceEqualityComparer.Instance);
+    private readonly HashSet<object> _checkedPaths = new(ReferenceEqualityComparer.Instance);
     private (ConsulInstall? Install, MapValue? Supervisor) _checkedDirectories;
 
     public void Check(HostResolver.Draft draft, Agent agent)
@@ -153,7 +153,10 @@ internal sealed class PathChecks(FindingBag findings)
         CheckDirectories(draft, agent.Install);
     }
 
-    /// <summary>systemd, supervisor and install.sh need absolute paths without special characters.</summary>
+    /// <summary>
+    /// Reports paths that aren't absolute or have special characters, which systemd, supervisor and install.sh can't
+    /// use.
+    /// </summary>
     private void CheckPaths(MapValue config)
     {
         foreach (var key in (ReadOnlySpan<string>)["data_dir", "log_file", "pid_file"])
@@ -167,7 +170,7 @@ internal sealed class PathChecks(FindingBag findings)
                 );
             if (config[key] is not ScalarValue { Kind: ScalarKind.String } path)
                 continue;
-            var isNew = _checked.Add(path);
+            var isNew = _checkedPaths.Add(path);
             if (!isNew || NamePatterns.IsAbsolutePath(path.Text))
                 continue;
             // An empty log_file or pid_file means no file, but the agent doesn't start without data_dir.
@@ -187,9 +190,12 @@ internal sealed class PathChecks(FindingBag findings)
         }
     }
 
-    /// <summary>A directory can't have the path of a configuration file.</summary>
+    /// <summary>
+    /// Reports a directory for units or configuration whose path is also that of one of the agent's files.
+    /// </summary>
     private void CheckDirectories(HostResolver.Draft draft, ConsulInstall install)
     {
+        // Hosts of a group follow each other, so skip a host with the same settings as the one before.
         if (!draft.Level.Supervisor.HasPlaceholders && _checkedDirectories == (install, draft.Level.Supervisor))
             return;
         _checkedDirectories = (install, draft.Level.Supervisor);
@@ -197,6 +203,7 @@ internal sealed class PathChecks(FindingBag findings)
             ? draft.Placeholders.Expand(draft.Level.Supervisor).Text("conf_dir") ?? "/"
             : install.UnitDir;
         var unit = install.Supervisor ? directory : $"{directory}/{install.Unit}.service";
+        // Consul reads each name with these extensions in its configuration directory as a file.
         var inside = directory.StartsWith(install.ConfigDir + "/", StringComparison.Ordinal)
             ? directory[(install.ConfigDir.Length + 1)..].Split('/')[0]
             : "";

@@ -62,7 +62,7 @@ internal static class MonitoringReader
     /// <summary>Adds the file for the token that ConsulGen creates, if Prometheus asks agents with ACLs.</summary>
     public static Monitoring? AddDefaultToken(Monitoring? monitoring, IEnumerable<Agent> agents)
     {
-        // A written null means that Prometheus has no token.
+        // Keep a `token_file` that the inventory sets. That includes null, which means no token.
         if (monitoring is null or { TokenFileSpan.Exists: true } or { ScrapeAgents: false, Jobs.IsEmpty: true })
             return monitoring;
         var withAcls = agents.Where(a => a.Acl.IsOn).ToList();

@@ -15,7 +15,8 @@ internal sealed class Placeholders(HostFacts? facts, MapValue vars, ExpansionLim
     private const int MaxDepth = 16;
 
     /// <summary>
-    /// Consul has no longer values. Variables that use each other could otherwise grow without limit.
+    /// The longest text that one value can expand to. Consul has no longer values, and variables that use each other
+    /// could otherwise grow without limit.
     /// </summary>
     private const int MaxLength = 64 * 1024;
 
@@ -23,20 +24,25 @@ internal sealed class Placeholders(HostFacts? facts, MapValue vars, ExpansionLim
     /// Placeholders below <c>claim_assertions</c> that Consul expands itself for each client
     /// (agent/consul/auto_config_endpoint.go).
     /// </summary>
-    private static readonly ImmutableArray<string> OfAssertions = ["node", "partition", "segment"];
+    private static readonly ImmutableArray<string> NamesInAssertions = ["node", "partition", "segment"];
 
     /// <summary>Placeholders that stay as they are in the value that is being expanded.</summary>
-    private ImmutableArray<string> _kept = [];
+    private ImmutableArray<string> _keptNames = [];
 
-    // Null until it is needed, because few variables contain others.
-    private Dictionary<string, Value?>? _known;
+    /// <summary>
+    /// The results for variables that contain placeholders. Null until the first one, because few hosts have any.
+    /// </summary>
+    private Dictionary<string, Value?>? _expandedVariables;
 
     // The variables that are being expanded, from outside to inside.
-    private List<string> Open => field ??= [];
+    private List<string> VariablesInProgress => field ??= [];
 
     private const int MaxNames = 12;
 
-    /// <summary>Whether a placeholder was replaced by a list or a map. Callers reset it.</summary>
+    /// <summary>
+    /// Whether a placeholder was replaced by a list or a map. To find that out for one block, set this to false, expand
+    /// the block, and read it again.
+    /// </summary>
     public bool HasExpandedCollection { get; set; }
 
     /// <summary>
@@ -63,7 +69,9 @@ internal sealed class Placeholders(HostFacts? facts, MapValue vars, ExpansionLim
         return result;
     }
 
-    /// <summary>A placeholder for a list or a map is an error here, and gives null.</summary>
+    /// <summary>
+    /// Expands a single value. If the result is a list or a map, it reports that and returns YAML's null.
+    /// </summary>
     public ScalarValue Expand(ScalarValue scalar)
     {
         if (!scalar.HasPlaceholders)
@@ -100,15 +108,18 @@ internal sealed class Placeholders(HostFacts? facts, MapValue vars, ExpansionLim
 
     private Value Expand(Entry entry, int depth)
     {
-        var outer = _kept;
-        _kept = entry.Key switch
+        var outer = _keptNames;
+        _keptNames = entry.Key switch
         {
-            "claim_assertions" => OfAssertions,
+            // Consul expands these names itself.
+            "claim_assertions" => NamesInAssertions,
+            // In `backup.after`, the backup script replaces ${file} with the path of the snapshot.
             "after" => [Backup.FilePlaceholder],
             _ => outer,
         };
         var expanded = Expand(entry.Value, depth);
-        _kept = outer;
+        _keptNames = outer;
+        // A placeholder in `tags+` can expand to a tag that the inherited list already has.
         return entry.Value.HasPlaceholders ? Merge.RemoveRepeatedTags(entry.Key, expanded) : expanded;
     }
 
@@ -119,7 +130,7 @@ internal sealed class Placeholders(HostFacts? facts, MapValue vars, ExpansionLim
         {
             var expanded = Expand(item, depth);
             if (item is ScalarValue && expanded is ListValue several)
-                items.AddRange(several.Items.Select(i => At(i, item.Origin)));
+                items.AddRange(several.Items.Select(i => WithOrigin(i, item.Origin)));
             else
                 items.Add(expanded);
         }
@@ -128,7 +139,7 @@ internal sealed class Placeholders(HostFacts? facts, MapValue vars, ExpansionLim
     }
 
     /// <summary>The value with the placeholder's position.</summary>
-    private static Value At(Value value, Origin place) =>
+    private static Value WithOrigin(Value value, Origin place) =>
         value switch
         {
             ScalarValue scalar => new ScalarValue(scalar.Kind, scalar.Text)
@@ -160,7 +171,7 @@ internal sealed class Placeholders(HostFacts? facts, MapValue vars, ExpansionLim
         return found switch
         {
             null => scalar,
-            ScalarValue inner => At(inner, scalar.Origin),
+            ScalarValue inner => WithOrigin(inner, scalar.Origin),
             _ => CheckSize(found, scalar),
         };
     }
@@ -215,13 +226,16 @@ internal sealed class Placeholders(HostFacts? facts, MapValue vars, ExpansionLim
         return new ScalarValue(ScalarKind.String, result.ToString()) { Origin = scalar.Origin };
     }
 
-    /// <summary>Limits maps and lists, because nested lists can grow exponentially.</summary>
+    /// <summary>
+    /// Returns the list or map that a placeholder stands for. If that is too large, it reports a finding and returns
+    /// the placeholder, because nested lists can grow exponentially.
+    /// </summary>
     private Value CheckSize(Value found, ScalarValue scalar)
     {
         var count = ExpansionLimit.Count(found);
         HasExpandedCollection = true;
         if (count <= Limits.ExpandedValues)
-            return limit.TryTake(count, scalar.Span) ? At(found, scalar.Origin) : scalar;
+            return limit.TryTake(count, scalar.Span) ? WithOrigin(found, scalar.Origin) : scalar;
         Limits.Report(
             findings,
             scalar.Span,
@@ -247,10 +261,16 @@ internal sealed class Placeholders(HostFacts? facts, MapValue vars, ExpansionLim
         return "";
     }
 
-    /// <summary>A fact or a variable. Reports a finding if there is neither.</summary>
-    private (string? Fact, Value? Variable) LookUp(ReadOnlySpan<char> name, SourceSpan span, int depth)
+    /// <summary>
+    /// Looks up the name of a placeholder. A built-in fact such as <c>address</c>, and a placeholder that stays as it
+    /// is, give a <c>Text</c>. A variable or a reference to other hosts gives a <c>Value</c> of any type. Both are null
+    /// after a finding.
+    /// </summary>
+    private (string? Text, Value? Value) LookUp(ReadOnlySpan<char> name, SourceSpan span, int depth)
     {
-        if (depth <= MaxDepth && facts is not null && facts.TryGet(name, out var fact))
+        // Beyond the depth limit, even a fact goes on to Variable, which reports the nesting.
+        var isWithinDepth = depth <= MaxDepth;
+        if (isWithinDepth && facts is not null && facts.TryGet(name, out var fact))
         {
             if (fact is null)
                 Report(
@@ -263,7 +283,7 @@ internal sealed class Placeholders(HostFacts? facts, MapValue vars, ExpansionLim
             return (fact, null);
         }
 
-        if (!_kept.IsEmpty && _kept.Contains(name.ToString()))
+        if (!_keptNames.IsEmpty && _keptNames.Contains(name.ToString()))
             return ($"${{{name}}}", null);
         return (
             null,
@@ -288,10 +308,10 @@ internal sealed class Placeholders(HostFacts? facts, MapValue vars, ExpansionLim
 
     private Value? Variable(string name, SourceSpan span, int depth)
     {
-        var at = Open.IndexOf(name);
+        var at = VariablesInProgress.IndexOf(name);
         if (at >= 0)
         {
-            var cycle = Open.Skip(at).Append(name).Select(n => n.Truncate()).ToList();
+            var cycle = VariablesInProgress.Skip(at).Append(name).Select(n => n.Truncate()).ToList();
             ReportInvalid(
                 span,
                 cycle.Count == 2
@@ -314,7 +334,7 @@ internal sealed class Placeholders(HostFacts? facts, MapValue vars, ExpansionLim
             return null;
         }
 
-        if (!name.StartsWith("vars.", StringComparison.Ordinal) || vars.At(name[5..].Split('.')) is not { } variable)
+        if (FindInVars(name) is not { } variable)
         {
             ReportUnknown(name, span);
             return null;
@@ -323,14 +343,18 @@ internal sealed class Placeholders(HostFacts? facts, MapValue vars, ExpansionLim
         if (!variable.HasPlaceholders)
             return variable;
         // Without this cache, variables that use each other several times would take exponential time.
-        _known ??= new(StringComparer.Ordinal);
-        if (_known.TryGetValue(name, out var known))
+        _expandedVariables ??= new(StringComparer.Ordinal);
+        if (_expandedVariables.TryGetValue(name, out var known))
             return known;
-        Open.Add(name);
+        VariablesInProgress.Add(name);
         known = Expand(variable, depth + 1);
-        Open.RemoveAt(Open.Count - 1);
-        return _known[name] = known;
+        VariablesInProgress.RemoveAt(VariablesInProgress.Count - 1);
+        return _expandedVariables[name] = known;
     }
+
+    /// <summary>The unexpanded value of a name such as <c>vars.db.port</c>. Null if there is none.</summary>
+    private Value? FindInVars(string name) =>
+        name.StartsWith("vars.", StringComparison.Ordinal) ? vars.At(name["vars.".Length..].Split('.')) : null;
 
     private void ReportUnknown(string name, SourceSpan span)
     {

@@ -16,7 +16,7 @@ public sealed class TopologyResolver
     /// With fewer hosts, starting a second thread takes longer than resolving them. With 10,000 hosts, it saves a tenth
     /// of an unchanged build.
     /// </summary>
-    private const int WorthThreads = 1000;
+    private const int MinHostsForTwoThreads = 1000;
 
     private readonly Inventory _inventory;
     private readonly FindingBag _findings;
@@ -41,7 +41,8 @@ public sealed class TopologyResolver
         if (monitoring is not null && _inventory.Federation.AreSeparate)
             monitoring = monitoring with { HasSeparateClusters = true };
         var hosts = _inventory.Datacenters.SelectMany(HostReferences.Indexed).ToArray();
-        HostResolver[] resolvers = [new(_inventory, 2), new(_inventory, 2)];
+        // Each of the two threads has its own resolver. The first pass resolves what depends on one host only.
+        HostResolver[] resolvers = [new(_inventory, share: 2), new(_inventory, share: 2)];
         var drafts = new Draft[hosts.Length];
         RunOnTwoThreads(hosts.Length, (half, i) =>
             drafts[i] = resolvers[half].CreateDraft(hosts[i].Datacenter, hosts[i].Host, hosts[i].Index)
@@ -61,12 +62,13 @@ public sealed class TopologyResolver
                 monitoring
             ))
             .ToArray();
-        var reported = new ClusterApiResolver(resolvers[0].HostReferences, _findings);
-        var entries = reported.Entries(_inventory);
+        var clusterApi = new ClusterApiResolver(resolvers[0].HostReferences, _findings);
+        var entries = clusterApi.Entries(_inventory);
         var meshEntries = _inventory.Datacenters.ToDictionary(
             d => d.Name,
             d => new MeshEntries(entries, d.Name, _inventory.Federation.AreSeparate)
         );
+        // The second pass adds what depends on other hosts. A load balancer has no agent, and stays null.
         var finished = new Agent?[hosts.Length];
         RunOnTwoThreads(hosts.Length, (half, i) =>
             finished[i] = drafts[i].Member is null
@@ -89,7 +91,7 @@ public sealed class TopologyResolver
             .. _inventory.Datacenters.Select(d =>
                 Datacenter(d, agents.GetValueOrDefault(d.Name, []), loadBalancers, resolvers[0]) with
                 {
-                    External = reported.Services(_inventory.Name, d, agents.GetValueOrDefault(d.Name, [])),
+                    External = clusterApi.Services(_inventory.Name, d, agents.GetValueOrDefault(d.Name, [])),
                 }
             ),
         ];
@@ -108,8 +110,8 @@ public sealed class TopologyResolver
             IsImported = _inventory.IsImported,
             Identity = _inventory.Identity,
             ConfigEntries = entries,
-            KvPairs = [.. _inventory.Datacenters.SelectMany(d => reported.Keys(d, files))],
-            PreparedQueries = [.. _inventory.Datacenters.SelectMany(reported.Queries)],
+            KvPairs = [.. _inventory.Datacenters.SelectMany(d => clusterApi.Keys(d, files))],
+            PreparedQueries = [.. _inventory.Datacenters.SelectMany(clusterApi.Queries)],
         };
     }
 
@@ -246,7 +248,7 @@ public sealed class TopologyResolver
     /// <summary>Runs each half on its own thread, so that neighbors can still share results.</summary>
     private static void RunOnTwoThreads(int count, Action<int, int> action)
     {
-        var middle = count < WorthThreads ? count : count / 2;
+        var middle = count < MinHostsForTwoThreads ? count : count / 2;
         ParallelWork.For(middle < count ? 2 : 1, RunHalf, portion: 1);
 
         void RunHalf(int half)
@@ -294,7 +296,7 @@ public sealed class TopologyResolver
                 [.. agents.Where(a => a.Role == role && a.Ports[name.Name].IsOpen && a.Address.Length > 0)];
                 var port = PortOf(name, backends) + draft.Offset;
                 var servesApi = name.Name is "http" or "https" && !backends.IsEmpty;
-                // Clients forward blocking queries to the servers.
+                // Clients forward blocking queries to the servers, so the servers' time limits count too.
                 var answering = agents.Where(a => a.IsServer).Concat(backends);
                 listeners.Add(
                     new Listener(name, port, role, backends, wanted[name.Name].First().Span)

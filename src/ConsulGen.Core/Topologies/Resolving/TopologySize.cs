@@ -48,12 +48,12 @@ public sealed class TopologySize
     {
         foreach (var datacenter in inventory.Datacenters)
         {
-            var joined = datacenter.Hosts.Count(h => h.Role == Role.Server);
+            var serverCount = datacenter.Hosts.Count(h => h.Role == Role.Server);
             var networks = new Lazy<int>(() => Network.Aggregate(AddressesOf(datacenter)).Count());
             // Each range has two addresses.
             var ranges = new Lazy<int>(() => Network.Ranges(AddressesOf(datacenter)).Count() * 2);
             foreach (var host in datacenter.Hosts)
-                Count(host, joined, level =>
+                Count(host, serverCount, level =>
                     (level.Firewall.Text(LevelKey.FirewallTool) == "nftables" ? ranges : networks).Value
                 );
         }
@@ -76,15 +76,15 @@ public sealed class TopologySize
 
     /// <param name="addresses">The number of addresses in the firewall rules of a host. Each host has all of
     /// them.</param>
-    private void Count(HostEntry host, int joined, Func<EffectiveLevel, int> addresses)
+    private void Count(HostEntry host, int serverCount, Func<EffectiveLevel, int> addresses)
     {
         var level = ResolveAndCount(host.Level, host);
         if (!_characters.TryGetValue(level, out var characters))
             _characters[level] = characters = Characters(level);
-        characters += (long)joined * Address;
-        Pass(ref _text, characters, Limits.SettingsText, host.Span, "characters in the settings of its hosts");
+        characters += (long)serverCount * Address;
+        AddAndCheck(ref _text, characters, Limits.SettingsText, host.Span, "characters in the settings of its hosts");
         if (!level.Firewall.IsEmpty)
-            Pass(
+            AddAndCheck(
                 ref _firewalls,
                 (long)addresses(level) * Address,
                 Limits.SettingsText,
@@ -100,7 +100,7 @@ public sealed class TopologySize
                 "Use 3 or 5 servers in each datacenter. All other hosts are clients."
             );
         if (host.Role != Role.LoadBalancer)
-            Pass(
+            AddAndCheck(
                 ref _services,
                 level.Services.Entries.Length,
                 Limits.ServiceFiles,
@@ -119,7 +119,7 @@ public sealed class TopologySize
             return _levels[level] = above;
         var effective = EffectiveLevel.Resolve(level, _levels);
         if (above is not null && !ReferenceEquals(effective, above))
-            Pass(
+            AddAndCheck(
                 ref _copied,
                 CountCopiedEntries(effective.Settings, above.Settings),
                 Limits.InheritedValues,
@@ -142,7 +142,7 @@ public sealed class TopologySize
         return sum;
     }
 
-    private void Pass(
+    private void AddAndCheck(
         ref long sum,
         long more,
         int limit,

@@ -26,6 +26,7 @@ public sealed record AclObjects(string Primary, ImmutableArray<AclPolicy> Polici
     /// </summary>
     public static ImmutableArray<AclObjects> In(Topology topology) =>
         [
+            // An inventory can have no agents, and manage ACL objects through `deploy.api`.
             .. from domain in topology is { Agents: [], Deploy.Api: not null, Datacenters: [var first, ..] }
                 ? [new AclDomain(first.Name.ToLowerInvariant(), [])]
                 : AclDomain.In(topology)
@@ -34,7 +35,10 @@ public sealed record AclObjects(string Primary, ImmutableArray<AclPolicy> Polici
             select For(domain, topology, GetsIssuedTokens) with { GivenTokens = given.RemoveAll(t => t.Users.IsEmpty) },
         ];
 
-    /// <summary>Nobody would install the tokens of an unmanaged host, unless the inventory has their source.</summary>
+    /// <summary>
+    /// Whether ConsulGen creates the agent's tokens. By default, an unmanaged host gets them only if the inventory has
+    /// their source, because nobody would install a generated token there.
+    /// </summary>
     private static bool GetsIssuedTokens(Agent agent)
     {
         if (agent.IssuesTokens is { } isChosen)
@@ -89,7 +93,8 @@ public sealed record AclObjects(string Primary, ImmutableArray<AclPolicy> Polici
             tokens[name] = token;
         }
 
-        // The servers' disks have all tokens anyway. With this one, nobody else can bootstrap the ACLs first.
+        // A pool's servers get their own management token, so that nobody else can bootstrap the ACLs first. That is no
+        // new risk, because their disks have all tokens anyway.
         void AddPoolManagement(Agent pool)
         {
             var name = $"{pool.Datacenter}.{pool.Name}.management";
@@ -107,7 +112,7 @@ public sealed record AclObjects(string Primary, ImmutableArray<AclPolicy> Polici
                 allowed.Add(AclPolicies.ForDns());
             else if (needed.FindsUpstreams)
                 allowed.Add(AclPolicies.ForUpstreams());
-            // Requests without a token get the default token's rights, and mesh:write can reconfigure all proxies.
+            // Never give mesh:write to the default token. Requests without a token could then reconfigure all proxies.
             if (needed.RunsMeshGateway && !needed.Slots.Contains("default"))
                 allowed.Add(AclPolicies.ForMeshGateway());
             if (needed.RunsApiGateway)

@@ -9,7 +9,7 @@ public sealed class PoolSecrets(Agent pool, Topology topology)
     private readonly IReadOnlyList<SecretCopy> _copies = topology.RequiredSecrets.For(pool);
     private readonly SecretReference? _gossipKey = topology.RequiredSecrets.ClusterOf(pool).GossipKey?.Reference;
 
-    /// <summary>A machine refuses a document with another one.</summary>
+    /// <summary>Identifies the pool in the document. A machine refuses a document with another ID.</summary>
     public string Id => $"{topology.Name}/{pool.Datacenter}/{pool.Name}";
 
     public bool IsEmpty => _copies.Count == 0;
@@ -36,7 +36,8 @@ public sealed class PoolSecrets(Agent pool, Topology topology)
         string? oldGossipKey
     )
     {
-        // An agent sends with its first key. In every step of a rotation, all members can read the old one.
+        // An agent encrypts with its first key. Put the old key first, because all members can read it in every step of
+        // a rotation.
         string?[] keys = _copies.Any(c => c.Reference == _gossipKey) ? [oldGossipKey, getValue(_gossipKey!)] : [];
         var document = JsonLines.Map(
             ("pool", Id),

@@ -85,7 +85,10 @@ public sealed record RequiredCertificate(Agent? Agent, IEnumerable<LoadBalancer>
 
     public string Holder => Agent?.Name ?? "prometheus";
 
-    /// <summary>The certificate of a host <c>web-key</c> must not have the path of the key of <c>web</c>.</summary>
+    /// <summary>
+    /// The certificate's path. It ends with <c>.crt</c> for a host such as <c>web-key</c>, because <c>web-key.pem</c>
+    /// is the key of <c>web</c>.
+    /// </summary>
     public string Path => Stem + (Stem.EndsWith("-key", StringComparison.OrdinalIgnoreCase) ? ".crt" : ".pem");
 
     public string KeyPath => Stem + "-key.pem";

@@ -54,7 +54,8 @@ internal sealed class SecretDistribution
             if (token.Users is [(var pool, Pool.ManagementSecret)])
             {
                 AddCopy(pool, new SecretCopy(reference, null, Pool.ManagementSecret));
-                // Unlike the token for snapshots, it works before the first deployment.
+                // A pool's backups use its management token, because the token for snapshots doesn't exist before the
+                // first deployment.
                 if (pool.ActiveBackup?.TokenFile is { } file)
                     AddCopy(pool, new SecretCopy(reference, file));
             }
@@ -130,7 +131,7 @@ internal sealed class SecretDistribution
         var isOnHost = kind == SecretKind.Given && secret.Source == SecretSource.File;
         if (isOnHost || (kind != SecretKind.GossipKey && !agent.IsManaged))
             return null;
-        // With the other tokens, so that rotating all of them after a theft replaces it too.
+        // Store the recovery token with the other tokens, so that rotating all of them after a theft replaces it too.
         var isRecoveryToken = name == GeneratedSecrets.RecoveryToken && secret.Source == SecretSource.Generated;
         var reference = isRecoveryToken
             ? SecretReference.InGroup(SecretFiles.Tokens, "servers.recovery")
@@ -152,7 +153,9 @@ internal sealed class SecretDistribution
             }
     }
 
-    /// <summary>A file that the inventory's <c>files</c> puts at the same path wins.</summary>
+    /// <summary>
+    /// Gives a host a copy of a secret, unless another secret or one of its <c>files</c> has that path.
+    /// </summary>
     private void AddCopy(Host host, SecretCopy copy)
     {
         if (!_copies.TryGetValue((host.Datacenter, host.Name), out var copies))

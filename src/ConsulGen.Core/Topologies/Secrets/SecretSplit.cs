@@ -17,8 +17,8 @@ internal static class SecretSplit
         if (!HasSecretService(agent))
             return hidden;
         var before = hidden["services"] is ListValue list ? list.Items : [];
-        var closed = agent.Services.Select(s => s.Definition).Where(d => d.HoldsSecret);
-        return Merge.Maps(hidden, MapValue.Derived(("services", new ListValue([.. before, .. closed]))));
+        var secretServices = agent.Services.Select(s => s.Definition).Where(d => d.HoldsSecret);
+        return Merge.Maps(hidden, MapValue.Derived(("services", new ListValue([.. before, .. secretServices]))));
     }
 
     public static bool HasSecretService(Agent agent) => agent.Services.Any(s => s.Definition.HoldsSecret);
@@ -40,13 +40,13 @@ internal static class SecretSplit
     {
         if (!map.HoldsSecret)
             return map;
-        var open = ImmutableArray.CreateBuilder<Entry>(map.Entries.Length);
+        var kept = ImmutableArray.CreateBuilder<Entry>(map.Entries.Length);
         foreach (var entry in map.Entries)
             if (!entry.Value.HoldsSecret)
-                open.Add(entry);
+                kept.Add(entry);
             else if (entry.Value is MapValue inner && WithoutSecrets(inner) is { IsEmpty: false } rest)
-                open.Add(entry with { Value = rest });
-        return MapValue.Sorted(open.DrainToImmutable(), map.Origin);
+                kept.Add(entry with { Value = rest });
+        return MapValue.Sorted(kept.DrainToImmutable(), map.Origin);
     }
 
     private static Value? SecretPart(Value value)

@@ -10,7 +10,7 @@ internal sealed class DashboardEmitter : ITopologyEmitter
     /// <summary>The columns of Grafana's grid.</summary>
     private const int Columns = 24;
 
-    private const int MaxLines = 4;
+    private const int MaxGraphsInRow = 4;
 
     public IEnumerable<BundleFile> Emit(Topology topology)
     {
@@ -31,7 +31,8 @@ internal sealed class DashboardEmitter : ITopologyEmitter
                 )
             );
             var height = row.Panels[0].IsNumber ? 4 : 8;
-            var width = Columns / Math.Min(row.Panels.Length, row.Panels[0].IsNumber ? row.Panels.Length : MaxLines);
+            var panelsInRow = row.Panels[0].IsNumber ? row.Panels.Length : Math.Min(row.Panels.Length, MaxGraphsInRow);
+            var width = Columns / panelsInRow;
             foreach (var (i, panel) in row.Panels.Index())
                 panels.Add(Panel(panel, panels.Count + 1, GridPosition(i * width, y, width, height)));
             y += height;

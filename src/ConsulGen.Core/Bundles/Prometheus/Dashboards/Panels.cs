@@ -117,12 +117,13 @@ internal sealed class Panels(Topology topology)
 
     private IEnumerable<Panel> Api()
     {
-        // During an upgrade, agents report both.
-        var byPath = topology.Agents.Any(CountsUsage);
-        var byName = topology.Agents.Any(a => !CountsUsage(a));
+        // Consul 1.9 and later put a request's path into labels, and older versions into the metric's name. An
+        // inventory can have both during an upgrade.
+        var hasPathLabels = topology.Agents.Any(CountsUsage);
+        var hasPathsInNames = topology.Agents.Any(a => !CountsUsage(a));
         var requests = new List<Query>();
         var times = new List<Query>();
-        if (byPath)
+        if (hasPathLabels)
         {
             requests.Add(new Query(Rate("consul_api_http_count", "method, path"), "{{method}} {{path}}"));
             times.Add(
@@ -133,7 +134,7 @@ internal sealed class Panels(Topology topology)
             );
         }
 
-        if (byName)
+        if (hasPathsInNames)
         {
             // Prometheus rejects a rate over several metric names, because the results would have the same labels. So
             // they are added up first.
@@ -234,9 +235,9 @@ internal sealed class Panels(Topology topology)
         new(title, unit, description, new Query(expression, "{{datacenter}}"));
 
     /// <summary>
-    /// Most of Consul's counters appear with their first event, and expire after <c>prometheus_retention_time</c>.
-    /// Prometheus sees no increase in that, so a new series counts with its whole value. Only servers count, because a
-    /// client that is cut off sees all others fail.
+    /// A query for the increase of a counter. Most of Consul's counters appear with their first event, and expire after
+    /// <c>prometheus_retention_time</c>. Prometheus sees no increase when a series appears, so the query counts a new
+    /// series with its whole value. It uses only servers, because a client that is cut off sees all others fail.
     /// </summary>
     private static string Increase(string counter)
     {
@@ -256,7 +257,10 @@ internal sealed class Panels(Topology topology)
         return $"sum by ({labels}) (({series} {isNew}) / 60 or rate({series}{Interval}))";
     }
 
-    /// <summary>Up to 1.18, the metric's name repeats its first word. Each server counts everything.</summary>
+    /// <summary>
+    /// A query for the number of nodes, services or instances. Up to 1.18, the metric's name repeats its first word.
+    /// Each server reports the total, so the query takes the maximum.
+    /// </summary>
     private static string UsageQuery(string things) =>
         $"max by (datacenter) ({{__name__=~\"consul_(consul_)?state_{things}\", {Agents}}})";
 }

@@ -52,7 +52,7 @@ internal static class Acl
                 ? keys.Secret(GeneratedSecrets.RecoveryToken)
                 : keys.Or(null, "tokens", "agent_recovery")
         );
-        // AgentTokens adds the ones that the inventory doesn't define, where Consul can create them.
+        // Use the secret agent_token if the inventory defines it. Otherwise, AgentTokens adds a generated token later.
         var isDefined = secrets.ContainsKey(GeneratedSecrets.AgentToken);
         keys.Add(
             "acl.tokens.agent",
@@ -95,7 +95,7 @@ internal sealed class AgentTokens
     {
         if (presets.Acl is not { } preset)
             return agent;
-        // In older releases, the tokens also depend on the services.
+        // In older versions, the tokens also depend on the host's services, so the last result can't be reused.
         if (!agent.Version.Has(Feature.FileServiceToken))
             return AddTo(agent, preset, declared);
         var inputs = new TokenInputs(preset, declared, agent.Datacenter, agent.IsServer, agent.Version, agent.Ports);
@@ -158,8 +158,8 @@ internal sealed class AgentTokens
     public static bool AreRemoved(MapValue acl) => IsRemoved(acl["tokens"]) || IsRemoved(acl.At("tokens", "agent"));
 
     /// <summary>
-    /// Before 1.15.0, services and checks without a token use the default token, which every request without a token
-    /// gets too (agent/local/state.go).
+    /// Adds a token to a service or check that has none. Before 1.15.0, it would otherwise use the default token, which
+    /// every request without a token gets too (agent/local/state.go).
     /// </summary>
     private static MapValue AddToken(MapValue definition, Value token) =>
         definition["token"] is null && Tenancy.IsDefault(definition)
@@ -167,8 +167,8 @@ internal sealed class AgentTokens
             : definition;
 
     /// <summary>
-    /// The agent builds Envoy's configuration with the token in the definition, or else with the default token. It
-    /// never uses the one that registers the service (agent/proxycfg-sources/local/sync.go).
+    /// Writes the token for registration into each proxy's definition. The agent builds Envoy's configuration only with
+    /// the token in the definition, or else with the default token (agent/proxycfg-sources/local/sync.go).
     /// </summary>
     private static Agent AddToProxies(Agent agent)
     {

@@ -67,6 +67,7 @@ public static class Tls
         // Clients have no RPC port.
         if (strictness != Verification.Full || !agent.IsServer)
             return;
+        // Some old servers refuse to issue certificates unless they verify callers on all interfaces.
         var needsAllInterfaces =
             issuesCerts
             && agent.Version.Has(Feature.AutoEncryptNeedsVerifyIncoming)
@@ -94,7 +95,7 @@ public static class Tls
         if (local != agent.Host.ClientAddress)
             keys.Add("addresses.http", keys.DerivedFrom(https, ScalarValue.From(local)));
 
-        // Names that others use for the agent. A server only knows the node's name.
+        // The IP addresses or DNS names that the certificate must also have. A server only knows the node's name.
         ListValue? Names(bool areIPs)
         {
             var names = agent.BalancerAddresses.Where(f => Address.IsIP(f) == areIPs).ToList();
@@ -123,14 +124,15 @@ public static class Tls
     }
 
     /// <summary>
-    /// With a certificate, the agent doesn't start if it has a plain gRPC port and no setting for the one with TLS.
+    /// Adds the gRPC settings for TLS. An agent with a certificate and a plain gRPC port doesn't start unless
+    /// <c>ports.grpc_tls</c> is set too.
     /// </summary>
     private static void AddGrpc(SecurityKeys keys, AgentSecurity agent, bool requestsCert)
     {
-        var isOpen = agent.Host.Grpc > 0;
-        if (isOpen && agent.Host.GrpcTls is null && agent.Version.Has(Feature.GrpcTlsPort))
+        var hasPlainPort = agent.Host.Grpc > 0;
+        if (hasPlainPort && agent.Host.GrpcTls is null && agent.Version.Has(Feature.GrpcTlsPort))
             keys.Add("ports.grpc_tls", keys.DerivedFrom(null, ScalarValue.From(GetDefaultPort("grpc_tls"))));
-        if (requestsCert && (isOpen || agent.Host.GrpcTls > 0))
+        if (requestsCert && (hasPlainPort || agent.Host.GrpcTls > 0))
             keys.Add("tls.grpc.use_auto_cert", keys.DerivedFrom(null, ScalarValue.From(true)));
     }
 }

@@ -59,10 +59,11 @@ public static class WebUi
 
     private static string ChooseBinds(AgentSecurity agent)
     {
-        // Consul rejects an address that is listed twice.
+        // Don't add 127.0.0.1 to a loopback address, because Consul rejects an address that is listed twice.
         if (agent.Host.IsLoopback)
             return "${address}";
-        // With a name or its own bind_addr, the host's address may not be on any of its interfaces.
+        // If the host has a DNS name or its own bind_addr, its address may be on none of its interfaces. Listen on all
+        // of them then.
         return agent.Host.HasIP && agent.Declared["bind_addr"] is null ? "127.0.0.1 ${address}" : "0.0.0.0";
     }
 
