@@ -10,12 +10,13 @@ public static class Fixes
     /// </summary>
     public static (SourceText Source, int Count) Apply(SourceText source, IEnumerable<Finding> findings)
     {
-        var fixes = InOrder(source, findings.Select(f => f.Fix).OfType<Fix>());
+        var fixes = SelectApplicable(source, findings.Select(f => f.Fix).OfType<Fix>());
         return (Apply(source, fixes), fixes.Count);
     }
 
     /// <inheritdoc cref="Apply(SourceText, IEnumerable{Finding})"/>
-    public static SourceText Apply(SourceText source, IEnumerable<Fix> fixes) => Apply(source, InOrder(source, fixes));
+    public static SourceText Apply(SourceText source, IEnumerable<Fix> fixes) =>
+        Apply(source, SelectApplicable(source, fixes));
 
     private static SourceText Apply(SourceText source, List<Fix> fixes)
     {
@@ -33,7 +34,8 @@ public static class Fixes
         return source.WithText(text.Append(source.Text, done, source.Text.Length - done).ToString());
     }
 
-    private static List<Fix> InOrder(SourceText source, IEnumerable<Fix> fixes)
+    /// <summary>The fixes for this file in source order, without those that overlap an earlier fix.</summary>
+    private static List<Fix> SelectApplicable(SourceText source, IEnumerable<Fix> fixes)
     {
         var taken = new List<Fix>();
         var done = 0;

@@ -22,10 +22,10 @@ public static class Linter
         var rules = RuleCatalog.Rules;
         var found = rules.Select(_ => new FindingBag()).ToArray();
         var indexes = Enumerable.Range(0, rules.Length);
-        var ofKeys = indexes.Where(i => rules[i] is AgentKeyRule).ToList();
-        // The walk takes longest, so it starts first.
+        var keyRuleIndexes = indexes.Where(i => rules[i] is AgentKeyRule).ToList();
+        // All rules for single keys share one walk over the keys. That walk takes longest, so it starts first.
         List<Action> work = [CheckKeys];
-        foreach (var i in indexes.Except(ofKeys))
+        foreach (var i in indexes.Except(keyRuleIndexes))
             work.Add(() => rules[i].Check(topology, ReportOf(i)));
         ParallelWork.For(work.Count, i => work[i](), portion: 1);
         foreach (var bag in found)
@@ -42,7 +42,9 @@ public static class Linter
 
         void CheckKeys()
         {
-            var checks = ofKeys.Select(i => new { Rule = (AgentKeyRule)rules[i], Report = ReportOf(i) }).ToArray();
+            var checks = keyRuleIndexes
+                .Select(i => new { Rule = (AgentKeyRule)rules[i], Report = ReportOf(i) })
+                .ToArray();
             AgentKeyWalk.WalkEffective(topology, (agent, in visit) =>
             {
                 foreach (var check in checks)
@@ -72,6 +74,7 @@ public static class Linter
             && !settings.Ignores(finding.Rule)
             && settings.SeverityOf(settings.Rules[finding.Rule]) is not null;
 
+        // Findings count as equal if they differ only in the Consul version, the help or the fix.
         static Finding WithoutDetails(Finding finding) =>
             finding with { Message = finding.Shared ?? finding.Message, Shared = null, Help = "", Fix = null };
     }
@@ -113,7 +116,9 @@ public static class Linter
 
     private static bool ReportsList(string rule) => RuleCatalog.All.GetValueOrDefault(rule) is { ReportsList: true };
 
-    /// <summary>The findings of a list count as equal, so that they keep their order.</summary>
+    /// <summary>
+    /// Orders findings. If a rule reports a list at one position, its findings count as equal, and keep their order.
+    /// </summary>
     private static int Compare(Finding a, Finding b) =>
         a.Span == b.Span && a.Rule == b.Rule && ReportsList(a.Rule) ? 0 : Finding.Compare(a, b);
 

@@ -4,7 +4,10 @@ using ConsulGen.Core.Topologies;
 
 namespace ConsulGen.Lint;
 
-/// <summary>Turns the unknown words of a newer Consul into warnings, so that no team waits for ConsulGen.</summary>
+/// <summary>
+/// Turns errors about unknown keys and values into warnings, if the agent's Consul is newer than ConsulGen. A team can
+/// then use a new feature without waiting for a new ConsulGen.
+/// </summary>
 public static class NewerConsul
 {
     public const string Rule = "unknown-to-known-releases";
@@ -21,7 +24,7 @@ public static class NewerConsul
         var older = topology.DistinctAgents.Where(agent => !agent.Version.IsNewerThanKnown).ToList();
         var readByNewer = newer.SelectMany(ListSpans).ToHashSet();
         var readByOlder = older.SelectMany(ListSpans).ToHashSet();
-        // Servers read what is in no agent's files.
+        // A value that is in no agent's files, such as an ACL rule, is read by the servers. So their version decides.
         var areServersNewer = newer.Count > 0 && !older.Exists(agent => agent.IsServer);
         findings.Replace(f => f.IsUnknownToConsul && IsOnlyForNewer(f.Span) ? CreateWarning(f.Span) : f);
 

@@ -6,7 +6,8 @@ namespace ConsulGen.Lint;
 internal static class ClientAddress
 {
     /// <summary>
-    /// An empty <c>client_addr</c>, with which the agent listens on no address. Null if it isn't empty.
+    /// Returns <c>client_addr</c> if it is empty, so that the agent listens on no address. Returns null if it isn't
+    /// empty, or if <c>addresses.http</c> overrides it.
     /// </summary>
     public static ScalarValue? FindEmpty(Agent agent)
     {

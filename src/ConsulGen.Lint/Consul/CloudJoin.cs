@@ -11,8 +11,10 @@ namespace ConsulGen.Lint;
 /// </summary>
 internal static partial class CloudJoin
 {
-    /// <summary>Required keys, without those that a provider can find on the machine.</summary>
-    private static readonly ImmutableArray<(string Provider, ImmutableArray<string> Needs)> Needed =
+    /// <summary>
+    /// The keys that each provider requires. Keys that a provider can find on the machine are left out.
+    /// </summary>
+    private static readonly ImmutableArray<(string Provider, ImmutableArray<string> Needs)> RequiredKeys =
     [
         ("aliyun", ["region", "tag_key", "tag_value"]),
         ("aws", ["tag_key", "tag_value"]),
@@ -27,7 +29,9 @@ internal static partial class CloudJoin
     public static bool IsReplaced(Agent agent) =>
         agent.Pool is null && agent.RetryJoin?.Items.OfType<ScalarValue>().Any(i => IsCloudJoin(i.Text)) is true;
 
-    /// <summary>Consul looks for this text anywhere in the entry.</summary>
+    /// <summary>
+    /// Whether an entry uses cloud discovery. Like Consul, this finds <c>provider=</c> anywhere in the entry.
+    /// </summary>
     public static bool IsCloudJoin(string entry) => entry.Contains("provider=", StringComparison.Ordinal);
 
     /// <summary>
@@ -60,16 +64,19 @@ internal static partial class CloudJoin
                 $"Consul {version} doesn't support the provider \"{provider.Truncate()}\"",
                 $"Use one of {string.Join(", ", known)}."
             );
-        if (provider == "azure" && !HasOnly("tag_name", "tag_value") && !HasOnly("resource_group", "vm_scale_set"))
+        if (provider == "azure" && !HasTagOrScaleSet())
             return (
                 "The provider azure needs either a tag or a scale set",
                 "Set `tag_name` and `tag_value`, or `resource_group` and `vm_scale_set`. Remove the other pair."
             );
-        var needs = Needed.FirstOrDefault(n => n.Provider == provider).Needs;
+        var needs = RequiredKeys.FirstOrDefault(n => n.Provider == provider).Needs;
         var missing = needs.IsDefault ? null : needs.FirstOrDefault(n => !words.ContainsKey(n));
         return missing is null ? null : ($"The provider {provider} needs `{missing}`", $"Add `{missing}=…`.");
 
-        bool HasOnly(params string[] pair) =>
+        bool HasTagOrScaleSet() =>
+            HasOnlyAzureKeys("tag_name", "tag_value") || HasOnlyAzureKeys("resource_group", "vm_scale_set");
+
+        bool HasOnlyAzureKeys(params string[] pair) =>
             words.Keys.Where(k => k is "tag_name" or "tag_value" or "resource_group" or "vm_scale_set")
                 .ToHashSet()
                 .SetEquals(pair);

@@ -25,6 +25,9 @@ internal static class DialAddress
         return hasPort ? null : ("has no port", $"Write `{address.TrimEnd(':')}:PORT`.");
     }
 
+    /// <summary>
+    /// Suggests <c>HOST:PORT</c> for the part of a URL after <c>://</c>. Missing parts stay placeholders.
+    /// </summary>
     private static string HostAndPort(string afterScheme)
     {
         var host = afterScheme.Split('/')[0].Split('@')[^1].TrimEnd(':');

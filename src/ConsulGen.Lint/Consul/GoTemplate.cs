@@ -38,12 +38,12 @@ internal static partial class GoTemplate
             return null;
         while (open >= 0)
         {
-            if (Action(text, open + "{{".Length, out var end) is { } problem)
+            if (FindActionProblem(text, open + "{{".Length, out var end) is { } problem)
                 return problem;
             open = text.IndexOf("{{", end, StringComparison.Ordinal);
         }
 
-        return PipelineProblem(text);
+        return FindPipelineProblem(text);
     }
 
     /// <summary>Whether the template returns all matching addresses, not only the first one.</summary>
@@ -51,7 +51,7 @@ internal static partial class GoTemplate
         text.Contains("{{", StringComparison.Ordinal) && AddressList().IsMatch(text);
 
     /// <remarks>go-sockaddr 1.0.2: <c>IncludeIfs</c>, <c>ExcludeIfs</c> and <c>IfAttr</c>. Tried with 1.21.4.</remarks>
-    private static (string Problem, string Help)? PipelineProblem(string text)
+    private static (string Problem, string Help)? FindPipelineProblem(string text)
     {
         foreach (var selector in Selector().Matches(text).Select(m => m.Groups["name"].Value))
             if (!Selectors.Contains(selector.ToLowerInvariant()))
@@ -75,8 +75,9 @@ internal static partial class GoTemplate
     [GeneratedRegex("""{{-?\s*Get(?:Private|Public|Interface)IPs(?:\s+(?:"[^"]*"|`[^`]*`))?\s*-?}}""")]
     private static partial Regex AddressList();
 
+    /// <summary>Checks the text between one <c>{{</c> and its <c>}}</c>, which Go calls an action.</summary>
     /// <param name="end">The index after the action's <c>}}</c>.</param>
-    private static (string Problem, string Help)? Action(string text, int start, out int end)
+    private static (string Problem, string Help)? FindActionProblem(string text, int start, out int end)
     {
         end = text.Length;
         var isEmpty = true;
@@ -92,6 +93,7 @@ internal static partial class GoTemplate
             if (Starts(text, at, "/*"))
             {
                 isEmpty = false;
+                // A comment must fill its action. Only the trim markers `- ` and ` -` can be around it.
                 var isFirst = at == start || (at == start + 2 && text[start] == '-');
                 at = IndexAfter(text, at + 2, "*/");
                 var isLast = at >= 0 && (Starts(text, at, "}}") || Starts(text, at, " -}}"));
@@ -115,11 +117,11 @@ internal static partial class GoTemplate
                         $"Use double quotes: `\"{text[(opened + 1)..(at - 1)].Truncate()}\"`."
                     );
             }
-            else if (IsWord(letter) || letter is '.' or '$')
+            else if (IsWordCharacter(letter) || letter is '.' or '$')
             {
                 isEmpty = false;
                 var first = at++;
-                while (at < text.Length && IsWord(text[at]))
+                while (at < text.Length && IsWordCharacter(text[at]))
                     at++;
                 // Fields, variables and numbers are not functions.
                 var word = text[first..at];
@@ -172,7 +174,7 @@ internal static partial class GoTemplate
     private static bool Starts(string text, int at, string mark) =>
         string.CompareOrdinal(text, at, mark, 0, mark.Length) == 0;
 
-    private static bool IsWord(char letter) => char.IsLetterOrDigit(letter) || letter == '_';
+    private static bool IsWordCharacter(char letter) => char.IsLetterOrDigit(letter) || letter == '_';
 
     private static ImmutableSortedSet<string> Words(string words) =>
         words.Split(' ').ToImmutableSortedSet(StringComparer.Ordinal);

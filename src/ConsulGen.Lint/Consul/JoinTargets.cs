@@ -9,7 +9,7 @@ namespace ConsulGen.Lint;
 /// <param name="port">The port of the lists: <c>serf_lan</c> or <c>serf_wan</c>.</param>
 public sealed class JoinTargets(IReadOnlyDictionary<string, List<Agent>> addresses, string port)
 {
-    private readonly Dictionary<(ListValue List, int Port, string Address), List<Agent>?> _known = [];
+    private readonly Dictionary<(ListValue List, int Port, string Address), List<Agent>?> _cache = [];
 
     /// <summary>
     /// The agents that an agent joins in its datacenter. Null if that isn't known, or if it uses <c>start_join</c>.
@@ -20,9 +20,10 @@ public sealed class JoinTargets(IReadOnlyDictionary<string, List<Agent>> address
     /// <summary>The agents that a join list names, or null if one of the entries can't be resolved.</summary>
     public List<Agent>? Find(ListValue list, Agent joiner)
     {
-        // 127.0.0.1 is a different machine for each agent. Derived lists don't contain it.
+        // A written list can contain 127.0.0.1, which is a different machine for each agent. So its cache key includes
+        // the joiner's address. Derived lists have no span, and never contain that address.
         var key = (list, joiner.Ports[port].Number, list.Span.Exists ? joiner.Address : "");
-        return _known.GetOrAdd(key, _ => Resolve(list, joiner));
+        return _cache.GetOrAdd(key, _ => Resolve(list, joiner));
     }
 
     private List<Agent>? Resolve(ListValue list, Agent joiner)
@@ -40,7 +41,8 @@ public sealed class JoinTargets(IReadOnlyDictionary<string, List<Agent>> address
                 return null;
             var joinedPort = entry.Port ?? joiner.Ports[port].Number;
             var atPort = atAddress.FindAll(agent => agent.Ports[port].Number == joinedPort);
-            // If no agent uses this port, the entry has a wrong port, which retry-join-port reports.
+            // If no agent at the address uses this port, all agents there count as targets. The entry then has a wrong
+            // port, which the rule retry-join-port reports.
             targets.AddRange(atPort.Count > 0 || entry.IsLoopback ? atPort : atAddress);
         }
 

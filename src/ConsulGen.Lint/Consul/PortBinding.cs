@@ -33,16 +33,21 @@ internal sealed record PortBinding(Host Host, string Name, int Port, ImmutableAr
         }
     }
 
-    /// <summary>The ports of the host's sidecars and gateways. Those that Consul chooses are free anyway.</summary>
+    /// <summary>
+    /// The ports of the host's sidecars and gateways. Ports that Consul chooses are left out, because it chooses free
+    /// ones.
+    /// </summary>
     public static IEnumerable<PortBinding> FindForProxies(Host host, ServiceMesh mesh)
     {
         if (host is not Agent agent)
             yield break;
         foreach (var proxy in mesh.ProxiesOf(agent))
         {
-            // A transparent proxy with an address of its own has its own network, with its own loopback.
+            // A transparent proxy with an address of its own has its own network and loopback. Its outbound listener
+            // can't collide with a port of the host, so it is left out.
             var hasOwnNetwork = proxy.PublicListeners.Any(listener => !Address.IsAny(listener.Bind));
-            // Other rules report two upstreams, or two listeners of an entry, with the same port.
+            // Equal listeners count once, because other rules report two upstreams, or two listeners of a configuration
+            // entry, with the same port.
             foreach (var (purpose, bind, port, span) in proxy.Listeners.DistinctBy(l => (l.Purpose, l.Bind, l.Port)))
                 if (purpose != ListenerPurpose.Outbound || !hasOwnNetwork)
                     yield return new PortBinding(agent, Describe(proxy, purpose), port, [bind], span.SpanOr(agent));
@@ -79,19 +84,25 @@ internal sealed record PortBinding(Host Host, string Name, int Port, ImmutableAr
     /// The keys by which a search finds this binding: its port on each address, and its port on any address. Every port
     /// of Consul uses TCP, some also UDP, so the protocol doesn't matter.
     /// </summary>
-    public IEnumerable<(int Port, string Bind)> Keys => Addresses.Append(AnyAddress).Select(bind => (Port, bind));
+    public IEnumerable<(int Port, string Bind)> Keys =>
+        Addresses.Append(SomeAddressMarker).Select(bind => (Port, bind));
 
     /// <summary>
     /// The keys of bindings that conflict with this one: the same address, all addresses, or any address if this one
     /// needs all.
     /// </summary>
     public IEnumerable<(int Port, string Bind)> ConflictingKeys =>
-        (Addresses.Contains(GeneralIssues) ? [AnyAddress] : Addresses.Append(GeneralIssues)).Select(bind => (Port, bind)
-        );
+        ConflictingAddresses.Select(bind => (Port, bind));
 
-    private const string GeneralIssues = "*";
-    private const string AnyAddress = "?";
+    private IEnumerable<string> ConflictingAddresses =>
+        Addresses.Contains(AllAddressesMarker) ? [SomeAddressMarker] : Addresses.Append(AllAddressesMarker);
+
+    /// <summary>Stands for 0.0.0.0 and :: in a key.</summary>
+    private const string AllAddressesMarker = "*";
+
+    /// <summary>Every binding has a key with this marker, so that a binding on all addresses finds it.</summary>
+    private const string SomeAddressMarker = "?";
 
     private IEnumerable<string> Addresses =>
-        Binds.Select(bind => Address.IsAny(bind) ? GeneralIssues : Address.Canonical(bind));
+        Binds.Select(bind => Address.IsAny(bind) ? AllAddressesMarker : Address.Canonical(bind));
 }

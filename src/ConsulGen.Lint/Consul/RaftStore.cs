@@ -19,7 +19,9 @@ public static class RaftStore
     public static string AfterChange(Agent old, Agent next) =>
         SettingOf(next) ?? (SettingOf(old) is null || next.Version.Has(Feature.WalByDefault) ? UsedBy(old) : "boltdb");
 
-    /// <summary>New data directories use a WAL since 1.20.0.</summary>
+    /// <summary>
+    /// The configured storage, or else the default for a new data directory, which is a WAL since 1.20.0.
+    /// </summary>
     public static string UsedBy(Agent server) =>
         SettingOf(server) ?? (server.Version.Has(Feature.WalByDefault) ? "wal" : "boltdb");
 }

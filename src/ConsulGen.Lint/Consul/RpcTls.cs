@@ -23,16 +23,16 @@ public readonly record struct RpcTls(
     public static RpcTls FromAgent(Agent agent)
     {
         var settings = agent.Tls;
-        var isGiven = !agent.IsServer && settings.GetsCertificate;
-        var requiresTls = isGiven || settings.VerifyOutgoing(TlsSettings.Rpc) is not null;
+        var getsCertificate = !agent.IsServer && settings.GetsCertificate;
+        var requiresTls = getsCertificate || settings.VerifyOutgoing(TlsSettings.Rpc) is not null;
+        var caTurnsOnTls = !agent.Version.Has(Feature.CallsPlainWithoutVerifyOutgoing);
         return new RpcTls(
-            settings.HasCertificate(TlsSettings.Rpc),
-            requiresTls,
-            requiresTls
-                || (settings.HasCa(TlsSettings.Rpc) && !agent.Version.Has(Feature.CallsPlainWithoutVerifyOutgoing)),
-            agent.IsServer && settings.VerifyIncoming(TlsSettings.Rpc) is not null,
-            isGiven,
-            settings.VerifyServerHostname is not null
+            HasCertificate: settings.HasCertificate(TlsSettings.Rpc),
+            RequiresTls: requiresTls,
+            PrefersTls: requiresTls || (settings.HasCa(TlsSettings.Rpc) && caTurnsOnTls),
+            RequiresClientCertificate: agent.IsServer && settings.VerifyIncoming(TlsSettings.Rpc) is not null,
+            UsesAutoEncrypt: getsCertificate,
+            VerifiesName: settings.VerifyServerHostname is not null
         );
     }
 

@@ -6,7 +6,10 @@ namespace ConsulGen.Lint;
 /// <summary>The CA and certificate without which an agent with TLS doesn't start.</summary>
 internal static class TlsMaterial
 {
-    /// <summary>Whether the agent doesn't start because of this interface.</summary>
+    /// <summary>
+    /// Whether the agent doesn't start because an interface lacks a CA or a certificate. <paramref name="side"/> names
+    /// the interface, such as RPC or HTTPS.
+    /// </summary>
     public static bool IsMissing(Agent agent, TlsSettings settings, string side) =>
         MissingToCall(settings, side) is not null || MissingToBeCalled(agent, settings, side) is not null;
 
@@ -34,13 +37,17 @@ internal static class TlsMaterial
     }
 
     /// <summary>
-    /// Before 1.4.3, agents check this only if they open the interface. Tested with 1.1.0, and 1.6.5 to 1.10.11.
+    /// Whether the agent checks the files of an interface when it starts. Before 1.4.3, agents check only the
+    /// interfaces that they open. Tested with 1.1.0, and 1.6.5 to 1.10.11.
     /// </summary>
     private static bool IsChecked(Agent agent, string side) =>
         agent.Version.Has(Feature.TlsMaterialAlwaysChecked)
         || (side == TlsSettings.Rpc ? agent.IsServer : agent.Ports.Https.IsOpen);
 
-    /// <summary>1.6.5 needs files even with auto_encrypt, and 1.8.4 doesn't.</summary>
+    /// <summary>
+    /// Whether a certificate from the servers replaces the files. 1.6.5 needs files even with auto_encrypt, and 1.8.4
+    /// doesn't.
+    /// </summary>
     private static bool IsProvidedByServers(Agent agent, TlsSettings settings) =>
         settings.GetsCertificate && agent.Version.Has(Feature.GivenCertificateCounts);
 }

@@ -13,14 +13,18 @@ public sealed class CustomLinter
     private readonly RuleEvaluator _evaluator;
     private readonly FindingBag _findings;
 
-    /// <summary>Hosts that share a line get one finding of each rule.</summary>
+    /// <summary>
+    /// The positions that each rule has reported, so that hosts that share a line get only one finding.
+    /// </summary>
     private readonly HashSet<(CustomRule Rule, SourceSpan Span)> _reported = [];
+    /// <summary>The rules whose evaluation has failed. Each is reported once, and doesn't run again.</summary>
     private readonly HashSet<CustomRule> _failed = [];
     private readonly ILookup<string, CustomRule> _rules;
 
     private CustomLinter(ImmutableArray<CustomRule> rules, SecretFinder secrets, FindingBag findings)
     {
         _rules = rules.Where(rule => rule.IsValid).ToLookup(rule => rule.Subject);
+        // Values that may contain a secret are masked, so that no message shows them.
         _evaluator = new RuleEvaluator(value =>
             value.Span.Exists && secrets.MayContainSecret(value.Span, value.Text) ? ScalarValue.From("***") : value
         );

@@ -14,7 +14,7 @@ public sealed partial class CustomRule : RuleDescriptor
         Span = entry.KeySpan;
         Definition = definition;
         Subject = definition.Text("for") ?? "";
-        // The schema check reports another subject, and missing keys.
+        // The rule stays invalid if `for` is unknown. The schema check reports that, and missing keys too.
         if (RuleVariables.DescribeShape(Subject) is not { } variables)
             return;
         When = Parse("when", RuleText.ParseCondition);

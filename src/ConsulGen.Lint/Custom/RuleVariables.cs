@@ -8,7 +8,9 @@ namespace ConsulGen.Lint;
 /// <summary>The variables of custom rules. <c>invalid-custom-rule.md</c> documents them.</summary>
 internal static class RuleVariables
 {
-    /// <summary>More than the schema allows for a pool of servers.</summary>
+    /// <summary>
+    /// The largest number of hosts that a pool counts as. It is more than the schema allows for servers.
+    /// </summary>
     private const int MaxPoolSize = 100;
 
     private static readonly ScalarValue Nil = new(ScalarKind.Null, "null");
@@ -77,7 +79,7 @@ internal static class RuleVariables
     {
         if (AgentKeys.PrefixOf(key) is not { } prefix || key.Type.StartsWith("map", StringComparison.Ordinal))
         {
-            // Consul takes the level in any case.
+            // Consul accepts `log_level` in any case, so a rule may compare it with both spellings.
             var inOtherCase = key.Values.SelectMany(word => new[] { word.ToLowerInvariant(), word.ToUpperInvariant() });
             return VariableShape.Any with { Values = key.Path == "log_level" ? [.. inOtherCase] : key.Values };
         }

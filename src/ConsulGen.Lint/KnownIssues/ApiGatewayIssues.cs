@@ -13,7 +13,7 @@ internal static class ApiGatewayIssues
             "1.15.0",
             "1.15.1",
             "an http-route entry whose weights are no whole hundredths of a percent",
-            (a, d) => RunsGateway(a, d, "api-gateway"),
+            (a, d) => StandsForGateway(a, d, "api-gateway"),
             "Envoy rejects an http-route if the weights of its services don't give exact percentages, such as 1 and 2.",
             "CHANGELOG 1.15.1 (16531, 16512)",
             affectsCluster: t => HasEntry(t, "http-route", e => e.Items("rules").Any(HasUnevenWeights)),
@@ -23,7 +23,7 @@ internal static class ApiGatewayIssues
             "1.15.0",
             "1.18.7+ent, 1.19.5+ent, 1.20.3",
             "an api-gateway entry with TLS versions or cipher suites for a listener",
-            (a, d) => RunsGateway(a, d, "api-gateway"),
+            (a, d) => StandsForGateway(a, d, "api-gateway"),
             "API gateways ignore the TLS versions and cipher suites of a listener.",
             "CHANGELOG 1.20.3 (21984)",
             affectsCluster: t =>
@@ -35,7 +35,7 @@ internal static class ApiGatewayIssues
             "1.15.0",
             "1.18.17+ent, 1.20.13+ent, 1.21.7+ent, 1.22.1",
             "an http-route entry that replaces a path prefix with `/`",
-            (a, d) => RunsGateway(a, d, "api-gateway"),
+            (a, d) => StandsForGateway(a, d, "api-gateway"),
             "API gateways that replace a path prefix with `/` send paths that begin with two slashes.",
             "CHANGELOG 1.22.1 (23035)",
             affectsCluster: t =>
@@ -47,7 +47,7 @@ internal static class ApiGatewayIssues
             "1.15.0",
             "1.15.3",
             "an http-route entry for a service that a service-resolver redirects",
-            (a, d) => RunsGateway(a, d, "api-gateway"),
+            (a, d) => StandsForGateway(a, d, "api-gateway"),
             "API gateways can't reach a service that a service-resolver redirects.",
             "CHANGELOG 1.15.3 (17055)",
             affectsCluster: t => HasRedirectedRoute(t, "service"),
@@ -57,7 +57,7 @@ internal static class ApiGatewayIssues
             "1.15.0",
             "1.15.4",
             "an http-route entry for a service that a service-resolver redirects to a peer",
-            (a, d) => RunsGateway(a, d, "api-gateway"),
+            (a, d) => StandsForGateway(a, d, "api-gateway"),
             "API gateways get no routes if a route leads only to a service of a peer.",
             "CHANGELOG 1.15.4 (17609)",
             affectsCluster: t => HasRedirectedRoute(t, "peer")
@@ -66,7 +66,7 @@ internal static class ApiGatewayIssues
             "1.15.0",
             "2.0.4",
             "an http-route entry for a service whose service-resolver has `failover`",
-            (a, d) => RunsGateway(a, d, "api-gateway"),
+            (a, d) => StandsForGateway(a, d, "api-gateway"),
             "Envoy can crash when it starts as an API gateway, if a route leads to a service with `failover`.",
             "release notes 2.0.4 (23892)",
             affectsCluster: t => HasRouteToResolver(t, r => r.Has("failover"))
@@ -75,7 +75,7 @@ internal static class ApiGatewayIssues
             "1.15.0",
             "1.15.5, 1.16.1",
             "an API gateway",
-            (a, d) => RunsGateway(a, d, "api-gateway"),
+            (a, d) => StandsForGateway(a, d, "api-gateway"),
             "`consul connect envoy -register` gives an API gateway a health check that always fails.",
             "CHANGELOG 1.16.1 (18011)",
             affectsCluster: t => HasGateway(t, "api-gateway"),
@@ -85,7 +85,7 @@ internal static class ApiGatewayIssues
             "1.15.0",
             "1.16.3",
             "several http-route entries with `hostnames`",
-            (a, d) => RunsGateway(a, d, "api-gateway"),
+            (a, d) => StandsForGateway(a, d, "api-gateway"),
             "API gateways don't match all host names if several routes share a listener.",
             "CHANGELOG 1.16.3 (19120), which names no first release",
             affectsCluster: t =>
@@ -95,7 +95,7 @@ internal static class ApiGatewayIssues
             "1.15.0",
             "1.18.22+ent, 1.21.12+ent, 1.22.6",
             "an http-route entry with `weight: 0`",
-            (a, d) => RunsGateway(a, d, "api-gateway"),
+            (a, d) => StandsForGateway(a, d, "api-gateway"),
             "API gateways treat `weight: 0` as 1, so the service still gets requests.",
             "CHANGELOG 1.22.6 (23216); agent/structs/config_entry_routes.go",
             affectsCluster: t =>
@@ -106,7 +106,7 @@ internal static class ApiGatewayIssues
             "1.15.0",
             "2.0.0",
             "an http-route entry for a service whose service-router leads to a subset",
-            (a, d) => RunsGateway(a, d, "api-gateway"),
+            (a, d) => StandsForGateway(a, d, "api-gateway"),
             "API gateways ignore the subsets in the service-router of a route's service.",
             "CHANGELOG 2.0.0 (23294); agent/consul/discoverychain/gateway.go",
             affectsCluster: HasRouteToSubset
@@ -116,7 +116,7 @@ internal static class ApiGatewayIssues
             "1.21.14+ent, 1.22.8+ent, 2.0.0",
             "an http-route entry for a service that a service-resolver redirects to a peer, with `mesh_gateway.mode: "
                 + "local`",
-            (a, d) => RunsGateway(a, d, "api-gateway"),
+            (a, d) => StandsForGateway(a, d, "api-gateway"),
             "API gateways ignore `mesh_gateway.mode`, and call the mesh gateway of a peer directly.",
             "CHANGELOG 2.0.0 (23454); agent/proxycfg/api_gateway.go",
             affectsCluster: t => HasRedirectedRoute(t, "peer") && HasGatewayMode(t, "local")
@@ -125,7 +125,7 @@ internal static class ApiGatewayIssues
             "1.19.0",
             "1.21.11+ent, 1.22.5",
             "an api-gateway entry with several file-system-certificates for a listener",
-            (a, d) => RunsGateway(a, d, "api-gateway"),
+            (a, d) => StandsForGateway(a, d, "api-gateway"),
             "Envoy rejects a listener that has several certificates from files.",
             "CHANGELOG 1.22.5 (23212)",
             affectsCluster: t => HasEntry(t, "api-gateway", e => e.Items("listeners").Any(HasSeveralFileCertificates))
@@ -134,7 +134,7 @@ internal static class ApiGatewayIssues
             "2.0.0",
             "2.0.3",
             "an http-route entry, and a service-router entry that leads to another service",
-            (a, d) => RunsGateway(a, d, "api-gateway"),
+            (a, d) => StandsForGateway(a, d, "api-gateway"),
             "API gateways answer with 503 if the target of a route has a service-router that forwards to other "
                 + "services.",
             "release notes 2.0.3 (23793)",

@@ -6,12 +6,15 @@ namespace ConsulGen.Lint;
 /// <summary>Bugs of the certificate authorities of the service mesh.</summary>
 public static class CaIssues
 {
-    /// <summary>Plans warn about it too, because they advise this command.</summary>
+    /// <summary>
+    /// A bug of <c>consul connect ca set-config</c>. It has a name because plans advise this command, and must warn
+    /// about the bug too.
+    /// </summary>
     public static readonly KnownIssue SetConfigLosesIntermediate = new(
         "1.9.16, 1.10.9, 1.11.4",
         "1.13.8, 1.14.6, 1.15.2",
         "servers of the primary datacenter with `connect.ca_provider` vault",
-        (a, _) => IsVault(a) && a.Acl.IsInPrimary,
+        (a, _) => IsServerWithVaultCa(a) && a.Acl.IsInPrimary,
         "After `consul connect ca set-config` with the same root, new certificates lack their intermediate "
             + "certificate, and TLS connections fail.",
         "CHANGELOG 1.15.2 (16592); agent/connect/ca/provider_vault.go, changed by 11910; run with 1.10.11 and 1.12.9",
@@ -24,7 +27,7 @@ public static class CaIssues
             "1.6.2",
             "1.18.21+ent, 1.21.11+ent, 1.22.5",
             "`connect.ca_provider` vault in the primary datacenter, and the built-in CA in another one",
-            (a, _) => IsVault(a) && a.Acl.IsInPrimary,
+            (a, _) => IsServerWithVaultCa(a) && a.Acl.IsInPrimary,
             "Vault 1.21.2 and 1.21.3 refuse to sign the CA certificate of a secondary datacenter that uses the "
                 + "built-in CA: \"refusing to accept CSR with Basic Constraints extension\".",
             "CHANGELOG 1.22.5; github.com/hashicorp/consul pull request 23202; run with Vault 1.21.2 to 1.21.4",
@@ -36,7 +39,9 @@ public static class CaIssues
             "1.11.0",
             "1.18.21+ent, 1.21.11+ent, 1.22.5",
             "servers with `connect.ca_provider` vault and an `auth_method`",
-            (a, _) => IsVault(a) && DefinitionKeys.IsSet(a.Config.Map("connect").Map("ca_config"), "auth_method"),
+            (a, _) =>
+                IsServerWithVaultCa(a)
+                && DefinitionKeys.IsSet(a.Config.Map("connect").Map("ca_config"), "auth_method"),
             "Anyone who may change the settings of the Vault CA can read any file on the server (CVE-2026-2808).",
             "CHANGELOG 1.22.5 (23249); advisory GHSA-cpfq-66p2-336j",
             needsAttacker: true
@@ -45,7 +50,7 @@ public static class CaIssues
             "1.12.0",
             "1.14.9, 1.15.5, 1.16.1",
             "servers with `connect.ca_provider` vault whose primary is another datacenter",
-            (a, _) => IsVault(a) && !a.Acl.IsInPrimary,
+            (a, _) => IsServerWithVaultCa(a) && !a.Acl.IsInPrimary,
             "Secondary datacenters don't store changes to the settings of their mesh CA, such as a new Vault token.",
             "CHANGELOG 1.16.1 (17846); agent/consul/leader_connect_ca.go"
         ),
@@ -53,7 +58,7 @@ public static class CaIssues
             "1.14.10, 1.15.6, 1.16.2",
             "1.14.11, 1.15.7, 1.16.3",
             "servers with `connect.ca_provider` vault and a namespace",
-            (a, _) => IsVault(a) && IsInNamespace(a.Config.Map("connect").Map("ca_config")),
+            (a, _) => IsServerWithVaultCa(a) && LacksPkiNamespaces(a.Config.Map("connect").Map("ca_config")),
             "The mesh CA doesn't start with a Vault namespace, unless `intermediate_pki_namespace` and "
                 + "`root_pki_namespace` are set too.",
             GeneralIssues.Docs + " (19095)",
@@ -61,10 +66,10 @@ public static class CaIssues
         ),
     ];
 
-    private static bool IsVault(Agent agent) =>
+    private static bool IsServerWithVaultCa(Agent agent) =>
         agent.IsServer && agent.Config.Map("connect").Text("ca_provider") == "vault";
 
-    private static bool IsInNamespace(MapValue ca) =>
+    private static bool LacksPkiNamespaces(MapValue ca) =>
         DefinitionKeys.IsSet(ca, "namespace")
         && !(DefinitionKeys.IsSet(ca, "intermediate_pki_namespace") && DefinitionKeys.IsSet(ca, "root_pki_namespace"));
 

@@ -108,7 +108,10 @@ internal static class DnsIssues
         value is ScalarValue { Text: { Length: > 0 } text }
         && Address.IsIPv6(text.StartsWith('[') && text.EndsWith(']') ? text[1..^1] : text);
 
-    /// <summary>1.18 can turn it on as an experiment, and 1.19.0 can turn it off.</summary>
+    /// <summary>
+    /// Whether the agent uses the DNS implementation of 1.19.0. In 1.18, an experiment turns that implementation on. In
+    /// 1.19, an experiment turns it off.
+    /// </summary>
     private static bool HasNewDns(Agent agent)
     {
         var experiments = agent.Config["experiments"].ListItems<ScalarValue>().Select(i => i.Text).ToList();
@@ -117,6 +120,10 @@ internal static class DnsIssues
             : experiments.Contains("v2dns");
     }
 
+    /// <summary>
+    /// Whether <c>DATACENTER.SHORTER_DOMAIN</c> ends with the longer domain, in the middle of a label. Consul then cuts
+    /// off the end of the datacenter's name.
+    /// </summary>
     private static bool IsTrimmedWrongly(Agent agent)
     {
         if (DnsService.DomainsOf(agent) is not [var first, var second])

@@ -21,7 +21,7 @@ internal static class GatewayIssues
             "1.6.0",
             "2.0.0",
             "a mesh gateway with a host name as its WAN address, and `mesh_gateway.mode: remote`",
-            (a, d) => RunsProxies(a, d),
+            (a, d) => StandsForProxies(a, d),
             "With `mesh_gateway.mode: remote`, Envoy rejects a mesh gateway whose WAN address is a host name: "
                 + "\"malformed IP address\".",
             "CHANGELOG 2.0.0 (23543); agent/xds/clusters.go",
@@ -41,7 +41,7 @@ internal static class GatewayIssues
             "1.8.0",
             "1.15.15+ent, 1.18.5+ent, 1.19.3+ent, 1.20.1",
             "a gateway with `envoy_dns_discovery_type: STRICT_DNS`",
-            (a, d) => RunsGateway(a, d, "mesh-gateway", "terminating-gateway"),
+            (a, d) => StandsForGateway(a, d, "mesh-gateway", "terminating-gateway"),
             "Gateways call only one instance of a service whose instances have different host names, even with "
                 + "`STRICT_DNS`.",
             "CHANGELOG 1.20.1 (21655); agent/xds/clusters.go",
@@ -51,7 +51,7 @@ internal static class GatewayIssues
             "1.8.0",
             "1.14.9, 1.15.5, 1.16.1",
             "an ingress-gateway entry with an HTTP listener",
-            (a, d) => RunsGateway(a, d, "ingress-gateway"),
+            (a, d) => StandsForGateway(a, d, "ingress-gateway"),
             "HTTP listeners of gateways and proxies reject WebSocket connections.",
             "CHANGELOG 1.16.1 (18150)",
             affectsCluster: t =>
@@ -63,7 +63,7 @@ internal static class GatewayIssues
             "1.21.14+ent, 1.22.8+ent, 2.0.0",
             "a service of kind api-gateway or terminating-gateway, and a service-intentions entry with permissions for "
                 + "paths",
-            (a, d) => RunsGateway(a, d, "api-gateway", "terminating-gateway"),
+            (a, d) => StandsForGateway(a, d, "api-gateway", "terminating-gateway"),
             "Requests through API and terminating gateways can bypass intentions by spelling the path differently "
                 + "(CVE-2024-10005).",
             "CHANGELOG 2.0.0 (23534)",
@@ -74,7 +74,7 @@ internal static class GatewayIssues
             "1.10.0",
             "1.13.7, 1.14.5, 1.15.1",
             "streaming, and a service-resolver entry with `subsets` for a service of a terminating gateway",
-            (a, d) => RunsProxies(a, d) && a.Streaming.UsesStreaming,
+            (a, d) => StandsForProxies(a, d) && a.Streaming.UsesStreaming,
             "Proxies find no instances in a subset of a service behind a terminating gateway.",
             "CHANGELOG 1.15.1 (16499); agent/rpcclient/health/view.go",
             affectsCluster: t => HasLinkedService(t, s => HasResolver(t, s, r => r.Has("subsets")))
@@ -83,7 +83,7 @@ internal static class GatewayIssues
             "1.16.5, 1.17.2",
             "1.16.6, 1.17.3",
             "a service of kind terminating-gateway",
-            (a, d) => RunsGateway(a, d, "terminating-gateway"),
+            (a, d) => StandsForGateway(a, d, "terminating-gateway"),
             "Terminating gateways check certificate names too strictly, and reject services outside the mesh.",
             GeneralIssues.Docs + " (20360)",
             affectsCluster: t => HasGateway(t, "terminating-gateway")
@@ -92,7 +92,7 @@ internal static class GatewayIssues
             "1.22.0",
             "1.22.1",
             "gateways",
-            (a, d) => RunsGateway(a, d, AllGateways),
+            (a, d) => StandsForGateway(a, d, AllGateways),
             "`consul connect envoy -register` can crash when it registers a gateway.",
             "github.com/hashicorp/consul pull request 23021; command/connect/envoy/envoy.go",
             affectsCluster: t => HasGateway(t, AllGateways),
@@ -102,7 +102,7 @@ internal static class GatewayIssues
             "2.0.0",
             "2.0.2",
             "a terminating-gateway entry with `ca_file` and no `cert_file`",
-            (a, d) => RunsGateway(a, d, "terminating-gateway"),
+            (a, d) => StandsForGateway(a, d, "terminating-gateway"),
             "Terminating gateways can't reach a service that has a `ca_file` but no `cert_file`.",
             "release notes 2.0.2 (23679)",
             affectsCluster: t => HasLinkedService(t, s => s.Has("ca_file") && !s.Has("cert_file"))

@@ -150,7 +150,10 @@ internal static class GeneralIssues
         service.Map("connect").Flag("native") is true
         || (!agent.HasEnvoy && !agent.Ports.Grpc.IsOpen && DefinitionKeys.SidecarOf(service) is not null);
 
-    /// <summary>Consul's own names never work there, which a rule reports.</summary>
+    /// <summary>
+    /// Whether <c>dogstatsd_addr</c> has a host name. Names in Consul's own domain don't count, because the rule
+    /// metrics-need-consul-dns reports them.
+    /// </summary>
     private static bool HasNamedDogStatsd(Agent agent)
     {
         var hostAndPort = agent.Config.Map("telemetry").Text("dogstatsd_addr")?.Split(':');

@@ -4,7 +4,10 @@ using ConsulGen.Core.Topologies;
 
 namespace ConsulGen.Lint;
 
-/// <summary>What an inventory uses, for the conditions of known bugs.</summary>
+/// <summary>
+/// Tells which features an inventory uses, for the conditions of known bugs. Where a method has the parameter
+/// <c>affects</c>, only the entries for which it returns true count.
+/// </summary>
 public static class IssueConditions
 {
     public static bool HasEntry(Topology topology, string kind, Func<EntryFields, bool> affects) =>
@@ -12,6 +15,7 @@ public static class IssueConditions
 
     public static IEnumerable<EntryFields> Services(EntryFields parent) => parent.Items("services");
 
+    /// <summary>Whether a terminating gateway links a matching service.</summary>
     public static bool HasLinkedService(Topology topology, Func<EntryFields, bool> affects) =>
         HasEntry(topology, "terminating-gateway", e => Services(e).Any(affects));
 
@@ -31,7 +35,10 @@ public static class IssueConditions
 
     public static bool IsPeer(EntryFields target) => target.Has("peer");
 
-    /// <summary>service-defaults replace the protocol of proxy-defaults, even if they set none.</summary>
+    /// <summary>
+    /// Whether a service has a protocol other than tcp. Its service-defaults entry decides, even if that sets no
+    /// protocol. Without such an entry, proxy-defaults decides.
+    /// </summary>
     public static bool UsesHttp(Topology topology, EntryFields service) =>
         HasEntry(topology, "service-defaults", e => e.Text("name") == service.Text("name"))
             ? SetsHttp(topology, service)
@@ -50,6 +57,7 @@ public static class IssueConditions
             e.Items("sources").Any(s => affects(s.Items("permissions").ToList()))
         );
 
+    /// <summary>Whether an intention has a permission that matches the path or a header of requests.</summary>
     public static bool HasPermissionsForRequests(Topology topology) =>
         HasPermissions(topology, all =>
             all.Exists(p => p.In("http").Count("path_exact", "path_prefix", "path_regex", "header") > 0)
@@ -68,14 +76,15 @@ public static class IssueConditions
         ServicesOf(agent).SelectMany(DefinitionKeys.UpstreamsOf);
 
     /// <summary>
-    /// Whether the agent has a gateway. Gateways often register themselves, so servers stand for them in a datacenter
-    /// that defines none. Use it with a condition for the cluster that shows such a gateway.
+    /// Whether a bug of gateways is reported for this agent. That is so if the agent defines such a gateway. Gateways
+    /// often register themselves, so in a datacenter that defines none, the servers stand for them. Combine it with a
+    /// condition for the cluster, such as <see cref="HasGateway"/>.
     /// </summary>
-    public static bool RunsGateway(Agent agent, Datacenter datacenter, params string[] kinds) =>
+    public static bool StandsForGateway(Agent agent, Datacenter datacenter, params string[] kinds) =>
         HasKind(agent, kinds) || (agent.IsServer && !datacenter.Agents.Any(a => HasKind(a, kinds)));
 
-    /// <summary>Like <see cref="RunsGateway"/>, for services in the mesh.</summary>
-    public static bool RunsProxies(Agent agent, Datacenter datacenter) =>
+    /// <summary>Like <see cref="StandsForGateway"/>, for services in the mesh.</summary>
+    public static bool StandsForProxies(Agent agent, Datacenter datacenter) =>
         agent.Mesh.HasServices || (agent.IsServer && !datacenter.Agents.Any(a => a.Mesh.HasServices));
 
     /// <summary>Whether a service or a configuration entry shows such a gateway.</summary>
@@ -105,14 +114,19 @@ public static class IssueConditions
         && wan != agent.AdvertisedAddress
         && wan != agent.Address;
 
-    /// <summary>A template probably returns the host's address.</summary>
+    /// <summary>
+    /// Whether the agent advertises an IPv6 address. If it advertises a template, the host's address decides, because
+    /// the template probably returns that address.
+    /// </summary>
     public static bool AdvertisesIPv6(Agent agent) =>
         Address.IsIPv6(Address.IsIP(agent.AdvertisedAddress) ? agent.AdvertisedAddress : agent.Address);
 
     public static bool HasDefaults(Topology topology, Func<EntryFields, bool> affects) =>
         HasEntry(topology, "proxy-defaults", affects) || HasEntry(topology, "service-defaults", affects);
 
-    /// <summary>The mode can be in configuration entries, in a proxy, or in one of its upstreams.</summary>
+    /// <summary>
+    /// Whether <c>mesh_gateway.mode</c> has one of these values in a configuration entry, a proxy or an upstream.
+    /// </summary>
     public static bool HasGatewayMode(Topology topology, params string[] modes)
     {
         if (HasDefaults(topology, e => modes.Contains(e.In("mesh_gateway").Text("mode"))))
@@ -124,7 +138,10 @@ public static class IssueConditions
             [.. DefinitionKeys.UpstreamsOf(service), DefinitionKeys.SidecarOf(service)?.Proxy ?? service.Map("proxy")];
     }
 
-    /// <summary>Peerings are data of the servers, so only settings that need one can show it.</summary>
+    /// <summary>
+    /// Whether the cluster probably has peerings. Only the servers store peerings, so this looks for settings that
+    /// enable peering or name a peer.
+    /// </summary>
     public static bool UsesPeering(Topology topology) =>
         HasEntry(topology, "exported-services", e => Services(e).Any(s => s.Items("consumers").Any(IsPeer)))
         || HasEntry(topology, "service-resolver", LeadsToPeer)

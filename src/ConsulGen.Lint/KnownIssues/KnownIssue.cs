@@ -81,8 +81,10 @@ public sealed class KnownIssue(
         [
             .. All.Where(i => i.IsIn(version))
                 .OrderBy(i => i.NeedsAttacker)
-                .ThenBy(i => i.FixedIn?.FirstAfter(version).IsSameLine(version) is true ? 0 : 1),
+                .ThenBy(i => i.IsFixedByPatchOf(version) ? 0 : 1),
         ];
+
+    private bool IsFixedByPatchOf(ConsulVersion version) => FixedIn?.FirstAfter(version).IsSameLine(version) is true;
 
     /// <summary>The next release that fixes this bug, and has no other one that affects the agent.</summary>
     public string Fix(Agent agent, Datacenter datacenter, Topology topology)

@@ -14,7 +14,7 @@ internal static class MeshIssues
             "1.2.0",
             "1.15.0",
             "services in the mesh, gateways, peering or `connect.ca_config`",
-            (a, d) => RunsProxies(a, d),
+            (a, d) => StandsForProxies(a, d),
             "The service mesh of releases before 1.15 has many bugs and security holes in proxies, gateways, peering "
                 + "and its CA. They can interrupt calls, or allow calls that intentions deny.",
             "CHANGELOG 1.4.1 to 1.14.8",
@@ -99,8 +99,8 @@ internal static class MeshIssues
     }
 
     private static bool HasSidecarOnAnyAddress(MapValue service) =>
-        DefinitionKeys.SidecarOf(service) is var (_, proxy)
+        DefinitionKeys.SidecarOf(service) is { } sidecar
         && !DefinitionKeys.IsSet(service, "address")
         && !DefinitionKeys.IsSet(service.Map("connect").Map("sidecar_service"), "address")
-        && !DefinitionKeys.IsSet(proxy.Map("config"), "bind_address");
+        && !DefinitionKeys.IsSet(sidecar.Proxy.Map("config"), "bind_address");
 }

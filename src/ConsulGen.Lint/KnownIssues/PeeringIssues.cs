@@ -41,7 +41,7 @@ internal static class PeeringIssues
             "1.14.0",
             "1.15.7, 1.16.3",
             "an HTTP service of a terminating gateway that is exported to a peer",
-            (a, d) => RunsGateway(a, d, "mesh-gateway", "terminating-gateway"),
+            (a, d) => StandsForGateway(a, d, "mesh-gateway", "terminating-gateway"),
             "Peers can't reach an exported HTTP service behind a terminating gateway.",
             "CHANGELOG 1.16.3 (18959)",
             affectsCluster: t => HasLinkedService(t, s => IsExportedToPeer(t, s) && UsesHttp(t, s))
@@ -50,7 +50,7 @@ internal static class PeeringIssues
             "1.14.0",
             "1.15.12+ent, 1.16.8+ent, 1.17.5+ent, 1.18.2",
             "a TCP service of a terminating gateway that is exported to a peer",
-            (a, d) => RunsGateway(a, d, "mesh-gateway", "terminating-gateway"),
+            (a, d) => StandsForGateway(a, d, "mesh-gateway", "terminating-gateway"),
             "Peers can't reach an exported TCP service behind a terminating gateway.",
             "CHANGELOG 1.18.2 (19881)",
             affectsCluster: t => HasLinkedService(t, s => IsExportedToPeer(t, s) && !UsesHttp(t, s))
@@ -59,7 +59,7 @@ internal static class PeeringIssues
             "1.14.0",
             "1.18.17+ent, 1.20.13+ent, 1.21.7+ent, 1.22.1",
             "a service-intentions entry with sources of the same name from several peers",
-            (a, d) => RunsProxies(a, d),
+            (a, d) => StandsForProxies(a, d),
             "Proxies can deny calls that an intention allows, if services of several peers have the same name.",
             "CHANGELOG 1.22.1 (23049)",
             affectsCluster: t => HasEntry(t, "service-intentions", HasNamesakesInPeers)
@@ -68,7 +68,7 @@ internal static class PeeringIssues
             "1.14.0",
             "1.14.11, 1.15.7, 1.16.3, 1.17.1",
             "`peer_through_mesh_gateways`, and a mesh gateway with a host name as its WAN address",
-            (a, d) => RunsGateway(a, d, "mesh-gateway"),
+            (a, d) => StandsForGateway(a, d, "mesh-gateway"),
             "Mesh gateways don't start if several mesh gateways of a peer have a host name as their WAN address.",
             "CHANGELOG 1.17.1 (19268); agent/xds/clusters.go",
             affectsCluster: t =>
@@ -79,7 +79,7 @@ internal static class PeeringIssues
             "1.14.0",
             "1.15.16+ent, 1.18.6+ent, 1.19.4+ent, 1.20.2",
             "a service-resolver entry that redirects or fails over to a peer",
-            (a, d) => RunsProxies(a, d),
+            (a, d) => StandsForProxies(a, d),
             "If a proxy no longer needs one target in a peer, it can also stop getting updates for other upstreams "
                 + "that use this peer.",
             "CHANGELOG 1.20.2 (21871)",

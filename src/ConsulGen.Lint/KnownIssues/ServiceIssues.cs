@@ -225,7 +225,10 @@ internal static class ServiceIssues
         ),
     ];
 
-    /// <summary>Instead of such a timeout, Consul uses the interval or 10 seconds, whichever is shorter.</summary>
+    /// <summary>
+    /// Whether Consul ignores the timeout of an HTTP check, and thereby shortens it. Instead of such a timeout, Consul
+    /// uses the interval or 10 seconds, whichever is shorter.
+    /// </summary>
     private static bool HasLongTimeout(MapValue check)
     {
         if (!DefinitionKeys.IsSet(check, "http"))
@@ -235,13 +238,13 @@ internal static class ServiceIssues
         return interval > 0 && (timeout > interval || (timeout == interval && timeout > 10));
     }
 
-    private static bool VerifiesDefaultName(MapValue check) =>
-        (
-            (check.Text("http")?.StartsWith("https:", StringComparison.Ordinal) ?? check.Flag("grpc_use_tls")) is true
-            || DefinitionKeys.IsSet(check, "h2ping")
-        )
-        && check.Flag("tls_skip_verify") is not true
-        && !DefinitionKeys.IsSet(check, "tls_server_name");
+    /// <summary>Whether a check verifies a certificate, but doesn't say which name it expects there.</summary>
+    private static bool VerifiesDefaultName(MapValue check)
+    {
+        var isHttps = check.Text("http")?.StartsWith("https:", StringComparison.Ordinal);
+        var usesTls = (isHttps ?? check.Flag("grpc_use_tls")) is true || DefinitionKeys.IsSet(check, "h2ping");
+        return usesTls && check.Flag("tls_skip_verify") is not true && !DefinitionKeys.IsSet(check, "tls_server_name");
+    }
 
     private static bool CallsOwnName(MapValue check, Agent agent) =>
         Uri.TryCreate(check.Text("http"), UriKind.Absolute, out var url)

@@ -53,7 +53,7 @@ internal static class TlsIssues
             (a, _) =>
                 DefinitionKeys.IsSet(a.Config, "ca_path")
                 && !DefinitionKeys.IsSet(a.Config, "ca_file")
-                && GrpcPorts.Find(a).Values.Contains(true),
+                && HasGrpcWithTls(a),
             "`consul connect envoy` ignores `-ca-path` and CONSUL_CAPATH, so Envoy gets no CA for the agent's gRPC "
                 + "port.",
             "CHANGELOG 1.8.4 (8606)",
@@ -72,7 +72,7 @@ internal static class TlsIssues
             "1.5.2",
             "1.5.3",
             "`auto_encrypt.tls` with a cloud in `retry_join`",
-            (a, _) => GetsByAutoEncrypt(a) && JoinsOverCloud(a),
+            (a, _) => IsAutoEncryptClient(a) && JoinsOverCloud(a),
             "Clients with `auto_encrypt` can't find servers through cloud auto-join.",
             "CHANGELOG 1.5.3 (6205)"
         ),
@@ -80,7 +80,7 @@ internal static class TlsIssues
             "1.5.2",
             "1.5.3",
             "`auto_encrypt.tls` without a port in `retry_join`",
-            (a, _) => GetsByAutoEncrypt(a) && AllJoinEntries(a, e => e.Port is null),
+            (a, _) => IsAutoEncryptClient(a) && AllJoinEntries(a, e => e.Port is null),
             "Clients with `auto_encrypt` get no certificate, because their join addresses have no port.",
             "CHANGELOG 1.5.3 (6205); issue 6098",
             workaround: "Add the servers' gossip port, by default `:8301`, to each address in `retry_join`."
@@ -89,7 +89,7 @@ internal static class TlsIssues
             "1.5.2",
             "1.8.1",
             "`auto_encrypt.tls` with ACLs",
-            (a, _) => GetsByAutoEncrypt(a) && a.Acl.IsOn,
+            (a, _) => IsAutoEncryptClient(a) && a.Acl.IsOn,
             "Clients with `auto_encrypt` renew their certificate with the agent token that they started with. If you "
                 + "replace that token, the certificate expires.",
             "CHANGELOG 1.8.1 (8311)",
@@ -99,7 +99,7 @@ internal static class TlsIssues
             "1.5.3",
             "1.6.0",
             "`auto_encrypt.tls` with ports in `retry_join`",
-            (a, _) => GetsByAutoEncrypt(a) && AllJoinEntries(a, e => e.Port is not null),
+            (a, _) => IsAutoEncryptClient(a) && AllJoinEntries(a, e => e.Port is not null),
             "Clients with `auto_encrypt` get no certificate, because they ask for it on the port in `retry_join`.",
             "CHANGELOG 1.6.0 (6287); agent/consul/auto_encrypt.go, changed by 6205",
             workaround: "If the servers use the default ports, remove the ports from `retry_join`."
@@ -108,7 +108,7 @@ internal static class TlsIssues
             "1.5.2",
             "1.6.0",
             "`auto_encrypt.tls` where servers have another `ports.server`",
-            (a, d) => GetsByAutoEncrypt(a) && d.Servers.Any(s => s.Ports.Server.Number is not 8300),
+            (a, d) => IsAutoEncryptClient(a) && d.Servers.Any(s => s.Ports.Server.Number is not 8300),
             "Clients with `auto_encrypt` only try port 8300 of the servers.",
             "CHANGELOG 1.6.0 (6287)"
         ),
@@ -116,7 +116,7 @@ internal static class TlsIssues
             "1.6.0",
             "1.6.1",
             "`auto_encrypt.tls`",
-            (a, _) => GetsByAutoEncrypt(a),
+            (a, _) => IsAutoEncryptClient(a),
             "Clients with `auto_encrypt` don't start.",
             "CHANGELOG 1.6.0, known issues (6391)"
         ),
@@ -150,7 +150,7 @@ internal static class TlsIssues
             "1.12.0",
             "1.12.1",
             "`verify_incoming` at the top, with gRPC that speaks TLS",
-            (a, _) => a.Config.Flag(Incoming) is true && GrpcPorts.Find(a).Values.Contains(true),
+            (a, _) => a.Config.Flag(Incoming) is true && HasGrpcWithTls(a),
             "Envoy can't connect, because `verify_incoming` also requires a client certificate for gRPC.",
             "CHANGELOG 1.12.1 (13118)",
             workaround: "Use `tls.defaults.verify_incoming: true` and `tls.grpc.verify_incoming: false` instead."
@@ -191,7 +191,9 @@ internal static class TlsIssues
         ),
     ];
 
-    private static bool GetsByAutoEncrypt(Agent agent) => !agent.IsServer && agent.Automatic.RequestsCertificate;
+    private static bool IsAutoEncryptClient(Agent agent) => !agent.IsServer && agent.Automatic.RequestsCertificate;
+
+    private static bool HasGrpcWithTls(Agent agent) => GrpcPorts.Find(agent).Values.Contains(true);
 
     private static bool JoinsOverCloud(Agent agent) =>
         agent.RetryJoin is { } list && list.Items.Any(i => i is ScalarValue entry && CloudJoin.IsCloudJoin(entry.Text));

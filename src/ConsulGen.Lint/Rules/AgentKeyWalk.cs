@@ -45,6 +45,7 @@ public static class AgentKeyWalk
     /// </summary>
     public delegate void EffectiveVisit(Agent agent, in Visit visit);
 
+    /// <summary>Visits the keys as the inventory declares them, including those that Consul doesn't know.</summary>
     /// <param name="visit">Returns whether to visit the keys below this one.</param>
     public static void WalkDeclared(IEnumerable<Agent> agents, Func<Visit, bool> visit)
     {
@@ -52,7 +53,7 @@ public static class AgentKeyWalk
         Agent? previous = null;
         foreach (var agent in agents)
         {
-            // Neighbors mostly belong to the same group.
+            // This is a shortcut. Consecutive agents mostly belong to one group, whose keys were just visited.
             if (previous is not null && ShareDeclarations(agent, previous) && agent.PortSet == previous.PortSet)
                 continue;
             previous = agent;

@@ -4,7 +4,10 @@ namespace ConsulGen.Lint;
 
 internal static class HostList
 {
-    /// <summary>"web1", "web1 and web2", or "web1 and 19 other hosts". A pool isn't a host.</summary>
+    /// <summary>
+    /// Returns "web1", "web1 and web2", or "web1 and 19 other hosts". A list with a pool ends in "19 others", because a
+    /// pool isn't a host.
+    /// </summary>
     public static string Summarize(IReadOnlyList<Host> hosts) =>
         hosts.Count switch
         {

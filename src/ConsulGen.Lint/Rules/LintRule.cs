@@ -107,7 +107,8 @@ public class RuleDescriptor(string? name = null) : DocumentedRule(name)
 
 /// <summary>
 /// The message of a finding. During an upgrade, hosts with several releases can share a value. If their messages differ
-/// only in the release, only one is reported. So parts of a sum must all be interpolated ($"..."), or all plain.
+/// only in the release, only one is reported. For this to work, the strings that <c>+</c> joins into a message must all
+/// be interpolated ($"..."), or all be plain.
 /// </summary>
 [InterpolatedStringHandler]
 public sealed class RuleMessage

@@ -37,7 +37,8 @@ internal sealed class AclNotEnabled : LintRule
 
     private static void CheckIgnoredSettings(Agent agent, Report report)
     {
-        // With `enabled: false`, ACLs are off on purpose. Before 1.4.0, the key doesn't exist.
+        // There is nothing to report with `enabled: false`, which turns ACLs off on purpose, or before 1.4.0, where
+        // that key doesn't exist.
         var acl = agent.Config.Map("acl");
         if (agent.Acl.IsOn || !agent.Version.Has(Feature.AclStanza) || acl["enabled"] is not null)
             return;
@@ -61,7 +62,7 @@ internal sealed class AclNotEnabled : LintRule
 
     private static bool HasValue(Entry entry) => entry.Value.Leaves().Any(v => v is not ScalarValue { Text: "" });
 
-    /// <summary>Before 1.4.0, only <c>acl_datacenter</c> turns ACLs on.</summary>
+    /// <summary>Reports ACL keys without <c>acl_datacenter</c>. Before 1.4.0, only that key turns ACLs on.</summary>
     private static void CheckOldKeys(Datacenter datacenter, Report report)
     {
         if (datacenter.Servers is not [var server, ..] || server.Version.Has(Feature.AclStanza) || server.Acl.IsOn)

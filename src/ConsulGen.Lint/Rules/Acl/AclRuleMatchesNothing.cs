@@ -4,14 +4,16 @@ using ConsulGen.Core.Topologies;
 
 namespace ConsulGen.Lint;
 
-/// <summary>Consul compares the name in a rule as it is (tried with 1.7.3 and 1.21.4).</summary>
+/// <summary>
+/// Reports ACL rules whose name can't match. Consul compares names literally (tried with 1.7.3 and 1.21.4).
+/// </summary>
 internal sealed class AclRuleMatchesNothing : LintRule
 {
     public override void Check(Topology topology, Report report)
     {
         foreach (var rule in topology.AclDefinitions.Policies.SelectMany(p => p.Written))
-            if (rule.Label is { } label && FindMistake(rule, label, topology) is var (reason, help))
-                report(rule.Span, $"`{rule.Subject.Truncate()}` {reason}.", help);
+            if (rule.Label is { } label && FindMistake(rule, label, topology) is { } mistake)
+                report(rule.Span, $"`{rule.Subject.Truncate()}` {mistake.Reason}.", mistake.Help);
     }
 
     private static (string Reason, string Help)? FindMistake(AclRule rule, string label, Topology topology)

@@ -4,13 +4,17 @@ using ConsulGen.Core.Topologies;
 
 namespace ConsulGen.Lint;
 
-/// <summary>The most specific rule wins across all policies of a token (tried with 1.7.3 and 1.21.4).</summary>
+/// <summary>
+/// Reports a read-only rule that takes away write access from another policy of the same token. The most specific rule
+/// wins across all policies of a token (tried with 1.7.3 and 1.21.4).
+/// </summary>
 internal sealed class AclRuleNarrows : LintRule
 {
     public override void Check(Topology topology, Report report)
     {
         var definitions = topology.AclDefinitions;
         var policies = definitions.Policies.ToDictionary(p => p.Name, p => p.Written);
+        // A built-in policy has no written rules. It counts as one rule with an empty prefix for each kind.
         foreach (var (name, access) in AclDefinitions.BuiltInPolicies)
             policies[name] =
             [
@@ -26,6 +30,7 @@ internal sealed class AclRuleNarrows : LintRule
                 from rule in policies.GetValueOrDefault(name, [])
                 select ($"`{name.Truncate()}`", rule),
             ];
+            // The token of an app also has the policy of its preset. Those rules are reported at the app.
             if (rules.Count > 0 && presets.TryGetValue(grant.Key, out var app))
                 rules.AddRange(
                     AclRuleReader
@@ -39,12 +44,13 @@ internal sealed class AclRuleNarrows : LintRule
     private static void Check(AclGrant grant, List<(string Policy, AclRule Rule)> rules, Report report)
     {
         var writes = rules.Where(r => r.Rule.Access == "write").ToList();
-        var broad = writes.Where(r => r.Rule.IsPrefix).ToLookup(r => r.Rule.Kind);
+        var writablePrefixes = writes.Where(r => r.Rule.IsPrefix).ToLookup(r => r.Rule.Kind);
         var writableSubjects = writes.Select(r => r.Rule.Subject).ToHashSet();
-        // An exception within one policy, or with deny, is what its author wants.
+        // A `deny` rule, or an exception within one policy, is intended. Neither is reported.
         foreach (var (policy, rule) in rules.Where(r => r.Rule.Access is "read" or "list"))
         {
-            var covering = broad[rule.Kind].Where(b => rule.Label!.StartsWith(b.Rule.Label!, StringComparison.Ordinal));
+            var covering = writablePrefixes[rule.Kind]
+                .Where(b => rule.Label!.StartsWith(b.Rule.Label!, StringComparison.Ordinal));
             if (writableSubjects.Contains(rule.Subject) || covering.Any(b => b.Policy == policy) || !covering.Any())
                 continue;
             report(

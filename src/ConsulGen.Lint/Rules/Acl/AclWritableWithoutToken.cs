@@ -12,7 +12,7 @@ internal sealed class AclWritableWithoutToken : LintRule
 
     public override void Check(Topology topology, Report report)
     {
-        // Listing the tokens of all agents takes long, so first look for a reason.
+        // Listing the tokens of all agents is slow, so skip it if there is no anonymous and no default token.
         if (topology.AclDefinitions.Anonymous is null && !topology.DistinctConfigs.Any(a => a.Acl.HasDefaultToken))
             return;
         foreach (var acl in topology.RequiredSecrets.Acl)

@@ -7,7 +7,7 @@ internal sealed class ApiWithoutAcl : LintRule
     public override void Check(Topology topology, Report report)
     {
         var connections = Connections.ForTopology(topology);
-        // ui-without-acl reports agents with `ui`.
+        // Agents with `ui` are left out, because the rule ui-without-acl reports them.
         var open =
             from datacenter in topology.Datacenters
             from agent in datacenter.Agents
@@ -41,7 +41,8 @@ internal sealed class ApiWithoutAcl : LintRule
         var port = FindPortWithoutCertificateCheck();
         if (port is null || agent.Automatic.RequestsConfiguration || agent.Acl.DeniesByDefault)
             return null;
-        // Before 1.4.0, only servers have the default policy. Later, default-policy-differs reports this.
+        // It is enough if the servers deny by default. Before 1.4.0, only servers have the default policy. In later
+        // versions, another rule reports agents that disagree with their servers.
         return agent.Acl.IsOn && datacenter.Servers.Any(s => s.Acl.DeniesByDefault) ? null : port;
 
         string? FindPortWithoutCertificateCheck()
@@ -51,7 +52,7 @@ internal sealed class ApiWithoutAcl : LintRule
             return IsOnNetwork("https") && agent.Tls.VerifyIncoming(TlsSettings.Https) is null ? "https" : null;
         }
 
-        // A template usually stands for an address of a network interface.
+        // An unknown address counts as on the network, because a template usually selects a network interface.
         bool IsOnNetwork(string name) =>
             agent.Ports[name].IsOpen && (Listening.IsOpen(agent, name) || !Listening.IsKnown(agent, name));
     }

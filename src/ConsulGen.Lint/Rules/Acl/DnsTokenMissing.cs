@@ -10,6 +10,7 @@ internal sealed class DnsTokenMissing : LintRule
 {
     public override void Check(Topology topology, Report report)
     {
+        // DNS needs no token of its own if the anonymous token may look up services.
         if (topology.AclDefinitions.Anonymous is not null && topology.Effects.Rights.Holders.Any(AnswersDns))
             return;
 
@@ -44,8 +45,8 @@ internal sealed class DnsTokenMissing : LintRule
     }
 
     /// <summary>
-    /// Before 1.17.0, most clusters use the anonymous token for DNS, which the inventory doesn't show. So these are
-    /// reported only if they surely depend on DNS.
+    /// Whether the agent's settings show that it surely serves DNS. Before 1.17.0, only such agents are reported,
+    /// because most clusters use the anonymous token for DNS, which the inventory doesn't show.
     /// </summary>
     private static bool IsDnsUsed(Agent agent) =>
         agent.DnsForward is not null

@@ -11,10 +11,10 @@ internal sealed class InvalidManagementToken : LintRule
             foreach (var key in AclSettings.FirstTokenKeys)
             {
                 var setting = agent.Config.At(key.Split('.'));
-                if (PlaintextSecret.Find(setting, agent, topology) is not var (token, place) || NodeId.IsUuid(token))
+                if (PlaintextSecret.Find(setting, agent, topology) is not { } secret || NodeId.IsUuid(secret.Text))
                     continue;
                 report(
-                    place,
+                    secret.Span,
                     $"`{key}` is not a UUID. Anyone who guesses this token has full access to the cluster.",
                     "Replace it with a random UUID, such as the output of `uuidgen`."
                 );

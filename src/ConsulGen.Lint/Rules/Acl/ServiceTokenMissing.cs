@@ -50,7 +50,10 @@ internal sealed class ServiceTokenMissing : LintRule
         return !acl.HasServiceToken && !acl.GetsTokensFromApi && (acl.IsOn || acl.HasToken);
     }
 
-    /// <summary>For Envoy's configuration, the agent never uses config_file_service_registration.</summary>
+    /// <summary>
+    /// Reports proxies without a token on agents that have no default token. The token
+    /// <c>config_file_service_registration</c> registers them, but the agent never uses it for Envoy's configuration.
+    /// </summary>
     private static void CheckProxies(IEnumerable<AgentDefinitions> definitions, Report report)
     {
         var registering = definitions.Where(d => d.Agent.Acl is { HasServiceToken: true, HasDefaultToken: false });

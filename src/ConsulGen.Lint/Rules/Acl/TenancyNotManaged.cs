@@ -22,7 +22,10 @@ internal sealed class TenancyNotManaged : LintRule
             );
     }
 
-    /// <summary>Other rules report partitions and namespaces in the community edition.</summary>
+    /// <summary>
+    /// Finds the partitions and namespaces that Enterprise agents use. In the community edition, other rules report
+    /// them.
+    /// </summary>
     private static List<Mention> FindMentions(Topology topology)
     {
         var mentions = new List<Mention>();

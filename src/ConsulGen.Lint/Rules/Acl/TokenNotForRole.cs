@@ -11,21 +11,25 @@ internal sealed class TokenNotForRole : LintRule
     public override void Check(Topology topology, Report report)
     {
         var management = AclDomain.In(topology).Select(d => AclDomain.FirstToken(d.Primary, topology));
-        List<Value> tokens = [.. management.OfType<Value>()];
+        List<Value> managementTokens = [.. management.OfType<Value>()];
         foreach (var client in topology.DistinctAgents.Where(a => !a.IsServer && a.Acl.IsOn))
         {
-            Value?[] ofServers = [client.Acl.FirstToken, client.Acl.TokenFor("replication")];
-            foreach (var token in ofServers.OfType<Value>())
+            Value?[] serverTokens = [client.Acl.FirstToken, client.Acl.TokenFor("replication")];
+            foreach (var token in serverTokens.OfType<Value>())
                 report(
                     client.SpanOf(token),
                     "Clients get this token, although only servers use it. Anyone who can read the files of one client "
                         + "gets it too.",
                     "Move this key to `servers.agent`."
                 );
-            // default-token-is-management reports the default token.
+            // Look for the management token in all other values. The default token is left out, because the rule
+            // default-token-is-management reports it.
             var others = client.Services.Select(s => s.Definition).Append(client.Config).SelectMany(v => v.Leaves());
-            foreach (var value in tokens.Count == 0 ? [] : others.Except([.. ofServers, client.Acl.DefaultToken]))
-                if (tokens.Exists(token => topology.IsSameSecret(value!, token)))
+            var candidates = managementTokens.Count == 0
+                ? []
+                : others.Except([.. serverTokens, client.Acl.DefaultToken]);
+            foreach (var value in candidates)
+                if (managementTokens.Exists(token => topology.IsSameSecret(value!, token)))
                     report(
                         client.SpanOf(value),
                         "Clients get the management token here. " + Consequence,

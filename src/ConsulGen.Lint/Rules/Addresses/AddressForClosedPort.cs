@@ -13,7 +13,7 @@ internal sealed class AddressForClosedPort : ConfigRule
         {
             if (agent.Config.At("addresses", plain) is not ScalarValue address)
                 continue;
-            // `tls.https` derives such an address, which the author didn't write.
+            // Only a written address is reported. The preset `tls.https` also derives one, which isn't a mistake.
             var isWritten = address.Span.Text.Contains(address.Text, StringComparison.Ordinal);
             if (!isWritten || agent.Config.At("addresses", tls) is not null)
                 continue;

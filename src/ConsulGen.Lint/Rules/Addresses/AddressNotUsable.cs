@@ -15,7 +15,7 @@ internal sealed class AddressNotUsable : LintRule
     }
 
     /// <summary>Keys for a single address. An advertised address can't be 0.0.0.0 or ::.</summary>
-    private static readonly ImmutableArray<(string Key, bool Advertised, Family Family)> Single =
+    private static readonly ImmutableArray<(string Key, bool Advertised, Family Family)> SingleAddressKeys =
     [
         ("advertise_addr", true, Family.Any),
         ("advertise_addr_ipv4", true, Family.IPv4),
@@ -34,15 +34,15 @@ internal sealed class AddressNotUsable : LintRule
     {
         foreach (var agent in topology.Agents)
         {
-            foreach (var (key, advertised, family) in Single)
+            foreach (var (key, advertised, family) in SingleAddressKeys)
             {
-                if (agent.Config[key] is not ScalarValue value || IsOpen(value))
+                if (agent.Config[key] is not ScalarValue value || IsUnresolved(value))
                     continue;
                 var meansDefault = value.Text.Length == 0 && key != "bind_addr";
                 if (meansDefault)
                     continue;
-                if (OfSingle(value.Text, advertised, family) is var (message, help) && IsKnown(key, agent.Version))
-                    report(agent.SpanOf(value), $"`{key}` {message}", help);
+                if (FindSingleProblem(value.Text, advertised, family) is { } problem && IsKnown(key, agent.Version))
+                    report(agent.SpanOf(value), $"`{key}` {problem.Message}", problem.Help);
             }
 
             CheckList(agent, "client_addr", agent.Config["client_addr"], allowsSockets: false, report);
@@ -53,38 +53,39 @@ internal sealed class AddressNotUsable : LintRule
 
     private static void CheckList(Agent agent, string key, Value? setting, bool allowsSockets, Report report)
     {
-        if (setting is not ScalarValue value || IsOpen(value))
+        if (setting is not ScalarValue value || IsUnresolved(value))
             return;
-        if (OfList(value.Text, allowsSockets) is var (message, help))
-            report(agent.SpanOf(value), $"`{key}` {message}", help);
+        if (FindListProblem(value.Text, allowsSockets) is { } problem)
+            report(agent.SpanOf(value), $"`{key}` {problem.Message}", problem.Help);
     }
 
     /// <summary>Looks like a template without its braces: github.com/hashicorp/go-sockaddr/template.</summary>
-    private static bool IsTemplate(string text) =>
+    private static bool LooksLikeTemplate(string text) =>
         text.StartsWith("Get", StringComparison.Ordinal) || text.Contains(" | ", StringComparison.Ordinal);
 
     /// <summary>Characters around a template of another program.</summary>
     private static readonly char[] PlaceholderSyntax = ['{', '}', '$', '%', '(', ')', '<', '>', ' '];
 
-    private static (string Message, string Help)? OfSingle(string text, bool advertised, Family family)
+    private static (string Message, string Help)? FindSingleProblem(string text, bool advertised, Family family)
     {
         if (text.Length == 0)
             return ("is empty, so Consul refuses to start.", "Remove it. The default is the host's address.");
         var inner = text.Trim(PlaceholderSyntax);
-        if (IsTemplate(inner))
+        if (LooksLikeTemplate(inner))
             return (
                 "looks like a template, but has no `{{ }}` around it, so Consul refuses to start.",
                 "Write it as `{{ " + inner.Truncate() + " }}`."
             );
-        if (Parts(text) is not [var address])
+        if (SplitAddresses(text) is not [var address])
             return ("must contain exactly one address. Consul refuses to start.", "Use only one address.");
-        if (OfAddress(address) is { } problem)
+        if (FindAddressProblem(address) is { } problem)
             return problem;
         if (advertised && Address.IsAny(address))
             return (
                 $"is {address}, so other hosts can't reach this agent.",
                 "Write `\"${address}\"`, which ConsulGen replaces with the host's own address."
             );
+        // The stand-in for the address of a pool's machine always becomes an IPv4 address.
         return family switch
         {
             Family.IPv4 when address != Pool.Address && !Address.IsIPv4(Address.Canonical(address)) => (
@@ -101,16 +102,16 @@ internal sealed class AddressNotUsable : LintRule
         };
     }
 
-    private static (string Message, string Help)? OfList(string text, bool sockets)
+    private static (string Message, string Help)? FindListProblem(string text, bool sockets)
     {
         // Most values are a plain IPv4 address.
         if (Address.IsIPv4(text))
             return null;
         if (text.Contains(',', StringComparison.Ordinal))
             return ("contains commas, so Consul refuses to start.", "Separate the addresses with spaces.");
-        var parts = Parts(text);
+        var parts = SplitAddresses(text);
         foreach (var part in parts)
-            if (!(sockets && IsSocket(part)) && OfAddress(part) is { } problem)
+            if (!(sockets && IsSocket(part)) && FindAddressProblem(part) is { } problem)
                 return problem;
         // Go listens on all addresses of both IP versions for 0.0.0.0 and for :: (tried with 1.8.4 and 1.21.4).
         if (parts.Count(Pool.BecomesIP) > 1 && parts.FirstOrDefault(Address.IsAny) is { } any)
@@ -119,22 +120,26 @@ internal sealed class AddressNotUsable : LintRule
                     + $"start.",
                 $"Write only `{any}`."
             );
-        // Consul opens each one, so the second fails (tried with 1.1.0 to 1.10.11).
+        // Consul opens a port for each address, so a repeated address fails (tried with 1.1.0 to 1.10.11).
         var opened = new HashSet<string>();
-        var duplicates = parts.Select(Address.Canonical).Where(part => !opened.Add(part)).ToHashSet();
+        var duplicates = new HashSet<string>();
+        foreach (var address in parts.Select(Address.Canonical))
+            if (!opened.Add(address))
+                duplicates.Add(address);
         return parts.FirstOrDefault(part => duplicates.Contains(Address.Canonical(part))) is { } repeated
             ? ($"contains {repeated.Truncate()} twice, so Consul refuses to start.", "Remove one of them.")
             : null;
     }
 
-    private static (string Message, string Help)? OfAddress(string text)
+    private static (string Message, string Help)? FindAddressProblem(string text)
     {
         if (Address.IsLinkLocal(text.Split('%')[0]))
             return (
                 $"is {text.Truncate()}, but Consul doesn't support link-local addresses.",
                 "Use an address of the host that isn't link-local."
             );
-        // The only address in brackets that Consul accepts (all versions).
+        // In a pool, the address is a stand-in that becomes an IP address at boot, so it is accepted too. `[::]` is the
+        // only address in brackets that Consul accepts (all versions).
         if (Pool.BecomesIP(text) || text == "[::]")
             return null;
         var shown = text.Truncate();
@@ -160,11 +165,14 @@ internal sealed class AddressNotUsable : LintRule
     private static bool IsKnown(string key, ConsulVersion version) =>
         AgentKeys.Instance.Find(key)?.IsKnownTo(version) is true;
 
-    /// <summary>Only the host can evaluate a template. Another rule reports placeholders that are left.</summary>
-    private static bool IsOpen(ScalarValue value) =>
+    /// <summary>
+    /// Whether the value can't be checked here. Only the host can evaluate a template, and another rule reports
+    /// placeholders that are left.
+    /// </summary>
+    private static bool IsUnresolved(ScalarValue value) =>
         value.HasPlaceholders || value.Text.Contains("{{", StringComparison.Ordinal);
 
     private static bool IsSocket(string text) => text.StartsWith("unix://", StringComparison.Ordinal);
 
-    private static string[] Parts(string text) => text.Split(Blanks, StringSplitOptions.RemoveEmptyEntries);
+    private static string[] SplitAddresses(string text) => text.Split(Blanks, StringSplitOptions.RemoveEmptyEntries);
 }

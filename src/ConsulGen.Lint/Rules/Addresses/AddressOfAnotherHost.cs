@@ -14,7 +14,7 @@ internal sealed class AddressOfAnotherHost : LintRule
             var wanServers = datacenter.Servers.Where(s => WanJoins.HasJoinList(s) && s.Ports.SerfWan.IsOpen);
             CheckShared(wanServers, "advertise_addr_wan", "serf_wan", report);
 
-            // Datacenters can use the same private addresses.
+            // Each datacenter has its own index, because datacenters can use the same private addresses.
             var owners = new Dictionary<string, Agent>(datacenter.Agents.Length);
             foreach (var agent in datacenter.Agents)
                 if (agent.Address.Length > 0 && agent.Pool is null)
@@ -36,7 +36,7 @@ internal sealed class AddressOfAnotherHost : LintRule
         Report report
     )
     {
-        // Derived addresses are the host's own.
+        // The host's own address needs no check. This includes all derived addresses.
         if (value is not ScalarValue setting || setting.Text == agent.Address)
             return;
         var addresses = setting.Text.Split(' ', StringSplitOptions.RemoveEmptyEntries).Select(Address.Canonical);
@@ -55,7 +55,10 @@ internal sealed class AddressOfAnotherHost : LintRule
         }
     }
 
-    /// <summary>Hosts behind one NAT gateway or load balancer often advertise its address.</summary>
+    /// <summary>
+    /// Reports hosts that advertise the same address and port, as hosts behind one NAT gateway or load balancer often
+    /// do.
+    /// </summary>
     private static void CheckShared(IEnumerable<Agent> agents, string key, string port, Report report)
     {
         var agentsByEndpoint = agents

@@ -55,7 +55,8 @@ internal sealed class AdvertiseAddressNotBound : LintRule
         Report report
     )
     {
-        // An address that the host doesn't listen on can still lead to it through NAT.
+        // Report only if one of the ports listens on the advertised address. Otherwise, that address can lead to the
+        // host through NAT.
         if (!ports.Any(port => ListensAt(agent, port, advertised)))
             return;
         foreach (var port in ports.Where(p => agent.Ports[p].IsOpen))

@@ -7,7 +7,7 @@ internal sealed class BlockedEndpointUsed : LintRule
 {
     public override void Check(Topology topology, Report report)
     {
-        // Hosts of a group share the list.
+        // Hosts of a group share their `block_endpoints`, so there is one finding for each prefix.
         var conflicts =
             from purpose in Enum.GetValues<ConnectionPurpose>()
             from connection in Connections.Find(topology, purpose)

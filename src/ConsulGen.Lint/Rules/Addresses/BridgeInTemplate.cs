@@ -9,7 +9,7 @@ internal sealed class BridgeInTemplate : AgentRule
     {
         foreach (var (key, value) in Listening.SettingsOf(agent))
         {
-            // With an empty address for gossip, the agent exits, and tries again.
+            // These keys are harmless. With an empty address for gossip, the agent exits, and then tries again.
             if (key is "bind_addr" or "serf_lan" or "serf_wan")
                 continue;
             if (ContainerBridge.FindInTemplate(value.Text) is not { } bridge || StartsAfter(bridge, agent))
@@ -25,7 +25,10 @@ internal sealed class BridgeInTemplate : AgentRule
         }
     }
 
-    /// <summary>Docker creates its bridges when it starts. Other runtimes wait for their first container.</summary>
+    /// <summary>
+    /// Whether the unit starts after the bridge exists. That works only for Docker, which creates its bridges when it
+    /// starts. Other runtimes wait for their first container.
+    /// </summary>
     private static bool StartsAfter(string bridge, Agent agent)
     {
         var units = (agent.Systemd.Map("Unit")["After"]?.Texts() ?? []).SelectMany(line => line.Split(' '));

@@ -22,7 +22,9 @@ internal sealed class InvalidRecursor : ConfigRule
                     );
     }
 
-    /// <summary>Consul accepts everything else, even names (tried with 1.1.0 to 1.10.11).</summary>
+    /// <summary>
+    /// Why Consul rejects a recursor, or null. It accepts everything else, even names (tried with 1.1.0 to 1.10.11).
+    /// </summary>
     private static string? FindProblem(string text) =>
         text switch
         {

@@ -22,16 +22,15 @@ internal sealed class IpVersionsDiffer : LintRule
     {
         // address-not-usable reports 0.0.0.0 and ::.
         var usable = members.Where(a => !Address.IsAny(advertised(a))).ToList();
-        var old = usable.Where(a => Address.IsIPv4(advertised(a))).ToList();
+        var withIPv4 = usable.Where(a => Address.IsIPv4(advertised(a))).ToList();
         var withIPv6 = usable.Where(a => Address.IsIPv6(advertised(a))).ToList();
         // The smaller group is probably the mistake.
-        var (few, many) = old.Count < withIPv6.Count ? (old, withIPv6) : (withIPv6, old);
+        var (few, many) = withIPv4.Count < withIPv6.Count ? (withIPv4, withIPv6) : (withIPv6, withIPv4);
         if (few.Count == 0 || !few.Concat(many).Any(a => HasOneAddress(a, port)))
             return;
+        var settingSpan = AdvertisedAddress.SettingOf(few[0])?.Span ?? SourceSpan.None;
         report(
-            (AdvertisedAddress.SettingOf(few[0])?.Span ?? SourceSpan.None) is { Exists: true } span
-                ? span
-                : few[0].AddressSpan,
+            settingSpan.Exists ? settingSpan : few[0].AddressSpan,
             $"{HostList.Summarize(few)} {(few.Count == 1 ? "uses" : "use")} {VersionOf(advertised(few[0]))}, but "
                 + $"{HostList.Summarize(many)} {(many.Count == 1 ? "uses" : "use")} "
                 + $"{VersionOf(advertised(many[0]))}, so they can't communicate.",

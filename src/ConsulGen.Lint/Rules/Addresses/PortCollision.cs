@@ -27,12 +27,15 @@ internal sealed class PortCollision : LintRule
 
         foreach (var client in topology.Agents)
             if (!client.IsServer)
-                CheckUnopened(client, report);
+                CheckUnusedServerPorts(client, report);
         foreach (var agent in topology.DistinctAgents)
             CheckServices(agent, mesh, report);
     }
 
-    /// <summary>Most machines have one agent with different ports and without proxies, which needs no check.</summary>
+    /// <summary>
+    /// Whether a host that is alone on its machine needs a check. Most agents don't, because their ports differ and
+    /// they have no proxies.
+    /// </summary>
     private static bool MayCollide(Host host, ServiceMesh mesh)
     {
         if (host.Address.Length == 0)
@@ -40,7 +43,7 @@ internal sealed class PortCollision : LintRule
         return host is not Agent agent || !agent.Ports.AreDistinct || mesh.ProxiesOf(agent).Any();
     }
 
-    private static bool IsAt(MapValue service, int port) =>
+    private static bool UsesLocalPort(MapValue service, int port) =>
         service.Text("kind") is null && service["address"] is null && service.Number("port") == port;
 
     /// <summary>A proxy can't use the port of a service, unless the service is on another machine.</summary>
@@ -51,7 +54,7 @@ internal sealed class PortCollision : LintRule
             var listensLocally = binds.Any(bind => Address.IsAny(bind) || bind == "127.0.0.1");
             if (!listensLocally)
                 continue;
-            if (agent.Services.FirstOrDefault(s => IsAt(s.Definition, port)) is not { } service)
+            if (agent.Services.FirstOrDefault(s => UsesLocalPort(s.Definition, port)) is not { } service)
                 continue;
             report(
                 span,
@@ -66,7 +69,7 @@ internal sealed class PortCollision : LintRule
     /// Clients don't open the ports of servers. But Consul compares these ports with the client's own ones, on the
     /// advertised addresses and without gRPC (agent/config/builder.go, tried with 1.1.0 to 1.10.11).
     /// </summary>
-    private static void CheckUnopened(Agent client, Report report)
+    private static void CheckUnusedServerPorts(Agent client, Report report)
     {
         var declared = client.Config.Map("ports");
         foreach (var server in PortName.All)
@@ -75,13 +78,13 @@ internal sealed class PortCollision : LintRule
                 continue;
             var port = declared.Number(server.Name) ?? server.Default;
             if (client.Ports.Has(port))
-                CheckUnopened(client, server.Name, port, report);
+                CheckUnusedServerPorts(client, server.Name, port, report);
         }
     }
 
-    private static void CheckUnopened(Agent client, string name, int port, Report report)
+    private static void CheckUnusedServerPorts(Agent client, string name, int port, Report report)
     {
-        // If Consul finds the address on the host, it is unknown here.
+        // An empty text stands for an address that Consul finds on the host, and that is unknown here.
         var lan = AdvertisedAddress.SettingOf(client)?.Text ?? "";
         var address = name == "serf_wan" ? AdvertisedAddress.WanSettingOf(client)?.Text ?? "" : lan;
         var opened = PortBinding.Find(client).Where(c => c.Name is "dns" or "http" or "https" or "serf_lan");
@@ -126,7 +129,8 @@ internal sealed class PortCollision : LintRule
     }
 
     /// <summary>
-    /// Each agent chooses free ports for its own sidecars, and doesn't know the sidecars of other agents.
+    /// Reports agents on one machine whose sidecars can get the same port. Each agent chooses free ports for its own
+    /// sidecars, and doesn't know the sidecars of other agents.
     /// </summary>
     private static void CheckSidecars(IEnumerable<Agent> agents, Report report)
     {
@@ -137,6 +141,7 @@ internal sealed class PortCollision : LintRule
             .Select(a => (Agent: a, Range: UsedSidecarPorts(a)))
             .OrderBy(a => a.Range.First)
             .ToList();
+        // Compare each range with the earlier range that ends last. `highest` is the index of that range.
         var highest = 0;
         for (var i = 1; i < ranges.Count; i++)
         {
@@ -166,11 +171,11 @@ internal sealed class PortCollision : LintRule
         // Prefer the port that the inventory sets, not a default.
         if (later.Span == later.Host.Span)
             (later, earlier) = (earlier, later);
+        var place = earlier.Span == earlier.Host.Span ? "" : DescribePlace(earlier, later.Span);
         report(
             later.Span,
             $"Port {later.Port} is used twice on the same host, by {Describe(later)} and by "
-                + $"{Describe(earlier)}{(earlier.Span == earlier.Host.Span ? "" : Where(earlier, later.Span))}. Only "
-                + $"one of them can start.",
+                + $"{Describe(earlier)}{place}. Only one of them can start.",
             later.Span == earlier.Span
                 ? "Both get the port from this setting. Give each of them a port of its own instead."
                 : "Change one of the two ports."
@@ -192,7 +197,7 @@ internal sealed class PortCollision : LintRule
         );
         report(
             span,
-            $"{later.Host.DescribeWith(earlier.Host)}{Where(earlier, span, collisions.Count > 1)} both use "
+            $"{later.Host.DescribeWith(earlier.Host)}{DescribePlace(earlier, span, collisions.Count > 1)} both use "
                 + $"port{(collisions.Count == 1 ? "" : "s")} {ports} on "
                 + $"{(haveSameAddress ? later.Host.Address : "the same machine")}. Only one of them can start.",
             haveSameAddress
@@ -203,7 +208,8 @@ internal sealed class PortCollision : LintRule
         );
     }
 
-    private static string Where(PortBinding claim, SourceSpan from, bool host = false)
+    /// <summary>Returns " (see POSITION)", or nothing if the finding is already at that position.</summary>
+    private static string DescribePlace(PortBinding claim, SourceSpan from, bool host = false)
     {
         var span = host ? claim.Host.Span : claim.Span;
         return span == from ? "" : $" (see {span.Describe(from)})";

@@ -19,7 +19,7 @@ internal sealed class PortOutOfRange : LintRule
             if (movedBelow.Count > 0)
                 report(
                     agent.PortOffsetSpan,
-                    $"`port_offset` moves ports out of range: {Moves(movedBelow)}. The lowest port is 1.",
+                    $"`port_offset` moves ports out of range: {DescribeMoves(movedBelow)}. The lowest port is 1.",
                     "Use a `port_offset` that keeps all ports above 0."
                 );
             else
@@ -43,7 +43,7 @@ internal sealed class PortOutOfRange : LintRule
         {
             report(
                 agent.PortOffsetSpan,
-                $"`port_offset` moves ports out of range: {Moves(tooHigh)}. The highest port is {MaxPort}.",
+                $"`port_offset` moves ports out of range: {DescribeMoves(tooHigh)}. The highest port is {MaxPort}.",
                 "Use a smaller `port_offset`."
             );
             return;
@@ -90,7 +90,7 @@ internal sealed class PortOutOfRange : LintRule
             ? agent.DeclaredConfig.Map("ports").Number(key) is null or > 0
             : agent.Ports.WithoutOffset(key) > 0;
 
-    private static string Moves(IEnumerable<Entry> ports) =>
+    private static string DescribeMoves(IEnumerable<Entry> ports) =>
         string.Join(", ", ports.Select(e => $"`{e.Key}` becomes {e.Value}"));
 
     private static bool IsBelowOne(Value value) =>

@@ -5,7 +5,7 @@ namespace ConsulGen.Lint;
 
 internal sealed class PrivilegedPort : LintRule
 {
-    private const int FirstFree = 1024;
+    private const int FirstUnprivilegedPort = 1024;
 
     public override void Check(Topology topology, Report report)
     {
@@ -13,7 +13,7 @@ internal sealed class PrivilegedPort : LintRule
             foreach (var name in PortName.All)
             {
                 var port = agent.Ports[name.Name].Number;
-                if (port is > 0 and < FirstFree)
+                if (port is > 0 and < FirstUnprivilegedPort)
                     report(
                         agent.Ports.SpanOf(name.Name).SpanOr(agent),
                         $"Consul refuses to start, because `ports.{name.Name}` is {port}. Ports below 1024 need a "

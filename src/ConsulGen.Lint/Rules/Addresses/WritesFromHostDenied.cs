@@ -13,7 +13,7 @@ internal sealed class WritesFromHostDenied : ConfigRule
             return;
         var networks = list.Items.OfType<ScalarValue>().Select(i => i.Text.Trim()).ToList();
         var address = Listening.LocalAddressOf(agent, agent.Ports.Http.IsOpen ? "http" : "https");
-        // invalid-cidr reports other items.
+        // A list with a malformed network is skipped, because the rule invalid-cidr reports it.
         if (address is not null && networks.TrueForAll(n => Network.IsCidr(n) && !Network.Contains(n, address)))
             report(
                 agent.SpanOf(list),

@@ -8,7 +8,7 @@ internal sealed class AppCannotConnect : LintRule
 {
     private const string OpenHttp = "Open `ports.http` on these hosts, with `addresses.http: 127.0.0.1`.";
 
-    /// <summary>With one of these, a file can tell its app to use TLS or a socket.</summary>
+    /// <summary>If an app's file contains one of these words, it may tell the app to use TLS or a socket.</summary>
     private static readonly string[] SchemeWords = ["https", "ssl", "tls", "unix"];
 
     public override void Check(Topology topology, Report report)
@@ -55,7 +55,8 @@ internal sealed class AppCannotConnect : LintRule
         var sockets = agent.Config.Map("unix_sockets");
         var mayBeOwner = app.User == "root" || app.User == agent.Install.User || sockets["user"] is not null;
         // The inventory doesn't show the groups of the app's user, so a right of the group counts too.
-        var othersMayWrite = (sockets.Text("mode") ?? "").TakeLast(2).Any(digit => digit is '2' or '3' or '6' or '7');
+        var digitsOfGroupAndOthers = (sockets.Text("mode") ?? "").TakeLast(2);
+        var othersMayWrite = digitsOfGroupAndOthers.Any(digit => digit is '2' or '3' or '6' or '7');
         if (mayBeOwner || othersMayWrite)
             return null;
         return new Obstacle(
@@ -68,7 +69,8 @@ internal sealed class AppCannotConnect : LintRule
     {
         if (app.Preset.HttpsObstacle is { } reason)
             return new Obstacle($"its API has only HTTPS, and {reason}");
-        // An external CA file can contain the mesh's root. auto-encrypt-without-http warns about it.
+        // External certificates are no obstacle, because their CA file can contain the mesh's root. The rule
+        // auto-encrypt-without-http warns about that case.
         if (api.Ca is null || agent.HasExternalCertificates)
             return null;
         return !agent.IsServer && agent.HasAutoEncryptPreset
@@ -76,7 +78,9 @@ internal sealed class AppCannotConnect : LintRule
             : null;
     }
 
-    /// <summary>A program that gets only an address connects to it with plain HTTP.</summary>
+    /// <summary>
+    /// Finds an app whose own files have the API's address without a scheme. Such an app connects with plain HTTP.
+    /// </summary>
     private static Obstacle? FindFileWithoutScheme(Agent agent, App app, string address, Topology topology)
     {
         var ownFiles = AppFile.ListFor(agent, topology).Where(file => file.IsOwn && file.App == app);

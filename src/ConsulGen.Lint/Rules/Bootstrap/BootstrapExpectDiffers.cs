@@ -9,12 +9,13 @@ internal sealed class BootstrapExpectDiffers : LintRule
         foreach (var datacenter in topology.Datacenters.Where(BootstrapExpect.Differs))
         {
             // Servers without the key use the number of servers. So a different value is always a written one.
-            var right = BootstrapExpect.ExpectedCount(datacenter);
+            var correctCount = BootstrapExpect.ExpectedCount(datacenter);
+            // Servers with the correct value come first, so that a message compares with one of them if possible.
             var expecting = BootstrapExpect
                 .ServersWithValue(datacenter)
-                .OrderBy(s => BootstrapExpect.ValueOf(s) != right)
+                .OrderBy(s => BootstrapExpect.ValueOf(s) != correctCount)
                 .ToList();
-            foreach (var server in expecting.Where(s => BootstrapExpect.ValueOf(s) != right))
+            foreach (var server in expecting.Where(s => BootstrapExpect.ValueOf(s) != correctCount))
             {
                 var other = expecting.First(s => BootstrapExpect.ValueOf(s) != BootstrapExpect.ValueOf(server));
                 var span = server.SpanOf(server.Config[BootstrapExpect.Key]);

@@ -7,7 +7,7 @@ internal sealed class MinQuorumCount : DatacenterRule
 {
     protected override void Check(Datacenter datacenter, Report report)
     {
-        // With redundancy zones, autopilot counts servers differently.
+        // This rule doesn't apply with redundancy zones, where autopilot counts servers differently.
         if (datacenter.Servers.Any(s => Autopilot.ZoneOf(s) is not null))
             return;
         var quorum = Voters.QuorumOf(datacenter);

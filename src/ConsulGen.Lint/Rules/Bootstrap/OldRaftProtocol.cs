@@ -7,7 +7,7 @@ internal sealed class OldRaftProtocol : LintRule
 {
     public override void Check(Topology topology, Report report)
     {
-        // From 1.9.0 on, setting-out-of-range reports an error.
+        // Consul 1.9.0 and later are left out, because the rule setting-out-of-range reports an error for them.
         foreach (var agent in topology.Agents.Where(a => a.IsServer && !a.Version.Has(Feature.RaftProtocolThreeOnly)))
             if (agent.RaftProtocol < RaftProtocol.WithIds)
                 report(

@@ -13,7 +13,7 @@ internal sealed class OnlyReadReplicas : LintRule
                 continue;
             if (datacenter.Servers.Any(s => BootstrapExpect.SelfElectionKey(s) is not null))
                 continue;
-            // The voters can be outside the inventory.
+            // If a server joins an address that the inventory doesn't have, the voters may be there.
             var known = new JoinTargets(datacenter.Addresses, "serf_lan");
             if (datacenter.Servers.Any(s => s.RetryJoin is not null && known.Find(s) is null))
                 continue;

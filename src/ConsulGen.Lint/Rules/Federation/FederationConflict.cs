@@ -17,12 +17,12 @@ internal sealed class FederationConflict : LintRule
             return;
         var targets = new JoinTargets(AgentsByAddress.IndexByWanAddress(topology.Datacenters), "serf_wan");
         foreach (var agent in topology.Agents)
-            if (Contradiction(topology, agent, targets) is var (value, message, help))
+            if (FindConflict(topology, agent, targets) is { } conflict)
                 report(
-                    agent.SpanOf(value),
-                    $"{message}, but `federation` is `{topology.Federation.Span.Text}`, which "
+                    agent.SpanOf(conflict.Value),
+                    $"{conflict.Message}, but `federation` is `{topology.Federation.Span.Text}`, which "
                         + $"{DescribeKind(topology.Federation.Kind)}.",
-                    help
+                    conflict.Help
                 );
         if (topology.Federation.Kind == Kind.MeshGateways)
             CheckReleases(topology, Feature.MeshGatewayFederation, report);
@@ -46,7 +46,7 @@ internal sealed class FederationConflict : LintRule
             _ => "connects their servers directly",
         };
 
-    private static (Value Value, string Message, string Help)? Contradiction(
+    private static (Value Value, string Message, string Help)? FindConflict(
         Topology topology,
         Agent agent,
         JoinTargets targets
@@ -55,13 +55,13 @@ internal sealed class FederationConflict : LintRule
         var through = agent.Config.Map("connect")[Gateways];
         switch (topology.Federation.Kind)
         {
-            case Kind.None or Kind.Peering when Joined(agent, targets) is var (key, list, name):
+            case Kind.None or Kind.Peering when FindForeignJoin(agent, targets) is { } join:
                 return (
-                    list,
-                    $"`{key}` connects to datacenter {name}",
-                    $"To keep the datacenters separate, remove `{key}`. To connect them, set `federation: wan`."
+                    join.List,
+                    $"`{join.Key}` connects to datacenter {join.Datacenter}",
+                    $"To keep the datacenters separate, remove `{join.Key}`. To connect them, set `federation: wan`."
                 );
-            case Kind.None or Kind.Peering when Primary(topology, agent) is { } primary:
+            case Kind.None or Kind.Peering when FindForeignPrimary(topology, agent) is { } primary:
                 return (
                     primary,
                     $"{agent.Datacenter} must reach its primary datacenter {primary.Text.Truncate()}",
@@ -107,7 +107,10 @@ internal sealed class FederationConflict : LintRule
         return acceptsPeers ? ["ports", PeeringSide.Port] : [];
     }
 
-    /// <summary>Consul forwards the entries of a secondary datacenter to the primary, and copies them to all.</summary>
+    /// <summary>
+    /// Reports configuration entries that are meant for only one of several federated datacenters. Consul forwards the
+    /// entries of a secondary datacenter to the primary, and copies them to all.
+    /// </summary>
     private static void CheckOwnEntries(Topology topology, Report report)
     {
         var secondaries = topology.DistinctConfigs.Where(a => !a.Acl.IsInPrimary).ToList();
@@ -121,7 +124,7 @@ internal sealed class FederationConflict : LintRule
     }
 
     /// <summary>A join list in the inventory that contains servers of another datacenter.</summary>
-    private static (string Key, ListValue List, string Datacenter)? Joined(Agent agent, JoinTargets targets)
+    private static (string Key, ListValue List, string Datacenter)? FindForeignJoin(Agent agent, JoinTargets targets)
     {
         if (!agent.IsServer)
             return null;
@@ -138,7 +141,7 @@ internal sealed class FederationConflict : LintRule
     }
 
     /// <summary>The agent's primary datacenter, if it is another datacenter of the inventory.</summary>
-    private static ScalarValue? Primary(Topology topology, Agent agent) =>
+    private static ScalarValue? FindForeignPrimary(Topology topology, Agent agent) =>
         !agent.Acl.IsInPrimary
         && topology.Datacenters.Any(d => PrimaryDatacenter.IsPrimary(d.Name, agent.Acl.NamedPrimary))
             ? agent.Acl.PrimaryValue as ScalarValue

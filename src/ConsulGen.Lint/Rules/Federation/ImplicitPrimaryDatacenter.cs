@@ -7,7 +7,7 @@ internal sealed class ImplicitPrimaryDatacenter : LintRule
 {
     public override void Check(Topology topology, Report report)
     {
-        // A derived value has no position. It is the same for all agents.
+        // A value without a position is one that ConsulGen derived. It is the same for all agents.
         var derived = topology
             .Agents.Where(a => NeedsPrimary(a) && a.Config["primary_datacenter"] is ScalarValue { Span.Exists: false })
             .ToList();

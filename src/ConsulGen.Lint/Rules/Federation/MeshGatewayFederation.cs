@@ -28,10 +28,10 @@ internal sealed class MeshGatewayFederation : LintRule
 
     private static void CheckConflict(Agent agent, MapValue connect, Report report)
     {
-        if (FindConflict(agent, connect) is not var (value, message, help))
+        if (FindConflict(agent, connect) is not { } conflict)
             return;
-        var setting = value is { Span.Exists: true } ? value : connect[Key];
-        report(agent.SpanOf(setting), $"{message}. Consul refuses to start.", help);
+        var setting = conflict.Value is { Span.Exists: true } ? conflict.Value : connect[Key];
+        report(agent.SpanOf(setting), $"{conflict.Message}. Consul refuses to start.", conflict.Help);
     }
 
     /// <remarks>agent/consul/wanfed/wanfed.go, SplitNodeName; github.com/hashicorp/consul issue 12614.</remarks>
@@ -53,8 +53,12 @@ internal sealed class MeshGatewayFederation : LintRule
         // Consul ignores empty entries.
         if (agent.PrimaryGateways is not { } gateways || gateways.Items.All(g => g is ScalarValue { Text: "" }))
             return;
-        if (FindWrongPlace(agent) is var (place, help))
-            report(agent.SpanOf(gateways), $"`primary_gateways` is set {place}. Consul refuses to start.", help);
+        if (FindWrongPlace(agent) is { } wrong)
+            report(
+                agent.SpanOf(gateways),
+                $"`primary_gateways` is set {wrong.Place}. Consul refuses to start.",
+                wrong.Help
+            );
     }
 
     private static void CheckServers(Topology topology, Datacenter datacenter, Report report)
@@ -62,15 +66,15 @@ internal sealed class MeshGatewayFederation : LintRule
         var server = datacenter.Servers.FirstOrDefault(s => s.Mesh.FederatesThroughGateways);
         if (server is null || !server.Version.Has(Feature.MeshGatewayFederation))
             return;
-        if (FindObstacle(server) is not var (setting, reason, help))
+        if (FindObstacle(server) is not { } obstacle)
             return;
         var federation = topology.FederationSpan.Exists
             ? topology.FederationSpan
             : server.SpanOf(server.Config.At("connect", Key));
         report(
-            setting is { Span.Exists: true } ? setting.Span : federation,
-            $"The servers of {datacenter.Name} can't federate through mesh gateways, because {reason}.",
-            help
+            obstacle.Setting is { Span.Exists: true } ? obstacle.Setting.Span : federation,
+            $"The servers of {datacenter.Name} can't federate through mesh gateways, because {obstacle.Reason}.",
+            obstacle.Help
         );
     }
 

@@ -16,8 +16,8 @@ internal sealed class PrimaryUnreachable : LintRule
                 var primary = topology.Datacenters.FirstOrDefault(d => IsPrimaryOf(agent, d));
                 if (primary is null)
                     continue;
-                var off = IsOff(datacenter) ? datacenter : primary;
-                if (IsOff(off))
+                var off = HasNoWanPort(datacenter) ? datacenter : primary;
+                if (HasNoWanPort(off))
                     reportOnce(
                         agent.SpanOf(agent.Acl.PrimaryValue),
                         $"{datacenter.Name} can't reach its primary datacenter {primary.Name}, because "
@@ -32,6 +32,6 @@ internal sealed class PrimaryUnreachable : LintRule
     private static bool IsPrimaryOf(Agent agent, Datacenter datacenter) =>
         PrimaryDatacenter.IsPrimary(datacenter.Name, agent.Acl.Primary);
 
-    private static bool IsOff(Datacenter datacenter) =>
+    private static bool HasNoWanPort(Datacenter datacenter) =>
         !datacenter.Servers.IsEmpty && datacenter.Servers.All(s => s.Ports.SerfWan.IsOff);
 }

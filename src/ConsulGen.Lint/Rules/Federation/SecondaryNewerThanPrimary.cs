@@ -19,7 +19,8 @@ internal sealed class SecondaryNewerThanPrimary : LintRule
                 .Datacenters.Where(d => d != datacenter && PrimaryDatacenter.IsPrimary(d.Name, server.Acl.NamedPrimary))
                 .SelectMany(primary => primary.Servers);
             var oldest = VersionRange.FromAgents(primaryServers.Where(PinnedVersion.IsPinned))?.Oldest;
-            // For an upgrade to 1.6, the ACL datacenter is the last one (docs: upgrade to 1.6.x).
+            // Old versions are skipped, because an upgrade to 1.6 upgrades the ACL datacenter last (docs: upgrade to
+            // 1.6.x).
             if (oldest is null || !oldest.Version.Has(Feature.PrimaryUpgradedFirst))
                 continue;
             var isNewer = UpgradePath.MinorsAhead(server.Version, oldest.Version) > 0;

@@ -14,8 +14,8 @@ internal sealed class UnknownDatacenter : LintRule
     {
         if (InventoryScope.ShowsAllDatacenters(topology))
             CheckDatacenters(topology, report);
-        CheckPeers(topology, report);
-        CheckPeerings(topology, report);
+        CheckPeeringIsOn(topology, report);
+        CheckPeerNames(topology, report);
     }
 
     private static void CheckDatacenters(Topology topology, Report report)
@@ -55,8 +55,11 @@ internal sealed class UnknownDatacenter : LintRule
         static (SourceSpan, string, string?) KeyOf(NameReference r) => (r.Name.Span, r.Name.Text, r.Owner.Datacenter);
     }
 
-    /// <summary>Consul accepts an unknown peer, and a query skips it (run with 1.21.4).</summary>
-    private static void CheckPeerings(Topology topology, Report report)
+    /// <summary>
+    /// Reports peers that the inventory lacks, and services that a peer doesn't export. Consul accepts an unknown peer,
+    /// and a query skips it (run with 1.21.4).
+    /// </summary>
+    private static void CheckPeerNames(Topology topology, Report report)
     {
         var peerings = PeeringSide.Find(topology).ToList();
         if (peerings.Count == 0)
@@ -85,9 +88,12 @@ internal sealed class UnknownDatacenter : LintRule
         }
     }
 
-    /// <summary>Peerings are data of the servers, so any name can be right, unless the servers have none.</summary>
+    /// <summary>
+    /// Reports references to peers in datacenters where peering is off. With peering on, any name can be right, because
+    /// only the servers store the peerings.
+    /// </summary>
     /// <remarks>Consul's documentation of <c>peering.enabled</c>.</remarks>
-    private static void CheckPeers(Topology topology, Report report)
+    private static void CheckPeeringIsOn(Topology topology, Report report)
     {
         var withoutPeering = topology
             .Datacenters.Where(d => InventoryScope.ShowsServers(d) && !d.Servers.Any(s => s.Mesh.AllowsPeering))

@@ -8,7 +8,7 @@ internal sealed class WanTimeoutCrash : LintRule
 {
     public override void Check(Topology topology, Report report)
     {
-        // Fixed in 1.2.3. Clients of 1.1.0 crash too.
+        // Consul 1.2.3 fixed the crash. Clients are checked too, because those of 1.1.0 also crash.
         foreach (var agent in topology.Agents.Where(a => !a.Version.Has(Feature.WanTimeoutWithoutWan)))
         {
             if (agent.Config["reconnect_timeout_wan"] is not ScalarValue { Kind: ScalarKind.String } timeout)

@@ -10,7 +10,8 @@ internal sealed class FirewallBlocksListener : LintRule
 
     public override void Check(Topology topology, Report report)
     {
-        // One setting can open several listeners on many hosts, so it has a purpose if one of them has a caller.
+        // One setting can open several listeners on many hosts. It is reported only if none of them has a caller, so
+        // the listeners are grouped by their setting.
         var settings =
             from agent in topology.Agents
             where agent.Firewall is not null
@@ -55,7 +56,10 @@ internal sealed class FirewallBlocksListener : LintRule
     private static bool IsForOthers(BoundPort port) =>
         Listening.IsOpen(port.Agent, port.Name) || ContainerBridge.FindInTemplate(port.Setting.Text) is not null;
 
-    /// <summary>Other rules report a blocked web UI, Prometheus, or deployment of a pool.</summary>
+    /// <summary>
+    /// Whether another machine calls this port. The web UI, Prometheus and the deployment of a pool count as callers
+    /// even if the firewall blocks them, because other rules report that.
+    /// </summary>
     private static bool HasCaller(BoundPort port, Topology topology)
     {
         var agent = port.Agent;

@@ -11,10 +11,10 @@ internal sealed class FirewallWithoutPrometheus : LintRule
             return;
         var connections = topology.Effects.Reach;
         var reported = new HashSet<SourceSpan>();
-        // Load balancers are open to everyone, or to the addresses in `firewall.allow`.
+        // Only agents are checked. Load balancers are open to everyone, or to the addresses in `firewall.allow`.
         foreach (var agent in topology.Agents)
         {
-            // Thousands of hosts can share the position, so its first finding ends the search.
+            // Thousands of hosts can share one `firewall`, so skip the slow check after its first finding.
             if (agent.Firewall is not { } firewall || reported.Contains(firewall.Span))
                 continue;
             var scrapedPorts = connections.OpenPortsOf(agent).Where(port => connections.IsScraped(agent, port.Name));
@@ -30,7 +30,7 @@ internal sealed class FirewallWithoutPrometheus : LintRule
         }
     }
 
-    /// <summary>The allowed addresses can include Prometheus.</summary>
+    /// <summary>Whether <c>firewall.allow</c> has any addresses for the port. They may include Prometheus.</summary>
     private static bool IsAllowed(Firewall firewall, OpenPort opening) =>
         firewall.Allowed.Any(a => a.Port == opening.Name);
 }

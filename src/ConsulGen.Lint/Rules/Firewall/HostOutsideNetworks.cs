@@ -10,7 +10,8 @@ internal sealed class HostOutsideNetworks : LintRule
         foreach (var datacenter in topology.Datacenters.Where(d => !d.Networks.IsEmpty))
         {
             var networks = new AddressSet(datacenter.Networks);
-            if (datacenter.Hosts.Where(h => FindOutside(h) is not null).ToList() is not [var first, ..] outside)
+            var outside = datacenter.Hosts.Where(h => FindOutside(h) is not null).ToList();
+            if (outside is not [var first, ..])
                 continue;
             var address = FindOutside(first);
             var advertised = first is Agent agent ? agent.Config["advertise_addr"] : null;

@@ -9,8 +9,12 @@ internal sealed class UiUnreachable : LintRule
     {
         foreach (var datacenter in topology.Datacenters)
             foreach (var agent in datacenter.Agents)
-                if (agent.Security.Ui is { } ui && FindObstacle(agent, datacenter) is var (reason, help))
-                    report(ui.Span, $"Browsers on other machines can't open the web UI, because {reason}.", help);
+                if (agent.Security.Ui is { } ui && FindObstacle(agent, datacenter) is { } obstacle)
+                    report(
+                        ui.Span,
+                        $"Browsers on other machines can't open the web UI, because {obstacle.Reason}.",
+                        obstacle.Help
+                    );
     }
 
     private static (string Reason, string Help)? FindObstacle(Agent agent, Datacenter datacenter)

@@ -10,7 +10,7 @@ internal sealed class GossipKeyDiffers : LintRule
     {
         foreach (var datacenter in topology.Datacenters)
             Compare(datacenter.Agents.Where(a => IsKnown(a) && !GetsKeyFromServers(a)), topology, report);
-        // One server represents its datacenter.
+        // Datacenters that are joined over the WAN need the same key too. One server represents each of them.
         var servers = topology.Datacenters.Select(d =>
             Majority.Representative(d.Servers.Where(s => IsKnown(s) && WanJoins.IsJoined(s)), a => KeyOf(a, topology))
         );
@@ -59,7 +59,7 @@ internal sealed class GossipKeyDiffers : LintRule
     private static GossipKey? KeyOf(Agent agent, Topology topology) =>
         agent.GossipKey switch
         {
-            // Another rule reports undefined secrets.
+            // An undefined secret is compared by its name. Another rule reports that it is undefined.
             SecretValue reference => topology.Secrets.GetValueOrDefault(reference.Name) is { } secret
                 ? new GossipKey(secret.Source, secret.Text)
                 : new GossipKey(SecretSource.Literal, reference.Name),

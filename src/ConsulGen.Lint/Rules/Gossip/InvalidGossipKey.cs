@@ -8,14 +8,20 @@ internal sealed class InvalidGossipKey : LintRule
     {
         foreach (var agent in topology.Agents)
         {
-            if (PlaintextSecret.Find(agent.GossipKey, agent, topology) is not var (text, span))
+            if (PlaintextSecret.Find(agent.GossipKey, agent, topology) is not { } key)
                 continue;
-            if (FindProblem(text) is { } problem)
-                report(span, problem, "Remove the key, and set `gossip: true`. `consulgen secrets` then creates one.");
+            if (FindProblem(key.Text) is { } problem)
+                report(
+                    key.Span,
+                    problem,
+                    "Remove the key, and set `gossip: true`. `consulgen secrets` then creates one."
+                );
         }
     }
 
-    /// <summary>Shows only the length of the key.</summary>
+    /// <summary>
+    /// Why Consul rejects the key, or null. The message shows only its length, because it is a secret.
+    /// </summary>
     private static string? FindProblem(string text)
     {
         // Like Go's decoder, ignores line breaks.

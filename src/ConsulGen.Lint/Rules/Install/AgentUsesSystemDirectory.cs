@@ -12,7 +12,7 @@ internal sealed class AgentUsesSystemDirectory : LintRule
                 if (KindOf(agent, written) is { } kind)
                     report(
                         agent.SpanOf(written.Source),
-                        $"`{written.Key}` is {(written.File.Length > 1 ? "in " : "")}the {kind} {written.Path}. The "
+                        $"`{written.Key}` is {(NamesFile(written) ? "in " : "")}the {kind} {written.Path}. The "
                             + $"generated install.sh doesn't give the user `{agent.Install.User}` access to this "
                             + $"directory, so Consul refuses to start.",
                         $"Use a path that only Consul uses, such as {written.WithDirectory(Suggested(written))}."
@@ -42,6 +42,9 @@ internal sealed class AgentUsesSystemDirectory : LintRule
                 "configuration directory",
             _ => null,
         };
+
+    /// <summary>Whether the setting names a file. For a directory, <c>File</c> is empty or only a slash.</summary>
+    private static bool NamesFile(WritableDirectory written) => written.File is not ("" or "/");
 
     private static string Suggested(WritableDirectory written) =>
         written.Key switch

@@ -2,6 +2,9 @@ using ConsulGen.Core.Topologies;
 
 namespace ConsulGen.Lint;
 
+/// <summary>
+/// Reports a path directly in a directory that many programs share, where the agent's user can't create files.
+/// </summary>
 internal sealed class FileInSystemDirectory : LintRule
 {
     public override void Check(Topology topology, Report report)
@@ -10,10 +13,12 @@ internal sealed class FileInSystemDirectory : LintRule
             foreach (var written in WritableDirectory.UsedBy(agent))
             {
                 var isSystemDirectory = StandardDirectories.OwnerOf(written.Path) == DirectoryOwner.Shared;
-                if (!isSystemDirectory || StandardDirectories.IsOpen(written.Path))
+                var isWorldWritable = StandardDirectories.IsOpen(written.Path);
+                if (!isSystemDirectory || isWorldWritable)
                     continue;
+                // `Path` has no trailing slash, so it is empty for the root directory.
                 var directory = written.Path.Length == 0 ? "/" : written.Path;
-                var namesFile = written.File.Length > 1;
+                var namesFile = written.File is not ("" or "/");
                 report(
                     agent.SpanOf(written.Source),
                     $"`{written.Key}` is {(namesFile ? "in " : "")}{directory}, "

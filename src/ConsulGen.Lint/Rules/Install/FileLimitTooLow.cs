@@ -21,13 +21,13 @@ internal sealed class FileLimitTooLow : LintRule
             if (allowed >= needed)
                 continue;
             var subject = limits.Length > 1 ? $"The soft limit (the first number) in `{Key}`" : $"`{Key}`";
-            var fix = limits is [_, var hard] && IsEnough(hard, needed) ? $":{hard}" : "";
+            var hardLimitSuffix = limits is [_, var hard] && IsEnough(hard, needed) ? $":{hard}" : "";
             report(
                 set.Span.SpanOr(agent),
                 $"{subject} is {allowed}, but the agent needs {needed} file descriptors "
                     + $"(`limits.http_max_conns_per_client` plus {RequiredFileLimit.Overhead}). Consul refuses to "
                     + $"start.",
-                $"Set `{Key}: {needed}{fix}`. Or remove the key, and ConsulGen sets a high enough limit."
+                $"Set `{Key}: {needed}{hardLimitSuffix}`. Or remove the key, and ConsulGen sets a high enough limit."
             );
         }
     }

@@ -31,7 +31,7 @@ internal sealed class InvalidOverride() : LintRule(isConfigurable: false)
         foreach (var section in overrides.Entries)
             if (section.Value is MapValue keys)
                 foreach (var entry in keys.Entries)
-                    Try(entry, "systemd", report, () =>
+                    CheckWritable(entry, "systemd", report, () =>
                         Systemd.Override("", ToMap(section with { Value = ToMap(entry) }))
                     );
     }
@@ -41,7 +41,7 @@ internal sealed class InvalidOverride() : LintRule(isConfigurable: false)
         foreach (var entry in overrides.Entries)
         {
             if (entry.Key != "conf_dir")
-                Try(entry, "supervisor", report, () => Supervisor.Override("", ToMap(entry)));
+                CheckWritable(entry, "supervisor", report, () => Supervisor.Override("", ToMap(entry)));
             else
                 CheckConfDir(entry.Value, report);
         }
@@ -60,7 +60,7 @@ internal sealed class InvalidOverride() : LintRule(isConfigurable: false)
     private static void CheckNginx(MapValue overrides, Report report)
     {
         foreach (var (directive, ofUpstream) in NginxOverrides.All(overrides))
-            Try(directive, "nginx", report, () => Nginx.Override([], ToMap(directive), ofUpstream));
+            CheckWritable(directive, "nginx", report, () => Nginx.Override([], ToMap(directive), ofUpstream));
         foreach (var entry in overrides.Entries)
             if (entry.Value is MapValue && entry.Key != NginxOverrides.Upstream && PortName.Find(entry.Key) is null)
                 report(
@@ -72,7 +72,7 @@ internal sealed class InvalidOverride() : LintRule(isConfigurable: false)
                 );
     }
 
-    private static void Try(Entry entry, string program, Report report, Action write)
+    private static void CheckWritable(Entry entry, string program, Report report, Action write)
     {
         if (IsReportedElsewhere(entry))
             return;
@@ -90,7 +90,10 @@ internal sealed class InvalidOverride() : LintRule(isConfigurable: false)
         }
     }
 
-    /// <summary>The schema reports such names, and another rule reports forbidden characters.</summary>
+    /// <summary>
+    /// Whether the entry has a malformed name, which the schema check reports, or a forbidden character, which another
+    /// rule reports.
+    /// </summary>
     private static bool IsReportedElsewhere(Entry entry) =>
         (entry.Key.Length > 0 && !PlainWord.IsMadeOf(entry.Key, "_-"))
         || entry.Value.Texts().Any(text => ForbiddenCharacters.IndexIn(text, allowLineFeed: false) >= 0);

@@ -55,7 +55,8 @@ internal sealed class PathCollision : LintRule
         var paths = string.Join(", ", shared.Select(s => $"`{s.Kind}: {s.Path}`"));
         var hosts =
             agent.DescribeWith(owner) + (owner.Span == agent.Span ? "" : $" ({owner.Span.Describe(agent.Span)})");
-        // Nothing shows that they are meant to share a machine.
+        // With the same address and gossip port, the hosts probably aren't meant to share a machine. So the message
+        // suggests that the address is wrong.
         if (agent.GossipEndpoint == owner.GossipEndpoint)
         {
             report(

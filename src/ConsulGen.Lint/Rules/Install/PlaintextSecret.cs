@@ -31,7 +31,7 @@ internal sealed class PlaintextSecret : LintRule
         // Hosts share the map of their level, which is checked once.
         var overrides = ListOverrides(topology).Where(setting => !setting.Map.IsEmpty);
         foreach (var (key, map) in overrides.DistinctBy(setting => setting.Map, ReferenceEqualityComparer.Instance))
-            CheckFreeForm(map, named: false, key, report);
+            CheckFreeForm(map, hasSecretName: false, key, report);
     }
 
     private static void CheckAgentKey(AgentKeyWalk.Visit visit, Report report)
@@ -53,7 +53,7 @@ internal sealed class PlaintextSecret : LintRule
             );
         // If Consul defines the keys below this one, the walk visits them too.
         if (!isPlainSecret && AgentKeys.Instance.In(key).IsEmpty)
-            CheckFreeForm(value, named: false, visit.Name, report);
+            CheckFreeForm(value, hasSecretName: false, visit.Name, report);
     }
 
     private static IEnumerable<(string Key, MapValue Map)> ListOverrides(Topology topology) =>
@@ -67,7 +67,7 @@ internal sealed class PlaintextSecret : LintRule
     public static (string Text, SourceSpan Span)? Find(Value? value, Agent agent, Topology topology) =>
         value switch
         {
-            // An empty value means none.
+            // An empty value means that there is no secret.
             ScalarValue { Text.Length: > 0, HasPlaceholders: false } scalar => (scalar.Text, agent.SpanOf(scalar)),
             SecretValue reference
                 when topology.Secrets.GetValueOrDefault(reference.Name) is { Source: SecretSource.Literal } secret => (
@@ -83,13 +83,14 @@ internal sealed class PlaintextSecret : LintRule
     private static bool IsHarmlessHeader(MapValue map) =>
         map["name"] is ScalarValue name && map["value"] is not null && !SecretNames.IsName(name.Text);
 
-    /// <param name="named">The name of a parent key shows that the value is a secret.</param>
-    private static void CheckFreeForm(Value value, bool named, string where, Report report)
+    /// <summary>Looks for secrets in a value whose keys Consul's table doesn't define.</summary>
+    /// <param name="hasSecretName">The name of a parent key shows that the value is a secret.</param>
+    private static void CheckFreeForm(Value value, bool hasSecretName, string where, Report report)
     {
         switch (value)
         {
             case ScalarValue { Kind: ScalarKind.String, Text.Length: > 0 } scalar
-                when named || SecretNames.ContainsSecret(scalar.Text):
+                when hasSecretName || SecretNames.ContainsSecret(scalar.Text):
                 report(
                     scalar.Span,
                     $"`{where}` contains a secret in plain text, so it would also be in the generated files and in "
@@ -108,14 +109,15 @@ internal sealed class PlaintextSecret : LintRule
             case ListValue list:
                 var isSecret = SecretNames.FindArguments(list.Items.Select(i => (i as ScalarValue)?.Text));
                 foreach (var (index, item) in list.Items.Index())
-                    CheckFreeForm(item, named || isSecret[index], where, report);
+                    CheckFreeForm(item, hasSecretName || isSecret[index], where, report);
                 break;
             case MapValue map:
-                // In a jwt-provider, the name of a cookie is not a secret.
+                // A key `name` doesn't inherit this from its parent. In a jwt-provider, for example, the name of a
+                // cookie is not a secret.
                 foreach (var entry in map.Entries)
                     CheckFreeForm(
                         entry.Value,
-                        (named && entry.Key != "name") || SecretNames.IsName(entry.Key),
+                        (hasSecretName && entry.Key != "name") || SecretNames.IsName(entry.Key),
                         where,
                         report
                     );

@@ -22,12 +22,12 @@ internal sealed class GossipNetworkExcludesAgent : LintRule
 
     private static void Check(string key, IReadOnlyList<Agent> members, Func<Agent, string> address, Report report)
     {
-        // Agents share the list of their group.
+        // Agents share the list of their group, so each list is checked once.
         foreach (var group in members.Where(a => a.Config[key] is ListValue).GroupBy(a => a.Config[key]))
         {
             var networks = ((ListValue?)group.Key)?.Items.OfType<ScalarValue>().Select(i => i.Text.Trim()).ToList()
                 ?? [];
-            // invalid-cidr reports the others.
+            // A list with a malformed network is skipped, because the rule invalid-cidr reports it.
             if (networks.Count == 0 || !networks.TrueForAll(Network.IsCidr))
                 continue;
             var excluded = members

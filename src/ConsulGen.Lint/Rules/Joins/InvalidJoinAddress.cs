@@ -14,8 +14,12 @@ internal sealed class InvalidJoinAddress : AgentKeyRule
         {
             if (item.HasPlaceholders || item.Text.Length == 0)
                 continue;
-            if (FindProblem(item, agent.Version) is var (why, help))
-                report(item.Span, $"Agents can't join through this entry of `{visit.Path}`. {why}.", help);
+            if (FindProblem(item, agent.Version) is { } problem)
+                report(
+                    item.Span,
+                    $"Agents can't join through this entry of `{visit.Path}`. {problem.Why}.",
+                    problem.Help
+                );
         }
     }
 

@@ -32,7 +32,10 @@ internal sealed class JoinOtherDatacenter : LintRule
         }
     }
 
-    /// <summary>Such agents accept the join. The rule datacenter-conflict reports them.</summary>
+    /// <summary>
+    /// Whether both agents set the same <c>datacenter</c>, so that the join works. The rule datacenter-conflict reports
+    /// such agents.
+    /// </summary>
     private static bool HaveSameName(Agent target, Agent joiner) =>
         target.Config.Text("datacenter") is { } name && name == joiner.Config.Text("datacenter");
 

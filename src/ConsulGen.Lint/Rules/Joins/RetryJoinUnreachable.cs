@@ -44,7 +44,10 @@ internal sealed class RetryJoinUnreachable : LintRule
             );
     }
 
-    /// <summary>Such names work only if the host's resolver asks other agents.</summary>
+    /// <summary>
+    /// Reports a join list with only names in Consul's own domain, if the host's resolver forwards these names to the
+    /// agent itself.
+    /// </summary>
     private static void CheckConsulNames(Agent agent, Report report)
     {
         if (agent.Resolver?.ToWord() is not { } resolver || DeclaredJoinList(agent) is not { } list)
@@ -74,7 +77,8 @@ internal sealed class RetryJoinUnreachable : LintRule
                 return null;
             if (targets.Exists(target => !ReferenceEquals(target, agent)))
                 connected.Add(agent);
-            // For hosts that share a list, two are enough: the second one also joins the first.
+            // Each target is connected, unless it is the joiner itself. The first two users of a list already mark all
+            // its targets, so later users skip this step.
             usesOfList[targets] = usesOfList.GetValueOrDefault(targets) + 1;
             if (usesOfList[targets] <= 2)
                 connected.UnionWith(targets.Where(target => !ReferenceEquals(target, agent)));

@@ -17,11 +17,11 @@ internal sealed class SegmentNotJoined : LintRule
             var server = topology.Datacenters.First(d => d.Name == client.Datacenter).Servers.FirstOrDefault();
             if (server is null || !server.IsManaged)
                 continue;
-            if (FindProblem(client, name, server) is var (problem, help))
+            if (FindProblem(client, name, server) is { } obstacle)
                 report(
                     client.SpanOf(client.Config["segment"]),
-                    $"Clients can't join the segment `{name.Truncate()}`, because {problem}.",
-                    help
+                    $"Clients can't join the segment `{name.Truncate()}`, because {obstacle.Problem}.",
+                    obstacle.Help
                 );
         }
     }

@@ -18,7 +18,8 @@ internal sealed class AgentKeyVersion : LintRule
     {
         if (visit.Key is not { } key)
             return false;
-        // The keys of older releases are not known: unsupported-version.
+        // ConsulGen doesn't know the keys of versions before the oldest supported one. The rule unsupported-version
+        // reports these versions.
         if (visit.Version < ConsulVersion.Oldest || key.IsKnownTo(visit.Version))
             return true;
         // deprecated-agent-key reports keys that only cause a warning.
@@ -44,13 +45,14 @@ internal sealed class AgentKeyVersion : LintRule
     /// <summary>The older key, or for a block the older keys for its content.</summary>
     private static string OlderSpelling(AgentKey key, Value value, ConsulVersion version)
     {
-        var older = Leaves(key.Path, value).SelectMany(path => Older(path, version)).Distinct().ToList();
+        var paths = ListLeafPaths(key.Path, value);
+        var older = paths.SelectMany(path => FindOlderKeys(path, version)).Distinct().ToList();
         return older.Count > 0
             ? $"Use {string.Join(", ", older.Select(k => $"`{k}`"))} instead."
             : $"Remove the key, or upgrade the host to Consul {key.Since.FirstAfter(version)}.";
     }
 
-    private static IEnumerable<string> Older(string path, ConsulVersion version)
+    private static IEnumerable<string> FindOlderKeys(string path, ConsulVersion version)
     {
         var known = AgentKeys
             .Instance.All.Where(k => k.IsKnownTo(version) && k.Replacements.Any(r => r.Key == path))
@@ -59,8 +61,8 @@ internal sealed class AgentKeyVersion : LintRule
         return (current.Count > 0 ? current : known).Select(k => k.Path);
     }
 
-    private static IEnumerable<string> Leaves(string path, Value value) =>
+    private static IEnumerable<string> ListLeafPaths(string path, Value value) =>
         value is MapValue { IsEmpty: false } map
-            ? map.Entries.SelectMany(e => Leaves($"{path}.{e.Key}", e.Value))
+            ? map.Entries.SelectMany(e => ListLeafPaths($"{path}.{e.Key}", e.Value))
             : [path];
 }

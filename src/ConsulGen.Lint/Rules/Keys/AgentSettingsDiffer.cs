@@ -5,7 +5,9 @@ using ConsulGen.Core.Topologies;
 
 namespace ConsulGen.Lint;
 
-/// <summary>The table of settings that agents must share. Rules about gossip and TLS compare their own.</summary>
+/// <summary>
+/// Reports settings that agents must share, but don't. The settings of gossip and TLS have their own rules.
+/// </summary>
 internal sealed class AgentSettingsDiffer : LintRule
 {
     /// <param name="Meaning">The effective value, from any of the setting's keys.</param>
@@ -21,14 +23,14 @@ internal sealed class AgentSettingsDiffer : LintRule
         public bool IsSharedOverWan { get; init; }
     }
 
-    private const string Rights = "One server can allow a request that another server denies.";
+    private const string RightsDiffer = "One server can allow a request that another server denies.";
     private const string KeyListPolicy = "enable_key_list_policy";
     private const string IntentionPolicy = "default_intention_policy";
 
     private static readonly Setting DefaultPolicy = new(
         "acl.default_policy",
         a => a.Acl.DefaultPolicy?.ToString() ?? "allow",
-        Rights
+        RightsDiffer
     )
     {
         Value = a => a.Acl.DefaultPolicy,
@@ -48,8 +50,8 @@ internal sealed class AgentSettingsDiffer : LintRule
         // The server that answers decides (agent/consul/kvs_endpoint.go).
         new(
             "acl.enable_key_list_policy",
-            a => Switch(a.Config.Map("acl").Flag(KeyListPolicy) ?? a.Config.Flag($"acl_{KeyListPolicy}")),
-            Rights
+            a => FormatFlag(a.Config.Map("acl").Flag(KeyListPolicy) ?? a.Config.Flag($"acl_{KeyListPolicy}")),
+            RightsDiffer
         )
         {
             Value = a => a.Config.At("acl", KeyListPolicy) ?? a.Config[$"acl_{KeyListPolicy}"],
@@ -57,7 +59,7 @@ internal sealed class AgentSettingsDiffer : LintRule
         // agent/consul/leader.go.
         new(
             "acl.enable_token_replication",
-            a => Switch(a.Acl.ReplicatesTokens),
+            a => FormatFlag(a.Acl.ReplicatesTokens),
             "Tokens stop replicating while the leader is a server with `false`."
         )
         {
@@ -65,14 +67,14 @@ internal sealed class AgentSettingsDiffer : LintRule
             AppliesTo = (agent, _) => agent is { IsServer: true, Acl.IsInPrimary: false },
         },
         // agent-without-acl and acl-not-enabled report clients.
-        new("acl.enabled", a => Switch(a.Acl.IsOn), Rights)
+        new("acl.enabled", a => FormatFlag(a.Acl.IsOn), RightsDiffer)
         {
             Value = a => a.Config.At("acl", "enabled") ?? a.Config["acl_datacenter"],
             IsSharedOverWan = true,
         },
         new(
             "connect.enabled",
-            a => Switch(a.Mesh.IsOn),
+            a => FormatFlag(a.Mesh.IsOn),
             "The service mesh gets no certificates while the leader is a server with `false`."
         )
         {
@@ -101,7 +103,7 @@ internal sealed class AgentSettingsDiffer : LintRule
             IsSharedOverWan = true,
         },
         // agent/rpc/peering/service.go.
-        new("peering.enabled", a => Switch(a.Mesh.AllowsPeering), "Servers with `false` reject requests of peers."),
+        new("peering.enabled", a => FormatFlag(a.Mesh.AllowsPeering), "Servers with `false` reject requests of peers."),
         // Consul's documentation of the key. A client can leave it out, and no key sets only it before 1.4.0.
         new(
             "primary_datacenter",
@@ -128,8 +130,8 @@ internal sealed class AgentSettingsDiffer : LintRule
             var representatives = new List<Agent>();
             foreach (var datacenter in topology.Datacenters)
             {
-                var servers = datacenter.Servers.Where(IsShown).ToList();
-                Compare(servers, clients[datacenter.Name].Where(IsShown), setting, report);
+                var servers = datacenter.Servers.Where(HasKnownValue).ToList();
+                Compare(servers, clients[datacenter.Name].Where(HasKnownValue), setting, report);
                 if (Majority.Representative(servers.Where(WanJoins.IsJoined), setting.Meaning) is { } server)
                     representatives.Add(server);
             }
@@ -137,8 +139,9 @@ internal sealed class AgentSettingsDiffer : LintRule
             if (setting.IsSharedOverWan)
                 Compare(representatives, [], setting, report);
 
-            // With auto_config, a client gets its settings from the servers.
-            bool IsShown(Agent agent) =>
+            // An unwritten value is unknown for an unmanaged agent, and for a client that gets its settings from the
+            // servers with auto_config.
+            bool HasKnownValue(Agent agent) =>
                 (agent.IsManaged && !agent.Automatic.RequestsConfiguration) || setting.Value(agent) is not null;
         }
     }
@@ -158,6 +161,7 @@ internal sealed class AgentSettingsDiffer : LintRule
         {
             var span = agent.SpanOf(setting.Value(agent));
             var other = server.SpanOf(setting.Value(server));
+            // If no server sets the key, each defaults to its own datacenter. That case gets a message of its own.
             if (setting.Path == "primary_datacenter" && agent.IsServer && servers.All(s => setting.Value(s) is null))
             {
                 report(
@@ -180,7 +184,7 @@ internal sealed class AgentSettingsDiffer : LintRule
             );
         }
 
-        // Defaults can differ between releases during an upgrade.
+        // Defaults can differ between versions during an upgrade, so across versions, only written values count.
         bool IsComparable(Agent agent, Agent server) =>
             agent.Version == server.Version || (setting.Value(agent) is not null && setting.Value(server) is not null);
 
@@ -189,5 +193,5 @@ internal sealed class AgentSettingsDiffer : LintRule
             + $"{(setting.Value(agent) is null ? "defaults to" : "has")} `{setting.Meaning(agent).Truncate()}`";
     }
 
-    private static string Switch(bool? isOn) => isOn is true ? "true" : "false";
+    private static string FormatFlag(bool? isOn) => isOn is true ? "true" : "false";
 }

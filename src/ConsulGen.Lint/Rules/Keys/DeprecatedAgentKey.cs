@@ -15,6 +15,7 @@ internal sealed class DeprecatedAgentKey : LintRule
     {
         if (visit.Key is not { } key)
             return false;
+        // The rule old-tls-keys reports the deprecated TLS keys.
         if ((key.WarnsSince ?? key.ToleratedFrom) is not { } since || visit.Version < since || OldTlsKeys.Covers(key))
             return true;
         report(

@@ -15,7 +15,7 @@ internal sealed class EnterpriseKeyIgnored : LintRule
             return false;
         if (!key.IsEnterprise || visit.Version.IsEnterprise)
             return true;
-        // These are the defaults, and HashiCorp's templates contain them.
+        // An empty text and `false` aren't reported. They are the defaults, and HashiCorp's templates contain them.
         if (visit.Entry.Value is not ScalarValue { Text: "" or "false" })
             report(
                 visit.Entry.KeySpan,

@@ -72,7 +72,7 @@ internal sealed class InvalidUiSetting : AgentRule
             var prefix = AgentKeys.Instance.Find("ui_config")?.IsKnownTo(agent.Version) == true ? "ui_config." : "ui_";
             foreach (var value in setting is ScalarValue scalar ? [scalar] : setting.ListItems<ScalarValue>())
             {
-                // An empty text in a list is a path too. Tried with 1.10.11.
+                // An empty text means the default, except in a list, where it counts as a path (tried with 1.10.11).
                 var meansDefault = value.Text.Length == 0 && setting is not ListValue;
                 if (value.Kind != ScalarKind.String || value.HasPlaceholders || meansDefault)
                     continue;

@@ -9,7 +9,7 @@ internal sealed class SettingOutOfRange : AgentKeyRule
 {
     private const double Unlimited = double.MaxValue;
 
-    /// <summary>This key is required, and has no default.</summary>
+    /// <summary>This key has no default, so the help doesn't suggest removing it.</summary>
     private const string ListenerPort = "service.proxy.expose.paths[].listener_port";
 
     public override void Check(Agent agent, in AgentKeyWalk.Visit visit, Report report)
@@ -28,7 +28,10 @@ internal sealed class SettingOutOfRange : AgentKeyRule
         );
     }
 
-    /// <summary>Consul's table has them as texts, so the check of types accepts any.</summary>
+    /// <summary>
+    /// Reports values of <c>service_ttl</c> that aren't durations. The type check accepts any text there, because
+    /// Consul's table lists them as strings.
+    /// </summary>
     private static void CheckTimes(Agent agent, MapValue times, Report report)
     {
         foreach (var entry in times.Entries)
@@ -43,8 +46,8 @@ internal sealed class SettingOutOfRange : AgentKeyRule
     /// <summary>The supported range, or null if the value is in it or is not a number.</summary>
     private static string? FindProblem(Agent agent, string path, ScalarValue value)
     {
-        if (LeastTime(path) is var (seconds, words))
-            return GoDuration.Seconds(value.Text) < seconds ? words + " or more" : null;
+        if (MinimumDuration(path) is { } minimum)
+            return GoDuration.Seconds(value.Text) < minimum.Seconds ? minimum.Words + " or more" : null;
         if (value.Kind is not (ScalarKind.Integer or ScalarKind.Float))
             return null;
         if (!double.TryParse(value.Text, NumberStyles.Float, CultureInfo.InvariantCulture, out var number))
@@ -55,12 +58,15 @@ internal sealed class SettingOutOfRange : AgentKeyRule
             return number > 0 || meansUnlimited ? null : "more than 0";
         }
 
-        if (Range(agent, path, number) is not var (min, max))
+        if (Range(agent, path, number) is not { } range)
             return null;
-        return number < min || number > max ? Words(min, max) : null;
+        return number < range.Least || number > range.Most ? DescribeRange(range.Least, range.Most) : null;
     }
 
-    /// <summary>For both protocol keys, 0 means the default (tried with 1.1.0 and 1.8.4).</summary>
+    /// <summary>
+    /// The allowed range of a key, or null if it has none. For both protocol keys, 0 means the default (tried with
+    /// 1.1.0 and 1.8.4).
+    /// </summary>
     private static (double Least, double Most)? Range(Agent agent, string path, double number) =>
         path switch
         {
@@ -82,7 +88,7 @@ internal sealed class SettingOutOfRange : AgentKeyRule
             _ => null,
         };
 
-    private static (double Seconds, string Words)? LeastTime(string path) =>
+    private static (double Seconds, string Words)? MinimumDuration(string path) =>
         path switch
         {
             // Contrary to the documentation, 0 doesn't disable the timeout (agent/config/builder.go before 2.0.0).
@@ -93,7 +99,7 @@ internal sealed class SettingOutOfRange : AgentKeyRule
             _ => null,
         };
 
-    private static string Words(double min, double max) =>
+    private static string DescribeRange(double min, double max) =>
         max switch
         {
             Unlimited => string.Create(CultureInfo.InvariantCulture, $"at least {min}"),

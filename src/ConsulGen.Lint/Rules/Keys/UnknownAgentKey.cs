@@ -17,7 +17,7 @@ internal sealed class UnknownAgentKey : LintRule
     {
         if (visit.Key is not null)
             return true;
-        // Only the community edition rejects these keys (all versions).
+        // Enterprise accepts `namespace` and `partition` here. Only the community edition rejects them (all versions).
         if (visit.Version.IsEnterprise && IsTenancyKey(visit))
             return false;
         if (AgentKeys.Instance.ResolveAlias(visit.Prefix, visit.Entry.Key) is not null)

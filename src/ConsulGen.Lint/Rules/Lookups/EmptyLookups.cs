@@ -15,7 +15,8 @@ internal static class EmptyLookups
         var calledSubsets = topology.Effects.Calls.Select(call => call.Target).Intersect(subsets).ToHashSet();
         foreach (var place in lookups.Where(IsRelevant).GroupBy(l => (l.Span, l.Target with { Datacenter = "" })))
         {
-            // All datacenters inherit a query, a key or a job, although only some of them may need it.
+            // All datacenters inherit a query, a key or a job, although only some of them may need it. So if one
+            // datacenter gets an answer, the others are reported only where the look-up has a known user.
             var hasAnyAnswer = place.Any(lookup => !lookup.Answer.IsEmpty);
             var empty = place.Where(lookup => lookup.Answer.IsEmpty && (!hasAnyAnswer || HasKnownUser(lookup)));
             foreach (var lookup in empty.DistinctBy(lookup => lookup.Answer.Reason))

@@ -38,7 +38,10 @@ public sealed class ConfigEntryConflict : LintRule
             );
     }
 
-    /// <summary>Whether only the inventory's own entries set protocols. Those in servers' files may too.</summary>
+    /// <summary>
+    /// Whether only the inventory's own entries set protocols. False if servers have <c>config_entries.bootstrap</c>,
+    /// whose entries may set protocols too.
+    /// </summary>
     internal static bool ShowsAllProtocols(Topology topology, Datacenter datacenter) =>
         InventoryScope.ShowsAllObjects(topology) && datacenter.Servers.All(s => s.BootstrapEntries is null);
 
@@ -126,18 +129,20 @@ public sealed class ConfigEntryConflict : LintRule
                 continue;
             }
 
+            // First check the entry as if all other entries already existed.
             set.WrittenCount = entries.Count;
-            if (FindProblem(entry, set, agent) is var (problem, help))
+            if (FindProblem(entry, set, agent) is { } found)
             {
-                // One finding for all entries of a service.
+                // The router, splitter and resolver of a service share their problem, so only the first is reported.
                 var chain = IsInDiscoveryChain(entry) ? entry.Text("name") : null;
                 if (chain is null || !chains.Contains(chain))
-                    report(place, $"{refusal}, because {problem}.", help);
+                    report(place, $"{refusal}, because {found.Problem}.", found.Help);
                 if (chain is not null)
                     chains.Add(chain);
                 continue;
             }
 
+            // Then check it with only the earlier entries. A problem now means that the order is wrong.
             set.WrittenCount = i + 1;
             if (FindProblem(entry, set, agent) is not null)
                 report(

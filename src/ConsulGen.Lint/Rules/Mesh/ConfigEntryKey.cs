@@ -11,10 +11,10 @@ namespace ConsulGen.Lint;
 internal sealed class ConfigEntryKey : LintRule
 {
     /// <summary>Keys that exist at all levels of entries.</summary>
-    private static readonly ImmutableArray<string> OfEnterprise = ["namespace", "partition"];
+    private static readonly ImmutableArray<string> EnterpriseKeys = ["namespace", "partition"];
 
     /// <summary>The values of Go's <c>strconv.ParseBool</c>.</summary>
-    private static readonly ImmutableArray<string> Flags =
+    private static readonly ImmutableArray<string> BooleanWords =
     [
         "0",
         "1",
@@ -47,13 +47,13 @@ internal sealed class ConfigEntryKey : LintRule
             if (known.Find(k => EntryKeys.IsSpelling(entry.Key, k.Name)) is not { } key)
                 CheckUnknown(written, entry, prefix, known, report);
             else if (!key.Since.Include(written.Agent.Version.ClampedToNewest))
-                CheckNew(written, entry, key, report);
+                ReportTooNew(written, entry, key, report);
             else if (HasUnsupportedUnderscore(entry.Key, key, written.Agent.Version))
-                CheckUnderscores(written, entry, key, report);
+                ReportUnderscores(written, entry, key, report);
             else if (key.IsEnterprise && !written.Agent.Version.IsEnterprise && new EntryFields(map).Has(key.Name))
-                RefuseEnterprise(written, entry, KindOf(key), report);
+                ReportEnterpriseKey(written, entry, KindOf(key), report);
             else if (ExpectedType(entry.Value, key.Type) is { } wanted)
-                CheckForm(written, entry.Value, key, wanted, report);
+                ReportWrongType(written, entry.Value, key, wanted, report);
             else if (key.ChildPrefix is { } inside)
                 CheckInside(written, entry.Value, key, inside, report);
         }
@@ -90,7 +90,8 @@ internal sealed class ConfigEntryKey : LintRule
             (ScalarValue, "list<object>") => "a list of mappings",
             (ScalarValue, "object" or "map" or "map<string,object>") => "a mapping",
             (ScalarValue { Kind: ScalarKind.String } text, "int") when !IsInteger(text.Text) => "a whole number",
-            (ScalarValue { Kind: ScalarKind.String } text, "bool") when !Flags.Contains(text.Text) => "true or false",
+            (ScalarValue { Kind: ScalarKind.String } text, "bool") when !BooleanWords.Contains(text.Text) =>
+                "true or false",
             (ScalarValue { Kind: ScalarKind.String } text, "duration") when GoDuration.Seconds(text.Text) is null =>
                 "a duration such as 5s",
             _ => null,
@@ -105,7 +106,7 @@ internal sealed class ConfigEntryKey : LintRule
     private static bool IsInteger(string text) =>
         long.TryParse(text, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out _);
 
-    private static void CheckForm(WrittenEntry written, Value value, EntryKey key, string wanted, Report report)
+    private static void ReportWrongType(WrittenEntry written, Value value, EntryKey key, string wanted, Report report)
     {
         var given = value switch
         {
@@ -125,7 +126,7 @@ internal sealed class ConfigEntryKey : LintRule
         );
     }
 
-    private static void CheckNew(WrittenEntry written, Entry entry, EntryKey key, Report report) =>
+    private static void ReportTooNew(WrittenEntry written, Entry entry, EntryKey key, Report report) =>
         report(
             entry.KeySpan.SpanOr(written.Agent),
             $"{written.Refusal}, because Consul {written.Agent.Version} doesn't support the key `{key.Name}` in "
@@ -133,7 +134,7 @@ internal sealed class ConfigEntryKey : LintRule
             $"Remove it, or upgrade to Consul {key.Since.FirstAfter(written.Agent.Version)} or later."
         );
 
-    private static void CheckUnderscores(WrittenEntry written, Entry entry, EntryKey key, Report report)
+    private static void ReportUnderscores(WrittenEntry written, Entry entry, EntryKey key, Report report)
     {
         var joined = key.Name.Replace("_", "", StringComparison.Ordinal);
         report(
@@ -158,10 +159,10 @@ internal sealed class ConfigEntryKey : LintRule
         // `consul config read` prints these keys, and Consul ignores them (validateUnusedKeys).
         if (entry.Key is "CreateIndex" or "ModifyIndex" && prefix == kind + ".")
             return;
-        if (OfEnterprise.Contains(entry.Key, StringComparer.OrdinalIgnoreCase))
+        if (EnterpriseKeys.Contains(entry.Key, StringComparer.OrdinalIgnoreCase))
         {
             if (!written.Agent.Version.IsEnterprise)
-                RefuseEnterprise(written, entry, kind, report);
+                ReportEnterpriseKey(written, entry, kind, report);
             return;
         }
 
@@ -182,7 +183,7 @@ internal sealed class ConfigEntryKey : LintRule
         );
     }
 
-    private static void RefuseEnterprise(WrittenEntry written, Entry entry, string kind, Report report) =>
+    private static void ReportEnterpriseKey(WrittenEntry written, Entry entry, string kind, Report report) =>
         report(
             entry.KeySpan.SpanOr(written.Agent),
             $"{written.Refusal}, because `{entry.Key.Truncate()}` in {kind} entries needs Consul Enterprise.",

@@ -41,7 +41,7 @@ internal sealed class InvalidConfigEntry : LintRule
                 $"{refusal}, because the {word} entry has no name.",
                 "Set `name` to the name of the service."
             );
-        else if (word == "proxy-defaults" && !TakesName(entry["name"], agent.Version))
+        else if (word == "proxy-defaults" && !AcceptsProxyDefaultsName(entry["name"], agent.Version))
             report(
                 place,
                 $"{refusal}, because Consul {agent.Version} needs the name `global` for a proxy-defaults entry.",
@@ -69,7 +69,7 @@ internal sealed class InvalidConfigEntry : LintRule
             );
     }
 
-    private static bool TakesName(Value? name, ConsulVersion version) =>
+    private static bool AcceptsProxyDefaultsName(Value? name, ConsulVersion version) =>
         name switch
         {
             null or ScalarValue { Text: "" } => version.Has(Feature.ProxyDefaultsNameOptional),

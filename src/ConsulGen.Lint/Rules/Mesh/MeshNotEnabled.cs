@@ -18,8 +18,9 @@ internal sealed class MeshNotEnabled : MeshRule
             // The rule agent-settings-differ reports differences between servers.
             if (datacenter.Servers.IsEmpty || FindWithoutMesh(topology, datacenter) is not { } off)
                 continue;
-            if (FindMeshService(topology, datacenter) is not var (agent, service))
+            if (FindMeshService(topology, datacenter) is not { } user)
                 continue;
+            var (agent, service) = user;
             // Several datacenters can depend on one primary.
             var isFirst = reported.Add(off.Name);
             if (isFirst)
@@ -46,7 +47,10 @@ internal sealed class MeshNotEnabled : MeshRule
         return null;
     }
 
-    /// <summary>The primary datacenter signs the CA of the others (agent/consul/leader_connect_ca.go).</summary>
+    /// <summary>
+    /// Returns the datacenter itself, or else its primary, if the mesh is off there. The primary matters because it
+    /// signs the CA of the others (agent/consul/leader_connect_ca.go).
+    /// </summary>
     private static Datacenter? FindWithoutMesh(Topology topology, Datacenter datacenter)
     {
         var server = datacenter.Servers[0];

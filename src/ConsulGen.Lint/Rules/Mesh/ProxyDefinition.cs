@@ -43,13 +43,17 @@ internal sealed class ProxyDefinition : LintRule
 
     private static void Check(Agent agent, MapValue service, Report report)
     {
-        CheckConnect(agent, service.Map("connect"), Tell);
+        CheckConnect(agent, service.Map("connect"), ReportAt);
         var isNative = service.Map("connect").Flag("native") is true;
         var lacksPort = (service["port"] ?? service["ports"] ?? service["socket_path"] ?? service["kind"]) is null;
         if (isNative && lacksPort && agent.Version.Has(Feature.NativeServicesNeedPort))
-            Tell(service["connect"], $"{StartFailure}, because this service has `native`, but no port.", "Set `port`.");
+            ReportAt(
+                service["connect"],
+                $"{StartFailure}, because this service has `native`, but no port.",
+                "Set `port`."
+            );
         if (FindUncheckedAddress(service) is { } address)
-            Tell(
+            ReportAt(
                 address,
                 "This sidecar is never healthy, because Consul checks it at another address than its `bind_address`.",
                 "Remove `bind_address`, and set the service's `address`. That moves both the listener and its check."
@@ -57,20 +61,23 @@ internal sealed class ProxyDefinition : LintRule
         switch (service.Text("kind"))
         {
             case "connect-proxy":
-                CheckProxy(agent, service, Tell);
+                CheckProxy(agent, service, ReportAt);
                 break;
             case "mesh-gateway" when agent.Version.Has(Feature.MeshGateways):
             case "ingress-gateway"
             or "terminating-gateway" when agent.Version.Has(Feature.IngressAndTerminatingGateways):
-                CheckGateway(service, Tell);
+                CheckGateway(service, ReportAt);
                 break;
         }
 
-        void Tell(Value? value, string message, string help) =>
+        void ReportAt(Value? value, string message, string help) =>
             report(value is { Span.Exists: true } ? value.Span : agent.SpanOfDefinition(service), message, help);
     }
 
-    /// <summary>The default check of a sidecar ignores <c>bind_address</c> (agent/sidecar_service.go).</summary>
+    /// <summary>
+    /// Returns a sidecar's <c>bind_address</c> if its default check calls another address. That check ignores
+    /// <c>bind_address</c> (agent/sidecar_service.go).
+    /// </summary>
     private static ScalarValue? FindUncheckedAddress(MapValue service)
     {
         var sidecar = service.Map("connect").Map("sidecar_service");
@@ -148,7 +155,7 @@ internal sealed class ProxyDefinition : LintRule
         foreach (var upstream in upstreams.Items.OfType<MapValue>())
         {
             var name = upstream.Text("destination_name") ?? "";
-            // The value of a secret is unknown.
+            // A name from a secret has no text here, but it isn't missing.
             if (name.Length == 0 && upstream["destination_name"] is not SecretValue)
                 reportProblem(upstream, $"{refusal}, because an upstream has no target.", "Set `destination_name`.");
             CheckListener(upstream, listeners, refusal, reportProblem);
@@ -230,8 +237,8 @@ internal sealed class ProxyDefinition : LintRule
         + FormattableString.Invariant($":{port}");
 
     /// <summary>
-    /// 1.10.11 accepts a path twice with two listeners. 1.6.5 and 1.8.4 don't. The rule setting-out-of-range checks
-    /// ports.
+    /// Checks <c>proxy.expose.paths</c>. 1.10.11 accepts a path twice with two listeners, but 1.6.5 and 1.8.4 don't.
+    /// The rule setting-out-of-range checks the range of ports.
     /// </summary>
     private static void CheckPaths(Agent agent, MapValue proxy, string result, ReportProblem reportProblem)
     {

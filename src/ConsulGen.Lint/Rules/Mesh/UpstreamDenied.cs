@@ -3,7 +3,10 @@ using ConsulGen.Core.Topologies;
 
 namespace ConsulGen.Lint;
 
-/// <summary>Reports nothing if the inventory has no intentions. Then something else writes them.</summary>
+/// <summary>
+/// Reports upstreams whose calls the intentions deny. If the inventory has no intentions, something else writes them,
+/// so upstreams aren't checked.
+/// </summary>
 /// <remarks>The last sidecar of a request checks the intentions of its own service: agent/xds/rbac.go.</remarks>
 internal sealed class UpstreamDenied : MeshRule
 {
@@ -28,11 +31,12 @@ internal sealed class UpstreamDenied : MeshRule
         var caller = calls[0].User.Name;
         var destination = calls[0].Destination!;
         var isRouted = set.Find("service-router", destination) is not null;
-        // The name of a router can be a name without instances.
+        // A router's name needs no instances of its own. If it has none, no call ends there, so drop that target.
         if (isRouted)
             calls.RemoveAll(call => call.Target.Name == destination && call.Answer.Outcome != Outcome.Found);
         var denied = calls.FindAll(call => intentions.For(caller, call.Target.Name).Allows is false);
-        // A router can have routes that only some callers may use. A gateway offers all routes.
+        // A router can have routes that only some callers may use, so it is reported only if all are denied. A gateway
+        // offers all routes, so one denied route is enough.
         var isGateway = set.Find("ingress-gateway", caller) is not null || set.Find("api-gateway", caller) is not null;
         if (denied.Count == 0 || (isRouted && !isGateway && denied.Count < calls.Count))
             return;

@@ -16,7 +16,7 @@ internal sealed class DiscoveryExceedsConnections : LintRule
             );
             // One blocking query for each service, and one for the list.
             var needed = jobs.Sum(job => 1 + job.Answer.Instances.DistinctBy(instance => instance.Name).Count());
-            // With HTTPS, requests share a connection.
+            // Only plain HTTP can exceed the limit. With HTTPS, requests share a connection.
             var exceeded = Connections
                 .Find(datacenter, monitoring, ConnectionPurpose.Discovery)
                 .FirstOrDefault(c => c.Port == "http" && needed > c.Limit * CountAgents(c));

@@ -21,10 +21,10 @@ internal sealed class InvalidMetricsAddress : AgentRule
             var address = agent.Config.At("telemetry", key).AsLiteral();
             if (address is null || IsSocket(key, address.Text))
                 continue;
-            if (DialAddress.FindProblem(address.Text) is var (problem, _))
+            if (DialAddress.FindProblem(address.Text) is { } found)
                 report(
                     agent.SpanOf(address),
-                    $"{consequence}, because `{address.Text.Truncate()}` in `{key}` {problem}.",
+                    $"{consequence}, because `{address.Text.Truncate()}` in `{key}` {found.Problem}.",
                     "Write `HOST:PORT`, such as `127.0.0.1:8125` or `[::1]:8125`."
                 );
         }

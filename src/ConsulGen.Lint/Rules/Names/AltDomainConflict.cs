@@ -5,13 +5,13 @@ namespace ConsulGen.Lint;
 internal sealed class AltDomainConflict : AgentRule
 {
     /// <summary>Reserved only in lower case and before a dot. Tested with 1.6.5 to 1.10.11.</summary>
-    private static readonly ImmutableArray<string> Words = ["addr", "connect", "node", "query", "service"];
+    private static readonly ImmutableArray<string> ReservedLabels = ["addr", "connect", "node", "query", "service"];
 
     protected override void Check(Agent agent, Report report)
     {
         if (agent.Config.Text("alt_domain") is not { } domain)
             return;
-        var reserved = Words.Append(agent.Datacenter);
+        var reserved = ReservedLabels.Append(agent.Datacenter);
         if (reserved.FirstOrDefault(w => domain.StartsWith(w + ".", StringComparison.Ordinal)) is { } word)
             report(
                 agent.SpanOf(agent.Config["alt_domain"]),

@@ -5,14 +5,14 @@ namespace ConsulGen.Lint;
 
 internal sealed class DuplicateNodeId : LintRule
 {
-    private const string Random = "disable_host_node_id";
+    private const string RandomIdKey = "disable_host_node_id";
 
     public override void Check(Topology topology, Report report)
     {
         CheckWritten(topology.Agents.Where(HasId).OrderBy(a => a.Span, SourceOrder.Instance), report);
         CheckSharedMachines(
             topology
-                .Agents.Where(a => a.Config.Flag(Random) is false && !HasId(a) && a.Address.Length > 0)
+                .Agents.Where(a => a.Config.Flag(RandomIdKey) is false && !HasId(a) && a.Address.Length > 0)
                 .OrderBy(a => a.Span, SourceOrder.Instance),
             report
         );
@@ -53,7 +53,7 @@ internal sealed class DuplicateNodeId : LintRule
                 agent.Span,
                 $"{agent.Name} and {other.Name} reject each other, because both derive their node ID from the same "
                     + $"machine.",
-                $"Set `{Random}: true`, so that each agent gets a random ID."
+                $"Set `{RandomIdKey}: true`, so that each agent gets a random ID."
             );
         }
     }

@@ -23,9 +23,9 @@ internal sealed class DuplicateNodeName() : LintRule(isConfigurable: false)
                 {
                     var first = directories[host.Name];
                     if (host.Address.Length == 0 || host.Address == first.Address)
-                        InSeveralGroups(host, first.Span, datacenter, report);
+                        ReportSeveralGroups(host, first.Span, datacenter, report);
                     else
-                        Duplicate(host.Name, host.Span, first.Span, datacenter, report);
+                        ReportDuplicate(host.Name, host.Span, first.Span, datacenter, report);
                     continue;
                 }
 
@@ -34,7 +34,7 @@ internal sealed class DuplicateNodeName() : LintRule(isConfigurable: false)
                     continue;
                 var span = agent.Config["node_name"] is { Span.Exists: true } name ? name.Span : host.Span;
                 if (!nodes.TryAdd(agent.NodeName, span))
-                    Duplicate(agent.NodeName, span, nodes[agent.NodeName], datacenter, report);
+                    ReportDuplicate(agent.NodeName, span, nodes[agent.NodeName], datacenter, report);
             }
         }
     }
@@ -66,8 +66,10 @@ internal sealed class DuplicateNodeName() : LintRule(isConfigurable: false)
         return all.ToHashSet(StringComparer.OrdinalIgnoreCase).Count == all.Count;
     }
 
-    /// <summary>Ansible inventories allow this.</summary>
-    private static void InSeveralGroups(Host host, SourceSpan first, Datacenter datacenter, Report report) =>
+    /// <summary>
+    /// Reports a host that is in several groups. Users expect this to work, because Ansible allows it.
+    /// </summary>
+    private static void ReportSeveralGroups(Host host, SourceSpan first, Datacenter datacenter, Report report) =>
         report(
             host.Span,
             $"{host.Name} in {datacenter.Name} is already defined at {first.Describe(host.Span)}. A host can be in "
@@ -76,7 +78,7 @@ internal sealed class DuplicateNodeName() : LintRule(isConfigurable: false)
                 + "the inventory, and add `traits: [NAME]` to the hosts that need them."
         );
 
-    private static void Duplicate(
+    private static void ReportDuplicate(
         string name,
         SourceSpan span,
         SourceSpan first,

@@ -8,7 +8,8 @@ internal sealed class PoolApiUnreachable : DatacenterRule
 
     protected override void Check(Datacenter datacenter, Report report)
     {
-        // A loopback address is the end of a tunnel, and a port that isn't Consul's belongs to a proxy.
+        // Only direct connections are checked. A loopback address is the end of a tunnel, and a port that isn't
+        // Consul's belongs to a proxy.
         if (datacenter.ServerPool is not { Pool.Api: { IsLoopback: false } api } servers)
             return;
         var port = api.Scheme;

@@ -60,7 +60,10 @@ internal sealed class PoolSettingUnsupported() : LintRule(isConfigurable: false,
             report(agent.SpanOf(value), $"The pool {pool.Name} can't use `{setting}`, because {reason}.", "Remove it.");
     }
 
-    /// <summary>Only a machine fills in its values, so nothing that lives in Consul can have them.</summary>
+    /// <summary>
+    /// Reports ACL objects and service names with a stand-in, which is a placeholder for a value that each machine gets
+    /// only at boot. Objects that are stored in Consul can't contain such a value.
+    /// </summary>
     private static void CheckStandIns(Agent agent, Pool pool, Report report)
     {
         if (!agent.Acl.IsOn)
@@ -75,6 +78,7 @@ internal sealed class PoolSettingUnsupported() : LintRule(isConfigurable: false,
                         : "Set the app's `url` to an address that doesn't change, such as a load balancer's."
                 );
         foreach (var name in agent.Services.Select(s => s.Definition["name"]).OfType<ScalarValue>())
+            // The name is quoted as in an ACL rule, because `HasStandIns` takes the text of rules.
             if (HasStandIns($" \"{name.Text}\" "))
                 report(
                     agent.SpanOf(name),

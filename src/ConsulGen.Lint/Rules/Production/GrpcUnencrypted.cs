@@ -7,7 +7,7 @@ internal sealed class GrpcUnencrypted() : LintRule(isForProduction: true)
 {
     public override void Check(Topology topology, Report report)
     {
-        // In older versions, this port can have TLS.
+        // Versions without `ports.grpc_tls` are left out, because there, `ports.grpc` can use TLS.
         var open = topology.Agents.Where(a => a.Version.Has(Feature.GrpcTlsPort) && Listening.IsOpen(a, "grpc"));
         foreach (var agents in open.GroupBy(a => Listening.SpanOf(a, "grpc").SpanOr(a)))
             report(

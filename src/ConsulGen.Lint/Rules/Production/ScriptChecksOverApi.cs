@@ -9,6 +9,7 @@ internal sealed class ScriptChecksOverApi() : LintRule(isForProduction: true)
     public override void Check(Topology topology, Report report)
     {
         var agents = topology.Agents.Where(a => a.Config.Flag("enable_script_checks") is true);
+        // The rule remote-script-checks reports the agents on which anyone in the network can register a check.
         foreach (var agent in agents.Where(a => RemoteScriptChecks.FindOpenPort(a) is null))
             report(
                 agent.SpanOf(agent.Config["enable_script_checks"]),

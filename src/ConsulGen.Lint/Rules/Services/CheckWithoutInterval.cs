@@ -15,10 +15,11 @@ internal sealed class CheckWithoutInterval : LintRule
 
     private static void Check(Agent agent, MapValue check, Report report)
     {
-        if (FindProblem(check, agent) is not var (key, problem, help))
+        if (FindProblem(check, agent) is not { } found)
             return;
         if (!DefinitionKeys.IsKnown(check, "check.", agent.Version))
             return;
+        var (key, problem, help) = found;
         var place = key is null ? agent.SpanOfDefinition(check) : agent.SpanOfKey(check, key);
         report(place, $"The agent doesn't start, because {problem}.", help);
     }

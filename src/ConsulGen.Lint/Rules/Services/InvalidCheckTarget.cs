@@ -50,8 +50,8 @@ internal sealed class InvalidCheckTarget : LintRule
                     "Write `${address}`, which ConsulGen replaces with the host's address."
                 );
         foreach (var key in Sockets)
-            if (FindLiteral(check, key) is { } target && FindProblem(key, target.Text) is var (problem, help))
-                ReportFailure(target, problem, help);
+            if (FindLiteral(check, key) is { } target && FindProblem(key, target.Text) is { } found)
+                ReportFailure(target, found.Problem, found.Help);
 
         void ReportFailure(ScalarValue value, string problem, string help) =>
             report(agent.SpanOf(value), $"This check always fails, because `{value.Text.Truncate()}` {problem}.", help);
@@ -64,7 +64,10 @@ internal sealed class InvalidCheckTarget : LintRule
             ? target
             : null;
 
-    /// <summary>Checks start as critical, and DNS returns only instances without critical checks.</summary>
+    /// <summary>
+    /// Reports a check that calls its own service by its DNS name. Checks start as critical, and DNS returns only
+    /// instances without critical checks.
+    /// </summary>
     private static void CheckOwnName(Agent agent, MapValue service, Report report)
     {
         foreach (var check in AgentDefinitions.ChecksOf(service))
@@ -97,7 +100,10 @@ internal sealed class InvalidCheckTarget : LintRule
         return DialAddress.FindProblem(hasScheme ? target : target.Split('/')[0]);
     }
 
-    /// <summary>Looks only at the host, because paths and passwords can contain any character.</summary>
+    /// <summary>
+    /// Whether the host of a target is a template or a variable. The rest is ignored, because paths and passwords can
+    /// contain any character.
+    /// </summary>
     private static bool IsUnexpanded(string target)
     {
         if (!target.AsSpan().ContainsAny('{', '$'))

@@ -64,15 +64,15 @@ internal sealed class InvalidDefinition : LintRule
     {
         foreach (var entry in service.Map("tagged_addresses").Entries)
         {
-            if (FamilyOf(entry.Key) is not var (family, fits) || entry.Value is not MapValue tagged)
+            if (FamilyOf(entry.Key) is not { } expected || entry.Value is not MapValue tagged)
                 continue;
-            if (tagged["address"].AsLiteral() is not { } address || fits(address.Text))
+            if (tagged["address"].AsLiteral() is not { } address || expected.Fits(address.Text))
                 continue;
             report(
                 agent.SpanOf(address),
                 $"The agent doesn't start, because `{address.Text.Truncate()}` in "
-                    + $"`tagged_addresses.{entry.Key}` is not an {family} address.",
-                $"Use an {family} address."
+                    + $"`tagged_addresses.{entry.Key}` is not an {expected.Family} address.",
+                $"Use an {expected.Family} address."
             );
         }
     }

@@ -59,7 +59,7 @@ internal sealed class InvalidWatch : LintRule
             .ToList();
         if (!DefinitionKeys.IsSet(watch, "type"))
         {
-            Tell(null, "has no `type`", $"Set `type` to one of {string.Join(", ", known.Select(t => t.Type))}.");
+            ReportAt(null, "has no `type`", $"Set `type` to one of {string.Join(", ", known.Select(t => t.Type))}.");
             return;
         }
 
@@ -67,7 +67,7 @@ internal sealed class InvalidWatch : LintRule
             return;
         if (known.FirstOrDefault(t => t.Type == word) is not { Type: not null } type)
         {
-            Tell(
+            ReportAt(
                 "type",
                 $"has the unknown type `{word.Truncate()}`",
                 Suggestion.Ask(word, known.Select(t => t.Type))
@@ -77,20 +77,20 @@ internal sealed class InvalidWatch : LintRule
         }
 
         if (type.Needs is { } needed && !DefinitionKeys.IsSet(watch, needed))
-            Tell(null, $"has the type `{word}`, but no `{needed}`", $"Add `{needed}`.");
+            ReportAt(null, $"has the type `{word}`, but no `{needed}`", $"Add `{needed}`.");
         if (word == "checks" && DefinitionKeys.IsSet(watch, "service") && DefinitionKeys.IsSet(watch, "state"))
-            Tell("state", "has both a `service` and a `state`", "Remove one of them.");
+            ReportAt("state", "has both a `service` and a `state`", "Remove one of them.");
         foreach (var entry in watch.Entries.Where(e => !IsKnown(agent, e.Key, type)))
-            Tell(
+            ReportAt(
                 entry.Key,
                 $"has `{entry.Key.Truncate()}`, which doesn't work with the type `{word}`",
                 Suggestion.Ask(entry.Key, [.. CommonKeys, .. type.Takes]) ?? $"Remove `{entry.Key.Truncate()}`."
             );
-        CheckHandler(agent, watch, Tell);
-        CheckTypes(watch, Tell);
+        CheckHandler(agent, watch, ReportAt);
+        CheckTypes(watch, ReportAt);
         CheckValues(agent, watch, report);
 
-        void Tell(string? key, string problem, string help) =>
+        void ReportAt(string? key, string problem, string help) =>
             report(
                 ((key is null ? watch.Span : watch.Find(key)?.KeySpan) ?? SourceSpan.None).SpanOr(agent),
                 $"The agent doesn't start, because this watch {problem}.",
@@ -180,7 +180,7 @@ internal sealed class InvalidWatch : LintRule
             reportProblem(null, "has nothing to run", "Add a command, such as `args: [/opt/reload.sh]`.");
         else if (hasArgs && hasHandler)
             reportProblem("handler", "has both `args` and `handler`", "Remove `handler`, which is deprecated.");
-        // 1.8.4 and 1.10.11 accept these.
+        // 1.8.4 and 1.10.11 accept `args` that aren't a list.
         else if (argsAreNoList && !agent.Version.Has(Feature.WatchArgsUnchecked))
             reportProblem("args", "has `args` that are not a list", "Write a list, such as `args: [/opt/reload.sh]`.");
     }

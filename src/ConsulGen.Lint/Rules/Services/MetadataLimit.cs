@@ -27,8 +27,8 @@ internal sealed class MetadataLimit : LintRule
         }
     }
 
-    /// <param name="own">A key that Consul itself uses, and that is allowed.</param>
-    private static void Check(string name, Entry? entry, Agent agent, Report report, string? own)
+    /// <param name="allowedKey">A key that Consul itself uses, and that is allowed.</param>
+    private static void Check(string name, Entry? entry, Agent agent, Report report, string? allowedKey)
     {
         if (entry is not { Value: MapValue meta } place)
             return;
@@ -40,7 +40,7 @@ internal sealed class MetadataLimit : LintRule
             );
         foreach (var pair in meta.Entries)
         {
-            if (!KeyPlaceholder.IsIn(pair.Key) && pair.Key != own && FindProblem(pair.Key) is { } problem)
+            if (!KeyPlaceholder.IsIn(pair.Key) && pair.Key != allowedKey && FindProblem(pair.Key) is { } problem)
                 report(
                     pair.KeySpan.SpanOr(agent),
                     $"The agent doesn't start, because the key `{pair.Key.Truncate()}` in `{name}` {problem}.",

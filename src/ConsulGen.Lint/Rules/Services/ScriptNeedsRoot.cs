@@ -30,26 +30,26 @@ internal sealed class ScriptNeedsRoot : LintRule
     {
         foreach (var agent in topology.DistinctConfigs.Where(a => a.Install is { HasSandbox: true, User: not "root" }))
             foreach (var watch in agent.Watches)
-                if (Forbidden(agent, watch.Definition) is var (command, directive, why))
+                if (FindBlockedCommand(agent, watch.Definition) is { } blocked)
                     report(
                         agent.SpanOf(watch.Args),
                         $"This watch always fails. systemd runs Consul in a sandbox without root rights, where "
-                            + $"`{command}` {why}.",
-                        $"Run `consul watch` as a service of its own. Or {Override(directive)}."
+                            + $"`{blocked.Command}` {blocked.Why}.",
+                        $"Run `consul watch` as a service of its own. Or {SuggestOverride(blocked.Directive)}."
                     );
         foreach (var defined in topology.Definitions)
             if (defined.Agent is { Install: { HasSandbox: true, User: not "root" } } agent)
                 foreach (var check in defined.Checks)
-                    if (Forbidden(agent, check) is var (command, directive, why))
+                    if (FindBlockedCommand(agent, check) is { } blocked)
                         report(
                             agent.SpanOf(check["docker_container_id"] ?? check["args"]),
                             $"This check always fails. systemd runs Consul in a sandbox without root rights, where "
-                                + $"`{command}` {why}.",
-                            $"Use a `tcp` or `http` check instead. Or {Override(directive)}."
+                                + $"`{blocked.Command}` {blocked.Why}.",
+                            $"Use a `tcp` or `http` check instead. Or {SuggestOverride(blocked.Directive)}."
                         );
     }
 
-    private static string Override(string directive) =>
+    private static string SuggestOverride(string directive) =>
         directive switch
         {
             Groups => $"set `systemd.Service.{Groups}: docker`, which gives Consul root access",
@@ -57,14 +57,14 @@ internal sealed class ScriptNeedsRoot : LintRule
             _ => $"override `systemd.Service.{directive}` in the inventory, which makes the host less secure",
         };
 
-    private static (string Command, string Directive, string Why)? Forbidden(Agent agent, MapValue check)
+    private static (string Command, string Directive, string Why)? FindBlockedCommand(Agent agent, MapValue check)
     {
-        // The agent runs Docker, and args run in the container.
+        // For a Docker check, only `docker` itself runs in the sandbox. The `args` run in the container.
         var runsInDocker = DefinitionKeys.IsSet(check, "docker_container_id");
         foreach (var word in runsInDocker ? ["docker"] : AgentCommands.FromCheck(check))
         {
             var name = word[(word.LastIndexOf('/') + 1)..];
-            // A directive in the inventory was set on purpose.
+            // If the inventory overrides the directive, the user has already dealt with this restriction.
             if (Commands.TryGetValue(name, out var found) && agent.Systemd.Map("Service").Find(found.Directive) is null)
                 return (name, found.Directive, found.Why);
         }

@@ -20,7 +20,8 @@ internal static class ServicePortList
                 "The agent doesn't start, because this service has both `port` and `ports`.",
                 "Remove `port`, and set `default: true` for one of the `ports`."
             );
-        if (DefinitionKeys.SidecarOf(service) is var (_, proxy) && !DefinitionKeys.IsSet(proxy, "local_service_port"))
+        var proxy = DefinitionKeys.SidecarOf(service)?.Proxy;
+        if (proxy is not null && !DefinitionKeys.IsSet(proxy, "local_service_port"))
             report(
                 agent.SpanOf(list),
                 "The sidecar can't reach this service, because it takes no local port from `ports`.",

@@ -13,7 +13,7 @@ internal sealed class UnknownService : LintRule
             return;
         CheckSpelling(topology, references, report);
 
-        // agent/consul/state/peering.go skips this name.
+        // Consul never exports the service `consul`: agent/consul/state/peering.go.
         foreach (var (name, owner, _) in references)
             if (owner.Kind == "exported-services" && name.Text == Catalog.ServerService)
                 report(
@@ -24,15 +24,15 @@ internal sealed class UnknownService : LintRule
     }
 
     /// <summary>
-    /// Applications often register themselves. One unknown name that isn't misspelled shows that, and then any name can
-    /// be right.
+    /// Reports unknown names only if all of them look like typos of known ones. Any other unknown name shows that
+    /// applications register themselves, and then every name can be right.
     /// </summary>
     private static void CheckSpelling(Topology topology, List<NameReference> references, Report report)
     {
         var catalog = topology.Effects.Catalog;
         // A resolver or a router can define a service without instances.
         HashSet<string> known = [.. catalog.Names, .. topology.AllConfigEntries.Select(e => e.Name), "*", ""];
-        // lookup-finds-nothing and undeclared-service report these.
+        // Names in look-ups are left out, because lookup-finds-nothing and undeclared-service report them.
         var lookedUp = topology.Effects.Lookups.Select(lookup => lookup.Answer.Service).ToHashSet();
         var unknown = references.Where(r => !known.Contains(r.Name.Text)).DistinctBy(r => r.Name.Span).ToList();
         if (unknown.TrueForAll(r => Suggestion.IsSure(r.Name.Text, Suggestion.For(r.Name.Text, known), known)))

@@ -20,18 +20,18 @@ internal sealed class AutoConfigIncomplete : LintRule
         foreach (var agent in topology.DistinctConfigs.Where(a => a.Version.Has(Feature.AutoConfig)))
         {
             var auto = agent.Config.Map("auto_config");
-            if (auto.Flag("enabled") is true && FindClientProblem(agent, auto) is var (lacks, help))
+            if (auto.Flag("enabled") is true && FindClientProblem(agent, auto) is { } clientProblem)
                 report(
                     agent.SpanOf(auto["enabled"]),
-                    $"The agent doesn't start with `auto_config.enabled`, because {lacks}.",
-                    help
+                    $"The agent doesn't start with `auto_config.enabled`, because {clientProblem.Lacks}.",
+                    clientProblem.Help
                 );
             var authorization = auto.Map("authorization");
-            if (authorization.Flag("enabled") is true && FindServerProblem(agent, authorization) is var (needs, fix))
+            if (authorization.Flag("enabled") is true && FindServerProblem(agent, authorization) is { } serverProblem)
                 report(
                     agent.SpanOf(authorization["enabled"]),
-                    $"The agent doesn't start with `auto_config.authorization.enabled`, because {needs}.",
-                    fix
+                    $"The agent doesn't start with `auto_config.authorization.enabled`, because {serverProblem.Lacks}.",
+                    serverProblem.Help
                 );
         }
     }
@@ -59,7 +59,8 @@ internal sealed class AutoConfigIncomplete : LintRule
     }
 
     /// <summary>
-    /// In the order in which Consul checks them. The host can have CONSUL_INTRO_TOKEN, so intro_token is not required.
+    /// The first problem, in the order in which Consul checks them. <c>intro_token</c> is not required, because the
+    /// host can have CONSUL_INTRO_TOKEN.
     /// </summary>
     private static (string Lacks, string Help)? FindClientProblem(Agent agent, MapValue auto)
     {

@@ -27,8 +27,8 @@ internal sealed class AutoEncryptAddress : LintRule
     }
 
     /// <summary>
-    /// Consul removes brackets and port, and then reads the colons of the rest as a port. Names and cloud discovery
-    /// work.
+    /// Whether <c>retry_join</c> has only IPv6 addresses. Consul misreads them: it removes brackets and port, and then
+    /// reads the remaining colons as a port. Names and cloud discovery work.
     /// </summary>
     private static bool JoinsOnlyIPv6(Agent agent) =>
         agent.RetryJoin is { Items.IsEmpty: false } list

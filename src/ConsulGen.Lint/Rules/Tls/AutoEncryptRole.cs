@@ -7,7 +7,7 @@ internal sealed class AutoEncryptRole : LintRule
 {
     public override void Check(Topology topology, Report report)
     {
-        // 1.6.5 ignores them.
+        // Older versions, such as 1.6.5, ignore a key that is meant for the other role.
         foreach (var agent in topology.DistinctConfigs.Where(a => a.Version.Has(Feature.AutoEncryptRoleChecked)))
         {
             var auto = agent.Config.Map("auto_encrypt");

@@ -15,6 +15,7 @@ internal sealed class HttpsWithoutCertificate : LintRule
             // Since 1.8.0, HTTPS can use a certificate from auto_encrypt.
             if (hasFile || settings.GetsCertificate)
                 continue;
+            // With verify_incoming, the agent doesn't start, and the rule tls-material-missing reports that.
             if (settings.VerifyIncoming(TlsSettings.Https) is not null)
                 continue;
             report(

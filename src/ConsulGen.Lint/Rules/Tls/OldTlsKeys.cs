@@ -12,15 +12,17 @@ internal sealed class OldTlsKeys : LintRule
     /// <param name="Old">The key that it replaces. Null if it only keeps the meaning of another setting.</param>
     private sealed record Setting(string Stanza, string Key, string Value, Entry? Old);
 
+    /// <summary>Whether this rule reports the key, because a key in the block <c>tls</c> replaces it.</summary>
     public static bool Covers(AgentKey key) =>
         key.Replacements is [var only] && only.Key.StartsWith("tls.", StringComparison.Ordinal);
 
     public override void Check(Topology topology, Report report)
     {
         var agents = topology.Agents.DistinctBy(a => (a.DeclaredConfig, a.Version)).ToList();
-        // New keys override old ones of nearer levels, so only a fix of all levels keeps the meaning.
+        // A new key overrides an old one, even if the old one is on a more specific level of the inventory. So a fix
+        // keeps the meaning only if the keys of all levels can move.
         var canFix = agents.TrueForAll(CanMoveKeys);
-        var withBlock = agents.Select(a => a.DeclaredConfig["tls"]?.Origin.Level).ToHashSet();
+        var levelsWithTlsBlock = agents.Select(a => a.DeclaredConfig["tls"]?.Origin.Level).ToHashSet();
         var levels = agents
             .Where(a => a.Version.Has(Feature.TlsStanza))
             .SelectMany(FindOldKeys)
@@ -32,7 +34,7 @@ internal sealed class OldTlsKeys : LintRule
         {
             var stanzas = entries.SelectMany(Convert).ToLookup(s => s.Stanza);
             var keys = string.Join(", ", entries.Select(e => $"`{e.Key}`"));
-            var hasBlock = withBlock.Contains(entries[0].Value.Origin.Level);
+            var hasBlock = levelsWithTlsBlock.Contains(entries[0].Value.Origin.Level);
             report(
                 entries[0].KeySpan,
                 $"Consul {Feature.TlsStanza.Since} and later log a warning at each start about {keys}.",
@@ -92,21 +94,26 @@ internal sealed class OldTlsKeys : LintRule
         foreach (var stanza in stanzas)
         {
             lines.Add($"{indent}  {stanza.Key}:");
-            lines.AddRange(stanza.Select(s => $"{indent}    {s.Key}: {s.Value}{(s.Old is { } old ? Rest(old) : "")}"));
+            foreach (var setting in stanza)
+            {
+                var comment = setting.Old is { } old ? AfterValue(old) : "";
+                lines.Add($"{indent}    {setting.Key}: {setting.Value}{comment}");
+            }
         }
 
+        // Other lines between the old keys move below the new block.
         var between = Enumerable.Range(first.Line, last.Line - first.Line).Except(entries.Select(e => e.KeySpan.Line));
         lines.AddRange(between.Select(source.Line));
-        var length = source.IndexOf(last.Line, source.Line(last.Line).Length + 1) - Start(first);
-        var lineEnd = source.Text.AsSpan(0, Start(first)).TrimEnd(' ').EndsWith("\r\n") ? "\r\n" : "\n";
+        var length = source.IndexOf(last.Line, source.Line(last.Line).Length + 1) - OffsetOf(first);
+        var lineEnd = source.Text.AsSpan(0, OffsetOf(first)).TrimEnd(' ').EndsWith("\r\n") ? "\r\n" : "\n";
         return new Fix(first with { Length = length }, string.Join(lineEnd, lines));
 
         bool HasOwnLine(Entry entry) =>
             source.Line(entry.KeySpan.Line).StartsWith(indent + entry.Key + ":", StringComparison.Ordinal)
             && entry.Value.Span.Text.Contains(((ScalarValue)entry.Value).Text, StringComparison.Ordinal)
-            && (string.IsNullOrWhiteSpace(Rest(entry)) || Rest(entry).TrimStart().StartsWith('#'));
+            && (string.IsNullOrWhiteSpace(AfterValue(entry)) || AfterValue(entry).TrimStart().StartsWith('#'));
 
-        string Rest(Entry entry) =>
+        string AfterValue(Entry entry) =>
             source.Line(entry.KeySpan.Line)[(entry.Value.Span.Column - 1 + entry.Value.Span.Text.Length)..];
     }
 
@@ -118,13 +125,13 @@ internal sealed class OldTlsKeys : LintRule
         if (entries[^1].KeySpan.Line != first.Line || !(before.EndsWith('{') || before.EndsWith(',')))
             return null;
         var others = entries
-            .Zip(entries.Skip(1), (a, b) => first.Source.Text[End(a)..Start(b.KeySpan)])
+            .Zip(entries.Skip(1), (a, b) => first.Source.Text[End(a)..OffsetOf(b.KeySpan)])
             .Select(gap => gap.TrimEnd(' ', ','));
-        var span = first with { Length = End(entries[^1]) - Start(first) };
+        var span = first with { Length = End(entries[^1]) - OffsetOf(first) };
         return new Fix(span, FormatInline(stanzas) + string.Concat(others));
 
-        static int End(Entry entry) => Start(entry.Value.Span) + entry.Value.Span.Length;
+        static int End(Entry entry) => OffsetOf(entry.Value.Span) + entry.Value.Span.Length;
     }
 
-    private static int Start(SourceSpan span) => span.Source!.IndexOf(span.Line, span.Column);
+    private static int OffsetOf(SourceSpan span) => span.Source!.IndexOf(span.Line, span.Column);
 }

@@ -7,7 +7,8 @@ internal sealed class ReservedCertificateName : LintRule
 {
     public override void Check(Topology topology, Report report)
     {
-        // Finding all secrets would take a third of a large lint, so first look for such a name.
+        // Listing all certificates would take a third of the time of a large lint. So a quick search for a reserved
+        // name comes first.
         if (!HasReservedName(topology))
             return;
         foreach (var certificate in topology.RequiredSecrets.Clusters.SelectMany(c => c.Certificates))

@@ -13,16 +13,20 @@ internal sealed class TlsMaterialMissing : AgentRule
         HashSet<string>? reported = null;
         foreach (var side in TlsSettings.Interfaces)
         {
-            Tell(TlsMaterial.MissingToCall(settings, side));
-            Tell(TlsMaterial.MissingToBeCalled(agent, settings, side));
+            ReportOnce(TlsMaterial.MissingToCall(settings, side));
+            ReportOnce(TlsMaterial.MissingToBeCalled(agent, settings, side));
         }
 
-        void Tell((TlsSetting Setting, string Lacks)? missing)
+        void ReportOnce((TlsSetting Setting, string Lacks)? missing)
         {
-            if (missing is not var (setting, lacks))
+            if (missing is null)
                 return;
-            // One setting can affect several interfaces, and one CA fixes all settings.
-            if (!(reported ??= new(StringComparer.Ordinal)).Add(IsCa(lacks) ? "" : setting.Key))
+            var (setting, lacks) = missing.Value;
+            // Each setting is reported once, although it can affect several interfaces. A missing CA is reported once
+            // for all settings, because one CA fixes them all.
+            reported ??= new HashSet<string>(StringComparer.Ordinal);
+            var isFirst = reported.Add(IsCa(lacks) ? "" : setting.Key);
+            if (!isFirst)
                 return;
             report(
                 agent.SpanOf(setting.Value),

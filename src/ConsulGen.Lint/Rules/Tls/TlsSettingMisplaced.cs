@@ -34,7 +34,7 @@ internal sealed class TlsSettingMisplaced : LintRule
             }
     }
 
-    /// <summary>Allowed as a default since 1.17.0.</summary>
+    /// <summary>Since 1.17.0, Consul accepts <c>verify_server_hostname</c> in <c>tls.defaults</c>.</summary>
     private static bool IsAccepted(Agent agent, string stanza, string key) =>
         stanza == "defaults" && key == "verify_server_hostname" && agent.Version.Has(Feature.ServerHostnameAsDefault);
 }

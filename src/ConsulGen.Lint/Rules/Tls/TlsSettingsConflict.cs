@@ -15,8 +15,8 @@ internal sealed class TlsSettingsConflict : LintRule
                 continue;
             var agents = datacenter.Agents.Where(IsKnown).Select(a => new RpcPeer(a)).ToList();
             var servers = agents.Where(a => a.Agent.IsServer).ToList();
-            Compare(agents, [.. servers.Where(s => !s.IsReported)], report);
-            ReportUnserved(
+            Compare(agents, [.. servers.Where(s => !s.FailsToStart)], report);
+            CheckAutoEncryptClients(
                 agents.Where(a => !a.Agent.IsServer && a.Agent.Automatic.RequestsCertificate),
                 servers,
                 report
@@ -28,14 +28,15 @@ internal sealed class TlsSettingsConflict : LintRule
             .Datacenters.SelectMany(d => d.Servers.Where(s => IsKnown(s) && WanJoins.IsJoined(s)).Take(1))
             .Select(s => new RpcPeer(s))
             .ToList();
-        Compare(federated, [.. federated.Where(s => !s.IsReported)], report);
+        Compare(federated, [.. federated.Where(s => !s.FailsToStart)], report);
     }
 
     private static bool IsKnown(Agent agent) => InventoryScope.Shows(agent, !agent.Tls.IsEmpty);
 
     private static void Compare(List<RpcPeer> callers, List<RpcPeer> servers, Report report)
     {
-        var strict = servers.Where(s => s.Strict is not null).Take(2).ToList();
+        // Two servers of each kind are enough, because a caller needs only one that isn't the caller itself.
+        var strict = servers.Where(s => s.VerifyIncoming is not null).Take(2).ToList();
         var withoutCertificate = servers.Where(s => !s.Calls.HasCertificate).Take(2).ToList();
         var plain = FindCallers(callers, strict, c => !c.Calls.PrefersTls).ToList();
         var unknown = FindCallers(callers, strict, c => c.Calls is { PrefersTls: true, PresentsCertificate: false })
@@ -49,7 +50,7 @@ internal sealed class TlsSettingsConflict : LintRule
             c => c.Agent.SpanOf(null),
             "don't use TLS",
             strict,
-            s => s.Strict,
+            s => s.VerifyIncoming,
             "accepts only connections with a certificate",
             "On the hosts without TLS, set `ca_file`, `cert_file`, `key_file` and `verify_outgoing: true`. Clients can "
                 + "use `auto_encrypt.tls: true` instead of `cert_file` and `key_file`.",
@@ -60,7 +61,7 @@ internal sealed class TlsSettingsConflict : LintRule
             c => c.Agent.SpanOf(c.VerifyOutgoing?.Value),
             "have no certificate",
             strict,
-            s => s.Strict,
+            s => s.VerifyIncoming,
             "accepts only connections with a certificate",
             "Set `cert_file` and `key_file`. On clients, `auto_encrypt.tls: true` can replace `cert_file` and "
                 + "`key_file`.",
@@ -83,7 +84,7 @@ internal sealed class TlsSettingsConflict : LintRule
         List<RpcPeer> callers,
         List<RpcPeer> servers,
         Func<RpcPeer, bool> kind
-    ) => callers.Where(c => kind(c) && !c.IsReported && servers.Exists(s => !ReferenceEquals(s, c)));
+    ) => callers.Where(c => kind(c) && !c.FailsToStart && servers.Exists(s => !ReferenceEquals(s, c)));
 
     private static void ReportConflict(
         List<RpcPeer> callers,
@@ -111,7 +112,7 @@ internal sealed class TlsSettingsConflict : LintRule
         );
     }
 
-    private static void ReportUnserved(IEnumerable<RpcPeer> clients, List<RpcPeer> servers, Report report)
+    private static void CheckAutoEncryptClients(IEnumerable<RpcPeer> clients, List<RpcPeer> servers, Report report)
     {
         if (servers.Count == 0)
             return;
@@ -151,11 +152,11 @@ internal sealed class TlsSettingsConflict : LintRule
 
         public RpcTls Calls { get; } = RpcTls.FromAgent(agent);
 
-        public TlsSetting? Strict { get; } = agent.IsServer ? agent.Tls.VerifyIncoming(TlsSettings.Rpc) : null;
+        public TlsSetting? VerifyIncoming { get; } = agent.IsServer ? agent.Tls.VerifyIncoming(TlsSettings.Rpc) : null;
 
         public TlsSetting? VerifyOutgoing { get; } = agent.Tls.VerifyOutgoing(TlsSettings.Rpc);
 
         /// <summary>The agent doesn't start, and the rule tls-material-missing reports it.</summary>
-        public bool IsReported { get; } = TlsMaterial.IsMissing(agent, agent.Tls, TlsSettings.Rpc);
+        public bool FailsToStart { get; } = TlsMaterial.IsMissing(agent, agent.Tls, TlsSettings.Rpc);
     }
 }

@@ -21,11 +21,11 @@ internal sealed class UnknownCaProvider : ConfigRule
                 $"Use one of {string.Join(", ", known)}.",
                 mayBeNew: agent.Version.IsNewerThanKnown
             );
-        else if (FindProblem(agent, provider.Text, new(connect.Map("ca_config"))) is var (reason, help))
+        else if (FindProblem(agent, provider.Text, new EntryFields(connect.Map("ca_config"))) is { } problem)
             report(
                 agent.SpanOf(provider),
-                $"The agent doesn't start, because the CA provider `{provider.Text}` {reason}.",
-                help
+                $"The agent doesn't start, because the CA provider `{provider.Text}` {problem.Reason}.",
+                problem.Help
             );
     }
 

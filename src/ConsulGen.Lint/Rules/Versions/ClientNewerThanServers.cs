@@ -28,7 +28,8 @@ internal sealed class ClientNewerThanServers : DatacenterRule
     }
 
     /// <summary>
-    /// Since 1.19.0, servers filter by health instead of clients (docs: upgrade, version-specific, 1.19).
+    /// What can go wrong. Since 1.19.0, clients leave it to the servers to filter instances by health (docs: upgrade,
+    /// version-specific, 1.19).
     /// </summary>
     private static string Consequence(Agent client, Agent server) =>
         Feature.ServersFilterByHealth.IsAddedBetween(server.Version, client.Version)

@@ -7,7 +7,7 @@ internal sealed class EnterpriseWithoutLicense : LintRule
 {
     public override void Check(Topology topology, Report report)
     {
-        // Clients can get the license from servers.
+        // Only servers are checked, because clients can get the license from them.
         var servers = topology.Agents.Where(agent => agent.IsServer && agent.Version.IsEnterprise);
         var unlicensed = servers.Where(server => !server.HasLicense && server.Version.Has(Feature.LicenseInFile));
         foreach (var without in unlicensed.GroupBy(PinnedVersion.SpanOf))

@@ -9,7 +9,10 @@ internal sealed class NoZoneSpread : DatacenterRule
     {
         var voters = Voters.Select(datacenter);
         // single-server and even-server-count report datacenters with one or two servers.
-        if (voters.Length >= 3 && voters.Select(s => s.Zone).Distinct().ToList() is [{ } zone])
+        if (voters.Length < 3)
+            return;
+        var zones = voters.Select(s => s.Zone).Distinct().ToList();
+        if (zones is [{ } zone])
             report(
                 datacenter.ServersSpan,
                 $"All {voters.Length} {new Quorum(voters.Length).VoterNoun(datacenter.ServerCount)}s in "

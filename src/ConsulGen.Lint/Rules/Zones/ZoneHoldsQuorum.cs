@@ -24,12 +24,13 @@ internal sealed class ZoneHoldsQuorum : DatacenterRule
         if (largest.Count == count || largest.Count < quorum.FailuresToStop)
             return;
         var tolerance = quorum.Tolerance;
+        var zonesNeeded = (count + tolerance - 1) / tolerance;
         report(
             datacenter.ServersSpan,
             $"Zone `{largest.Name.Truncate()}` has {largest.Count} of the {count} "
                 + $"{quorum.VoterNoun(datacenter.ServerCount)}s in {datacenter.Name}. If this zone fails, the "
                 + $"remaining servers can't elect a leader.",
-            $"Spread the servers over {(count + tolerance - 1) / tolerance} zones, with at most "
+            $"Spread the servers over {zonesNeeded} zones, with at most "
                 + $"{Quantity.Format(tolerance, "server")} in each."
         );
     }

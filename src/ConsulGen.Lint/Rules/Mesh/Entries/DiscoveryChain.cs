@@ -11,13 +11,15 @@ namespace ConsulGen.Lint;
 internal sealed class DiscoveryChain
 {
     /// <summary>The search ends after this number of services. Real chains have a few.</summary>
-    private const int Longest = 100;
+    private const int MaxServices = 100;
 
     private readonly EntrySet _entries;
     private readonly string _service;
     private readonly HashSet<(string Service, string Subset)> _resolved = [];
-    private readonly HashSet<string> _open = [];
-    private string? _speaker;
+    /// <summary>The services whose splitters lead to the current one. Meeting one of them again shows a loop.</summary>
+    private readonly HashSet<string> _splittersOnPath = [];
+    /// <summary>The service from which <see cref="Protocol"/> was taken.</summary>
+    private string? _firstService;
     private bool _needsHttp;
 
     private DiscoveryChain(EntrySet entries, string service)
@@ -80,9 +82,9 @@ internal sealed class DiscoveryChain
         }
 
         _needsHttp = true;
-        if (_open.Count > Longest)
+        if (_splittersOnPath.Count > MaxServices)
             return;
-        if (!_open.Add(service))
+        if (!_splittersOnPath.Add(service))
         {
             Refuse($"the splits of {service.Truncate()} form a loop", "Change one of the splits.");
             return;
@@ -99,13 +101,13 @@ internal sealed class DiscoveryChain
                 Resolve(to, split.Text("service_subset"), isFailover: false);
         }
 
-        _open.Remove(service);
+        _splittersOnPath.Remove(service);
     }
 
     private void Resolve(string service, string subset, bool isFailover)
     {
         var passed = new HashSet<(string, string)>();
-        while (_resolved.Count <= Longest && !_resolved.Contains((service, subset)))
+        while (_resolved.Count <= MaxServices && !_resolved.Contains((service, subset)))
         {
             CheckProtocol(service);
             if (!passed.Add((service, subset)))
@@ -179,16 +181,17 @@ internal sealed class DiscoveryChain
         if (Protocol is null)
         {
             Protocol = protocol;
-            _speaker = service;
+            _firstService = service;
         }
         else if (Protocol != protocol)
             Refuse(
                 $"{service.Truncate()} uses {protocol.Truncate()}, but "
-                    + $"{_speaker!.Truncate()} uses {Protocol.Truncate()}",
+                    + $"{_firstService!.Truncate()} uses {Protocol.Truncate()}",
                 _entries.ProtocolHelp(service, Protocol)
             );
     }
 
+    /// <summary>Records a problem, unless the chain already has one.</summary>
     private void Refuse(string problem, string help)
     {
         if (Problem is null)

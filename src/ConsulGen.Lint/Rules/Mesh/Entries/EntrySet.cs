@@ -5,17 +5,22 @@ using ConsulGen.Core.Topologies;
 
 namespace ConsulGen.Lint;
 
-/// <summary>Configuration entries that Consul creates one after the other, when some of them exist.</summary>
+/// <summary>
+/// Configuration entries in the order in which Consul creates them. Only the first <see cref="WrittenCount"/> of them
+/// count as existing.
+/// </summary>
 /// <param name="isComplete">True if the cluster has no other entries, because it is new.</param>
 /// <param name="hasAllProtocols">True if no other entries can set the protocol of services.</param>
 internal sealed class EntrySet(IReadOnlyList<EntryFields> entries, bool isComplete, bool hasAllProtocols)
 {
-    private readonly Dictionary<(string Kind, string Name), int> _turns = TurnsOf(entries);
+    private readonly Dictionary<(string Kind, string Name), int> _indexByKey = IndexByKey(entries);
 
     /// <summary>Number of entries that exist.</summary>
     public int WrittenCount { get; set; } = entries.Count;
 
-    /// <summary>The entry that is checked, from which help points to others.</summary>
+    /// <summary>
+    /// The position of the entry that is being checked. Help texts describe other positions relative to it.
+    /// </summary>
     public SourceSpan Span { get; set; }
 
     /// <summary>
@@ -35,14 +40,15 @@ internal sealed class EntrySet(IReadOnlyList<EntryFields> entries, bool isComple
         fields.Count("namespace", "partition", "peer", "sameness_group") > 0;
 
     /// <summary>An earlier entry with the same name, and the same kind or another one; null if there is none.</summary>
-    public EntryFields? FindEarlier(int turn, string? kind = null) =>
-        _turns.TryGetValue(kind is null ? KeyOf(entries[turn]) : (kind, KeyOf(entries[turn]).Name), out var first)
-        && first < turn
-            ? entries[first]
-            : null;
+    public EntryFields? FindEarlier(int index, string? kind = null)
+    {
+        var own = KeyOf(entries[index]);
+        var key = (kind ?? own.Kind, own.Name);
+        return _indexByKey.TryGetValue(key, out var first) && first < index ? entries[first] : null;
+    }
 
     public EntryFields? Find(string kind, string name) =>
-        _turns.TryGetValue(KeyOf(kind, name), out var turn) && turn < WrittenCount ? entries[turn] : null;
+        _indexByKey.TryGetValue(KeyOf(kind, name), out var index) && index < WrittenCount ? entries[index] : null;
 
     public IEnumerable<EntryFields> FindAll(params string[] kinds) =>
         entries.Where(e => kinds.Contains(e.Kind) && !IsElsewhere(e));
@@ -84,16 +90,16 @@ internal sealed class EntrySet(IReadOnlyList<EntryFields> entries, bool isComple
             ? resolver.In("subsets").Map.Entries.Any(s => s.Key == subset)
             : !isComplete;
 
-    private static Dictionary<(string Kind, string Name), int> TurnsOf(IReadOnlyList<EntryFields> entries)
+    private static Dictionary<(string Kind, string Name), int> IndexByKey(IReadOnlyList<EntryFields> entries)
     {
-        var turns = new Dictionary<(string, string), int>();
+        var indexes = new Dictionary<(string, string), int>();
         for (var i = 0; i < entries.Count; i++)
             if (!IsElsewhere(entries[i]))
-                turns.TryAdd(KeyOf(entries[i]), i);
-        return turns;
+                indexes.TryAdd(KeyOf(entries[i]), i);
+        return indexes;
     }
 
-    /// <summary>Consul keeps one entry for each of these.</summary>
+    /// <summary>What identifies an entry. Consul keeps only one entry for each identity.</summary>
     public static (string Kind, string Name, string Tenancy) IdentityOf(EntryFields entry)
     {
         var (kind, name) = KeyOf(entry);

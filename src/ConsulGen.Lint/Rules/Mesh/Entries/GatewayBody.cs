@@ -11,7 +11,7 @@ internal sealed partial class GatewayBody(ConsulVersion version, EntryBody.Repor
     public void CheckIngress(EntryFields entry)
     {
         TlsBody.Check(entry.In("tls"), reportProblem);
-        var hasSdsCluster = CheckSds(entry, false);
+        var hasSdsCluster = CheckSds(entry, isInherited: false);
         var ports = new HashSet<string>();
         foreach (var listener in entry.Items("listeners"))
         {
@@ -77,7 +77,7 @@ internal sealed partial class GatewayBody(ConsulVersion version, EntryBody.Repor
             var port = listener.Text("port");
             if (!listener.Has("port"))
                 reportProblem(listener.Map, "has a listener without a port", "Set `port`.");
-            else if (firstOnPort.GetOrAdd(port, _ => settings) != settings)
+            else if (!firstOnPort.TryAdd(port, settings) && firstOnPort[port] != settings)
                 reportProblem(
                     listener["port"],
                     "has two listeners on one port with different host names or protocols",
@@ -203,7 +203,10 @@ internal sealed partial class GatewayBody(ConsulVersion version, EntryBody.Repor
     [GeneratedRegex(@"^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*\z")]
     private static partial Regex ListenerName();
 
-    /// <summary>Returns whether the certificates have a cluster. Listeners use the gateway's by default.</summary>
+    /// <summary>
+    /// Checks the settings for Envoy's secret discovery service (SDS). Returns whether this level has a
+    /// <c>cluster_name</c>, of its own or inherited from the gateway or the listener.
+    /// </summary>
     private bool CheckSds(EntryFields parent, bool isInherited)
     {
         var sds = parent.In("tls").In("sds");

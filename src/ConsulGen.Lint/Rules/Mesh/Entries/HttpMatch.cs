@@ -64,14 +64,19 @@ internal static class HttpMatch
         }
     }
 
-    private static void CheckNamed(EntryFields item, string what, int ways, EntryBody.ReportProblem reportProblem)
+    private static void CheckNamed(
+        EntryFields item,
+        string what,
+        int conditions,
+        EntryBody.ReportProblem reportProblem
+    )
     {
         if (item["name"] is not SecretValue && !item.Has("name"))
             reportProblem(item.Map, $"has a `{what}` match without a name", "Set `name`.");
-        if (ways != 1)
+        if (conditions != 1)
             reportProblem(
                 item.Map,
-                ways == 0
+                conditions == 0
                     ? $"has a `{what}` match without a condition"
                     : $"has a `{what}` match with more than one condition",
                 $"Use exactly one of present, exact, regex{(what == "header" ? ", prefix, suffix" : "")}."

@@ -109,7 +109,9 @@ internal static class JwtBody
             reportProblem(ca, "needs exactly one source for its CA", $"Set one of {string.Join(", ", sources)}.");
     }
 
-    /// <summary>Unlike Go, .NET skips spaces.</summary>
+    /// <summary>
+    /// Whether Go can decode the text. Spaces need a test of their own, because only .NET skips them.
+    /// </summary>
     private static bool IsBase64(string text) =>
         !text.Contains(' ', StringComparison.Ordinal)
         && Convert.TryFromBase64String(text, new byte[text.Length], out _);

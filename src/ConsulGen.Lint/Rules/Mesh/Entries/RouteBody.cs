@@ -6,7 +6,7 @@ namespace ConsulGen.Lint;
 /// <summary>An http-route or tcp-route: <c>Validate</c> in agent/structs/config_entry_routes.go.</summary>
 internal sealed class RouteBody(EntryBody.ReportProblem reportProblem)
 {
-    private static readonly ImmutableArray<(string Key, ImmutableArray<string> Kinds)> References =
+    private static readonly ImmutableArray<(string Key, ImmutableArray<string> Kinds)> MatchKindsByKey =
     [
         ("headers", ["exact", "prefix", "present", "regex", "suffix"]),
         ("query", ["exact", "present", "regex"]),
@@ -47,7 +47,7 @@ internal sealed class RouteBody(EntryBody.ReportProblem reportProblem)
             var isLiteral = path.Text("match") != "regex" && path.Count("match", "value") > 0;
             if (isLiteral && !path.Text("value").StartsWith('/'))
                 reportProblem(path["value"], "matches a path that doesn't begin with `/`", "Add the slash.");
-            foreach (var (place, kinds) in References)
+            foreach (var (place, kinds) in MatchKindsByKey)
                 foreach (var item in match.Items(place))
                 {
                     if (!item.Has("name"))

@@ -16,7 +16,7 @@ internal static class SplitterBody
         }
 
         var seen = new HashSet<string>();
-        // In 1/100 percent, as in Consul; null if a weight is unknown.
+        // Like Consul, this counts in hundredths of a percent. The sum becomes null if a weight is unknown.
         long? sum = 0;
         foreach (var split in splits)
         {
