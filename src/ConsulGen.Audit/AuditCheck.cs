@@ -33,8 +33,8 @@ internal sealed class CheckRun(AuditCheck check, ObservedDatacenter datacenter, 
     public bool Applies => _hasSeenData || !_hasMissedData;
 
     /// <summary>
-    /// Returns the answer's value, or null if there is nothing to check. If that is a problem, the check counts as not
-    /// checked.
+    /// Returns the answer's value, or null if there is nothing to check. If the value is missing because reading it
+    /// failed, the check counts as not checked.
     /// </summary>
     public T? Read<T>(Observation<T> answer, ObservedAgent? agent = null)
         where T : class
@@ -50,7 +50,7 @@ internal sealed class CheckRun(AuditCheck check, ObservedDatacenter datacenter, 
     public List<(ObservedAgent Agent, T Value)> ReadEach<T>(Func<ObservedAgent, Observation<T>> select)
         where T : class
     {
-        // Without the Raft peers, nobody has asked the other servers.
+        // If the Raft peers couldn't be read, the other servers weren't asked, so the answers are incomplete.
         if (datacenter.RaftPeers.Problem is { } problem)
             Skip(problem);
         var answers = new List<(ObservedAgent, T)>();

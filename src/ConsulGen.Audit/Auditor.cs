@@ -58,10 +58,11 @@ public static class Auditor
             Steps = [.. steps.Select(s => s.Hop.To)],
         };
 
-        // A description can follow the name, in parentheses.
+        // An object's name can end with a description in parentheses, which `ignored` doesn't contain.
         bool IsIgnored(string check, string name) =>
             ignored.Contains(check) || ignored.Contains($"{check}:{name.Split(" (")[0]}");
 
+        // In a federation, the names of objects get their datacenter as a prefix.
         AuditFinding Qualify(AuditFinding finding, ObservedDatacenter datacenter) =>
             finding.Kind == AuditFinding.Datacenters
                 ? finding
@@ -77,7 +78,10 @@ public static class Auditor
         }
     }
 
-    /// <summary>The worst come first, and within a severity those of the catalog's first checks.</summary>
+    /// <summary>
+    /// Merges findings that differ only in their objects. The worst come first, and within a severity, they keep the
+    /// order of the catalog.
+    /// </summary>
     private static ImmutableArray<AuditFinding> Combine(IEnumerable<(AuditFinding Finding, string Name)> objects) =>
         [
             .. objects

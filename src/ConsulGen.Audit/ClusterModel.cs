@@ -71,7 +71,7 @@ internal sealed class ClusterModel(ObservedCluster cluster)
             ["datacenters"] = datacenters,
             ["config_entries"] = new JsonArray([.. (entries ?? []).Select(e => e.DeepClone())]),
         };
-        // These findings are about what the API doesn't show, such as tokens.
+        // The findings of reading are dropped, because they are about what the API doesn't show, such as tokens.
         var unused = new FindingBag();
         return TopologyResolver.Resolve(InventoryReader.Read((YamlMapping)ToYaml(root), "cluster", unused), unused);
     }
@@ -87,6 +87,7 @@ internal sealed class ClusterModel(ObservedCluster cluster)
             if (ConsulVersion.Parse(agent.Settings.Value!.Version) is { } version)
                 yield return new ModelHost(agent.Name, datacenter, agent.IsServer, version, agent.Settings.Value);
         var others = members.Where(m => m.Version is not null && !answered.Exists(a => a.Name == m.Name));
+        // Each remaining server is a group of its own. The remaining clients form one group for each version.
         foreach (var alike in others.GroupBy(m => (m.Version, Server: m.IsServer ? m.Name : null)))
             yield return new ModelHost(
                 alike.First().Name,
@@ -110,7 +111,7 @@ internal sealed class ClusterModel(ObservedCluster cluster)
             if (AgentKeys.Instance.Find(path) is not { } key || IsDefault(key, text, host))
                 continue;
             Set(config, key.Names.AsSpan(), ToJson(text, key.Type));
-            // Consul hides whether `cert_file` is set.
+            // The observed settings have no `key_file`, so assume that an agent with a certificate has its key.
             if (key.Name == "cert_file")
                 Set(config, [.. key.Names[..^1], "key_file"], "hidden");
         }
@@ -120,10 +121,13 @@ internal sealed class ClusterModel(ObservedCluster cluster)
         return config;
     }
 
-    /// <summary>Such a value is left out, so that an upgrade that changes the default affects it.</summary>
+    /// <summary>
+    /// Whether a value is Consul's default. The model leaves such a value out, so that an upgrade that changes the
+    /// default affects the agent.
+    /// </summary>
     private static bool IsDefault(AgentKey key, string text, ModelHost host)
     {
-        // Known bugs take this key as the sign that a cluster has peerings.
+        // A cluster with peerings keeps this key, because the conditions of known bugs recognize peering by it.
         if (key.Path == "peering.enabled" && host.Datacenter.Peerings.Value is [_, ..])
             return false;
         var standard = DefaultChanges.All.FirstOrDefault(d => d.Key == key.Path)?.In(host.Version) ?? key.Default;
@@ -144,7 +148,9 @@ internal sealed class ClusterModel(ObservedCluster cluster)
         map[path[^1]] = value;
     }
 
-    /// <summary>In an inventory, other characters would be ranges or placeholders.</summary>
+    /// <summary>
+    /// Replaces special characters with <c>_</c>, because an inventory would read them as ranges or placeholders.
+    /// </summary>
     private static string ToHostName(string name) =>
         string.Concat(name.Select(c => char.IsAsciiLetterOrDigit(c) || c is '-' or '.' ? c : '_'));
 

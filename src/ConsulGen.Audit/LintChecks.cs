@@ -51,6 +51,7 @@ internal sealed class SharedSettingsCheck(string rule) : LintCheck(rule)
 {
     internal override void Check(ObservedDatacenter datacenter, CheckRun run)
     {
+        // The result isn't needed. Reading marks the check as not checked if an agent's settings are missing.
         run.ReadEach(a => a.Settings);
         var hosts = run.Model.ListAgents(datacenter).Select(a => a.Host).Where(h => h.Settings is not null);
         foreach (var (message, help) in Lint(ClusterModel.Create(hosts)))
@@ -77,6 +78,7 @@ internal sealed class VersionsCheck(string rule) : LintCheck(rule)
     internal override void Check(ObservedDatacenter datacenter, CheckRun run)
     {
         KnownBugs.RequireVersions(datacenter, run);
+        // The rule looks at the whole cluster, so it runs only once, for the first datacenter.
         if (ReferenceEquals(datacenter, run.Model.Cluster.Datacenters[0]))
             foreach (var (message, help) in Lint(run.Model.Whole))
                 run.Report(message, help, AuditFinding.Datacenters, run.Model.Cluster.Datacenters.Select(d => d.Name));
@@ -126,7 +128,7 @@ internal sealed class KnownBugs() : LintCheck("known-bad-release")
                 run.Skip($"This version of ConsulGen doesn't know Consul {version}.");
     }
 
-    /// <summary>The same for all that <see cref="ClusterModel.Whole"/> is made of.</summary>
+    /// <summary>Marks the check as not checked if any data for <see cref="ClusterModel.Whole"/> is missing.</summary>
     public static void RequireModel(ObservedDatacenter datacenter, CheckRun run)
     {
         RequireVersions(datacenter, run);

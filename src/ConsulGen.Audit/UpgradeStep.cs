@@ -7,7 +7,7 @@ namespace ConsulGen.Audit;
 /// <summary>What breaks at one step of an upgrade, by the knowledge that <c>plan</c> uses for an inventory.</summary>
 internal sealed class UpgradeStep(UpgradeHop hop) : AuditCheck(CheckName)
 {
-    /// <summary>The risk of that name has the page.</summary>
+    /// <summary>This check has no page of its own. It uses that of the risk with the same name.</summary>
     public const string CheckName = "upgrade-unprepared";
 
     public override Severity Severity => Severity.Error;
@@ -42,7 +42,8 @@ internal sealed class UpgradeStep(UpgradeHop hop) : AuditCheck(CheckName)
                     host.Names,
                     Severity.Info
                 );
-            // A vulnerability is no reason against an upgrade, and known-bad-release has the bugs of today.
+            // Only new bugs that need no attacker are reported. A vulnerability is no reason against an upgrade, and
+            // known-bad-release reports the bugs that the agent already has.
             foreach (var issue in KnownIssue.In(Hop.To).Where(i => !i.NeedsAttacker && !i.IsIn(agent.Version)))
                 if (issue.Affects(after, modeled, run.Model.Whole))
                     run.Report(
@@ -70,7 +71,7 @@ internal sealed class UpgradeStep(UpgradeHop hop) : AuditCheck(CheckName)
     {
         if (agents.Count == 0)
             return;
-        // An inventory doesn't show these tokens, but the cluster does.
+        // The note about legacy ACLs can't see tokens in a topology, so this reads them from the cluster.
         if (note.Release == Feature.LegacyAclsGone)
         {
             var legacy = (run.Read(datacenter.Tokens)?.Created ?? []).Where(t => t.Legacy).Select(t => t.AccessorId);
@@ -83,6 +84,7 @@ internal sealed class UpgradeStep(UpgradeHop hop) : AuditCheck(CheckName)
         run.Report(note.Consequence, note.Help, "agents", affected, severity);
         if (!note.AffectsCluster(run.Model.Whole))
             return;
+        // To name the affected entries, test each one in a topology that contains nothing else.
         var entries = (run.Model.Cluster.ConfigEntries.Value ?? [])
             .Where(entry => note.AffectsCluster(ClusterModel.Create([], [entry])))
             .Select(entry => $"{entry["Kind"]}/{entry["Name"]}");

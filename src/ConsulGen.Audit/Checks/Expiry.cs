@@ -4,7 +4,7 @@ namespace ConsulGen.Audit;
 
 internal static class Expiry
 {
-    /// <summary>A certificate with a shorter life is renewed by a program.</summary>
+    /// <summary>A certificate that is valid for fewer days is assumed to be renewed automatically.</summary>
     private const int ShortLifeDays = 7;
 
     /// <summary>How urgent it is, and words such as "expires in 9 days". Null if there is enough time.</summary>
@@ -15,19 +15,19 @@ internal static class Expiry
         bool isRenewed = false
     )
     {
-        var left = (certificate.NotAfter - now).TotalDays;
+        var daysLeft = (certificate.NotAfter - now).TotalDays;
         var lifetimeDays = (certificate.NotAfter - certificate.NotBefore).TotalDays;
-        // Replacing a CA takes several rounds of restarts.
-        var (error, warning) = certificate.IsCa ? (30, 90) : (14, 30);
+        // A CA is reported earlier, because replacing it takes several rounds of restarts.
+        var (errorDays, warningDays) = certificate.IsCa ? (30, 90) : (14, 30);
         var isRenewedOften = isRenewed || lifetimeDays < ShortLifeDays;
-        if (left > warning || (isRenewedOften && left > lifetimeDays / 4))
+        if (daysLeft > warningDays || (isRenewedOften && daysLeft > lifetimeDays / 4))
             return null;
-        var when = left switch
+        var when = daysLeft switch
         {
             < 0 => "has expired",
             < 1 => "expires within a day",
-            _ => $"expires in {Quantity.Format((long)left, "day")}",
+            _ => $"expires in {Quantity.Format((long)daysLeft, "day")}",
         };
-        return (left > error ? Severity.Warning : Severity.Error, when);
+        return (daysLeft > errorDays ? Severity.Warning : Severity.Error, when);
     }
 }

@@ -3,7 +3,10 @@ namespace ConsulGen.Audit;
 /// <remarks>github.com/hashicorp/consul issues 2562 and 12295.</remarks>
 internal sealed class AclReplicationStalled : AuditCheck
 {
-    /// <summary>An idle replication succeeds whenever its blocking query ends, after about five minutes.</summary>
+    /// <summary>
+    /// The longest time without a success. Even an idle replication succeeds whenever its blocking query ends, after
+    /// about five minutes.
+    /// </summary>
     private static readonly TimeSpan MaxLag = TimeSpan.FromMinutes(30);
 
     internal override void Check(ObservedDatacenter datacenter, CheckRun run)
@@ -15,7 +18,7 @@ internal sealed class AclReplicationStalled : AuditCheck
             .Where(a => a.IsServer)
             .Select(a => a.Settings.Value?["primary_datacenter"])
             .FirstOrDefault(name => name is not null);
-        // A leader replicates, and it asks the leader of the primary datacenter.
+        // Replication needs a leader at both ends: in this datacenter, and in the primary one.
         var ends = run.Model.Cluster.Datacenters.Where(d => d.Name == primary || d.Name == datacenter.Name);
         var isSecondary = replication.Enabled || (primary is not null && primary != datacenter.Name);
         if (isSecondary && ends.FirstOrDefault(d => d.Leader.Value is null or "") is { } down)

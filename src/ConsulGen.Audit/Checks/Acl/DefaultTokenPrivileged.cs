@@ -21,6 +21,7 @@ internal sealed class DefaultTokenPrivileged : AuditCheck
     internal override void Check(ObservedDatacenter datacenter, CheckRun run)
     {
         foreach (var (agent, grants) in run.ReadEach(a => a.DefaultGrants))
+            // `MaxBy` prefers a privileged grant, which is an error, to one that is only a warning.
             if (grants.Allowing().Where(g => IsPrivileged(g) || WritesAll(g)).MaxBy(IsPrivileged) is { } grant)
                 run.Report(
                     $"Requests without a token get the agent's default token, which has `{grant.Kind}` access through "

@@ -9,7 +9,8 @@ internal sealed class ManyManagementTokens : AuditCheck
     {
         if (run.Read(datacenter.PrivilegedTokens) is not { } tokens)
             return;
-        // Snapshots need `acl = "write"`, and so does each server that replicates tokens.
+        // Some tokens must write ACLs: one for snapshots, and one for each server that replicates tokens. That many are
+        // exempt from the limit, unless they can also write all keys.
         var secondaries = run.Model.Cluster.Datacenters.Where(d => d.Name != datacenter.Name);
         var required = 1 + secondaries.Sum(d => d.RaftPeers.Value?.Count ?? UsualServers);
         var exempt = Math.Min(required, tokens.Count(t => !t.WritesAllKeys));

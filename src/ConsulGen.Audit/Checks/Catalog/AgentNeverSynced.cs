@@ -13,6 +13,7 @@ internal sealed class AgentNeverSynced : AuditCheck
             (hasAcls ? "Give each an `acl.tokens.agent` that exists and has `node:write` for its name. " : "")
                 + "Check that they can reach the servers' RPC port. Their logs name the cause.",
             "agents",
+            // The check node-id-conflict reports the agents that can't sync because of their node ID.
             neverSynced.Select(m => m.Name).Except(NodeIdConflict.ListAffected(datacenter))
         );
     }

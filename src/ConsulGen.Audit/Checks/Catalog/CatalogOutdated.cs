@@ -7,7 +7,8 @@ internal sealed class CatalogOutdated : AuditCheck
     {
         foreach (var (agent, mismatches) in run.ReadEach(a => a.Mismatches))
         {
-            var hasSynced = datacenter.Mismatches.Value?.Contains(new(MismatchKind.NeverSynced, agent.Name)) != true;
+            var neverSynced = new Mismatch(MismatchKind.NeverSynced, agent.Name);
+            var hasSynced = datacenter.Mismatches.Value?.Contains(neverSynced) != true;
             foreach (var objects in mismatches.GroupBy(m => m.Kind, m => $"{agent.Name}/{m.Name}"))
                 run.Report(
                     Describe(objects.Key),

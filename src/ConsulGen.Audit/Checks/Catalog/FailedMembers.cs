@@ -5,7 +5,7 @@ internal sealed class FailedMembers : AuditCheck
 {
     internal override void Check(ObservedDatacenter datacenter, CheckRun run)
     {
-        // dead-raft-peer reports these, with a help that protects the quorum.
+        // Voters are left out. The check dead-raft-peer reports them, with advice that protects the quorum.
         var voters = (datacenter.RaftPeers.Value ?? []).Where(p => p.Voter).Select(p => p.Node);
         run.Report(
             "Agents have failed. Their services stay in the catalog, and the other agents keep dialing them.",

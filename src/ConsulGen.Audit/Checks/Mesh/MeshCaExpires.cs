@@ -6,15 +6,16 @@ internal sealed class MeshCaExpires : AuditCheck
     internal override void Check(ObservedDatacenter datacenter, CheckRun run)
     {
         foreach (var (index, certificate) in (run.Read(datacenter.MeshCertificates) ?? []).Index())
-            // Consul renews an intermediate after half of its life.
-            if (Expiry.Find(certificate, run.Now, isRenewed: index > 0) is var (severity, when))
+            // The first certificate is the root. The others are intermediates, which Consul renews after half of their
+            // life.
+            if (Expiry.Find(certificate, run.Now, isRenewed: index > 0) is { } expiry)
                 run.Report(
-                    $"The {(index == 0 ? "root" : "intermediate")} certificate of the service mesh {when}. "
+                    $"The {(index == 0 ? "root" : "intermediate")} certificate of the service mesh {expiry.When}. "
                         + "Proxies, and clients with `auto_encrypt`, can't connect without it.",
                     index == 0
                         ? "Rotate the root with `consul connect ca set-config`."
                         : "Consul should have renewed it. The leader's log says why it didn't.",
-                    severity
+                    expiry.Severity
                 );
     }
 }

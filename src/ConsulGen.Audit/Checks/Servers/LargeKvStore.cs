@@ -7,12 +7,15 @@ internal sealed class LargeKvStore : AuditCheck
 
     internal override void Check(ObservedDatacenter datacenter, CheckRun run)
     {
-        var counts = run.ReadEach(a => a.Gauges).Select(a => a.Value.Keys).ToList();
-        if (counts.Max() is null && counts.Count > 0)
+        // Each server has the number of KV keys as a gauge, which is null if the server doesn't report it.
+        var keyCounts = run.ReadEach(agent => agent.Gauges).Select(server => server.Value.Keys).ToList();
+        var largestCount = keyCounts.Max();
+        var noServerReportsCount = keyCounts.Count > 0 && largestCount is null;
+        if (noServerReportsCount)
             run.Skip("The servers don't report the metric `state.kv_entries`.");
-        if (counts.Max() is > MaxKeys and { } keys)
+        if (largestCount > MaxKeys)
             run.Report(
-                $"The KV store has {keys:N0} keys. Snapshots, restarts and recursive reads become slow.",
+                $"The KV store has {largestCount:N0} keys. Snapshots, restarts and recursive reads become slow.",
                 "Find the application that writes them, and delete what it no longer uses."
             );
     }

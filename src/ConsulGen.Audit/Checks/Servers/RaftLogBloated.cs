@@ -22,8 +22,9 @@ internal sealed class RaftLogBloated : AuditCheck
     }
 
     /// <summary>
-    /// A server with an older <c>raft.db</c> keeps using BoltDB. A BoltDB server that reports any gauges also
-    /// reports freePageBytes.
+    /// Whether the server surely uses the WAL backend. The settings alone don't prove that, because a server with an
+    /// older <c>raft.db</c> keeps using BoltDB. But a BoltDB server that reports any gauge, such as the number of KV
+    /// keys, also reports freePageBytes.
     /// </summary>
     private static bool UsesWal(ObservedAgent agent, ServerGauges gauges)
     {

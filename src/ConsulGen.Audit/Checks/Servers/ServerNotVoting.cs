@@ -12,7 +12,7 @@ internal sealed class ServerNotVoting : AuditCheck
             return;
         }
 
-        // Only one server in each redundancy zone is a voter.
+        // The check doesn't apply with redundancy zones, because only one server in each zone is a voter.
         if (datacenter.Agents.Any(a => a.Settings.Value?["autopilot.redundancy_zone_tag"] is not null))
             return;
         var servers = members
