@@ -80,7 +80,8 @@ internal static class Assumptions
             .Select(e => AgentKeys.Instance.Find("", e.Key)?.Removed)
             .OfType<ConsulVersion>()
             .ToList();
-        // Servers on one machine would use the same port for gRPC with TLS.
+        // Servers on one machine would collide on the default port for gRPC with TLS, so choose a version from before
+        // that port.
         var withDefaultPort = hosts.Where(h => h.IsServer && h.Agent.Map("ports")["grpc_tls"] is null);
         var wouldCollide = withDefaultPort.CountBy(h => h.Address).Any(machine => machine.Value > 1);
         if (wouldCollide)

@@ -40,7 +40,7 @@ public sealed record ImportCount(int Settings, int Files, int ToCheck)
         foreach (var file in files)
             foreach (var setting in file.Settings)
             {
-                // A file can be imported twice.
+                // A file can be imported twice, but each of its settings counts once.
                 if (!counted.Add(Position(setting.Key)))
                     continue;
                 if (setting.Values.Append(setting.Key).Any(p => imported.Contains(Position(p))))
@@ -122,8 +122,9 @@ public sealed record ImportCount(int Settings, int Files, int ToCheck)
     private static bool IsRepeated(ConfigFile file, Setting setting, IEnumerable<ImportedHost> hosts)
     {
         var found = Find(file.Config, Position(setting.Key), []);
-        if (found is not var (path, value))
+        if (found is null)
             return false;
+        var (path, value) = found.Value;
         if (hosts.Any(host => ValueComparison.AreEqual(value, host.Agent.At([.. path]))))
             return true;
         if (path is not ["services" or "service", "id" or "name"] || value is not ScalarValue name)

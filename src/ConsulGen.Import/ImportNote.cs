@@ -53,7 +53,7 @@ public sealed record ImportNote(Finding Finding, int Others)
         var todos = notes
             .Where(n => ImportRules.IsTodo(n.Finding.Rule) || n.Finding.Severity == Severity.Error)
             .ToList();
-        var open = notes
+        var toCheck = notes
             .Except(todos)
             .Where(n => n.Finding.Rule is not (ImportRules.Secret or ImportRules.SetHere or ImportRules.OtherFile))
             .ToList();
@@ -62,12 +62,12 @@ public sealed record ImportNote(Finding Finding, int Others)
         );
         foreach (var todo in todos)
             text.Line(SafeText.Sanitize($"{TodoComments.Mark} {todo.Text} {todo.Finding.Help}".TrimEnd()));
-        if (open.Count > 0)
+        if (toCheck.Count > 0)
             text.Line("To check:");
-        foreach (var note in open.Take(MaxInComment))
+        foreach (var note in toCheck.Take(MaxInComment))
             text.Line("- " + SafeText.Sanitize(note.Text));
-        if (open.Count > MaxInComment)
-            text.Line($"- and {open.Count - MaxInComment} more. Run consulgen import again to see them.");
+        if (toCheck.Count > MaxInComment)
+            text.Line($"- and {toCheck.Count - MaxInComment} more. Run consulgen import again to see them.");
         return text.ToString();
     }
 

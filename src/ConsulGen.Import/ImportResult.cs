@@ -103,7 +103,8 @@ public sealed class ImportResult
                 Findings = findings.Findings,
             };
 
-        // Assumptions must not count as differences to another inventory.
+        // The result keeps the hosts without assumed versions, so that assumptions don't count as differences to
+        // another inventory.
         var known = hosts;
         hosts = Assumptions.AddReleases(hosts, findings);
         var notes = ImportNote.FromFindings(findings);

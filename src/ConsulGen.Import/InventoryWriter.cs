@@ -13,20 +13,21 @@ internal static class InventoryWriter
         var agents = DerivedValues.Without(hosts, federation);
         var levels = HostPlaceholders.In(hosts, [.. hosts.Select((host, i) => Level(host, agents[i]))]);
         var top = new List<(string Key, Value Value)>(InventoryTree.Create(hosts, levels));
-        var behind = top.FindIndex(b => b.Key == "consul") + 1;
+        var afterConsul = top.FindIndex(b => b.Key == "consul") + 1;
         if (federation != Federation.Wan)
-            top.Insert(behind, ("federation", ScalarValue.From(NameOf(federation))));
+            top.Insert(afterConsul, ("federation", ScalarValue.From(NameOf(federation))));
         if (hosts.Where(h => h.IsServer).GroupBy(h => h.Datacenter).Any(s => HasEvenVoters([.. s])))
         {
             var reason = ScalarValue.From("the imported cluster already runs with these servers");
-            top.Insert(behind, ("lint", MapValue.InOrder(("ignore", MapValue.InOrder(("even-server-count", reason))))));
+            var ignore = MapValue.InOrder(("even-server-count", reason));
+            top.Insert(afterConsul, ("lint", MapValue.InOrder(("ignore", ignore))));
         }
 
         if (!secrets.IsEmpty)
-            top.Insert(behind, ("secrets", secrets));
+            top.Insert(afterConsul, ("secrets", secrets));
         if (hosts.Any(h => h.Found.Host is null))
             top.Insert(0, ("imported", ScalarValue.From(true)));
-        return (MapValue)Written(MapValue.InOrder(top.Prepend(("consulgen", ScalarValue.From(1)))));
+        return (MapValue)WithSecretReferences(MapValue.InOrder(top.Prepend(("consulgen", ScalarValue.From(1)))));
     }
 
     public static string NameOf(Federation federation) =>
@@ -59,12 +60,12 @@ internal static class InventoryWriter
     }
 
     /// <summary>Secret references in the inventory's form.</summary>
-    private static Value Written(Value value) =>
+    private static Value WithSecretReferences(Value value) =>
         value switch
         {
             SecretValue secret => MapValue.InOrder(("secret", ScalarValue.From(secret.Name))),
-            ListValue { HoldsSecret: true } list => new ListValue([.. list.Items.Select(Written)]),
-            MapValue { HoldsSecret: true } map => map.Select(e => Written(e.Value)),
+            ListValue { HoldsSecret: true } list => new ListValue([.. list.Items.Select(WithSecretReferences)]),
+            MapValue { HoldsSecret: true } map => map.Select(e => WithSecretReferences(e.Value)),
             _ => value,
         };
 }

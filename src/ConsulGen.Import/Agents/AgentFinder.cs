@@ -34,7 +34,7 @@ internal sealed class AgentFinder
     private ImmutableArray<FoundAgent> Find()
     {
         var agents = new List<FoundAgent>();
-        var open = new List<Launch>();
+        var launchesWithoutFiles = new List<Launch>();
         var taken = new HashSet<ConfigFile>(ReferenceEqualityComparer.Instance);
         foreach (var launch in _found.Launches)
         {
@@ -51,13 +51,13 @@ internal sealed class AgentFinder
             if (launch.Command.IsDev && !lacksNamedFiles && files.All(f => f.HasOnlyServices))
                 ReportDev(launch, files);
             else if (files.IsEmpty)
-                open.Add(launch);
+                launchesWithoutFiles.Add(launch);
             else
-                agents.Add(Started(launch, ImportPath.FromPath(files[0].DirectoryPath), files));
+                agents.Add(CreateAgent(launch, ImportPath.FromPath(files[0].DirectoryPath), files));
         }
 
         var left = InDirectories(SkipSubdirectories(taken), agents);
-        agents.AddRange(Started(left, open));
+        agents.AddRange(AssignLaunches(left, launchesWithoutFiles));
         // A directory with several agents, or with the directories of other agents, isn't named after one of them.
         var withSeveralAgents = agents.CountBy(a => a.Location.Host).Where(host => host.Value > 1).Select(h => h.Key);
         var parents = agents.SelectMany(a => ImportPath.ListParents(a.Location.Host));
@@ -98,7 +98,7 @@ internal sealed class AgentFinder
         );
     }
 
-    private static FoundAgent Started(Launch launch, ImportPath place, ImmutableArray<ConfigFile> files) =>
+    private static FoundAgent CreateAgent(Launch launch, ImportPath place, ImmutableArray<ConfigFile> files) =>
         new(place, place.Name ?? launch.Name, files) { Launch = launch };
 
     /// <summary>The files that a command names on the same machine.</summary>
@@ -154,8 +154,8 @@ internal sealed class AgentFinder
     }
 
     /// <summary>
-    /// Directories with only services and checks belong to agents on the same machine, or in a directory above or
-    /// below.
+    /// Finds the agents among files that no command names. A directory with only services and checks isn't an agent.
+    /// Its files are added to the agents on the same machine, or in a directory above or below.
     /// </summary>
     private List<FoundAgent> InDirectories(IEnumerable<ConfigFile> files, List<FoundAgent> known)
     {
@@ -170,26 +170,28 @@ internal sealed class AgentFinder
             return agents;
 
         var machines = known.Concat(agents).ToLookup(a => a.Location.Host, StringComparer.Ordinal);
-        var more = new Dictionary<FoundAgent, List<ConfigFile>>(ReferenceEqualityComparer.Instance);
+        var definitionsByAgent = new Dictionary<FoundAgent, List<ConfigFile>>(ReferenceEqualityComparer.Instance);
         foreach (var directory in definitions)
         {
-            var owners = Owners(ImportPath.FromPath(directory.Key).Host, machines);
+            var owners = FindOwners(ImportPath.FromPath(directory.Key).Host, machines);
             foreach (var file in directory)
                 ReportOwners(file, owners.Count);
             foreach (var owner in owners)
             {
-                if (!more.TryGetValue(owner, out var list))
-                    more[owner] = list = [];
+                if (!definitionsByAgent.TryGetValue(owner, out var list))
+                    definitionsByAgent[owner] = list = [];
                 list.AddRange(directory);
             }
         }
 
         for (var i = 0; i < known.Count; i++)
-            known[i] = With(known[i]);
-        return [.. agents.Select(With)];
+            known[i] = AddDefinitions(known[i]);
+        return [.. agents.Select(AddDefinitions)];
 
-        FoundAgent With(FoundAgent agent) =>
-            more.TryGetValue(agent, out var list) ? agent with { Files = [.. agent.Files, .. list] } : agent;
+        FoundAgent AddDefinitions(FoundAgent agent) =>
+            definitionsByAgent.TryGetValue(agent, out var list)
+                ? agent with { Files = [.. agent.Files, .. list] }
+                : agent;
     }
 
     private void ReportOwners(ConfigFile file, int owners) =>
@@ -205,7 +207,7 @@ internal sealed class AgentFinder
                 : "Remove them from hosts that don't run them."
         );
 
-    private static List<FoundAgent> Owners(string host, ILookup<string, FoundAgent> machines)
+    private static List<FoundAgent> FindOwners(string host, ILookup<string, FoundAgent> machines)
     {
         for (var above = host; ; above = ImportPath.ParentOf(above))
         {
@@ -225,9 +227,11 @@ internal sealed class AgentFinder
         var sorted = files.Sort((a, b) => string.CompareOrdinal(a.Path, b.Path));
         var roles = sorted.Where(f => f.Stem is "server" or "client").ToList();
         var whole = roles.Count > 1 ? roles : sorted.Where(f => f.IsComplete).ToList();
-        // Consul reads all files of this directory. Only a second `server` shows that they are alternatives.
-        var isOne = Path.GetFileName(directory) == "consul.d" && sorted.Count(f => f.Config["server"] is not null) < 2;
-        if (isOne || (roles.Count < 2 && !AreSeveral(whole)))
+        // Consul reads all files of a `consul.d`, so they belong to one agent. They count as alternatives only if
+        // several of them set `server`.
+        var isConsulDirectory = Path.GetFileName(directory) == "consul.d";
+        var isOneAgent = isConsulDirectory && sorted.Count(f => f.Config["server"] is not null) < 2;
+        if (isOneAgent || (roles.Count < 2 && !AreSeveral(whole)))
         {
             if (whole is [var first, .. var others] && first.Config["data_dir"] is not null)
                 foreach (var other in others.Where(f => f.Config["data_dir"] is not null))
@@ -272,16 +276,16 @@ internal sealed class AgentFinder
     /// Assigns start commands that name no known files: to agents on the same machine, or in a directory below. A
     /// command with enough flags is an agent without files.
     /// </summary>
-    private IEnumerable<FoundAgent> Started(List<FoundAgent> agents, List<Launch> open)
+    private IEnumerable<FoundAgent> AssignLaunches(List<FoundAgent> agents, List<Launch> launches)
     {
         // Without -config-dir and -config-file, Consul reads no files.
-        var machines = open.Where(l => l.Command.MayReadFiles)
+        var machines = launches.Where(l => l.Command.MayReadFiles)
             .ToLookup(l => ImportPath.FromPath(ImportPath.ParentOf(l.Source.Path)).Host, StringComparer.Ordinal);
         var started = agents.ConvertAll(a => a with { Launch = FindNearestLaunch(a, machines) });
         var used = started.Select(a => a.Launch).ToHashSet(ReferenceEqualityComparer.Instance);
-        // A repository often has one unit for all of its hosts.
+        // A repository often has one unit for all of its hosts. So a single unassigned command goes to all agents.
         var noneHasLaunch = started.Count > 0 && started.TrueForAll(a => a.Launch is null);
-        if (noneHasLaunch && open is [{ Command: { IsComplete: false, MayReadFiles: true } } only])
+        if (noneHasLaunch && launches is [{ Command: { IsComplete: false, MayReadFiles: true } } only])
         {
             started = started.ConvertAll(a => a with { Launch = only });
             used.Add(only);
@@ -306,7 +310,7 @@ internal sealed class AgentFinder
             yield return agent;
         }
 
-        foreach (var agent in CreateFromFlags(open.Where(l => !used.Contains(l))))
+        foreach (var agent in CreateFromFlags(launches.Where(l => !used.Contains(l))))
             yield return agent;
     }
 
@@ -321,7 +325,7 @@ internal sealed class AgentFinder
             }
 
             if (launch.Command.IsComplete)
-                yield return Started(
+                yield return CreateAgent(
                     launch,
                     new ImportPath(ImportPath.FromPath(ImportPath.ParentOf(launch.Source.Path)).Host, null),
                     []

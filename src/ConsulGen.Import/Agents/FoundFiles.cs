@@ -18,7 +18,7 @@ internal sealed class FoundFiles
     /// <summary>Paths of files that add to other files, such as an <c>EnvironmentFile</c>.</summary>
     private readonly HashSet<string> _used = new(StringComparer.Ordinal);
 
-    /// <summary>The files that readers got.</summary>
+    /// <summary>The files that <see cref="Add"/> has tried to read.</summary>
     private readonly List<SourceText> _read = [];
 
     /// <summary>The files and directories that the commands name.</summary>
@@ -87,7 +87,9 @@ internal sealed class FoundFiles
         }
     }
 
-    /// <summary>In a bundle, only the files below <c>hosts</c> are on machines.</summary>
+    /// <summary>
+    /// Leaves out the files of bundles that aren't below <c>hosts</c>, because they aren't on any machine.
+    /// </summary>
     private static IEnumerable<SourceText> OnHosts(IReadOnlyCollection<SourceText> files)
     {
         var bundles = files
@@ -113,7 +115,8 @@ internal sealed class FoundFiles
         var directory = ImportPath.ParentOf(conf.Path);
         var template = _files[directory + "/secrets.json"].FirstOrDefault();
         var host = _hosts[directory] = BundledHost.Read(conf, template, _findings);
-        // A server's bind-address socket follows from its version, so the new bundle has it too.
+        // A server's bind-address socket isn't reported as lost. It follows from the Consul version, so the new bundle
+        // has it too.
         var unread = host.ExtraUnits.RemoveAll(unit =>
             unit.EndsWith(RaftReplay.UnitSuffix + ".socket", StringComparison.Ordinal)
         );
@@ -160,7 +163,10 @@ internal sealed class FoundFiles
             || _configPaths.Overlaps([onHost, $"{onHost}/{Path.GetFileName(file.Path)}"]);
     }
 
-    /// <summary>Drop-ins apply in the order of their names. One in /etc hides others with the same name.</summary>
+    /// <summary>
+    /// Reads a unit with its drop-ins, which apply in the order of their names. A drop-in in /etc hides others with the
+    /// same name.
+    /// </summary>
     private void AddUnit(SourceText unit, string directory)
     {
         var dropIns = _dropIns[SplitHostAndName(unit.Path + ".d")]

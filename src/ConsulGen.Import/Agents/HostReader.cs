@@ -57,9 +57,11 @@ internal sealed class HostReader(FindingBag findings)
         for (var i = 0; i < agents.Length; i++)
         {
             var config = Secrets.ReplaceIn(configs[i], "");
-            // A running agent has read each value as it is.
+            // Remove what looks like an unfilled template, unless the agent is running. A running agent has read each
+            // value as it is.
             if (!agents[i].IsRunning)
                 config = UnresolvedValues.Remove(config, Unresolved);
+            // Files from a bundle already have the order of services that a new bundle has.
             if (agents[i].Host is null)
                 config = ServiceDefinitions.PinSidecarPorts(config);
             if (Read(agents[i], config, hosts) is { } host)
@@ -79,7 +81,10 @@ internal sealed class HostReader(FindingBag findings)
         return result;
     }
 
-    /// <summary>One file is often copied to several servers.</summary>
+    /// <summary>
+    /// Reports datacenters with fewer servers than <c>bootstrap_expect</c>. This happens if one file is copied to
+    /// several servers.
+    /// </summary>
     private void ReportMissingServers(List<ImportedHost> hosts)
     {
         foreach (var servers in hosts.Where(h => h.IsServer).GroupBy(h => h.Datacenter, StringComparer.Ordinal))
@@ -145,7 +150,8 @@ internal sealed class HostReader(FindingBag findings)
 
         bool IsSharing(ImportedHost host) => sharing[(host.Address, host.Consul.Text(key))].Any(o => IsBeside(host, o));
 
-        // Each datacenter can have the same private address. Agents on one machine would differ in their ports.
+        // Whether two hosts with the same address are on one machine. In different datacenters, the same private
+        // address means that only if their ports differ.
         static bool IsBeside(ImportedHost host, ImportedHost other) =>
             host.Datacenter == other.Datacenter
                 ? host.Name != other.Name
@@ -191,7 +197,7 @@ internal sealed class HostReader(FindingBag findings)
         var name = NameOf(agent, config, datacenter, span);
         if (config["data_dir"] is null)
             ReportUnknown(name, "data directory", "Set `agent.data_dir`, or the agent starts without its data.");
-        // Consul needs a data directory, so files or flags are missing. They can make the agent a server.
+        // Consul needs a data directory, so some files or flags are missing. Those could make the agent a server.
         if (config["data_dir"] is null && config["server"] is null)
             ReportUnknown(name, "role", "The inventory has a client. If the host is a server, move it to `servers`.");
         foreach (var (secret, kind, source) in agent.Host?.Sources ?? [])
@@ -239,7 +245,7 @@ internal sealed class HostReader(FindingBag findings)
                 );
         ReportRemainingSecrets(host, kept);
         ReportMixedNames(host);
-        // Units name the user.
+        // Without a unit or collected facts, nothing shows which user runs the agent.
         if (!host.IsWindows && agent.Launch?.Name is null && agent.Facts.IsEmpty)
             NoteAssumption(
                 name,
@@ -256,7 +262,10 @@ internal sealed class HostReader(FindingBag findings)
             );
     }
 
-    /// <summary>A takeover archives only the files of the directory that the new unit reads.</summary>
+    /// <summary>
+    /// Notes files with secrets that stay on the host. A takeover archives only the files of the directory that the new
+    /// unit reads.
+    /// </summary>
     private void ReportRemainingSecrets(ImportedHost host, string configDirectory)
     {
         foreach (var file in host.Found.Files)
@@ -307,13 +316,16 @@ internal sealed class HostReader(FindingBag findings)
         if (binary != ConsulInstall.Default.Binary && NamePatterns.IsAbsolutePath(binary))
             install.Add(("binary", ScalarValue.From(binary)));
         var ofUnit = agent.Launch?.Consul ?? MapValue.Empty;
-        // A start script can change the user.
+        // The user of the running process overrides that of the unit, because a start script can change it.
         if (agent.Facts.Text("user") is { } user)
             ofUnit = Merge.Maps(ofUnit.Without("user", "group"), UnitReader.Owner(user, agent.Facts.Text("group")));
         return Merge.Maps(MapValue.Derived(install), ofUnit);
     }
 
-    /// <summary>A takeover moves the other files out of this directory, so it must be the agent's own.</summary>
+    /// <summary>
+    /// Chooses the inventory's <c>config_dir</c>, or null. A takeover moves the other files out of this directory, so
+    /// it must be the agent's own.
+    /// </summary>
     private static string? FindConfigDirectory(FoundAgent agent, MapValue config)
     {
         var paths = agent.Launch?.Command.Paths ?? [];
@@ -353,11 +365,11 @@ internal sealed class HostReader(FindingBag findings)
     private string NameOf(FoundAgent agent, MapValue config, string datacenter, SourceSpan span)
     {
         if (config.Text("node_name") is { } own && NamePatterns.IsNode(own))
-            return Unique(datacenter, own, span);
+            return ReserveUniqueName(datacenter, own, span);
         var found = new[] { agent.Name, agent.Launch?.Name }.FirstOrDefault(n =>
             n is not (null or "consul") && NamePatterns.IsNode(n)
         );
-        var name = Unique(datacenter, found ?? (config.Flag("server") is true ? "server" : "client"), span);
+        var name = ReserveUniqueName(datacenter, found ?? (config.Flag("server") is true ? "server" : "client"), span);
         if (!agent.Facts.IsEmpty)
             return name; // It keeps its `node_name`.
         const string help = "Use the name in `consul members`. Another name makes a host a new member of the cluster.";
@@ -374,7 +386,7 @@ internal sealed class HostReader(FindingBag findings)
     private static bool IsGeneral(string name) =>
         name.ToLowerInvariant().Split('-', '_', '.').All(GeneralWords.Contains);
 
-    private string Unique(string datacenter, string name, SourceSpan span)
+    private string ReserveUniqueName(string datacenter, string name, SourceSpan span)
     {
         var key = (datacenter, name.ToLowerInvariant());
         var unique = name;

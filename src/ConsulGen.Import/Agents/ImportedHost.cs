@@ -23,7 +23,9 @@ public sealed record ImportedHost(string Name, string Datacenter, bool IsServer,
     /// <summary>The service definitions, by id.</summary>
     public MapValue Services { get; init; } = MapValue.Empty;
 
-    /// <summary>ConsulGen can't configure such a host.</summary>
+    /// <summary>
+    /// Whether the host runs Windows, judged by its data directory. ConsulGen can't configure such a host.
+    /// </summary>
     public bool IsWindows => PortablePath.HasWindowsDrive(Agent.Text("data_dir") ?? "");
 
     /// <summary>The inventory's <c>consul</c> block.</summary>
@@ -105,7 +107,7 @@ public sealed record FoundAgent(ImportPath Location, string? Name, ImmutableArra
         get
         {
             var config = ConfigMerge.Merge(OldNames.Translate(Sources, Version));
-            // Consul ignores `encrypt` once it has a keyring.
+            // The collected key from the keyring wins, because Consul ignores `encrypt` once it has a keyring.
             if (config.Text("encrypt") != Facts.Text("gossip_key"))
                 config = Merge.Maps(config, FromFact("gossip_key", "encrypt"));
             var isAbsolute = config.Text("data_dir")?.StartsWith('/') is true;

@@ -68,7 +68,7 @@ internal sealed class SecretReferences(FindingBag findings)
         var fullName = number == 1 ? name : $"{name}_{number}";
         var reference = new SecretValue(fullName) { Origin = secret.Origin };
         var isEncrypted = secret.Text.StartsWith("$ANSIBLE_VAULT", StringComparison.Ordinal);
-        // A script can have written the file with the value of a variable.
+        // If the value is `$NAME`, a script fills it in. The reference then reads the same variable.
         var writtenVariable = isEncrypted ? null : ShellWords.VariableIn(secret.Text);
         var variable = writtenVariable ?? "CONSUL_" + fullName.ToUpperInvariant();
         if (!isPerHost)
@@ -93,7 +93,7 @@ internal sealed class SecretReferences(FindingBag findings)
         {
             var key = prefix is null ? null : AgentKeys.Instance.Find(prefix, entry.Key);
             var isSecret = (key?.IsSecret ?? SecretNames.IsName(entry.Key)) && !IsPublicHeader(map, entry.Key);
-            // Without a secret ID, the role ID alone logs in to Vault.
+            // A Vault role ID is a secret if there is no secret ID, because it then logs in alone.
             isSecret |= entry.Key == "role_id" && map["secret_id"] is null;
             var inner = key is null ? null : AgentKeys.PrefixOf(key);
             if (inner is not null && AgentKeys.Instance.GetChildren(inner).IsEmpty)

@@ -55,7 +55,7 @@ internal static class ServiceDefinitions
                 );
             if (id.Length == 0)
                 continue;
-            // A key with a plus at its end would add to a list.
+            // In an inventory, a key that ends with `+` adds to a list, so the key drops that character.
             var key = id.TrimEnd('+') is { Length: > 0 } plain ? plain : "service";
             if (entries.TryGetValue(key, out var earlier))
                 findings.Add(
@@ -65,7 +65,7 @@ internal static class ServiceDefinitions
                         + "the last one.",
                     "If they run on different hosts, move each to its host. Otherwise, give each its own `id`."
                 );
-            // The key in `services` is the default of both.
+            // The key in `services` is the default of `id` and `name`, so they are left out if they equal it.
             var definition = id == key ? service.Without("id") : service;
             if (name == key || name.Length == 0)
                 definition = definition.Without("name");

@@ -24,7 +24,7 @@ internal static class UnresolvedValues
     /// <returns>Null if nothing is left.</returns>
     private static Value? Remove(Value value, ImmutableArray<string> path, FindingBag findings)
     {
-        // Consul itself replaces ${node} and the like in these.
+        // Claim assertions stay, because Consul itself replaces ${node} and the like in them.
         if (path.LastOrDefault() == "claim_assertions")
             return value;
         switch (value)

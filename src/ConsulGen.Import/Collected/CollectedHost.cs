@@ -105,7 +105,10 @@ public sealed class CollectedHost
     private static string Resolve(MapValue agent, string path) =>
         ImportPath.Combine(path.StartsWith('/') ? "/" : agent.Text("directory") ?? "/", path);
 
-    /// <summary>A host must not get the files of another one, which can have more powerful tokens.</summary>
+    /// <summary>
+    /// The saved copy of a file of this host, or null. A path must stay below <c>rootfs</c>, because the files of
+    /// another host can have more powerful tokens.
+    /// </summary>
     private SourceText? FindFile(string path)
     {
         var saved = ImportPath.Combine(_root, path);
@@ -130,7 +133,9 @@ public sealed class CollectedHost
             .OrderBy(f => f.Path, StringComparer.Ordinal);
     }
 
-    /// <summary>The command of a running agent is that of its process, whatever its unit says.</summary>
+    /// <summary>
+    /// Reads how the agent is started. For a running agent, the command of its process counts, whatever its unit says.
+    /// </summary>
     private Launch? ReadLaunch(MapValue agent)
     {
         var span = agent["args"]?.Span ?? agent.Span;

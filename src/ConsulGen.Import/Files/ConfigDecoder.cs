@@ -27,13 +27,13 @@ internal sealed class ConfigDecoder(FindingBag findings, bool isJson = false, Co
             }
             else if (prefix == "check." && entry is { Key: "script", Value: ScalarValue script } && map["args"] is null)
             {
-                // Consul before 1.1 ran scripts this way.
-                Refuse(entry.KeySpan, "Checks have no key `script`.", ReplacedKeys.ReplacementFor("check.script"));
+                // Convert `script` to `args`, with the shell command that Consul used for it before 1.1.
+                ReportForm(entry.KeySpan, "Checks have no key `script`.", ReplacedKeys.ReplacementFor("check.script"));
                 entries["args"] = new Entry("args", entry.KeySpan, ListValue.From(["/bin/sh", "-c", script.Text]));
             }
             else
             {
-                Report(prefix, entry);
+                ReportUnknownKey(prefix, entry);
             }
         }
 
@@ -49,13 +49,13 @@ internal sealed class ConfigDecoder(FindingBag findings, bool isJson = false, Co
     private void CheckName(Entry entry, AgentKey key, bool isRepeated)
     {
         if (!key.Aliases.Append(key.Name).Contains(entry.Key, StringComparer.OrdinalIgnoreCase))
-            Refuse(entry.KeySpan, $"Consul's files have no key `{entry.Key}`.", $"Write `{key.Name}`.");
+            ReportForm(entry.KeySpan, $"Consul's files have no key `{entry.Key}`.", $"Write `{key.Name}`.");
         else if (isRepeated)
-            Refuse(entry.KeySpan, $"This block has `{key.Name}` in two spellings.", "Remove one of them.");
+            ReportForm(entry.KeySpan, $"This block has `{key.Name}` in two spellings.", "Remove one of them.");
         else if (version is { } release && !key.IsIntroducedAtOrBefore(release.ClampedToNewest) && IsEmpty(entry.Value))
-            Refuse(entry.KeySpan, $"Consul {release} has no key `{key.Name}`.", "Remove it.");
+            ReportForm(entry.KeySpan, $"Consul {release} has no key `{key.Name}`.", "Remove it.");
 
-        // Lint rules never see empty values.
+        // Lint rules report keys that are too new, but they never see empty values. So those are reported here.
         static bool IsEmpty(Value value) => value is ScalarValue { Kind: ScalarKind.Null } or ListValue { Items: [] };
     }
 
@@ -77,14 +77,18 @@ internal sealed class ConfigDecoder(FindingBag findings, bool isJson = false, Co
             return DecodeScalar(scalar, key, type);
         if (value is not MapValue map || !isBlock)
         {
-            RefuseType(value, key, isBlock ? "a block" : type);
+            ReportWrongType(value, key, isBlock ? "a block" : type);
             return value;
         }
 
         if (isMap)
             return map.Select(e => Decode(e.Value, key, type["map<string,".Length..^1]) ?? EmptyText(e.Value));
         if (IsSplitByHcl(map))
-            Refuse(map.Span, $"In a .hcl file, this JSON means several blocks `{key.Name}`.", "Rename it to .json.");
+            ReportForm(
+                map.Span,
+                $"In a .hcl file, this JSON means several blocks `{key.Name}`.",
+                "Rename it to .json."
+            );
         return AgentKeys.Instance.In(key).IsEmpty ? map : Decode(map, AgentKeys.PrefixOf(key)!);
     }
 
@@ -98,7 +102,7 @@ internal sealed class ConfigDecoder(FindingBag findings, bool isJson = false, Co
     private ListValue DecodeList(Value value, AgentKey key, string itemType)
     {
         if (value is ScalarValue || (value is MapValue && isJson))
-            RefuseType(value, key, "a list");
+            ReportWrongType(value, key, "a list");
         var items = value is ListValue list ? list.Items : [value];
         return new ListValue([.. items.Select(i => Decode(i, key, itemType) ?? EmptyText(i))])
         {
@@ -113,19 +117,19 @@ internal sealed class ConfigDecoder(FindingBag findings, bool isJson = false, Co
         if (list.Items.IsEmpty)
         {
             if (takesAnyItem is true)
-                RefuseType(list, key, "no list");
+                ReportWrongType(list, key, "no list");
             return null;
         }
 
         if (!list.Items.All(i => i is MapValue))
         {
             if (takesAnyItem is false || list.Items is not [ScalarValue])
-                RefuseType(list, key, "no list");
+                ReportWrongType(list, key, "no list");
             return list.Items.Length == 1 ? Decode(list.Items[0], key, type) : list;
         }
 
         if (list.Items.Length > 1)
-            Refuse(
+            ReportForm(
                 list.Span,
                 $"The file has {list.Items.Length} blocks `{key.Name}`, but Consul accepts only one.",
                 "Merge them."
@@ -150,7 +154,7 @@ internal sealed class ConfigDecoder(FindingBag findings, bool isJson = false, Co
                 return new ScalarValue(ScalarKind.Integer, whole) { Origin = scalar.Origin };
         }
 
-        RefuseType(scalar, key, type);
+        ReportWrongType(scalar, key, type);
         return type is "string" or "duration"
             ? new ScalarValue(ScalarKind.String, scalar.Text) { Origin = scalar.Origin }
             : ExpandedTypes.ConvertScalar(scalar, type) ?? scalar;
@@ -159,13 +163,13 @@ internal sealed class ConfigDecoder(FindingBag findings, bool isJson = false, Co
     /// <summary>What a null in a list or map becomes.</summary>
     private static ScalarValue EmptyText(Value written) => new(ScalarKind.String, "") { Origin = written.Origin };
 
-    private void RefuseType(Value value, AgentKey key, string expected) =>
-        Refuse(value.Span, $"`{key.Name}` has the wrong type: Consul expects {expected}.", null);
+    private void ReportWrongType(Value value, AgentKey key, string expected) =>
+        ReportForm(value.Span, $"`{key.Name}` has the wrong type: Consul expects {expected}.", null);
 
-    private void Refuse(SourceSpan span, string message, string? help) =>
+    private void ReportForm(SourceSpan span, string message, string? help) =>
         findings.Add(ConfigText.FormRule, span, message, help);
 
-    private void Report(string prefix, Entry entry)
+    private void ReportUnknownKey(string prefix, Entry entry)
     {
         var name = (prefix + entry.Key)
             .Replace("[]", "", StringComparison.Ordinal)

@@ -26,7 +26,7 @@ public sealed record ConfigFile(SourceText Source, MapValue Config)
     ];
 
     /// <summary>Keys that Nomad's configuration has too, or that other JSON files have.</summary>
-    private static readonly ImmutableHashSet<string> Common = ["data_dir", "datacenter", "bind_addr", "server"];
+    private static readonly ImmutableHashSet<string> AmbiguousKeys = ["data_dir", "datacenter", "bind_addr", "server"];
 
     /// <summary>Blocks in the configuration of Nomad, Vault or consul-template.</summary>
     private static readonly ImmutableArray<string> OtherBlocks =
@@ -153,7 +153,10 @@ public sealed record ConfigFile(SourceText Source, MapValue Config)
         return new(file, decoder.Decode(raw, "")) { Settings = [.. Setting.FindAll(raw)] };
     }
 
-    /// <summary>The API accepts spellings that files can't have.</summary>
+    /// <summary>
+    /// Decodes a service for the API. Findings about its form are dropped, because the API accepts spellings that files
+    /// can't have.
+    /// </summary>
     private static MapValue DecodeForApi(MapValue raw, FindingBag findings)
     {
         var all = new FindingBag();
@@ -165,7 +168,10 @@ public sealed record ConfigFile(SourceText Source, MapValue Config)
 
     private static bool LooksLikeConfig(SourceText source) =>
         source.Path.Contains("consul.d/", StringComparison.Ordinal)
-        || MainFileKeys.Except(Common).Add("encrypt").Any(k => source.Text.Contains(k, StringComparison.Ordinal));
+        || MainFileKeys
+            .Except(AmbiguousKeys)
+            .Add("encrypt")
+            .Any(k => source.Text.Contains(k, StringComparison.Ordinal));
 
     private static void ReportSyntax(SourceText source, FindingBag unread, FindingBag findings)
     {
@@ -184,7 +190,8 @@ public sealed record ConfigFile(SourceText Source, MapValue Config)
     }
 
     /// <summary>
-    /// Consul's own <c>server</c> is true or false. Nomad also reads files that have only keys of both programs.
+    /// Whether the file configures Nomad, Vault or consul-template. A block <c>server</c> shows that, because Consul's
+    /// own <c>server</c> is true or false. A file with only keys that Consul and Nomad share is judged by its path.
     /// </summary>
     private static bool IsOfAnotherProgram(MapValue raw, string path)
     {
@@ -199,7 +206,7 @@ public sealed record ConfigFile(SourceText Source, MapValue Config)
         IEnumerable<MapValue> BlocksAt(string key) => raw[key] is { } value ? Maps(value) : [];
 
         static bool IsOnlyOfConsul(string key) =>
-            (MainFileKeys.Contains(key) && !Common.Contains(key)) || DefinitionKeys.Contains(key);
+            (MainFileKeys.Contains(key) && !AmbiguousKeys.Contains(key)) || DefinitionKeys.Contains(key);
     }
 
     private static bool IsPathOfNomad(string path)

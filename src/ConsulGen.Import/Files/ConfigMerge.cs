@@ -60,6 +60,7 @@ internal static class ConfigMerge
                 : null;
         if (inner is not null)
             return MergeOver(above, below, inner);
+        // In a map with free keys, each later entry replaces the earlier one as a whole.
         return MapValue.Sorted(below.Entries.Concat(above.Without([.. below.Entries.Select(e => e.Key)]).Entries));
     }
 }

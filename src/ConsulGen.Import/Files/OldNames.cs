@@ -5,7 +5,7 @@ namespace ConsulGen.Import;
 
 /// <summary>
 /// Translates old names of keys in each file, as agent/config/deprecated.go does, so that the later file wins under
-/// either name. A name that meets no other one means the same after the merge, so it stays.
+/// either name. An old name stays if no other file has a related key, because it then means the same after the merge.
 /// </summary>
 internal static class OldNames
 {
@@ -22,7 +22,10 @@ internal static class OldNames
             .OrderByDescending(key => key.Since.General),
     ];
 
-    /// <summary>The old keys of which another file has another name, or a setting that they imply.</summary>
+    /// <summary>
+    /// The old keys for which another file has the same setting under another name, or a setting that the old key
+    /// implies.
+    /// </summary>
     public static IEnumerable<AgentKey> FindMixed(IReadOnlyList<MapValue> files)
     {
         return Translated.Where(key => files.Any(file => Has(file, key) && IsRelatedInOtherFile(key, file)));
@@ -37,7 +40,8 @@ internal static class OldNames
         var release = version ?? ConsulVersion.Newest;
         if (!release.Has(Feature.OldNamesTranslatedPerFile))
             return files;
-        // A secret gets its own file, so it also meets the settings that are beside it now.
+        // A bundle moves a secret to a file of its own. So an old secret key is also translated if its own file has a
+        // setting that it implies.
         var parted = Translated.Where(key =>
             key.IsSecret && files.Any(file => Has(file, key) && ListImplied(key).Any(k => Has(file, k)))
         );
@@ -79,7 +83,7 @@ internal static class OldNames
         file = Merge.Maps(Nest(replacement.Key, value), Remove(file, key.Names.AsSpan()));
         foreach (var companion in replacement.Companions)
         {
-            // What an old key turns on is on, whatever its file says. What it turns off is only a default.
+            // If the old key implies `true`, that overrides the file's own value. An implied `false` is only a default.
             var turnsOn = companion.Value == "true";
             var implied = Nest(companion.Key, ScalarValue.From(turnsOn));
             file = turnsOn ? Merge.Maps(file, implied) : Merge.Maps(implied, file);

@@ -9,7 +9,10 @@ public static partial class AgentFileFindings
     private const string ExpectServers = "Set `bootstrap_expect` to the number of servers, on all servers.";
     private const string MoveToRole = "Set it only on agents with the other role.";
 
-    /// <summary>For rules whose own help relies on ConsulGen. That of others ends before it mentions it.</summary>
+    /// <summary>
+    /// Replacements for help texts that rely on ConsulGen. The help of other rules is cut off before the first sentence
+    /// about inventories.
+    /// </summary>
     private static readonly Dictionary<string, string> HelpTexts = new(StringComparer.Ordinal)
     {
         ["address-of-another-host"] = "Use an address of this host.",
@@ -36,7 +39,8 @@ public static partial class AgentFileFindings
     };
 
     /// <summary>
-    /// The same for rules with several causes, each with words of its message. The steps keep a running cluster up.
+    /// Replacements for rules with several causes. <c>Cause</c> is a part of the message. The steps in these texts keep
+    /// a running cluster up.
     /// </summary>
     private static readonly (string Rule, string Cause, string Help)[] HelpsByCause =
     [
@@ -89,7 +93,8 @@ public static partial class AgentFileFindings
         var causes =
             from finding in findings
             group finding by (finding.Span.Path, finding.Rule, Message: Mask(finding.Message)) into inFile
-            // A file can have the same mistake twice.
+            // A file can have the same mistake twice. The index keeps these apart, so only findings of different files
+            // are combined.
             from item in inFile.Index()
             group item.Item by (inFile.Key.Rule, inFile.Key.Message, item.Index);
         var first = causes.ToDictionary(c => c.First(), Combine);
@@ -104,7 +109,7 @@ public static partial class AgentFileFindings
         foreach (var row in HelpsByCause)
             if (row.Rule == rule && message.Contains(row.Cause, StringComparison.Ordinal))
                 return row.Help;
-        // A later sentence can depend on the one before it.
+        // Drop everything from the first sentence about inventories, because later sentences can depend on it.
         var sentences = SentenceGap().Split(help ?? "").TakeWhile(s => !InventoryTerm().IsMatch(s));
         return HelpTexts.GetValueOrDefault(rule) ?? (string.Join(' ', sentences) is [_, ..] rest ? rest : null);
     }

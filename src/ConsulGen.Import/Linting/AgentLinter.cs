@@ -12,7 +12,7 @@ namespace ConsulGen.Import;
 public sealed class AgentLinter
 {
     /// <summary>These rules are about inventories, or about files that ConsulGen writes.</summary>
-    private static readonly ImmutableHashSet<string> OfInventories =
+    private static readonly ImmutableHashSet<string> InventoryRules =
     [
         "agent-uses-system-directory",
         "flag-configures-agent",
@@ -27,7 +27,7 @@ public sealed class AgentLinter
     ];
 
     /// <summary>These rules need all servers of a cluster.</summary>
-    private static readonly ImmutableHashSet<string> OfClusters =
+    private static readonly ImmutableHashSet<string> ClusterRules =
     [
         "auto-encrypt-refused",
         "bootstrap-expect-count",
@@ -39,7 +39,8 @@ public sealed class AgentLinter
         "unknown-service",
     ];
 
-    private static readonly ImmutableHashSet<string> OfAddresses = ["datacenter-not-joined", "retry-join-unreachable"];
+    /// <summary>These rules need all servers, and the IP address of each host.</summary>
+    private static readonly ImmutableHashSet<string> AddressRules = ["datacenter-not-joined", "retry-join-unreachable"];
 
     private readonly ImportResult _import;
 
@@ -67,12 +68,12 @@ public sealed class AgentLinter
         var hosts = Assumptions.AddReleases(readable, new FindingBag());
         StartConditions.Check(hosts, import, findings);
         CheckDataDirectories(hosts, import, findings);
-        var skipped = OfInventories;
+        var skipped = InventoryRules;
         // A file with a syntax error can hide a server.
         if (!ShowsAllServers(hosts) || broken.Count > 0)
-            skipped = skipped.Union(OfClusters).Union(OfAddresses);
+            skipped = skipped.Union(ClusterRules).Union(AddressRules);
         if (!hosts.All(h => Address.IsIP(h.Address)))
-            skipped = skipped.Union(OfAddresses);
+            skipped = skipped.Union(AddressRules);
         if (import.Agents.Any(h => h.Consul["version"] is null))
             skipped = skipped.Union(["known-bad-release", "unmaintained-release"]);
         var root = hosts.IsEmpty ? null : new AgentLinter(import).CreateInventory(hosts);
@@ -88,7 +89,10 @@ public sealed class AgentLinter
         return compilation with { Findings = AgentFileFindings.Adapt(reported, hosts) };
     }
 
-    /// <summary>Only an agent's whole command shows that no flag and no other file has the setting.</summary>
+    /// <summary>
+    /// Reports agents without a data directory. This needs the agent's command and all of its files, because a flag or
+    /// an unread file could set it.
+    /// </summary>
     private static void CheckDataDirectories(IEnumerable<ImportedHost> hosts, ImportResult import, FindingBag findings)
     {
         if (import.Findings.Any(f => f is { Rule: ImportRules.Todo, Span.Exists: true }))
@@ -118,7 +122,10 @@ public sealed class AgentLinter
         agent.Files.Any(f => f.DirectoryPath == ImportPath.ParentOf(path))
         || agent.Location.Host == ImportPath.FromPath(ImportPath.ParentOf(path)).Host;
 
-    /// <summary>Servers can share a file that has no address, and a directory can lack some servers.</summary>
+    /// <summary>
+    /// Whether the files describe all servers. They may not, because servers can share a file that has no address, and
+    /// a directory can lack some servers.
+    /// </summary>
     private static bool ShowsAllServers(ImmutableArray<ImportedHost> hosts)
     {
         var servers = hosts.Where(host => host.IsServer).ToList();
@@ -130,13 +137,16 @@ public sealed class AgentLinter
                 : servers.All(server => Address.IsIP(server.Address));
     }
 
-    /// <summary>Import skips what doesn't look like an agent's file. Consul reads all in its directory.</summary>
+    /// <summary>
+    /// The files that import skipped, but that Consul would read. Import skips what doesn't look like an agent's file,
+    /// but Consul reads all files in its directory.
+    /// </summary>
     internal static IEnumerable<SourceText> FindSkippedFiles(ImportResult import)
     {
         var read = import.Agents.SelectMany(h => h.Found.Files).Select(f => f.Path).ToHashSet(StringComparer.Ordinal);
         var directories = import.Agents.SelectMany(h => h.Found.Files.Select(f => f.DirectoryPath).Distinct());
         var own = directories.CountBy(d => d).Where(d => d.Value == 1).Select(d => d.Key).ToHashSet();
-        // A syntax error beside a dollar sign looks like a template.
+        // Files with a to-do count too, because a syntax error beside a dollar sign looks like a template.
         var todos = import.Findings.Where(f => f.Rule == ImportRules.Todo).Select(f => f.Span.Path).ToHashSet();
         var named = import.Agents.SelectMany(h => h.Found.Launch?.Command.Paths ?? []).ToHashSet();
         return import.Files
@@ -183,7 +193,8 @@ public sealed class AgentLinter
     private YamlMapping CreateHost(ImportedHost host, MapValue shortened)
     {
         var agent = MapValue.Sorted(host.Agent.Entries.Concat(shortened.Entries.Where(e => host.Agent[e.Key] is null)));
-        // Otherwise, the first datacenter would get a derived value that equals Consul's default.
+        // Turn off the derived `primary_datacenter`. The first datacenter would otherwise get a value that its files
+        // don't have.
         agent = Merge.Maps(MapValue.Derived(("primary_datacenter", new ScalarValue(ScalarKind.Null, "null"))), agent);
         var address = host.Agent["advertise_addr"] ?? host.Agent["bind_addr"];
         return Map(
@@ -198,7 +209,10 @@ public sealed class AgentLinter
         );
     }
 
-    /// <summary>Consul's packages have <c>Type=notify</c>, which works for an agent that joins others.</summary>
+    /// <summary>
+    /// The unit's directives for the rules. <c>Type=notify</c> is left out for an agent that joins others, because
+    /// Consul's packages have it, and it works there.
+    /// </summary>
     private static MapValue ReadUnit(ImportedHost host)
     {
         var service = UnitReader.ReadService(host.Found.Launch?.UnitFiles ?? []);
@@ -212,7 +226,7 @@ public sealed class AgentLinter
         var span = value.Span.Exists ? value.Span : around;
         return value switch
         {
-            // Rules compare gossip keys, and check the form of tokens.
+            // Secrets get their real values back, because rules compare gossip keys and check the form of tokens.
             SecretValue secret => _import.Values.TryGetValue(secret, out var text)
                 ? Text(span, text.Replace("${", "$${", StringComparison.Ordinal))
                 : Map(span, ("secret", Text(span, secret.Name))),

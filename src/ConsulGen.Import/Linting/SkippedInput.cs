@@ -2,7 +2,10 @@ using ConsulGen.Core.Text;
 
 namespace ConsulGen.Import;
 
-/// <summary>Finds what <see cref="AgentLinter"/> doesn't judge, so that "no problems" promises no more.</summary>
+/// <summary>
+/// Finds the input that <see cref="AgentLinter"/> doesn't check, so that a report without problems can say what it
+/// doesn't cover.
+/// </summary>
 public static class SkippedInput
 {
     /// <summary>The directives outside of <c>[Service]</c> that each unit has.</summary>
@@ -36,8 +39,9 @@ public static class SkippedInput
 
     private static bool IsSkipped(IniText.Line line)
     {
-        if (line.Section == "Service" || line.Setting is not var (key, value))
+        if (line.Section == "Service" || line.Setting is not { } setting)
             return false;
+        var (key, value) = setting;
         if (Routine.Contains(key) || value == "network-online.target")
             return false;
         var needsConsulsFiles = StartConditions.Directives.Contains(key)

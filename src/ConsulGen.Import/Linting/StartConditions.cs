@@ -11,14 +11,14 @@ internal static class StartConditions
     public static void Check(IEnumerable<ImportedHost> hosts, ImportResult import, FindingBag findings)
     {
         var files = import.Files.ToLookup(file => ImportPath.FromPath(file.Path));
-        // Other files can get another name on their way to the host.
+        // Only files with a known path on the host are checked. Others can get another name on their way there.
         foreach (var agent in hosts.Select(host => host.Found).Where(agent => agent.Location.OnHost is not null))
             foreach (var line in ListConditions(agent.Launch?.UnitFiles ?? []))
             {
                 var (directive, path) = line.Setting!.Value;
                 var mayBeEmpty = directive.EndsWith("Exists", StringComparison.Ordinal);
                 var isMet = files[agent.Location with { OnHost = path }].Any(f => mayBeEmpty || f.Text.Length > 0);
-                // The files of other programs may not have been copied.
+                // Only Consul's own paths are checked, because the files of other programs may not have been copied.
                 var isPlain =
                     path.StartsWith("/etc/consul", StringComparison.Ordinal)
                     && !path.Contains('%', StringComparison.Ordinal);
@@ -32,7 +32,9 @@ internal static class StartConditions
             }
     }
 
-    /// <summary>An empty value resets the earlier ones.</summary>
+    /// <summary>
+    /// The unit's conditions, last first. Those before an empty value are left out, because that resets them.
+    /// </summary>
     private static IEnumerable<IniText.Line> ListConditions(IEnumerable<SourceText> unitFiles) =>
         unitFiles
             .SelectMany(file => IniText.Lines(file))

@@ -97,7 +97,10 @@ public sealed record AgentSettings(string Version, bool EncryptsGossip, IReadOnl
         ("tls.internal_rpc.verify_server_hostname", "TLS.InternalRPC.VerifyServerHostname"),
     ];
 
-    /// <summary>If a later Consul renames one of these fields, its safe default must not pass for the value.</summary>
+    /// <summary>
+    /// An answer without these keys is rejected. If a later Consul renamed one of the fields, checks would otherwise
+    /// take its safe default for the real value.
+    /// </summary>
     private static readonly string[] RequiredKeys =
     [
         "acl.enabled",
@@ -178,7 +181,7 @@ public sealed record AgentSettings(string Version, bool EncryptsGossip, IReadOnl
                 (_, var text) => text,
             };
         var items = field.EnumerateArray().Select(Text).OfType<string>();
-        // Of a cloud's join entry, only the provider is no secret.
+        // Keep only the provider of a cloud join entry, because the rest can contain secrets.
         if (key == "retry_join")
             items = items.SelectMany(i => i.Split(' ')).Where(w => w.StartsWith("provider=", StringComparison.Ordinal));
         if (key.StartsWith("addresses.", StringComparison.Ordinal))

@@ -181,6 +181,7 @@ public sealed record Peering(
 
     /// <summary>Tells whether the peer has sent nothing for a long time. False if that is unknown.</summary>
     public bool IsSilent(DateTimeOffset now) =>
+        // The comparisons are negated, so that a missing time counts as silence.
         StreamStatus is { } stream
         && !(now - stream.LastHeartbeat < MaxSilence)
         && !(now - stream.LastReceive < MaxSilence);

@@ -76,7 +76,7 @@ public sealed record ClusterInventory(string Text, Dictionary<string, string> Fi
         static Member ToMember(RaftPeer peer)
         {
             var host = peer.Address[..Math.Max(0, peer.Address.LastIndexOf(':'))].Trim('[', ']');
-            return new(peer.Node, host, Alive, new("consul"));
+            return new Member(peer.Node, host, Alive, new MemberTags(Role: "consul"));
         }
     }
 
@@ -100,7 +100,8 @@ public sealed record ClusterInventory(string Text, Dictionary<string, string> Fi
     {
         var objects = live.Objects.OrderBy(o => o.Title, StringComparer.Ordinal).ToList();
         var leftOut = live.LeftOut.ToList();
-        // Without one object, another one can get an error, such as a role without its policy.
+        // Repeat until nothing is rejected. Removing one object can cause an error in another one, such as a role
+        // without its policy.
         while (FindRejected(hosts, objects) is { Count: > 0 } rejected)
         {
             leftOut.AddRange(rejected.Select(r => (r.Key, $"an inventory can't have it. {r.Value.TrimEnd('.')}")));
@@ -214,9 +215,9 @@ public sealed record ClusterInventory(string Text, Dictionary<string, string> Fi
                 ),
                 _ => [],
             };
-            return children.LastOrDefault(c => SourceSpan.Compare(c.Span, span) <= 0) is ({ } key, _, var child)
-                ? Locate(child, span, $"{parent}{key}\n").Prepend(parent + key)
-                : [];
+            // The position is in the last child that starts before it. The key is null if there is none.
+            var (key, _, child) = children.LastOrDefault(c => SourceSpan.Compare(c.Span, span) <= 0);
+            return key is null ? [] : Locate(child, span, $"{parent}{key}\n").Prepend(parent + key);
         }
     }
 }

@@ -116,11 +116,15 @@ public sealed partial class LiveObjects(ApiReader read, string? directory)
 
     private static string Query(string datacenter) => "?dc=" + Uri.EscapeDataString(datacenter);
 
-    /// <summary>The items of all answers. An answer can also be one item. Consul 1.7 lacks many features.</summary>
+    /// <summary>
+    /// Reads the items of all answers. An answer can also be a single item. An error about a feature that is off or
+    /// missing isn't a problem, because versions such as 1.7 lack many features.
+    /// </summary>
     private List<JsonObject> List(string subject, params IReadOnlyList<string> paths)
     {
         var answers = paths.Count > 0 ? read(paths) : [];
-        foreach (var problem in answers.Select(a => a.Problem).OfType<string>().Where(p => !IsOff().IsMatch(p)).Take(1))
+        var problems = answers.Select(a => a.Problem).OfType<string>();
+        if (problems.FirstOrDefault(p => !DisabledFeature().IsMatch(p)) is { } problem)
             Problems.Add($"Can't read {subject}. {problem}");
         return
         [
@@ -219,7 +223,10 @@ public sealed partial class LiveObjects(ApiReader read, string? directory)
         }
     }
 
-    /// <summary>Consul doesn't replicate them, but an inventory gives the same ones to each datacenter.</summary>
+    /// <summary>
+    /// Reads the auth methods. Consul doesn't replicate them, but an inventory gives the same ones to each datacenter.
+    /// So a method is imported only if all datacenters have it alike.
+    /// </summary>
     private void ReadAuthMethods(IReadOnlyList<string> datacenters)
     {
         const string Subject = "the auth methods";
@@ -272,7 +279,8 @@ public sealed partial class LiveObjects(ApiReader read, string? directory)
             Add(title, ["config_entries", title], body, reason);
         }
 
-        // Since Consul 1.9, these are the entries of the kind service-intentions.
+        // Since Consul 1.9, intentions are entries of the kind service-intentions, which were read above. Older
+        // intentions can only be listed as left out.
         if (read(["config/service-intentions" + query])[0].Value is null)
             foreach (var intention in List("the intentions", "connect/intentions" + query))
                 LeftOut.Add(
@@ -347,7 +355,8 @@ public sealed partial class LiveObjects(ApiReader read, string? directory)
             Add($"key {name}{place}", [.. level, "kv", name], body, reason, hasFile ? text : null);
         }
 
-        // A key can also be the prefix of others, so its file can't be in their directory.
+        // All files are in one directory, with `--` for each slash. A key can also be the prefix of other keys, so its
+        // file would collide with their directory.
         static string NameFile(string key) =>
             Slug.CreateCaseSafe(
                 AmbiguousDashes().IsMatch(key) ? key + "/" : key.Replace("/", "--", StringComparison.Ordinal)
@@ -379,7 +388,8 @@ public sealed partial class LiveObjects(ApiReader read, string? directory)
 
     private void Add(string title, string[] path, Value body, string? reason = null, string? fileText = null)
     {
-        // The rules of a policy have the names of keys and services, and files are checked as a whole.
+        // Policies and files were already checked as whole texts. The names of keys and services in a policy's rules
+        // must not be taken for the names of secrets.
         var hasSecret = path is not ["acl", "policies", _] && fileText is null && HasSecret(body);
         if ((reason ?? (hasSecret ? Secret : null)) is { } cause)
             LeftOut.Add((title, cause));
@@ -468,7 +478,7 @@ public sealed partial class LiveObjects(ApiReader read, string? directory)
         MapValue.InOrder(map.Entries.Select(e => (e.Key, e.Value)).Concat(others));
 
     [GeneratedRegex("invalid config entry kind|must be enabled|[Ll]ocal tokens")]
-    private static partial Regex IsOff();
+    private static partial Regex DisabledFeature();
 
     /// <summary>With these, two keys could get the same name if two dashes stood for each slash.</summary>
     [GeneratedRegex("--|-/|/-")]

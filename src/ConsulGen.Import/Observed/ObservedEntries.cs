@@ -27,7 +27,7 @@ public static partial class ObservedEntries
             case JsonValueKind.String when value.GetString() is { } text:
                 if (text is "" or "/" || LiveFields.Shown.Contains(key))
                     return text;
-                // An upgrade depends on the version of Envoy's API that custom JSON uses.
+                // Custom JSON keeps the name of a type of Envoy's v2 API, because the checks of upgrades look for it.
                 return EnvoyType().Match(text) is { Success: true } type ? type.Value : Hidden;
             default:
                 return JsonValue.Create(value.Clone());

@@ -38,7 +38,8 @@ public static class ObservedJson
         try
         {
             var cluster = JsonSerializer.Deserialize(json, options.For<ObservedCluster>());
-            // The parser doesn't decode the texts of free-form JSON, so a broken one would fail later.
+            // The parser doesn't decode the texts of free-form JSON. Writing each entry makes a broken text fail now,
+            // and not later.
             foreach (var entry in cluster?.ConfigEntries.Value ?? [])
                 entry.ToJsonString();
             return cluster is { Format: ObservedCluster.CurrentFormat, Datacenters: [_, ..] } ? cluster : null;
@@ -52,7 +53,9 @@ public static class ObservedJson
     public static JsonTypeInfo<T> For<T>(this JsonSerializerOptions options) =>
         (JsonTypeInfo<T>)options.GetTypeInfo(typeof(T));
 
-    /// <summary>The serializer checks only the annotations of properties.</summary>
+    /// <summary>
+    /// Rejects null items in lists and maps. The serializer itself checks only the annotations of properties.
+    /// </summary>
     private static void RejectNullItems(JsonTypeInfo type)
     {
         if (type.Kind is JsonTypeInfoKind.Enumerable or JsonTypeInfoKind.Dictionary)

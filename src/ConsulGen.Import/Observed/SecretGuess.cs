@@ -39,6 +39,7 @@ public sealed partial class SecretGuess(IEnumerable<string> known)
     {
         var kinds = word.Where(char.IsAsciiLetterOrDigit).Select(char.GetUnicodeCategory).ToList();
         var changes = kinds.Zip(kinds.Skip(1)).Count(pair => pair.First != pair.Second);
+        // The word has all three kinds, and the kind changes at more than 2 in 5 characters.
         return kinds.Distinct().Count() == 3 && changes * 5 > kinds.Count * 2;
     }
 

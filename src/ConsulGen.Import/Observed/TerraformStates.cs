@@ -25,7 +25,7 @@ internal static partial class TerraformStates
                 states[name] = name;
         }
 
-        // Other programs use this name too.
+        // A `.lock` key counts only below a known state, because other programs use this name too.
         foreach (var state in states.Values.Distinct().ToList())
             states[state + "/.lock"] = state;
         return states;

@@ -24,7 +24,8 @@ internal static class CommonValues
         var rests = maps.Select(_ => ImmutableArray.CreateBuilder<Entry>()).ToArray();
         foreach (var (key, present) in ByKey(maps))
         {
-            // Without this limit, services named after their host would give as many keys as levels.
+            // A key that too many levels lack stays where it is. Without this limit, services named after their host
+            // would give as many keys to compare as there are levels.
             if (IsRare(maps.Length - present.Count, maps.Length))
             {
                 foreach (var (at, value) in present)
@@ -85,7 +86,7 @@ internal static class CommonValues
         // Levels without the key use the derived value, which a null would remove.
         if (without > 0 && (IsDerived(path) || IsNull(frequent.Key)))
             return null;
-        // Mappings are merged, so one can't replace another.
+        // A differing mapping can't override the shared value, because inheritance merges mappings.
         return frequent.Count() < present.Count && present.Exists(v => v is MapValue) ? null : frequent.Key;
     }
 

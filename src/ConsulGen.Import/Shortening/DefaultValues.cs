@@ -25,7 +25,9 @@ internal static class DefaultValues
     /// <returns>The agent's configuration without its defaults.</returns>
     public static MapValue Remove(Agent agent) => Remove(agent.Config, "", agent);
 
-    /// <summary>Installers give clients the default ports of servers too.</summary>
+    /// <summary>
+    /// Whether a value is the default. The default ports of servers count on clients too, where installers set them.
+    /// </summary>
     public static bool IsDefault(string path, Value value, Agent agent) =>
         EffectiveDefault.IsDefault(path, value, agent)
         || (path is "ports.server" or "ports.serf_wan" && $"{value}" == AgentKeys.Instance.Find(path)!.Default);
@@ -37,7 +39,8 @@ internal static class DefaultValues
         foreach (var entry in map.Entries)
         {
             var path = prefix + entry.Key;
-            // The block `tls` would turn verification on. Local scripts must outlast a ban of remote ones.
+            // `verify_*: false` stays, because the inventory's block `tls` would otherwise turn verification on.
+            // `enable_local_script_checks` stays, so that local scripts keep working if remote ones are turned off.
             var isKept =
                 KeysToKeep.Contains(path)
                 || entry.Key.StartsWith("verify_", StringComparison.Ordinal)

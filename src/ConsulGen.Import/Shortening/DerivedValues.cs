@@ -38,15 +38,16 @@ internal static class DerivedValues
     public static ImmutableArray<MapValue> Without(ImmutableArray<ImportedHost> hosts, Federation federation)
     {
         var agents = Resolve(hosts, federation).Agents.ToDictionary(a => (a.Datacenter, a.Name));
-        // A datacenter that is added later must not become the primary.
+        // In a federation, `primary_datacenter` stays even if it equals the derived value, so that a datacenter that is
+        // added later can't become the primary.
         var isFederated = hosts.Select(h => h.Datacenter).Distinct(StringComparer.Ordinal).Skip(1).Any();
-        return [.. hosts.Select(host => Rest(host, agents[(host.Datacenter, host.Name)], isFederated))];
+        return [.. hosts.Select(host => RemoveDerived(host, agents[(host.Datacenter, host.Name)], isFederated))];
     }
 
-    private static MapValue Rest(ImportedHost host, Agent derived, bool isFederated)
+    private static MapValue RemoveDerived(ImportedHost host, Agent derived, bool isFederated)
     {
         var entries = ImmutableArray.CreateBuilder<Entry>();
-        // Somebody has chosen each value of a bundle.
+        // Defaults stay if the files come from a bundle, because somebody has written them into its inventory.
         var own = host.Found.Host is null ? DefaultValues.Remove(derived with { Config = host.Agent }) : host.Agent;
         foreach (var entry in own.Entries)
         {
@@ -58,7 +59,8 @@ internal static class DerivedValues
                 entries.Add(entry);
         }
 
-        // Somebody has joined such an agent by hand. A client leaves when it stops, and would stay alone.
+        // A collected agent without a join list was joined by hand. It gets the derived `retry_join`, because a client
+        // leaves when it stops, and would then stay alone.
         var needsJoin = !host.Found.Facts.IsEmpty && host.Agent["start_join"] is null;
         foreach (var key in needsJoin ? Keys.Remove("retry_join") : Keys)
             if (host.Agent[key] is null && !SettingComparison.IsSame(key, null, derived.Config[key], derived))

@@ -27,15 +27,15 @@ internal static class HostPlaceholders
         if (!Array.TrueForAll(values, v => v.Value is MapValue))
         {
             var written = Array.ConvertAll(values, v => v.Value);
-            // A host's address in a value certainly means the host, even with a single host. Its name can also be an
-            // ordinary word.
+            // A host's address in a value certainly means the host, so it is replaced unless that makes more different
+            // values. A name can be an ordinary word, so names are replaced only if that makes fewer.
             var addressed = Array.ConvertAll(values, v => v.Value.ReplaceStrings(text => WithAddress(text, v.Host)));
             var general = Array.ConvertAll(values, v =>
                 v.Value.ReplaceStrings(text => WithNames(WithAddress(text, v.Host), v.Host))
             );
-            if (Kinds(addressed) > Kinds(written))
+            if (CountDistinct(addressed) > CountDistinct(written))
                 addressed = written;
-            return Kinds(general) < Kinds(addressed) ? general : addressed;
+            return CountDistinct(general) < CountDistinct(addressed) ? general : addressed;
         }
 
         var changed = values.Select(_ => new Dictionary<string, Value>(StringComparer.Ordinal)).ToArray();
@@ -51,7 +51,7 @@ internal static class HostPlaceholders
         return [.. values.Select((v, i) => ((MapValue)v.Value).Select(e => changed[i][e.Key]))];
     }
 
-    private static int Kinds(Value[] values) => values.Distinct(ValueEquality.Instance).Count();
+    private static int CountDistinct(Value[] values) => values.Distinct(ValueEquality.Instance).Count();
 
     private static string WithAddress(string text, ImportedHost host) =>
         Address.IsIP(host.Address) ? Replaced(text, host.Address, "${address}") : text;
@@ -72,7 +72,7 @@ internal static class HostPlaceholders
         for (; at >= 0; at = text.IndexOf(fact, at + 1, StringComparison.Ordinal))
         {
             var end = at + fact.Length;
-            if (at < done || (at > 0 && IsOfWord(text[at - 1])) || (end < text.Length && IsOfWord(text[end])))
+            if (at < done || (at > 0 && IsInWord(text[at - 1])) || (end < text.Length && IsInWord(text[end])))
                 continue;
             var open = text.LastIndexOf("${", at, StringComparison.Ordinal);
             if (open >= 0 && text.IndexOf('}', open) >= end)
@@ -84,7 +84,7 @@ internal static class HostPlaceholders
         return result.Append(text, done, text.Length - done).ToString();
     }
 
-    private static bool IsOfWord(char c) => char.IsLetterOrDigit(c) || c is '.' or '_' or '$' or '{';
+    private static bool IsInWord(char c) => char.IsLetterOrDigit(c) || c is '.' or '_' or '$' or '{';
 }
 
 /// <summary>Escapes <c>${…}</c> in imported values, because it isn't a placeholder there.</summary>

@@ -115,7 +115,9 @@ internal static class HostRanges
 
     private static bool HasOwnIdentity(ImportedHost host) => host.NodeId is not null || host.AnsibleName is not null;
 
-    /// <summary>Within a host range, the text would be read as a range too.</summary>
+    /// <summary>
+    /// Whether a value has text that looks like a range. In an entry for several hosts, it would be expanded too.
+    /// </summary>
     private static bool HasRange(Value value) => value.Texts().Any(text => HostRange.Parse(text) is not null);
 
     /// <summary>How the name and the addresses count up from one host to the next.</summary>

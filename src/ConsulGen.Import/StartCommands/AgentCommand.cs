@@ -147,7 +147,8 @@ public sealed record AgentCommand(string Binary, MapValue Lists, MapValue Values
                 isDev = true;
         }
 
-        // What it adds before all files (agent/config/default.go, DevSource), as far as a cluster needs it.
+        // `-dev` sets defaults that files can override (agent/config/default.go, DevSource). Only those that a cluster
+        // needs are added here.
         if (isDev)
             lists.Insert(
                 0,
@@ -163,10 +164,13 @@ public sealed record AgentCommand(string Binary, MapValue Lists, MapValue Values
         };
     }
 
-    /// <summary>An inventory rejects such paths.</summary>
+    /// <summary>Replaces <c>//</c> in a path, which an inventory would reject.</summary>
     public static string WithoutDoubleSlashes(string path) => path.Replace("//", "/", StringComparison.Ordinal);
 
-    /// <summary>Names only a variable, because the rest of the argument can be a secret.</summary>
+    /// <summary>
+    /// Reports an argument without a flag. The message shows it only if it is a variable, because any other text can be
+    /// a secret.
+    /// </summary>
     private static void ReportArgument(string argument, SourceSpan span, FindingBag findings) =>
         findings.Add(
             ImportRules.Todo,

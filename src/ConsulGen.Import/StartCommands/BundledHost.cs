@@ -31,7 +31,9 @@ public sealed record BundledHost(
         return new BundledHost(
             settings["role"].FirstOrDefault(""),
             settings["version"].Select(ConsulVersion.Parse).FirstOrDefault(),
-            template is null ? MapValue.Empty : (MapValue)Named(ConfigText.Read(template, findings) ?? MapValue.Empty),
+            template is null
+                ? MapValue.Empty
+                : (MapValue)ReplaceSecretMarks(ConfigText.Read(template, findings) ?? MapValue.Empty),
             [.. ReadSecrets(settings)]
         )
         {
@@ -61,7 +63,7 @@ public sealed record BundledHost(
         }
     }
 
-    private static Value Named(Value value) =>
+    private static Value ReplaceSecretMarks(Value value) =>
         value.ReplaceScalars(scalar =>
             IsSecretMark(scalar.Text) ? new SecretValue(scalar.Text[1..^1]) { Origin = scalar.Origin } : scalar
         );

@@ -98,7 +98,7 @@ internal static partial class UnitReader
             lines = lines.ConvertAll(l => l with { Text = Instance().Replace(l.Text, _ => instance) });
         var start = lines.FindLast(l => l.Setting is ("ExecStart", { Length: > 0 }));
         var variables = Variables(lines.Select(l => l.Setting!.Value), fileAt);
-        if (start?.Setting is not var (_, text))
+        if (start?.Setting is not { Value: var text })
             return null;
         var command = running ?? AgentCommand.Find(Expand(text, variables), start.Span, findings);
         if (command is null)
@@ -108,14 +108,15 @@ internal static partial class UnitReader
         lines.RemoveAll(l =>
             l.Setting is ("Environment", var set) && ShellWords.Split(set).All(w => used.Contains(w.Split('=')[0]))
         );
-        // The new unit has a RuntimeDirectory for the PID file.
+        // Drop the commands that prepare the directory of the PID file. The new unit has a RuntimeDirectory for it.
         var runtime = ImportPath.ParentOf(command.Values.Text("pid_file") ?? "");
         lines.RemoveAll(l => l.Setting is ("ExecStartPre", var before) && OnlyPrepares(before, [runtime]));
         var user = Last("User");
         var group = Last("Group");
         lines.RemoveAll(l => l.Setting?.Key is "ExecStart" or "Group" or "User");
         List<(string, Value)> install = [];
-        // A package owns its unit, so ours goes where it hides that one.
+        // Only a bundle's unit keeps its directory. A package owns its unit, so the new unit goes to the default
+        // directory, where it hides that one.
         if (directory is not null && directory != ConsulInstall.Default.UnitDir && IsOfBundle(source))
             install.Add(("unit_dir", ScalarValue.From(directory)));
         if (!IsOfBundle(source) || Last("ProtectSystem") is null)
@@ -204,7 +205,8 @@ internal static partial class UnitReader
             var hasStandardValue = values is [var written] && Standard.Contains((key, written));
             if (isReplaced || hasStandardValue)
                 continue;
-            // Commands can name the old files, and have passwords. Only a template unit has an instance.
+            // Commands and credentials are dropped, because they can name the old files and contain passwords. So are
+            // values with `%i`, because the new unit isn't a template and has no instance.
             var isCommand = key.StartsWith("Exec", StringComparison.Ordinal);
             if (isCommand || key == "SetCredential" || values.Exists(Instance().IsMatch))
             {

@@ -99,7 +99,7 @@ public sealed class ImportVerification
     {
         foreach (var gap in Describe(_gaps))
             yield return gap;
-        // Deleting a to-do doesn't make its file readable.
+        // A file with a to-do is a gap even if the user has deleted the to-do, because import still can't read it.
         var notes = import.Notes.Where(note => note.Finding.Span.Exists && ShowsGap(note.Finding));
         foreach (var file in notes.SelectMany(note => note.OtherFiles.Prepend(note.Finding.Span.Path)).Distinct())
             yield return $"{file}: Import skipped or guessed some settings. Compare them by hand.";
@@ -130,7 +130,7 @@ public sealed class ImportVerification
             _found.Add(difference with { Before = Masked(difference.Before, difference.Key) });
     }
 
-    /// <summary>A difference is printed, and the old files contain secrets.</summary>
+    /// <summary>Hides the secrets in an old value, because differences are printed.</summary>
     private Value? Masked(Value? value, string key) =>
         value switch
         {
@@ -216,6 +216,7 @@ public sealed class ImportVerification
             var becomes = after.GetValueOrDefault(key);
             if (MeanTheSame(previous, becomes))
                 continue;
+            // The new unit's RuntimeDirectory replaces commands that only created that directory.
             var isReplaced = previous is null
                 ? key is "RuntimeDirectory" or "RuntimeDirectoryMode"
                 : becomes is null && previous.Split('\n').All(command => UnitReader.OnlyPrepares(command, runtime));
@@ -267,7 +268,9 @@ public sealed class ImportVerification
     private static ImmutableArray<string> ReadEnvironment(Dictionary<string, string> unit) =>
         ShellWords.Split(unit.GetValueOrDefault("Environment", "").Replace('\n', ' '));
 
-    /// <summary>A build joins agents by address, and old files often by name.</summary>
+    /// <summary>
+    /// Replaces host names in the old <c>retry_join</c> with addresses, which is what a build writes.
+    /// </summary>
     private MapValue WithAddresses(MapValue config, Agent agent)
     {
         return config.Select(entry => entry.Key == "retry_join" ? ResolveList(entry.Value) : entry.Value);
@@ -318,7 +321,7 @@ public sealed class ImportVerification
 
     private static bool IsSame(string path, Value? before, Value? after, Agent agent)
     {
-        // The value of a secret isn't in the bundle.
+        // The bundle has only a mark for a secret, so any old value counts as the same.
         if (before is not null && after is ScalarValue scalar && BundledHost.IsSecretMark(scalar.Text))
             return true;
         if (SettingComparison.IsSame(path, before, after, agent))

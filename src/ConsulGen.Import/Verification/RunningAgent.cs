@@ -65,7 +65,8 @@ internal static class RunningAgent
         void Add(string name, string running, string wanted)
         {
             var after = wanted == "" ? null : ScalarValue.From(wanted);
-            differences.Add(new(agent.Datacenter, [agent.Name], name, ScalarValue.From(running), after, true));
+            var before = ScalarValue.From(running);
+            differences.Add(new ImportDifference(agent.Datacenter, [agent.Name], name, before, after, IsRunning: true));
         }
     }
 
@@ -95,7 +96,8 @@ internal static class RunningAgent
             return Word(tls.VerifyServerHostname is not null || tls.Find(TlsSettings.Rpc, key.Name) is { IsOn: true });
         if (key.Name == "verify_incoming" && side is not null)
             return Word(tls.VerifyIncoming(side) is not null);
-        // A client reports the ports of servers too, although it doesn't open them.
+        // The ports of servers are looked up like other keys below, because a client reports them too, although it
+        // doesn't open them.
         if (key.Names[0] == "ports" && key.Name is not ("server" or "serf_wan"))
             return Math.Max(agent.Ports[key.Name].Number, 0).ToString(CultureInfo.InvariantCulture);
         switch (key.Path)
@@ -128,7 +130,7 @@ internal static class RunningAgent
             return true;
         if (key.Names[0] == "ports" && running.StartsWith('-'))
             return wanted == "0" || wanted.StartsWith('-');
-        // Consul applies some defaults only later.
+        // An empty or zero value equals the default, because Consul applies some defaults only later.
         if (running is "" or "0" or "0s" && Normalize(wanted) == Normalize(EffectiveDefault.Find(key, agent) ?? ""))
             return true;
         return Normalize(running) == Normalize(wanted);

@@ -12,11 +12,13 @@ internal static class UnitDirectives
         var isProgram = text.Contains("[program:", StringComparison.Ordinal);
         foreach (var line in IniText.Lines(new SourceText("", text), indented: isProgram))
         {
-            if (line.Section is "Unit" or "Install" || line.Setting is not var (key, value))
+            if (line.Section is "Unit" or "Install" || line.Setting is not { } setting)
                 continue;
+            var (key, value) = setting;
             // In supervisor's files, a comment starts with a space and a semicolon.
             value = isProgram ? value.Split(" ;")[0].Trim() : value;
-            // An empty value resets a directive, but this one drops all capabilities.
+            // An empty value resets a directive. Only an empty CapabilityBoundingSet is a value: it drops all
+            // capabilities.
             if (value.Length == 0 && key != "CapabilityBoundingSet")
                 values.Remove(key);
             else if (UnitReader.IsList(key) && values.TryGetValue(key, out var earlier))
