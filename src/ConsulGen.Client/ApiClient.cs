@@ -9,10 +9,13 @@ namespace ConsulGen.Client;
 /// <summary>Asks one agent. It follows no redirect, uses no proxy, and can send only requests that read.</summary>
 public sealed class ApiClient : IDisposable
 {
-    /// <summary>Reading stops here. 20,000 tokens have 7 MB.</summary>
+    /// <summary>The size limit for one answer. For comparison, a list of 20,000 tokens has 7 MB.</summary>
     private const int MaxMegabytes = 256;
 
-    /// <summary>At its limit, an agent closes each new connection. Newer versions first answer with 429.</summary>
+    /// <summary>
+    /// A hint for errors that the connection limit can cause. At that limit, an agent closes each new connection. Newer
+    /// versions first answer with 429.
+    /// </summary>
     private const string ConnectionLimit =
         " Other programs at your address may be using all connections that `limits.http_max_conns_per_client` allows.";
 
@@ -206,7 +209,7 @@ public sealed class ApiClient : IDisposable
             OperationCanceledException { InnerException: TimeoutException } => $"Timed out connecting to {_name}.",
             OperationCanceledException =>
                 $"Timed out after {RequestTimeout.TotalSeconds} s waiting for {path} from {_name}.",
-            // The parser's message can quote the answer.
+            // The parser's own message isn't shown, because it can quote secrets from the answer.
             JsonException => $"The answer of {_name} to {path} is not what Consul sends.",
             InvalidDataException => $"The answer of {_name} to {path} is longer than {MaxMegabytes} MB.",
             HttpRequestException when _certificateProblem is { } problem => $"The certificate of {_name} {problem}",
@@ -272,7 +275,8 @@ public sealed class ApiClient : IDisposable
         )
         {
             var count = await inner.ReadAsync(buffer, cancellationToken);
-            return (_remaining -= count) < 0 ? throw new InvalidDataException() : count;
+            _remaining -= count;
+            return _remaining < 0 ? throw new InvalidDataException() : count;
         }
     }
 }

@@ -69,7 +69,8 @@ internal sealed class CatalogComparison(ApiClient client, string query, Recheck 
             var listedServices = client.Get<NodeServices>("catalog/node-services/" + path);
             var listedChecks = client.Get<IReadOnlyList<CheckStatus>>("health/node/" + path);
             await Task.WhenAll(services, checks, listedServices, listedChecks);
-            // The leader registers the service `consul` and the check `serfHealth`.
+            // The service `consul` and the check `serfHealth` are left out, because the leader registers them, and not
+            // the agent.
             var agentServices = ((await listedServices).Services ?? []).Where(s => s.Id != "consul");
             var ofServices = Compare(
                 (await services).Values.ToLookup(s => s.Id, DescribeEndpoint),
@@ -79,7 +80,7 @@ internal sealed class CatalogComparison(ApiClient client, string query, Recheck 
                 (await checks).Values.ToLookup(c => c.CheckId),
                 (await listedChecks).Where(c => c.CheckId != "serfHealth").ToLookup(c => c.CheckId)
             );
-            // The checks of a service that one side lacks would only repeat that.
+            // If one side lacks a service, its checks aren't reported too.
             var lacking = ofServices.Where(m => m.Kind != MismatchKind.Outdated).Select(m => m.Name).ToHashSet();
             var implied = (await checks).Values.Concat(await listedChecks).Where(c => lacking.Contains(c.ServiceId));
             return ofServices.Concat(ofChecks.ExceptBy(implied.Select(c => c.CheckId), m => m.Name));
@@ -91,7 +92,10 @@ internal sealed class CatalogComparison(ApiClient client, string query, Recheck 
         Func<Task<IEnumerable<Mismatch>>> look
     ) => [.. (await recheck.Confirm(suspects, look)).OrderBy(m => m.Name, StringComparer.Ordinal)];
 
-    /// <summary>With several ports, the agent and the catalog give different values for <c>Port</c> (2.1.0).</summary>
+    /// <summary>
+    /// The address and port to compare. With several ports, <c>Port</c> is ignored, because the agent and the catalog
+    /// then give different values for it (2.1.0).
+    /// </summary>
     private static (string Address, int Port) DescribeEndpoint(ServiceInstance service) =>
         (service.Address, service.Ports is [_, ..] ? 0 : service.Port);
 
@@ -133,6 +137,10 @@ internal sealed class CatalogComparison(ApiClient client, string query, Recheck 
             .Where(n => !n.IsOrchestrated && n.Meta?.Segment is null or "")
             .ExceptBy(members.Select(m => m.Name), n => n.Node, StringComparer.OrdinalIgnoreCase);
 
+    /// <summary>
+    /// Whether an agent wrote this node. Each agent sets the segment in the node's metadata. Without metadata, the
+    /// tagged LAN address shows it.
+    /// </summary>
     private static bool HadAgent(CatalogNode node)
     {
         if (node.IsExternal)

@@ -5,7 +5,10 @@ namespace ConsulGen.Client;
 /// <summary>Reads a running cluster through the agent at the given address, and through its Raft peers.</summary>
 public static class ClusterReader
 {
-    /// <summary>If a load balancer picks one of two agents at random, 1 run in 64 sees only one.</summary>
+    /// <summary>
+    /// The number of extra requests that find out whether a load balancer is in front of several agents. If it picks
+    /// one of two agents at random, 1 run in 64 sees only one.
+    /// </summary>
     private const int Probes = 6;
 
     /// <param name="isForAudit">False skips what takes time, and makes an outage an exception.</param>
@@ -43,12 +46,12 @@ public static class ClusterReader
         var entry = new Entry(client, agents, settings, context, isForAudit);
         var local = new DatacenterReader(entry, entry.Self.Datacenter);
         var reading = local.Read();
-        // Consul doesn't list a primary datacenter that it has lost.
+        // Add the primary datacenter, because Consul doesn't list it while it is unreachable.
         var names = (await ListDatacenters(client, reading)).Append(entry.Self.Settings["primary_datacenter"]);
         var others = names.OfType<string>().Except([entry.Self.Datacenter]).Order(StringComparer.Ordinal);
         var remote = Task.WhenAll(others.Select(name => new DatacenterReader(entry, name).Read()));
         ObservedDatacenter[] all = [await reading, .. await remote];
-        // During an outage, the report names that, and not what follows from it.
+        // During an outage, missing members are no error for an audit, whose report names the outage itself.
         var hasOutage = Array.Exists(all, d => d.Leader.Value is null or "") && !local.LacksRights;
         if (all[0].Members.Problem is { } problem && !(hasOutage && isForAudit))
             throw new ApiException(
@@ -109,8 +112,11 @@ public static class ClusterReader
         }
     }
 
-    /// <summary>An agent that can't look up a token answers as if the token were unknown, or lacked a right.</summary>
-    /// <exception cref="OutageException">That is the case.</exception>
+    /// <summary>
+    /// Tells an outage from a wrong token. An agent that can't reach servers to look up a token answers as if the token
+    /// were unknown, or lacked a right.
+    /// </summary>
+    /// <exception cref="OutageException">The servers are unavailable.</exception>
     private static async Task RequireServers(ApiClient client, ConnectionSettings settings)
     {
         var leader = new Observation<string>();

@@ -11,14 +11,20 @@ internal sealed class DatacenterReader(ClusterReader.Entry entry, string name)
 {
     private const string NoLeader = "There is no leader.";
 
-    /// <summary>Consul shows its last complete interval of 10 seconds, so a NaN is gone after 20.</summary>
+    /// <summary>
+    /// How often to ask for metrics that contain a NaN. Consul shows its last complete interval of 10 seconds, so the
+    /// NaN is gone after 20 seconds.
+    /// </summary>
     private const int MetricsAttempts = 9;
 
     private static readonly TimeSpan MetricsPause = TimeSpan.FromSeconds(3);
 
-    private static readonly string[] Disabled = [" must be enabled", "is required for auth methods"];
+    private static readonly string[] DisabledFeatureErrors = [" must be enabled", "is required for auth methods"];
 
-    /// <summary>Certificates have private keys, and Consul derives bound gateways from the other entries.</summary>
+    /// <summary>
+    /// The kinds of entries that aren't read. Certificates contain private keys, and Consul derives bound gateways from
+    /// the other entries.
+    /// </summary>
     private static readonly string[] SkippedKinds = ["inline-certificate", "bound-api-gateway"];
 
     private readonly ApiClient _client = entry.Client;
@@ -61,26 +67,28 @@ internal sealed class DatacenterReader(ClusterReader.Entry entry, string name)
 
         var raft = await Get<RaftConfiguration>("operator/raft/configuration", RuleKind.Operator);
         var peers = raft.Select(configuration => configuration.Servers);
-        var mixed = entry.Agents.Count > 1 ? AskedAgent.BehindLoadBalancer : null;
+        var balancerProblem = entry.Agents.Count > 1 ? AskedAgent.BehindLoadBalancer : null;
         List<AskedAgent> asked = _isLocal
-            ? [.. entry.Agents.Select(agent => new AskedAgent(agent.Name, agent.IsServer, _client, agent, mixed))]
+            ? [.. entry.Agents.Select(a => new AskedAgent(a.Name, a.IsServer, _client, a, balancerProblem))]
             : [];
         try
         {
             var others = (peers.Value ?? []).Where(p => !asked.Exists(a => a.Name == p.Node && a.Problem is null));
             var connecting = Task.WhenAll(others.Select(p => AskedAgent.Connect(entry, name, p)));
-            // Only an agent without ACLs needs the members to know what to ask for.
+            // If the agent has no ACLs, the members must first show whether the servers have them. That decides which
+            // lists can be trusted.
             if (!_rights.HasAcls)
                 _aclProblem = await FindAclProblem(asked.Concat(await connecting), peers.Problem);
             // The comparisons with the catalog wait only for the nodes, and not for the other lists.
             var readingNodes = GetList<IReadOnlyList<CatalogNode>>("catalog/nodes", RuleKind.Node);
             var lists = ReadLists(leader, peers);
             asked.AddRange((await connecting).OrderBy(r => r.Name, StringComparer.Ordinal));
-            // A server sees members that clients don't, such as the second one with the same ID.
+            // Prefer a server, because it sees members that clients don't, such as a second one with the same ID.
             var nearest = asked.Where(r => r.Self is not null).OrderBy(r => !r.IsServer).FirstOrDefault();
             var members = await ReadMembers(nearest);
             var peerings = ReadPeerings(nearest);
-            // A server behind a load balancer may also have answered at its own address.
+            // A server behind a load balancer may also have answered at its own address. Prefer the attempt without a
+            // problem.
             var best = asked.GroupBy(r => r.Name).Select(attempts => attempts.MinBy(r => r.Problem is not null)!);
             var agents = Task.WhenAll(best.Select(r => ReadAgent(r, peers.Value ?? [], members.Value ?? [])));
             var nodes = await readingNodes;
@@ -219,7 +227,10 @@ internal sealed class DatacenterReader(ClusterReader.Entry entry, string name)
         ];
     }
 
-    /// <summary>Autopilot tolerates 250 missing entries, which can take a quiet datacenter an hour to write.</summary>
+    /// <summary>
+    /// Finds servers that don't reach the leader's current index. Autopilot calls them healthy until 250 entries are
+    /// missing, which can take an hour in a quiet datacenter.
+    /// </summary>
     private async Task<Observation<IReadOnlyList<string>>> FindStalledServers(Observation<AutopilotHealth> autopilot)
     {
         if (autopilot.Value is not { } first || !entry.IsForAudit)
@@ -238,8 +249,9 @@ internal sealed class DatacenterReader(ClusterReader.Entry entry, string name)
     }
 
     /// <summary>
-    /// Only the answer to a UDP probe moves a coordinate. A member has none while it is new, or with
-    /// <c>disable_coordinates</c>. One that was alone until now reports its next one within 35 seconds.
+    /// Finds the members whose network coordinate stays at zero. Only the answer to a UDP probe moves a coordinate. A
+    /// member has no coordinate while it is new, or with <c>disable_coordinates</c>. A member that was alone until now
+    /// reports its next coordinate within 35 seconds, so this checks several times.
     /// </summary>
     private async Task<IReadOnlyList<string>> FindMembersAtOrigin(IReadOnlyList<Member> members)
     {
@@ -275,7 +287,10 @@ internal sealed class DatacenterReader(ClusterReader.Entry entry, string name)
         }
     }
 
-    /// <summary>Consul can't encode a gauge that is NaN, as some are after a start or an election.</summary>
+    /// <summary>
+    /// Reads the metrics, and retries if a gauge is NaN. Consul can't encode that value, which some gauges have after a
+    /// start or an election.
+    /// </summary>
     private async Task<AgentMetrics> ReadMetrics(ApiClient client)
     {
         for (var attempt = 1; ; attempt++)
@@ -291,10 +306,13 @@ internal sealed class DatacenterReader(ClusterReader.Entry entry, string name)
         }
     }
 
-    /// <summary>Servers without the service mesh, peering or token replication answer with an error.</summary>
+    /// <summary>
+    /// Turns the error about a disabled feature into an empty observation. Servers without the service mesh, peering or
+    /// token replication answer with such an error.
+    /// </summary>
     private static Observation<T> UnlessDisabled<T>(Observation<T> answer)
         where T : class =>
-        Array.Exists(Disabled, text => answer.Problem?.Contains(text, StringComparison.Ordinal) is true)
+        Array.Exists(DisabledFeatureErrors, text => answer.Problem?.Contains(text, StringComparison.Ordinal) is true)
             ? new()
             : answer;
 
@@ -313,7 +331,10 @@ internal sealed class DatacenterReader(ClusterReader.Entry entry, string name)
         static bool IsFromLogin(ObservedToken token) => !string.IsNullOrEmpty(token.AuthMethod);
     }
 
-    /// <summary>The agent has no ACLs, but the servers behind it can have them. Null if they don't.</summary>
+    /// <summary>
+    /// For an agent without ACLs: why lists can't be trusted, because its servers may have ACLs. Null if no server has
+    /// them.
+    /// </summary>
     /// <param name="refusal">Why the Raft peers are unknown. Servers that deny by default refuse to list them.</param>
     private async Task<string?> FindAclProblem(IEnumerable<AskedAgent> asked, string? refusal)
     {
@@ -333,9 +354,11 @@ internal sealed class DatacenterReader(ClusterReader.Entry entry, string name)
             _rights.FindProblem(RuleKind.Node),
             client
         );
-        // The count is older than the list, so it decides only if the token's rules are unknown. Otherwise, the list
-        // must at least have the agent itself.
-        return members.Value?.Count < ((_rights.UnknownRules ?? _aclProblem) is null ? 1 : self.MemberCount)
+        // The agent's count of members is older than the list, so it is used only if the token's rules are unknown.
+        // Otherwise, the list must at least have the agent itself.
+        var knowsRules = (_rights.UnknownRules ?? _aclProblem) is null;
+        var minimumCount = knowsRules ? 1 : self.MemberCount;
+        return members.Value?.Count < minimumCount
             ? new(Problem: "The token's rules hide some nodes.")
             : members.Select<IReadOnlyList<Member>>(all => [.. all.OrderBy(m => m.Name, StringComparer.Ordinal)]);
     }

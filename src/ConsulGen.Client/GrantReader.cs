@@ -10,7 +10,10 @@ internal sealed class GrantReader(ApiClient client, string datacenter, string qu
     private readonly ConcurrentDictionary<string, Lazy<Task<PolicyText>>> _policies = [];
     private readonly ConcurrentDictionary<string, Lazy<Task<AclLinks>>> _roles = [];
 
-    /// <summary>Without a token of our own, that is the agent's default token, or else the anonymous one.</summary>
+    /// <summary>
+    /// Reads the rules of the token in use. If the user gave none, that is the agent's default token, or else the
+    /// anonymous one.
+    /// </summary>
     public async Task<Observation<IReadOnlyList<Grant>>> ReadOwn()
     {
         try

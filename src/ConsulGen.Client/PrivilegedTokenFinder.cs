@@ -7,7 +7,7 @@ namespace ConsulGen.Client;
 /// <summary>Finds the tokens that never expire, and whose rules let them give themselves any right.</summary>
 internal sealed class PrivilegedTokenFinder(GrantReader reader, IEnumerable<ObservedRole> roles, SecretGuess secrets)
 {
-    /// <summary>Each policy needs a request, and many teams have one for each agent.</summary>
+    /// <summary>The most policies to read. Each needs a request, and many teams have a policy for each agent.</summary>
     private const int MaxPolicies = 200;
 
     /// <summary>The limit for policies whose names differ only in digits.</summary>
@@ -30,7 +30,7 @@ internal sealed class PrivilegedTokenFinder(GrantReader reader, IEnumerable<Obse
             .ToList();
         var chosen = ChoosePolicies(linked);
         var problems = await Task.WhenAll(chosen.Select(ReadRules));
-        // Weighing the rules of each token would take a tenth of the audit.
+        // Skip the tokens that can't have a rule about ACLs. Evaluating all would take a tenth of the audit's time.
         var aboutAcls = _rules.Where(p => p.Value.Any(g => g.Kind == RuleKind.Acl)).Select(p => p.Key).ToHashSet();
         var suspects = nonExpiring.Where(token => HasIndirectPolicies(token) || HasPolicyAboutAcls(token));
         var found = suspects.Select(Describe).OfType<PrivilegedToken>();

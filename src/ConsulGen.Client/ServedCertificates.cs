@@ -54,7 +54,7 @@ internal static class ServedCertificates
         catch (Exception e)
             when (e is SocketException or IOException or AuthenticationException or OperationCanceledException)
         {
-            // Every handshake ends here.
+            // This is expected, because the callback rejects every certificate after it has recorded the chain.
         }
 
         return shown;
@@ -65,9 +65,12 @@ internal static class ServedCertificates
     /// itself.
     /// </summary>
     public static IReadOnlyList<Certificate> Describe(X509Chain chain) =>
-        chain.ChainElements is [var leaf, ..] && leaf.Certificate.RawDataMemory.Span.IndexOf("/agent/client/"u8) < 0
+        chain.ChainElements is [var leaf, ..] && !IsFromAutoEncrypt(leaf.Certificate)
             ? [.. chain.ChainElements.Select(e => Describe(e.Certificate))]
             : [];
+
+    private static bool IsFromAutoEncrypt(X509Certificate2 certificate) =>
+        certificate.RawDataMemory.Span.IndexOf("/agent/client/"u8) >= 0;
 
     /// <summary>The root, and the intermediate that signs now. Null if the mesh has no CA.</summary>
     /// <exception cref="ApiException">A certificate can't be parsed.</exception>
@@ -78,7 +81,8 @@ internal static class ServedCertificates
         try
         {
             var root = X509Certificate2.CreateFromPem(active.RootCert);
-            // After a rotation, the list also has the new root with the old one's signature, which soon expires.
+            // Skip certificates with the root's own key. After a rotation, the list also has the new root with the old
+            // root's signature, which soon expires.
             var signer = (active.IntermediateCerts ?? [])
                 .Select(pem => X509Certificate2.CreateFromPem(pem))
                 .Where(c => !c.GetPublicKey().SequenceEqual(root.GetPublicKey()))

@@ -7,7 +7,10 @@ namespace ConsulGen.Client;
 /// <param name="kinds">Of the configuration entries to compare.</param>
 internal sealed class ServerComparison(IReadOnlyList<string> kinds, TimeProvider clock)
 {
-    /// <summary>A write that is on its way looks like a difference, but not like the same one each time.</summary>
+    /// <summary>
+    /// How often to compare. A write that is on its way looks like a difference, but not like the same difference each
+    /// time.
+    /// </summary>
     private const int Rounds = 3;
 
     private static readonly TimeSpan Pause = TimeSpan.FromSeconds(2);
@@ -31,7 +34,10 @@ internal sealed class ServerComparison(IReadOnlyList<string> kinds, TimeProvider
         return differences.OrderBy(d => d.Name, StringComparer.Ordinal).ToLookup(d => d.Server, d => d.Name);
     }
 
-    /// <summary>Raft counts an entry as applied while it still waits for the state machine.</summary>
+    /// <summary>
+    /// The index of the last entry in the server's data. Pending entries are subtracted, because Raft counts an entry
+    /// as applied while it still waits for the state machine.
+    /// </summary>
     private static async Task<long> ReadAppliedIndex(AskedAgent server)
     {
         var self = await server.Client!.Get<IReadOnlyDictionary<string, JsonElement>>("agent/self");
