@@ -85,7 +85,7 @@ public static class StandardDirectories
     }
 
     /// <summary>Whether every user can create files there.</summary>
-    public static bool IsOpen(string directory) => directory is "/tmp" or "/var/tmp" or "/dev/shm";
+    public static bool IsWorldWritable(string directory) => directory is "/tmp" or "/var/tmp" or "/dev/shm";
 
     /// <summary>Whether the directory is for configuration, in which programs shouldn't write.</summary>
     public static bool IsConfiguration(string directory) =>

@@ -13,7 +13,7 @@ internal sealed class FileInSystemDirectory : LintRule
             foreach (var written in WritableDirectory.UsedBy(agent))
             {
                 var isSystemDirectory = StandardDirectories.OwnerOf(written.Path) == DirectoryOwner.Shared;
-                var isWorldWritable = StandardDirectories.IsOpen(written.Path);
+                var isWorldWritable = StandardDirectories.IsWorldWritable(written.Path);
                 if (!isSystemDirectory || isWorldWritable)
                     continue;
                 // `Path` has no trailing slash, so it is empty for the root directory.
