@@ -7,7 +7,7 @@
 # This affects you if a script or a unit takes that command as proof that the cluster works, and someone later sets
 # discovery_max_stale. The command then prints "consul", and exits with 0.
 #
-# Read keys instead, as "consul kv get -keys" does. That fails with "No cluster leader".
+# Read keys instead, as "consul kv get -keys" does. That fails with status 500.
 #
 # Needs micromamba, curl, and the ports 18300 to 18500 on 127.0.0.1 and 127.0.0.2.
 set -eu
@@ -57,4 +57,4 @@ echo "Actual, /v1/catalog/services?leader: $from_leader"
 echo "Actual, kv get -keys: $keys"
 
 [ "$services" = consul ] && echo "$from_leader" | grep -q 'No cluster leader' &&
-    echo "$keys" | grep -q 'No cluster leader'
+    echo "$keys" | grep -q 'response code: 500'

@@ -52,11 +52,17 @@ read_token_details() {
     CONSUL_HTTP_TOKEN=$token call_agent 20 acl token read -self
 }
 
-# Asks the leader through the agent. With `enable_key_list_policy`, its answer is a denial.
+# Asks the leader through the agent.
 run_ping() {
     local answer status=0
     answer=$(call_agent 20 "${ASK_LEADER[@]}") || status=$?
-    if [[ $status == 0 || $answer == *'response code: 403'*'Permission denied'* ]]; then
+    # With `enable_key_list_policy`, the leader denies that. Old versions don't say whether it has rejected the token
+    # instead, so the catalog must tell.
+    if [[ $answer == *'response code: 403'* ]]; then
+        status=0
+        answer=$(call_agent 20 catalog services) || status=$?
+    fi
+    if [[ $status == 0 ]]; then
         report reaches_servers yes
         require_valid_agent_token
         report_summary 'reaches the servers'
