@@ -15,7 +15,9 @@ public sealed class LintSettings(Profile profile)
 
     /// <summary>The built-in and the custom rules, by name.</summary>
     public IReadOnlyDictionary<string, RuleDescriptor> Rules =>
-        field ??= RuleCatalog.All.Values.Concat(CustomRules).DistinctBy(r => r.Name).ToDictionary(r => r.Name);
+        field ??= CustomRules.IsEmpty
+            ? RuleCatalog.All
+            : RuleCatalog.All.Values.Concat(CustomRules).DistinctBy(r => r.Name).ToDictionary(r => r.Name);
 
     internal Profile Profile => profile;
 

@@ -14,12 +14,15 @@ namespace ConsulGen.Core.Inventories;
 /// </summary>
 public static class SchemaValidator
 {
+    /// <summary>Reading its parts takes longer than validating a small inventory, and isn't thread-safe.</summary>
+    private static readonly ThreadLocal<InventorySchema> Schema = new(() => new InventorySchema());
+
     /// <summary>Reports each mistake that NJsonSchema finds.</summary>
     public static void Validate(YamlMapping root, FindingBag findings)
     {
         using var reader = new YamlJsonReader(root);
         var token = JToken.Load(reader);
-        foreach (var error in new InventorySchema().Root.Validate(token))
+        foreach (var error in Schema.Value!.Root.Validate(token))
             new SchemaFindings(reader, findings).Report(error);
     }
 }
