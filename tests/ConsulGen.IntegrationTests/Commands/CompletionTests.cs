@@ -17,29 +17,35 @@ public sealed class CompletionTests : IDisposable
 
     public void Dispose() => _scratch.Dispose();
 
+    /// <summary>The typed words with <c>|</c> between them, and the suggestions.</summary>
+    public static TheoryData<string, string[]> BashLines => new()
+    {
+        { "co", ["completion"] },
+        { "--v", ["--version"] },
+        { "help|tra", ["transition"] },
+        { "build|--ch", ["--check"] },
+        { "lint|--format|g", ["github", "gitlab"] },
+        { "lint|--format|=|sa", ["sarif"] },
+        { "lint|--format|=", ["text", "json", "sarif", "github", "gitlab", "junit"] },
+        { "lint|x.yml|--fail-on|w", ["warning"] },
+        { "lint|inv", ["inventories", "inventory one.yml"] },
+        { "lint|a|--format|json|b|inv", ["inventories", "inventory one.yml"] },
+        { "lint|--baseline|inv", ["inventories", "inventory one.yml"] },
+        { "build|-o|inv", ["inventories"] },
+        { "build|--output|=|o|--check|inv", ["inventories", "inventory one.yml"] },
+        { "prepare|-q|x.yml|inv", [] },
+        { "inspect|--host|inv", [] },
+        { "init|--preset|si", ["single"] },
+        { "init|inv", ["inventories", "inventory one.yml"] },
+        { "explain|even", ["even-server-count"] },
+        { "explain|even-server-count|even", [] },
+        { "completion|z", ["zsh"] },
+        { "no-such-command|x", [] },
+    };
+
     [ConditionalTheory(Needs.Unix, "bash")]
-    [InlineData("co", "completion")]
-    [InlineData("--v", "--version")]
-    [InlineData("help|tra", "transition")]
-    [InlineData("build|--ch", "--check")]
-    [InlineData("lint|--format|g", "github", "gitlab")]
-    [InlineData("lint|--format|=|sa", "sarif")]
-    [InlineData("lint|--format|=", "text", "json", "sarif", "github", "gitlab", "junit")]
-    [InlineData("lint|x.yml|--fail-on|w", "warning")]
-    [InlineData("lint|inv", "inventories", "inventory one.yml")]
-    [InlineData("lint|a|--format|json|b|inv", "inventories", "inventory one.yml")]
-    [InlineData("lint|--baseline|inv", "inventories", "inventory one.yml")]
-    [InlineData("build|-o|inv", "inventories")]
-    [InlineData("build|--output|=|o|--check|inv", "inventories", "inventory one.yml")]
-    [InlineData("prepare|-q|x.yml|inv")]
-    [InlineData("inspect|--host|inv")]
-    [InlineData("init|--preset|si", "single")]
-    [InlineData("init|inv", "inventories", "inventory one.yml")]
-    [InlineData("explain|even", "even-server-count")]
-    [InlineData("explain|even-server-count|even")]
-    [InlineData("completion|z", "zsh")]
-    [InlineData("no-such-command|x")]
-    public void bash_completes(string words, params string[] expected)
+    [SampleData(nameof(BashLines))]
+    public void bash_completes(string words, string[] expected)
     {
         const string driver =
             """source "$1"; COMP_WORDS=(consulgen "${@:2}"); COMP_CWORD=$(($# - 1)); _consulgen; """
