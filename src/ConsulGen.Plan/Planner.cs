@@ -26,7 +26,7 @@ public static class Planner
         // 1. Pair the things of both inventories, and list their differences.
         var canBuild = old?.HasErrors is not true && !next.HasErrors && !settings.Others.Values.Any(c => c.HasErrors);
         var comparingBundle = settings.CommittedBundle is { } committed && old is not null && !next.HasErrors
-            ? Task.Run(() => new BundleDifference(committed, old, next, settings.DeployEmitter))
+            ? Task.Run(() => new BundleDifference(committed, old, next, settings.DeployEmitter, settings.ChangedPaths))
             : null;
         var (change, objects) = Compare(old, topology, settings, canBuild);
         var bundle = comparingBundle?.GetAwaiter().GetResult();
@@ -185,6 +185,12 @@ public sealed record PlanSettings
 
     /// <summary>Null if the old inventory has no bundle in Git.</summary>
     public ICommittedBundle? CommittedBundle { get; init; }
+
+    /// <summary>
+    /// The files of the new bundle that <see cref="CommittedBundle"/> lacks, or has with other content. Null if nobody
+    /// has compared them. They only save time.
+    /// </summary>
+    public IReadOnlyCollection<string>? ChangedPaths { get; init; }
 
     /// <summary>The emitter with which <see cref="CommittedBundle"/> would be built today.</summary>
     public IDeployEmitter? DeployEmitter { get; init; }

@@ -10,10 +10,10 @@ internal sealed class CommittedFiles(GitRevision git, string output)
     private const int MaxFileBytes = 64 * 1024 * 1024;
 
     /// <summary>Finds the bundle in the old commit.</summary>
-    /// <returns>Null if the old inventory has no committed bundle.</returns>
+    /// <returns>Null if the old inventory has no committed bundle, or if the inventory is deleted.</returns>
     public ICommittedBundle? FindBundle(InventoryChange change)
     {
-        if (change.Old?.Topology is not { } old)
+        if (change is not { Old.Topology: { } old, New: not null })
             return null;
         var isElsewhere = output == CommandOptions.DefaultOutput && !Directory.Exists(output);
         var bundles = isElsewhere ? Resolve(FindProjectDirectory(change), output) : output;

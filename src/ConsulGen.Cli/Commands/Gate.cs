@@ -1,3 +1,5 @@
+using System.Collections.Concurrent;
+using ConsulGen.Core.Bundles;
 using ConsulGen.Core.Text;
 
 namespace ConsulGen.Cli.Commands;
@@ -35,11 +37,19 @@ internal sealed class Gate(CheckOptions options, GitRevision? git, CliContext co
             return new InventoryResult(path, change.New);
         if (change.Old is { Topology: null } or { HasErrors: true, Topology.Datacenters.IsEmpty: true })
             return new InventoryResult(path, change.New) { Problem = DescribeUnreadableBase(change.Old) };
-        return new InventoryResult(path, change.New)
+
+        // The new bundle is rendered once, and compared with both the work tree and the old commit.
+        var committed = git is null ? null : new CommittedFiles(git, options.Output).FindBundle(change);
+        var changedPaths = new ConcurrentQueue<string>();
+        var problem = FindOutdated(change, file =>
         {
-            Problem = FindOutdated(change),
-            Plan = options.Base is null ? null : PlanCommand.CreatePlan(change, git, options),
-        };
+            if (committed?.Contains(file) is false)
+                changedPaths.Enqueue(file.Path);
+        });
+        var plan = options.Base is null
+            ? null
+            : PlanCommand.CreatePlan(change, git, options, committed, options.NoBundle ? null : changedPaths);
+        return new InventoryResult(path, change.New) { Problem = problem, Plan = plan };
     }
 
     public int ChooseExitCode(GateResult result)
@@ -81,13 +91,13 @@ internal sealed class Gate(CheckOptions options, GitRevision? git, CliContext co
         return inventory with { Findings = [.. findings] };
     }
 
-    private GateProblem? FindOutdated(InventoryChange change)
+    private GateProblem? FindOutdated(InventoryChange change, Action<BundleFile> onFile)
     {
         if (change.New is not { Topology: { } topology, HasErrors: false } inventory)
             return null;
         var secrets = new SecretsArguments(topology, change.InventoryPath);
         var check = new GeneratedFilesCheck(secrets, options.Output, options.AllowDowngrade, context);
-        var problem = check.FindOutdated(options.NoBundle ? null : inventory.Build(new DeployEmitter()));
+        var problem = check.FindOutdated(options.NoBundle ? null : inventory.Build(new DeployEmitter()), onFile);
         if (problem?.Rule != GateRule.BundleOutdated || Directory.Exists(options.Output))
             return problem;
         return problem with

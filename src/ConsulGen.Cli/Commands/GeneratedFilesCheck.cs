@@ -21,9 +21,10 @@ internal sealed class GeneratedFilesCheck(
 
     /// <summary>Returns the problem to fix first, or null if everything is up to date.</summary>
     /// <param name="bundle">Null to compare only the secrets.</param>
+    /// <param name="onFile">Gets each file of the bundle, on several threads.</param>
     /// <exception cref="InputException">A link leads out of the repository.</exception>
     /// <exception cref="BundleWriteException">The bundle's directory can't be read.</exception>
-    public GateProblem? FindOutdated(Bundle? bundle)
+    public GateProblem? FindOutdated(Bundle? bundle, Action<BundleFile>? onFile = null)
     {
         SecretsInGit.NoteOtherDirectory(secrets, context);
         if (bundle is null)
@@ -32,7 +33,12 @@ internal sealed class GeneratedFilesCheck(
         LinkPolicy.Check(output);
         context.Progress.Begin("Comparing file");
         var checkingSecrets = Task.Run(CheckSecrets);
-        var changes = new BundleWriter(output, context.Progress.Count).Compare(bundle);
+        var writer = new BundleWriter(output, file =>
+        {
+            context.Progress.Count();
+            onFile?.Invoke(file);
+        });
+        var changes = writer.Compare(bundle);
         var secretsProblem = checkingSecrets.GetAwaiter().GetResult();
         // An equal manifest has this version, and parsing a large one takes time.
         if (changes.IsUpToDate)

@@ -53,7 +53,8 @@ internal static class PlanCommand
         var plans = new List<ChangePlan?>();
         foreach (var pair in pairs)
         {
-            plans.Add(CreatePlan(pair, git, options));
+            var bundle = git is null ? null : new CommittedFiles(git, options.Output).FindBundle(pair);
+            plans.Add(CreatePlan(pair, git, options, bundle, changedPaths: null));
             Write(plans[^1], pair, isList, options, context);
         }
 
@@ -92,8 +93,16 @@ internal static class PlanCommand
     }
 
     /// <param name="git">Null if the old inventory is a file.</param>
+    /// <param name="bundle">The result of <see cref="CommittedFiles.FindBundle"/>.</param>
+    /// <param name="changedPaths">See <see cref="PlanSettings.ChangedPaths"/>.</param>
     /// <returns>Null if an inventory can't be read.</returns>
-    public static ChangePlan? CreatePlan(InventoryChange pair, GitRevision? git, PlanningOptions options)
+    public static ChangePlan? CreatePlan(
+        InventoryChange pair,
+        GitRevision? git,
+        PlanningOptions options,
+        ICommittedBundle? bundle,
+        IReadOnlyCollection<string>? changedPaths
+    )
     {
         if (pair.New is null)
             return Planner.CreateForDeletion(pair.Old!);
@@ -102,7 +111,8 @@ internal static class PlanCommand
         {
             InventoryPath = pair.InventoryPath == "-" ? "INVENTORY" : pair.InventoryPath,
             IsSameFile = git is not null,
-            CommittedBundle = committed?.FindBundle(pair),
+            CommittedBundle = bundle,
+            ChangedPaths = changedPaths,
             DeployEmitter = new DeployEmitter(),
             Secrets = [.. committed?.ReadSecrets(pair) ?? []],
             Today = options.Today,

@@ -104,7 +104,7 @@ internal sealed class Workspace : IDisposable
     public void CompareBundle()
     {
         _context.Progress.Begin("Comparing file");
-        NoteChanges(new BundleWriter(_options.Output, _context.Progress.Count).Compare(_bundle));
+        NoteChanges(new BundleWriter(_options.Output, _ => _context.Progress.Count()).Compare(_bundle));
     }
 
     /// <summary>Writes a vendored bundle below a private directory, for the engine. Returns its path.</summary>

@@ -31,12 +31,12 @@ internal sealed class BundleComparison
     /// <param name="force">Whether to replace and delete foreign files.</param>
     /// <param name="onFile">Called for each file, from several threads.</param>
     /// <exception cref="IOException">The directory can't be read.</exception>
-    public BundleComparison(Bundle bundle, string directory, bool force, Action? onFile)
+    public BundleComparison(Bundle bundle, string directory, bool force, Action<BundleFile>? onFile)
     {
         _disk = DirectoryScan.Read(directory);
         var paths = bundle.Render(file =>
         {
-            onFile?.Invoke();
+            onFile?.Invoke(file);
             if (!FileContent.Matches(Path.Join(directory, file.Path), _disk.GetValueOrDefault(file.Path), file))
                 _filesToWrite[file.Path] = file;
         });

@@ -10,7 +10,7 @@ namespace ConsulGen.Cli;
 /// </remarks>
 /// <param name="outputDirectory">The parent directory. It is created if it is missing.</param>
 /// <param name="onFile">Called for each file that is rendered, from several threads.</param>
-internal sealed class BundleWriter(string outputDirectory, Action? onFile = null)
+internal sealed class BundleWriter(string outputDirectory, Action<BundleFile>? onFile = null)
 {
     /// <summary>Returns what <see cref="Write"/> would do without force. It writes nothing.</summary>
     /// <exception cref="BundleWriteException">The directory can't be read, or is a symbolic link.</exception>
@@ -60,7 +60,7 @@ internal sealed class BundleWriter(string outputDirectory, Action? onFile = null
         var staged = new FileTree(staging);
         var paths = bundle.Render(file =>
         {
-            onFile?.Invoke();
+            onFile?.Invoke(file);
             staged.Write(file);
         });
         Directory.Move(staging, directory);

@@ -18,7 +18,24 @@ internal static class FileContent
         if (entry.Kind != EntryKind.File || entry.Length != expected.Content.Bytes.Length)
             return false;
         // An empty file can be a pipe, where reading would wait.
-        return entry.Length == 0 || expected.Content.Bytes.SequenceEqual(File.ReadAllBytes(path));
+        return entry.Length == 0 || HasBytes(path, expected.Content.Bytes);
+    }
+
+    /// <summary>Reads a file of the same length piece by piece, which saves a system call and an array.</summary>
+    private static bool HasBytes(string path, ReadOnlySpan<byte> expected)
+    {
+        using var file = File.OpenHandle(path);
+        Span<byte> buffer = stackalloc byte[8192];
+        var position = 0;
+        while (position < expected.Length)
+        {
+            var count = RandomAccess.Read(file, buffer, position);
+            if (count == 0 || !expected[position..].StartsWith(buffer[..count]))
+                return false;
+            position += count;
+        }
+
+        return true;
     }
 
     /// <summary>Creates a file with the mode 0644 or 0755, whatever the umask is.</summary>

@@ -96,9 +96,11 @@ internal sealed class GitDirectory : ICommittedBundle
     [SuppressMessage("Security", "CA5350", Justification = "Git names its objects by this hash.")]
     private static string ComputeObjectName(ReadOnlySpan<byte> content, int digits)
     {
-        byte[] blob = [.. Encoding.ASCII.GetBytes($"blob {content.Length}\0"), .. content];
-        var hash = digits == 2 * SHA1.HashSizeInBytes ? SHA1.HashData(blob) : SHA256.HashData(blob);
-        return Convert.ToHexStringLower(hash);
+        var algorithm = digits == 2 * SHA1.HashSizeInBytes ? HashAlgorithmName.SHA1 : HashAlgorithmName.SHA256;
+        using var hash = IncrementalHash.CreateHash(algorithm);
+        hash.AppendData(Encoding.ASCII.GetBytes($"blob {content.Length}\0"));
+        hash.AppendData(content);
+        return Convert.ToHexStringLower(hash.GetHashAndReset());
     }
 
     private List<(string Name, int Size)> SelectWithinLimit(IEnumerable<string> names)

@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using System.Runtime.InteropServices;
 using ConsulGen.Core.Text;
 
 namespace ConsulGen.Core.Bundles;
@@ -63,9 +64,13 @@ public sealed class Bundle(string name, int parts, Func<int, IReadOnlyList<Bundl
     {
         foreach (var (index, path) in sortedPaths.Index())
         {
-            var similar = sortedPaths.Skip(index + 1).TakeWhile(p => p.StartsWith(path, StringComparison.Ordinal));
-            if (similar.Any(other => other == path || other[path.Length] == '/'))
-                throw new InvalidOperationException($"the bundle has \"{path}\" twice");
+            foreach (var other in CollectionsMarshal.AsSpan(sortedPaths)[(index + 1)..])
+            {
+                if (!other.StartsWith(path, StringComparison.Ordinal))
+                    break;
+                if (other == path || other[path.Length] == '/')
+                    throw new InvalidOperationException($"the bundle has \"{path}\" twice");
+            }
         }
     }
 }

@@ -8,6 +8,9 @@ namespace ConsulGen.Core.Bundles;
 /// <summary>Creates a bundle from the files of all emitters: one part for each host, and one for the rest.</summary>
 public static class BundleBuilder
 {
+    /// <summary>The number of the <see cref="Bundle.Part"/> that has the files of pools and of the cluster.</summary>
+    public const int PartWithoutHost = 0;
+
     /// <summary>Parses the usual templates, which takes a fifth of a small build. Thread-safe.</summary>
     public static void LoadTemplates()
     {
@@ -41,7 +44,7 @@ public static class BundleBuilder
         };
 
         List<BundleFile> CreatePart(int part) =>
-            part == 0 ? withoutHost.Value : FilesOf(hosts[part - 1], topology, withHashes: vendor);
+            part == PartWithoutHost ? withoutHost.Value : FilesOf(hosts[part - 1], topology, withHashes: vendor);
     }
 
     /// <summary>The files in a host's directory of the bundle. A host with <c>managed: false</c> has none.</summary>

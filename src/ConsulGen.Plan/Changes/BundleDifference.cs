@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using ConsulGen.Core.Bundles;
 using ConsulGen.Core.Formats;
+using ConsulGen.Core.Text;
 using ConsulGen.Core.Topologies;
 
 namespace ConsulGen.Plan;
@@ -40,12 +41,22 @@ internal sealed class BundleDifference
     private readonly Topology _built;
 
     /// <param name="next">Has no errors.</param>
-    public BundleDifference(ICommittedBundle committed, Compilation old, Compilation next, IDeployEmitter? deploy)
+    /// <param name="changedPaths">See <see cref="PlanSettings.ChangedPaths"/>.</param>
+    public BundleDifference(
+        ICommittedBundle committed,
+        Compilation old,
+        Compilation next,
+        IDeployEmitter? deploy,
+        IReadOnlyCollection<string>? changedPaths
+    )
     {
         // A new rule can keep the old inventory from building. Then nothing explains any difference.
         var inventory = old.HasErrors ? next : old;
         _built = inventory.Topology!;
-        var (newTexts, builtPaths) = Compare(inventory.Build(deploy)!, committed);
+        var bundle = inventory.Build(deploy)!;
+        if (changedPaths is not null && AreExplained(changedPaths, bundle, committed))
+            return;
+        var (newTexts, builtPaths) = Compare(bundle, committed);
         // The manifest is equal too, so this version has written the bundle, with no other files.
         if (newTexts.IsEmpty)
             return;
@@ -67,7 +78,7 @@ internal sealed class BundleDifference
         var hosts = _built.Hosts.ToLookup(host => host.BundlePath);
         foreach (var path in paths)
         {
-            var host = hosts[string.Join('/', path.Split('/').Take(3))].FirstOrDefault();
+            var host = hosts[GetHostDirectory(path)].FirstOrDefault();
             var name = host is null ? path : path[host.BundlePath.Length..].TrimStart('/');
             if (name.StartsWith("rootfs/", StringComparison.Ordinal))
                 name = name["rootfs".Length..];
@@ -112,6 +123,34 @@ internal sealed class BundleDifference
         {
             var update = updates.GetValueOrDefault(host.Balancer.BundlePath);
             return update > host.Update ? host with { Update = update, Keys = host.Keys.Add(key) } : host;
+        }
+    }
+
+    /// <summary>The <see cref="Host.BundlePath"/> of the host that has this file, if a host has it.</summary>
+    private static string GetHostDirectory(string path) => string.Join('/', path.Split('/').Take(3));
+
+    /// <summary>
+    /// Whether the old inventory gives each changed file as it was committed. This renders only the hosts with such
+    /// files, because a file that doesn't change needs no explanation.
+    /// </summary>
+    private bool AreExplained(IReadOnlyCollection<string> changedPaths, Bundle oldBundle, ICommittedBundle committed)
+    {
+        // With another manifest, files can be gone, or another version can have written them.
+        if (changedPaths.Contains(Manifest.FileName))
+            return false;
+        var unexplained = changedPaths.Except(SkippedPaths).ToHashSet();
+        var directories = unexplained.Select(GetHostDirectory).ToHashSet();
+        var hosts = _built.DeployedHosts.Where(host => directories.Contains(host.BundlePath)).ToList();
+        ParallelWork.ForEach(hosts, host => Explain(BundleBuilder.FilesOf(host, _built, oldBundle.HasHashes)));
+        if (unexplained.Count > 0)
+            Explain(oldBundle.Part(BundleBuilder.PartWithoutHost));
+        return unexplained.Count == 0;
+
+        void Explain(IEnumerable<BundleFile> oldFiles)
+        {
+            var paths = oldFiles.Where(committed.Contains).Select(file => file.Path).ToList();
+            lock (unexplained)
+                unexplained.ExceptWith(paths);
         }
     }
 
