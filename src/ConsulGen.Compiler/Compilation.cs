@@ -32,7 +32,7 @@ public sealed record Compilation
     /// <summary>The inventory's file, or the files of its directory.</summary>
     public ImmutableArray<SourceText> Sources { get; }
 
-    /// <summary>The files that it extends.</summary>
+    /// <summary>The files that the inventory extends.</summary>
     public ImmutableArray<SourceText> Bases { get; }
 
     /// <summary>The bases, the other sources, and the files that they name. Lists of hosts are masked.</summary>
@@ -56,7 +56,9 @@ public sealed record Compilation
     /// <summary>The positions of secrets in the inventory. Reports don't show their text.</summary>
     public IReadOnlySet<SourceSpan> SecretSpans => Secrets?.Spans ?? ImmutableHashSet<SourceSpan>.Empty;
 
-    /// <summary>Whether its files are those of agents. These can have secrets at other positions too.</summary>
+    /// <summary>
+    /// Whether the input is agents' own files, which can have secrets outside <see cref="SecretSpans"/> too.
+    /// </summary>
     public bool FromAgentFiles { get; internal init; }
 
     /// <summary>The inventory as a deployment records it, or null if there is no <see cref="Inventory"/>.</summary>
@@ -67,7 +69,10 @@ public sealed record Compilation
 
     public bool HasErrors => Findings.Any(f => f.Severity == Severity.Error);
 
-    /// <summary>Whether it lacks hosts or definitions, as a base can. False if an export of hosts is broken.</summary>
+    /// <summary>
+    /// Whether the inventory lacks hosts or definitions, as a base can. It is false if the hosts are missing only
+    /// because their export is broken.
+    /// </summary>
     public bool IsIncomplete
     {
         get
@@ -136,6 +141,8 @@ public sealed record Compilation
         var deployed = InventoryCompiler.Compile(input, new CompileOptions { Lint = false });
         if (deployed.Topology is null)
             return null;
+
+        // Lint the deployed inventory only if there are findings to compare with its own.
         var linted = Findings.Any(IsWarning) || !Suppressed.IsEmpty ? InventoryCompiler.Compile(input) : deployed;
         var findings = deployed.Findings.RemoveAll(IsWarning).AddRange(linted.Findings.Where(IsWarning));
         var suppressed = linted.Suppressed.AddRange(linted.Findings.Where(f => f.Severity == Severity.Error));

@@ -31,7 +31,7 @@ public sealed class Fixer
             if (fixes.Count == 0)
                 break;
             var refused = fixer._refused.Count;
-            var next = fixer.Try(state, fixes, [.. fixes]);
+            var next = fixer.ApplyHarmless(state, fixes, [.. fixes]);
             if (ReferenceEquals(next, state) && refused == fixer._refused.Count)
                 break;
             state = next;
@@ -40,9 +40,12 @@ public sealed class Fixer
         return [.. state.Inventory.Files.Select(file => (file, state.Counts.GetValueOrDefault(file.Path)))];
     }
 
-    /// <summary>Applies the fixes that cause no error. The others aren't tried again.</summary>
+    /// <summary>
+    /// Applies the fixes together. If that causes a new error, it tries each half on its own, until it has found the
+    /// harmful fixes. Those are refused, and aren't tried again.
+    /// </summary>
     /// <param name="waiting">These fixes, and those to try afterwards.</param>
-    private State Try(State state, List<FixId> ids, HashSet<FixId> waiting)
+    private State ApplyHarmless(State state, List<FixId> ids, HashSet<FixId> waiting)
     {
         var all = FixAll(ApplyFixes(state, [.. ids]), waiting);
         if (all.Errors.IsSubsetOf(state.Errors))
@@ -54,8 +57,8 @@ public sealed class Fixer
         }
 
         var half = ids.Count / 2;
-        var first = Try(state, ids[..half], waiting);
-        return Try(first, ids[half..], waiting);
+        var first = ApplyHarmless(state, ids[..half], waiting);
+        return ApplyHarmless(first, ids[half..], waiting);
     }
 
     /// <summary>Repeats until nothing is left to fix, because fixing a key can reveal problems below it.</summary>

@@ -156,7 +156,7 @@ public static class InventoryCompiler
         FindingBag findings
     )
     {
-        // An export replaces its file, which then isn't read.
+        // During an export, the file of `hosts_from` isn't read, so it would wrongly count as unused.
         if (options.ExportHosts is not null)
             return;
         foreach (var file in input.UnmergedFiles.Where(file => !usedFiles.Any(file.IsSameFile)))
@@ -184,6 +184,7 @@ public static class InventoryCompiler
     {
         foreach (var finding in findings)
         {
+            // Other inventories can use a definition of a base, so it isn't reported as unused.
             if (parsed.LintSettings.Rules[finding.Rule].ReportsUnused && parsed.Bases.Contains(finding.Span.Source!))
                 continue;
             // Never fix a list of hosts: its text is masked, and another program writes it.

@@ -49,7 +49,8 @@ public sealed partial class ValueText(params ImmutableArray<Compilation> compila
     public string FormatFileLine(string line)
     {
         var end = DocumentSecret.FindStart(line) ?? line.Length;
-        // Most formats double a backslash.
+
+        // Most formats double a backslash, so also look for the words with that escape undone.
         var wordsOfLine = ListWords(line).Union(ListWords(line.Replace(@"\\", @"\", StringComparison.Ordinal)));
         foreach (var name in NameOfValue().Matches(line).Where(m => SecretNames.IsOption(m.Groups["name"].Value)))
             end = Math.Min(end, name.Index + name.Length);
@@ -63,7 +64,7 @@ public sealed partial class ValueText(params ImmutableArray<Compilation> compila
         return Format(end == line.Length ? line : line[..end] + Hidden);
     }
 
-    /// <summary>A secret reference is <c>{ "secret": name }</c>.</summary>
+    /// <summary>Converts a value to JSON, without secrets. A reference becomes <c>{ "secret": name }</c>.</summary>
     public JsonNode? ToJson(Value value) =>
         value switch
         {
