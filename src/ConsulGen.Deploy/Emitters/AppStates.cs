@@ -51,6 +51,7 @@ public static class AppStates
             from app in agent.Apps
             where app.Preset == preset
             let prefix = app.FindStatePrefix(agent)
+            // An empty prefix means that the app keeps its data outside Consul.
             where prefix is not ""
             group agent.Name by (agent.Datacenter, Prefix: prefix ?? "") into hosts
             select JsonLines.Map(

@@ -15,8 +15,11 @@ internal static class ContractWriter
     public static string Write(Topology topology)
     {
         var versions = topology.Managed.Agents.Select(a => a.Version).Distinct().Order();
-        var reached = topology.Deploy.Api is null ? topology.Managed : topology;
-        var used = PrimaryDatacenter.First(reached).Where(d => topology.Deploy.Api is not null || d.Hosts.Any());
+
+        // With `deploy.api`, the engine also reaches datacenters in which it manages no host.
+        var hasApi = topology.Deploy.Api is not null;
+        var reached = hasApi ? topology : topology.Managed;
+        var used = PrimaryDatacenter.First(reached).Where(d => hasApi || d.Hosts.Any());
         var order = used.Select(d => d.Name).ToList();
         return JsonLines.Write(
             ("name", JsonLines.Format(topology.Name)),
@@ -63,6 +66,8 @@ internal static class ContractWriter
     {
         var token = cluster.ManagementToken ?? FindLegacyToken(cluster, topology);
         var hasApi = topology.Deploy.Api is not null;
+
+        // A guest joins a cluster whose management token belongs to another team.
         var isGuest = token is null && !cluster.HasManagedServers && (hasApi || cluster.Agents.Any(a => a.Acl.IsOn));
         return JsonLines.Map(
             ("name", cluster.Acl?.Primary ?? datacenters[0]),
@@ -71,7 +76,7 @@ internal static class ContractWriter
             ("datacenters", JsonLines.List(datacenters.Select(name => (JsonNode)name))),
             ("federated", datacenters.Count > 1 && WanPool.Find(topology).Any(pool => Connects(pool, datacenters))),
             ("primaries", DescribePrimaries(cluster, datacenters)),
-            // The tokens of clients can't change the keyring.
+            // A guest without `deploy.api` has only the tokens of clients, which can't change the keyring.
             ("gossip_key", isGuest && !hasApi ? null : Describe(cluster.GossipKey)),
             ("management_token", Describe(token)),
             ("is_guest", isGuest ? true : null),
@@ -104,7 +109,10 @@ internal static class ContractWriter
     private static bool Connects(WanPool pool, List<string> datacenters) =>
         pool.IsCertain && datacenters.TrueForAll(name => pool.Members.Any(d => d.Name == name));
 
-    /// <summary>Releases for which we create no ACL objects still need a token for their API.</summary>
+    /// <summary>
+    /// Finds the management token in the servers' settings. The engine needs it for the API of old versions, for which
+    /// ConsulGen creates no ACL objects.
+    /// </summary>
     private static SecretLocation? FindLegacyToken(ClusterSecrets cluster, Topology topology) =>
         cluster.Datacenters.SelectMany(d => d.Servers).FirstOrDefault(s => s.Acl.FirstToken is not null) switch
         {
@@ -159,6 +167,8 @@ internal static class ContractWriter
         var identity = HostIdentity.FromHost(host);
         var server = agent is { IsServer: true } ? agent : null;
         var services = agent?.ListedServiceNames;
+
+        // Servers don't list the members of other partitions or network segments.
         var isListed = agent is null || (Tenancy.PartitionOf(agent) is null && agent.Config["segment"] is null);
         return JsonLines.Map(
             ("datacenter", host.Datacenter),

@@ -23,14 +23,14 @@ public sealed class DeployEmitter : IDeployEmitter
         if (topology.IsDeployable)
         {
             files.AddRange(Engine.Value);
-            files.Add(new("deploy/.gitignore", "__pycache__/\n"));
-            files.Add(new("deploy/contract.json", ContractWriter.Write(topology)));
+            files.Add(new BundleFile("deploy/.gitignore", "__pycache__/\n"));
+            files.Add(new BundleFile("deploy/contract.json", ContractWriter.Write(topology)));
         }
 
         if (topology.SshHosts.Any())
-            files.Add(new("deploy/inventory.yml", FallbackInventory.Write([.. topology.SshHosts])));
+            files.Add(new BundleFile("deploy/inventory.yml", FallbackInventory.Write([.. topology.SshHosts])));
         if (topology.IsDeployable && source is not null)
-            files.Add(new(InventorySource.FileName, source.Text));
+            files.Add(new BundleFile(InventorySource.FileName, source.Text));
         return files;
     }
 

@@ -11,9 +11,11 @@ internal static class FallbackInventory
     {
         var machines = hosts.GroupBy(h => h.MachineId).ToList();
         var hostsByName = hosts.ToLookup(h => h.Name);
-        // The playbook reaches a removed host by its address, with the variables of `all`.
-        var user = hosts.CountBy(h => h.SshUser ?? "").MaxBy(users => users.Value).Key;
-        user = hosts.Any(h => h.SshUser is null) ? "" : user;
+
+        // The playbook reaches a removed host with the variables of `all`, so the most common user is set there. If a
+        // host has no user, none is set, because that host would inherit it.
+        var mostCommonUser = hosts.CountBy(h => h.SshUser ?? "").MaxBy(users => users.Value).Key;
+        var user = hosts.Any(h => h.SshUser is null) ? "" : mostCommonUser;
         var all = MapValue.InOrder([
             .. user.Length > 0 ? [("vars", Variables(("ansible_user", user)))] : Array.Empty<(string, Value)>(),
             ("hosts", MapValue.InOrder(machines.Select(machine => (NameOf(machine), (Value)VariablesOf(machine))))),

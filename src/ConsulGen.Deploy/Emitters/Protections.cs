@@ -30,7 +30,9 @@ internal static class Protections
         foreach (var side in tls.IsEmpty ? [] : TlsSettings.Interfaces)
         {
             all.Add(($"tls.{side}.verify_incoming", tls.VerifyIncoming(side) is not null || IsClosed(agent, side)));
-            var oldest = $"{tls.Find(side, "tls_min_version")?.Value}".LastOrDefault('2'); // of tls12 or TLSv1_2
+
+            // The last digit of `tls12` or `TLSv1_2` is the minor version. Without the key, TLS 1.2 is assumed.
+            var oldest = $"{tls.Find(side, "tls_min_version")?.Value}".LastOrDefault('2');
             all.Add(($"tls.{side}.tls_min_version=1.2", oldest >= '2'));
             all.Add(($"tls.{side}.tls_min_version=1.3", oldest >= '3'));
         }
