@@ -79,7 +79,9 @@ public sealed record Decision(Verdict Verdict, string Cause = "")
         return new Decision(plan.Changes.IsEmpty ? Verdict.NoChange : Verdict.Safe);
     }
 
-    /// <summary>A finding has a line, but usually doesn't say which hosts get that line.</summary>
+    /// <summary>
+    /// Blocks the plan because of an error. If the message names no host, it adds the hosts that get the line.
+    /// </summary>
     public static Decision FromError(Finding error, Topology topology)
     {
         var cause = Sentences.First(error.Message);
@@ -91,12 +93,18 @@ public sealed record Decision(Verdict Verdict, string Cause = "")
 
     private static Decision FromRisk(Verdict verdict, Risk risk) => FromMessage(verdict, risk.Headline ?? risk.Message);
 
-    /// <summary>A warning that is a task for a person does no harm once that person has done it.</summary>
+    /// <summary>
+    /// Whether a risk can decide the verdict. A warning with a manual task can't, because it does no harm once a person
+    /// has done that task.
+    /// </summary>
     internal static bool IsCause(Risk risk) =>
         risk.Severity == Severity.Error
         || (risk.Severity == Severity.Warning && RiskCatalog.All[risk.Rule].ManualTask is null);
 
-    /// <summary>A broken cluster is worse than a broken look-up. The worst warning is about a known user.</summary>
+    /// <summary>
+    /// Ranks risks by severity. Among errors, a broken cluster is worse than a broken look-up. Among warnings, the
+    /// worst one interrupts services and names its users.
+    /// </summary>
     private static (Severity Severity, bool IsWide, bool NamesUsers) Rank(Risk risk)
     {
         var breaksCluster = risk.Users.IsEmpty;

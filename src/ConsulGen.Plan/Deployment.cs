@@ -75,14 +75,20 @@ public sealed record Deployment(ImmutableArray<string> Prune, bool StartsCluster
         static bool HasAcls(Agent agent) => agent.IsServer && agent.Acl.IsOn;
     }
 
-    /// <summary>Otherwise, <c>--changed</c> saves little, and doesn't look for drift.</summary>
+    /// <summary>
+    /// Whether more than half of the hosts stay as they are. Only then is <c>--changed</c> suggested, because that
+    /// option doesn't look for drift.
+    /// </summary>
     private static bool LeavesMostHostsAlone(TopologyChange change)
     {
         var hosts = change.Hosts.Where(h => h.Host.IsDeployed).ToList();
         return !change.ReplacesSecrets && hosts.Count(h => h.Update == HostUpdate.None) > hosts.Count / 2;
     }
 
-    /// <summary>Unmanaged servers have secrets that only their owners can provide.</summary>
+    /// <summary>
+    /// Whether the deployment creates the cluster's first secrets. It doesn't if all servers are unmanaged, because
+    /// only their owners can provide the secrets.
+    /// </summary>
     private static bool HasFirstSecrets(ClusterSecrets cluster, TopologyChange change)
     {
         if (cluster.IsEmpty || !cluster.Datacenters.Any(HasManagedServers))
@@ -95,7 +101,9 @@ public sealed record Deployment(ImmutableArray<string> Prune, bool StartsCluster
 
     private static bool HasManagedServers(Datacenter datacenter) => datacenter.Servers.Any(server => server.IsManaged);
 
-    /// <summary>The name of a host or datacenter covers what belongs to it.</summary>
+    /// <summary>
+    /// Lists the names for <c>--prune</c>. It leaves out what belongs to a listed host or datacenter.
+    /// </summary>
     private static IEnumerable<string> FindRemovals(TopologyChange change, ClusterObjects objects)
     {
         var datacenters = change.Datacenters.Where(d => d.New is null).Select(d => d.Name).ToHashSet();

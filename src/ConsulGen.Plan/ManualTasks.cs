@@ -40,7 +40,9 @@ internal static class ManualTasks
         void Add(Timing timing, IEnumerable<string> texts) => tasks.AddRange(texts.Select(text => (timing, text)));
     }
 
-    /// <summary>Before Consul 1.5.0, the cluster has a management token, but its secrets don't.</summary>
+    /// <summary>
+    /// Asks for the management token of a running cluster whose secrets lack it, as they do before Consul 1.5.0.
+    /// </summary>
     private static IEnumerable<string> ForManagementToken(TopologyChange change) =>
         from cluster in change.New.RequiredSecrets.Clusters
         where cluster.SharedValues.Any(v => v is { Kind: SecretKind.ManagementToken, Definition: null })
@@ -50,7 +52,9 @@ internal static class ManualTasks
         select $"Save the cluster's management token as `{cluster.PathOf(SecretFiles.ManagementToken)}` in the "
             + "directory of secrets.";
 
-    /// <summary><c>consulgen secrets</c> refuses another key, unless it is told to take it.</summary>
+    /// <summary>
+    /// Asks for <c>--rotate</c>, because <c>consulgen secrets</c> refuses another gossip key without that option.
+    /// </summary>
     private static IEnumerable<string> ForGossipKey(TopologyChange change) =>
         from agent in change.Agents
         where agent.Key("encrypt") is { Old: SecretValue, New: SecretValue } && change.RotatesGossipKey(agent)
@@ -125,7 +129,10 @@ internal static class ManualTasks
             datacenter?.Servers.Any(s => s.Mesh.FederatesThroughGateways) is true;
     }
 
-    /// <summary>An app's health check can ask the old address, and the deployment would then roll back.</summary>
+    /// <summary>
+    /// Asks to stop the apps whose agent gets another address. An app's health check can use the old address, and the
+    /// deployment would then roll back.
+    /// </summary>
     private static IEnumerable<string> ForApiAddresses(TopologyChange change) =>
         from app in change.Pairs.Apps.Where(AppInterrupted.LosesApiAddress)
         where app.New!.Agent.IsDeployed
@@ -134,7 +141,10 @@ internal static class ManualTasks
             + "agent changes."
             + (hosts.Count() > 1 ? " To keep it up, take all steps for one host at a time, with `--limit`." : "");
 
-    /// <summary>The deployment restarts no app but Envoy. A restart also does what a reload would.</summary>
+    /// <summary>
+    /// Asks to restart or reload the apps whose files change, because the deployment restarts only Envoy. An app that
+    /// needs both is only restarted.
+    /// </summary>
     private static IEnumerable<string> ForApps(TopologyChange change)
     {
         var stoppedBefore = change

@@ -18,9 +18,10 @@ internal sealed class AgentDifference(Topology oldTopology, Topology newTopology
 
     private readonly bool _hasLoadBalancers = oldTopology.LoadBalancers.Any() || newTopology.LoadBalancers.Any();
 
+    /// <summary>Up to this number of services, comparing their IDs in a loop replaces the dictionaries.</summary>
     private const int FewServices = 16;
 
-    // Hosts of a group share the result, and several threads use it.
+    // Caches the settings of each installation, which the hosts of a group share. Several threads use the cache.
     private readonly ConcurrentDictionary<ConsulInstall, MapValue> _installations = new(
         ReferenceEqualityComparer.Instance
     );
@@ -54,7 +55,7 @@ internal sealed class AgentDifference(Topology oldTopology, Topology newTopology
 
     private ImmutableArray<KeyChange> ClassifyAll(Agent old, Agent next, List<ChangedValue> changes)
     {
-        var renames = TakeRenames(changes, old, next);
+        var renames = RemoveRenames(changes, old, next);
         List<KeyChange> keys =
         [
             .. changes.Select(change => Classify(change.Path, change.Old, change.New)),
@@ -66,7 +67,7 @@ internal sealed class AgentDifference(Topology oldTopology, Topology newTopology
 
         KeyChange Classify(string path, Value? before, Value? after)
         {
-            // These can be listed with equal values, if other hosts cause the change.
+            // A change of other hosts can affect these keys, so they count even if both values are equal.
             var dependsOnOtherHosts = new KeyPath(path).Root is "apps" or "backup" or "dns_forward";
             if (dependsOnOtherHosts || !MeanTheSame(before, after))
                 return KeyEffects.Classify(path, before, after, old, next);
@@ -89,6 +90,8 @@ internal sealed class AgentDifference(Topology oldTopology, Topology newTopology
         if (old.Version == next.Version)
             Collect("consul.sha256.", old.Install.Source.Map("sha256"), next.Install.Source.Map("sha256"), changes);
         Collect("", old.Settings, next.Settings, changes);
+
+        // Only clients have the unit that `rejoin` controls.
         if (next.IsServer)
             changes.RemoveAll(change => change.Path == "rejoin");
         if (old.Pool is { } oldPool && next.Pool is { } newPool)
@@ -135,7 +138,7 @@ internal sealed class AgentDifference(Topology oldTopology, Topology newTopology
 
     private void CollectCertificateNames(Agent old, Agent next, List<ChangedValue> changes)
     {
-        // These keys are already listed, and explain the new names.
+        // Another address, node name or role explains the new names, and the plan already lists that change.
         if (old.Address != next.Address || old.NodeName != next.NodeName || old.IsServer != next.IsServer)
             return;
         if (CertificateNamesOf(old, oldTopology) is not { } oldNames)
@@ -151,7 +154,7 @@ internal sealed class AgentDifference(Topology oldTopology, Topology newTopology
             changes.RemoveAll(change => change.Path == path);
     }
 
-    /// <summary>Explains a restart that no key asks for.</summary>
+    /// <summary>Reports a changed systemd unit, to explain a restart that none of the changed keys needs.</summary>
     private IEnumerable<KeyChange> CompareUnits(Agent old, Agent next)
     {
         var before = HostServiceFiles.ListDirectives(old, oldTopology);
@@ -183,7 +186,7 @@ internal sealed class AgentDifference(Topology oldTopology, Topology newTopology
             foreach (var (app, file, _) in AppFile.FindChanged(old, oldTopology, next, newTopology))
                 changes.Add(new($"apps.{app.Name}", ValueOf(file.Path), ValueOf(file.Path)));
 
-        // Policies and roles change only the app's token, and no file.
+        // Policies and roles are left out, because they change only the app's token, and no file.
         static MapValue Describe(Agent agent) =>
             MapValue.Derived(agent.Apps.Select(app => (app.Name, DescribeApp(app))));
 
@@ -295,7 +298,7 @@ internal sealed class AgentDifference(Topology oldTopology, Topology newTopology
             : (SecretSource.Generated, secret.Name);
 
     /// <summary>Removes renamed keys from the changes, so that each is one change instead of two.</summary>
-    private List<RenamedValue> TakeRenames(List<ChangedValue> changes, Agent old, Agent next)
+    private List<RenamedValue> RemoveRenames(List<ChangedValue> changes, Agent old, Agent next)
     {
         var added = ByPath(changes.Where(change => change.Old is null));
         if (added.Count == 0)

@@ -59,13 +59,7 @@ internal sealed partial class ClusterObjects(TopologyChange change)
 
     /// <summary>At least one of the two exists.</summary>
     public ImmutableArray<(ClusterObject? Old, ClusterObject? New)> Changes { get; } =
-    [
-        .. Compare(change).Where(pair => !change.Replacements.ContainsKey(FindScope(pair))),
-        .. from other in change.Replacements.OrderBy(other => other.Key, StringComparer.Ordinal)
-        from pair in Compare(other.Value)
-        where FindScope(pair) == other.Key
-        select pair,
-    ];
+    [.. CompareWithReplacements(change)];
 
     /// <summary>Whether the deployment creates or updates objects of this type.</summary>
     public bool Writes(string type) => Changes.Any(c => c.New?.Type == type);
@@ -75,6 +69,16 @@ internal sealed partial class ClusterObjects(TopologyChange change)
         $"{entry.Kind} {NameOf(entry)}"
         + string.Concat(Tenancy.Options(entry.Body).Select(option => $", {option[1..].Replace('=', ' ')}"))
         + (entry.Datacenter is { } own ? $" in {own}" : "");
+
+    /// <summary>A datacenter in <see cref="TopologyChange.Replacements"/> takes its objects from there.</summary>
+    private static List<(ClusterObject? Old, ClusterObject? New)> CompareWithReplacements(TopologyChange change)
+    {
+        var pairs = Compare(change).Where(pair => !change.Replacements.ContainsKey(FindScope(pair))).ToList();
+        foreach (var (datacenter, replacement) in change.Replacements.OrderBy(r => r.Key, StringComparer.Ordinal))
+            pairs.AddRange(Compare(replacement).Where(pair => FindScope(pair) == datacenter));
+
+        return pairs;
+    }
 
     private static string FindScope((ClusterObject? Old, ClusterObject? New) pair) => (pair.New ?? pair.Old)!.Scope;
 
@@ -110,7 +114,10 @@ internal sealed partial class ClusterObjects(TopologyChange change)
             || !ValueComparison.AreEqual(old.WrittenBody ?? old.Body, next.WrittenBody ?? next.Body);
     }
 
-    /// <summary>A secondary datacenter that becomes the primary keeps its copies.</summary>
+    /// <summary>
+    /// Moves an old ACL object to the scope of a promoted datacenter. That datacenter keeps its copies, so they must
+    /// not count as new.
+    /// </summary>
     private static ClusterObject MoveToNewPrimary(ClusterObject old, TopologyChange change)
     {
         if (old.Type is not (Token or Policy or Role) || change.New.RequiredSecrets.Acl is not [var onlyAcl])
@@ -121,8 +128,8 @@ internal sealed partial class ClusterObjects(TopologyChange change)
     }
 
     /// <summary>
-    /// Old and new tokens of one agent that have the same policies and no roles. Each agent has one, and describing
-    /// their rights would take long.
+    /// Finds the old and new tokens of single agents that have the same policies and no roles. The comparison skips
+    /// these tokens, because describing the rights of every agent would take long.
     /// </summary>
     private static HashSet<AclToken> FindUnchangedTokens(TopologyChange change)
     {
@@ -280,6 +287,8 @@ internal sealed partial class ClusterObjects(TopologyChange change)
             var otherAccess = otherRights.FindRule(resource);
             if (otherAccess == Access.Deny)
                 access = rights.GetAccess(resource);
+
+            // The right to read intentions follows from the service's rule, so it isn't listed again.
             var followsService = resource.Kind == "intention" && access != Access.Write;
             if (followsService || access <= (otherAccess ?? Access.Deny))
                 continue;
@@ -312,7 +321,7 @@ internal sealed partial class ClusterObjects(TopologyChange change)
         return $"{subject}: {rule.Groups["level"].Value}{intentions}";
     }
 
-    /// <summary>Some kinds have a single entry with a fixed name.</summary>
+    /// <summary>Returns the entry's name, or the fixed name of a kind that has only a single entry.</summary>
     private static string NameOf(ConfigEntry entry)
     {
         if (entry.Name.Length > 0)

@@ -15,7 +15,7 @@ internal sealed record LockedOutCaller(string Port, string Source, bool IsPromet
 /// <summary>Says which ports a host's firewall opens or closes, and for whom.</summary>
 internal sealed class FirewallDifference(Topology oldTopology, Topology newTopology)
 {
-    // Thousands of hosts have the same callers, each with thousands of addresses.
+    // Thousands of hosts have the same callers, each with thousands of addresses, so the results are cached.
     private readonly ConcurrentDictionary<string, CallerChange> _callerChanges = [];
 
     private readonly ConcurrentDictionary<(AlikeGroup Old, AlikeGroup New), KeyChange?> _groupChanges = [];
@@ -25,7 +25,8 @@ internal sealed class FirewallDifference(Topology oldTopology, Topology newTopol
     {
         if (old.Firewall is null && next.Firewall is null)
             return null;
-        // The inventories' own templates can print anything of a host.
+
+        // Similar hosts share one comparison, unless a custom template can give each host other rules.
         var hasOwnTemplates =
             oldTopology.Templates != TemplateSet.BuiltIn || newTopology.Templates != TemplateSet.BuiltIn;
         if (hasOwnTemplates || old.Name != next.Name)
@@ -57,7 +58,10 @@ internal sealed class FirewallDifference(Topology oldTopology, Topology newTopol
         };
     }
 
-    /// <summary>The other callers are hosts of the inventory, whose addresses the firewall follows.</summary>
+    /// <summary>
+    /// Lists the callers outside the inventory that lose access. Hosts of the inventory can't lose it, because the
+    /// firewall follows their addresses.
+    /// </summary>
     private IEnumerable<LockedOutCaller> ListLockedOut(Host old, Host next)
     {
         var remaining = newTopology.Effects.Reach.OpenPortsOf(next).ToLookup(port => port.Name);

@@ -41,7 +41,9 @@ public readonly record struct HostChange(Host Host, HostUpdate Update, Immutable
 /// <param name="withFiles">False if an inventory has errors. Then only the changed keys can decide.</param>
 internal sealed class HostUpdates(Topology before, Topology after, bool withFiles)
 {
-    /// <summary>If the same keys change for agents that are alike, the same files change.</summary>
+    /// <summary>
+    /// Caches the effect on the files. If the same keys change for similar agents, the same files change.
+    /// </summary>
     private readonly ConcurrentDictionary<(AlikeGroup, AlikeGroup, string Keys), FileEffect?> _ofAlike = [];
 
     public HostUpdate Find(Host? old, Host? next, ImmutableArray<KeyChange> keys)
@@ -73,14 +75,20 @@ internal sealed class HostUpdates(Topology before, Topology after, bool withFile
         };
     }
 
-    /// <summary>No file of the bundle shows a takeover, another program or certificate, or a secret's value.</summary>
+    /// <summary>
+    /// Whether the bundle's files can't show the change of this key. That applies to a takeover, to another binary or
+    /// certificate, and to the value of a secret.
+    /// </summary>
     private static bool IsOutsideBundle(KeyChange key) =>
         key.Path is "certificate" or "certificates" or "managed" or "software"
         || key.KeyPath.IsBelow("consul")
         || key.Old?.HoldsSecret is true
         || key.New?.HoldsSecret is true;
 
-    /// <summary>Such a service is in the file of secrets, which only the host has.</summary>
+    /// <summary>
+    /// Whether a service that contains a secret changes. Such a service is in a file that only the host has, so a
+    /// comparison of the bundles would miss it.
+    /// </summary>
     private static bool ChangesServiceWithSecret(Host old, Host next)
     {
         return !ValueComparison.AreEqual(ListServices(old), ListServices(next));

@@ -189,7 +189,7 @@ public static class KeyEffects
             return new(ChangeClass.Reload);
         if (key.IsBelow("consul") || key.IsBelow("systemd") || key.IsBelow("supervisor"))
             return new(ChangeClass.Restart);
-        if (before.IsServer == after.IsServer && Nearest(path)?.AppliesToRole(after.IsServer) is false)
+        if (before.IsServer == after.IsServer && FindNearestKey(path)?.AppliesToRole(after.IsServer) is false)
             return new(ChangeClass.NoEffect, $"only {(after.IsServer ? "clients" : "servers")} use it");
         if (IsTls(path) && before.Tls.IsOn != after.Tls.IsOn)
             return new(ChangeClass.Procedure, $"turning TLS {(after.Tls.IsOn ? "on" : "off")} needs a restart");
@@ -219,7 +219,10 @@ public static class KeyEffects
             _ => usual,
         };
 
-    /// <summary>Only servers open this port by default.</summary>
+    /// <summary>
+    /// Says that a server that becomes a client closes <c>grpc_tls</c>, which only servers open by default. Empty if
+    /// that port doesn't close.
+    /// </summary>
     private static string DescribeClosedPort(Agent before, Agent after)
     {
         var closes = before.Ports.GrpcTls.IsOpen && after.Ports.GrpcTls.IsOff;
@@ -249,7 +252,10 @@ public static class KeyEffects
     private static int Multiplier(Agent agent) =>
         agent.Config.Map("performance").PositiveNumber("raft_multiplier") ?? 5;
 
-    /// <summary>Kinds and names. The leader creates an entry only if none with the same ones exists.</summary>
+    /// <summary>
+    /// Lists the kind and name of each bootstrap entry. The leader creates an entry only if none exists with that kind
+    /// and name.
+    /// </summary>
     private static HashSet<(string? Kind, string? Name)> BootstrapEntries(Agent agent) =>
         agent.BootstrapEntries is { } list
             ? [.. list.Items.OfType<MapValue>().Select(e => (e.Text("kind"), e.Text("name")))]
@@ -316,10 +322,10 @@ public static class KeyEffects
         OlderTlsKeys.Contains(path) || new KeyPath(path).IsBelow("tls") || new KeyPath(path).IsBelow("auto_encrypt");
 
     private static bool IsReloadable(string path, ConsulVersion version) =>
-        Nearest(path)?.ReloadableSince is { } since && version >= since;
+        FindNearestKey(path)?.ReloadableSince is { } since && version >= since;
 
     /// <summary>The key at a path, or its nearest parent in the table.</summary>
-    private static AgentKey? Nearest(string path)
+    private static AgentKey? FindNearestKey(string path)
     {
         foreach (var parent in new KeyPath(path).ListWithParents())
             if (AgentKeys.Instance.Find(parent) is { } key)

@@ -53,7 +53,8 @@ internal sealed record LookupChange(Lookup? Old, Lookup New)
                 return before.Outcome == Outcome.Found && !UsesOtherName ? LookupImpact.Answered : LookupImpact.None;
             if (UsesOtherName && after.Outcome is not (Outcome.NoMatch or Outcome.Unreachable))
                 return LookupImpact.Unknown;
-            // An app can register with a token that the inventory lacks.
+
+            // An unregistered instance counts as an answer, because its app can use a token that the inventory lacks.
             var hadAnswer = before.Outcome is Outcome.Found or Outcome.Unregistered;
             if (hadAnswer && after.IsMissingFromInventory && after.Outcome != before.Outcome)
                 return LookupImpact.Broken;
@@ -61,7 +62,10 @@ internal sealed record LookupChange(Lookup? Old, Lookup New)
         }
     }
 
-    /// <summary>An entry of <c>uses</c> only describes what a program does, and programs write keys too.</summary>
+    /// <summary>
+    /// Whether the answer can come from outside the inventory. An entry of <c>uses</c> only describes what an
+    /// application does, and applications write keys too.
+    /// </summary>
     private bool MayBeOutsideInventory =>
         New.Kind is LookupKind.Use or LookupKind.Preset || New.Target.Kind == TargetKind.Key;
 

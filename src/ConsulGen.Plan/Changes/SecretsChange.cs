@@ -46,7 +46,9 @@ public sealed record SecretsChange(ClusterSecrets Cluster, string Path, SecretIn
     internal EntryChange Find(SecretReference reference) =>
         new(reference, FindEntry(Old, reference), FindEntry(New, reference));
 
-    /// <summary>A few of the names. A stranger can have written them.</summary>
+    /// <summary>
+    /// Names a few of the secrets. Names are truncated, because the index can come from an untrusted commit.
+    /// </summary>
     internal string Describe(IEnumerable<SecretReference> references) =>
         HostNames.Short(references.Select(NameOf), 3);
 
@@ -55,6 +57,7 @@ public sealed record SecretsChange(ClusterSecrets Cluster, string Path, SecretIn
     private static IndexEntry? FindEntry(SecretIndex? index, SecretReference reference) =>
         index is not null && index.Secrets.TryGetValue(reference, out var entry) ? entry : null;
 
+    /// <summary>Whether the secret's file and its entry in the index don't change together.</summary>
     private bool HasOtherFile(EntryChange entry)
     {
         if (entry is not { Old: { } old, New: { } next })

@@ -22,7 +22,7 @@ internal sealed record ServiceChange(
     /// <summary>The tags that no instance keeps. Like DNS, it ignores case.</summary>
     public IEnumerable<string> ListLostTags()
     {
-        // A tag such as `${name}` goes away with its host.
+        // A tag that contains its host's name, such as `${name}`, goes away with that host, and is no loss.
         var before = Old.SelectMany(instance => instance.Tags.Where(tag => !NamesHost(tag, instance.Agent)));
         return before.Except(New.SelectMany(instance => instance.Tags), StringComparer.OrdinalIgnoreCase);
 

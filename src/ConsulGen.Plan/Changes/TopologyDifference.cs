@@ -42,7 +42,7 @@ internal static class TopologyDifference
             select balancer with { Keys = keys, Update = updates.Find(balancer.Old, balancer.New, keys) };
         return new TopologyChange(old, next, [.. datacenters], agents) { LoadBalancers = [.. balancers] };
 
-        // Any template can be the reason why a host's files differ.
+        // Any template can be the reason why a host's files differ, so all changed templates are added to its keys.
         ImmutableArray<KeyChange> AddTemplates(ImmutableArray<KeyChange> keys, Host? before, Host? after)
         {
             if (!withFiles || before is null || after is not { IsManaged: true })
@@ -104,7 +104,8 @@ internal static class TopologyDifference
         changes.AddRange(unmatched.Values.Select(b => new LoadBalancerChange(b, null, [])));
         return StableOrder.Sort(changes, (a, b) => CompareNames(a.Balancer, b.Balancer));
 
-        // Its files also depend on other hosts: on the peers of its address, and on how its backends answer.
+        // A load balancer's files also depend on its peers and its backends. So if no key explains a change, the files
+        // themselves are compared.
         List<KeyChange> FindKeys(LoadBalancer former, LoadBalancer balancer)
         {
             var keys = CompareKeys(ListSettings(former, old), ListSettings(balancer, next)).ToList();

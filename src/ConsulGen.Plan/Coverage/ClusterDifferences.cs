@@ -8,7 +8,9 @@ internal sealed class ClusterDifferences(TopologyChange change, ClusterObjects o
     public IEnumerable<Difference> List() =>
         [.. ForObjects(), .. ForEntries(), .. ForNetworks(), .. ForTemplates(), .. ForPrometheus()];
 
-    /// <summary>In a new cluster, nothing depends on an object yet.</summary>
+    /// <summary>
+    /// Lists the changed objects in Consul. A new cluster has none, because nothing depends on them yet.
+    /// </summary>
     private IEnumerable<Difference> ForObjects() =>
         from pair in change.Old.Datacenters.IsEmpty ? [] : objects.Changes
         let item = (pair.New ?? pair.Old)!
@@ -25,7 +27,7 @@ internal sealed class ClusterDifferences(TopologyChange change, ClusterObjects o
     {
         return item.Type switch
         {
-            // These have more than one spelling, so they are compared in their normal form.
+            // These have several spellings. ForEntries and ServiceDifferences compare their normal forms instead.
             ClusterObjects.Entry or ClusterObjects.ExternalService => [],
             ClusterObjects.Query => Split("prepared_queries"),
             ClusterObjects.AuthMethod => Split("acl.auth_methods"),

@@ -25,7 +25,8 @@ internal static class FileDifference
         foreach (var path in oldFiles.Keys.Union(newFiles.Keys))
         {
             var changed = Compare(oldFiles.GetValueOrDefault(path, ""), newFiles.GetValueOrDefault(path, ""));
-            // All lines of a new host are new.
+
+            // All lines of a new host are new, so show only those that mention one of the keys.
             if (oldFiles.Count == 0 && !keys.Exists(key => key.Name == "files." + path))
                 changed.RemoveAll(line => !keys.Exists(key => Mentions(line, key)));
             if (changed.Count > 0)
@@ -110,7 +111,9 @@ internal static class FileDifference
         return count;
     }
 
-    /// <summary>A longer key moves the equals signs of its neighbors in HCL.</summary>
+    /// <summary>
+    /// Collapses runs of spaces, because a longer key moves the equals signs of its neighbors in HCL.
+    /// </summary>
     private static string WithoutAlignment(string line) =>
         string.Join(' ', line.Split(' ', StringSplitOptions.RemoveEmptyEntries));
 

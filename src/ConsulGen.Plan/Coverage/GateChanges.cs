@@ -30,7 +30,9 @@ internal sealed class GateChanges(Compilation old, Compilation next)
     private SourceSpan FindSetting(string key, string rule) =>
         next.Inventory!.Lint.Map(key)[rule]?.Span ?? SourceSpan.None;
 
-    /// <summary>The plan doesn't know which profile the team's gate uses, so each of them counts.</summary>
+    /// <summary>
+    /// Whether the rule gets a lower severity in any profile. The plan doesn't know which one the team uses.
+    /// </summary>
     private bool IsLowered(RuleDescriptor before, RuleDescriptor after) =>
         Array.Exists(Enum.GetValues<Profile>(), profile =>
         {
@@ -47,7 +49,9 @@ internal sealed class GateChanges(Compilation old, Compilation next)
             && keys.Any(key => custom.Definition.Text(key) != after.Definition.Text(key));
     }
 
-    /// <summary>Lines move, so it compares how many comments ignore each rule.</summary>
+    /// <summary>
+    /// Reports the rules that more comments ignore than before. It counts the comments, because lines move.
+    /// </summary>
     private IEnumerable<UncheckedChange> ForComments()
     {
         var earlier = ReadComments(old);
@@ -61,7 +65,10 @@ internal sealed class GateChanges(Compilation old, Compilation next)
             .FromYaml(inventory.YamlFiles, inventory.LintSettings, new FindingBag())
             .Unused.ToLookup(comment => comment.Rule, comment => comment.Span);
 
-    /// <summary>An entry without <c>until</c> covers only this change, and the plan shows it with its risk.</summary>
+    /// <summary>
+    /// Reports new acceptances that have <c>until</c>. An entry without that key covers only this change, and the plan
+    /// already shows it with its risk.
+    /// </summary>
     private IEnumerable<UncheckedChange> ForAcceptances() =>
         from acceptance in next.Inventory!.Risks
         where acceptance.Until is not null && !old.Inventory!.Risks.Any(earlier => Includes(earlier, acceptance))

@@ -88,7 +88,9 @@ internal sealed class HostDifferences(TopologyChange change)
             host is Agent agent ? ServiceCheck.FromAgent(agent, serviceId: null).Select(c => c.Definition) : [];
     }
 
-    /// <summary>With its watches and own files, a host can do work for the whole cluster.</summary>
+    /// <summary>
+    /// Lists the watches and custom files of a removed host, because they can do work for the whole cluster.
+    /// </summary>
     private IEnumerable<Difference> ListRemovedLines(Host host)
     {
         var files = AgentDifference.FilesOf(change.OldOf(host.Datacenter), host);

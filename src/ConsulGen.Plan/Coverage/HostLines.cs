@@ -19,7 +19,7 @@ internal static class HostLines
         return span.Exists ? topology.Hosts.Where(host => ListBlocks(host).Any(matching.Contains)) : [];
     }
 
-    /// <summary>The hosts of a group share these objects.</summary>
+    /// <summary>Lists the blocks of settings that apply to a host. The hosts of a group share these objects.</summary>
     private static IEnumerable<Value> ListBlocks(Host host)
     {
         var files = host.CustomFiles.Select(file => file.Source);

@@ -9,7 +9,7 @@ internal static class ServiceDifferences
     /// <summary>The key of the difference for a service that reaches another group.</summary>
     public const string OtherGroupKey = "service_in_other_group";
 
-    /// <summary>In a new cluster, nothing depends on a service yet.</summary>
+    /// <summary>Lists the differences. A new cluster has none, because nothing depends on its services yet.</summary>
     public static IEnumerable<Difference> List(TopologyChange change)
     {
         if (change.Old.Datacenters.IsEmpty)
@@ -23,7 +23,10 @@ internal static class ServiceDifferences
         ];
     }
 
-    /// <summary>Another group is no precedent for a script, and a service can move to the wrong hosts.</summary>
+    /// <summary>
+    /// Reports an instance whose predecessor is in another group, if it moves to a running host or has a script check.
+    /// The new hosts may lack the application or the script.
+    /// </summary>
     private static IEnumerable<Difference> ForOtherGroup(Pair<ServiceInstance> pair, HostPairs hosts)
     {
         if (pair is not { Old: { } old, New: { IsDerived: false, IsExternal: false, App: null } next })
@@ -75,7 +78,7 @@ internal static class ServiceDifferences
     {
         foreach (var (path, before, after) in Difference.Split("", old, next))
         {
-            // These two count also if they come from the service's key, or from an external machine.
+            // A changed address or ID counts even if it is derived from the service's key or an external machine.
             var isIdentity = pair.IsSuccession && path is ".address" or ".id";
             if (HostDifferences.IsDerived(before, after) && !isIdentity)
                 continue;

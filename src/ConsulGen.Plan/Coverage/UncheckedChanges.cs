@@ -30,14 +30,15 @@ internal sealed class UncheckedChanges(Compilation? old, Compilation next, Topol
         if (change.IsTakeover)
             return [new UncheckedChange("the takeover of the running cluster", UnknownHosts, SourceSpan.None)];
         var reported = new ReportedCauses(change, risks, warnings);
-        var open = change.Differences.Where(found => !IsJudged(found, change) && !reported.Includes(found)).ToList();
+        var unjudged = change.Differences.Where(d => !IsJudged(d, change) && !reported.Includes(d)).ToList();
         var findings = ForFindings().ToList();
-        // The gate is for the review, and does nothing to the cluster.
+
+        // Changes of `lint` and `risks` matter only in a review, so a plan against the deployed state skips them.
         var gate = old is null || old.IsDeployedSource ? [] : new GateChanges(old, next).Find();
         return
         [
-            .. ForHosts(open.Where(difference => difference.Host is not null)),
-            .. ForCluster(open.Where(difference => difference.Host is null)),
+            .. ForHosts(unjudged.Where(difference => difference.Host is not null)),
+            .. ForCluster(unjudged.Where(difference => difference.Host is null)),
             .. ForUnknownAnswers().Where(answer => !reported.Includes(answer.Span)),
             .. ForLostTags(),
             .. ForDeployment(),
@@ -140,12 +141,14 @@ internal sealed class UncheckedChanges(Compilation? old, Compilation next, Topol
             yield return new UncheckedChange(text.Format(lookups.Key), reason, lookups.First().Span);
         }
 
-        // All datacenters inherit a new query, key or job, although only some of them may need it.
+        // All datacenters inherit a new query, key or job. It is enough if one of them has an answer.
         bool IsUnneeded(LookupChange lookup) =>
             lookup.Old is null && lookup.New.Hosts.Count == 0 && answeredSomewhere.Contains(lookup.New.Span);
     }
 
-    /// <summary>A team that has declared no <c>uses</c> can still have programs that look up a tag.</summary>
+    /// <summary>
+    /// Reports tags that no instance keeps. Applications that aren't declared in <c>uses</c> can look them up.
+    /// </summary>
     private IEnumerable<UncheckedChange> ForLostTags()
     {
         const string Reason = "No instance keeps it, so a program that still looks it up finds nothing.";
@@ -190,7 +193,7 @@ internal sealed class UncheckedChanges(Compilation? old, Compilation next, Topol
             ("imported_from", string.Join(' ', topology.Identity.ImportedFrom)),
         ];
 
-    /// <summary>The words of a newer Consul, and the findings that this change brings but the team ignores.</summary>
+    /// <summary>Reports keys and values of a newer Consul, and new findings that the inventory suppresses.</summary>
     private IEnumerable<UncheckedChange> ForFindings()
     {
         var unknown = next.Findings.Concat(next.Suppressed).Where(finding => finding.Rule == NewerConsul.Rule);

@@ -64,7 +64,8 @@ internal sealed class UnexplainedChanges(TopologyChange change, ValueText text)
     private static List<string> ListLines(UnexplainedFile file)
     {
         var isPrivate = file.Host?.CustomFiles.Any(own => own.IsPrivate && own.Path == file.Path) is true;
-        // Nothing says whether a removed file was private.
+
+        // Hide the lines of a removed file, because nothing says whether it was private.
         if (file.New == "")
             return ["- (the whole file)"];
         return isPrivate ? [] : FileDifference.Compare(file.Old, file.New);

@@ -39,6 +39,8 @@ internal sealed class PlanSimulator
         _targets = new JoinTargets(known, "serf_lan");
         foreach (var agent in running.SelectMany(d => d.Agents))
             Run(agent);
+
+        // Problems that the cluster already has aren't caused by the plan.
         _found.Clear();
     }
 
@@ -87,7 +89,8 @@ internal sealed class PlanSimulator
         if (change.Old is { } old)
             Stop(old);
         Stop(next);
-        // An agent that didn't leave also finds the others in its gossip snapshot.
+
+        // Only an agent that is new or has left needs its join list. Any other agent also has its gossip snapshot.
         var isEmpty = !hasStarted && change.Update is HostUpdate.Add or HostUpdate.Replace;
         var mustJoin = isEmpty || (change.Update == HostUpdate.Restart && change.Old!.Stop.Leaves);
         if (mustJoin && !isFirst && _kinds.GetValueOrDefault(next.Datacenter) is { Count: > 0 })
@@ -105,10 +108,10 @@ internal sealed class PlanSimulator
     {
         if (!_running.Remove(agent))
             return;
-        foreach (var held in Held(agent).Where(h => ReferenceEquals(_holders.GetValueOrDefault(h), agent)))
+        foreach (var held in ListUniqueIds(agent).Where(h => ReferenceEquals(_holders.GetValueOrDefault(h), agent)))
             _holders.Remove(held);
         var kind = SecuritySettings.FromAgent(agent);
-        foreach (var kinds in Pools(agent).Select(pool => _kinds[pool]))
+        foreach (var kinds in ListGossipPools(agent).Select(pool => _kinds[pool]))
         {
             kinds[kind]--;
             if (kinds[kind] == 0)
@@ -119,7 +122,7 @@ internal sealed class PlanSimulator
     private void Run(Agent agent)
     {
         _running.Add(agent);
-        foreach (var held in Held(agent))
+        foreach (var held in ListUniqueIds(agent))
         {
             if (_holders.TryAdd(held, agent))
                 continue;
@@ -128,7 +131,7 @@ internal sealed class PlanSimulator
         }
 
         var kind = SecuritySettings.FromAgent(agent);
-        foreach (var pool in Pools(agent))
+        foreach (var pool in ListGossipPools(agent))
         {
             var kinds = _kinds.GetOrAdd(pool, _ => []);
             kinds[kind] = kinds.GetValueOrDefault(kind) + 1;
@@ -148,13 +151,13 @@ internal sealed class PlanSimulator
     }
 
     /// <summary>What no two agents can have at the same time: an address with its port, and a name.</summary>
-    private static IEnumerable<(string, string)> Held(Agent agent) =>
+    private static IEnumerable<(string, string)> ListUniqueIds(Agent agent) =>
         agent.Pool is null ? [Endpoint(agent), (agent.Datacenter, agent.NodeName.ToLowerInvariant())] : [];
 
     private static (string, string) Endpoint(Agent agent) =>
         (agent.NetworkAddress.ToString(), agent.Ports.SerfLan.ToString());
 
-    private static IEnumerable<string> Pools(Agent agent) =>
+    private static IEnumerable<string> ListGossipPools(Agent agent) =>
         agent.IsServer && WanJoins.IsJoined(agent) ? [agent.Datacenter, WanPool] : [agent.Datacenter];
 
     /// <summary>The properties of an agent that matter for communication.</summary>

@@ -100,6 +100,7 @@ internal sealed class Schedule(TopologyChange change, ClusterObjects objects)
 
     private static bool IsFirewallOnly(ImmutableArray<KeyChange> keys) => keys is [var key] && ChangesRules(key);
 
+    /// <summary>Whether the host keeps its kind of firewall, but gets other rules.</summary>
     private static bool ChangesRules(KeyChange key) =>
         key.Path == "firewall" && ValueComparison.AreEqual(key.Old, key.New);
 
@@ -162,6 +163,7 @@ internal sealed class Schedule(TopologyChange change, ClusterObjects objects)
 
     private void ChangeClients(IEnumerable<AgentChange> changes)
     {
+        // A server that becomes a client has already left with the removed servers, so it is only added here.
         var clients = changes.ToLookup(a =>
             a is { Update: HostUpdate.Replace, Old.IsServer: true } ? HostUpdate.Add : a.Update
         );

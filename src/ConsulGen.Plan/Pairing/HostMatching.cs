@@ -15,8 +15,8 @@ internal static class HostMatching
         Func<Agent, string?>[] keys = [agent => agent.NodeId, Name, NameAndAddress, Endpoint, Unit];
         foreach (var key in keys)
         {
-            var candidates = Unique(ListUnmatchedOld(), key);
-            foreach (var (id, agent) in Unique(ListUnmatchedNew(), key))
+            var candidates = IndexByUniqueKey(ListUnmatchedOld(), key);
+            foreach (var (id, agent) in IndexByUniqueKey(ListUnmatchedNew(), key))
                 if (candidates.TryGetValue(id, out var predecessor))
                     Pair(predecessor, agent);
         }
@@ -48,15 +48,15 @@ internal static class HostMatching
 
     /// <summary>Two names at the same address and port are the same agent.</summary>
     private static string? Endpoint(Agent agent) =>
-        At(agent, agent.NetworkAddress.ToString(), agent.Ports.SerfLan.ToString());
+        CreateKey(agent, agent.NetworkAddress.ToString(), agent.Ports.SerfLan.ToString());
 
-    private static string? Unit(Agent agent) => At(agent, agent.MachineId.ToString(), agent.Install.Unit);
+    private static string? Unit(Agent agent) => CreateKey(agent, agent.MachineId.ToString(), agent.Install.Unit);
 
-    private static string? At(Agent agent, string place, string part) =>
+    private static string? CreateKey(Agent agent, string place, string part) =>
         agent.Address.Length > 0 ? $"{agent.Datacenter}/{place} {part}" : null;
 
     /// <summary>Agents by key. Skips keys that several agents have.</summary>
-    private static Dictionary<string, Agent> Unique(IEnumerable<Agent> agents, Func<Agent, string?> key) =>
+    private static Dictionary<string, Agent> IndexByUniqueKey(IEnumerable<Agent> agents, Func<Agent, string?> key) =>
         agents
             .Select(a => (Agent: a, Key: key(a)))
             .Where(a => a.Key is not null)

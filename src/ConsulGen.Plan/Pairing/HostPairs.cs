@@ -45,7 +45,8 @@ internal sealed partial class HostPairs
     public string? FindOldPath(Host next, Relation relation)
     {
         var pair = Find(next);
-        // Any predecessor of a host can have the model for one more thing on it.
+
+        // For an addition, the relation doesn't matter: any predecessor of the host can serve as the model.
         return pair.Relation == relation || relation == Relation.Addition ? pair.Old?.BundlePath : null;
     }
 
@@ -73,7 +74,10 @@ internal sealed partial class HostPairs
         );
     }
 
-    /// <summary>A trait counts only if servers and clients have it, so that it is the datacenter's.</summary>
+    /// <summary>
+    /// Finds the lines that apply to running hosts. The lines of a trait count only if both servers and clients have
+    /// them, which shows that the trait belongs to the datacenter.
+    /// </summary>
     private HashSet<SourceSpan> FindInheritedLines()
     {
         var hosts = _byNewPath.Values.Where(pair => pair.Relation == Relation.Same).Select(pair => pair.New!).ToList();
@@ -120,7 +124,9 @@ internal sealed partial class HostPairs
         object NameKind(Host host) => (NameGroup(host), JoinWork(host));
     }
 
-    /// <summary>A group can get another name, which the hosts that stay in it show.</summary>
+    /// <summary>
+    /// Names the group that an old host is in after the change. That differs if the group is renamed.
+    /// </summary>
     private string NameNewGroup(Host old) => NameGroup(FindSuccessor(old) ?? old);
 
     /// <summary>Clients outside of <c>groups</c> are a group if their names differ only in numbers.</summary>

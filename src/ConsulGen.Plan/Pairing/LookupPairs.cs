@@ -14,15 +14,19 @@ internal sealed class LookupPairs(TopologyChange change, HostPairs hosts, string
             return [];
         var running = change.OldOf(datacenter);
         var oldRoutes = ListLookups(running).Where(IsRouted).ToLookup(NamePurpose);
-        return from pair in Match(ListRequests(running), ListRequests(change.Result))
-               where pair.New is not null
-               let old = pair.Old?.Lookup
-               group pair.New!.Host by (old, pair.New!.Lookup, LostWay: DescribeLostWay(pair)) into alike
-               select new LookupChange(alike.Key.old, Narrow(alike.Key.Lookup, [.. alike.OfType<Host>()]))
-               {
-                   LostWay = alike.Key.LostWay,
-                   OldLoad = FindOldLoad(alike.Key.old, alike.Key.Lookup),
-               };
+        var pairs = Match(ListRequests(running), ListRequests(change.Result)).Where(pair => pair.New is not null);
+
+        // The hosts of a look-up share one change if they have the same predecessor, and lose the same way to ask.
+        var groups = pairs.GroupBy(
+            pair => (Old: pair.Old?.Lookup, New: pair.New!.Lookup, LostWay: DescribeLostWay(pair)),
+            pair => pair.New!.Host
+        );
+        return groups.Select(alike =>
+        {
+            var (old, next, lostWay) = alike.Key;
+            var narrowed = LimitToHosts(next, [.. alike.OfType<Host>()]);
+            return new LookupChange(old, narrowed) { LostWay = lostWay, OldLoad = FindOldLoad(old, next) };
+        });
 
         double FindOldLoad(Lookup? old, Lookup next)
         {
@@ -101,7 +105,7 @@ internal sealed class LookupPairs(TopologyChange change, HostPairs hosts, string
         return next.Lookup.UsesDns ? "the agent's DNS port is closed" : "the agent's API is closed";
     }
 
-    private static Lookup Narrow(Lookup lookup, List<Host> hosts)
+    private static Lookup LimitToHosts(Lookup lookup, List<Host> hosts)
     {
         var user = lookup.User.IsNamedAfterHosts ? ConsulUser.FromHosts(lookup.User.Kind, hosts) : lookup.User;
         return lookup with { Hosts = hosts, User = user };

@@ -36,7 +36,7 @@ internal sealed record Pair<T>(T? Old, T? New, Relation Relation)
 internal sealed class Matcher<T>(IEnumerable<T> oldItems, IEnumerable<T> newItems)
     where T : class
 {
-    /// <summary>A new thing is compared with at most so many old ones that have its key.</summary>
+    /// <summary>A new thing is compared with at most this many old things that have its key.</summary>
     private const int MaxCandidates = 50;
 
     private readonly List<T> _old = [.. oldItems];

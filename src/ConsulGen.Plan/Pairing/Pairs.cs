@@ -260,6 +260,7 @@ internal sealed class Pairs
         IEnumerable<KvPair> ListKeys(Topology topology) =>
             topology.KvPairs.Where(pair => pair.Datacenter == datacenter.Name);
 
+        // If a key's readers have moved from another name or prefix, the key with that name is its predecessor.
         string? FindOldName(KvPair pair)
         {
             var move = moves.Find(lookup => lookup.New.Target.Includes(pair));

@@ -69,7 +69,10 @@ internal sealed class ChangeList(TopologyChange change, ValueText text)
         return [.. list.ForHosts(hosts), .. list.ForObjects(objects).Where(c => c.Kind != DifferenceKind.Removed)];
     }
 
-    /// <summary>New and deleted tokens are listed as objects, and a host's key goes with its certificate.</summary>
+    /// <summary>
+    /// Lists the changed secrets. It skips new and deleted tokens, which are listed as objects, and new and deleted
+    /// private keys, which go with their certificates.
+    /// </summary>
     private IEnumerable<Change> ForSecrets()
     {
         var changes =
@@ -229,11 +232,15 @@ internal sealed class ChangeList(TopologyChange change, ValueText text)
     private static Change Create(DifferenceKind kind, string type, IEnumerable<string> names, string summary) =>
         new(kind, type, [.. names], $"{type} {HostNames.Short(names, MaxVariants + 1)}", summary);
 
-    /// <summary>The value of a key can be an application's settings, with its passwords.</summary>
+    /// <summary>
+    /// Returns an object's body without secrets. A key's value can contain an application's passwords.
+    /// </summary>
     private MapValue ShowBody(ClusterObject? item) =>
         item?.KvPair is null ? item?.Body ?? MapValue.Empty : (MapValue)item.Body.ReplaceStrings(text.FormatDocument);
 
-    /// <summary>The bundle has these changes, but a deployment doesn't touch such a key if it exists.</summary>
+    /// <summary>
+    /// Lists changes of keys with <c>once</c>. The bundle has them, but a deployment leaves an existing key alone.
+    /// </summary>
     private IEnumerable<Change> ForKeysWithOnce() =>
         from pair in change.Pairs.Keys
         where pair is { Old: not null, Relation: not Relation.Replacement } && (pair.New ?? pair.Old).IsCreatedOnce
@@ -309,8 +316,8 @@ internal sealed class ChangeList(TopologyChange change, ValueText text)
             return string.Join('\n', lines);
         if (key is { Old: ListValue old, New: ListValue now })
         {
-            var removed = Only(old, key.Ports.Old, now, key.Ports.New);
-            var added = Only(now, key.Ports.New, old, key.Ports.Old);
+            var removed = ListMissing(old, key.Ports.Old, now, key.Ports.New);
+            var added = ListMissing(now, key.Ports.New, old, key.Ports.Old);
             var items = JoinLists(("+", ListItems(added)), ("-", ListItems(removed)));
             return items == "" ? "the same items" : items;
         }
@@ -344,7 +351,7 @@ internal sealed class ChangeList(TopologyChange change, ValueText text)
     }
 
     /// <summary>The items that the other list lacks. In join lists, the default port is optional.</summary>
-    private List<string> Only(ListValue list, Port port, ListValue other, Port otherPort)
+    private List<string> ListMissing(ListValue list, Port port, ListValue other, Port otherPort)
     {
         var endpoints = other.Items.Select(i => Endpoint(i, otherPort)).OfType<string>().ToHashSet();
         var items = list.Items.Where(item =>

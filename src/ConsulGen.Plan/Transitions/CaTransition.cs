@@ -21,13 +21,13 @@ internal sealed class CaTransition() : Transition("ca", "Replace the CA")
 
     public override TransitionResult Phases(Compilation old, Compilation next)
     {
-        var before = Files(old);
-        var after = Files(next);
-        if (Paths(old, before).Count == 0 || Paths(next, after).Count == 0)
+        var before = FindCaFileKeys(old);
+        var after = FindCaFileKeys(next);
+        if (ListCaPaths(old, before).Count == 0 || ListCaPaths(next, after).Count == 0)
             return TransitionResult.None(
                 "One of the inventories has no ca_file. To turn on TLS, use the transition tls."
             );
-        if (Paths(old, before) is not [var from] || Paths(next, after) is not [var to])
+        if (ListCaPaths(old, before) is not [var from] || ListCaPaths(next, after) is not [var to])
             return TransitionResult.None(
                 "One of the inventories has several ca_file values. Replace one CA at a time, with an inventory for "
                     + "each."
@@ -83,13 +83,13 @@ internal sealed class CaTransition() : Transition("ca", "Replace the CA")
         );
     }
 
-    private static List<DeclaredKey> Files(Compilation inventory) =>
+    private static List<DeclaredKey> FindCaFileKeys(Compilation inventory) =>
         [
             .. Keys.SelectMany(k => DeclaredKeys.At(inventory, k))
                 .Where(e => e.Value is ScalarValue { Kind: ScalarKind.String }),
         ];
 
-    private static List<string> Paths(Compilation inventory, List<DeclaredKey> files)
+    private static List<string> ListCaPaths(Compilation inventory, List<DeclaredKey> files)
     {
         List<Value?> values = [.. files.Select(file => file.Value)];
         // The block `tls` derives the key, so only the agents have it.

@@ -25,8 +25,8 @@ internal sealed class GossipTransition() : Transition("gossip-encryption", "Enab
                 "The old inventory already has `encrypt`. To replace the key, run "
                     + "`consulgen secrets --rotate gossip.key`."
             );
-        var incoming = Edits(next, keys, "encrypt_verify_incoming");
-        var outgoing = Edits(next, keys, "encrypt_verify_outgoing");
+        var incoming = TurnOffEverywhere(next, keys, "encrypt_verify_incoming");
+        var outgoing = TurnOffEverywhere(next, keys, "encrypt_verify_outgoing");
         if (incoming is null || outgoing is null)
             return TransitionResult.None(
                 "Remove `encrypt_verify_incoming` and `encrypt_verify_outgoing` from the new inventory. The phases set "
@@ -57,7 +57,7 @@ internal sealed class GossipTransition() : Transition("gossip-encryption", "Enab
     /// Sets the key to false everywhere: where it is true, and next to each gossip key without it. Null if its value
     /// can't be changed.
     /// </summary>
-    private static List<Fix>? Edits(Compilation next, List<DeclaredKey> keys, string verify)
+    private static List<Fix>? TurnOffEverywhere(Compilation next, List<DeclaredKey> keys, string verify)
     {
         var written = DeclaredKeys.At(next, verify).ToList();
         if (written.Exists(w => w.Value is not ScalarValue { Kind: ScalarKind.Boolean, Text: "true" }))

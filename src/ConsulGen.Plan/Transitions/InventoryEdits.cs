@@ -124,6 +124,8 @@ internal static class KeyRemoval
             return null;
         while (start < line.Length && line[start] == ' ')
             start++;
+
+        // The value ends at the first comma or closing bracket that is outside quotes and nested brackets.
         var depth = 0;
         var quote = '\0';
         for (var i = start; i < line.Length; i++)

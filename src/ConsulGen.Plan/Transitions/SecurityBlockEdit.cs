@@ -73,14 +73,10 @@ internal sealed partial class SecurityBlockEdit
                 else if (tokens.IsEmpty)
                     return null;
                 else
-                    edits.Add(
-                        new DeclaredKey(
-                            level,
-                            tokens,
-                            "tokens",
-                            tokens.Entries.MinBy(e => (e.KeySpan.Line, e.KeySpan.Column))!
-                        ).InsertBefore(token, "null")
-                    );
+                {
+                    var firstToken = tokens.Entries.MinBy(e => (e.KeySpan.Line, e.KeySpan.Column))!;
+                    edits.Add(new DeclaredKey(level, tokens, "tokens", firstToken).InsertBefore(token, "null"));
+                }
             }
 
             if (missing.Count == 0)
@@ -126,6 +122,8 @@ internal sealed partial class SecurityBlockEdit
         if (block.Span is not { Source: { } source } span)
             return null;
         var line = source.Line(span.Line);
+
+        // The block is `true`, starts with a brace on this line, or has its keys on the following lines.
         var at = line.IndexOf(':', span.Column - 1 + span.Length) + 1;
         if (at > 0)
             at += SpaceAndAnchor().Match(line[at..]).Length;

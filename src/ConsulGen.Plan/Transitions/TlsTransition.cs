@@ -36,55 +36,56 @@ internal sealed class TlsTransition() : Transition("tls", "Enable TLS")
             return TransitionResult.None(
                 "The new inventory has no TLS. Set `ca_file`, `cert_file`, `key_file` and the " + "`verify_` keys."
             );
-        var incoming = Added(old, next, Incoming);
-        var outgoing = Added(old, next, Outgoing);
+        var incoming = FindNewlyEnabled(old, next, Incoming);
+        var outgoing = FindNewlyEnabled(old, next, Outgoing);
         var block = SecurityBlockEdit.Read(next, "tls");
-        var presetVerifiesOutgoing = block.IsWritten && TurnsOn(old, next, Calls);
-        var presetVerifiesIncoming = block.IsWritten && TurnsOn(old, next, RequiresTls);
-        var calls = outgoing.Count > 0 || presetVerifiesOutgoing;
+        var presetVerifiesOutgoing = block.IsWritten && TurnsOn(old, next, VerifiesOutgoing);
+        var presetVerifiesIncoming = block.IsWritten && TurnsOn(old, next, VerifiesIncoming);
+        var verifiesOutgoing = outgoing.Count > 0 || presetVerifiesOutgoing;
         var verifiesIncoming = incoming.Count > 0 || presetVerifiesIncoming;
         var wasOn = old.Topology?.Agents.Any(a => a.Tls.IsOn) is true;
-        if (!calls && !verifiesIncoming && wasOn)
+        if (!verifiesOutgoing && !verifiesIncoming && wasOn)
             return TransitionResult.None(
                 "The new inventory verifies no more than the old one, so you need only one deployment."
             );
-        if (incoming.Concat(outgoing).FirstOrDefault(k => k.Change("false") is null) is { Path: not null } stuck)
+        var enabled = incoming.Concat(outgoing);
+        if (enabled.FirstOrDefault(k => k.Change("false") is null) is { Path: not null } stuck)
             return TransitionResult.None(
                 $"`{stuck.Path}` at "
                     + $"{stuck.Value.Span.Path}:{stuck.Value.Span.Line.ToString(CultureInfo.InvariantCulture)} is not "
                     + "a plain true or false. Write it out."
             );
-        List<Fix>? none = presetVerifiesOutgoing || presetVerifiesIncoming ? block.Set("verify", "none") : [],
-            half = presetVerifiesIncoming ? block.Set("verify", "outgoing") : [];
+        List<Fix>? none = presetVerifiesOutgoing || presetVerifiesIncoming ? block.Set("verify", "none") : [];
+        List<Fix>? half = presetVerifiesIncoming ? block.Set("verify", "outgoing") : [];
         if (none is null || half is null)
             return TransitionResult.None(block.ExplainFailure("tls", "verify"));
         var phases = ImmutableArray.CreateBuilder<Phase>();
-        if (calls || (verifiesIncoming && !wasOn))
-            phases.Add(new Phase("certificates", next, [.. Off(incoming.Concat(outgoing)), .. none], [Certificates]));
-        if (verifiesIncoming && calls)
-            phases.Add(new Phase("outgoing", next, [.. Off(incoming), .. half], [OutgoingPhaseText]));
+        if (verifiesOutgoing || (verifiesIncoming && !wasOn))
+            phases.Add(new Phase("certificates", next, [.. TurnOff(enabled), .. none], [Certificates]));
+        if (verifiesIncoming && verifiesOutgoing)
+            phases.Add(new Phase("outgoing", next, [.. TurnOff(incoming), .. half], [OutgoingPhaseText]));
         if (verifiesIncoming)
             phases.Add(new Phase("incoming", next, [], [IncomingPhaseText]));
-        else if (calls)
+        else if (verifiesOutgoing)
             phases.Add(new Phase("outgoing", next, [], [OutgoingPhaseText]));
         else
             phases.Add(new Phase("certificates", next, [], [Certificates]));
         return TransitionResult.WithPhases(phases.ToImmutable());
     }
 
-    private static bool Calls(Agent agent) => agent.Tls.VerifyOutgoing(TlsSettings.Rpc) is not null;
+    private static bool VerifiesOutgoing(Agent agent) => agent.Tls.VerifyOutgoing(TlsSettings.Rpc) is not null;
 
-    private static bool RequiresTls(Agent agent) =>
+    private static bool VerifiesIncoming(Agent agent) =>
         agent.IsServer && agent.Tls.VerifyIncoming(TlsSettings.Rpc) is not null;
 
     private static bool TurnsOn(Compilation old, Compilation next, Func<Agent, bool> does) =>
         next.Topology?.Agents.Any(does) is true && old.Topology?.Agents.Any(does) is not true;
 
-    private static ImmutableArray<Fix> Off(IEnumerable<DeclaredKey> keys) =>
+    private static ImmutableArray<Fix> TurnOff(IEnumerable<DeclaredKey> keys) =>
         [.. keys.Select(k => k.Change("false")).OfType<Fix>()];
 
     /// <summary>Keys that are true now and weren't before on the same level.</summary>
-    private static List<DeclaredKey> Added(Compilation old, Compilation next, ImmutableArray<string> keys)
+    private static List<DeclaredKey> FindNewlyEnabled(Compilation old, Compilation next, ImmutableArray<string> keys)
     {
         var before = FindEnabled(old, keys).ToList();
         return [.. FindEnabled(next, keys).Where(k => !before.Exists(k.IsSame))];

@@ -143,6 +143,9 @@ internal sealed class AclEnforced : RiskRule
             );
     }
 
-    /// <summary>A token that is added in the same change does not exist yet when the first server denies.</summary>
+    /// <summary>
+    /// Returns the settings that the agent runs with now. A token that is added in the same change doesn't exist yet
+    /// when the first server starts to deny requests.
+    /// </summary>
     private static AclSettings RunningAcl(AgentChange agent) => (agent.Old ?? agent.Agent).Acl;
 }

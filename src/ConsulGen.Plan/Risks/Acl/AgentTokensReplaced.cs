@@ -37,9 +37,16 @@ internal sealed class AgentTokensReplaced : DatacenterRisk
         );
     }
 
-    /// <summary>An agent that already had tokens from the preset gets new kinds of them with an upgrade.</summary>
-    private static IEnumerable<string> ListNewTokens(Agent old, Agent next) =>
-        old.Acl.DeniesByDefault && (old.Security.Acl is null || !old.Acl.HasToken) && next.Security.Acl is not null
-            ? AclSettings.TokensToCreate.Where(t => old.Acl.TokenFor(t) is null && next.Acl.TokenFor(t) is not null)
-            : [];
+    /// <summary>
+    /// Lists the kinds of tokens that the <c>acl</c> preset newly gives an agent. It skips an agent that already had
+    /// tokens from the preset, which only gets more kinds with an upgrade.
+    /// </summary>
+    private static IEnumerable<string> ListNewTokens(Agent old, Agent next)
+    {
+        var hadPresetTokens = old.Security.Acl is not null && old.Acl.HasToken;
+        if (!old.Acl.DeniesByDefault || hadPresetTokens || next.Security.Acl is null)
+            return [];
+
+        return AclSettings.TokensToCreate.Where(t => old.Acl.TokenFor(t) is null && next.Acl.TokenFor(t) is not null);
+    }
 }

@@ -16,10 +16,10 @@ internal sealed class PersistedTokensOverrideFiles : RiskRule
     {
         foreach (var datacenter in change.Datacenters)
         {
-            var agents = datacenter.Agents.Where(a => SlotsOf(a).Any()).ToList();
+            var agents = datacenter.Agents.Where(a => ListChangedTokens(a).Any()).ToList();
             if (agents is not [var first, ..])
                 continue;
-            var slots = agents.SelectMany(SlotsOf).Distinct().ToList();
+            var slots = agents.SelectMany(ListChangedTokens).Distinct().ToList();
             var keys = slots.ConvertAll(slot => "acl.tokens." + slot);
             report(
                 Severity.Warning,
@@ -34,7 +34,7 @@ internal sealed class PersistedTokensOverrideFiles : RiskRule
         }
     }
 
-    private static IEnumerable<string> SlotsOf(AgentChange agent) =>
+    private static IEnumerable<string> ListChangedTokens(AgentChange agent) =>
         agent is { Update: not HostUpdate.Replace, New.IsManaged: false } && Persists(agent.Old) && Persists(agent.New)
             ? AclSettings.TokensToCreate.Where(s => agent.Key("acl.tokens." + s) is { Old: not null, New: not null })
             : [];

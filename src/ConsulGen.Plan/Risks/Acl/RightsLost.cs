@@ -24,15 +24,7 @@ internal sealed class RightsLost : RiskRule
 
     public override void Check(TopologyChange change, Report report)
     {
-        var blocked = ListBlockedRights(change).ToLookup(right => right.User);
-        var losses =
-            from holder in RightsChange.Find(change)
-            where holder.Old is not null
-            let lost = Sentences.List(ListLost(holder, blocked[holder.New.User], change))
-            where lost != ""
-            let replaced = holder.Old!.User == holder.New.User ? null : holder.Old.User
-            group holder by (Rights: lost, Replaced: replaced, IsAnonymous: holder.New.User == ConsulUser.Anonymous);
-        foreach (var holders in losses)
+        foreach (var holders in GroupByLoss(change))
         {
             var users = holders.Select(holder => holder.New.User).Distinct().ToList();
             var (old, next, _) = holders.First();
@@ -56,6 +48,28 @@ internal sealed class RightsLost : RiskRule
         ReportRemovedLogins(change, report);
     }
 
+    /// <summary>Finds the holders that lose rights, and groups those that can share one warning.</summary>
+    private static ILookup<Loss, RightsChange> GroupByLoss(TopologyChange change)
+    {
+        var blocked = ListBlockedRights(change).ToLookup(right => right.User);
+        var losses = new List<(Loss Loss, RightsChange Holder)>();
+        foreach (var holder in RightsChange.Find(change))
+        {
+            if (holder.Old is null)
+                continue;
+
+            var user = holder.New.User;
+            var lostRights = Sentences.List(ListLost(holder, blocked[user], change));
+            if (lostRights == "")
+                continue;
+
+            var replacedUser = holder.Old.User == user ? null : holder.Old.User;
+            losses.Add((new Loss(lostRights, replacedUser, IsAnonymous: user == ConsulUser.Anonymous), holder));
+        }
+
+        return losses.ToLookup(item => item.Loss, item => item.Holder);
+    }
+
     /// <summary>The losses that other rules block, because something declared needs them.</summary>
     private static IEnumerable<BlockedRight> ListBlockedRights(TopologyChange change)
     {
@@ -65,7 +79,8 @@ internal sealed class RightsLost : RiskRule
             select new BlockedRight(lookup.New.User, lookup.LostRight!.DeniedResource!, Access.Read);
         var toRegister =
             from instance in RegistrationRightLost.Find(change)
-            select new BlockedRight(new(UserKind.App, instance.App!.Name), new("service", instance.Name), Access.Write);
+            let app = new ConsulUser(UserKind.App, instance.App!.Name)
+            select new BlockedRight(app, new AclResource("service", instance.Name), Access.Write);
         return toRead.Union(toRegister);
     }
 
@@ -77,11 +92,14 @@ internal sealed class RightsLost : RiskRule
     {
         var old = holder.Old!;
         var after = holder.New.Rights;
-        // acl-enforced reports a new default policy.
+
+        // Compare both with the new default policy, because the rule acl-enforced reports a change of the default.
         var before = new Authorizer(old.Rights.Grants, after.AllowsByDefault);
         foreach (var resource in before.Resources.Union(after.Resources))
         {
             var access = before.GetAccess(resource);
+
+            // Skip rights that only follow from the rule of a service, or from the old name of the holder's node.
             var followsService = resource.Kind == "intention" && before.FindRule(resource) != Access.Write;
             var followsNodeName =
                 RightsChange.IsOwnNode(resource, old) && !RightsChange.IsOwnNode(resource, holder.New);
@@ -114,7 +132,9 @@ internal sealed class RightsLost : RiskRule
         return !policiesOrRoles.Except([.. policies, .. builtIn, .. definitions.Roles.Select(role => role.Name)]).Any();
     }
 
-    /// <summary>Those who log in are outside the inventory, so they remain when their binding rule is gone.</summary>
+    /// <summary>
+    /// Reports removed binding rules. Their users are outside the inventory, and may still need to log in.
+    /// </summary>
     private static void ReportRemovedLogins(TopologyChange change, Report report)
     {
         var removed =
@@ -147,6 +167,10 @@ internal sealed class RightsLost : RiskRule
         var own = policies.Except(others.SelectMany(grant => grant.Policies, (_, policy) => policy.Text));
         return own.Intersect(change.New.AclDefinitions.Policies.Select(policy => policy.Name)).Any();
     }
+
+    /// <param name="Rights">The lost rights, in words.</param>
+    /// <param name="Replaced">The removed user whose place the holder takes. Null if the user stays the same.</param>
+    private sealed record Loss(string Rights, ConsulUser? Replaced, bool IsAnonymous);
 
     private sealed record BlockedRight(ConsulUser User, AclResource Resource, Access Access);
 }

@@ -13,7 +13,9 @@ internal sealed class CallerLockedOut : RiskRule
 
     public override ImmutableArray<string> JudgedKeys => ["firewall", "networks", "prometheus.address"];
 
-    /// <summary>The inventory doesn't show who is in a public network, or in the rest of a widened one.</summary>
+    /// <summary>
+    /// Leaves a public or a widened network unjudged, because the inventory doesn't show who is in it.
+    /// </summary>
     public override bool Judges(Difference difference, TopologyChange change)
     {
         if (difference.Key != "firewall")
@@ -65,7 +67,8 @@ internal sealed class CallerLockedOut : RiskRule
         {
             var (source, isPrometheus) = ports.Key;
             // If Prometheus keeps its address, it no longer connects to these ports.
-            if (isPrometheus && change.New.Monitoring?.Addresses.Contains(source) is not false)
+            var prometheusLeavesAddress = change.New.Monitoring?.Addresses.Contains(source) is false;
+            if (isPrometheus && !prometheusLeavesAddress)
                 continue;
             var hosts = ports.Select(port => port.Host).DistinctBy(host => host.BundlePath).ToList();
             var caller = isPrometheus ? $"Prometheus at {source}" : $"Callers from `{source}`";
@@ -106,7 +109,10 @@ internal sealed class CallerLockedOut : RiskRule
                 );
     }
 
-    /// <summary>One setting can open several listeners, so it has a purpose if one of them has a caller.</summary>
+    /// <summary>
+    /// Lists the newly opened listeners that the firewall lets nobody reach. One setting can open several listeners, so
+    /// the list is empty if any of them has a caller.
+    /// </summary>
     private static IEnumerable<string> ListUselessListeners(AgentChange change, Topology topology)
     {
         var agent = change.Agent;
@@ -118,7 +124,7 @@ internal sealed class CallerLockedOut : RiskRule
             return [];
         return opened.Select(port => $"`{port}`");
 
-        // A new version can open a port by default.
+        // Only ports that the inventory opens count. A new version can also open a port by default.
         bool IsSet(string port) =>
             (change.Key("addresses." + port) ?? change.Key("client_addr") ?? change.Key("ports." + port)) is not null;
     }

@@ -16,7 +16,7 @@ internal sealed class CallersChangeAgent : RiskRule
 
     public override ImmutableArray<string> JudgedKeys => ["agent." + Headers];
 
-    /// <summary>Of all headers, it knows only <c>Connection: close</c>.</summary>
+    /// <summary>Judges only the header <c>Connection: close</c>.</summary>
     public override bool Judges(Difference difference, TopologyChange change) =>
         IsConnectionClose(difference.KeyPath.Name, difference.New ?? difference.Old);
 
@@ -72,12 +72,16 @@ internal sealed class CallersChangeAgent : RiskRule
         public bool StopsClosingConnections =>
             New.Backends.Length > 1 && Old.Backends.Any(ClosesConnections) && CountKeeping(New) > CountKeeping(Old);
 
-        /// <summary>nginx and HAProxy have different hash functions.</summary>
+        /// <summary>
+        /// Whether the backends or the proxy change. nginx and HAProxy have different hash functions.
+        /// </summary>
         public bool MovesCallers =>
             !ListEndpoints(Old).SequenceEqual(ListEndpoints(New))
             || (New.Backends.Length > 1 && Change.Old!.Kind != Change.Balancer.Kind);
 
-        /// <summary>No rule judges such a directive, so the plan lists it as not checked.</summary>
+        /// <summary>
+        /// Whether nginx has a custom <c>hash</c> directive. The plan lists that as not checked instead.
+        /// </summary>
         private bool HasOwnHash =>
             NginxOverrides.Find(Change.Balancer.Nginx, New.Name, upstream: true)["hash"]
                 is ScalarValue { Kind: ScalarKind.String };

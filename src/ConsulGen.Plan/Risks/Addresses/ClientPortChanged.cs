@@ -4,7 +4,7 @@ using ConsulGen.Core.Topologies;
 
 namespace ConsulGen.Plan;
 
-/// <summary>No Consul release moves a listener with a reload.</summary>
+/// <summary>Reports changed ports and addresses of the API and of DNS, which applications must follow.</summary>
 internal sealed class ClientPortChanged : RiskRule
 {
     private static readonly ImmutableArray<string> Ports = ["http", "https", "grpc", "grpc_tls", "dns"];
@@ -22,7 +22,10 @@ internal sealed class ClientPortChanged : RiskRule
             "agent.ports.https",
         ];
 
-    /// <summary>Nothing uses the ports of an added host yet. But its own addresses can expose them.</summary>
+    /// <summary>
+    /// Nothing uses the ports of an added host yet, so they are judged as safe, unless the host's own addresses open
+    /// them to the network.
+    /// </summary>
     public override bool Judges(Difference difference, TopologyChange change) =>
         difference.KeyPath.Names switch
         {
@@ -85,7 +88,9 @@ internal sealed class ClientPortChanged : RiskRule
         );
     }
 
-    /// <summary>Consul's commands and client libraries connect to 127.0.0.1 by default.</summary>
+    /// <summary>
+    /// Reports an API that leaves 127.0.0.1, where Consul's commands and libraries connect by default.
+    /// </summary>
     private static void ReportLoopbackClosed(DatacenterChange datacenter, Report report)
     {
         var agents = datacenter.Agents.Where(a => !a.IsSame).FindKept(LeavesLoopback);

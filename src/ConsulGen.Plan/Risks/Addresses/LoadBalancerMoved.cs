@@ -3,7 +3,10 @@ using ConsulGen.Core.Topologies;
 
 namespace ConsulGen.Plan;
 
-/// <summary>Another load balancer that offers the same at the same address counts as the same.</summary>
+/// <summary>
+/// Reports addresses and ports at which no load balancer answers any more. It doesn't matter which load balancer
+/// answers.
+/// </summary>
 internal sealed class LoadBalancerMoved : RiskRule
 {
     public override bool InterruptsServices => true;

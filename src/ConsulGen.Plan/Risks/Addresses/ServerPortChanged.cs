@@ -4,7 +4,8 @@ using ConsulGen.Core.Topologies;
 namespace ConsulGen.Plan;
 
 /// <summary>
-/// Raft's list of peers has <c>address:port</c>: github.com/hashicorp/consul issues 1580 and 764.
+/// Reports servers that change their ports, because Raft knows each peer by <c>address:port</c>. Source:
+/// github.com/hashicorp/consul issues 1580 and 764.
 /// </summary>
 internal sealed class ServerPortChanged : DatacenterRisk
 {

@@ -4,7 +4,10 @@ using ConsulGen.Core.Topologies;
 
 namespace ConsulGen.Plan;
 
-/// <summary>The running agent decides how it stops, and a running app keeps its address.</summary>
+/// <summary>
+/// Reports apps that lose their locks, their sessions or the API's address when their agent restarts. The old settings
+/// decide, because the running agent and the running app still use them.
+/// </summary>
 internal sealed class AppInterrupted : RiskRule
 {
     private static readonly Problem LosesLock = new(
@@ -66,7 +69,7 @@ internal sealed class AppInterrupted : RiskRule
 
     private static IEnumerable<Problem> FindProblems(AgentChange change, Pair<AppInstance> app, Rights rights)
     {
-        // An app that the inventory adds can run already. One that gets a new name still has its old token.
+        // Check the old app if there is one, because it still has its old token. A newly declared app can run already.
         var running = app.Relation == Relation.Same ? app.Old!.App : app.New!.App;
         if (FindSessionProblem(change, running, rights) is { } problem)
             yield return problem;
@@ -83,7 +86,9 @@ internal sealed class AppInterrupted : RiskRule
             return leaves || change.Update == HostUpdate.Replace ? LosesLock : null;
         if (rights.FindForApp(old, app)?.Rights.FindRule(new("session", old.NodeName)) == Access.Write)
             return leaves ? LosesSessions : MayMissLockChanges;
-        // Without ACLs, each app may write sessions. Only the team's own setting then suggests that one does.
+
+        // Without ACLs, each app may write sessions. So assume that one does only if the team has turned off
+        // `leave_on_terminate` for a client, and no preset needs that.
         var teamKeepsSessions = !leaves && !old.IsServer && !old.Apps.Any(other => other.Preset.HoldsLock);
         return teamKeepsSessions && !old.Acl.DeniesByDefault ? MayMissLockChanges : null;
     }

@@ -3,7 +3,10 @@ using ConsulGen.Core.Topologies;
 
 namespace ConsulGen.Plan;
 
-/// <summary>For an app that registers a service, service-removed and service-capacity-lost report the same.</summary>
+/// <summary>
+/// Reports apps that are removed from hosts. It skips apps that register a service, because the rules service-removed
+/// and service-capacity-lost report those.
+/// </summary>
 internal sealed class AppRemoved : RiskRule
 {
     /// <summary>With fewer members, a cluster of Vault, Nomad or Patroni may not survive the next failure.</summary>
@@ -41,10 +44,10 @@ internal sealed class AppRemoved : RiskRule
             foreach (var pairs in apps.GroupBy(pair => pair.Old!.App.Name).Where(app => !registering.Contains(app.Key)))
             {
                 var before = pairs.Count(pair => pair.Relation != Relation.Addition);
-                var left = pairs.Select(pair => pair.New?.Agent).OfType<Agent>().ToList();
+                var remaining = pairs.Select(pair => pair.New?.Agent).OfType<Agent>().ToList();
                 var removed = pairs.Where(pair => pair.New is null).Select(pair => pair.Old!.Agent).ToList();
                 var gone = removed.ConvertAll(agent => agent.Name);
-                var losesMost = 2 * left.Count < before && left.TrueForAll(agent => agent.Pool is null);
+                var losesMost = 2 * remaining.Count < before && remaining.TrueForAll(agent => agent.Pool is null);
                 // On a host that stays, the program can still be running.
                 var mayStillRun = removed.Exists(agent => change.Pairs.Hosts.FindSuccessor(agent) is not null);
                 var app = pairs.First().Old!.App;
@@ -55,7 +58,7 @@ internal sealed class AppRemoved : RiskRule
                     Severity.Warning,
                     app.Span,
                     $"{user.ToString().Capitalize()} loses its access to Consul on {HostNames.Short(gone)} "
-                        + $"({before} -> {Quantity.Format(left.Count, "host")} in {datacenter.Name}).",
+                        + $"({before} -> {Quantity.Format(remaining.Count, "host")} in {datacenter.Name}).",
                     "Check that the application no longer needs to run there, and stop it first.",
                     gone,
                     users: [user]
@@ -64,7 +67,7 @@ internal sealed class AppRemoved : RiskRule
         }
     }
 
-    /// <summary>Whoever removes an app together with the rules of its policy means to.</summary>
+    /// <summary>Whether the change also removes a policy of the app. That shows that the removal is intended.</summary>
     private static bool IsRetired(App app, TopologyChange change)
     {
         var names = app.Grant.Policies.Select(policy => policy.Text);

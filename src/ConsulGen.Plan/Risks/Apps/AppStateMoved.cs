@@ -3,6 +3,7 @@ using ConsulGen.Core.Topologies;
 
 namespace ConsulGen.Plan;
 
+/// <summary>Reports an app that would look for its data in another place.</summary>
 internal sealed class AppStateMoved : RiskRule
 {
     public override void Check(TopologyChange change, Report report)

@@ -12,6 +12,8 @@ internal sealed class AllServersReplaced : RiskRule
         foreach (var datacenter in change.Datacenters.Where(d => d.StaysLive))
         {
             var old = datacenter.Old!.Servers;
+
+            // A replaced server counts as kept, unless it is the only one and so has nobody to copy the data from.
             var kept = datacenter.KeptServers.Where(s => s.Update != HostUpdate.Replace || old.Length > 1);
             if (kept.Any() || !old.Any(s => s.IsManaged))
                 continue;

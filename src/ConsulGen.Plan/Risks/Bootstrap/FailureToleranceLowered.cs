@@ -24,7 +24,7 @@ internal sealed class FailureToleranceLowered : DatacenterRisk
         else if (next.Tolerance < old.Tolerance)
             ReportCount(datacenter, old, next, report);
         else if (next.Voters <= old.Voters)
-            ReportShared(datacenter, report);
+            ReportSharedLocation(datacenter, report);
     }
 
     /// <summary>Reports clients without servers. A datacenter that is removed completely needs none.</summary>
@@ -57,7 +57,7 @@ internal sealed class FailureToleranceLowered : DatacenterRisk
     private static bool MayVote(Agent? server) => server is not null && Voters.MayVote(server);
 
     /// <summary>Reports a zone or a machine that can now stop the datacenter alone, if none could before.</summary>
-    private static void ReportShared(DatacenterChange datacenter, Report report)
+    private static void ReportSharedLocation(DatacenterChange datacenter, Report report)
     {
         var before = Voters.Select(datacenter.Old?.Servers ?? []);
         var after = Voters.Select(datacenter.New?.Servers ?? []);

@@ -4,7 +4,8 @@ using ConsulGen.Core.Topologies;
 namespace ConsulGen.Plan;
 
 /// <summary>
-/// Run with 1.8.4: with protocol 2 a server calls itself by its address, and Raft's list has ids since protocol 3.
+/// Reports servers that go back to a Raft protocol without IDs. With protocol 2, a server identifies itself by its
+/// address, but the list of peers has IDs since protocol 3 (tested with 1.8.4).
 /// </summary>
 internal sealed class RaftProtocolLowered : DatacenterRisk
 {

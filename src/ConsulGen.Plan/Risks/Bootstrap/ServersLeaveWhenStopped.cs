@@ -4,8 +4,9 @@ using ConsulGen.Core.Topologies;
 namespace ConsulGen.Plan;
 
 /// <summary>
-/// Consul's documentation "Agent configuration, leave_on_terminate"; github.com/hashicorp/consul issue 454. Three
-/// servers of 1.8.4 and of 1.10.11 that left together did come back (run), but until then fewer and fewer decide.
+/// Reports servers that start to leave the cluster when they stop, so that each restart removes a voter. In tests with
+/// 1.8.4 and 1.10.11, three servers that left together did come back. Sources: Consul's documentation "Agent
+/// configuration, leave_on_terminate"; github.com/hashicorp/consul issue 454.
 /// </summary>
 internal sealed class ServersLeaveWhenStopped : DatacenterRisk
 {

@@ -29,8 +29,8 @@ internal sealed class TooManyServersRemoved : DatacenterRisk
     }
 
     /// <summary>
-    /// True if no server is added, and all that stay can vote. Raft then lets each server leave (3 to 1 was run:
-    /// nothing lost). With read replicas, more servers stay than vote, and people count wrong.
+    /// Whether no server is added, and all remaining servers can vote. Raft then lets each server leave; a test from 3
+    /// servers to 1 lost nothing. Read replicas are excluded, because it is easy to mistake them for voters.
     /// </summary>
     private static bool LeaveOneByOne(DatacenterChange datacenter) =>
         !datacenter.AddedServers.Any()

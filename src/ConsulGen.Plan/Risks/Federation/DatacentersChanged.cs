@@ -8,7 +8,7 @@ internal sealed class DatacentersChanged : RiskRule
 {
     public override ImmutableArray<string> JudgedKeys => ["federation"];
 
-    /// <summary>The inventory doesn't show all that uses a removed peering.</summary>
+    /// <summary>Judges only a new peering, because the inventory doesn't show all that uses a removed one.</summary>
     public override bool Judges(Difference difference, TopologyChange change) => difference.Old is null;
 
     public override void Check(TopologyChange change, Report report)
@@ -58,7 +58,9 @@ internal sealed class DatacentersChanged : RiskRule
             : "servers and the servers of the other datacenters must reach each other on the ports `server` and "
                 + "`serf_wan`";
 
-    /// <summary>A peer usually has the name of its datacenter.</summary>
+    /// <summary>
+    /// Writes a sentence about what still refers to a datacenter, or to a peer with its name. Can be empty.
+    /// </summary>
     private static string DescribeUsers(Topology topology, string name)
     {
         NameKind[] kinds = [NameKind.Datacenter, NameKind.Peer];

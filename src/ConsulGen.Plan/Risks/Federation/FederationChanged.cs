@@ -46,7 +46,7 @@ internal sealed class FederationChanged : RiskRule
             .GroupBy(s => (s.Was, s.Becomes), s => s.Server);
         foreach (var servers in changed)
         {
-            // Without retry_join_wan in a federation that stays, it is wan-link-changed.
+            // If the federation stays and only `retry_join_wan` is removed, the rule wan-link-changed reports that.
             if (servers.Key.Becomes == Link.None && !change.New.AreSeparate)
                 continue;
             var names = servers.Select(s => s.Agent.Datacenter).Distinct();
@@ -55,8 +55,8 @@ internal sealed class FederationChanged : RiskRule
                 change.New.FederationSpan.Exists
                     ? change.New.FederationSpan
                     : servers.First().SpanOf("retry_join_wan", "start_join_wan", "connect"),
-                $"Servers in {string.Join(", ", names)} will change from {Words(servers.Key.Was)} to "
-                    + $"{Words(servers.Key.Becomes)}. {Consequence(servers.Key.Was, servers.Key.Becomes)}",
+                $"Servers in {string.Join(", ", names)} will change from {DescribeLink(servers.Key.Was)} to "
+                    + $"{DescribeLink(servers.Key.Becomes)}. {Consequence(servers.Key.Was, servers.Key.Becomes)}",
                 Help(servers.Key.Was, servers.Key.Becomes, PrimaryDatacenter.NameIn(change.New)),
                 servers.Select(s => s.Name)
             );
@@ -74,7 +74,7 @@ internal sealed class FederationChanged : RiskRule
         return Link.None;
     }
 
-    private static string Words(Link link) =>
+    private static string DescribeLink(Link link) =>
         link switch
         {
             Link.Join => "direct WAN federation",

@@ -21,7 +21,10 @@ internal sealed class RetryJoinServersRemoved : DatacenterRisk
             "agent.start_join_wan",
         ];
 
-    /// <summary>A running agent tries a new name only at its next start, so nothing would show a typo.</summary>
+    /// <summary>
+    /// Judges new entries only if they name hosts of the inventory. A running agent tries an entry only at its next
+    /// start, so nothing would show a typo.
+    /// </summary>
     public override bool Judges(Difference difference, TopologyChange change)
     {
         var added = difference.OldHost is null ? [] : difference.AddedTexts;
@@ -54,6 +57,8 @@ internal sealed class RetryJoinServersRemoved : DatacenterRisk
             if (CountListed(joiner, after, kept) is not { } listed)
                 continue;
             var otherServers = kept.Contains(joiner) ? kept.Count - 1 : kept.Count;
+
+            // Two listed servers are enough, because one of them can be down.
             if (listed >= Math.Min(2, otherServers))
                 continue;
             // For a new agent, the length of its list is the most that it can have.

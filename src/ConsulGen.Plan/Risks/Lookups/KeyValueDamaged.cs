@@ -5,6 +5,7 @@ using ConsulGen.Core.Topologies;
 
 namespace ConsulGen.Plan;
 
+/// <summary>Reports a key whose new value its readers may not be able to use.</summary>
 internal sealed class KeyValueDamaged : RiskRule
 {
     public override bool InterruptsServices => true;

@@ -5,6 +5,7 @@ using ConsulGen.Core.Topologies;
 
 namespace ConsulGen.Plan;
 
+/// <summary>Reports look-ups that had an answer before the change, and get none afterwards.</summary>
 internal sealed class LookupBroken : LookupRisk
 {
     public override ImmutableArray<string> JudgedKeys =>
@@ -12,7 +13,7 @@ internal sealed class LookupBroken : LookupRisk
 
     protected override LookupImpact JudgedImpact => LookupImpact.Broken;
 
-    /// <summary>Only a look-up can depend on a new key, query or service.</summary>
+    /// <summary>Judges new keys, queries and services, because only a look-up can depend on them.</summary>
     public override bool Judges(Difference difference, TopologyChange change) =>
         difference.KeyPath.Names switch
         {
@@ -45,9 +46,9 @@ internal sealed class LookupBroken : LookupRisk
     {
         var isCertain = lookup.Kind switch
         {
-            // Nobody may use a name in a value, and an app can work without what its preset looks up.
+            // A name in a key's value may be unused, and an app can work without what its preset looks up.
             LookupKind.KeyValue or LookupKind.Preset => false,
-            // A job searches all datacenters.
+            // A job searches all datacenters, so it certainly breaks only if it finds targets in none of them.
             LookupKind.ScrapeJob => !change.Pairs.Lookups.Select(other => other.New).Any(HasTargets),
             _ => true,
         };
@@ -79,7 +80,10 @@ internal sealed class LookupBroken : LookupRisk
     private static bool HasRunningReader(KvPair key, TopologyChange change) =>
         KeyReaders.FindDeclared(change, key).Any(reader => reader.Old is not null);
 
-    /// <summary>A check can run any command. Whoever reaches an upstream can call it as the service.</summary>
+    /// <summary>
+    /// Whether a new service has a script check, which can run any command, or an upstream that other machines can call
+    /// in the name of the service.
+    /// </summary>
     private static bool GivesAccessToHost(Difference difference) =>
         difference.Key == "services.check.args"
         || difference.New.ListItems<MapValue>().Any(item => item["args"] is not null || !UpstreamChanged.IsLocal(item));

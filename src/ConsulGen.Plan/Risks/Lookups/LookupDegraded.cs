@@ -5,6 +5,7 @@ using ConsulGen.Core.Topologies;
 
 namespace ConsulGen.Plan;
 
+/// <summary>Reports look-ups that still have an answer, but a worse one.</summary>
 internal sealed class LookupDegraded : LookupRisk
 {
     private static readonly StringComparer IgnoreCase = StringComparer.OrdinalIgnoreCase;
@@ -62,7 +63,10 @@ internal sealed class LookupDegraded : LookupRisk
     private static bool IsDeclared(string? service, TopologyChange change) =>
         change.New.Effects.Catalog.Declares(service ?? "");
 
-    /// <summary>The inventory doesn't show whether another service can take the calls.</summary>
+    /// <summary>
+    /// Whether the routing keeps all calls within one declared service. The inventory doesn't show whether another
+    /// service can take the calls.
+    /// </summary>
     private static bool IsRoutingJudged(string field, Difference difference, TopologyChange change)
     {
         var entry = new EntryFields((difference.NewOwner ?? difference.OldOwner)!);
@@ -120,7 +124,7 @@ internal sealed class LookupDegraded : LookupRisk
 
         bool Loses(Func<LookupResult, bool> counts) => CanFailOver(old, counts) && !CanFailOver(next, counts);
 
-        // A list that all datacenters inherit can name the datacenter itself.
+        // Ignore a target with the same instances: a list that all datacenters inherit can name the datacenter itself.
         static bool CanFailOver(LookupResult answer, Func<LookupResult, bool> counts) =>
             answer.Failovers.Any(other => counts(other) && !other.Instances.SequenceEqual(answer.Instances));
     }
@@ -173,7 +177,10 @@ internal sealed class LookupDegraded : LookupRisk
         );
     }
 
-    /// <summary>A canary that gets up to half of the calls is an ordinary step of a rollout.</summary>
+    /// <summary>
+    /// Finds instances that get more than twice as many calls as before. It skips a canary that gets up to half of the
+    /// calls, which is an ordinary step of a rollout.
+    /// </summary>
     private static Loss? FindOverload(LookupChange lookup, TopologyChange change)
     {
         const double RoundingError = 1e-9;

@@ -8,27 +8,19 @@ internal abstract class LookupRisk : RiskRule
 {
     public sealed override bool InterruptsServices => true;
 
-    /// <summary>Which look-ups it gets.</summary>
+    /// <summary>Only look-ups with this impact are passed to <see cref="FindLoss"/>.</summary>
     protected abstract LookupImpact JudgedImpact { get; }
 
     public sealed override void Check(TopologyChange change, Report report)
     {
-        var losses =
-            from lookup in change.Pairs.Lookups
-            where lookup.Impact == JudgedImpact
-            // Look-ups with the same answers have the same loss, which is computed once.
-            let question = (lookup.New.Kind, lookup.New.Target, lookup.New.Port, lookup.New.Share, lookup.OldLoad)
-            let answers = (lookup.Old!.Answer, lookup.New.Answer)
-            group lookup by (question, answers, lookup.LostWay, lookup.LostRight) into similar
-            let loss = FindLoss(similar.First(), change)
-            where loss is not null
-            from lookup in similar
-            group lookup by loss;
-        foreach (var changes in losses)
+        foreach (var changes in GroupByLoss(change))
         {
             var loss = changes.Key;
             var lookups = changes.Select(lookup => lookup.New).ToList();
-            var targets = lookups.OrderBy(lookup => !lookup.UsesDns).DistinctBy(lookup => lookup.Target.FullName);
+
+            // Each target is named once, by its DNS name if a look-up uses that.
+            var dnsFirst = lookups.OrderBy(lookup => !lookup.UsesDns);
+            var targets = dnsFirst.DistinctBy(lookup => lookup.Target.FullName);
             var names = Sentences.List(targets.Select(lookup => lookup.Describe(change.New)));
             var subject = targets.Count() > 1 ? $"each of {names}" : names;
             var reason = loss.Reason is null ? "" : $"{CountLost(changes)}, because {loss.Reason}";
@@ -51,7 +43,8 @@ internal abstract class LookupRisk : RiskRule
     public static string DescribeUsers(IEnumerable<Lookup> lookups, string pronoun = "it")
     {
         var text = new StringBuilder();
-        // The target already names a query or a subset.
+
+        // Skip queries and subsets, because the message already names them as the target.
         var others = lookups.Where(lookup => lookup.Kind is not (LookupKind.Query or LookupKind.Subset));
         foreach (var alike in others.GroupBy(ChooseVerb))
         {
@@ -77,7 +70,7 @@ internal abstract class LookupRisk : RiskRule
     {
         var names = new List<string>();
         // Users that are only known by their hosts share one name for each kind.
-        foreach (var user in lookups.GroupBy(l => l.User.IsNamedAfterHosts ? new(l.User.Kind, "") : l.User))
+        foreach (var user in lookups.GroupBy(lookup => RemoveHostNames(lookup.User)))
         {
             var hosts = user.SelectMany(lookup => lookup.Hosts, (_, host) => host.Name).Distinct();
             var place = HostNames.Short(hosts, maxNames: 3);
@@ -88,6 +81,31 @@ internal abstract class LookupRisk : RiskRule
         }
 
         return names;
+    }
+
+    private static ConsulUser RemoveHostNames(ConsulUser user) =>
+        user.IsNamedAfterHosts ? new ConsulUser(user.Kind, "") : user;
+
+    /// <summary>Finds the look-ups that lose something, and groups them by what they lose.</summary>
+    private ILookup<Loss, LookupChange> GroupByLoss(TopologyChange change)
+    {
+        var judged = change.Pairs.Lookups.Where(lookup => lookup.Impact == JudgedImpact);
+        var losses = new List<(Loss Loss, LookupChange Lookup)>();
+
+        // Look-ups with the same question and answers have the same loss, so it is computed once for each group.
+        foreach (var similar in judged.GroupBy(CreateSimilarityKey))
+            if (FindLoss(similar.First(), change) is { } loss)
+                losses.AddRange(similar.Select(lookup => (loss, lookup)));
+
+        return losses.ToLookup(item => item.Loss, item => item.Lookup);
+    }
+
+    /// <summary>Returns equal keys for look-ups that ask the same, and get the same old and new answer.</summary>
+    private static object CreateSimilarityKey(LookupChange lookup)
+    {
+        var question = (lookup.New.Kind, lookup.New.Target, lookup.New.Port, lookup.New.Share, lookup.OldLoad);
+        var answers = (lookup.Old!.Answer, lookup.New.Answer);
+        return (question, answers, lookup.LostWay, lookup.LostRight);
     }
 
     /// <summary>Such as " (2 -> 0 instances)". Empty unless all look-ups had the same number.</summary>

@@ -35,7 +35,8 @@ internal sealed class ConfigEntryRecreated : RiskRule
         if (change.New.Agents.FirstOrDefault(a => a.IsServer) is not { } server)
             return;
         List<ConfigEntry> bootstrapped = [.. ConfigEntry.FindBootstrapped(old.Datacenters)];
-        // Invalid before or after the change, so they need entries that the inventory doesn't have.
+
+        // Ignore the entries that are invalid before or after the change. They need entries outside the inventory.
         HashSet<EntryId> unknown = [.. FindRejected(present), .. FindRejected(wanted)];
         // Apply each change that breaks no entry, until none is left or all that are left would break one.
         while (pending.Count > 0)

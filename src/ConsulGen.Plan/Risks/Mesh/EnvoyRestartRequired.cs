@@ -5,6 +5,7 @@ using ConsulGen.Core.Topologies;
 
 namespace ConsulGen.Plan;
 
+/// <summary>Reports changed proxy settings that Envoy reads only when it starts.</summary>
 /// <remarks>github.com/hashicorp/consul issue 8582.</remarks>
 internal sealed class EnvoyRestartRequired : RiskRule
 {

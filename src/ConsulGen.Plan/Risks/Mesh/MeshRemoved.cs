@@ -3,14 +3,18 @@ using ConsulGen.Core.Topologies;
 
 namespace ConsulGen.Plan;
 
-/// <summary>See <see cref="MeshSettings"/>.</summary>
+/// <summary>
+/// Reports a datacenter that turns off the mesh while services use it. See <see cref="MeshSettings"/>.
+/// </summary>
 internal sealed class MeshRemoved : RiskRule
 {
     public override bool InterruptsServices => true;
 
     public override ImmutableArray<string> JudgedKeys => ["agent.connect.enabled", "envoy"];
 
-    /// <summary>Without <c>envoy</c>, something else must start the proxies.</summary>
+    /// <summary>
+    /// Leaves a change of <c>envoy</c> unjudged if it ran proxies, because something else must then start them.
+    /// </summary>
     public override bool Judges(Difference difference, TopologyChange change) =>
         difference.Key != "envoy" || difference.OldHost is not Agent { HasEnvoy: true, Mesh.HasServices: true };
 

@@ -3,7 +3,7 @@ using ConsulGen.Core.Topologies;
 
 namespace ConsulGen.Plan;
 
-/// <summary>See <see cref="Intentions"/>.</summary>
+/// <summary>Reports calls in the mesh that the change newly allows. See <see cref="Intentions"/>.</summary>
 internal sealed class MeshTrafficAllowed : RiskRule
 {
     public override void Check(TopologyChange change, Report report)
@@ -32,7 +32,7 @@ internal sealed class MeshTrafficAllowed : RiskRule
 
     private static IEnumerable<Gain> FindGains(DatacenterChange datacenter, TopologyChange change)
     {
-        // Both have the new default, because protection-removed reports a change of that.
+        // Compare both with the new default, because the rule protection-removed reports a change of the default.
         var were = new Intentions(change.OldOf(datacenter.Name), datacenter.New!);
         var are = change.Result.Effects.IntentionsIn(datacenter.New!);
         foreach (var (called, caller) in are.Pairs.Union(were.Pairs))
@@ -45,6 +45,8 @@ internal sealed class MeshTrafficAllowed : RiskRule
             var gained = samples.FindAll(request => before.Decide(request) is false && after.Decide(request) is true);
             var isWildcard = caller == MeshTarget.AnyService || called == MeshTarget.AnyService;
             var hadIntention = were.FindExact(caller, called) is not null;
+
+            // For two named services, report only the requests that their old intention had ruled out.
             if (!isWildcard)
                 gained.RemoveAll(request => !hadIntention || !WasRuledOut(request, before));
             var requests = gained.Contains(SampleRequest.Other) ? "all calls" : SampleRequest.Describe(gained);

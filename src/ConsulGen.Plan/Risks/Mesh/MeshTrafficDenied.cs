@@ -5,7 +5,7 @@ using ConsulGen.Core.Topologies;
 
 namespace ConsulGen.Plan;
 
-/// <summary>See <see cref="Intentions"/>.</summary>
+/// <summary>Reports calls in the mesh that the change newly denies. See <see cref="Intentions"/>.</summary>
 internal sealed class MeshTrafficDenied : RiskRule
 {
     public override bool InterruptsServices => true;
@@ -70,6 +70,8 @@ internal sealed class MeshTrafficDenied : RiskRule
             var after = newIntentions.For(call.Caller, call.Called);
             var allowed = SampleRequest.ListFor(before, after).FindAll(request => before.Decide(request) is true);
             var lost = allowed.FindAll(request => after.Decide(request) is false);
+
+            // A call is interrupted if only a new entry allows it, and the restarted agents deny it until then.
             var isWritten = after.Allows is true && !bootstrapped.Contains(after.Source);
             var isLate = isWritten && meanwhile.For(call.WasCaller, call.WasCalled).Allows is false;
             var isInterrupted = isLate && allowed.Count > 0;

@@ -5,7 +5,10 @@ using ConsulGen.Core.Topologies;
 
 namespace ConsulGen.Plan;
 
-/// <summary>An application knows an upstream only by its local port.</summary>
+/// <summary>
+/// Reports an upstream that is removed, moves, or gets another target. Upstreams are compared by their local port or
+/// socket, because that is all that an application knows.
+/// </summary>
 internal sealed class UpstreamChanged : RiskRule
 {
     private const string Key = "services.proxy.upstreams";
@@ -19,7 +22,7 @@ internal sealed class UpstreamChanged : RiskRule
         var upstreams = difference.New.ListItems<MapValue>().ToList();
         return upstreams.TrueForAll(IsLocal) && difference.Old.ListItems<MapValue>().All(IsKeptOrMoved);
 
-        // It doesn't know what another `config` or `mesh_gateway` does.
+        // The rule can't judge other changes of an upstream, such as another `config` or `mesh_gateway`.
         bool IsKeptOrMoved(MapValue old) =>
             upstreams.Find(next => NameListener(next) == NameListener(old)) is not { } kept
             || NameTarget(kept) != NameTarget(old)
@@ -70,6 +73,8 @@ internal sealed class UpstreamChanged : RiskRule
         var datacenter = change.Datacenter(difference.OldHost!.Datacenter)!;
         var before = change.OldOf(datacenter.Name).Effects.IntentionsIn(datacenter.Old!).For(caller, called);
         var after = change.Result.Effects.IntentionsIn(datacenter.New ?? datacenter.Old!).For(caller, called);
+
+        // If the change also takes away the intention, the upstream is removed on purpose.
         var isRetired = before.Source is not null && after.Allows is false;
         var isPlainService = old["destination_type"] is null && old["destination_peer"] is null;
         return isRetired && isPlainService ? null : $"loses its upstream to {target} on {listener}";

@@ -14,7 +14,10 @@ internal sealed class DnsDomainChanged : RiskRule
 
     public override ImmutableArray<string> JudgedKeys => ["agent.alt_domain", "agent.domain"];
 
-    /// <summary>Agents stop forwarding the names below a new domain, and others may use those names.</summary>
+    /// <summary>
+    /// Judges a new <c>alt_domain</c> only if it contains "consul". Agents stop forwarding the names below that domain,
+    /// and any other domain may already be in use.
+    /// </summary>
     public override bool Judges(Difference difference, TopologyChange change) =>
         difference.Key == "agent.domain"
         || difference.OldHost is null

@@ -23,7 +23,10 @@ internal sealed class NodeIdChanged : DatacenterRisk
             "pool.node_prefix",
         ];
 
-    /// <summary>The inventory doesn't show which agent runs on an unmanaged host, or behind another name.</summary>
+    /// <summary>
+    /// Leaves a takeover and another <c>ansible_name</c> unjudged, because the inventory doesn't show which agent runs
+    /// on that machine.
+    /// </summary>
     public override bool Judges(Difference difference, TopologyChange change) =>
         difference.Key switch
         {

@@ -23,7 +23,7 @@ internal sealed class MonitoringRemoved : RiskRule
 
     public override bool Judges(Difference difference, TopologyChange change)
     {
-        // The inventory doesn't show what is behind another address.
+        // Judge only turning such a key on or off. The inventory doesn't show what is behind another address.
         if (Consequences.ContainsKey(difference.Key))
             return !IsOn(difference.Old) || !IsOn(difference.New);
         if (difference.NewOwner is null)
@@ -78,7 +78,10 @@ internal sealed class MonitoringRemoved : RiskRule
 
     private static bool IsOn(Value? value) => value is not (null or ScalarValue { Text: "false" or "" });
 
-    /// <summary>Other steps can drop targets, or change their address or their identity.</summary>
+    /// <summary>
+    /// Whether the change only appends steps that set custom labels. Other relabeling steps can drop targets, or change
+    /// their address or their identity.
+    /// </summary>
     private static bool OnlyAddsLabels(Difference difference)
     {
         var old = difference.Old.ListItems<MapValue>().ToList();

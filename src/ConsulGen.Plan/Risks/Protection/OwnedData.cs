@@ -16,7 +16,7 @@ internal sealed record OwnedData(ConsulUser Owner, AclResource Resource, Access 
             let holder = pair.Old!
             from resource in holder.Rights.Resources
             where resource is { Kind: "key", CoversAll: false } && holder.Rights.FindRule(resource) == Access.Write
-            // People and CI jobs write keys so that others read them.
+            // Reading an app's keys does harm too. People and CI jobs write keys so that others read them.
             select new OwnedData(pair.New!.User, resource, holder.App is null ? Access.Write : Access.Read);
         var services =
             from name in change.Old.Effects.Catalog.Names.Where(change.New.Effects.Catalog.Declares)

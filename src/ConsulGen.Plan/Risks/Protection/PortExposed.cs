@@ -3,6 +3,7 @@ using ConsulGen.Core.Topologies;
 
 namespace ConsulGen.Plan;
 
+/// <summary>Reports ports that the change opens to everyone.</summary>
 internal sealed class PortExposed : RiskRule
 {
     private const string NoFirewall = "have no firewall, so Consul's ports are open to everyone";

@@ -138,7 +138,9 @@ internal sealed class ProtectionRemoved : RiskRule
             "consul.user",
         ];
 
-    /// <summary>Only the host knows what is behind another path, and what a command does.</summary>
+    /// <summary>
+    /// Leaves another backup path or command unjudged, because only the host knows what is behind it.
+    /// </summary>
     public override bool Judges(Difference difference, TopologyChange change)
     {
         if (difference.Key == "backup.after")
@@ -177,8 +179,9 @@ internal sealed class ProtectionRemoved : RiskRule
     }
 
     /// <summary>
-    /// An agent without a predecessor is compared with the running ones. A host of another group is no excuse for its
-    /// own setting, but what it inherits together with all of them is no loss.
+    /// Whether an agent without a predecessor lacks a protection. If the agent has its own setting, one running agent
+    /// with the protection is enough to report that. If it inherits the setting, all of its peers must have the
+    /// protection.
     /// </summary>
     private static bool IsMissing(Protection protection, Agent agent, Datacenter running, HostPairs pairs)
     {

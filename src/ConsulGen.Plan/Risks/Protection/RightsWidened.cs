@@ -5,6 +5,7 @@ using ConsulGen.Core.Topologies;
 
 namespace ConsulGen.Plan;
 
+/// <summary>Reports new rights that are broad or reach others' data, and auth methods that admit more users.</summary>
 internal sealed class RightsWidened : RiskRule
 {
     public override void Check(TopologyChange change, Report report)
@@ -151,7 +152,9 @@ internal sealed class RightsWidened : RiskRule
             _ => RightsChange.IsOwnNode(resource, holder),
         };
 
-    /// <summary>Each program that takes a lock needs to write sessions.</summary>
+    /// <summary>
+    /// Whether a right gives wide access. Sessions don't count, because each application with a lock needs them.
+    /// </summary>
     private static bool IsBroad(AclResource resource, Access access) =>
         resource.Kind switch
         {

@@ -11,6 +11,7 @@ internal sealed class CertificatesExpired : RiskRule
             return;
         foreach (var secrets in change.Secrets.Where(secrets => secrets.New is not null && secrets.Cluster.NeedsCa))
         {
+            // The key of each group says whether its certificates have already expired.
             var due = secrets.New!.Secrets.Where(s => s.Value.Expires - today <= SecretsRequest.DefaultRenewBefore);
             foreach (var certificates in due.GroupBy(s => s.Value.Expires < today))
             {

@@ -3,6 +3,9 @@ using ConsulGen.Core.Topologies;
 
 namespace ConsulGen.Plan;
 
+/// <summary>
+/// Reports a change of the secrets that skips a step of a rotation, so that hosts have no time to switch.
+/// </summary>
 internal sealed class RotationStepSkipped : RiskRule
 {
     public override void Check(TopologyChange change, Report report)

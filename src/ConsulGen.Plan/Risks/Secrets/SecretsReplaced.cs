@@ -45,7 +45,10 @@ internal sealed class SecretsReplaced : RiskRule
             || (reference == SecretReference.Ca && secrets.Cluster.NeedsCa);
     }
 
-    /// <summary>Two branches can each renew a certificate. Its key and its CA decide whether it is known.</summary>
+    /// <summary>
+    /// Whether a value is neither newer nor older than the one that it replaces. Certificates don't count, because two
+    /// branches can each renew one. Their keys and their CA are checked instead.
+    /// </summary>
     private static bool IsUnrelated(EntryChange entry) =>
         entry is { ReplacesValue: true, GoesForward: false, GoesBack: false, IsCertificate: false };
 }

@@ -4,7 +4,10 @@ using ConsulGen.Core.Topologies;
 
 namespace ConsulGen.Plan;
 
-/// <summary>Source: Consul's documentation "Agent configuration", under each key.</summary>
+/// <summary>
+/// Reports changed settings that take something away from applications. Source: Consul's documentation "Agent
+/// configuration", under each key.
+/// </summary>
 internal sealed class BehaviorChanged : RiskRule
 {
     /// <param name="Keys">One of these keys, or a key below them, changes.</param>
@@ -85,7 +88,7 @@ internal sealed class BehaviorChanged : RiskRule
         ),
         new(
             ["session_ttl_min"],
-            (old, next) => next.IsServer && IsLowered("session_ttl_min", next, old),
+            (old, next) => next.IsServer && IsRaised("session_ttl_min", old, next),
             "reject sessions with a short TTL. Programs that use such sessions, such as Vault and Patroni, then can't "
                 + "get their locks.",
             "First raise the session TTL of these programs."
@@ -177,7 +180,9 @@ internal sealed class BehaviorChanged : RiskRule
             "dns_forward",
         ];
 
-    /// <summary>The inventory doesn't show whether another recursor answers.</summary>
+    /// <summary>
+    /// Leaves a removed recursor unjudged, because the inventory doesn't show whether the others answer.
+    /// </summary>
     public override bool Judges(Difference difference, TopologyChange change) =>
         difference.Key switch
         {
@@ -193,6 +198,8 @@ internal sealed class BehaviorChanged : RiskRule
             foreach (var loss in Losses)
             {
                 var agents = change.Pairs.AgentsIn(datacenter).Where(a => Affects(loss, a)).ToList();
+
+                // The rule lookup-broken already reports the hosts whose declared look-ups lose DNS.
                 if (loss.Keys is ["dns_forward"])
                     agents.RemoveAll(agent => change.Pairs.LosesDns(agent.Agent));
                 if (agents is [var first, ..])
@@ -210,6 +217,8 @@ internal sealed class BehaviorChanged : RiskRule
     {
         if (agent is not { Keys.IsEmpty: false, Old: { } old, New: { } next })
             return false;
+
+        // An agent counts as the same if only its firewall changes, so that key is an exception.
         var canMatter = !agent.IsSame || loss.Keys is ["firewall"];
         return canMatter && HasChange(agent, loss.Keys) && loss.Applies(old, next);
     }
@@ -222,13 +231,15 @@ internal sealed class BehaviorChanged : RiskRule
 
     private static int CountWatches(Agent agent) => agent.Config["watches"].ListItems<MapValue>().Count();
 
-    /// <summary>0 turns a limit off.</summary>
+    /// <summary>Whether a limit becomes stricter. The value 0 means that there is no limit.</summary>
     private static bool IsLowered(string path, Agent old, Agent next)
     {
         var before = EffectiveDefault.NumberAt(path, old);
         var after = EffectiveDefault.NumberAt(path, next);
         return after > 0 && (after < before || before == 0);
     }
+
+    private static bool IsRaised(string path, Agent old, Agent next) => IsLowered(path, old: next, next: old);
 
     private static bool RequiresTls13(Agent agent) => agent.Tls.RequiresTls13(TlsSettings.Https) is not null;
 }

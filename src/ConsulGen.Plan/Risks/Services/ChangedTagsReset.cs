@@ -10,7 +10,9 @@ internal sealed class ChangedTagsReset : RiskRule
 {
     public override ImmutableArray<string> JudgedKeys => ["services.enable_tag_override"];
 
-    /// <summary>The inventory doesn't show which program has set the tags so far.</summary>
+    /// <summary>
+    /// Leaves turning off the override unjudged, because the inventory doesn't show who has set the tags.
+    /// </summary>
     public override bool Judges(Difference difference, TopologyChange change) =>
         difference.OldOwner?.Flag("enable_tag_override") is not true;
 
@@ -19,8 +21,8 @@ internal sealed class ChangedTagsReset : RiskRule
         var services =
             from agent in change.Agents
             where agent is { Update: HostUpdate.Reload or HostUpdate.Restart }
-            from service in agent.New!.AllServices.Where(MayChange)
-            where agent.Old!.AllServices.Any(s => s.Id == service.Id && MayChange(s))
+            from service in agent.New!.AllServices.Where(AllowsTagOverride)
+            where agent.Old!.AllServices.Any(s => s.Id == service.Id && AllowsTagOverride(s))
             group (Agent: agent, Service: service) by service.Definition["enable_tag_override"]!.Span;
         foreach (var group in services)
         {
@@ -36,5 +38,5 @@ internal sealed class ChangedTagsReset : RiskRule
         }
     }
 
-    private static bool MayChange(Service service) => service.Definition.Flag("enable_tag_override") == true;
+    private static bool AllowsTagOverride(Service service) => service.Definition.Flag("enable_tag_override") == true;
 }

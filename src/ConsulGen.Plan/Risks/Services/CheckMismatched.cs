@@ -5,6 +5,7 @@ using ConsulGen.Core.Topologies;
 
 namespace ConsulGen.Plan;
 
+/// <summary>Reports a service whose health check no longer matches its address or its port.</summary>
 internal sealed partial class CheckMismatched : RiskRule
 {
     private static readonly string[] TargetKeys = ["http", "tcp", "udp", "grpc", "h2ping"];
@@ -104,6 +105,7 @@ internal sealed partial class CheckMismatched : RiskRule
             return $"has a check that connects to another address, {elsewhere.Host}";
         return null;
 
+        // The only check of a new service was probably copied if it uses the port of another service on the host.
         bool IsCopied(Target target) => old is null && after.Count == 1 && neighbors.Contains(target.Port);
 
         static bool IsOnLoopback(MapValue service) => Address.IsLoopback(service.Text("address") ?? "");

@@ -27,13 +27,16 @@ internal sealed class ChecksStartCritical : RiskRule
         foreach (var alike in serious.GroupBy(gap => gap.IsOfNode ? gap.Check.Id : gap.Instance.Name))
             ReportGaps([.. alike], [.. FindUsers(lookups, alike)], change, report);
 
-        // Prometheus also scrapes critical instances.
+        // Scrape jobs don't count, because Prometheus also scrapes critical instances.
         bool LosesAllInstances(Lookup lookup) =>
             lookup is { Kind: not LookupKind.ScrapeJob, Answer: { Outcome: Outcome.Found, Instances.Count: > 0 } }
             && lookup.Answer.Instances.Select(InstanceKey.From).All(critical.Contains);
     }
 
-    /// <summary>A new machine, such as one of a pool, passes its checks before an old one is removed.</summary>
+    /// <summary>
+    /// Finds a new check that starts as critical on a running instance. It skips new machines, such as those of a pool,
+    /// because they pass their checks before an old machine is removed.
+    /// </summary>
     private static Gap? FindGap(Pair<ServiceInstance> pair)
     {
         if (pair is not { Relation: Relation.Same, Old: { } old, New: { Agent.Pool: null } next })

@@ -36,7 +36,10 @@ internal sealed class ServiceCapacityLost : RiskRule
     public static bool LosesMost(TopologyChange change, ServiceInstance instance) =>
         ServiceChange.Find(change).Any(service => service.Includes(instance) && LosesMost(service));
 
-    /// <summary>service-removed reports a service without instances. A pool can have any number of them.</summary>
+    /// <summary>
+    /// Whether a service loses more than half of its instances. The rule service-removed reports a service that loses
+    /// all of them. Services on a pool are skipped, because a pool can have any number of machines.
+    /// </summary>
     private static bool LosesMost(ServiceChange service) =>
         service.New.Count > 0
         && 2 * service.New.Count < service.Old.Count

@@ -10,7 +10,7 @@ internal sealed class ServiceRemoved : RiskRule
 
     public override ImmutableArray<string> JudgedKeys => ["services.id", "services.name"];
 
-    /// <summary>Look-ups ignore the ID of an instance, and the case of its name.</summary>
+    /// <summary>Judges a new ID or another case of the name as safe, because look-ups ignore both.</summary>
     public override bool Judges(Difference difference, TopologyChange change) => difference.OldOwner is not null;
 
     public override void Check(TopologyChange change, Report report)

@@ -3,7 +3,9 @@ using ConsulGen.Core.Topologies;
 
 namespace ConsulGen.Plan;
 
-/// <summary>See <see cref="ServiceAddress"/>.</summary>
+/// <summary>
+/// Reports a service that gets an address which only its own host reaches. See <see cref="ServiceAddress"/>.
+/// </summary>
 internal sealed class ServiceUnreachable : RiskRule
 {
     public override bool InterruptsServices => true;

@@ -66,7 +66,7 @@ internal sealed partial class SettingsDisagree : RiskRule
         const string Text = "may create sessions, but not on each of its own hosts";
         foreach (var (old, next, _) in change.Pairs.Holders)
             if (next is not null && LacksOwnSessions(next) && !LacksOwnSessions(old))
-                yield return new(new Disagreement(next.User, Text), next.Span);
+                yield return new Occurrence(new Disagreement(next.User, Text), next.Span);
     }
 
     private static bool LacksOwnSessions(TokenHolder? holder)
@@ -91,7 +91,7 @@ internal sealed partial class SettingsDisagree : RiskRule
                 foreach (var pair in localKeys.Where(pair => pair.Key.StartsWith(prefix, StringComparison.Ordinal)))
                 {
                     var text = $"keeps its own data in the key `{pair.Key.Truncate()}`, which the inventory now writes";
-                    yield return new(new Disagreement(new(UserKind.App, app.Name), text), pair.Span);
+                    yield return new Occurrence(new Disagreement(new(UserKind.App, app.Name), text), pair.Span);
                 }
             }
     }
@@ -110,6 +110,7 @@ internal sealed partial class SettingsDisagree : RiskRule
             if (TraefikPort().Match(tag) is { Success: true, Value: var routed } && port > 0 && routed != $"{port}")
                 yield return $"has the port {port}, but its tag sends Traefik to port {routed}";
 
+        // The remaining checks need all service IDs of the host, which are unknown if an app can register more.
         if (agent is null || Catalog.CanRunAnyService(agent) || !agent.Apps.All(app => app.Preset == AppPreset.Envoy))
             yield break;
         var ids = agent.AllServices.SelectMany(other => new[] { other.Id, other.Id + "-sidecar-proxy" });
@@ -132,7 +133,9 @@ internal sealed partial class SettingsDisagree : RiskRule
                select $"needs `{claim.Truncate()}` for a binding rule, but no claim is mapped to it";
     }
 
-    /// <summary>It understands only steps that name services without any pattern.</summary>
+    /// <summary>
+    /// Finds relabeling steps that drop all services of a job. It understands only steps without patterns.
+    /// </summary>
     private static IEnumerable<Occurrence> ForScrapeJobs(Topology topology)
     {
         var jobs = topology.Effects.Lookups.Where(lookup => lookup.Kind == LookupKind.ScrapeJob);
@@ -142,7 +145,10 @@ internal sealed partial class SettingsDisagree : RiskRule
             var steps = topology.Monitoring?.Source.At("jobs", job.Key.Name, "relabel_configs");
             foreach (var step in steps.ListItems<MapValue>())
                 if (services.Any() && services.Distinct().All(service => Drops(step, service)))
-                    yield return new(new(job.Key, "has a relabeling step that drops all its services"), step.Span);
+                {
+                    var disagreement = new Disagreement(job.Key, "has a relabeling step that drops all its services");
+                    yield return new Occurrence(disagreement, step.Span);
+                }
         }
 
         static bool Drops(MapValue step, string service)
@@ -175,7 +181,7 @@ internal sealed partial class SettingsDisagree : RiskRule
                 if (!hadAddress && change.New.Hosts.Any(host => host.Address == address))
                     continue;
                 var text = $"names {address}, which {former.Owner} no longer has";
-                yield return new(new Disagreement(new(UserKind.Key, key.Key), text), key.Span);
+                yield return new Occurrence(new Disagreement(new(UserKind.Key, key.Key), text), key.Span);
             }
         }
     }

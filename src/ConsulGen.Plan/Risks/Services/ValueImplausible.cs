@@ -7,7 +7,7 @@ namespace ConsulGen.Plan;
 /// <summary>Finds a number that probably has the wrong unit. <see cref="TuningKey"/> has the usual ranges.</summary>
 internal sealed class ValueImplausible : RiskRule
 {
-    /// <summary>From this factor on, a value is far from the range, or from the old value.</summary>
+    /// <summary>A value that differs by this factor or more is far from the range, or from the old value.</summary>
     private const double Far = 10;
 
     /// <summary>The smallest factor between two units of time.</summary>

@@ -24,14 +24,14 @@ internal sealed class CaChanged : DatacenterRisk
         var changed = datacenter.Agents.FindKept((old, next) =>
             Ca(old) is { } before
             && Ca(next) is { } after
-            && SourceOf(old, before) != SourceOf(next, after)
+            && RelativePath(old, before) != RelativePath(next, after)
         );
         if (changed is not [{ Old: { } was, New: { } becomes } first, ..])
             return;
         var atOnce = changed.FindKept((old, next) =>
-            Verifies(old)
-            && Verifies(next)
-            && SourceOf(old, Certificate(old)) != SourceOf(next, Certificate(next))
+            VerifiesCertificates(old)
+            && VerifiesCertificates(next)
+            && RelativePath(old, Certificate(old)) != RelativePath(next, Certificate(next))
         );
         if (atOnce.Count > 0)
             report(
@@ -55,8 +55,10 @@ internal sealed class CaChanged : DatacenterRisk
             );
     }
 
-    /// <summary>Relative to the configuration directory, so that moving the directory changes nothing.</summary>
-    private static string? SourceOf(Agent agent, string? path) =>
+    /// <summary>
+    /// Makes a path relative to the configuration directory, so that moving the directory changes nothing.
+    /// </summary>
+    private static string? RelativePath(Agent agent, string? path) =>
         path?.StartsWith(agent.Install.ConfigDir + "/", StringComparison.Ordinal) is true
             ? path[agent.Install.ConfigDir.Length..]
             : path;
@@ -68,7 +70,7 @@ internal sealed class CaChanged : DatacenterRisk
     private static string? Text(Agent agent, string key) =>
         agent.Tls.Find(TlsSettings.Rpc, key) is { IsSet: true, Value: ScalarValue { Text: var text } } ? text : null;
 
-    private static bool Verifies(Agent agent)
+    private static bool VerifiesCertificates(Agent agent)
     {
         var settings = agent.Tls;
         return settings.VerifyOutgoing(TlsSettings.Rpc) is not null

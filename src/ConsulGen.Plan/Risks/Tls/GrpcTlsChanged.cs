@@ -11,8 +11,8 @@ internal sealed class GrpcTlsChanged : DatacenterRisk
 
     protected override void Check(DatacenterChange datacenter, Report report)
     {
-        var agents = datacenter.Agents.Where(a => Crossed(a) is not null).ToList();
-        if (agents is not [var first, ..] || Crossed(first) is not var (port, isEncrypted))
+        var agents = datacenter.Agents.Where(a => FindSwitchedPort(a) is not null).ToList();
+        if (agents is not [var first, ..] || FindSwitchedPort(first) is not var (port, isEncrypted))
             return;
         report(
             Severity.Error,
@@ -36,7 +36,7 @@ internal sealed class GrpcTlsChanged : DatacenterRisk
                 + "agent restarts, restart its proxies with `https://` in `-grpc-addr`, and with the CA of the agent's "
                 + "certificate. With `auto_encrypt`, that is the mesh's CA.";
 
-    private static (int Port, bool IsEncrypted)? Crossed(AgentChange agent)
+    private static (int Port, bool IsEncrypted)? FindSwitchedPort(AgentChange agent)
     {
         if (agent is not { Old: { } old, New: { } next, IsSame: false })
             return null;

@@ -54,7 +54,9 @@ internal sealed class TlsChanged : RiskRule
             "certificate",
         ];
 
-    /// <summary>The inventory doesn't show which ciphers and curves the clients support.</summary>
+    /// <summary>
+    /// Leaves ciphers and curves unjudged, because the inventory doesn't show which ones the clients support.
+    /// </summary>
     public override bool Judges(Difference difference, TopologyChange change) =>
         difference.KeyPath.Names is not [_, "tls", .., var name]
         || name is "ca_file" or "ca_path" or "cert_file" or "key_file" or "tls_min_version"

@@ -13,7 +13,7 @@ internal sealed class UpgradeOrder : RiskRule
 {
     public override void Check(TopologyChange change, Report report)
     {
-        var upgraded = Upgraded(change);
+        var upgraded = FindMinorUpgrades(change);
         CheckClientsAhead(change, upgraded, report);
         CheckSecondariesAhead(change, upgraded, report);
         CheckPrimaryLast(change, upgraded, report);
@@ -39,7 +39,7 @@ internal sealed class UpgradeOrder : RiskRule
             );
     }
 
-    private static List<AgentChange> Upgraded(TopologyChange change) =>
+    private static List<AgentChange> FindMinorUpgrades(TopologyChange change) =>
         [.. change.Agents.Where(a => a.VersionChange() is var (old, next) && UpgradePath.MinorsAhead(next, old) > 0)];
 
     /// <summary>Reports clients that will be newer than servers which stay.</summary>

@@ -30,7 +30,8 @@ internal sealed class UpgradeToBadRelease : RiskRule
                     issue
                 );
 
-            // Clients keep their old release until all servers have the new one.
+            // Clients keep their old version until all servers have the new one, so some bugs depend on the old
+            // datacenter.
             bool Affects(KnownIssue issue, Agent agent) =>
                 issue.AffectsAgent(agent, next)
                 || (issue.NeedsOlderClients && datacenter.Old is { } old && issue.AffectsAgent(agent, old));

@@ -115,7 +115,10 @@ internal sealed class UpgradeUnprepared : RiskRule
             && Feature.ChosenTokenSecrets.IsAddedBetween(old.Version, next.Version)
         );
 
-    /// <summary>A value from the inventory or the environment can be a token that the cluster already has.</summary>
+    /// <summary>
+    /// Whether the default token must be created first. A value from the inventory or the environment can be a token
+    /// that the cluster already has.
+    /// </summary>
     private static bool GetsGeneratedToken(Agent agent)
     {
         if (agent.Acl.DefaultToken is not SecretValue token)
