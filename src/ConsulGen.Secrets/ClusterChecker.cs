@@ -67,7 +67,8 @@ internal sealed class ClusterChecker(
         // Without the CA's key, nothing creates certificates for unmanaged hosts.
         var hasCaKey = _store.Entries.ContainsKey(SecretReference.CaKey);
         var wanted = _required.Certificates.Where(c => hasCaKey || c.Agent?.IsManaged != false).ToList();
-        // Only the key shows which CA issues certificates. All hosts must agree on one.
+        // Only the CA's key shows which CA issues certificates, and this check doesn't read that key. So take the CA
+        // that has issued the most certificates, and report all other certificates.
         var issuer = CertificateAuthority
             .ListFingerprints(ReadCertificates(SecretReference.Ca))
             .MaxBy(ca => wanted.Count(certificate => IsIssuedBy(certificate, ca)))!;
@@ -89,7 +90,9 @@ internal sealed class ClusterChecker(
             throw new SecretsException($"{value.Name} is missing in {_store.Directory}.");
     }
 
-    /// <summary><c>git commit -a</c> takes the index, but leaves out a new table.</summary>
+    /// <summary>
+    /// Finds a table that was never committed: <c>git commit -a</c> takes the index, but leaves out a new table.
+    /// </summary>
     private void CheckTableExists(string file)
     {
         if (!_store.Files.Has(file))
@@ -98,7 +101,9 @@ internal sealed class ClusterChecker(
             );
     }
 
-    /// <summary>An update deletes unneeded tokens and certificates, and keeps all other secrets.</summary>
+    /// <summary>
+    /// Reports an unneeded token or certificate, which an update would delete. Other unneeded secrets may stay.
+    /// </summary>
     private void CheckMayStay(SecretReference unneeded)
     {
         if (unneeded.IsToken || unneeded.IsIssued)

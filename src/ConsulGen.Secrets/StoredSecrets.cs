@@ -35,13 +35,15 @@ public sealed record StoredSecrets(IReadOnlyDirectory Directory, AnsibleVault? V
         {
             if (other.Index is not { } index)
                 continue;
+            // A sibling is another separate cluster, which has its own subdirectory.
             var isSibling = other != store && index.Datacenter is not null && required.Directory.Length > 0;
             if (index.Cluster != topology.Name)
                 throw new SecretsException(
                     $"{other.Directory} has the secrets of {index.Cluster}, and this inventory is {topology.Name}. Use "
                         + "another directory. If it is the same cluster, give the inventory that `name`."
                 );
-            if (!isSibling && (other != store || (index.Datacenter ?? required.Directory) != required.Directory))
+            var isInWrongPlace = other != store || (index.Datacenter ?? required.Directory) != required.Directory;
+            if (!isSibling && isInWrongPlace)
                 throw new SecretsException(
                     $"{other.Directory} has the secrets of {index.Datacenter ?? "all datacenters"}, and the inventory "
                         + $"needs those of {required.Datacenters[0].Name} in {store.Directory}. Move the files."

@@ -77,7 +77,10 @@ internal sealed class CertificateAuthority
     public static (DateTime NotBefore, DateTime Expires) GetValidity(ImmutableArray<X509Certificate2> chain) =>
         (chain.Max(c => c.NotBefore.ToUniversalTime()), chain.Min(c => c.NotAfter.ToUniversalTime()));
 
-    /// <summary>If a CA is renewed with its key, all certificates that it has issued stay valid.</summary>
+    /// <summary>
+    /// Creates the self-signed certificate of a CA. If a CA is renewed with its old key, all certificates that it has
+    /// issued stay valid.
+    /// </summary>
     public static X509Certificate2 CreateCertificate(PrivateKey key, DateTimeOffset now)
     {
         var request = NewRequest(Name, key.PublicKey);
@@ -154,7 +157,7 @@ internal sealed class CertificateAuthority
     {
         var (chain, status) = BuildChain(certificates);
         var issuers = status.HasFlag(X509ChainStatusFlags.NotSignatureValid) ? [] : chain.Skip(1);
-        // While a CA is replaced, hosts trust two. Only the one whose key is here stays.
+        // While a CA is replaced, hosts trust two CAs. If the key is known, only the CA with that key counts.
         var isOwn = Files.Key is { } key ? issuers.Take(1).Any(key.Matches) : issuers.Any(Files.Certificates.Contains);
         if (!isOwn)
             return new(CertificateFault.OtherIssuer, "another CA issued it");
@@ -210,7 +213,7 @@ internal sealed class CertificateAuthority
         chain.ChainPolicy.ExtraStore.AddRange(certificates[1..].ToArray());
         chain.ChainPolicy.RevocationMode = X509RevocationMode.NoCheck;
         chain.ChainPolicy.DisableCertificateDownloads = true;
-        // An intermediate CA is enough, and the caller has its own clock.
+        // Ignore a missing root, because an intermediate CA is enough. Ignore dates, which the caller checks.
         const X509ChainStatusFlags Ignored =
             X509ChainStatusFlags.PartialChain | X509ChainStatusFlags.UntrustedRoot | X509ChainStatusFlags.NotTimeValid;
         _ = chain.Build(certificates[0]);

@@ -52,6 +52,7 @@ internal sealed partial record PemFile(ImmutableArray<X509Certificate2> Certific
             throw new SecretsException(
                 $"{store.Describe(file)} is no RSA or ECDSA key, or has a password. `openssl pkey` removes that."
             );
+        // Each block has two markers. Any further marker belongs to a broken block or to a merge conflict.
         if (keys.Count > 1 || Marker().Count(text) != 2 * blocks)
             throw store.Damaged(file);
         return new PemFile([.. certificates], keys.FirstOrDefault());

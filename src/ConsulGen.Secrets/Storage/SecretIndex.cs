@@ -101,7 +101,10 @@ public sealed record SecretIndex(string Cluster, Guid Id, IDictionary<SecretRefe
             text.Length == IndexEntry.FingerprintLength && text.All(char.IsAsciiHexDigit);
     }
 
-    /// <summary>A run deletes a table that has no more values, so the index must not name another file.</summary>
+    /// <summary>
+    /// Whether a value is in its own file or in a table. The index must name no other file, because a run deletes a
+    /// table that has no more values.
+    /// </summary>
     private static bool IsSecretFile(StoredValue value) => value.HasOwnFile || SecretStore.IsTable(value.File);
 
     private static bool IsInside(string path) =>

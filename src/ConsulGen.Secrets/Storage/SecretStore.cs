@@ -215,8 +215,8 @@ internal sealed class SecretStore
     {
         if (Entries.GetValueOrDefault(reference) is not { Previous: not null } entry)
             return;
-        // Without a deployment since the rotation, the cluster accepts only this token.
-        // The servers of a pool create their own again, as long as they run with it.
+        // Keep an old management token as a retired one. Without a deployment since the rotation, the cluster
+        // accepts only that token. The servers of a pool create their old token again, as long as they run with it.
         var isPoolToken = reference.IsToken && Pool.IsManagementToken(reference.Name);
         if ((reference == SecretReference.ManagementToken || isPoolToken) && GetPrevious(reference) is { } token)
             Set(SecretReference.InGroup(SecretFiles.Retired, Hash(token)[..16]), token);
@@ -363,12 +363,13 @@ internal sealed class SecretStore
         throw SecretsException.Damaged(IndexPath);
     }
 
+    /// <summary>Whether the file is a certificate. Only certificates have an expiry date in the index.</summary>
     private bool IsPublic(string file) => Entries.GetValueOrDefault(new(file))?.Expires is not null;
 
     private bool HasSameFile(SecretReference reference, IndexEntry entry) =>
         entry.Encrypted is not null && entry.Encrypted == HashFile(reference, entry);
 
-    /// <summary>The engine computes the same in secrets.py.</summary>
+    /// <summary>Computes <see cref="IndexEntry.Encrypted"/>. The engine computes the same hash in secrets.py.</summary>
     private string HashFile(SecretReference reference, IndexEntry entry) =>
         Hash(entry.Hash + entry.Accessor?.ToString() + Files.HashRaw(entry.Locate(reference).File))[..32];
 

@@ -115,7 +115,7 @@ internal sealed class CaUpdater(UpdateContext context, UpdateLog log)
     /// <summary>Returns the CA without the old certificate, and forgets the old key.</summary>
     private PemFile DropPreviousCa(PemFile stored)
     {
-        // RotationOrder has seen only one side of an index with a merge conflict.
+        // RotationOrder checks this too, but it has seen only one side of an index with a merge conflict.
         if (HasNextCa)
             throw new SecretsException(NotActiveError);
         _store.DropPrevious(Ca);

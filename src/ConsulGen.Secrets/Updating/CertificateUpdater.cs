@@ -119,7 +119,7 @@ internal sealed class CertificateUpdater(UpdateContext context, UpdateLog log)
             log.AddChange(SecretAction.Renewed, "certificate", required.Holder);
         else
             log.AddChange(SecretAction.Replaced, "certificate", required.Holder, reason: error.Reason);
-        // Whoever has a copy from the time of the old CA must not have the key of a new certificate.
+        // A change of the CA also replaces the host's key, so that an old copy of the secrets doesn't have it.
         var keepsKey = old.HasKey && error?.Fault != CertificateFault.OtherIssuer;
         var key = keepsKey ? old.Pem.Key : PrivateKey.Create();
         var publicKey = key?.PublicKey ?? old.Pem.Certificates[0].PublicKey;

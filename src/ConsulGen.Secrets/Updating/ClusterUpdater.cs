@@ -88,7 +88,10 @@ internal sealed class ClusterUpdater(UpdateContext context, ProblemCollector col
         }
     }
 
-    /// <summary>A wrong path after <c>--from</c> must not lead to a generated value.</summary>
+    /// <summary>
+    /// Refuses a rotation with <c>--from</c> if that directory has no new value. Otherwise, a wrong path would lead to
+    /// a generated value.
+    /// </summary>
     private void CheckSourceIsUsed()
     {
         var rotated = context.Selected.Where(context.ShouldRotate).ToList();
@@ -130,7 +133,10 @@ internal sealed class ClusterUpdater(UpdateContext context, ProblemCollector col
         }
     }
 
-    /// <summary>No inventory names the retired management tokens, so the index gets all that are stored.</summary>
+    /// <summary>
+    /// Checks the retired management tokens, and adds those of unlisted tables to the index. No inventory names these
+    /// tokens, so all stored ones count.
+    /// </summary>
     private void UpdateRetiredTokens()
     {
         var listed = _store.ListSecretValues().Where(value => value.Reference.GroupOrFile == SecretFiles.Retired);
@@ -170,7 +176,10 @@ internal sealed class ClusterUpdater(UpdateContext context, ProblemCollector col
         }
     }
 
-    /// <summary>A merge leaves a table behind if each branch has removed some of its tokens.</summary>
+    /// <summary>
+    /// Deletes the tables that the index doesn't list. A merge leaves such a table behind if each branch has removed
+    /// some of its tokens.
+    /// </summary>
     private void DeleteUnlistedTables()
     {
         var listed = _store.ListSecretFiles();

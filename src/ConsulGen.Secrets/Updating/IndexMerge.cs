@@ -62,7 +62,8 @@ internal sealed class IndexMerge(SecretStore store, SecretIndex ours, SecretInde
             return null;
         if (our.Hash == their.Hash)
         {
-            // A cancelled CA has its old value again, and the cluster may have the step between.
+            // A cancelled CA has its old value again, but the cluster may still run the value in between. So prefer the
+            // side with the longer history.
             if (our.Lineage.Length != their.Lineage.Length)
                 return our.IsNewerThan(their) ? our : their;
             // A side without the previous value has dropped it.

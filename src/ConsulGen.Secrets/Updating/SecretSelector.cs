@@ -59,6 +59,7 @@ internal static class SecretSelector
             throw new SecretsException($"There is no secret \"{name}\". {help}", isUsageError: true);
         }
 
+        // Several matches are unambiguous if they are all in one group of one cluster.
         if (found.DistinctBy(secret => (secret.Cluster, secret.Reference.GroupOrFile)).Count() == 1)
             return found;
         var names = HostNames.Short(found.Select(secret => secret.Cluster.Required.PathOf(secret.Reference.Text)));
@@ -68,7 +69,10 @@ internal static class SecretSelector
         );
     }
 
-    /// <summary><c>app-vault</c> stands for that app's tokens on all hosts.</summary>
+    /// <summary>
+    /// Lists the names that select a secret. An app's name, such as <c>app-vault</c>, selects that app's tokens on all
+    /// hosts.
+    /// </summary>
     private static List<string> ListNames(SecretReference reference, string name)
     {
         List<string> names = [name, reference.Text, reference.GroupOrFile];
