@@ -40,7 +40,10 @@ internal static class AllCommands
     /// <summary>The option classes of the commands.</summary>
     public static IEnumerable<Type> Options => All.Select(v => v.Options);
 
-    /// <summary>The class that is named after the command, or else all. The parser takes time for each one.</summary>
+    /// <summary>
+    /// Returns the option class of the command, or all classes if the command is unknown. The parser takes time for
+    /// each class that it gets.
+    /// </summary>
     public static Type[] FindOptions(string? command)
     {
         var named = Options.FirstOrDefault(t => t.Name.Equals($"{command}Options", StringComparison.OrdinalIgnoreCase));

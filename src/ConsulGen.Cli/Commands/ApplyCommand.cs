@@ -78,7 +78,7 @@ internal sealed class ApplyCommand(ApplyOptions options, Workspace workspace, Cl
 {
     private readonly Launcher _launcher = new(workspace, options, context) { Limit = options.Limit };
     private bool _isOutOfDate;
-    private bool _isFirst;
+    private bool _isFirstDeployment;
 
     public static int Run(ApplyOptions options, CliContext context)
     {
@@ -90,13 +90,15 @@ internal sealed class ApplyCommand(ApplyOptions options, Workspace workspace, Cl
             RequireNoChanges(options, workspace, context);
         return new ApplyCommand(options, workspace, context).Run();
 
-        // They are saved only if the preview shows that the cluster has none, and the user confirms it.
+        // New secrets are saved only if the preview shows that the cluster has none, and the user confirms.
         bool MayCreateSecrets(Topology topology) =>
             options.NewCluster
             || (options.PreviewsAll && !topology.IsImported && topology.SshHosts.Any(h => h.Role == Role.Server));
     }
 
-    /// <summary>A renewal that is due gets only a note, because no commit is to blame for it.</summary>
+    /// <summary>
+    /// Enforces <c>--locked</c>. A certificate that expires soon gets only a note, because no commit has caused that.
+    /// </summary>
     private static void RequireNoChanges(ApplyOptions options, Workspace workspace, CliContext context)
     {
         var advice = $"Run `{workspace.Secrets.FormatPrepareCommand(options.Output)}`, and commit the result.";
@@ -133,7 +135,7 @@ internal sealed class ApplyCommand(ApplyOptions options, Workspace workspace, Cl
         context.Note($"{result.Summary} {workspace.DescribeSaved(mayCommit: result.HasSucceeded)}".TrimEnd());
         if (result.HasSucceeded && WebUi.ListUrls(workspace.Topology).FirstOrDefault() is { } url)
             context.Note($"The web UI is at {url}");
-        if (result.HasSucceeded && _isFirst && !options.Check)
+        if (result.HasSucceeded && _isFirstDeployment && !options.Check)
             context.Note($"To ask the cluster, run: consulgen exec {options.DescribeInventory()} -- consul members");
         return code;
     }
@@ -151,7 +153,7 @@ internal sealed class ApplyCommand(ApplyOptions options, Workspace workspace, Cl
         else
             Show(preview, gate.Plan, format);
         context.Out.Flush();
-        _isFirst = preview.Sources.Count == 0;
+        _isFirstDeployment = preview.Sources.Count == 0;
         _isOutOfDate = preview.IsCheck && workspace.ChangedPaths.Any();
         if (gate.Approvals is null || !(preview.IsCheck || IsConfirmed(preview)))
             return Confirmation.Declined;
@@ -168,7 +170,8 @@ internal sealed class ApplyCommand(ApplyOptions options, Workspace workspace, Cl
                 $"This cluster already runs, but its secrets aren't in {workspace.SecretsDirectory}. Restore them, or "
                     + $"take them over: {workspace.Secrets.FormatCommand("secrets", "--from", "DIRECTORY")}"
             );
-        // The plan knows only the inventories, so it takes these objects for new or deleted ones.
+        // The plan knows only the inventories, so it takes an object that only changes its owner for a new or deleted
+        // one. Remove those changes from the plan.
         var kept = preview.Differences.Where(d => d.Kind == "ownership").Select(d => d.Subject).ToHashSet();
         if (plan is not null)
             plan = plan with
@@ -199,7 +202,7 @@ internal sealed class ApplyCommand(ApplyOptions options, Workspace workspace, Cl
             context.Out.Write($"\n{host.Name}:\n{string.Join('\n', host.Diff!)}\n");
     }
 
-    /// <summary>Has the names of changed keys, and none of their values.</summary>
+    /// <summary>Describes a change for the history. It names the changed keys, but not their values.</summary>
     private static string Summarize(Change change)
     {
         var what = change.Details.IsEmpty ? change.Summary : string.Join(", ", change.Details.Select(d => d.Key));
@@ -241,6 +244,7 @@ internal sealed class ApplyCommand(ApplyOptions options, Workspace workspace, Cl
         return question;
     }
 
+    /// <summary>Whether a removal is that of an object in Consul, whose name has the form KIND:NAME.</summary>
     private static bool DeletesObjects(EngineMessage preview) =>
         preview.Prune.Exists(name => name.Contains(':', StringComparison.Ordinal));
 

@@ -100,16 +100,17 @@ internal sealed partial class Baseline
         return true;
     }
 
+    /// <summary>Returns the text that identifies a finding in the baseline.</summary>
     private string Key(Finding finding)
     {
         var path = finding.Span.Path;
         var directory = path[..(path.LastIndexOf('/') + 1)];
-        // Messages can name other files of the inventory, which are in the same directory.
+        // A message can name a position in another file of this directory. Remove the directory from it.
         var message =
             directory.Length == 0
                 ? finding.Message
                 : Regex.Replace(finding.Message, Regex.Escape(directory) + "(?=[^/:]+:[0-9]+:[0-9]+)", "");
-        // Positions in a message ("already used at line 9") change as lines do.
+        // Positions in a message ("already used at line 9") change as lines do, so an asterisk replaces them.
         return $"{ToRelativePath(path)}: {finding.Rule}: {Position().Replace(message, "*")}";
     }
 

@@ -79,6 +79,7 @@ internal static class CheckCommand
         var file = DiskSpelling.Correct(InventoryInput.DefaultPath);
         if (Path.Exists(file) || git?.Has(file) is true)
             patterns.Add(file);
+        // A pattern without matches expands to itself.
         var matches = git?.Expand(UsualPattern) ?? PathPattern.Expand(UsualPattern);
         if (matches is not [UsualPattern])
             patterns.Add(UsualPattern);

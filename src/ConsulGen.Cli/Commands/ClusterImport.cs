@@ -31,7 +31,7 @@ internal sealed class ClusterImport(ImportOptions options, CliContext context)
         live.Problems.AddRange(unreached.Select(d => $"Can't read {d.Name}. {d.RaftPeers.Problem}"));
         var primaryFirst = cluster.Datacenters.Where(WasReached).Select(d => d.Name).OrderBy(name => name != primary);
         live.Read([.. primaryFirst], options.Kv, hasAcls);
-        // Consul 1.7 hides what the token can't read, and doesn't say so.
+        // Consul 1.7 silently hides the queries that the token can't read, so check the token's rights.
         if (hasAcls && !client.MayRead("query"))
             live.Problems.Add($"Prepared queries may be missing. {TokenRights.DescribeMissing("query")}");
         if (local.Services.Problem is { } problem)
@@ -191,6 +191,7 @@ internal sealed class ClusterImport(ImportOptions options, CliContext context)
         };
     }
 
+    /// <summary>Returns a result without objects, whose only problem has this cause.</summary>
     private static LiveObjects Fail(string cause) =>
         new(_ => [], null) { Problems = { $"Can't read the cluster's objects. {cause}" } };
 
@@ -211,13 +212,15 @@ internal sealed class ClusterImport(ImportOptions options, CliContext context)
             context.Note($"The cluster's secrets are in {arguments.Directory}. Back it up.");
     }
 
-    /// <summary>An inventory can't name hidden files.</summary>
+    /// <summary>
+    /// Names the directory for long rules and values. The name is a slug, because an inventory can't name hidden files.
+    /// </summary>
     private string? NameDirectory() => _name is null ? null : Slug.Create(_name) + "-files";
 
     private int Finish(ClusterInventory inventory, LiveObjects live)
     {
         var isSecondImport = File.Exists(options.Output);
-        // The next deployment would delete what is missing.
+        // Keep the earlier inventory, because the next deployment would delete the objects that this one lacks.
         if (isSecondImport && live.Problems.Count > 0)
             throw new DeployException(
                 $"The import is incomplete, so {options.Output} stays as it is.",

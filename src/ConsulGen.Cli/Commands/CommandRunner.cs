@@ -84,7 +84,9 @@ internal static class CommandRunner
         return AllCommands.Run(options, context);
     }
 
-    /// <summary>Answers <c>--help</c>, which is no option of a class, and wrong usage.</summary>
+    /// <summary>
+    /// Prints the help or a usage error. No option class has <c>--help</c>, so the parser reports it as an error too.
+    /// </summary>
     private static int ShowHelpOrUsageError(string[] args, List<Error> errors, CliContext context)
     {
         var usage = AllCommands.Usage();

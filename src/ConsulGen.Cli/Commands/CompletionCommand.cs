@@ -43,6 +43,7 @@ internal static class CompletionCommand
         if (current.StartsWith('-'))
             return Describe(command.Options);
         static bool IsOption(string word) => word.StartsWith('-') && word != "-";
+        // Count the positional arguments so far: the words that are neither an option nor its value.
         var values = before.Zip(before.Skip(1)).Count(w => ArgumentOf(w.First) is null && !IsOption(w.Second));
         return Suggest(command.Value(values)?.Argument);
 

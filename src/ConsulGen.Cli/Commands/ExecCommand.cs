@@ -46,7 +46,10 @@ internal static class ExecCommand
         return exitCode ?? ExitCode.GateFails;
     }
 
-    /// <summary>The terminal sends Ctrl-C to the program itself. A signal to end this process is passed on.</summary>
+    /// <summary>
+    /// Runs the user's program, and passes SIGHUP and SIGTERM on to it. Ctrl-C reaches the program directly from the
+    /// terminal.
+    /// </summary>
     private static int RunProgram(string[] command, Dictionary<string, string> variables, CliContext context)
     {
         var start = new ProcessStartInfo(command[0], command[1..]);

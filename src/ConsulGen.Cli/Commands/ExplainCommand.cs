@@ -32,7 +32,7 @@ internal sealed class RuleChoicesAttribute : ChoicesAttribute
 
 internal static class ExplainCommand
 {
-    private const string Agent = "agent.";
+    private const string AgentPrefix = "agent.";
 
     /// <summary>The rules, risks and checks.</summary>
     public static IEnumerable<string> PageNames =>
@@ -80,24 +80,24 @@ internal static class ExplainCommand
     /// <summary>Prints the page of a key of Consul or of the inventory. False if there is no such key.</summary>
     private static bool ExplainKey(string name, CliContext context)
     {
-        var namesAgentKey = name.StartsWith(Agent, StringComparison.Ordinal);
-        if (namesAgentKey && AgentKeys.Instance.Find(name[Agent.Length..]) is { } agentKey)
+        var namesAgentKey = name.StartsWith(AgentPrefix, StringComparison.Ordinal);
+        if (namesAgentKey && AgentKeys.Instance.Find(name[AgentPrefix.Length..]) is { } agentKey)
         {
             KeyPage.Write(agentKey, context.Out);
             return true;
         }
 
         // Some keys, such as acl, exist at the top of the inventory and below agent, with different meanings.
-        var isOfInventory = InventoryKeyPage.Write(name, context.Out);
+        var isInventoryKey = InventoryKeyPage.Write(name, context.Out);
         if (AgentKeys.Instance.Find(name) is { } key)
         {
-            if (isOfInventory)
+            if (isInventoryKey)
                 context.Out.WriteLine();
-            KeyPage.Write(key, context.Out, isOfInventory ? Agent + key.Path : null);
+            KeyPage.Write(key, context.Out, isInventoryKey ? AgentPrefix + key.Path : null);
             return true;
         }
 
-        if (isOfInventory)
+        if (isInventoryKey)
             return true;
         if (InventoryKeyPage.FindParent(name) is not { } parent)
             return false;

@@ -51,7 +51,8 @@ internal static class ExportCommand
         VersionPin.Check(LocalPath.Join(CommandOptions.DefaultOutput, topology.Name), options.AllowDowngrade);
         var export = new HostExport(topology, InstallScript.File);
         var hosts = SelectHosts(topology, options);
-        // Each export takes the management token from all servers. Their lists of files change with it.
+        // Without --new-cluster, no server keeps the management token. So also export the servers whose last export has
+        // the token, even if the user hasn't named them.
         var servers = options.NewCluster
             ? []
             : topology

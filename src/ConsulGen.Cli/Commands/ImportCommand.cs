@@ -52,7 +52,8 @@ internal static class ImportCommand
     /// <returns>1 if something can't be read, or if <c>--verify</c> finds a difference or is incomplete.</returns>
     public static int Run(ImportOptions options, CliContext context)
     {
-        if (((bool[])[options.Api, options.Hosts is not null, options.Paths.Any()]).Count(isSet => isSet) != 1)
+        bool[] sources = [options.Api, options.Hosts is not null, options.Paths.Any()];
+        if (sources.Count(isSet => isSet) != 1)
             throw new InputException("Use either --api or --hosts for a running cluster, or name a PATH with files.");
         if ((options.Api && options.Verify) || (options.Paths.Any() && options.Kv.Any()))
             throw new InputException("--verify needs --hosts or a PATH, and --kv needs --api or --hosts.");
@@ -60,7 +61,7 @@ internal static class ImportCommand
             throw new InputException("--names-only needs --kv.");
         if (options.Paths.Any())
             return Import(options, ImportInput.From(options.Paths), collected: null, context);
-        // The secrets directory is named after the file.
+        // --hosts always needs an output file, because the directory of the secrets is named after that file.
         options.Output ??= options.Api ? null : InventoryInput.DefaultPath;
         if (options is { Force: false, Verify: false } && Path.Exists(options.Output))
             throw new InputException($"{options.Output} already exists. Use --force to overwrite it.");
@@ -89,7 +90,7 @@ internal static class ImportCommand
             return Verify(edited);
         var isComplete = input.Unread.Count == 0 && import.Notes.All(n => n.Finding.Severity != Severity.Error);
         var isTakeover = collected is not null;
-        // Standard output stays the same for the same files.
+        // Only a file gets a random ID, so that the same input always gives the same standard output.
         if (!isTakeover && options.Output is { } path)
             Write(options, InventoryId.AddTo(import.Inventory, InventoryId.Choose(path)), context);
         else if (!isTakeover)

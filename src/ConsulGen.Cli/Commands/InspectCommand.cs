@@ -27,7 +27,7 @@ internal static class InspectCommand
     {
         if (options.Format is not ("text" or "json"))
             return context.RefuseFormat(options.Format, "text", "json");
-        // The output is right whatever the rules report, and for 10,000 hosts they take half of the time.
+        // Skip the lint rules. They don't change the output, and for 10,000 hosts they take half of the time.
         var input = InventoryInput.Read(options.Inventory, context);
         var compilation = InventoryCompiler.Compile(input, new CompileOptions { Lint = false });
         if (compilation.Topology is not { } topology)

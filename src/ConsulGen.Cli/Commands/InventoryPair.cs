@@ -10,7 +10,8 @@ internal sealed record InventoryPair(Compilation Old, Compilation New)
             throw new InputException("Only one of the inventories can come from standard input.");
         var before = InventoryInput.Read(old, context);
         var after = InventoryInput.Read(next, context);
-        // Without a name of their own, inventories are named after their file. That isn't a change of the name.
+        // An inventory without a name is named after its file. Give both inventories the same default name, so that two
+        // file names don't look like a renamed cluster.
         var name = next == "-" ? before.DefaultName : after.DefaultName;
         var compiling = Task.Run(() => InventoryCompiler.Compile(before with { DefaultName = name }));
         var compiled = InventoryCompiler.Compile(after with { DefaultName = name });

@@ -74,7 +74,7 @@ internal static class LintCommand
             return isComplete ? code : ExitCode.Usage;
         }
         if (!options.WriteBaseline)
-            return Apply(compilations, options, options.Baseline, format, context);
+            return ReportNewFindings(compilations, options, options.Baseline, format, context);
         var all = compilations.SelectMany(c => c.Findings).ToList();
         new Baseline(options.Baseline, all).Write();
         context.Note($"Wrote {Quantity.Format(all.Count, "finding")} to {options.Baseline}.");
@@ -158,7 +158,7 @@ internal static class LintCommand
         context.Note($"OK: {Topology.DescribeCount(hosts)}, no {problems}.");
     }
 
-    private static int Apply(
+    private static int ReportNewFindings(
         IReadOnlyList<Compilation> compilations,
         LintOptions options,
         string path,

@@ -17,7 +17,7 @@ internal static class PathArguments
     [UnconditionalSuppressMessage("Trimming", "IL2075", Justification = "AllCommands keeps all option classes whole.")]
     public static void Resolve(CommandOptions options)
     {
-        // There, a pattern also matches the deleted files of the revision, which only the command can read.
+        // With --base, the command expands the patterns, because they also match files that only the revision has.
         var keepsPatterns = options is PlanningOptions { Base: not null };
         foreach (var property in options.GetType().GetProperties())
         {

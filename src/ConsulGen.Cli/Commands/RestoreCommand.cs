@@ -52,7 +52,7 @@ internal static class RestoreCommand
 {
     public static int Run(RestoreOptions options, CliContext context)
     {
-        // New servers need their certificates and tokens.
+        // A real restore updates the secrets first, because new servers need their certificates and tokens.
         using var workspace =
             options.List || options.Check
                 ? Workspace.Open(options, context)

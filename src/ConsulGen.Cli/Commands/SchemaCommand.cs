@@ -38,7 +38,10 @@ internal static class SchemaCommand
             _ => value?.DeepClone(),
         };
 
-    /// <summary>Some properties are written as patterns, so that editors don't suggest them.</summary>
+    /// <summary>
+    /// Turns patterns that match only one word back into plain properties. The schema writes some properties as
+    /// patterns, so that editors don't suggest them.
+    /// </summary>
     private static string StandardName(string name, JsonNode? value) =>
         name == "patternProperties" && value!.AsObject().All(p => InventorySchema.WordOf(p.Key) is not null)
             ? "properties"

@@ -82,7 +82,7 @@ internal static class SecretsCommand
         }
 
         VersionPin.Check(LocalPath.Join(CommandOptions.DefaultOutput, topology.Name), options.AllowDowngrade);
-        // A stranger's pull request can set the path.
+        // A stranger's pull request can set `deploy.secrets`, so --check accepts only a path in the repository.
         if (options is { Check: true, Output: null } && UserPath.Resolve(topology.Deploy.Secrets) is { } path)
             CheckInsideRepository(path, options.Inventory);
         if (topology.RequiredSecrets.IsEmpty && (options.StepNames ?? options.Show) is null)

@@ -50,7 +50,10 @@ internal sealed class SkippedClusters(GitRevision git, List<InventoryChange> cha
 
     private bool IsListed(string name) => _listed.Exists(change => change.New!.Topology?.Name == name);
 
-    /// <summary>The manifest's inventory, if it fits the pattern, or once did. Null for another job's.</summary>
+    /// <summary>
+    /// Returns the path of the inventory that a bundle's manifest names, if it fits the pattern or once did. Null if
+    /// the bundle belongs to another job.
+    /// </summary>
     private string? FindInventory(string name, string pattern)
     {
         if (EarlierBuilds.ReadManifests(LocalPath.Join(output, name)) is not [{ Inventory: { } inventory }, ..])
@@ -72,7 +75,9 @@ internal sealed class SkippedClusters(GitRevision git, List<InventoryChange> cha
             .FirstOrDefault(form => Path.GetFileName(form) == fileName || git.EverHad(form));
     }
 
-    /// <summary>A stranger can have written the manifest, and messages show the name.</summary>
+    /// <summary>
+    /// Whether a name from a manifest is safe to show in messages. A stranger may have written the manifest.
+    /// </summary>
     private static bool IsPlainFileName(string name) =>
         name.Length is > 0 and <= 200 && !name.StartsWith('.') && !name.Any(char.IsControl);
 

@@ -18,7 +18,7 @@ internal static class DriftList
     {
         var changes = plan?.Changes ?? [];
         var planned = changes.Where(c => c.Type == "host").SelectMany(c => c.Names).ToHashSet(StringComparer.Ordinal);
-        // The plan implies the secrets of added and removed hosts.
+        // Leave out created and deleted secrets, because the plan shows their added and removed hosts.
         var renewals = secrets.Changes.Where(c => c.Action is not (SecretAction.Created or SecretAction.Deleted));
         var objects = changes.SelectMany(change => change.PruneNames).ToHashSet(StringComparer.Ordinal);
         var changing = preview.Hosts.Where(host => host.IsNew).Select(host => host.Key).ToHashSet();
@@ -83,7 +83,9 @@ internal static class DriftList
         return new Change(kind, type, [.. names], title, $"{names.Count} in all. Add --diff to see each one.");
     }
 
-    /// <summary>Many removals of one kind share a line, which still names each of them.</summary>
+    /// <summary>
+    /// Describes the differences. Many removals of one kind share a line, which still names each of them.
+    /// </summary>
     private static IEnumerable<Change> DescribeAll(List<ClusterDifference> differences)
     {
         foreach (var alike in differences.GroupBy(FindRemovedKind))

@@ -3,7 +3,7 @@ using System.Text.Json.Serialization;
 namespace ConsulGen.Cli;
 
 /// <summary>A line of JSON from the engine. <c>consulgen_deploy/run/operator.py</c> writes them.</summary>
-/// <remarks>With <c>init</c>, the generated code would set missing properties to null.</remarks>
+/// <remarks>The properties have setters, because with <c>init</c> the JSON reader sets missing ones to null.</remarks>
 internal sealed class EngineMessage
 {
     /// <summary>step, wait, line, secrets, preview, decrypt, session, responses, or at last result.</summary>

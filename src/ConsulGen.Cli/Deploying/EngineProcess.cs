@@ -22,7 +22,7 @@ internal sealed class EngineProcess : IDisposable
     private NetworkStream? _connection;
     private StreamReader? _reader;
 
-    /// <summary>Until then, nothing is changed or locked.</summary>
+    /// <summary>Whether the engine has connected. Before that, it changes and locks nothing.</summary>
     public bool IsConnected => _connection is not null;
 
     /// <summary>Refuses what needs the engine or Ansible on Windows, where neither runs.</summary>
@@ -120,7 +120,10 @@ internal sealed class EngineProcess : IDisposable
 
     public void Kill() => _process?.Kill(entireProcessTree: true);
 
-    /// <summary>Without its socket, the engine stops after the current step. It needs its files until then.</summary>
+    /// <summary>
+    /// Closes the socket, which stops the engine after its current step. The engine needs its files until it ends, so
+    /// they are deleted last.
+    /// </summary>
     public void Dispose()
     {
         _reader?.Dispose();

@@ -51,7 +51,7 @@ internal sealed class Launcher(Workspace workspace, LauncherOptions options, Cli
         if (command is "restart")
             own = [.. own, ("caller_caches", AppStates.DescribeCaches(workspace.Topology))];
         if (Limit is not null)
-            own = [.. own, ("limit", Limit), ("limit_names", ListOwnNames())];
+            own = [.. own, ("limit", Limit), ("limit_names", ListLimitNames())];
         engine.Start(workspace, options, [.. own, .. options.ListVariables()], arguments);
         return context.Progress.Pause(() => HandleMessages(engine));
     }
@@ -132,7 +132,7 @@ internal sealed class Launcher(Workspace workspace, LauncherOptions options, Cli
     }
 
     /// <summary>For each name of a host, role or group, the keys of its hosts, such as <c>dc1/web1</c>.</summary>
-    private JsonObject ListOwnNames()
+    private JsonObject ListLimitNames()
     {
         var names =
             from datacenter in workspace.Inventory.Inventory!.Datacenters
@@ -143,7 +143,10 @@ internal sealed class Launcher(Workspace workspace, LauncherOptions options, Cli
         return new(names.Select(keys => KeyValuePair.Create(keys.Key, (JsonNode?)JsonText.List(keys))));
     }
 
-    /// <summary>In the state directory of the XDG Base Directory Specification. Null if the user has no home.</summary>
+    /// <summary>
+    /// Returns a path for the log, in the state directory of the XDG Base Directory Specification. Null if the user has
+    /// no home directory.
+    /// </summary>
     private string? FindDefaultLog()
     {
         string? state = null;
@@ -161,7 +164,10 @@ internal sealed class Launcher(Workspace workspace, LauncherOptions options, Cli
         Interlocked.Increment(ref _interrupts);
     }
 
-    /// <summary>A closing terminal can send several, and none of them means "stop at once".</summary>
+    /// <summary>
+    /// Counts all hangups as one interrupt. A closing terminal can send several, and a second interrupt would stop the
+    /// engine at once.
+    /// </summary>
     private void NoteHangUp(PosixSignalContext signal)
     {
         signal.Cancel = true;
@@ -242,7 +248,7 @@ internal sealed class Launcher(Workspace workspace, LauncherOptions options, Cli
         throw engine.DescribeFailure();
     }
 
-    /// <summary>For the engine without Ansible.</summary>
+    /// <summary>Decrypts a file for an engine that runs without Ansible, and sends it the text or the error.</summary>
     private void Decrypt(EngineProcess engine, EngineMessage request)
     {
         try
@@ -278,7 +284,7 @@ internal sealed class Launcher(Workspace workspace, LauncherOptions options, Cli
         }
 
         engine.Kill();
-        // Ansible may have been asking for a password.
+        // Turn the terminal's echo back on, because Ansible may have been asking for a password.
         if (context.IsInteractive)
             ExternalProgram.Run(new ProcessStartInfo("stty", ["echo"]));
         throw new DeployException(

@@ -29,7 +29,7 @@ internal sealed record PlanGate(ChangePlan? Plan, ImmutableArray<string>? Approv
         var isFirstDeployment = preview.Sources.Count == 0;
         if (isFirstDeployment && preview.NewDatacenters.Count > 0)
             plans.Add(Planner.CreatePlan(null, inventory, settings));
-        // Another version of ConsulGen can have made other files from the same inventory.
+        // Plan even an unchanged inventory, because another version of ConsulGen may have made other files from it.
         if (!isFirstDeployment && preview.OtherVersions.Count > 0 && plans.TrueForAll(plan => plan is null))
             plans.Add(Planner.CreatePlan(inventory, inventory, settings));
         if (plans.Find(plan => plan is { Verdict: Verdict.Blocked }) is { } blocked)

@@ -51,7 +51,7 @@ internal sealed class StepDisplay(CliContext context)
 
     public void Wait(string reason) => _wait = reason;
 
-    /// <summary>Several hosts can wait at once, so this keeps the reason of another one.</summary>
+    /// <summary>Clears the shown reason only if it is this one, because several hosts can wait at once.</summary>
     public void EndWait(string reason)
     {
         if (_wait == reason)
@@ -120,7 +120,7 @@ internal sealed class StepDisplay(CliContext context)
     private void Draw()
     {
         var time = $" ({Seconds} s)";
-        // A line that wraps can't be erased.
+        // Cut the line to the terminal's width, because a line that wraps can't be erased.
         var width = context.TerminalWidth!();
         var freeColumns = (width > 20 ? width : DefaultWidth) - time.Length - 1;
         var title = $"  … {_step}";

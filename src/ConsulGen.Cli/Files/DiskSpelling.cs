@@ -30,7 +30,7 @@ internal sealed class DiskSpelling
     {
         var name = Path.GetFileName(path);
         var directory = Path.GetDirectoryName(path) is [_, ..] parent ? parent : ".";
-        // This saves the listing on a disk that doesn't ignore case.
+        // If the name doesn't exist in another case, the disk doesn't ignore case, and no listing is required.
         var otherCase = name.Any(char.IsLower) ? name.ToUpperInvariant() : name.ToLowerInvariant();
         if (otherCase == name || !Path.Exists(Path.Join(directory, otherCase)) || !Path.Exists(path))
             return null;

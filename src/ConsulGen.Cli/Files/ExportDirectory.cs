@@ -67,7 +67,10 @@ internal sealed class ExportDirectory(string directory, string cluster)
         return hasValue ? new Content(bytes) : null;
     }
 
-    /// <summary>Sets the mode, and refuses a directory of others, whose files that would also affect.</summary>
+    /// <summary>
+    /// Lets only the owner open the directory. It refuses a directory with unrelated files, because the new mode would
+    /// affect them too.
+    /// </summary>
     private void MakePrivate()
     {
         LinkPolicy.Check(directory);

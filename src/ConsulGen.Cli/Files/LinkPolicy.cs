@@ -42,7 +42,10 @@ internal static class LinkPolicy
         return at is null ? null : LocalPath.WithSlashes(at);
     }
 
-    /// <summary>Without Git, it is the current directory if that contains the directory, or else this one.</summary>
+    /// <summary>
+    /// Returns the top of the work tree. Without Git, it returns the current directory if that contains the given
+    /// directory, or else the given directory.
+    /// </summary>
     public static string RepositoryOf(string directory) =>
         WorkTreeOf(directory) ?? (IsBelow(Path.GetFullPath(directory), Path.GetFullPath(".")) ? "." : directory);
 
@@ -73,7 +76,9 @@ internal static class LinkPolicy
             throw new InputException($"Can't write {path}, because it is a pipe or a device.");
     }
 
-    /// <summary>The same for all spellings of a path.</summary>
+    /// <summary>
+    /// Returns the full path with its links resolved, so that two paths of one file compare as equal.
+    /// </summary>
     public static string NameOf(string path)
     {
         var full = Path.GetFullPath(path);
@@ -106,7 +111,7 @@ internal static class LinkPolicy
         return LocalPath.WithSlashes(real);
     }
 
-    /// <summary>In reverse order.</summary>
+    /// <summary>Splits a path into its names, the last one first, so that a stack returns them in order.</summary>
     private static IEnumerable<string> Parts(string path) =>
         path.Split('/', Path.DirectorySeparatorChar).Where(p => p is not ("" or ".")).Reverse();
 }

@@ -121,6 +121,7 @@ internal sealed class SecretsDirectory : IDisposable
         CreateDirectory(Path.GetDirectoryName(target)!);
         using var file = new FileStream(target, NewFile());
         file.Write(content.Bytes);
+        // On Linux, Sync writes all staged files to the disk afterwards.
         file.Flush(flushToDisk: FlushesFiles && !OperatingSystem.IsLinux());
     }
 
@@ -165,7 +166,9 @@ internal sealed class SecretsDirectory : IDisposable
         Directory.Delete(committed, recursive: true);
     }
 
-    /// <summary>A link that someone has committed could lead secrets and deletions anywhere.</summary>
+    /// <summary>
+    /// Refuses paths below a symbolic link, because a committed link could redirect secrets and deletions anywhere.
+    /// </summary>
     private void RefuseLinkedParents(IEnumerable<string> paths)
     {
         foreach (var parent in paths.SelectMany(RelativePath.ListParents).Distinct().Select(PathOf))
@@ -173,7 +176,10 @@ internal sealed class SecretsDirectory : IDisposable
                 throw new SecretsException($"{parent} is a symbolic link. Replace it with a directory.");
     }
 
-    /// <summary>On a disk that ignores case, a new ca-key.pem would replace the user's CA-key.pem.</summary>
+    /// <summary>
+    /// Refuses a file whose name exists in another case. On a disk that ignores case, a new ca-key.pem would replace
+    /// the user's CA-key.pem.
+    /// </summary>
     private void RefuseOtherSpellings(IReadOnlyList<(string Path, Content? Content)> files)
     {
         var spelling = new DiskSpelling();
@@ -204,7 +210,10 @@ internal sealed class SecretsDirectory : IDisposable
         return options;
     }
 
-    /// <summary>With those above it: .NET gives the mode to the last one only.</summary>
+    /// <summary>
+    /// Creates a private directory and its missing parents one by one, because .NET gives the mode only to the last
+    /// directory of a path.
+    /// </summary>
     private static void CreateDirectory(string path)
     {
         if (Directory.Exists(path))

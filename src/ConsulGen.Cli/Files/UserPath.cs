@@ -6,7 +6,9 @@ namespace ConsulGen.Cli;
 /// <summary>The paths of the inventory's <c>deploy</c>, which no shell has expanded.</summary>
 internal static class UserPath
 {
-    /// <summary>From the current directory. Null for null.</summary>
+    /// <summary>
+    /// Returns the path as seen from the current directory, with <c>~/</c> expanded. Null if no path is set.
+    /// </summary>
     public static string? Resolve(ScalarValue? path) =>
         path is null ? null : ExpandHome(DeploySettings.Resolve(path.Text, path.Span));
 

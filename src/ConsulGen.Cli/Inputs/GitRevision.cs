@@ -130,10 +130,11 @@ internal sealed class GitRevision(string revision, Profile profile = Profile.Def
             .Where(file => !DiskSpelling.Exists(file) && MayBeInventory(file))
             .ToList();
         var directories = files.Select(InventoryInput.DirectoryOf).Distinct().Where(d => !DiskSpelling.Exists(d));
-        // A directory of several inventories isn't valid as one.
+        // A directory counts only if it compiles as one inventory, which a directory of several inventories doesn't.
         return directories.Where(directory => Compile(directory) is { HasErrors: false }).Concat(files);
     }
 
+    /// <summary>A quick test of the text, which saves compiling unrelated YAML files.</summary>
     private bool MayBeInventory(string file)
     {
         var bytes = Find(file).Bytes.AsSpan();
@@ -198,7 +199,8 @@ internal sealed class GitRevision(string revision, Profile profile = Profile.Def
         var (header, bytes) = Find(path);
         if (header is [_, "blob" or "tree", _])
             return (header[1] == "tree", bytes);
-        // A link that leads nowhere, a submodule, or an object that a partial clone lacks.
+        // Git has no object for the path. If the nearest directory above still lists its name, it is a link that leads
+        // nowhere, a submodule, or an object that a partial clone lacks. That is an error.
         for (var at = Path.GetFullPath(path); Path.GetDirectoryName(at) is { } parent; at = parent)
             if (Find(parent).Header is [_, "tree", _])
                 return List(parent).Contains(Path.GetFileName(at))
@@ -240,7 +242,9 @@ internal sealed class GitRevision(string revision, Profile profile = Profile.Def
             return (named, named);
         });
 
-    /// <summary>Git prefers a tag to a branch of the same name.</summary>
+    /// <summary>
+    /// Refuses a name that several references have, because Git would prefer a tag to a branch of that name.
+    /// </summary>
     private void CheckUnambiguous(string path)
     {
         string[] candidates = [$"refs/heads/{revision}", $"refs/remotes/{revision}", $"refs/tags/{revision}"];

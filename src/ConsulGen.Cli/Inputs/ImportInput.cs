@@ -10,13 +10,13 @@ internal sealed class ImportInput
 {
     private const int MaxFiles = 200_000;
 
-    /// <summary>In all files together.</summary>
+    /// <summary>The limit for the text of all files together.</summary>
     private const long MaxCharacters = 256L * 1024 * 1024;
 
     private const int MaxBytesOfOtherFile = 64 * 1024;
 
-    /// <summary>Levels of directories.</summary>
-    private const int Deepest = 40;
+    /// <summary>The largest number of nested directories.</summary>
+    private const int MaxDepth = 40;
 
     private static readonly string[] Endings = [".conf", ".env", ".hcl", ".ini", ".json", ".service"];
 
@@ -74,7 +74,7 @@ internal sealed class ImportInput
     /// <param name="isCollected">Whether it belongs to a collected host, whose files all count.</param>
     private void AddDirectory(string directory, int depth, bool isCollected = false)
     {
-        if (depth > Deepest)
+        if (depth > MaxDepth)
             throw new InputException($"{directory} is {depth} levels deep. Name the directories of the agents.");
         FileSystemInfo[] entries;
         try
@@ -88,7 +88,7 @@ internal sealed class ImportInput
         }
 
         isCollected |= Array.Exists(entries, e => e.Name == CollectedHost.FactsFile);
-        // Consul reads hidden files too.
+        // In a configuration directory, Consul reads hidden files too, so they aren't skipped there.
         var isConfigDirectory =
             Path.GetExtension(Path.GetFullPath(directory)) == ".d"
             || directory.Contains("etc/consul", StringComparison.Ordinal);
@@ -114,7 +114,10 @@ internal sealed class ImportInput
         bool IsReadByConsul(string name) => isConfigDirectory && AgentCommand.IsConfigFile(name);
     }
 
-    /// <summary>Such as /etc/default/consul, an init script or a Puppet manifest.</summary>
+    /// <summary>
+    /// Whether a file of another type mentions Consul, such as /etc/default/consul, an init script or a Puppet
+    /// manifest.
+    /// </summary>
     private static bool IsAboutAgents(string path, FileInfo file)
     {
         if (file.Extension.ToLowerInvariant() is ".md" or ".adoc" or ".rst" or ".html" or ".log" or ".key" or ".pem")

@@ -62,7 +62,8 @@ internal sealed record InventoryChange(string InventoryPath, Compilation? Old, C
         }
 
         var inventories = loader.Load(path).ToList();
-        // An inventory that becomes a base stands for its children. One of them must continue its cluster.
+        // If an inventory has become a base, report its cluster as deleted. FollowRename then looks for the inventory
+        // that continues that cluster.
         var isBase = File.Exists(path) && !inventories.Exists(found => found.Path == path);
         if (isBase && git.Compile(path) is { IsIncomplete: false, Topology: not null } former)
             yield return new InventoryChange(path, former, null);
@@ -78,7 +79,10 @@ internal sealed record InventoryChange(string InventoryPath, Compilation? Old, C
         }
     }
 
-    /// <summary>A new file continues a deleted inventory that has its name, its ID or one of its servers.</summary>
+    /// <summary>
+    /// Pairs a new inventory with a deleted one that has its name, its ID or one of its servers. It updates <paramref
+    /// name="changes"/>.
+    /// </summary>
     private static void FollowRename(InventoryChange added, List<InventoryChange> changes, GitRevision git)
     {
         if (added.New!.Topology is not { } topology)
@@ -98,7 +102,7 @@ internal sealed record InventoryChange(string InventoryPath, Compilation? Old, C
                 .Where(path => IsContinued(git.Compile(path)))
                 .OrderByDescending(HasSameName)
                 .ThenByDescending(path => Path.GetFileName(path) == Path.GetFileName(added.InventoryPath))
-                // Last, because it holds the inventories of a project, and is rarely one itself.
+                // The usual directory comes last, because it holds a project's inventories, and is rarely one itself.
                 .ThenBy(path => Path.GetFileName(path) == Inventory.UsualDirectory)
                 .FirstOrDefault();
 

@@ -135,10 +135,11 @@ internal static class InventoryInput
             try
             {
                 LinkPolicy.CheckBelow(directory ?? LinkPolicy.RepositoryOf(home), path);
-                // The file's text can reach the bundle and the plan, also for a stranger's pull request.
+                // Refuse secrets, because the text can reach the bundle and the plan of a stranger's pull request.
                 if (SecretsDirectory.Contains(path))
                     return new FileResult(null, "It is in a directory of secrets.");
-                if (DiskSpelling.Correct(path) is var onDisk && onDisk != path)
+                var onDisk = DiskSpelling.Correct(path);
+                if (onDisk != path)
                     return new FileResult(null, $"It is spelled {onDisk}, and the case counts on Linux.");
                 var maxBytes = directory is null ? MaxBytes : MaxTemplateBytes;
                 return new FileResult(ReadFile(path, maxBytes, isLinkChecked: true));

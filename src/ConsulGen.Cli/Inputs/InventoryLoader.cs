@@ -39,6 +39,7 @@ internal sealed class InventoryLoader(IEnumerable<string> paths, Profile profile
         if (!own.Inventory.IsIncomplete || !File.Exists(path))
             return [own];
         var children = ListCandidates(path).SelectMany(CompileIfExtending).Where(c => Extends(c, path)).ToList();
+        // Leave out a child that is itself only an incomplete base of another child.
         var found = children.FindAll(child =>
             !child.Inventory.IsIncomplete || !children.Exists(other => Extends(other, child.Path))
         );
@@ -62,7 +63,7 @@ internal sealed class InventoryLoader(IEnumerable<string> paths, Profile profile
             .Where(InventoryInput.IsPartOfDirectory)
             .Select(file => LocalPath.Join(Path.GetDirectoryName(path), Path.GetFileName(file)))
             .Order(StringComparer.Ordinal);
-        // A pipe can be read only once.
+        // Leave out pipes, because a pipe can be read only once.
         var named = paths.Where(other => Directory.Exists(other) || (File.Exists(other) && InputFile.IsFile(other)));
         return named.Concat(siblings).DistinctBy(LinkPolicy.NameOf);
     }

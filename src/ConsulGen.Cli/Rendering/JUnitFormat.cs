@@ -48,7 +48,8 @@ internal sealed class JUnitFormat : IFindingsFormat
         foreach (var finding in compilation.Findings)
         {
             var key = (Path: ReportPath.Find(finding.Span, compilation), Name: Name(finding));
-            var number = names[key] = names.GetValueOrDefault(key) + 1;
+            var number = names.GetValueOrDefault(key) + 1;
+            names[key] = number;
             var name = number == 1 ? key.Name : $"{key.Name} ({number})";
             suite.Add(CreateCase(key.Path, name, CreateOutcome(finding, source)));
         }

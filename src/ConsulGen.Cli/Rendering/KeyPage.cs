@@ -16,7 +16,10 @@ internal static class KeyPage
             output.WriteLine($"- {name}: {text}");
     }
 
-    /// <summary>The table of keys doesn't know releases before <see cref="ConsulVersion.Oldest"/>.</summary>
+    /// <summary>
+    /// Says which versions have the key. The table of keys doesn't know versions before <see
+    /// cref="ConsulVersion.Oldest"/>.
+    /// </summary>
     private static string Since(AgentKey key) =>
         key.Since.Earliest <= ConsulVersion.Oldest ? $"in {ConsulVersion.Oldest} and later" : $"since {key.Since}";
 
@@ -76,9 +79,9 @@ internal static class KeyPage
     {
         if (KeyEffects.Known(key.Path) is var (server, client, note))
         {
-            var ofAll = server == client || key.IsForServers;
+            var isSameForAllRoles = server == client || key.IsForServers;
             return KeyEffects.Describe(server)
-                + (ofAll ? ": " : $" on servers, {KeyEffects.Describe(client)} on clients: ")
+                + (isSameForAllRoles ? ": " : $" on servers, {KeyEffects.Describe(client)} on clients: ")
                 + note;
         }
 

@@ -56,11 +56,11 @@ internal readonly record struct Region(int Line, int Column, int EndColumn)
     {
         if (span.Source is null)
             return new Region(1, 1, 1);
-        var behind = span.Source.Line(span.Line).Length + 1;
+        var endOfLine = span.Source.Line(span.Line).Length + 1;
         return new Region(
             span.Line,
             span.Column,
-            Math.Max(span.Column, Math.Min(behind, span.Column + Math.Max(1, span.Length)))
+            Math.Max(span.Column, Math.Min(endOfLine, span.Column + Math.Max(1, span.Length)))
         );
     }
 }
@@ -93,6 +93,7 @@ internal static class ReportPath
         if (parts[0].Length == 0)
             return (PortablePath.IsOnShare(path) ? "file:" : "file://") + escaped;
         var hasDrive = parts[0].Length == 2 && char.IsAsciiLetter(parts[0][0]) && parts[0].EndsWith(':');
+        // The drive keeps its colon, so skip its escaped form, such as C%3A.
         return hasDrive ? $"file:///{parts[0]}{escaped[4..]}" : escaped;
     }
 
@@ -135,11 +136,12 @@ internal static class Fingerprints
             foreach (var finding in compilation.Findings)
             {
                 var path = ReportPath.Find(finding.Span, compilation);
-                // Thousands of findings can be on one line.
+                // Hash each line only once for a rule, because thousands of findings can be on one line.
                 var place = (path, finding.Rule, finding.Span.Line);
                 if (!hashes.TryGetValue(place, out var hash))
                     hashes[place] = hash = Hash($"{path}\n{finding.Rule}\n{source.Line(finding.Span)?.Trim()}");
-                var number = seen[hash] = seen.GetValueOrDefault(hash) + 1;
+                var number = seen.GetValueOrDefault(hash) + 1;
+                seen[hash] = number;
                 yield return new TrackedFinding(finding, path, $"{hash}:{number}");
             }
         }

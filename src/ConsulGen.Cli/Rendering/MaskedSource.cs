@@ -34,7 +34,7 @@ internal sealed partial class MaskedSource(params IReadOnlyCollection<Compilatio
     /// </summary>
     public string? Line(SourceSpan span)
     {
-        // Thousands of findings can be on one line.
+        // Reuse the last result, because thousands of findings can be on one line.
         if (_last is { } last && ReferenceEquals(last.Source, span.Source) && last.Line == span.Line)
             return last.Text;
         var line = Mask(span);

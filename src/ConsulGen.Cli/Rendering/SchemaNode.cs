@@ -5,18 +5,19 @@ namespace ConsulGen.Cli;
 /// <summary>The schema's description and allowed values for a path in an inventory.</summary>
 internal sealed class SchemaNode
 {
-    private readonly JsonElement _own;
-    private readonly JsonElement _schema;
+    /// <summary>The node as it is written, which can be a <c>$ref</c> to a definition.</summary>
+    private readonly JsonElement _written;
+    private readonly JsonElement _resolved;
 
     private SchemaNode(JsonElement own)
     {
-        _own = own;
-        _schema = own.TryGetProperty("$ref", out var reference)
+        _written = own;
+        _resolved = own.TryGetProperty("$ref", out var reference)
             ? InventorySchema.File.GetProperty("definitions").GetProperty(InventorySchema.NameOf(reference))
             : own;
     }
 
-    public string? Description => Text(_own, "description") ?? Text(_schema, "description");
+    public string? Description => Text(_written, "description") ?? Text(_resolved, "description");
 
     /// <summary>The keys that the schema names, in its order.</summary>
     public IEnumerable<(string Name, SchemaNode Schema)> Keys
@@ -36,13 +37,13 @@ internal sealed class SchemaNode
     {
         get
         {
-            if (_schema.TryGetProperty("enum", out var words))
+            if (_resolved.TryGetProperty("enum", out var words))
                 return Words(words);
             if (Types.Contains("boolean"))
                 return ["true", "false"];
-            if (_own.TryGetProperty("examples", out var ownExamples))
+            if (_written.TryGetProperty("examples", out var ownExamples))
                 return Words(ownExamples);
-            return _schema.TryGetProperty("examples", out var examples) ? Words(examples) : [];
+            return _resolved.TryGetProperty("examples", out var examples) ? Words(examples) : [];
         }
     }
 
@@ -50,7 +51,7 @@ internal sealed class SchemaNode
     {
         get
         {
-            if (!_schema.TryGetProperty("type", out var type))
+            if (!_resolved.TryGetProperty("type", out var type))
                 return [];
             if (type.ValueKind == JsonValueKind.String)
                 return [type.GetString()];
@@ -69,14 +70,14 @@ internal sealed class SchemaNode
 
     private SchemaNode? FindChild(string key)
     {
-        if (_schema.TryGetProperty("properties", out var properties) && properties.TryGetProperty(key, out var named))
+        if (_resolved.TryGetProperty("properties", out var properties) && properties.TryGetProperty(key, out var named))
             return new SchemaNode(named);
-        if (_schema.TryGetProperty("patternProperties", out var patterns))
+        if (_resolved.TryGetProperty("patternProperties", out var patterns))
             foreach (var pattern in patterns.EnumerateObject())
                 if (Regex.IsMatch(key, pattern.Name, RegexOptions.CultureInvariant, TimeSpan.FromSeconds(1)))
                     return new SchemaNode(pattern.Value);
         return
-            _schema.TryGetProperty("additionalProperties", out var others) && others.ValueKind == JsonValueKind.Object
+            _resolved.TryGetProperty("additionalProperties", out var others) && others.ValueKind == JsonValueKind.Object
             ? new SchemaNode(others)
             : null;
     }
@@ -88,7 +89,7 @@ internal sealed class SchemaNode
         json.ValueKind is JsonValueKind.String or JsonValueKind.Number or JsonValueKind.True or JsonValueKind.False;
 
     private JsonElement.ObjectEnumerator Members(string keyword) =>
-        _schema.TryGetProperty(keyword, out var members) ? members.EnumerateObject() : default;
+        _resolved.TryGetProperty(keyword, out var members) ? members.EnumerateObject() : default;
 
     private static string? Text(JsonElement schema, string keyword) =>
         schema.TryGetProperty(keyword, out var text) ? text.GetString() : null;

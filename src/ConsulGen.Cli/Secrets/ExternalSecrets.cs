@@ -15,7 +15,10 @@ internal sealed class ExternalSecrets(Topology topology, CliContext context) : I
     public IEnumerable<(Agent Agent, SecretValue Secret, string Value)> ReadAgentFiles(IReadOnlyDirectory directory) =>
         ImportResult.FromFiles(ImportInput.From([directory.Describe()]).Files).FindSecrets(topology);
 
-    /// <summary>The command's own messages aren't shown, because they can contain the secret.</summary>
+    /// <summary>
+    /// Returns the output of the secret's command. Its error messages aren't shown, because they can contain the
+    /// secret.
+    /// </summary>
     public string RunCommand(SecretDefinition secret)
     {
         var directory = Path.GetFullPath(InventoryInput.DirectoryOf(secret.Span.Source!.Location));

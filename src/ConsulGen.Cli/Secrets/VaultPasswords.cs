@@ -95,7 +95,10 @@ internal sealed partial class VaultPasswords : IVaultPasswords
 
     private void Add(string label, string path) => _identities.Add((label, new(() => Read(label, path))));
 
-    /// <summary>The messages of a script aren't shown, because they can contain the password.</summary>
+    /// <summary>
+    /// Reads a password file, or runs it if it is executable. The error messages of a script aren't shown, because they
+    /// can contain the password.
+    /// </summary>
     private byte[] Read(string label, string path)
     {
         if (!File.Exists(path))
@@ -121,13 +124,16 @@ internal sealed partial class VaultPasswords : IVaultPasswords
             password = result.Bytes.AsSpan().Trim("\r\n"u8).ToArray();
         }
 
-        // Ansible would decrypt such a file with another password.
+        // Refuse an encrypted password file, which Ansible would first decrypt with another password.
         if (password is [] || password.AsSpan().StartsWith("$ANSIBLE_VAULT"u8))
             throw new SecretsException($"The Vault password from {path} is empty, or is encrypted itself.");
         return password;
     }
 
-    /// <summary>Ansible reads only the first file, and none in a current directory that everyone can change.</summary>
+    /// <summary>
+    /// Finds the first ansible.cfg that exists. Like Ansible, it skips the current directory if everyone can write
+    /// there.
+    /// </summary>
     private string? FindConfigFile()
     {
         var named = _context.Variable("ANSIBLE_CONFIG") is { } path ? Expand(path) : null;

@@ -57,7 +57,7 @@ internal sealed record CliContext(TextReader In, TextWriter Out, TextWriter Erro
         var utf8 = new UTF8Encoding(encoderShouldEmitUTF8Identifier: false);
         var takesColor = SupportsColor();
         var terminalType = Environment.GetEnvironmentVariable("TERM") ?? "";
-        // Otherwise, .NET's console sends an escape sequence to the terminal before the first output.
+        // Remove TERM, or .NET's console would send an escape sequence to the terminal before the first output.
         if (!OperatingSystem.IsWindows())
             Environment.SetEnvironmentVariable("TERM", null);
         else if (!Console.IsOutputRedirected || !Console.IsErrorRedirected)

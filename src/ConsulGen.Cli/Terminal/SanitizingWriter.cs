@@ -17,7 +17,7 @@ internal sealed class SanitizingWriter(TextWriter inner) : TextWriter(inner.Form
     /// <summary>
     /// Whether the last characters are two number signs and letters. A bracket would complete a command.
     /// </summary>
-    private bool _isArmed;
+    private bool _isAfterHashes;
 
     public override Encoding Encoding => inner.Encoding;
 
@@ -34,7 +34,7 @@ internal sealed class SanitizingWriter(TextWriter inner) : TextWriter(inner.Form
     {
         if (buffer.IsEmpty)
             return;
-        if (!_isArmed && _last is not (':' or '#') && IsHarmless(buffer))
+        if (!_isAfterHashes && _last is not (':' or '#') && IsHarmless(buffer))
             Forward(buffer);
         else
             WriteFiltered(buffer);
@@ -90,11 +90,11 @@ internal sealed class SanitizingWriter(TextWriter inner) : TextWriter(inner.Form
             var piece = text.Slice(i, length);
             var c = text[i];
             // The second colon at the start of a line, or the bracket after "##vso".
-            var completesCommand = (c == ':' && _last == ':' && _isAtStart) || (c == '[' && _isArmed);
+            var completesCommand = (c == ':' && _last == ':' && _isAtStart) || (c == '[' && _isAfterHashes);
             var isForbidden = colorLength == 0 && ForbiddenCharacters.IndexIn(piece, allowLineFeed: true) >= 0;
             shown.Append(completesCommand || isForbidden ? "?" : piece);
             _isAtStart = c == '\n' || (_isAtStart && (char.IsWhiteSpace(c) || (c == ':' && _last != ':')));
-            _isArmed = (c == '#' && _last == '#') || (_isArmed && char.IsAsciiLetter(c));
+            _isAfterHashes = (c == '#' && _last == '#') || (_isAfterHashes && char.IsAsciiLetter(c));
             _last = c;
             i += length - 1;
         }

@@ -6,12 +6,15 @@ internal static class StandardStream
     /// <summary>Opens standard input. Empty if it is closed.</summary>
     public static Stream Input() => NativeMethods.IsInherited(0) ? Console.OpenStandardInput() : Stream.Null;
 
-    /// <summary>If it is closed, writing fails, because the user would miss the result.</summary>
+    /// <summary>
+    /// Opens standard output. If it is closed, this returns a stream on which writing fails, so that the result isn't
+    /// lost silently.
+    /// </summary>
     public static Stream Output() =>
         NativeMethods.IsInherited(1)
             ? Console.OpenStandardOutput()
             : new FileStream(File.OpenHandle("/dev/null"), FileAccess.Write, bufferSize: 0);
 
-    /// <summary>If it is closed, the output is dropped.</summary>
+    /// <summary>Opens standard error. If it is closed, the output is dropped.</summary>
     public static Stream Error() => NativeMethods.IsInherited(2) ? Console.OpenStandardError() : Stream.Null;
 }

@@ -62,7 +62,7 @@ internal static class ManPage
     private static void Command(StringBuilder text, CommandUsage command)
     {
         var words = command
-            .Options.Where(IsOwn)
+            .Options.Where(IsNotHelp)
             .Select(o => $"[{Synopsis(o, o.Spellings.First())}]")
             .Concat(command.Values.Select(Synopsis));
         text.Line($".SS {Plain(command.Name)}")
@@ -71,7 +71,7 @@ internal static class ManPage
             .Line(Plain(command.Help));
         foreach (var value in command.Values)
             Item(text, Italic(value.Argument.Name), Plain(value.Help));
-        foreach (var option in command.Options.Where(IsOwn))
+        foreach (var option in command.Options.Where(IsNotHelp))
             Item(
                 text,
                 Synopsis(option, string.Join("\\fR, \\fB", option.Spellings)),
@@ -79,7 +79,7 @@ internal static class ManPage
             );
     }
 
-    private static bool IsOwn(OptionUsage option) => option.Long != "help";
+    private static bool IsNotHelp(OptionUsage option) => option.Long != "help";
 
     private static void Item(StringBuilder text, string tag, string body) => text.Line(".TP").Line(tag).Line(body);
 
@@ -101,7 +101,8 @@ internal static class ManPage
         return value.Required ? name : $"[{name}]";
     }
 
-    // A dot or apostrophe at the start of a line would be a request, and a bare - couldn't be copied as a hyphen.
+    // Escapes text for roff. A dot or apostrophe at the start of a line would be a request, and a bare - couldn't be
+    // copied as a hyphen.
     private static string Plain(string text)
     {
         var escaped = text.Replace("\\", "\\e", StringComparison.Ordinal).Replace("-", "\\-", StringComparison.Ordinal);

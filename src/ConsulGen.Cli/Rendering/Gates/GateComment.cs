@@ -107,7 +107,9 @@ internal static class GateComment
         return $"{kept}{(isInFence ? EndOfFence : "")}{(isInFold ? EndOfFold : "")}{ShortenedNote}";
     }
 
-    /// <summary>A line with further backticks starts with a code span instead.</summary>
+    /// <summary>
+    /// Whether a line opens or closes a code block. With further backticks, it starts a code span instead.
+    /// </summary>
     private static bool IsFence(string line) =>
         line.StartsWith(Fence, StringComparison.Ordinal) && line.LastIndexOf('`') < Fence.Length;
 

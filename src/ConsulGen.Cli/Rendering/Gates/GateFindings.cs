@@ -35,7 +35,10 @@ internal static class GateFindings
     private static Finding RequireReview(SourceSpan span, string message) =>
         new(GateRule.ReviewRequired.Name, Severity.Warning, span, message);
 
-    /// <summary>A forge can annotate only the files of the pull request.</summary>
+    /// <summary>
+    /// Moves a finding to the inventory's first line if its position is missing or in an old commit. A forge can
+    /// annotate only the files of the pull request.
+    /// </summary>
     private static Finding MoveIntoWorkTree(Finding finding, SourceSpan firstLine)
     {
         var span = finding.Span;

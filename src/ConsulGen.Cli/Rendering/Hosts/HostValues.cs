@@ -28,7 +28,7 @@ internal sealed class HostValues
         {
             values.Add("files." + file.Name, file.Path, file.Source.Origin);
             values.AddMap("files." + file.Name, file.Block.Without("dest").Without("text"));
-            // A custom file's text can be long, and can contain passwords.
+            // Show only a hash of a custom file's text, because the text can be long, and can contain passwords.
             if (file.Block.Text("text") is { } text)
                 values.Add(
                     $"files.{file.Name}.text",

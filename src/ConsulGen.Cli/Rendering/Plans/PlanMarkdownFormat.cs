@@ -78,7 +78,10 @@ internal sealed class PlanMarkdownFormat(TextWriter output)
 
     private static string Bullet(string sentence) => "- " + Markdown.Sentence(sentence);
 
-    /// <summary>No line can end the block: each starts with a sign, a program or four spaces.</summary>
+    /// <summary>
+    /// Puts the lines into a code block. No line can end the block early, because each starts with a sign, a program or
+    /// four spaces.
+    /// </summary>
     private static IEnumerable<string> Fence(string language, IEnumerable<string> lines) =>
         lines.Any() ? ["```" + language, .. lines.Select(line => SafeText.Sanitize(line)), "```"] : [];
 

@@ -132,7 +132,7 @@ internal sealed class PlanTextFormat(bool color, TextWriter output)
         foreach (var (label, finding, note) in findings)
         {
             var findingTone = TextFormat.AnsiColor(finding.Severity);
-            // A risk can be in the old inventory, whose secrets the source doesn't mask.
+            // Show no source line for a risk. It can be in the old inventory, whose secrets aren't masked.
             var source = RiskCatalog.All.ContainsKey(finding.Rule) ? null : Source;
             _text.WriteHead(finding.Span, label, findingTone, finding.Rule, finding.Message, source, output);
             if (note is var (name, text))
