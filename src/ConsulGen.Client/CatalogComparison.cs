@@ -4,6 +4,7 @@ namespace ConsulGen.Client;
 
 /// <summary>Compares the catalog of a datacenter with its members, and with what single agents have.</summary>
 /// <param name="client">Reaches the catalog.</param>
+/// <param name="query">Ends each path for the catalog, such as <c>?dc=dc1&amp;leader</c>.</param>
 /// <remarks>All methods throw <see cref="ApiException"/> if an answer is missing.</remarks>
 internal sealed class CatalogComparison(ApiClient client, string query, Recheck recheck)
 {
@@ -57,6 +58,7 @@ internal sealed class CatalogComparison(ApiClient client, string query, Recheck 
         return shared;
     }
 
+    /// <summary>Looks again after a difference, because the agent may just be updating the catalog.</summary>
     public async Task<IReadOnlyList<Mismatch>> CompareAgent(ApiClient agent, string node)
     {
         return await Confirm(await Look(), Look);
@@ -117,6 +119,7 @@ internal sealed class CatalogComparison(ApiClient client, string query, Recheck 
 
     private static IEnumerable<Mismatch> FindMismatches(IReadOnlyList<CatalogNode> nodes, IReadOnlyList<Member> members)
     {
+        // The leader creates the node of each member, but only the agent itself adds its tagged addresses.
         var synced = nodes.Where(n => n.TaggedAddresses is not null).Select(n => n.Node);
         var aliveNames = members.Where(m => m.IsAlive).Select(m => m.Name);
         var neverSynced = aliveNames.Except(synced, StringComparer.OrdinalIgnoreCase);

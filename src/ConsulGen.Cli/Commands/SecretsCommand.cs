@@ -81,6 +81,7 @@ internal static class SecretsCommand
             return compilation.Topology is null ? ExitCode.Usage : ExitCode.GateFails;
         }
 
+        // Here, --output names the secrets directory, so the bundle can only be found in its default place.
         VersionPin.Check(LocalPath.Join(CommandOptions.DefaultOutput, topology.Name), options.AllowDowngrade);
         // A stranger's pull request can set `deploy.secrets`, so --check accepts only a path in the repository.
         if (options is { Check: true, Output: null } && UserPath.Resolve(topology.Deploy.Secrets) is { } path)
@@ -150,7 +151,7 @@ internal static class SecretsCommand
 
     private static int Check(SecretsArguments arguments, TimeSpan renewBefore, CliContext context)
     {
-        // Never use Ansible's own password, because a stranger's ansible.cfg can name a program that prints it.
+        // Without a password file, FindVault would use the one of ansible.cfg. A stranger's can name a program to run.
         var stored = arguments.Open(arguments.VaultPasswordFile is null ? null : arguments.FindVault(context));
         var now = context.Clock.GetUtcNow();
         var (status, problems) = SecretsChecker.Check(arguments.Topology, stored, now, renewBefore, context.Progress);
@@ -198,7 +199,7 @@ internal static class SecretsCommand
         if (options is { RenewBefore: not null, Show: not null })
             throw new InputException("--renew-before has no effect with --show.");
 
-        // A bundle's README can't know the inventory's file, and shows this command with the bundle's name.
+        // A bundle's README shows this command with NAME.yml, so a user who pastes it can name the wrong file.
         if (options.Inventory != "-" && !Path.Exists(options.Inventory) && File.Exists(InventoryInput.DefaultPath))
             throw new InputException(
                 $"There is no file {options.Inventory}. Did you mean {InventoryInput.DefaultPath}?"

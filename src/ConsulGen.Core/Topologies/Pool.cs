@@ -14,20 +14,23 @@ public sealed record Pool(string Name, MapValue Source, ImmutableArray<string> N
     /// <summary>The stand-in for a machine's IP address. No such name exists (RFC 2606).</summary>
     public const string Address = "pool-address.invalid";
 
-    /// <summary>Has the settings and the templates on a machine.</summary>
+    /// <summary>The directory in which a machine has its settings and its templates.</summary>
     public const string Directory = "/etc/consul-pool";
 
     public const string SettingsFile = Directory + "/settings.json";
 
-    /// <summary>The name of the servers' own management token among their secrets.</summary>
+    /// <summary>
+    /// The name under which a pool of servers gets its management token. That is a separate token from the cluster's.
+    /// </summary>
     public const string ManagementSecret = "pool:management";
 
     /// <summary>The key of <c>node_meta</c> in which each machine names its pool.</summary>
     public const string MetaKey = "consulgen-pool";
 
-    /// <summary>Begins the placeholder for a value of <c>values_command</c>.</summary>
+    /// <summary>How an author names a value of <c>values_command</c>: <c>${values.zone}</c>.</summary>
     public const string ValuePlaceholder = "values.";
 
+    /// <summary>The prefix of the text that such a placeholder becomes in the files, until a machine boots.</summary>
     private const string ValueStandIn = "pool-value-";
 
     /// <summary>The number of servers. 1 if it isn't set, as for clients.</summary>
@@ -53,7 +56,7 @@ public sealed record Pool(string Name, MapValue Source, ImmutableArray<string> N
     /// <summary>The URL below which a machine downloads Consul.</summary>
     public string Mirror { get; init; } = "https://releases.hashicorp.com/consul";
 
-    /// <summary>Whether <c>values_command</c> provides the node name, which another machine can have had.</summary>
+    /// <summary>Whether <c>values_command</c> provides the node name. It can be that of an earlier machine.</summary>
     public bool ReusesNames => ValueNames.Contains("node_name");
 
     /// <summary>The inventory's <c>deploy.api</c>. Null unless it is a pool of servers.</summary>
@@ -62,7 +65,10 @@ public sealed record Pool(string Name, MapValue Source, ImmutableArray<string> N
     /// <summary>Whether the text is an IP address, at least after a machine has booted.</summary>
     public static bool BecomesIP(string text) => text == Address || Consul.Address.IsIP(text);
 
-    /// <summary>Whether a key of <c>tokens.json</c> is that of a pool's <see cref="ManagementSecret"/>.</summary>
+    /// <summary>
+    /// Whether a key of <c>tokens.json</c> has the form <c>DATACENTER.POOL.management</c>, under which that file stores
+    /// a pool's <see cref="ManagementSecret"/>.
+    /// </summary>
     public static bool IsManagementToken(string name) => name.Split('.') is [_, _, .., "management"];
 
     /// <summary>The stand-in for one of the <see cref="ValueNames"/>. It is a valid DNS label.</summary>

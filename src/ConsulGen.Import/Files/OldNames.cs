@@ -12,7 +12,10 @@ internal static class OldNames
     /// <summary>Consul translates the old names of these after the merge. Flags set them directly.</summary>
     private static readonly string[] UiKeys = ["ui_config.content_path", "ui_config.dir", "ui_config.enabled"];
 
-    /// <summary>Of two old names in one file, the newer one wins, so it comes first.</summary>
+    /// <summary>
+    /// The old keys with a single value that Consul translates. A translation never overwrites a value that the new key
+    /// already has. So of two old names for one setting, the newer one comes first, and wins.
+    /// </summary>
     private static readonly AgentKey[] Translated =
     [
         .. AgentKeys
@@ -40,11 +43,12 @@ internal static class OldNames
         var release = version ?? ConsulVersion.Newest;
         if (!release.Has(Feature.OldNamesTranslatedPerFile))
             return files;
-        // A bundle moves a secret to a file of its own. So an old secret key is also translated if its own file has a
-        // setting that it implies.
+        // A bundle moves a secret to a file of its own. The old key would then override what it implies in the file
+        // that it came from. So it is translated too if that file has such a setting.
         var parted = Translated.Where(key =>
             key.IsSecret && files.Any(file => Has(file, key) && ListImplied(key).Any(k => Has(file, k)))
         );
+        // An implied setting can have an old name itself, and must then be translated together with its cause.
         var mixed = FindMixed(files).Concat(parted).SelectMany(key => ListImplied(key).Append(key));
         var keys = Translated.Intersect(mixed).Where(key => release >= key.Deprecated).ToList();
         return files.Select(file => keys.Aggregate(file, Translate));
@@ -70,6 +74,10 @@ internal static class OldNames
     private static IEnumerable<AgentKey> ListRelated(AgentKey key) =>
         KeySpellings.FindAlternatives(key).Concat(ListImplied(key));
 
+    /// <summary>
+    /// The settings that an old key also changes, in all of their spellings. For example,
+    /// <c>acl_replication_token</c> turns on the replication of tokens.
+    /// </summary>
     private static IEnumerable<AgentKey> ListImplied(AgentKey key) =>
         key.Replacements[^1].Companions.SelectMany(companion => KeySpellings.Find(companion.Key));
 

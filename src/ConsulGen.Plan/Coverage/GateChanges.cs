@@ -60,6 +60,7 @@ internal sealed class GateChanges(Compilation old, Compilation next)
                select new UncheckedChange($"the ignored rule {comments.Key}", RuleReason, comments.Last());
     }
 
+    /// <summary>The comments that ignore a rule, by rule. No finding uses these copies, so all are unused.</summary>
     private static ILookup<string, SourceSpan> ReadComments(Compilation inventory) =>
         Suppressions
             .FromYaml(inventory.YamlFiles, inventory.LintSettings, new FindingBag())
@@ -80,6 +81,7 @@ internal sealed class GateChanges(Compilation old, Compilation next)
 
     private static bool Includes(RiskAcceptance wider, RiskAcceptance other)
     {
+        // Dates such as 2027-01-31 sort as text. An entry without a date sorts first, so it includes no dated one.
         if (wider.Accept != other.Accept || string.CompareOrdinal(wider.Until, other.Until) < 0)
             return false;
         // An entry without hosts covers all of them.

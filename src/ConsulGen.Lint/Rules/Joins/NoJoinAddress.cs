@@ -10,6 +10,7 @@ internal sealed class NoJoinAddress : DatacenterRule
         // Other rules report empty lists, pools, and clients without servers.
         if (agents.Length < 2 || datacenter.Servers.IsEmpty || agents.All(LanJoins.HasOnlyEmptyList))
             return;
+        // The author has removed the derived list with a value such as `retry_join: null`.
         var removed = agents.Select(agent => agent.DeclaredConfig["retry_join"]).FirstOrDefault(v => v is not null);
         if (removed is not null && agents.All(a => a is { IsManaged: true, Pool: null } && !LanJoins.HasJoinList(a)))
             report(

@@ -3,10 +3,11 @@ using ConsulGen.Core.Topologies;
 
 namespace ConsulGen.Plan;
 
-/// <summary>
+/// <summary>Reports servers that switch to Raft protocol 3.</summary>
+/// <remarks>
 /// github.com/hashicorp/consul issue 3580; Consul's documentation "Upgrading specific versions", 1.0.0, "Raft protocol
 /// defaults to 3".
-/// </summary>
+/// </remarks>
 internal sealed class RaftProtocolRaised : DatacenterRisk
 {
     public override ImmutableArray<string> JudgedKeys => ["agent.raft_protocol"];
@@ -53,7 +54,7 @@ internal sealed class RaftProtocolRaised : DatacenterRisk
             );
     }
 
-    /// <summary>Staying and new servers whose new protocol rejects the oldest one that runs.</summary>
+    /// <summary>The servers that skip protocol 2: their new protocol rejects the oldest one that runs.</summary>
     private static List<AgentChange> FindSkipping(DatacenterChange datacenter)
     {
         if (datacenter.Old is not { Servers.IsEmpty: false } old)

@@ -30,6 +30,7 @@ internal sealed class TlsChanged : RiskRule
         "cert_file",
     ];
 
+    /// <summary>The name of each phase, by its number.</summary>
     private static readonly ImmutableArray<string> Names =
     [
         "no TLS",
@@ -55,7 +56,8 @@ internal sealed class TlsChanged : RiskRule
         ];
 
     /// <summary>
-    /// Leaves ciphers and curves unjudged, because the inventory doesn't show which ones the clients support.
+    /// Below <c>agent.tls</c>, it judges only the files, the minimum version and the <c>verify_</c> keys. The rest are
+    /// ciphers and curves, and the inventory doesn't show which of those the clients support.
     /// </summary>
     public override bool Judges(Difference difference, TopologyChange change) =>
         difference.KeyPath.Names is not [_, "tls", .., var name]
@@ -132,8 +134,8 @@ internal sealed class TlsChanged : RiskRule
     }
 
     /// <summary>
-    /// Whether the agent's TLS settings change. False if only the release changes what the settings mean. That is
-    /// default-changed.
+    /// Whether the agent's TLS settings change. It ignores <c>PrefersTls</c>, which follows from the version of Consul.
+    /// The risk <c>default-changed</c> reports that difference.
     /// </summary>
     private static bool IsReconfigured(AgentChange agent)
     {

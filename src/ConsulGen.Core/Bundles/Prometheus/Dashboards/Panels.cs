@@ -20,6 +20,7 @@ internal sealed class Panels(Topology topology)
         yield return new PanelRow("Quorum", [.. Quorum()]);
         if (!RaftMetrics.AreMissing(topology))
             yield return new PanelRow("Raft", [.. Raft()]);
+        // The versions that lack the metrics of Raft also lack those of gossip.
         if (!RaftMetrics.AreMissing(topology))
             yield return new PanelRow("Gossip", [.. Gossip()]);
         yield return new PanelRow("API", [.. Api()]);

@@ -24,7 +24,8 @@ internal sealed class EntrySet(IReadOnlyList<EntryFields> entries, bool isComple
     public SourceSpan Span { get; set; }
 
     /// <summary>
-    /// All entries of the inventory. Without <c>config_entries</c> at the top, something else can set protocols.
+    /// The inventory's entries. The running cluster can have more. If the inventory has no <c>config_entries</c> at its
+    /// top, another tool probably writes entries, so the protocols of services are unknown.
     /// </summary>
     public static EntrySet FromTopology(Topology topology) =>
         new(
@@ -50,6 +51,7 @@ internal sealed class EntrySet(IReadOnlyList<EntryFields> entries, bool isComple
     public EntryFields? Find(string kind, string name) =>
         _indexByKey.TryGetValue(KeyOf(kind, name), out var index) && index < WrittenCount ? entries[index] : null;
 
+    /// <summary>Also returns the entries after the first <see cref="WrittenCount"/>.</summary>
     public IEnumerable<EntryFields> FindAll(params string[] kinds) =>
         entries.Where(e => kinds.Contains(e.Kind) && !IsElsewhere(e));
 
@@ -57,8 +59,9 @@ internal sealed class EntrySet(IReadOnlyList<EntryFields> entries, bool isComple
     public bool IsMissing(string kind, string name) => isComplete && Find(kind, name) is null;
 
     /// <summary>
-    /// The protocol from the service-defaults, or else from the proxy-defaults. The default is tcp. Null if other
-    /// entries in the running cluster may set it.
+    /// The protocol from the service-defaults. The proxy-defaults count only if the service has no such entry at all
+    /// (recordServiceProtocol in discoverychain/compile.go). The default is tcp. Null if other entries in the running
+    /// cluster may set it.
     /// </summary>
     public string? ProtocolOf(string service)
     {
