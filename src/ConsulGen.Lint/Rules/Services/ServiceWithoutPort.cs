@@ -19,6 +19,9 @@ internal sealed class ServiceWithoutPort : LintRule
                 var hasPort = service["port"] is not null && service.Number("port") != 0;
                 if (hasPort || EndpointKeys.Any(key => DefinitionKeys.IsSet(service, key)))
                     continue;
+                // unknown-agent-key reports a misspelled `port`.
+                if (service.Entries.Any(entry => IsMisspelledPort(entry.Key)))
+                    continue;
                 var span = name.Span.Exists ? name.Span : defined.Agent.DeclaredServices.Find(name.Text)?.KeySpan;
                 report(
                     (span ?? SourceSpan.None).SpanOr(defined.Agent),
@@ -28,4 +31,6 @@ internal sealed class ServiceWithoutPort : LintRule
                 );
             }
     }
+
+    private static bool IsMisspelledPort(string key) => key != "port" && Suggestion.For(key, ["port"]) is not null;
 }
