@@ -57,7 +57,7 @@ title 'import --hosts, into the same inventory'
 sed -i "s/^bastion .*/& ansible_ssh_common_args=''/" ../hosts.ini # a host without Consul
 mkdir "$HOME/tmp" && TMPDIR=$HOME/tmp CONSUL_HTTP_TOKEN='' CONSUL_HTTP_ADDR='' \
     succeeds consulgen import --hosts ../hosts.ini --kv app/ -o prod.yml --force </dev/null
-says 'Left out key app/empty,'
+says 'Left out key app/empty. Reason: the old inventory has only other keys'
 grep -q 'app/database: .*once: true' prod.yml
 [[ ! $(grep -rlF -e "$key" -e "$CONSUL_HTTP_TOKEN" "$HOME/tmp" prod* "$output" || true) ]]
 fails 'Nothing was deployed' consulgen status prod.yml </dev/null
