@@ -16,7 +16,7 @@ internal sealed class BundleComparison
         "prometheus",
     ];
 
-    private readonly Dictionary<string, DiskEntry> _disk;
+    private readonly DiskTree _disk;
     private readonly ConcurrentDictionary<string, BundleFile> _filesToWrite = [];
     private readonly HashSet<string> _bundlePaths;
 
@@ -33,22 +33,24 @@ internal sealed class BundleComparison
     /// <exception cref="IOException">The directory can't be read.</exception>
     public BundleComparison(Bundle bundle, string directory, bool force, Action<BundleFile>? onFile)
     {
-        _disk = DirectoryScan.Read(directory);
+        _disk = new DiskTree(directory);
         var paths = bundle.Render(file =>
         {
             onFile?.Invoke(file);
-            if (!FileContent.Matches(Path.Join(directory, file.Path), _disk.GetValueOrDefault(file.Path), file))
+            if (!FileContent.Matches(Path.Join(directory, file.Path), _disk.Find(file.Path), file))
                 _filesToWrite[file.Path] = file;
         });
         _bundlePaths = [.. paths];
         _requiredDirectories = [.. _filesToWrite.Keys.SelectMany(RelativePath.ListParents)];
         var hasSameManifest = !_filesToWrite.ContainsKey(Manifest.FileName);
-        _earlierPaths = [.. hasSameManifest ? paths : EarlierBuilds.ReadManifests(directory).SelectMany(m => m.Paths)];
+        _earlierPaths = hasSameManifest
+            ? _bundlePaths
+            : [.. EarlierBuilds.ReadManifests(directory).SelectMany(manifest => manifest.Paths)];
 
         Changes = ListChanges(force);
         if (Changes.ListForeignFiles().Count > 0)
         {
-            _earlierPaths.UnionWith(EarlierBuilds.ReadUnfinishedMerge(directory));
+            _earlierPaths = [.. _earlierPaths, .. EarlierBuilds.ReadUnfinishedMerge(directory)];
             Changes = ListChanges(force);
         }
     }
@@ -69,7 +71,8 @@ internal sealed class BundleComparison
         var obsoleteFiles = _earlierPaths.Concat(FilesToDelete).Where(path => !_bundlePaths.Contains(path));
         var parents = obsoleteFiles.SelectMany(RelativePath.ListParents).ToHashSet();
         return _disk
-            .Keys.Where(path => IsDirectory(path) && !_requiredDirectories.Contains(path))
+            .ListDirectories()
+            .Where(path => !_requiredDirectories.Contains(path))
             .Where(path => parents.Contains(path) || IsInPlaceOfFile(path))
             .OrderDescending(StringComparer.Ordinal);
     }
@@ -77,8 +80,8 @@ internal sealed class BundleComparison
     /// <summary>Returns the required directories that the disk has only in another case, parents first.</summary>
     public IEnumerable<string> ListRespelledDirectories() =>
         _requiredDirectories
-            .Where(path => !_disk.ContainsKey(path))
-            .Intersect(_disk.Keys.Where(IsDirectory), StringComparer.OrdinalIgnoreCase)
+            .Where(path => _disk.Find(path).Kind == EntryKind.None)
+            .Intersect(_disk.ListDirectories(), StringComparer.OrdinalIgnoreCase)
             .Order(StringComparer.Ordinal);
 
     private BundleChanges ListChanges(bool force)
@@ -86,13 +89,13 @@ internal sealed class BundleComparison
         var changes = new List<BundleChange>();
         foreach (var path in _filesToWrite.Keys)
         {
-            if (!_disk.ContainsKey(path) || IsDirectory(path))
+            if (_disk.Find(path).Kind is EntryKind.None or EntryKind.Directory)
                 changes.Add(new(path, ChangeKind.Added));
             else
                 changes.Add(new(path, force || _earlierPaths.Contains(path) ? ChangeKind.Changed : ChangeKind.Foreign));
         }
 
-        foreach (var path in _disk.Keys.Where(path => !IsDirectory(path) && !_bundlePaths.Contains(path)))
+        foreach (var path in _disk.ListFiles().Where(path => !_bundlePaths.Contains(path)))
         {
             if (_earlierPaths.Contains(path))
                 changes.Add(new(path, ChangeKind.Removed));
@@ -102,8 +105,6 @@ internal sealed class BundleComparison
 
         return new BundleChanges([.. changes.OrderBy(c => c.Path, StringComparer.Ordinal)], _bundlePaths.Count);
     }
-
-    private bool IsDirectory(string path) => _disk[path].Kind == EntryKind.Directory;
 
     /// <summary>Whether the bundle has a file at this path, or at one of its parents.</summary>
     private bool IsInPlaceOfFile(string path) => RelativePath.ListParents(path).Append(path).Any(_bundlePaths.Contains);

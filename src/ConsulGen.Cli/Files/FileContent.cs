@@ -69,7 +69,8 @@ internal static class FileContent
         var next = Path.Join(Path.GetDirectoryName(file), $".{Path.GetRandomFileName()}.consulgen");
         try
         {
-            Create(next, Encoding.UTF8.GetBytes(text), DiskEntry.Read(file).Mode);
+            var mode = OperatingSystem.IsWindows() ? default : File.GetUnixFileMode(file);
+            Create(next, Encoding.UTF8.GetBytes(text), mode);
             File.Move(next, file, overwrite: true);
         }
         finally

@@ -1,4 +1,3 @@
-using System.Diagnostics.CodeAnalysis;
 using System.Security.Cryptography;
 using ConsulGen.Core.Bundles;
 
@@ -10,8 +9,17 @@ internal sealed class GitDirectory : ICommittedBundle
     /// <summary>The most that one call of <see cref="Read"/> returns, in bytes.</summary>
     private const long MaxBytes = 64 * 1024 * 1024;
 
+    private const int ModeDigits = 6;
+
+    // Each thread keeps its own, because creating one takes longer than hashing a small file.
+    private static readonly ThreadLocal<IncrementalHash> Sha1 = CreateForEachThread(HashAlgorithmName.SHA1);
+    private static readonly ThreadLocal<IncrementalHash> Sha256 = CreateForEachThread(HashAlgorithmName.SHA256);
+
     /// <summary>The object name of each file by its path. Null for a link or a submodule.</summary>
     private readonly Dictionary<string, string?> _objects = [];
+
+    /// <summary>Each object name once. Most files of a host are equal to those of other hosts.</summary>
+    private readonly HashSet<string> _names = [];
 
     private readonly Func<string, string[], ExternalProgram.Result> _runGit;
     private readonly int _prefixLength;
@@ -27,9 +35,12 @@ internal sealed class GitDirectory : ICommittedBundle
         // is one file, and Git skips equal directories when it compares that with a commit.
         var staged = runGit("", ["--literal-pathspecs", "ls-files", "--stage", "-z", "--", directory + "/"]);
         foreach (var line in SplitAtNulls(staged.Bytes))
-            // Each line is "MODE NAME STAGE", a tab, and the path.
-            if (line.Split('\t', 2) is [var head, var path] && head.Split(' ') is [var mode, var name, _])
-                SetEntry(path, mode, name);
+        {
+            // Each line is "MODE NAME STAGE", a tab, and the path. The stage is one digit.
+            var tab = line.IndexOf('\t', StringComparison.Ordinal);
+            var name = line.AsSpan((ModeDigits + 1)..(tab - 2));
+            SetEntry(line.AsSpan(tab + 1), line.AsSpan(0, ModeDigits), name);
+        }
 
         string[] diff = ["diff-index", "--cached", "--no-renames", "--ignore-submodules=none", "-z", commit];
         var changes = runGit("", ["--literal-pathspecs", .. diff, "--", directory + "/"]);
@@ -80,28 +91,39 @@ internal sealed class GitDirectory : ICommittedBundle
 
     /// <param name="path">From the root of the repository.</param>
     /// <param name="mode">In octal. It is zero if the commit lacks the path.</param>
-    private void SetEntry(string path, string mode, string name)
+    private void SetEntry(ReadOnlySpan<char> path, ReadOnlySpan<char> mode, ReadOnlySpan<char> name)
     {
         if (path.Length <= _prefixLength)
             return;
-        if (mode == "000000")
-            _objects.Remove(path[_prefixLength..]);
+        var relative = path[_prefixLength..].ToString();
+        if (mode is "000000")
+            _objects.Remove(relative);
         else
-            _objects[path[_prefixLength..]] = mode is "100644" or "100755" ? name : null;
+            _objects[relative] = mode is "100644" or "100755" ? Intern(name) : null;
+    }
+
+    private string Intern(ReadOnlySpan<char> name)
+    {
+        if (_names.GetAlternateLookup<ReadOnlySpan<char>>().TryGetValue(name, out var known))
+            return known;
+        var added = name.ToString();
+        _names.Add(added);
+        return added;
     }
 
     private static string JoinLines(IEnumerable<string> lines) => string.Concat(lines.Select(line => line + "\n"));
 
     /// <summary>As <c>git hash-object</c> does. A repository uses either SHA-1 or SHA-256.</summary>
-    [SuppressMessage("Security", "CA5350", Justification = "Git names its objects by this hash.")]
     private static string ComputeObjectName(ReadOnlySpan<byte> content, int digits)
     {
-        var algorithm = digits == 2 * SHA1.HashSizeInBytes ? HashAlgorithmName.SHA1 : HashAlgorithmName.SHA256;
-        using var hash = IncrementalHash.CreateHash(algorithm);
+        var hash = digits == 2 * SHA1.HashSizeInBytes ? Sha1.Value! : Sha256.Value!;
         hash.AppendData(Encoding.ASCII.GetBytes($"blob {content.Length}\0"));
         hash.AppendData(content);
         return Convert.ToHexStringLower(hash.GetHashAndReset());
     }
+
+    private static ThreadLocal<IncrementalHash> CreateForEachThread(HashAlgorithmName algorithm) =>
+        new(() => IncrementalHash.CreateHash(algorithm));
 
     private List<(string Name, int Size)> SelectWithinLimit(IEnumerable<string> names)
     {
