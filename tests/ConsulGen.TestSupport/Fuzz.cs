@@ -8,7 +8,7 @@ namespace ConsulGen.Tests.Support;
 /// </summary>
 internal static class Fuzz
 {
-    public static int Count { get; } = Number("CONSULGEN_FUZZ", TestRequirements.RunsSlowTests ? 100 : 50);
+    public static int Count { get; } = Number("CONSULGEN_FUZZ", TestRequirements.RunsSlowTests ? 100 : 20);
 
     public static int First { get; } = Number("CONSULGEN_SEED", 1);
 

@@ -3,15 +3,10 @@ using Xunit.Sdk;
 
 namespace ConsulGen.Tests.Support;
 
-/// <summary>
-/// Like <see cref="MemberDataAttribute"/>, for a property that holds for many similar rows. Unless <see
-/// cref="TestRequirements.RunsSlowTests"/>, it has only every tenth row.
-/// </summary>
+/// <summary>Like <see cref="MemberDataAttribute"/>, but with a <see cref="Sample"/> of the rows.</summary>
 [AttributeUsage(AttributeTargets.Method, AllowMultiple = true)]
 internal sealed class SampleDataAttribute(string memberName) : DataAttribute
 {
     public override IEnumerable<object[]> GetData(MethodInfo testMethod) =>
-        new MemberDataAttribute(memberName)
-            .GetData(testMethod)
-            .Where((_, row) => TestRequirements.RunsSlowTests || row % 10 == 0);
+        Sample.Of(new MemberDataAttribute(memberName).GetData(testMethod));
 }

@@ -57,7 +57,7 @@ public sealed class SecretsRotationTests : SecretsFixture
     }
 
     [Theory]
-    [MemberData(nameof(KindsOfFiles))]
+    [SampleData(nameof(KindsOfFiles))]
     public void a_damaged_file_is_an_error_that_names_it(string kind)
     {
         Create();

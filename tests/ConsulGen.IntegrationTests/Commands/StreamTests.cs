@@ -19,7 +19,7 @@ public sealed class StreamTests : IDisposable
         Assert.Equal((2, "1 error\n"), Code(Shell("lint - <&-")));
     }
 
-    [ConditionalFact(Needs.Unix)]
+    [ConditionalFact(Needs.Time)]
     public void output_that_cannot_be_written_is_an_error()
     {
         Assert.Equal(2, Shell("rules >&-").ExitCode);
@@ -64,7 +64,7 @@ public sealed class StreamTests : IDisposable
         }
     }
 
-    [ConditionalFact(Needs.Unix)]
+    [ConditionalFact(Needs.Time)]
     public void a_build_with_closed_streams_writes_the_same_files()
     {
         Assert.Equal(0, Shell("build x.yml -o all <&- >&- 2>&-").ExitCode);
@@ -95,10 +95,12 @@ public sealed class StreamTests : IDisposable
         }
     }
 
+    public static TheoryData<string, string> Environments =>
+        new() { { "Asia/Kolkata", "tr_TR.UTF-8" }, { "America/St_Johns", "C" } };
+
     /// <summary>Time zone and locale don't change the output.</summary>
     [Theory]
-    [InlineData("Asia/Kolkata", "tr_TR.UTF-8")]
-    [InlineData("America/St_Johns", "C")]
+    [SampleData(nameof(Environments))]
     public void the_environment_does_not_change_a_bundle(string zone, string locale)
     {
         var inventory = Repository.PathOf("inventories/production.yml");

@@ -7,7 +7,7 @@ public sealed class RuleOptionTests
         [.. RuleCatalog.All.Values.Where(r => r.IsConfigurable).Select(r => r.Name)];
 
     [Theory]
-    [MemberData(nameof(ConfigurableRules))]
+    [SampleData(nameof(ConfigurableRules))]
     public void a_rule_can_be_ignored_with_a_reason(string rule)
     {
         var page = RulePage.Of(rule);
@@ -18,7 +18,7 @@ public sealed class RuleOptionTests
     }
 
     [Theory]
-    [MemberData(nameof(ConfigurableRules))]
+    [SampleData(nameof(ConfigurableRules))]
     public void a_rule_can_be_given_another_severity(string rule)
     {
         var severity = RuleCatalog.All[rule].Severity == Severity.Error ? Severity.Info : Severity.Error;

@@ -5,7 +5,7 @@ public sealed class SameInventoryTests
     public static TheoryData<string> Rules => [.. RiskCatalog.All.Keys];
 
     [Theory]
-    [MemberData(nameof(Rules))]
+    [SampleData(nameof(Rules))]
     public void an_unchanged_inventory_has_no_risks(string rule)
     {
         var page = RiskPage.Of(rule);

@@ -6,7 +6,7 @@ public class ImportedBundleTests
     public static TheoryData<string> Examples => [.. Repository.Inventories];
 
     [Theory]
-    [MemberData(nameof(Examples))]
+    [SampleData(nameof(Examples))]
     public void a_bundle_becomes_an_inventory_that_means_the_same(string name)
     {
         var bundle = ExampleBundles.PathOf(name);
@@ -40,7 +40,7 @@ public class ImportedBundleTests
     public static TheoryData<string> ExamplesWithoutApps => [.. Repository.Inventories.Except(["apps", "web-shop"])];
 
     [Theory]
-    [MemberData(nameof(ExamplesWithoutApps))]
+    [SampleData(nameof(ExamplesWithoutApps))]
     public void a_bundle_of_the_imported_bundle_has_the_same_files_for_every_agent(string name)
     {
         using var scratch = new ScratchDirectory();

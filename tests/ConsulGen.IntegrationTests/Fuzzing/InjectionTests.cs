@@ -8,7 +8,8 @@ namespace ConsulGen.Tests.Fuzzing;
 /// </summary>
 public sealed partial class InjectionTests
 {
-    [Fact]
+    /// <summary>A small sample would prove nothing, because most of these inventories have other errors.</summary>
+    [ConditionalFact(Needs.Time)]
     public void no_text_becomes_anything_but_a_value()
     {
         var (built, refused) = (0, 0);

@@ -17,7 +17,7 @@ public sealed class InstallExportTests : SecretsFixture
         Export("first");
     }
 
-    [ConditionalFact(Needs.LinuxHost)]
+    [ConditionalFact(Needs.Time)]
     public void an_incomplete_copy_is_refused()
     {
         foreach (var name in new[] { "secrets.json", "secrets.conf", "export.conf", "secrets/gossip_key" })
@@ -32,7 +32,7 @@ public sealed class InstallExportTests : SecretsFixture
         }
     }
 
-    [ConditionalFact(Needs.LinuxHost)]
+    [ConditionalFact(Needs.Time)]
     public void a_file_of_an_earlier_export_is_ignored()
     {
         Scratch.Write("first/server1/management.token", Uuid);
@@ -51,7 +51,7 @@ public sealed class InstallExportTests : SecretsFixture
         Assert.Equal(0, Install("first").ExitCode);
     }
 
-    [ConditionalFact(Needs.LinuxHost)]
+    [ConditionalFact(Needs.Time)]
     public void a_certificate_that_another_copy_has_renewed_is_no_unrelated_secret()
     {
         Assert.Equal(0, Install("first").ExitCode);
@@ -66,7 +66,7 @@ public sealed class InstallExportTests : SecretsFixture
         AssertRefused("first", "values of hosts/dc1/server1-key.pem.");
     }
 
-    [ConditionalFact(Needs.LinuxHost)]
+    [ConditionalFact(Needs.Time)]
     public void a_host_skips_rotations_but_never_goes_back()
     {
         Assert.Equal(0, Install("first").ExitCode);
@@ -86,7 +86,7 @@ public sealed class InstallExportTests : SecretsFixture
         Assert.Equal(0, Install("first", "--force").ExitCode);
     }
 
-    [ConditionalFact(Needs.LinuxHost)]
+    [ConditionalFact(Needs.Time)]
     public void a_server_is_not_downgraded()
     {
         Scratch.Write(InventoryFile, Edit(Inventory, "1.21.4", "1.21.5"));
@@ -97,7 +97,7 @@ public sealed class InstallExportTests : SecretsFixture
         AssertRefused("first", "from Consul 1.21.5 to 1.21.4");
     }
 
-    [ConditionalTheory(Needs.LinuxHost)]
+    [ConditionalTheory(Needs.Time)]
     [InlineData(3, "isn't valid before")]
     [InlineData(-400 * 24, "expired on")]
     public void a_certificate_from_a_wrong_clock_is_refused(int hours, string error)
@@ -126,7 +126,7 @@ public sealed class InstallExportTests : SecretsFixture
     }
 
     /// <summary>With <c>--restart-when-safe</c>, a reload takes the lock if one of these lines is new.</summary>
-    [ConditionalTheory(Needs.LinuxHost)]
+    [ConditionalTheory(Needs.Time)]
     [InlineData("localhost:80", "localhost:81", "web")]
     [InlineData("id: a", "id: b", "web")]
     [InlineData("port: 21000", "port: 21001", "web-sidecar-proxy")]

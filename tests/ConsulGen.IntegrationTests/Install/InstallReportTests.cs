@@ -21,7 +21,7 @@ public sealed class InstallReportTests : IDisposable
 
     public void Dispose() => _host.Dispose();
 
-    [ConditionalTheory(Needs.LinuxHost)]
+    [ConditionalTheory(Needs.Time)]
     [InlineData("apply", "theirs")]
     [InlineData("rollback", "theirs")]
     [InlineData("remove", "theirs")]
@@ -42,7 +42,7 @@ public sealed class InstallReportTests : IDisposable
         Assert.False(Directory.Exists(_host.Root + "/var/lib/consulgen/originals"));
     }
 
-    [ConditionalFact(Needs.LinuxHost)]
+    [ConditionalFact(Needs.Time)]
     public void a_replaced_file_is_kept_again_after_its_return_was_rolled_back()
     {
         _host.Write(Trusted, "theirs");
@@ -58,7 +58,7 @@ public sealed class InstallReportTests : IDisposable
         Assert.Equal("theirs", _host.Read(Trusted));
     }
 
-    [ConditionalTheory(Needs.LinuxHost)]
+    [ConditionalTheory(Needs.Time)]
     [InlineData("nftables")]
     [InlineData("firewalld")]
     [InlineData("ufw")]
@@ -80,7 +80,7 @@ public sealed class InstallReportTests : IDisposable
     }
 
     /// <summary>Consul would merge the package's file with ours.</summary>
-    [ConditionalFact(Needs.LinuxHost)]
+    [ConditionalFact(Needs.Time)]
     public void an_old_configuration_file_comes_back_only_when_the_agent_is_removed()
     {
         const string Config = "/etc/consul.d/consul.hcl";
@@ -104,7 +104,7 @@ public sealed class InstallReportTests : IDisposable
         Assert.Equal(["summary nothing to roll back"], Succeed("rollback"));
     }
 
-    [ConditionalFact(Needs.LinuxHost)]
+    [ConditionalFact(Needs.Time)]
     public void a_server_remembers_that_it_had_data()
     {
         const string Id = "5f0e8a3c-1111-4222-8333-444455556666";
@@ -119,7 +119,7 @@ public sealed class InstallReportTests : IDisposable
         Assert.Equal(["had_data yes"], Check("has_data", "had_data", "node_id"));
     }
 
-    [ConditionalFact(Needs.LinuxHost)]
+    [ConditionalFact(Needs.Time)]
     public void a_takeover_names_the_members_that_the_agent_would_join()
     {
         _host.Write(
@@ -131,7 +131,7 @@ public sealed class InstallReportTests : IDisposable
         Assert.Equal(["knows s2 10.9.0.2", "knows s6 fd00::6"], Check("knows"));
     }
 
-    [ConditionalFact(Needs.LinuxHost)]
+    [ConditionalFact(Needs.Time)]
     public void a_takeover_names_services_that_stop_and_modes_that_change_and_a_rollback_restores_the_modes()
     {
         const UnixFileMode Open = (UnixFileMode)0b111_101_101;
@@ -151,7 +151,7 @@ public sealed class InstallReportTests : IDisposable
         Assert.Equal(Open, File.GetUnixFileMode(_host.Root + "/opt/consul"));
     }
 
-    [ConditionalFact(Needs.LinuxHost)]
+    [ConditionalFact(Needs.Time)]
     public void says_whether_only_the_firewall_changes()
     {
         const string Client = "dc1: { clients: { hosts: { c1: { address: 10.0.7.7 } } },";
@@ -171,7 +171,7 @@ public sealed class InstallReportTests : IDisposable
         Assert.Equal(["summary nothing to do"], Check("summary"));
     }
 
-    [ConditionalTheory(Needs.LinuxHost)]
+    [ConditionalTheory(Needs.Time)]
     [InlineData("/etc/consul.d/zz.hcl", "encrypt_verify_incoming = false", "encrypt_verify_incoming")]
     [InlineData("/etc/consul.d/zz.json", "{\"acl\": {\n  \"enabled\": false}}", "acl.enabled")]
     [InlineData("/etc/consul.d/zz.hcl", "acl { tokens { dns = \"x\"\n agent = \"hidden\" } }", "tokens.agent")]
@@ -200,7 +200,7 @@ public sealed class InstallReportTests : IDisposable
         Assert.DoesNotContain("hidden", ran.Out + ran.Error, StringComparison.Ordinal);
     }
 
-    [ConditionalTheory(Needs.LinuxHost)]
+    [ConditionalTheory(Needs.Time)]
     [InlineData("", "ID=\"rocky\"\nID_LIKE=\"rhel centos fedora\"", "redhat")]
     [InlineData("os_family: redhat", "ID=ubuntu\nID_LIKE=debian", "debian")]
     [InlineData("os_family: redhat", "ID=\"rhel\"", null)]
@@ -233,7 +233,7 @@ public sealed class InstallReportTests : IDisposable
         Assert.Equal(Open, File.GetUnixFileMode(_host.Root + "/etc/ssl"));
     }
 
-    [ConditionalFact(Needs.LinuxHost)]
+    [ConditionalFact(Needs.Time)]
     public void the_last_removal_keeps_only_snapshots()
     {
         Succeed("apply", "--keep-rollback");
@@ -246,7 +246,7 @@ public sealed class InstallReportTests : IDisposable
         Assert.Equal([_host.Root + "/var/lib/consulgen/snapshots/before.snap"], left);
     }
 
-    [ConditionalFact(Needs.LinuxHost)]
+    [ConditionalFact(Needs.Time)]
     public void the_error_of_another_program_starts_with_the_host()
     {
         _host.Write("/etc/systemd", "a file instead of a directory");

@@ -14,7 +14,7 @@ public sealed class InstallScriptTests : IDisposable
 
     public void Dispose() => _host.Dispose();
 
-    [ConditionalFact(Needs.LinuxHost)]
+    [ConditionalFact(Needs.Time)]
     public void refuses_files_without_the_hashes_that_decide_on_a_restart()
     {
         _host.Build(ImageHost.Inventory, vendor: false);
@@ -26,7 +26,7 @@ public sealed class InstallScriptTests : IDisposable
         Assert.False(File.Exists(_host.Root + Config));
     }
 
-    [ConditionalFact(Needs.LinuxHost)]
+    [ConditionalFact(Needs.Time)]
     public void reads_each_format_of_the_record_and_refuses_a_newer_one()
     {
         var path = _host.Root + "/var/lib/consulgen/consul.state";
@@ -54,7 +54,7 @@ public sealed class InstallScriptTests : IDisposable
     }
 
     /// <summary>The engine has no hashes for a host that the inventory no longer has.</summary>
-    [ConditionalFact(Needs.LinuxHost)]
+    [ConditionalFact(Needs.Time)]
     public void removes_a_host_without_those_hashes()
     {
         Assert.Equal(0, _host.Install().ExitCode);
@@ -90,7 +90,7 @@ public sealed class InstallScriptTests : IDisposable
         );
     }
 
-    [ConditionalFact(Needs.LinuxHost)]
+    [ConditionalFact(Needs.Time)]
     public void ends_if_it_cannot_print_because_its_connection_is_gone()
     {
         const string Command = "exec timeout --signal KILL 60 bash \"$@\" &>/dev/full";
@@ -114,7 +114,7 @@ public sealed class InstallScriptTests : IDisposable
         Assert.Equal("first-token", tokens.GetProperty("agent").GetString());
     }
 
-    [ConditionalFact(Needs.LinuxHost)]
+    [ConditionalFact(Needs.Time)]
     public void refuses_a_directory_without_its_secrets()
     {
         File.Delete(_host.HostDirectory + "/secrets/gossip_key");
@@ -131,7 +131,7 @@ public sealed class InstallScriptTests : IDisposable
         Assert.False(File.Exists(_host.Root + Config));
     }
 
-    [ConditionalFact(Needs.LinuxHost)]
+    [ConditionalFact(Needs.Time)]
     public void uses_a_secret_that_the_host_has()
     {
         File.Delete(_host.HostDirectory + "/rootfs/etc/consul.d/agent.token");
@@ -141,7 +141,7 @@ public sealed class InstallScriptTests : IDisposable
         Assert.Contains("token-of-the-host", _host.Read(Secrets), StringComparison.Ordinal);
     }
 
-    [ConditionalFact(Needs.LinuxHost)]
+    [ConditionalFact(Needs.Time)]
     public void check_shows_differences_without_secrets_and_changes_nothing()
     {
         _host.Install();
@@ -159,7 +159,7 @@ public sealed class InstallScriptTests : IDisposable
         Assert.Equal(before, _host.Snapshot());
     }
 
-    [ConditionalFact(Needs.LinuxHost)]
+    [ConditionalFact(Needs.Time)]
     public void moves_the_files_of_an_agent_that_ran_before_into_an_archive()
     {
         string[] old = ["/etc/consul.d/.hidden.json", Config, "/etc/consul.d/server.json"];
@@ -179,7 +179,7 @@ public sealed class InstallScriptTests : IDisposable
         Assert.All(old, path => Assert.Equal("old", _host.Read(path)));
     }
 
-    [ConditionalFact(Needs.LinuxHost)]
+    [ConditionalFact(Needs.Time)]
     public void archives_a_file_that_it_replaces_although_no_agent_ran()
     {
         _host.Write(Config, "old");
@@ -190,7 +190,7 @@ public sealed class InstallScriptTests : IDisposable
         Assert.Equal("old", Run.Program("tar", ["-xOf", archive]).Out);
     }
 
-    [ConditionalFact(Needs.LinuxHost)]
+    [ConditionalFact(Needs.Time)]
     public void removes_only_what_it_installed_and_no_longer_has()
     {
         const string Service = "/etc/consul.d/service-web.hcl";
@@ -214,7 +214,7 @@ public sealed class InstallScriptTests : IDisposable
         Assert.False(File.Exists(_host.Root + "/etc/consul.d/agent.token"));
     }
 
-    [ConditionalFact(Needs.LinuxHost)]
+    [ConditionalFact(Needs.Time)]
     public void an_upgrade_changes_the_link_to_the_program()
     {
         Directory.CreateDirectory(_host.Root + "/usr/local/bin");
@@ -238,7 +238,7 @@ public sealed class InstallScriptTests : IDisposable
         Assert.Equal("of a package", _host.Read("/usr/local/bin/consul"));
     }
 
-    [ConditionalTheory(Needs.LinuxHost)]
+    [ConditionalTheory(Needs.Time)]
     [InlineData("host=inventory/dc1/server1", "these secrets belong to another host, inventory/dc1/server1")]
     [InlineData("cluster_id=2", "these secrets belong to another cluster")]
     [InlineData("", "consul on this machine is another agent", "10.0.0.2")]
@@ -258,7 +258,7 @@ public sealed class InstallScriptTests : IDisposable
         Assert.Equal(before, _host.Snapshot());
     }
 
-    [ConditionalFact(Needs.LinuxHost)]
+    [ConditionalFact(Needs.Time)]
     public void files_of_another_host_leave_an_interrupted_run_alone()
     {
         Assert.Equal(0, _host.Install().ExitCode);
@@ -269,7 +269,7 @@ public sealed class InstallScriptTests : IDisposable
         Assert.True(File.Exists(_host.Root + "/var/lib/consulgen/consul.undo"));
     }
 
-    [ConditionalFact(Needs.LinuxHost)]
+    [ConditionalFact(Needs.Time)]
     public void a_secret_with_a_windows_line_ending_is_not_called_missing()
     {
         _host.AddSecret("secrets/gossip_key", "key\r\n");
@@ -280,7 +280,7 @@ public sealed class InstallScriptTests : IDisposable
         Assert.Contains("the secret gossip_key has a control character", ran.Error, StringComparison.Ordinal);
     }
 
-    [ConditionalFact(Needs.LinuxHost)]
+    [ConditionalFact(Needs.Time)]
     public void check_shows_nothing_of_a_file_that_it_did_not_write()
     {
         _host.Write(Config, "encrypt = \"old-key\"\n");
@@ -291,7 +291,7 @@ public sealed class InstallScriptTests : IDisposable
         Assert.DoesNotContain("old-key", ran.Out + ran.Error, StringComparison.Ordinal);
     }
 
-    [ConditionalFact(Needs.LinuxHost)]
+    [ConditionalFact(Needs.Time)]
     public void check_hides_the_values_that_somebody_has_put_into_a_file()
     {
         const string Edits = """
@@ -313,7 +313,7 @@ public sealed class InstallScriptTests : IDisposable
         Assert.DoesNotContain("hunter2", ran.Out + ran.Error, StringComparison.Ordinal);
     }
 
-    [ConditionalFact(Needs.LinuxHost)]
+    [ConditionalFact(Needs.Time)]
     public void a_removed_host_keeps_only_foreign_files_and_data_without_secrets()
     {
         Assert.Equal(0, _host.Install().ExitCode);
@@ -385,7 +385,7 @@ public sealed class InstallScriptTests : IDisposable
     }
 
     /// <summary>Otherwise a playbook skips a host whose service still runs with its old settings.</summary>
-    [ConditionalFact(Needs.LinuxHost)]
+    [ConditionalFact(Needs.Time)]
     public void check_reports_a_host_with_all_files_whose_last_run_was_killed()
     {
         _host.Write("/usr/local/bin/consul", "");

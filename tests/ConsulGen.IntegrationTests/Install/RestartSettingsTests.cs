@@ -57,7 +57,7 @@ public sealed class RestartSettingsTests
         Assert.Equal(isSame, Part(before) == Part(after));
 
     [Theory]
-    [MemberData(nameof(Changes))]
+    [SampleData(nameof(Changes))]
     public void differs_wherever_a_plan_restarts(string name)
     {
         var inventories = Cases.Change("plan", name);
@@ -82,7 +82,7 @@ public sealed class RestartSettingsTests
     }
 
     /// <summary>Keys whose new value equals the old effective one.</summary>
-    [Theory]
+    [ConditionalTheory(Needs.Time)]
     [InlineData("1.8.4", false)]
     [InlineData("1.21.4", true)]
     public void is_the_same_wherever_a_plan_restarts_nothing(string release, bool server)

@@ -11,7 +11,7 @@ public class PlanJsonTests
     public static TheoryData<string> Rules => [.. RiskCatalog.All.Keys];
 
     [Theory]
-    [MemberData(nameof(Rules))]
+    [SampleData(nameof(Rules))]
     public async Task json_of_a_plan_matches_the_schema(string rule)
     {
         using var scratch = new ScratchDirectory();

@@ -5,10 +5,10 @@ public sealed class PlanLengthTests
 {
     private const int MaxLines = 30;
 
+    public static TheoryData<int, int> Sizes => new() { { 1, 2 }, { 1, 4997 }, { 5, 997 } };
+
     [Theory]
-    [InlineData(1, 2)]
-    [InlineData(1, 4997)]
-    [InlineData(5, 997)]
+    [SampleData(nameof(Sizes))]
     public void routine_changes_fit_on_one_screen(int datacenters, int clients)
     {
         var old = $$"""

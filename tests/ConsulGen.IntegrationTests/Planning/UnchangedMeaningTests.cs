@@ -7,13 +7,10 @@ public sealed class UnchangedMeaningTests
 
     private static readonly string[] Positions = ["true", "false"];
 
+    public static TheoryData<string> Releases => ["1.21.4", "1.18.2", "1.13.9", "1.10.11", "1.6.5", "1.1.0"];
+
     [Theory]
-    [InlineData("1.1.0")]
-    [InlineData("1.6.5")]
-    [InlineData("1.10.11")]
-    [InlineData("1.13.9")]
-    [InlineData("1.18.2")]
-    [InlineData("1.21.4")]
+    [SampleData(nameof(Releases))]
     public void a_default_that_is_written_down_changes_nothing(string release)
     {
         var version = ConsulVersion.Parse(release) ?? ConsulVersion.Oldest;

@@ -3,7 +3,7 @@ namespace ConsulGen.Tests.Security;
 /// <summary>Limits that take seconds to reach.</summary>
 public class TemplateLimitTests
 {
-    [Fact]
+    [ConditionalFact(Needs.Time)]
     public void a_template_that_loops_for_hours_is_a_finding()
     {
         const string Loops =

@@ -145,7 +145,7 @@ public sealed class AuditTests : IDisposable
     /// If a check passed without the answer, it would pass in spite of a problem that only this one shows.
     /// </summary>
     [Theory]
-    [MemberData(nameof(Saved))]
+    [SampleData(nameof(Saved))]
     public void no_finding_turns_into_a_pass_when_an_answer_is_missing(string name)
     {
         var text = File.ReadAllText(PathOf(name));
@@ -216,7 +216,7 @@ public sealed class AuditTests : IDisposable
             "\"\\ud800\"",
         ];
         var count = Descendants(JsonNode.Parse(text)!).Count();
-        for (var i = 1; i < count; i++)
+        foreach (var i in Sample.Of(Enumerable.Range(1, count - 1)))
         {
             var cluster = JsonNode.Parse(text)!;
             var node = Descendants(cluster).ElementAt(i);

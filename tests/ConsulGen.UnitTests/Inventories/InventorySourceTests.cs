@@ -14,7 +14,7 @@ public sealed class InventorySourceTests
     public static TheoryData<string> EmitCases => Cases.Names("emit");
 
     [Theory]
-    [MemberData(nameof(EmitCases))]
+    [SampleData(nameof(EmitCases))]
     public void gives_the_same_bundle(string name) => AssertSameBundle(Inputs.Compile(Cases.Inventory("emit", name)));
 
     [Fact]

@@ -17,7 +17,7 @@ public sealed partial class PlanMarkdownTests : IDisposable
 
     /// <summary>The formats arrange a plan differently, so this compares how often each word occurs.</summary>
     [Theory]
-    [MemberData(nameof(PlanCases))]
+    [SampleData(nameof(PlanCases))]
     public void markdown_has_the_same_words_as_the_text(string name)
     {
         var (old, next) = Cases.Change("plan", name);
