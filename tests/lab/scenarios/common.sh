@@ -3,7 +3,8 @@
 # Give each check a line of its own: `set -e` ignores a command that fails before `&&`.
 set -eEo pipefail
 output=$HOME/output
-trap 'tail -n 60 "$output"; echo "line $LINENO failed: $BASH_COMMAND"' ERR
+# Subshells inherit this trap, so its lines would otherwise become a part of their result.
+trap '{ tail -n 60 "$output"; echo "line $LINENO failed: $BASH_COMMAND"; } >&2' ERR
 
 title() { echo "== $1 ($SECONDS s)"; }
 

@@ -64,7 +64,8 @@ for ((round = 1; round <= ${ROUNDS:-40}; round++)); do
         is_green='' # The fault can have come after the run's last check.
     fi
     # A machine that was off while it was removed stays off.
-    mapfile -t gone < <(sed -n 's/.*secrets and data of \([a-z0-9, ]*\) stay on .*/\1/p' "$output" | grep -oE '\w+')
+    mapfile -t gone < <(sed -n 's/.*secrets and data of \([a-z0-9, ]*\) stay on .*/\1/p' "$output" |
+        grep -oE '\w+' || :)
     for host in "${gone[@]}"; do
         if [[ -e $LAB/run/$host.pid ]]; then crash "$host"; fi
     done
