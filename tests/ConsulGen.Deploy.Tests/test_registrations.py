@@ -69,6 +69,12 @@ class RemovedAgents(RegistrationCase):
         self.succeeds(self.story.deploy(prune_all=True), "The registrations on web3 are unknown")
 
 
+class ExternalServices(Case):
+    def test_one_that_the_run_has_just_deleted_belongs_to_no_application(self) -> None:
+        self.succeeds(self.story.deploy(commits.EXTERNAL_SERVICE), "created service nas-nfs")
+        self.succeeds(self.story.deploy(prune_all=True), "deleted service nas-nfs", "deleted policy service-nfs")
+
+
 class Tokens(RegistrationCase):
     """Somebody has created the token `theirs` by hand, with the inventory's policy `shop`."""
 

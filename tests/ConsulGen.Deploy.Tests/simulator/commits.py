@@ -159,7 +159,17 @@ PROMOTED = replace(SWITCHED, left_out="dc1")
 RENAMED_CLIENT = replace(BASE, clients=("web1", "web2", "app3"))  # after ONE_MORE_CLIENT
 SECOND_SERVICE = replace(BASE, has_second_service=True)
 UNMANAGED_CLIENT = replace(BASE, unmanaged="web2")
-ALL_VARIANTS = [*VARIANTS, *FEDERATED, SWITCHED, PROMOTED, RENAMED_CLIENT, SECOND_SERVICE, UNMANAGED_CLIENT]
+EXTERNAL_SERVICE = replace(BASE, has_external_service=True)
+ALL_VARIANTS = [
+    *VARIANTS,
+    *FEDERATED,
+    SWITCHED,
+    PROMOTED,
+    RENAMED_CLIENT,
+    SECOND_SERVICE,
+    UNMANAGED_CLIENT,
+    EXTERNAL_SERVICE,
+]
 
 
 def describe_hosts(names: tuple[str, ...], network: int) -> dict[str, Any]:

@@ -48,6 +48,7 @@ class Progress:
     # Objects in Consul:
     consul_changes: int = 0
     written_objects: set[tuple[str, str]] = field(default_factory=set)  # each as its datacenter and KIND:NAME
+    deleted_objects: set[tuple[str, str]] = field(default_factory=set)  # each as its datacenter and `Item.key`
     revoked_tokens: list[str] = field(default_factory=list)  # the names of the deleted tokens
     # The values of others that a snapshot has: each as its datacenter, its object's key, and its fingerprint.
     saved_values: set[tuple[str, str, str]] = field(default_factory=set)
@@ -88,6 +89,8 @@ class ProgressView(Protocol):
     def consul_changes(self) -> int: ...
     @property
     def written_objects(self) -> Set[tuple[str, str]]: ...
+    @property
+    def deleted_objects(self) -> Set[tuple[str, str]]: ...
     @property
     def revoked_tokens(self) -> Sequence[str]: ...
     @property

@@ -173,7 +173,8 @@ def describe_frozen_registrations(facts: Facts, host: Host) -> list[str]:
 def list_registrations(facts: Facts, host: NamedHost, report: Report) -> list[Registration]:
     """Returns those of applications. A service stands for the checks that were registered with its token.
 
-    The inventory's external services don't count, because a run registers them again.
+    The inventory's external services don't count, because a run registers them again. Neither do those that this run
+    has deleted since it read the report.
     """
     state = facts.state[host.datacenter]
     services = {(one.service_id, one.token) for one in report.registrations if not one.check_id}
@@ -181,8 +182,9 @@ def list_registrations(facts: Facts, host: NamedHost, report: Report) -> list[Re
     for registration in report.registrations:
         key = Item(SERVICE, registration.service_id, host.name).key
         is_external = key in state.objects or key in state.intents
+        is_deleted = (host.datacenter, key) in facts.progress.deleted_objects
         is_part_of_service = registration.check_id and (registration.service_id, registration.token) in services
-        if not is_external and not is_part_of_service:
+        if not is_external and not is_deleted and not is_part_of_service:
             found.append(registration)
     return sorted(found, key=str)
 

@@ -155,6 +155,7 @@ def finish_write(run: Run, scope: Scope, kind: ObjectKind, result: WriteResult) 
     run.progress.written_objects.update(
         (datacenter, change.prune_name) for change in result.made if change.request and not change.is_removal
     )
+    run.progress.deleted_objects.update((datacenter, change.item.key) for change in result.made if change.is_removal)
     record_writes(scope.state, result)
     if result.made:
         written = {change.item.key for change in result.made if change.request}
