@@ -79,7 +79,7 @@ for server in server1 server2 server3; do on $server 'systemctl start ssh'; done
 
 title 'a limited run keeps the records of a separate cluster'
 succeeds launch destroy --confirm prod
-says 'The data of web1 is in'
+says 'The data of web1, web2 is in'
 cd && rm -r secrets bundles
 edit '/server[23]:/d' '/web2:/d' '/^\(backup\|gossip\|tls\):/d' '/^config_entries/,+1d' \
     's/^acl:.*/federation: none/' \
