@@ -19,7 +19,7 @@ public sealed class StreamTests : IDisposable
         Assert.Equal((2, "1 error\n"), Code(Shell("lint - <&-")));
     }
 
-    [ConditionalFact(Needs.Time)]
+    [ConditionalFact(Needs.Unix)]
     public void output_that_cannot_be_written_is_an_error()
     {
         Assert.Equal(2, Shell("rules >&-").ExitCode);
@@ -64,7 +64,7 @@ public sealed class StreamTests : IDisposable
         }
     }
 
-    [ConditionalFact(Needs.Time)]
+    [ConditionalFact(Needs.Unix)]
     public void a_build_with_closed_streams_writes_the_same_files()
     {
         Assert.Equal(0, Shell("build x.yml -o all <&- >&- 2>&-").ExitCode);
