@@ -16,7 +16,6 @@ public static class BundleBuilder
     {
         TemplateSet.LoadBuiltIn("README.md");
         TemplateSet.LoadBuiltIn("consul.service");
-        _ = TemplateModels.Default;
     }
 
     /// <summary>Returns the bundle of a topology without errors. Its files are rendered on demand.</summary>

@@ -5,7 +5,7 @@ using ConsulGen.Core.Topologies;
 namespace ConsulGen.Core.Bundles;
 
 /// <summary>A listener of a load balancer, in the templates of nginx and haproxy.</summary>
-internal sealed class ListenerModel(LoadBalancer balancer, Listener listener, string prefix)
+internal sealed class ListenerModel(LoadBalancer balancer, Listener listener, string prefix) : ITemplateModel
 {
     /// <summary>Unique on the machine, such as <c>consul_servers_http</c>.</summary>
     public string Name => $"{prefix}_{Role}_{Port}";
@@ -64,4 +64,4 @@ internal sealed class ListenerModel(LoadBalancer balancer, Listener listener, st
 }
 
 /// <param name="Address">With its port.</param>
-internal sealed record BackendModel(string Name, string Address);
+internal sealed record BackendModel(string Name, string Address) : ITemplateModel;

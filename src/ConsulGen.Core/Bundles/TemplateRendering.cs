@@ -5,7 +5,7 @@ using ConsulGen.Core.Topologies;
 
 namespace ConsulGen.Core.Bundles;
 
-/// <summary>Renders templates with the models of the emitters.</summary>
+/// <summary>Connects the inventory's templates with its hosts.</summary>
 public static class TemplateRendering
 {
     /// <summary>Adds the inventory's templates to the topology, with the variables of each host.</summary>
@@ -31,12 +31,6 @@ public static class TemplateRendering
         findings.Add(found);
         return found.Findings.Count > 0;
     }
-
-    /// <summary>Renders a built-in template, or the file that the inventory names instead.</summary>
-    /// <param name="escape">How values are printed in the file's syntax, such as <see cref="Escapes.Word"/>.</param>
-    /// <param name="model">One of <see cref="TemplateModels"/>, or a <see cref="MapValue"/>.</param>
-    internal static string Render(this TemplateSet templates, string name, Func<string, string> escape, object model) =>
-        templates.Render(name, escape, model, TemplateModels.Default);
 
     /// <summary>The templates for a host's files.</summary>
     internal static TemplateSet TemplatesFor(this Topology topology, Host host) =>

@@ -68,7 +68,7 @@ internal sealed partial class BindAddressEmitter : IAgentEmitter
     private static partial Regex StartCommand();
 }
 
-internal sealed class BindAddressModel(Agent agent)
+internal sealed class BindAddressModel(Agent agent) : ITemplateModel
 {
     /// <summary>The name of the socket unit, without its suffix.</summary>
     public string Name => agent.Install.Unit + RaftReplay.UnitSuffix;

@@ -26,7 +26,7 @@ internal sealed class RejoinEmitter : IAgentEmitter, ICachedEmitter
     }
 }
 
-internal sealed class RejoinModel(Agent agent, HttpApi api)
+internal sealed class RejoinModel(Agent agent, HttpApi api) : ITemplateModel
 {
     public string Unit => agent.Install.Unit;
 

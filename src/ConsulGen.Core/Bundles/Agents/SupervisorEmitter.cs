@@ -36,4 +36,4 @@ internal sealed record SupervisorModel(
     string StartSeconds,
     string StartRetries,
     string StopSeconds
-);
+) : ITemplateModel;

@@ -26,7 +26,7 @@ internal sealed class SystemdEmitter : IAgentEmitter, ICachedEmitter
     }
 }
 
-internal sealed class SystemdModel(Agent agent)
+internal sealed class SystemdModel(Agent agent) : ITemplateModel
 {
     private const string Run = "/run/";
     private const string TmpDir = "TMPDIR=";

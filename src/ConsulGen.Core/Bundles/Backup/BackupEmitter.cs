@@ -35,7 +35,7 @@ internal sealed class BackupEmitter : IAgentEmitter
     }
 }
 
-internal sealed class BackupModel(Agent agent, Backup backup, HttpApi api)
+internal sealed class BackupModel(Agent agent, Backup backup, HttpApi api) : ITemplateModel
 {
     public string NodeName => agent.Name;
 

@@ -15,7 +15,7 @@ internal sealed class EnvoyEmitter : IAgentEmitter
         select new HostFile($"{agent.Install.UnitDir}/{unit.Name}", text) { ExtraUnit = unit };
 }
 
-internal sealed class EnvoyModel(Agent agent, App app)
+internal sealed class EnvoyModel(Agent agent, App app) : ITemplateModel
 {
     public string AgentUnit => agent.Install.Unit;
 

@@ -73,7 +73,8 @@ internal sealed class FirewallEmitter : IHostEmitter, ICachedEmitter
 /// <param name="Name">See <see cref="FirewallUnit.Name"/>.</param>
 /// <param name="Unit">The service that the firewall protects.</param>
 /// <param name="Service">The service that loads the rules at boot.</param>
-internal sealed record FirewallUnitModel(string Hosts, string Name, string Unit, string Service, string RulesFile);
+internal sealed record FirewallUnitModel(string Hosts, string Name, string Unit, string Service, string RulesFile)
+    : ITemplateModel;
 
 /// <summary>
 /// The firewall rules of a topology's hosts. They are long, because they contain the addresses of all agents, and

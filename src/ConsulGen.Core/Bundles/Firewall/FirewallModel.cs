@@ -1,10 +1,12 @@
 using ConsulGen.Core.Consul;
+using ConsulGen.Core.Formats;
 using ConsulGen.Core.Topologies;
 
 namespace ConsulGen.Core.Bundles;
 
 /// <summary>The ports that a firewall opens for each group of callers, and those that it closes for others.</summary>
 internal sealed class FirewallModel(string hosts, string name, ImmutableArray<OpenPort> ports, List<string> peers)
+    : ITemplateModel
 {
     /// <summary>The protected hosts, such as <c>web1 of dc1</c>.</summary>
     public string Hosts => hosts;
@@ -55,7 +57,7 @@ internal sealed class FirewallModel(string hosts, string name, ImmutableArray<Op
 
 /// <summary>A group of callers, and the ports that are open to them.</summary>
 /// <param name="id">A word that is unique on the host.</param>
-internal sealed class CallersModel(string id, Callers callers, List<OpenPort> ports)
+internal sealed class CallersModel(string id, Callers callers, List<OpenPort> ports) : ITemplateModel
 {
     /// <summary>For comments.</summary>
     public string Name => callers.Name;
@@ -113,17 +115,17 @@ internal sealed class CallersModel(string id, Callers callers, List<OpenPort> po
 
 /// <param name="IpVersion">4 or 6.</param>
 /// <param name="Lines">Addresses, networks and ranges, split into lines.</param>
-internal sealed record AddressSetModel(string Name, int IpVersion, List<List<string>> Lines);
+internal sealed record AddressSetModel(string Name, int IpVersion, List<List<string>> Lines) : ITemplateModel;
 
 /// <param name="Address">An address, or a network in CIDR notation.</param>
-internal sealed record NetworkModel(string Address)
+internal sealed record NetworkModel(string Address) : ITemplateModel
 {
     public int IpVersion => Network.IsIPv4(Address) ? 4 : 6;
 }
 
 /// <param name="Name"><c>tcp</c> or <c>udp</c>.</param>
 /// <param name="Ports">Ports and ranges such as <c>21000-21255</c>, in ascending order.</param>
-internal sealed record ProtocolModel(string Name, List<string> Ports)
+internal sealed record ProtocolModel(string Name, List<string> Ports) : ITemplateModel
 {
     /// <summary>The ports of each rule of ufw, with commas.</summary>
     public IEnumerable<string> UfwPorts => SplitPorts(Ports);

@@ -23,4 +23,4 @@ internal sealed class HaproxyEmitter : ILoadBalancerEmitter
 }
 
 /// <param name="HasDnsNames">Whether the address of a backend is a DNS name.</param>
-internal sealed record HaproxyModel(List<ListenerModel> Listeners, bool HasDnsNames);
+internal sealed record HaproxyModel(List<ListenerModel> Listeners, bool HasDnsNames) : ITemplateModel;

@@ -105,7 +105,7 @@ internal sealed class KeepalivedEmitter : IHostEmitter
 }
 
 /// <param name="Penalty">What a failed check subtracts from the priority.</param>
-internal sealed record KeepalivedModel(List<VrrpInstanceModel> Instances, int Penalty, string Script);
+internal sealed record KeepalivedModel(List<VrrpInstanceModel> Instances, int Penalty, string Script) : ITemplateModel;
 
 /// <param name="Vip">The shared address.</param>
 /// <param name="Address">This machine's own address.</param>
@@ -118,11 +118,11 @@ internal sealed record VrrpInstanceModel(
     string Address,
     List<string> Peers,
     List<VrrpCheckModel> Checks
-);
+) : ITemplateModel;
 
 /// <param name="Listener">Consul's name of the port to check. Null if no listener has a backend.</param>
-internal sealed record VrrpCheckModel(string Name, string? Listener, int? Port);
+internal sealed record VrrpCheckModel(string Name, string? Listener, int? Port) : ITemplateModel;
 
 /// <param name="PasswordFile">Empty without a password.</param>
 /// <param name="IsIpv4">Whether the shared address is an IPv4 address.</param>
-internal sealed record VipScriptModel(string Script, string Address, string PasswordFile, bool IsIpv4);
+internal sealed record VipScriptModel(string Script, string Address, string PasswordFile, bool IsIpv4) : ITemplateModel;

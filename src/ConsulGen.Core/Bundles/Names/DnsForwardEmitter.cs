@@ -51,6 +51,7 @@ internal sealed class DnsForwardEmitter : IAgentEmitter
 /// <param name="Address">Where the agent answers DNS queries.</param>
 /// <param name="Link">The name of the network interface for systemd-resolved.</param>
 internal sealed record DnsForwardModel(string Unit, List<string> Domains, string Address, int Port, string Link)
+    : ITemplateModel
 {
     public string AddressWithPort => Consul.Address.WithPort(Address, Port);
 }

@@ -78,4 +78,4 @@ internal sealed partial class NginxEmitter : ILoadBalancerEmitter
 }
 
 /// <param name="IsShared">Whether several load balancers are on this machine.</param>
-internal sealed record NginxModel(List<ListenerModel> Listeners, bool IsShared);
+internal sealed record NginxModel(List<ListenerModel> Listeners, bool IsShared) : ITemplateModel;

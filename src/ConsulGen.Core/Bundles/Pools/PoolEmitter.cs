@@ -36,4 +36,4 @@ internal sealed class PoolEmitter : IAgentEmitter
 /// <param name="Unit">The agent's service.</param>
 /// <param name="Script">The path of <c>consul-pool</c>.</param>
 /// <param name="RequestsCertificate">Whether the agent uses <c>auto_encrypt</c>.</param>
-internal sealed record PoolModel(string Name, string Unit, string Script, bool RequestsCertificate);
+internal sealed record PoolModel(string Name, string Unit, string Script, bool RequestsCertificate) : ITemplateModel;

@@ -70,7 +70,7 @@ internal sealed class AlertRulesEmitter : ITopologyEmitter
     }
 }
 
-internal sealed record RunbookModel(List<Alert> Alerts, bool HasBackups, bool IsFederated);
+internal sealed record RunbookModel(List<Alert> Alerts, bool HasBackups, bool IsFederated) : ITemplateModel;
 
 /// <param name="Duration">How long the expression must be true before the alert fires.</param>
 internal sealed record Alert(
@@ -81,7 +81,7 @@ internal sealed record Alert(
     string Summary,
     string Description,
     string RunbookUrl
-)
+) : ITemplateModel
 {
     /// <summary>The description without the datacenter's label, which only Prometheus can fill in.</summary>
     public string Advice => Description.Replace("{{ $labels.datacenter }}", "its datacenter", StringComparison.Ordinal);

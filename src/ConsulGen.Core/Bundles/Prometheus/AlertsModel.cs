@@ -7,7 +7,7 @@ namespace ConsulGen.Core.Bundles;
 /// <summary>What the alerts depend on. The expressions differ between Consul releases.</summary>
 /// <remarks>Only the leader's autopilot metrics are right. Other servers report nothing, 0, NaN or an old value,
 /// depending on the release.</remarks>
-internal sealed class AlertsModel(Topology topology)
+internal sealed class AlertsModel(Topology topology) : ITemplateModel
 {
     public const string Job = $"job=\"{PrometheusEmitter.AgentJob}\"";
 
@@ -108,6 +108,6 @@ internal sealed class AlertsModel(Topology topology)
             .Replace("\n", "\\n", StringComparison.Ordinal);
 }
 
-internal sealed record AlertLabelsModel(string Datacenter, string Node, string Job);
+internal sealed record AlertLabelsModel(string Datacenter, string Node, string Job) : ITemplateModel;
 
-internal sealed record BackupAgeModel(string Datacenter, int MaxSeconds);
+internal sealed record BackupAgeModel(string Datacenter, int MaxSeconds) : ITemplateModel;

@@ -1,3 +1,4 @@
+using ConsulGen.Core.Formats;
 using ConsulGen.Core.Topologies;
 
 namespace ConsulGen.Core.Bundles;
@@ -6,7 +7,7 @@ namespace ConsulGen.Core.Bundles;
 /// <param name="Name">A unit, a program or a file.</param>
 /// <param name="Hosts">Such as <c>server[1:3], group web</c>.</param>
 /// <param name="Purpose">Sentences in Markdown.</param>
-internal sealed record HostProgram(string Name, string Hosts, string Purpose)
+internal sealed record HostProgram(string Name, string Hosts, string Purpose) : ITemplateModel
 {
     private const string NginxKeepalive =
         "Shortens TCP keepalive from 2 hours to 30 seconds **for the whole machine**, so that nginx notices a server "

@@ -1,3 +1,4 @@
+using ConsulGen.Core.Formats;
 using ConsulGen.Core.Text;
 using ConsulGen.Core.Topologies;
 
@@ -12,7 +13,7 @@ internal sealed record MemberRow(
     string Addresses,
     string Datacenter,
     string Zone
-)
+) : ITemplateModel
 {
     /// <summary>The largest number of zones or networks in a row.</summary>
     private const int MaxNames = 4;

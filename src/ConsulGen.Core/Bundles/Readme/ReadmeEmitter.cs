@@ -20,25 +20,26 @@ internal sealed class ReadmeEmitter : ITopologyEmitter
 }
 
 /// <summary>The variables of <c>README.md.liquid</c>.</summary>
-internal sealed class ReadmeModel(Topology topology)
+internal sealed class ReadmeModel(Topology topology) : ITemplateModel
 {
     private readonly Topology _managed = topology.Managed;
     private readonly RequiredSecrets _secrets = topology.RequiredSecrets;
 
     /// <summary>A package of the operating system, and the hosts that require it.</summary>
-    public sealed record Package(string Name, string Hosts);
+    public sealed record Package(string Name, string Hosts) : ITemplateModel;
 
     /// <summary>A file with secrets on the machine of Prometheus.</summary>
     /// <param name="Names">Its secrets, for <c>secrets --show</c>.</param>
-    public sealed record SecretFile(string Path, string[] Names);
+    public sealed record SecretFile(string Path, string[] Names) : ITemplateModel;
 
     /// <summary>An environment variable.</summary>
-    public sealed record Variable(string Name, string Value);
+    public sealed record Variable(string Name, string Value) : ITemplateModel;
 
     /// <summary>The commands that verify a datacenter, on one of its hosts.</summary>
     /// <param name="Voters">Such as "3 voters". Null without servers.</param>
     /// <param name="TokenFile">Null without ACLs. The token is piped, so that `ps` doesn't show it.</param>
-    public sealed record Check(string Address, string ListMembers, string ListPeers, string? Voters, string? TokenFile);
+    public sealed record Check(string Address, string ListMembers, string ListPeers, string? Voters, string? TokenFile)
+        : ITemplateModel;
 
     public string Name => topology.Name;
 

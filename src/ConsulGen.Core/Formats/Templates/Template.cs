@@ -1,5 +1,4 @@
 using System.Diagnostics.CodeAnalysis;
-using System.Text.Json.Serialization;
 using ConsulGen.Core.Text;
 using Fluid;
 using Fluid.Ast;
@@ -45,20 +44,18 @@ internal sealed partial class Template(string text, IFluidTemplate template)
     }
 
     /// <summary>The text, and the problems that only occur with these values.</summary>
-    /// <param name="variables">A <see cref="MapValue"/>, or a model.</param>
+    /// <param name="variables">A <see cref="MapValue"/>, or an <see cref="ITemplateModel"/>.</param>
     /// <param name="limits">Null for a built-in template.</param>
-    /// <param name="models">Describes the properties of models. Null if there are none.</param>
     /// <param name="defaults">More variables, for the names that the others don't have.</param>
     public (string Text, List<TemplateProblem> Problems) Render(
         object variables,
         Func<string, string> escape,
         TemplateLimits? limits,
-        JsonSerializerContext? models = null,
         MapValue? defaults = null
     )
     {
-        var root = new TemplateMapping(variables, models, "");
-        var fallbacks = new TemplateMapping(defaults ?? MapValue.Empty, models, "");
+        var root = new TemplateMapping(variables, "");
+        var fallbacks = new TemplateMapping(defaults ?? MapValue.Empty, "");
         var context = new RenderContext(Options, escape);
         context.Undefined = (name, _) =>
         {

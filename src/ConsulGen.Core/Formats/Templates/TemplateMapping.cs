@@ -1,7 +1,7 @@
 using System.Collections;
+using System.Reflection;
 using System.Text.Encodings.Web;
 using System.Text.Json.Serialization;
-using System.Text.Json.Serialization.Metadata;
 using Fluid;
 using Fluid.Values;
 
@@ -11,25 +11,21 @@ namespace ConsulGen.Core.Formats;
 /// A mapping of the inventory or a model, as templates see it. In Liquid, an unknown name is silently empty, so this
 /// class records unknown names.
 /// </summary>
-/// <param name="source">A <see cref="MapValue"/>, or a model.</param>
-/// <param name="models">Describes the properties of models. Null if there are none.</param>
+/// <param name="source">A <see cref="MapValue"/>, or an <see cref="ITemplateModel"/>.</param>
 /// <param name="path">Its name in a message. Empty for the variables of a template.</param>
-internal sealed class TemplateMapping(object source, JsonSerializerContext? models, string path) : FluidValue
+internal sealed class TemplateMapping(object source, string path) : FluidValue
 {
-    public IEnumerable<string> Keys =>
-        source is MapValue map ? map.Entries.Select(e => e.Key) : Properties.Select(p => p.Name);
+    public IEnumerable<string> Keys => source is MapValue map ? map.Entries.Select(e => e.Key) : Getters.Keys;
 
     /// <summary>Without secrets, so that no secret gets into the bundle.</summary>
     public IEnumerable<(string Key, FluidValue Value)> Entries =>
         source is MapValue map
             ? map.Entries.Where(e => e.Value is not SecretValue).Select(e => (e.Key, Convert(e.Value, e.Key)))
-            : Properties.Select(p => (p.Name, Convert(p.Get!(source), p.Name)));
+            : Getters.Select(getter => (getter.Key, Convert(getter.Value.Invoke(source), getter.Key)));
 
     public override FluidValues Type => FluidValues.Dictionary;
 
-    private IList<JsonPropertyInfo> Properties =>
-        models?.GetTypeInfo(source.GetType())?.Properties
-        ?? throw new InvalidOperationException($"{source.GetType().Name} is not listed as a template model");
+    private SortedList<string, MethodInvoker> Getters => ModelProperties.Of((ITemplateModel)source);
 
     /// <summary>Converts the value to Fluid's own types, which its JSON filter needs.</summary>
     public static FluidValue ToFluidTypes(FluidValue value, TemplateOptions options) =>
@@ -111,7 +107,7 @@ internal sealed class TemplateMapping(object source, JsonSerializerContext? mode
     {
         if (source is MapValue map)
             return map[name] is { } value and not SecretValue ? Convert(value, name) : null;
-        return Properties.FirstOrDefault(p => p.Name == name)?.Get is { } get ? Convert(get(source), name) : null;
+        return Getters.TryGetValue(name, out var getter) ? Convert(getter.Invoke(source), name) : null;
     }
 
     private string PathOf(string name) => path.Length == 0 ? name : $"{path}.{name}";
@@ -126,7 +122,7 @@ internal sealed class TemplateMapping(object source, JsonSerializerContext? mode
             ScalarValue scalar => ConvertScalar(scalar),
             ListValue list => ArrayValue.Create(new LazyItems(list.Items, item => Convert(item, name + "[]"))),
             IEnumerable items => ArrayValue.Create([.. items.Cast<object?>().Select(i => Convert(i, name + "[]"))]),
-            _ => new TemplateMapping(value, models, PathOf(name)),
+            _ => new TemplateMapping(value, PathOf(name)),
         };
 
     /// <summary>

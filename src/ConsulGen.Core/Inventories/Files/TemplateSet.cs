@@ -1,5 +1,4 @@
 using System.Collections.Concurrent;
-using System.Text.Json.Serialization;
 using ConsulGen.Core.Formats;
 using ConsulGen.Core.Text;
 
@@ -115,13 +114,14 @@ public sealed class TemplateSet
 
     internal bool IsReplaced(string name) => _replacements.ContainsKey(name);
 
+    /// <summary>Renders a built-in template, or the file that the inventory names instead.</summary>
     /// <param name="escape">How values are printed in the file's syntax, such as <see cref="Escapes.Word"/>.</param>
-    /// <param name="models">Describes the properties of the model.</param>
-    internal string Render(string name, Func<string, string> escape, object model, JsonSerializerContext models)
+    /// <param name="model">An <see cref="ITemplateModel"/>, or a <see cref="MapValue"/>.</param>
+    internal string Render(string name, Func<string, string> escape, object model)
     {
         if (IsReplaced(name))
-            return RenderCustom(name, escape, model, models);
-        var (text, problems) = LoadBuiltIn(name).Render(model, escape, limits: null, models);
+            return RenderCustom(name, escape, model);
+        var (text, problems) = LoadBuiltIn(name).Render(model, escape, limits: null);
         return problems is [var first, ..] ? throw new InvalidOperationException($"{name}: {first.Message}") : text;
     }
 
@@ -137,7 +137,7 @@ public sealed class TemplateSet
         replacement.HasFailed = true;
     }
 
-    private string RenderCustom(string name, Func<string, string> escape, object model, JsonSerializerContext models)
+    private string RenderCustom(string name, Func<string, string> escape, object model)
     {
         var replacement = _replacements[name];
         if (replacement.HasFailed)
@@ -146,7 +146,7 @@ public sealed class TemplateSet
         // as long.
         var steps = Math.Max(MinSteps, TemplateLimits.TotalSteps / (_findings is null ? 1 : ++replacement.Uses));
         var limits = new TemplateLimits(steps, MaxCharacters);
-        var (text, problems) = replacement.Template.Render(model, escape, limits, models, Variables);
+        var (text, problems) = replacement.Template.Render(model, escape, limits, Variables);
         if (problems.Count == 0)
             return text.Length == 0 || text.EndsWith('\n') ? text : text + "\n";
         if (_findings is null)

@@ -1,0 +1,25 @@
+using System.Collections.Concurrent;
+using System.Reflection;
+
+namespace ConsulGen.Core.Formats;
+
+/// <summary>Finds the variables of each kind of <see cref="ITemplateModel"/> once. Thread-safe.</summary>
+internal static class ModelProperties
+{
+    private static readonly ConcurrentDictionary<Type, SortedList<string, MethodInvoker>> Known = new();
+
+    /// <summary>The getter for each name. They are sorted, because .NET promises no order of properties.</summary>
+    public static SortedList<string, MethodInvoker> Of(ITemplateModel model)
+    {
+        if (Known.TryGetValue(model.GetType(), out var known))
+            return known;
+        var getters = new SortedList<string, MethodInvoker>(StringComparer.Ordinal);
+        foreach (var property in model.GetType().GetProperties(BindingFlags.Public | BindingFlags.Instance))
+        {
+            var name = JsonNamingPolicy.SnakeCaseLower.ConvertName(property.Name);
+            getters.Add(name, MethodInvoker.Create(property.GetMethod!));
+        }
+
+        return Known.GetOrAdd(model.GetType(), getters);
+    }
+}
