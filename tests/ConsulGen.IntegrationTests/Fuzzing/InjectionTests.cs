@@ -8,35 +8,99 @@ namespace ConsulGen.Tests.Fuzzing;
 /// </summary>
 public sealed partial class InjectionTests
 {
+    private enum Outcome
+    {
+        /// <summary>The inventory doesn't have the text, or has an error even with a harmless one.</summary>
+        Untried,
+        Refused,
+        Built,
+    }
+
+    [Fact]
+    public void no_text_in_a_working_inventory_becomes_anything_but_a_value()
+    {
+        string[] cases = [.. Cases.All("emit")];
+        var outcomes = new HashSet<Outcome>();
+        Assert.All(Fuzz.Seeds, seed => outcomes.Add(TryOneString(cases[seed % cases.Length], seed)));
+        Assert.Superset(new HashSet<Outcome> { Outcome.Refused, Outcome.Built }, outcomes);
+    }
+
     /// <summary>A small sample would prove nothing, because most of these inventories have other errors.</summary>
     [ConditionalFact(Needs.Time)]
-    public void no_text_becomes_anything_but_a_value()
+    public void no_text_in_a_random_inventory_becomes_anything_but_a_value()
     {
-        var (built, refused) = (0, 0);
+        var outcomes = new List<Outcome>();
         Fuzz.Check(
             seed => HostileInventory.Text(seed, HostileInventory.ValueOf(seed)),
-            (seed, text) =>
-            {
-                var harmlessText = HostileInventory.Text(seed, HostileInventory.Harmless);
-                if (harmlessText == text)
-                    return;
-                if (Compile(harmlessText).Build(new DeployEmitter(), vendor: true) is not { } harmless)
-                    return;
-                if (Compile(text).Build(new DeployEmitter(), vendor: true) is not { } hostile)
-                {
-                    refused++;
-                    return;
-                }
-
-                built++;
-                Compare([.. harmless.Files], [.. hostile.Files], HostileInventory.ValueOf(seed));
-            }
+            (seed, _) => outcomes.Add(Try(text => HostileInventory.Text(seed, text), HostileInventory.ValueOf(seed)))
         );
+        var built = outcomes.Count(outcome => outcome == Outcome.Built);
+        var refused = outcomes.Count(outcome => outcome == Outcome.Refused);
         Assert.True(built > Fuzz.Count / 200 && refused > Fuzz.Count / 200, $"{built} built, {refused} refused");
     }
 
-    private static Compilation Compile(string text) =>
-        Inputs.CompileFiles([new SourceText("inventory.yml", text)], "inventory");
+    /// <summary>Many strings, such as addresses, take no other text. Then the next one gets it.</summary>
+    private static Outcome TryOneString(string caseName, int seed)
+    {
+        var inventory = InventoryJson.Parse(Cases.Inventory("emit", caseName));
+        JsonValue[] strings = [.. ListStrings(inventory).Where(value => !HasOwnSyntax(value))];
+        new Random(seed).Shuffle(strings);
+        foreach (var value in strings)
+        {
+            try
+            {
+                var outcome = Try(text => AppendTo(value, text), HostileInventory.ValueOf(seed));
+                if (outcome != Outcome.Untried)
+                    return outcome;
+            }
+            catch (Exception e)
+            {
+                throw new InvalidOperationException($"{caseName}, {value.GetPath()}: {e.Message}", e);
+            }
+        }
+
+        return Outcome.Untried;
+    }
+
+    /// <summary>Custom files and systemd's variables have a syntax of the user inside the string.</summary>
+    private static bool HasOwnSyntax(JsonValue value) =>
+        value.GetPath().EndsWith(".text", StringComparison.Ordinal)
+        || value.GetPath().Contains(".Service.Environment", StringComparison.Ordinal);
+
+    /// <summary>Compares the bundle that has the hostile text with one that has a harmless text instead.</summary>
+    /// <param name="write">Returns the inventory with a text in it.</param>
+    private static Outcome Try(Func<string, string> write, string hostileText)
+    {
+        var harmlessInventory = write(HostileInventory.Harmless);
+        var hostileInventory = write(hostileText);
+        if (harmlessInventory == hostileInventory || Build(harmlessInventory) is not { } harmless)
+            return Outcome.Untried;
+        if (Build(hostileInventory) is not { } hostile)
+            return Outcome.Refused;
+        Compare([.. harmless.Files], [.. hostile.Files], hostileText);
+        return Outcome.Built;
+    }
+
+    private static IEnumerable<JsonValue> ListStrings(JsonNode? node) =>
+        node switch
+        {
+            JsonObject map => map.SelectMany(entry => ListStrings(entry.Value)),
+            JsonArray list => list.SelectMany(ListStrings),
+            JsonValue value when value.GetValueKind() == JsonValueKind.String => [value],
+            _ => [],
+        };
+
+    /// <summary>Returns the whole inventory, in which that string ends with the text.</summary>
+    private static string AppendTo(JsonValue value, string text)
+    {
+        var copy = value.Root.DeepClone().AsObject();
+        var position = ListStrings(value.Root).ToList().IndexOf(value);
+        ListStrings(copy).ElementAt(position).ReplaceWith(value.GetValue<string>() + text);
+        return copy.ToYaml();
+    }
+
+    private static Bundle? Build(string inventory) =>
+        Inputs.Compile(inventory).Build(new DeployEmitter(), vendor: true);
 
     private static void Compare(BundleFile[] harmless, BundleFile[] hostile, string text)
     {
@@ -78,11 +142,17 @@ public sealed partial class InjectionTests
             .Split('\n')
             .Select(l => Quotes().Replace(l, ""));
 
-    /// <summary>All keys and strings of a file, read by another parser. Null for other formats.</summary>
+    /// <summary>Without the whole files that a pool's user data contains, in which the text is escaped again.</summary>
     private static IEnumerable<string>? Values(BundleFile file) =>
+        AllValues(file)?.Where(value => !file.Path.StartsWith("pools/", StringComparison.Ordinal) || !IsFile(value));
+
+    private static bool IsFile(string value) => value.EndsWith('\n');
+
+    /// <summary>All keys and strings of a file, read by another parser. Null for other formats.</summary>
+    private static IEnumerable<string>? AllValues(BundleFile file) =>
         Path.GetExtension(file.Path) switch
         {
-            ".json" => OfJson(JsonDocument.Parse(file.Text).RootElement).Where(v => !OwnerMark().IsMatch(v)),
+            ".json" => OfJson(JsonDocument.Parse(file.Text).RootElement).Where(v => !ShortHash().IsMatch(v)),
             ".hcl" => OfValue(HasBlocks(file) ? ReadWithBlocks(file) : HclReader.Read(file.Text)),
             ".yml" or ".yaml" => OfYaml(file.Text),
             _ => null,
@@ -142,9 +212,9 @@ public sealed partial class InjectionTests
     [GeneratedRegex("[^ ]+(?=[.]service[.]consul)")]
     private static partial Regex Asked();
 
-    /// <summary>The mark of a configuration entry or external service contains the hash of its content.</summary>
-    [GeneratedRegex("^inventory [0-9a-f]{8}$")]
-    private static partial Regex OwnerMark();
+    /// <summary>The hash of some content, alone or in the mark of a configuration entry or external service.</summary>
+    [GeneratedRegex("^(inventory )?([0-9a-f]{8}|[0-9a-f]{12})$")]
+    private static partial Regex ShortHash();
 
     [GeneratedRegex("[0-9a-f]{64}")]
     private static partial Regex Checksum();
