@@ -116,7 +116,8 @@ public sealed class TokenRightsTests : IDisposable
             "--new-cluster"
         );
         Assert.True(created.ExitCode == 0, created.Error);
-        _directory.Write("s1/backup", bundle.Text("hosts/dc1/s1/rootfs/usr/local/sbin/s1-backup"));
+        var server = topology.Agents.Single(agent => agent.Address == Server);
+        _directory.Write("s1/backup", bundle.Text($"{server.BundlePath}/rootfs{server.Install.BackupScript}"));
         var key = KeySpellings.For("acl.tokens.initial_management", topology.Agents[0].Version)!.Path.Split('.')[^1];
         _directory.Write("s1/config/bootstrap.hcl", $"acl {{ tokens {{ {key} = \"{Secret("management.token")}\" }} }}");
         foreach (var agent in topology.Agents)
