@@ -187,7 +187,7 @@ public class BackupConsumerTests
             datacenters: { dc1: { servers: { hosts: { server1: { address: 127.0.0.1 } } } } }
             """
         );
-        var script = directory.Write("backup", bundle.Text("hosts/dc1/server1/rootfs" + Script));
+        var script = directory.Write("backup", ReadScript(bundle));
 
         var ran = Namespaces.Bash(
             TestScript.Read("backup/restore.sh"),
@@ -199,6 +199,10 @@ public class BackupConsumerTests
         Assert.True(ran.ExitCode == 0, ran.Error + ran.Out);
         Assert.Equal("yes\nbefore\n2\n600\n", ran.Out);
     }
+
+    /// <summary>Its directory depends on where Consul is.</summary>
+    private static string ReadScript(Bundle bundle) =>
+        bundle.Files.Single(file => file.Path.EndsWith("/consul-backup", StringComparison.Ordinal)).Text;
 
     /// <summary>The script of a host, with other directories, and a fake Consul and clock.</summary>
     private sealed class Host : IDisposable
@@ -221,7 +225,7 @@ public class BackupConsumerTests
                 datacenters: { dc1: { servers: { hosts: { server1: { address: 10.0.0.1 } } } } }
                 """
             );
-            _script = _directory.Write("backup", bundle.Text("hosts/dc1/server1/rootfs" + Script));
+            _script = _directory.Write("backup", ReadScript(bundle));
             _directory.Write("text/other.prom", "");
             _directory.Write("snapshots/not-ours.snap", "");
             if (tokens)
