@@ -46,7 +46,7 @@ public sealed class EngineFixture : IDisposable
             "python3",
             arguments,
             directory: TestDirectory,
-            minutes: 60,
+            minutes: 180, // In .ci/labs, the deployments with three datacenters take about an hour.
             environment:
             [
                 ("PYTHONPATH", Repository.PathOf("src/ConsulGen.Deploy")),
