@@ -127,7 +127,7 @@ STORIES = [
 
 
 def list_variants() -> list[Variant]:
-    """A walk in which neighbors differ in one or two ways. It is the same for all seeds."""
+    """A walk in which neighbors differ in up to three ways. It is the same for all seeds."""
     walk, generator = list(STORIES), random.Random(1)
     flags = [name for name, value in vars(BASE).items() if isinstance(value, bool) and not name.startswith("breaks")]
     current = BASE
@@ -136,6 +136,7 @@ def list_variants() -> list[Variant]:
         for name in generator.sample([*flags, *["servers", "clients"] * 4], generator.choice([1, 2])):
             choices = {"servers": SERVERS, "clients": CLIENTS}.get(name)
             changes[name] = generator.choice(choices) if choices else not getattr(current, name)
+        changes["has_external_service"] = number % 6 >= 3  # Chance alone never chooses it.
         current = replace(current, **changes)
         walk.append(current)
         if number % 4 == 0:
@@ -151,7 +152,7 @@ FEDERATED = [
     THREE_DATACENTERS,
     replace(THREE_DATACENTERS, restarts=True),
     replace(THREE_DATACENTERS, has_second_entry=True, far_hosts=2),
-    replace(THREE_DATACENTERS, reloads=True, clients=CLIENTS[1]),
+    replace(THREE_DATACENTERS, reloads=True, clients=CLIENTS[1], has_external_service=True),
     replace(THREE_DATACENTERS, servers=SERVERS[1], has_second_service=True),
 ]
 SWITCHED = replace(THREE_DATACENTERS, primary="dc2")
@@ -190,9 +191,7 @@ def create_inventory(variant: Variant) -> dict[str, Any]:
         clients[variant.unmanaged]["managed"] = False
     dc1: dict[str, Any] = {"servers": {"hosts": servers}, "clients": {"services": services, "hosts": clients}}
     if variant.has_external_service:
-        dc1["external_services"] = {
-            "nas": {"address": "10.0.9.1", "registered_by": "server3", "services": {"nfs": {"port": 2049}}}
-        }
+        dc1["external_services"] = pool_commits.EXTERNAL_SERVICES
     if variant.has_load_balancer:
         dc1["load_balancers"] = {"listeners": {"clients": ["dns"]}, "hosts": {"lb1": {"address": "10.0.2.1"}}}
     agent: dict[str, Any] = {

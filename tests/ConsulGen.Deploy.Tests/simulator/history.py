@@ -149,10 +149,13 @@ class Story:
         return outcomes
 
     def _list_hosts_and_objects(self) -> set[str]:
-        """The keys of the installed hosts, and of the global objects in dc1."""
-        hosts = {unit.installed.host.key for machine in self.world.machines.values() for unit in machine.units.values()}
+        """The keys of the installed hosts, of the services that they have registered, and of dc1's global objects."""
+        machines = self.world.machines.values()
+        hosts = {unit.installed.host.key for machine in machines for unit in machine.units.values()}
+        services = {name for machine in machines for data in machine.data.values() for name in data.external_services}
         log = self.world.datacenters["dc1"].log if "dc1" in self.world.datacenters else None
-        return hosts.union(log.store.entries, log.store.objects, log.store.tokens) if log else hosts
+        objects = {*log.store.entries, *log.store.objects, *log.store.tokens} if log else set()
+        return hosts | services | objects
 
     def _is_state_shared(self) -> bool:
         """Whether a server of dc2 has the newest record of dc1."""

@@ -7,7 +7,10 @@ from pathlib import Path
 from typing import Any, NamedTuple
 
 KINDS = ("pools", "mixed")
-COMMITS = 3  # The second one needs new images, and the third one has other keys.
+COMMITS = 3  # The second one needs new images. The third one has other keys, and with hosts an external service.
+# The inventories without pools use it too.
+EXTERNAL_SERVICES = {"nas": {"address": "10.0.9.1", "registered_by": "server3", "services": {"nfs": {"port": 2049}}}}
+EXTERNAL_SERVICE_ID = "nas-nfs"
 
 
 class Stage(NamedTuple):
@@ -32,6 +35,9 @@ STAGES = (
 def create_inventory(kind: str, commit: int) -> dict[str, Any]:
     servers = {"pool": {"size": 3}} if kind == "pools" else {"hosts": {"server[1:3]": {"address": "10.0.0.[1:3]"}}}
     workers = {"pool": {}, "services": {"web": {"port": 80}}}
+    dc1 = {"networks": ["10.0.0.0/16"], "servers": servers, "clients": {"groups": {"workers": workers}}}
+    if kind == "mixed" and commit == 2:
+        dc1["external_services"] = EXTERNAL_SERVICES
     return {
         "name": "prod",
         "consul": {"version": "1.21.4"},
@@ -41,9 +47,7 @@ def create_inventory(kind: str, commit: int) -> dict[str, Any]:
         "backup": {"every": "1h", "after": ["upload", "${file}"]},
         "kv": {"app/rack": f"{commit}", **({"app/database": "db"} if commit == 2 else {"app/maintenance": "on"})},
         "prepared_queries": {"db" if commit == 2 else "web": {"service": "web"}},
-        "datacenters": {
-            "dc1": {"networks": ["10.0.0.0/16"], "servers": servers, "clients": {"groups": {"workers": workers}}}
-        },
+        "datacenters": {"dc1": dc1},
     }
 
 

@@ -17,6 +17,7 @@ from consulgen_deploy.objects.table import OBJECT_KINDS
 
 from .installer import SimulatedMachine
 from .model import Agent, BrokenPromise, Store
+from .pool_commits import EXTERNAL_SERVICE_ID
 from .replication import HAND_MADE
 from .world import World
 from .writer import Foreign
@@ -160,6 +161,12 @@ def compare_cluster(
         queries = [query for query in queries if f"query:{query['Name']}" not in world.hit_objects]
         if any(services.get(query["Name"]) != query["Service"] for query in queries):
             yield f"{name} has other prepared queries"
+        is_wanted = bool(bundle.read_directory(f"cluster/{name}/services/"))
+        is_registered = any(EXTERNAL_SERVICE_ID in node["Services"] for node in store.nodes.values())
+        if is_wanted and not is_registered:
+            yield f"{name} lacks the external service"
+        if is_registered and not is_wanted and EXTERNAL_SERVICE_ID not in world.unrecorded:
+            yield f"{name} still has the external service"
         yield from (f"{name}: {text}" for text in compare_acl(world, bundle, cluster, secrets, store, omitted))
         primary = world.datacenters[cluster.primary_datacenter].log
         if leader and primary and (store.mesh_root != primary.store.mesh_root or not datacenter.can_sign()):
