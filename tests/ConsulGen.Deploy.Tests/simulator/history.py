@@ -117,7 +117,7 @@ class Story:
         options = self.create_apply_options(variant, generation, {"asks": bool(colleague), **values})
         self.world.before_step = before_step
         installed = {machine for machine in self.world.machines.values() if machine.units}
-        rebooting = {machine for machine in installed if machine.boots_at is not None}
+        down = {machine for machine in installed if machine.boots_at is not None or not machine.is_on}
         working = self.world.list_working_agents(reach_leader=True)
         has_record = any(machine.state for machine in self.world.machines.values())
         uses = secrets.list_uses(self.world) if has_record and options.accept.isdisjoint(REPLACES_SECRETS) else set()
@@ -134,7 +134,7 @@ class Story:
         for listed in re.findall(r"These ACL objects stay valid.*", outcomes.text):
             self.world.listed_objects.update(re.findall(r'(?:token|policy) (\S+) "', listed))
         self.log.append(outcomes.text)
-        self._note_abandoned(installed, rebooting, outcomes)
+        self._note_abandoned(installed, down, outcomes)
         if options.is_check or options.command not in ("deploy", "restore"):
             return outcomes
         known = secrets.list_known_values(self.directory, generation)
@@ -225,16 +225,19 @@ class Story:
         return bool(with_state) and not any(machine in with_state for machine in own)
 
     def _note_abandoned(
-        self, installed: set[SimulatedMachine], rebooting: set[SimulatedMachine], outcomes: Outcomes
+        self, installed: set[SimulatedMachine], down: set[SimulatedMachine], outcomes: Outcomes
     ) -> None:
-        """The operator does what the run says about a removed host that it couldn't reach: it stays off for good."""
+        """The operator does what the run says about a removed host that it couldn't reach: it stays off for good.
+
+        down: the machines that were off or booting when the run started.
+        """
         removed = outcomes.list_names(r"^(.*): removed$")
         missed = outcomes.list_names(r"data of (.*) stay on")
         for machine in installed:
             for name, unit in list(machine.units.items()):
                 is_reachable = machine.is_on and machine.has_ssh and not machine.disk_fault
                 host = unit.installed.host
-                was_missed = machine in rebooting and host.name in missed
+                was_missed = machine in down and host.name in missed
                 if (was_missed or not is_reachable) and host.name in removed:
                     abandon(machine, name)
 
