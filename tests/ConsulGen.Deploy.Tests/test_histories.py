@@ -214,3 +214,11 @@ class Promises(Case):
         self.story.break_snapshots()
         self.fails(self.story.deploy(returning, prune_all=True), "Let new hosts through", "no-snapshot")
         self.assertTrue(self.story.find_machine("server1").admits("10.0.1.3"))
+
+    def test_a_server_that_becomes_a_client_needs_no_step_that_the_preview_lacks(self) -> None:
+        server = next(one for one in commits.VARIANTS if "app3" in one.servers and not one.is_bad)
+        client = next(one for one in commits.VARIANTS if "app3" in one.clients and "server5" in one.servers)
+        self.succeeds(self.story.deploy(server, prune_all=True))
+        outcomes = self.story.deploy(client, prune_all=True, asks=True)
+        self.succeeds(outcomes, "Remove app3", "Add app3")
+        self.assertNotIn("stale member", outcomes.text)

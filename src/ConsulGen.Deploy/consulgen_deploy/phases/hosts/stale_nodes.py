@@ -30,7 +30,10 @@ def decide_node_repairs(facts: Facts, datacenter: str, hosts: Sequence[Host]) ->
     if status is None or facts.has_only_clients(datacenter):  # The token of a client can't remove members.
         return
     agents = [host for host in hosts if host.is_agent and not has_predecessor(facts, host)]
-    known = [host for host in agents if host.node.lower() in status.members or find_peer(status.peers, host)]
+    # Gossip still lists a server that has left, although its removal has freed its name.
+    removed = {record.node.lower() for record in facts.progress.removed if record.datacenter == datacenter}
+    members = status.members.keys() - removed
+    known = [host for host in agents if host.node.lower() in members or find_peer(status.peers, host)]
     without_data = [host for host in known if is_new(facts, host)]
     if without_data:
         title = f"Remove the stale member and catalog entries of {name_hosts(without_data)}"
