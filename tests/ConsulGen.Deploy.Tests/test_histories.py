@@ -5,6 +5,7 @@ from __future__ import annotations
 import random
 from contextlib import AbstractContextManager
 from dataclasses import replace
+from typing import Any
 from unittest import mock
 
 from consulgen_deploy.model.errors import DeployError
@@ -29,6 +30,34 @@ class Gates(Case):
         outcomes = self.story.deploy(bad)
         self.fails(outcomes, "web2 fails the health check", "rolled back")
         self.assertNotIn("web4: ", outcomes.text)
+
+    def test_a_check_that_has_not_run_yet_does_not_count_as_failing(self) -> None:
+        self.delay_first_results(passes=True)
+        outcomes = self.story.deploy(commits.BAD_SLOW_CHECK)
+        self.fails(outcomes, "web1 fails the health check", "rolled back")
+        self.assertNotIn("web2: ", outcomes.text)
+
+    def test_a_check_that_fails_without_output_does_not_block_its_repair(self) -> None:
+        self.delay_first_results(passes=False)
+        self.succeeds(self.story.deploy(commits.BAD_SLOW_CHECK), "Reload web1", "Reload web2")
+
+    def test_nobody_waits_for_a_check_that_has_failed_with_output(self) -> None:
+        def add_output(call: StoreCall, name: str, node: dict[str, Any]) -> list[dict[str, Any]]:
+            return [{**check, "Output": "connection refused"} for check in list_checks(call, name, node)]
+
+        self.delay_first_results(passes=False)
+        list_checks, start = StoreCall.list_checks, self.story.world.now
+        with mock.patch.object(StoreCall, "list_checks", add_output):
+            self.succeeds(self.story.deploy(commits.BAD_SLOW_CHECK), "Start or fix that service")
+        self.assertLess(self.story.world.now - start, 25)
+
+    def delay_first_results(self, passes: bool) -> None:
+        """The clients have just started, and run their checks in 25 seconds."""
+        for name in ("web1", "web2"):
+            check = self.story.find_machine(name).units["consul"].agent.checks["web"]
+            check.status, check.output, check.passes = "critical", "", passes
+            check.next_run = self.story.world.now + 25
+        self.story.wait(1)
 
     def test_a_client_that_is_cut_off_from_the_servers_proves_nothing(self) -> None:
         self.story.fail("blocks_raft", "web1")

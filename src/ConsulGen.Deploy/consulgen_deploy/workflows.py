@@ -38,6 +38,7 @@ from .phases.data.restore import (
     decide_secondary_restore,
 )
 from .phases.data.secondaries import decide_secondary_snapshots, observe_secondaries
+from .phases.health.first_results import decide_first_results
 from .phases.health.verify import decide_verification
 from .phases.hosts.cleanup import decide_cleanup
 from .phases.hosts.clients import decide_client_changes, decide_primary_gateways
@@ -107,6 +108,7 @@ DEPLOY = Workflow(
         decide_intent,  # Record what the run is about to install.
         decide_secondary_snapshots,  # Save the secondary datacenters that are about to replicate other data.
         decide_binaries,  # If a download fails, it must fail before the first change.
+        decide_first_results,  # Wait for the health checks that will change, if they haven't run yet.
         decide_snapshots_before_overwrites,
         decide_fences,  # Move the data of lost servers aside, or keep all agents away from them.
         decide_firewalls,  # Let new hosts through the firewalls.

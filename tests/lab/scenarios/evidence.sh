@@ -25,6 +25,16 @@ says 'rolled back' 'The restart of web1 ends 1 session'
 for host in web1 web2; do on "$host" '! grep 8601 /etc/consul.d/consul.hcl'; done
 cp "$HOME/good.yml" "$INVENTORY"
 
+change 'add a service with a slow check' \
+    '/^        web: /a\        api: { port: 81, checks: [{ tcp: "127.0.0.1:22", interval: 60s }] }'
+title 'a change breaks that check, most likely before it has run'
+cp "$INVENTORY" "$HOME/good.yml"
+edit 's/127.0.0.1:22/127.0.0.1:23/'
+fails 'web1 fails the health check service:api' apply --timeout 10
+says 'rolled back'
+for host in web1 web2; do on "$host" '! grep -r 127.0.0.1:23 /etc/consul.d'; done
+cp "$HOME/good.yml" "$INVENTORY"
+
 title 'an instance does not come back'
 register_shop web1
 register_shop web2

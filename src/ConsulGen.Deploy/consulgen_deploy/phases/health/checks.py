@@ -26,6 +26,7 @@ from ...run.connections import Connections
 Check = dict[str, Any]  # an item in the answer of /v1/health/node
 CHECK_FIELDS = ("CheckID", "Name", "Status", "ServiceName", "Output", "Type", "Interval", "CreateIndex", "ModifyIndex")
 MAINTENANCE_CHECK = "_node_maintenance"  # This check is critical during maintenance, and says nothing about health.
+AGENT_CHECKS = (MAINTENANCE_CHECK, "serfHealth")  # Consul itself sets these checks, and no agent runs them.
 CHECK_TIMEOUT_SECONDS = 10  # Consul's default
 UNIT_SECONDS = {"h": 3600, "m": 60, "s": 1, "ms": 0.001}
 

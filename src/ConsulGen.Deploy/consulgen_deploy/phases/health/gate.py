@@ -25,6 +25,7 @@ from ...policy.host_actions import list_changed_checks
 from ...run.run import Run
 from ..hosts.installing import run_without_files
 from .checks import (
+    AGENT_CHECKS,
     CHECK_FIELDS,
     MAINTENANCE_CHECK,
     Check,
@@ -35,7 +36,6 @@ from .checks import (
     was_healthy,
 )
 
-AGENT_CHECKS = (MAINTENANCE_CHECK, "serfHealth")  # Consul itself sets these checks, and no agent runs them.
 GOSSIP_SECONDS = 10  # After this time, a join has reached all members.
 
 
