@@ -9,7 +9,7 @@ from unittest import mock
 from consulgen_deploy.model.bundle import Bundle
 from consulgen_deploy.model.contract import Contract
 from consulgen_deploy.model.errors import DeployError
-from consulgen_deploy.phases.data import secondaries
+from consulgen_deploy.phases.data import promotion, secondaries
 from consulgen_deploy.phases.inspection import agents
 from consulgen_deploy.phases.inspection.agents import read_agent
 
@@ -341,6 +341,18 @@ class LostPrimary(Federation):
         self.fails(outcomes, "dc3 will replicate from dc2", "such as policy:hand-made", "Nothing was changed")
         accepted = {**self.PROMOTE, "accept": {"primary-datacenter-changed", "data-lost"}}
         self.succeeds(self.story.deploy(commits.PROMOTED, **accepted))
+
+    def test_an_interrupted_promotion_keeps_its_fences_when_the_old_primary_returns(self) -> None:
+        self.story.cut_off(DC1)
+        self.story.make_policy()
+        self.story.lose_primary(DC1, "off")
+        with mock.patch.object(promotion, "disable_bootstrap", side_effect=DeployError("The run has failed.")):
+            self.fails(self.story.deploy(commits.PROMOTED, **self.PROMOTE), "The run has failed")
+        self.story.heal()
+        self.story.wait(30)
+        self.succeeds(self.story.deploy(commits.PROMOTED, **self.PROMOTE))
+        self.check_survivors("dc2", "dc3")
+        self.assertIsNone(self.story.find_machine("server1"))
 
     def test_a_promotion_keeps_objects_whose_only_record_is_lost(self) -> None:
         self.succeeds(self.story.deploy(REPLACED_SERVER, datacenter={"dc1"}, prune_all=True))

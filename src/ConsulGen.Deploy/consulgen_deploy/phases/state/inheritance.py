@@ -57,9 +57,15 @@ def record_returned_primaries(run: Run) -> None:
     reachable_old_hosts = [record for record in run.facts.old_hosts if record.id in run.observed.inspections]
     for cluster in run.facts.clusters:
         state = run.state[cluster.primary_datacenter]
-        if state.old_primary_servers:
-            reached = list_addresses([*run.facts.compared_hosts, *reachable_old_hosts])
-            state.old_primary_servers = [address for address in state.old_primary_servers if address not in reached]
+        if not state.old_primary_servers:
+            continue
+        leaving = set(list_addresses(reachable_old_hosts))
+        # An interrupted promotion keeps its fences, because a secondary can still follow the old primary. It would copy
+        # the objects that the new primary lacks, and delete them later in this run.
+        if find_old_primary(run.facts, cluster.primary_datacenter):
+            leaving -= {address for report in run.observed.reports.values() for address in report.fenced}
+        reached = {*list_addresses(run.facts.compared_hosts), *leaving}
+        state.old_primary_servers = [address for address in state.old_primary_servers if address not in reached]
 
 
 def inherit_state(run: Run, datacenter: str, old_primary: str) -> None:
