@@ -152,9 +152,11 @@ FEDERATED = [
     THREE_DATACENTERS,
     replace(THREE_DATACENTERS, restarts=True),
     replace(THREE_DATACENTERS, has_second_entry=True, far_hosts=2),
-    replace(THREE_DATACENTERS, reloads=True, clients=CLIENTS[1], has_external_service=True),
+    replace(THREE_DATACENTERS, reloads=True, clients=CLIENTS[1]),
     replace(THREE_DATACENTERS, servers=SERVERS[1], has_second_service=True),
 ]
+# In random histories, an external service comes and goes with web3.
+FEDERATED_VARIANTS = [replace(one, has_external_service="web3" in one.clients) for one in FEDERATED]
 SWITCHED = replace(THREE_DATACENTERS, primary="dc2")
 PROMOTED = replace(SWITCHED, left_out="dc1")
 RENAMED_CLIENT = replace(BASE, clients=("web1", "web2", "app3"))  # after ONE_MORE_CLIENT
@@ -163,7 +165,7 @@ UNMANAGED_CLIENT = replace(BASE, unmanaged="web2")
 EXTERNAL_SERVICE = replace(BASE, has_external_service=True)
 ALL_VARIANTS = [
     *VARIANTS,
-    *FEDERATED,
+    *dict.fromkeys([*FEDERATED, *FEDERATED_VARIANTS]),
     SWITCHED,
     PROMOTED,
     RENAMED_CLIENT,

@@ -19,7 +19,7 @@ from consulgen_deploy.model.options import Options
 from consulgen_deploy.policy.approvals import compute_approval
 
 from . import promises, secrets, writer
-from .commits import ALL_VARIANTS, BASE, FEDERATED, FORKS, PROMOTED, ROTATIONS, SWITCHED, VARIANTS, Variant
+from .commits import ALL_VARIANTS, BASE, FEDERATED_VARIANTS, FORKS, PROMOTED, ROTATIONS, SWITCHED, VARIANTS, Variant
 from .installer import SimulatedMachine
 from .model import IS_BLOCKED, Agent, BrokenPromise, Store
 from .replication import HAND_MADE
@@ -554,7 +554,7 @@ def invent_disaster(generator: random.Random, variant: Variant, generation: int)
 
 def invent_federation_events(generator: random.Random) -> Iterator[Event]:
     """Three datacenters, with faults in each and between them."""
-    variant, generation = generator.choice(FEDERATED), 0
+    variant, generation = generator.choice(FEDERATED_VARIANTS), 0
     second = SecondOperator(generator)
     yield Event("deploy", {"variant": variant, "new_cluster": True})
     for _ in range(generator.randint(3, 8)):
@@ -580,7 +580,7 @@ def invent_federation_events(generator: random.Random) -> Iterator[Event]:
             arguments.update(new_cluster=True, accept={"data-lost"})
         else:
             variant, generation = (
-                generator.choice(FEDERATED),
+                generator.choice(FEDERATED_VARIANTS),
                 min(len(ROTATIONS), generation + generator.choice([0, 0, 1])),
             )
             arguments.update(variant=variant, generation=generation, asks=generator.random() < 0.3)
