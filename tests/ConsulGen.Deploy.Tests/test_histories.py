@@ -41,15 +41,27 @@ class Gates(Case):
         self.delay_first_results(passes=False)
         self.succeeds(self.story.deploy(commits.BAD_SLOW_CHECK), "Reload web1", "Reload web2")
 
-    def test_nobody_waits_for_a_check_that_has_failed_with_output(self) -> None:
-        def add_output(call: StoreCall, name: str, node: dict[str, Any]) -> list[dict[str, Any]]:
-            return [{**check, "Output": "connection refused"} for check in list_checks(call, name, node)]
+    def test_the_wait_for_a_first_result_lasts_as_long_as_the_old_interval(self) -> None:
+        self.delay_first_results(passes=True)
+        with self.listing_checks_with(Interval="30s"):
+            self.fails(self.story.deploy(commits.BAD_CHECK), "web1 fails the health check", "rolled back")
 
-        self.delay_first_results(passes=False)
-        list_checks, start = StoreCall.list_checks, self.story.world.now
-        with mock.patch.object(StoreCall, "list_checks", add_output):
-            self.succeeds(self.story.deploy(commits.BAD_SLOW_CHECK), "Start or fix that service")
-        self.assertLess(self.story.world.now - start, 25)
+    def test_nobody_waits_for_a_check_that_has_failed_or_that_no_agent_runs(self) -> None:
+        for fields in ({"Output": "connection refused"}, {"Type": "ttl"}, {"Type": "maintenance"}):
+            self.setUp()
+            self.delay_first_results(passes=False)
+            start = self.story.world.now
+            with self.listing_checks_with(**fields):
+                self.succeeds(self.story.deploy(commits.BAD_SLOW_CHECK))
+            self.assertLess(self.story.world.now - start, 25, fields)
+
+    def listing_checks_with(self, **fields: str) -> AbstractContextManager[object]:
+        list_checks = StoreCall.list_checks
+
+        def add_fields(call: StoreCall, name: str, node: dict[str, Any]) -> list[dict[str, Any]]:
+            return [{**check, **fields} for check in list_checks(call, name, node)]
+
+        return mock.patch.object(StoreCall, "list_checks", add_fields)
 
     def delay_first_results(self, passes: bool) -> None:
         """The clients have just started, and run their checks in 25 seconds."""

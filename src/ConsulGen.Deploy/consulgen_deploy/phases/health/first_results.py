@@ -7,7 +7,7 @@ gate tolerates checks that failed before a change, so it would take a broken cha
 from __future__ import annotations
 
 import contextlib
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Iterator, Sequence, Set
 from functools import partial
 
 from ...consul.api import Api, call
@@ -18,7 +18,9 @@ from ...policy.facts import Facts
 from ...policy.host_actions import list_changed_checks
 from ...run.run import Run
 from ..step import Step
-from .checks import AGENT_CHECKS, CHECK_FIELDS
+from .checks import AGENT_CHECKS, CHECK_FIELDS, Check, count_check_seconds
+
+PASSIVE_TYPES = ("ttl", "alias", "maintenance")  # An agent doesn't run checks of these types.
 
 
 def decide_first_results(facts: Facts) -> Iterator[Step]:
@@ -31,30 +33,47 @@ def decide_first_results(facts: Facts) -> Iterator[Step]:
 
 
 def await_first_results(run: Run, datacenter: str, hosts: Sequence[Host]) -> None:
-    """Waits at most as long as the health gate will for the new checks. What is still critical then counts as failing.
+    """Waits at most until each of the old checks must have run. What is still critical then counts as failing.
 
     The catalog can lack the output of a failing check: an agent reports a new output without a new status only after
     `check_update_interval` (agent/local/state.go, UpdateCheck).
     """
-    changed = {host.node.lower(): list_changed_checks(run.observed, run.state, host) for host in hosts}
-    seconds = max(host.checks[name]["seconds"] for host in hosts for name in changed[host.node.lower()])
-    if not seconds:  # No agent runs the new checks, such as those with a TTL.
-        return
-    read = partial(read_missing_results, run.connections.apis[datacenter], changed)
+    changed = {
+        (host.node.lower(), service): host.checks[service]["seconds"]
+        for host in hosts
+        for service in list_changed_checks(run.observed, run.state, host)
+    }
+    read_missing = partial(read_checks_without_result, run.connections.apis[datacenter], changed.keys())
+
+    def describe_missing() -> list[str]:
+        return [f"{check['Node']} hasn't run the health check {check['CheckID']} yet" for check in read_missing()]
+
     with contextlib.suppress(TimedOut):
-        run.connections.wait_until("the first results of health checks", read, seconds)
+        missing = run.connections.retry(f"{datacenter} to answer", read_missing)
+        if not missing:
+            return
+        # Old versions of Consul don't list the interval. The new check's is the best guess then.
+        guesses = [changed[identify_service(check)] for check in missing if not check.get("Interval")]
+        seconds = max([count_check_seconds(missing), *guesses])
+        run.connections.wait_until("the first results of health checks", describe_missing, seconds)
 
 
-def read_missing_results(api: Api, changed: Mapping[str, Sequence[str]]) -> list[str]:
-    """Returns a sentence for each check that is critical without an output. Raises ApiError.
+def read_checks_without_result(api: Api, services: Set[tuple[str, str]]) -> list[Check]:
+    """Returns the checks of these services that an agent runs, and that are critical without an output.
 
-    changed: the names of the services whose checks count, by the name of their node in lower case.
+    Raises ApiError.
     """
     [critical] = api.read(call("GET", "health/state/critical", fields=("Node", *CHECK_FIELDS)))
     return [
-        f"{check['Node']} has no result of the health check {check['CheckID']} yet"
+        check
         for check in critical or []
-        if check["ServiceName"] in changed.get(check["Node"].lower(), ())
+        if identify_service(check) in services
         and check["CheckID"] not in AGENT_CHECKS
+        and check["Type"] not in PASSIVE_TYPES
         and not check["Output"]
     ]
+
+
+def identify_service(check: Check) -> tuple[str, str]:
+    """Returns the name of the check's node in lower case, and that of its service."""
+    return check["Node"].lower(), check["ServiceName"]
