@@ -27,6 +27,7 @@ Check = dict[str, Any]  # an item in the answer of /v1/health/node
 CHECK_FIELDS = ("CheckID", "Name", "Status", "ServiceName", "Output", "Type", "Interval", "CreateIndex", "ModifyIndex")
 MAINTENANCE_CHECK = "_node_maintenance"  # This check is critical during maintenance, and says nothing about health.
 AGENT_CHECKS = (MAINTENANCE_CHECK, "serfHealth")  # Consul itself sets these checks, and no agent runs them.
+PASSIVE_TYPES = ("ttl", "alias", "maintenance")  # An agent doesn't run checks of these types.
 CHECK_TIMEOUT_SECONDS = 10  # Consul's default
 UNIT_SECONDS = {"h": 3600, "m": 60, "s": 1, "ms": 0.001}
 
@@ -91,7 +92,7 @@ def count_check_seconds(checks: Sequence[Check]) -> int:
     """Returns the time after which an agent has run each of these checks. Old versions don't list the interval."""
     longest = 0
     for check in checks:
-        if check["Type"] not in ("ttl", "alias"):
+        if check["Type"] not in PASSIVE_TYPES:
             parts = re.findall(r"([\d.]+)(ms|[hms])", check.get("Interval") or "")
             interval = sum(float(number) * UNIT_SECONDS[unit] for number, unit in parts)
             longest = max(longest, math.ceil(interval) + CHECK_TIMEOUT_SECONDS)

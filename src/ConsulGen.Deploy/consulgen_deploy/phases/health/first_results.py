@@ -18,9 +18,7 @@ from ...policy.facts import Facts
 from ...policy.host_actions import list_changed_checks
 from ...run.run import Run
 from ..step import Step
-from .checks import AGENT_CHECKS, CHECK_FIELDS, Check, count_check_seconds
-
-PASSIVE_TYPES = ("ttl", "alias", "maintenance")  # An agent doesn't run checks of these types.
+from .checks import AGENT_CHECKS, CHECK_FIELDS, PASSIVE_TYPES, Check, count_check_seconds
 
 
 def decide_first_results(facts: Facts) -> Iterator[Step]:
@@ -38,12 +36,12 @@ def await_first_results(run: Run, datacenter: str, hosts: Sequence[Host]) -> Non
     The catalog can lack the output of a failing check: an agent reports a new output without a new status only after
     `check_update_interval` (agent/local/state.go, UpdateCheck).
     """
-    changed = {
+    new_seconds = {
         (host.node.lower(), service): host.checks[service]["seconds"]
         for host in hosts
         for service in list_changed_checks(run.observed, run.state, host)
     }
-    read_missing = partial(read_checks_without_result, run.connections.apis[datacenter], changed.keys())
+    read_missing = partial(read_checks_without_result, run.connections.apis[datacenter], new_seconds.keys())
 
     def describe_missing() -> list[str]:
         return [f"{check['Node']} hasn't run the health check {check['CheckID']} yet" for check in read_missing()]
@@ -53,7 +51,7 @@ def await_first_results(run: Run, datacenter: str, hosts: Sequence[Host]) -> Non
         if not missing:
             return
         # Old versions of Consul don't list the interval. The new check's is the best guess then.
-        guesses = [changed[identify_service(check)] for check in missing if not check.get("Interval")]
+        guesses = [new_seconds[identify_service(check)] for check in missing if not check.get("Interval")]
         seconds = max([count_check_seconds(missing), *guesses])
         run.connections.wait_until("the first results of health checks", describe_missing, seconds)
 
