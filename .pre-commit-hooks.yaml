@@ -2,8 +2,9 @@
 # builds it outside of releases.
 - id: consulgen-check
   name: check the Consul inventories and their bundles
-  description: For other inventories than inventory.yml and inventories/*.yml, set args and files.
+  description: For other inventories than inventory.yml and inventories/*.yml, name them in args.
   entry: packaging/ci/consulgen check --quiet
   language: script
   pass_filenames: false
-  files: ^(inventory\.yml$|inventories/|output/|secrets/)
+  # An inventory can include any file of the repository, so no pattern finds all changes.
+  always_run: true

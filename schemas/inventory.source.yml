@@ -10,6 +10,8 @@
 #     x-rule               the lint rule that reports a mismatch
 #     x-secret             the value must be a reference to a secret
 #     x-used-by            the HostKinds that use an inherited key
+#
+# EditorSchemaGenerator adds what only editors check, as `allOf` and `$defs`. Examples with a mapping become x-examples.
 $schema: http://json-schema.org/draft-07/schema#
 title: ConsulGen inventory
 description: An inventory of Consul hosts, from which consulgen builds all configuration files.
@@ -31,8 +33,8 @@ properties:
     examples: [base.yml]
   id:
     description: >-
-      Tells inventories with the same name apart: a deployment refuses the state of another `id`. `init` and `import`
-      write a random one. Never copy it into another inventory.
+      Tells inventories with the same name apart: commands refuse the secrets and the deployment state of another `id`.
+      `init` and `import` write a random one. Never copy it into another inventory.
     type: [string, "null"]
     examples: [f50c9d2e]
   imported_from:
@@ -48,7 +50,9 @@ properties:
     type: [boolean, "null"]
     default: false
   name:
-    description: Name of the bundle and its directory. By default, the file's name without its extension.
+    description: >-
+      Name of the cluster's bundle and of its directory of secrets. Each inventory needs its own. By default, the file's
+      name without its extension.
     type: [string, "null"]
     examples: [prod]
   header:
@@ -416,6 +420,11 @@ definitions:
         items: { type: string }
         x-words: a list of trait names
         examples: [[vault, monitored]]
+      hosts_from:
+        description: >-
+          Gives the trait to the selected hosts, if a group has taken them from the same file. A host's traits from a
+          file apply in alphabetical order.
+        $ref: "#/definitions/hosts_from"
     additionalProperties: false
 
   acl:
@@ -514,7 +523,7 @@ definitions:
               type: [string, "null"]
               examples: [policies/legacy.hcl]
           additionalProperties: true
-        examples: [{ billing: { key_prefix: { billing/: write } } }]
+        examples: [{ billing: { key_prefix: { billing/: write } }, legacy: { file: policies/legacy.hcl } }]
       roles:
         description: Your own roles, by name. Only at the top of the inventory.
         type: [object, "null"]
@@ -886,9 +895,10 @@ definitions:
         default: true
       install:
         description: >-
-          Where the binary comes from. `download`: the playbook downloads and verifies it. `local`: it copies your file,
-          from `consulgen_binaries`. `external`: a package or an image provides it, and the playbook only compares the
-          release.
+          Where the binary comes from. `download`: a deployment downloads and verifies it. `local`: it copies your file,
+          from `apply --binaries DIR`. `external`: a package or an image provides it at `binary`, and a deployment only
+          compares the version.
+        x-expected: "`download`, `local` for your own file, or `external` for a package or an image"
         type: [string, "null"]
         enum: [download, local, external, null]
         default: download
@@ -915,6 +925,7 @@ definitions:
     description: The text after the directive's name. A list repeats the directive, and null removes it.
     type: [string, integer, number, boolean, array, "null"]
     items: { type: [string, integer, number, boolean] }
+    x-words: a single value, or a list of them
 
   dns_forward:
     description: The hosts' DNS resolver. It forwards queries for Consul's names to the local agent.
@@ -1084,7 +1095,8 @@ definitions:
 
   hosts_from:
     description: >-
-      Takes the hosts of a group from a file. Without group and output, the file maps names to addresses or variables.
+      Takes hosts from a JSON file: an export of Ansible with `group`, an output of Terraform with `output`, or else a
+      map from names to addresses or variables. `consulgen init --from` sets it up for Ansible.
     type: [object, "null"]
     properties:
       file: &hosts_from_file
@@ -1101,6 +1113,16 @@ definitions:
         description: An output of `terraform output -json` that maps names to addresses or objects.
         type: [string, "null"]
         examples: [consul_servers]
+      where: &hosts_from_where
+        description: >-
+          Selects only hosts whose variables have these values. A list allows several, and null in a list stands for a
+          missing variable.
+        type: [object, "null"]
+        additionalProperties:
+          type: [string, integer, boolean, array, "null"]
+          items: { type: [string, integer, boolean, "null"] }
+          x-words: a value or a list of values
+        examples: [{ consul_node_role: [server, bootstrap] }]
       address: &hosts_from_address
         description: >-
           The variable with a host's address. Dots lead into mappings. By default, ansible_host with group, and address
@@ -1122,6 +1144,7 @@ definitions:
     type: [object, "null"]
     properties:
       file: *hosts_from_file
+      where: *hosts_from_where
       address: *hosts_from_address
       zone: *hosts_from_zone
       short_names: *short_names
@@ -1963,7 +1986,9 @@ definitions:
         description: A file on the host. The path can contain placeholders such as ${node_name}.
         type: string
         pattern: '^/([A-Za-z0-9._@+,=:/ -]|\$\{[A-Za-z0-9_.]+\})+$'
-        x-expected: an absolute path of letters, digits, spaces and "._@+,=:-"
+        x-expected: >-
+          an absolute path on the hosts, of letters, digits, spaces and "._@+,=:-". For a file on your own machine, use
+          `command: [cat, FILE]` instead
         examples: [/etc/consul.d/mgmt.token, "/etc/consul.d/${node_name}.token"]
       value:
         description: The secret itself. It ends up in the bundle and in Git, so lint warns about it.

@@ -13,6 +13,8 @@ public static class Linter
 
     private const string UnusedSuppression = "unused-suppression";
 
+    private const string WrongType = "wrong-type";
+
     /// <summary>
     /// Runs all rules in parallel, and adds their findings in a fixed order. <see cref="Finish"/> sets the severities.
     /// </summary>
@@ -56,15 +58,21 @@ public static class Linter
     /// <summary>The visible findings with their severities, sorted, without duplicates.</summary>
     public static ImmutableArray<Finding> Finish(FindingBag findings, LintSettings settings, Suppressions suppressions)
     {
-        List<Finding> shown = [.. findings.Findings.Where(IsShown), .. FindUnusedSuppressions(settings, suppressions)];
-        var combined = shown
+        // A value of the wrong type also fails the checks of its content, but is only one mistake.
+        var mistyped = findings.Findings.Where(f => f.Rule == WrongType).Select(f => f.Span).ToHashSet();
+        var shown = findings
+            .Findings.Where(IsShown)
+            .Where(f => f.Rule == WrongType || !mistyped.Contains(f.Span))
             .Select(f => f with { Severity = settings.SeverityOf(settings.Rules[f.Rule]) ?? f.Severity })
-            .GroupBy(WithoutDetails)
-            .Select(Combine);
+            .ToList();
+        shown.AddRange(FindUnusedSuppressions(settings, suppressions));
+        var combined = shown.GroupBy(WithoutDetails).Select(Combine);
         var limited = combined.GroupBy(f => (f.Rule, f.Span)).SelectMany(LimitPerPosition);
         ImmutableArray<Finding> sorted =
         [
-            .. limited.OrderBy(f => settings.Rules[f.Rule].ComesLast).ThenBy(f => f, Comparer<Finding>.Create(Compare)),
+            .. limited
+                .OrderBy(f => settings.Rules[f.Rule].IsAboutReleaseAge)
+                .ThenBy(f => f, Comparer<Finding>.Create(Compare)),
         ];
         var isComplete = sorted.Length <= Limits.Findings && findings.FirstOmitted is null;
         return isComplete ? sorted : Limit(sorted, findings.FirstOmitted);
@@ -81,12 +89,13 @@ public static class Linter
 
     private static IEnumerable<Finding> FindUnusedSuppressions(LintSettings settings, Suppressions suppressions)
     {
+        var severity = settings.SeverityOf(settings.Rules[UnusedSuppression]) ?? Severity.Warning;
         var unusedEntries = settings.Unused.Where(entry => entry.Rule != UnusedSuppression);
         foreach (var (span, rule) in suppressions.Unused.Concat(unusedEntries))
             if (!settings.Rules[rule].ComparesInventories && !settings.Ignores(UnusedSuppression))
                 yield return new Finding(
                     UnusedSuppression,
-                    Severity.Warning,
+                    settings.Rules[rule].IsAboutReleaseAge ? Severity.Info : severity,
                     span,
                     $"You ignore the rule `{rule}` here, but it has nothing to report. This could hide a future "
                         + "mistake.",

@@ -31,6 +31,6 @@ public sealed record SecretsRequest(IExternalSecrets External, string SecretsCom
     /// <summary>What takes the <see cref="Step"/>: <c>ca</c>, hosts, tokens, groups, or <see cref="All"/>.</summary>
     public ImmutableArray<string> Names { get; init; } = [];
 
-    /// <summary>Whether to record <see cref="SecretIndex.Servers"/>, for an inventory with the default name.</summary>
-    public bool RecordsServers { get; init; }
+    /// <inheritdoc cref="SecretIndex.Inventory"/>
+    public string? Inventory { get; init; }
 }

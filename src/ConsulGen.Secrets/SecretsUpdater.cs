@@ -53,7 +53,8 @@ public static class SecretsUpdater
         var clusters = stored.OpenClusters(topology, now);
         if (request.RefusesExisting && clusters.TrueForAll(cluster => cluster.Store.Index is not null))
             throw new SecretsException(
-                $"{stored.Directory.Describe()} already has the secrets of {topology.Name}. Leave out --new-cluster."
+                $"{stored.Directory.Describe()} already has the secrets of {topology.Name}, so this isn't a new "
+                    + "cluster. For a second cluster, give its inventory another `name`."
             );
 
         var readsAgentFiles = sources.Exists(source => source.Store.Index is null);
@@ -127,7 +128,9 @@ public static class SecretsUpdater
             Format = SecretIndex.OwnFormat,
             RotatesAll = RotatesAll(context) ? true : null,
             Datacenter = context.Required.Directory is "" ? null : context.Required.Directory,
-            Servers = context.Request.RecordsServers ? [.. StoredSecrets.ListServers(context.Required)] : null,
+            Inventory = context.Request.Inventory,
+            InventoryId = topology.Identity.Id is "" ? context.Store.Index?.InventoryId : topology.Identity.Id,
+            Servers = [.. ServerEndpoints.List(context.Required.Datacenters)],
         };
     }
 

@@ -16,6 +16,22 @@ public sealed record StoredSecrets(IReadOnlyDirectory Directory, AnsibleVault? V
         );
     }
 
+    /// <summary>Reads the indexes of all clusters in the directory. It leaves out damaged ones.</summary>
+    public List<SecretIndex> ReadIndexes()
+    {
+        // The operation that follows reports a damaged index.
+        var ignored = new ProblemCollector();
+        var names = ignored.Run(() => Directory.ListDirectories().ToList()) ?? [];
+        var indexes = names.Prepend("").Select(name => ignored.Run(() => ReadIndex(name)));
+        return [.. indexes.OfType<SecretIndex>()];
+
+        SecretIndex? ReadIndex(string name)
+        {
+            var directory = Directory.OpenDirectory(name);
+            return directory.Has(SecretFiles.Index) ? new SecretStore(directory).Index : null;
+        }
+    }
+
     /// <summary>Opens each cluster that needs secrets.</summary>
     /// <inheritdoc cref="OpenCluster"/>
     internal List<StoredCluster> OpenClusters(Topology topology, DateTimeOffset? now = null)
@@ -48,17 +64,8 @@ public sealed record StoredSecrets(IReadOnlyDirectory Directory, AnsibleVault? V
                     $"{other.Directory} has the secrets of {index.Datacenter ?? "all datacenters"}, and the inventory "
                         + $"needs those of {required.Datacenters[0].Name} in {store.Directory}. Move the files."
                 );
-            if (!isSibling && index.Servers is [_, ..] servers && !servers.Intersect(ListServers(required)).Any())
-                throw new SecretsException(
-                    $"{other.Directory} has the secrets of a cluster with other servers. Give each inventory a `name`. "
-                        + $"If all servers have moved, delete \"servers\" in {other.IndexPath}."
-                );
         }
 
         return store;
     }
-
-    /// <summary>The addresses for <see cref="SecretIndex.Servers"/>.</summary>
-    internal static IEnumerable<string> ListServers(ClusterSecrets cluster) =>
-        cluster.Datacenters.SelectMany(d => d.Servers).Select(s => s.Address);
 }

@@ -29,7 +29,7 @@ from consulgen_deploy.objects.acl_items import create_links
 from consulgen_deploy.objects.tokens import leave_out_imported_tokens, read_lost_rights
 from consulgen_deploy.policy.observations import Snapshot
 from consulgen_deploy.policy.reachability import is_other_address
-from consulgen_deploy.run.run import Run
+from consulgen_deploy.run.run import Run, open_secrets
 from consulgen_deploy.run.stores import CHUNK_LENGTH, KvStore
 
 from simulator import commits
@@ -74,6 +74,18 @@ class Reading(Case):
         directory = shutil.copytree(FIXTURES / "secrets0", self.directory / "secrets")
         change(Path(directory))
         return secrets.Secrets("prod", self.contract.clusters[0], directory, secrets.decrypt_with_command)
+
+    def test_the_secrets_of_another_id_are_refused(self):
+        directory = shutil.copytree(FIXTURES / "secrets0", self.directory / "secrets")
+        index = directory / "index.json"
+        index.write_text(index.read_text().replace("{", '{"inventory_id": "a1",', 1))
+        options = Options(secrets=str(directory))
+        environment = mock.Mock(decrypt=secrets.decrypt_with_command, unsaved_secrets={})
+        for own_id in ("", "a1"):
+            with mock.patch.object(self.contract, "id", own_id):
+                self.assertIn("dc1", open_secrets(self.contract, options, environment))
+        with mock.patch.object(self.contract, "id", "b2"), self.refuses("belongs to another inventory"):
+            open_secrets(self.contract, options, environment)
 
     def test_a_value_must_match_the_index(self):
         found = self.open_secrets(lambda directory: (directory / "gossip.key").write_text("<<<<<<< HEAD\n"))

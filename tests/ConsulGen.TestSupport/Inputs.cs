@@ -29,6 +29,21 @@ internal static class Inputs
             }
             """
         ),
+        new(
+            "roles.json",
+            """
+            {
+              "_meta": { "hostvars": {
+                "node1": { "ansible_host": "10.0.0.1", "consul_node_role": "bootstrap" },
+                "node2": { "ansible_host": "10.0.0.2", "consul_node_role": "server" },
+                "node3": { "ansible_host": "10.0.0.3", "consul_node_role": "server" },
+                "web1": { "ansible_host": "10.0.1.1", "consul_node_role": "client" },
+                "web2": { "ansible_host": "10.0.1.2" }
+              } },
+              "consul_instances": { "hosts": ["node1", "node2", "node3", "web1", "web2"] }
+            }
+            """
+        ),
     ];
 
     /// <summary>Lints each text only once, because several tests read the same examples.</summary>

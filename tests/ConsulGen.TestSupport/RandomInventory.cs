@@ -129,7 +129,7 @@ internal sealed partial class RandomInventory(int seed, int most = 3)
 
     private JsonNode? Of(JsonObject schema, int depth)
     {
-        if (schema["examples"] is JsonArray { Count: > 0 } examples && _random.Next(4) > 0)
+        if ((schema["x-examples"] ?? schema["examples"]) is JsonArray { Count: > 0 } examples && _random.Next(4) > 0)
             return Changed(Pick(examples)?.DeepClone());
         if (schema["$ref"] is { } reference)
             return Of(Part(reference.GetValue<string>().Split('/')[^1]), depth);

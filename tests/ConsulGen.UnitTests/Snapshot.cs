@@ -30,8 +30,6 @@ internal static class Snapshot
     public static SettingsTask Check(string text, string name, string extension = "txt")
     {
         var path = Path.Join(Cases.DirectoryPath, name);
-        // Otherwise, each new key of the inventory would change all snapshots with an unknown key.
-        text = Regex.Replace(text, @"(Use one of these keys: \S*acl\S*, )[^.]*\.", "$1and so on.");
         // Verify doesn't accept an empty text.
         return Verify(text.Length > 0 ? text : "(nothing)\n", extension)
             .DisableScrubbers()

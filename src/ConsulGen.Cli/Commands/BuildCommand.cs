@@ -47,12 +47,8 @@ internal static class BuildCommand
 
     private static int Build(string path, Compilation compilation, BuildOptions options, CliContext context)
     {
-        var code = FindingReport.Write(
-            [compilation],
-            new TextFormat(context.UseColor(options.Color)),
-            options,
-            context
-        );
+        var format = new TextFormat(context.UseColor(options.Color)) { SumsUpAgeBelow = options.FailOn };
+        var code = FindingReport.Write([compilation], format, options, context);
         if (code != ExitCode.Ok)
             return code;
         // With --fail-on above error, the inventory can still have errors.
@@ -61,9 +57,9 @@ internal static class BuildCommand
         if (options.Output.Length == 0)
             throw new InputException("--output is empty. To write to this directory, use --output .");
 
-        return options.Check
-            ? Check(new SecretsArguments(compilation.Topology!, path), bundle, options, context)
-            : Write(bundle, options, context);
+        var secrets = new SecretsArguments(compilation.Topology!, path);
+        new Ownership(secrets.Topology, path, context).RequireOwnBundle(Target(options, bundle), secrets.Directory);
+        return options.Check ? Check(secrets, bundle, options, context) : Write(bundle, options, context);
     }
 
     private static int Check(SecretsArguments secrets, Bundle bundle, BuildOptions options, CliContext context)

@@ -200,6 +200,7 @@ internal sealed class ClusterImport(ImportOptions options, CliContext context)
         if (topology.RequiredSecrets.IsEmpty)
             return;
         var arguments = new SecretsArguments(topology, options.Output!, output);
+        arguments.RequireOwn(context);
         var request = arguments.CreateRequest(context) with { From = new LocalDirectory(collected) };
         using var transaction = new SecretsTransaction(arguments, context);
         var problems = transaction.Save(transaction.Prepare(request)).Select(problem => problem.Message).ToList();

@@ -116,10 +116,14 @@ internal static class ExplainCommand
     private static int ListKnownBugs(ConsulVersion version, CliContext context)
     {
         var issues = KnownIssue.In(version);
-        context.Out.WriteLine($"# Consul {version}\n\nIt has {Quantity.Format(issues.Length, "known bug")}.");
+        context.Out.WriteLine($"# Consul {version}");
+        context.Out.WriteLine();
+        context.Out.WriteLine($"It has {Quantity.Format(issues.Length, "known bug")}.");
         foreach (var issue in issues)
         {
-            context.Out.WriteLine($"\n- {issue.Consequence}\n  affects: {issue.Condition}");
+            context.Out.WriteLine();
+            context.Out.WriteLine($"- {issue.Consequence}");
+            context.Out.WriteLine($"  affects: {issue.Condition}");
             if (issue.FixedIn is { } fix)
                 context.Out.WriteLine($"  fixed in: {fix.FirstAfter(version)}");
             if (issue.Workaround is { } workaround)

@@ -61,6 +61,7 @@ internal static class ExportCommand
                 .ToList();
         hosts.AddRange(servers);
         var arguments = new SecretsArguments(topology, options.Inventory, options.Secrets, options.VaultPasswordFile);
+        arguments.RequireOwn(context);
         var stored = arguments.Open(arguments.FindVault(context));
         var directory = new ExportDirectory(options.Output, topology.Name);
         var exporter = new SecretsExporter(topology, export, stored, directory.FindSecret, context.Progress);

@@ -27,8 +27,12 @@ internal static class InspectCommand
     {
         if (options.Format is not ("text" or "json"))
             return context.RefuseFormat(options.Format, "text", "json");
+        var path = options.Inventory;
+        var looksLikeHost = NamePatterns.IsNode(path) && !InventoryInput.IsPartOfDirectory(path);
+        if (looksLikeHost && options.Host is null && !Path.Exists(path))
+            throw new InputException($"There is no file {path}. To show a host, run: consulgen inspect --host {path}");
         // Skip the lint rules. They don't change the output, and for 10,000 hosts they take half of the time.
-        var input = InventoryInput.Read(options.Inventory, context);
+        var input = InventoryInput.Read(path, context);
         var compilation = InventoryCompiler.Compile(input, new CompileOptions { Lint = false });
         if (compilation.Topology is not { } topology)
         {
@@ -37,7 +41,7 @@ internal static class InspectCommand
         }
 
         if (compilation.HasErrors)
-            context.Note("The inventory has errors. To see them, run: consulgen lint " + options.Inventory);
+            context.Note("The inventory has errors. To see them, run: consulgen lint " + path);
         var hosts = topology.Datacenters.SelectMany(d => d.Agents.Concat<Host>(d.LoadBalancers)).ToList();
         if (options.Host is { } asked)
         {

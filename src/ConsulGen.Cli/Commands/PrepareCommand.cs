@@ -1,4 +1,5 @@
 using CommandLine;
+using ConsulGen.Core.Text;
 
 namespace ConsulGen.Cli.Commands;
 
@@ -19,9 +20,12 @@ internal static class PrepareCommand
     public static int Run(PrepareOptions options, CliContext context)
     {
         using var workspace = Workspace.Prepare(options, _ => options.NewCluster, context);
-        new TextFormat(context.UseColor(options.Color)).Write([workspace.Inventory], context.Out);
+        var format = new TextFormat(context.UseColor(options.Color)) { SumsUpAgeBelow = Severity.Error };
+        format.Write([workspace.Inventory], context.Out);
         workspace.Save();
         SecretsReport.PrintChanges(workspace.SecretsUpdate.Changes, context);
+        foreach (var schema in EditorSchema.Update(workspace.Inventory.YamlFiles))
+            context.Note($"Updated {schema} for your editor.");
         var saved = workspace.DescribeSaved(mayCommit: true);
         context.Note(saved.Length > 0 ? saved : $"{workspace.BundleDirectory} is up to date.");
         return ExitCode.Ok;

@@ -93,6 +93,7 @@ internal static class SecretsCommand
         }
 
         var arguments = new SecretsArguments(topology, options.Inventory, options.Output, options.VaultPasswordFile);
+        arguments.RequireOwn(context);
         if (options.From is { } from && !Directory.Exists(from))
             return Fail([new SecretsProblem($"{from} is not a directory.")], context);
         if (options.Show is { } name)

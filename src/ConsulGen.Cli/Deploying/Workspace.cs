@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using ConsulGen.Core.Bundles;
 using ConsulGen.Core.Formats;
 using ConsulGen.Core.Inventories;
@@ -71,8 +70,9 @@ internal sealed class Workspace : IDisposable
     /// <exception cref="DeployException">The inventory or the secrets have a problem.</exception>
     public static Workspace Prepare(WorkspaceOptions options, Func<Topology, bool> mayCreateSecrets, CliContext context)
     {
-        var workspace = Compile(options, path => ExportHosts(path, options, context), context);
+        var workspace = Compile(options, path => AnsibleExport.Run(path, options.VaultPasswordFile, context), context);
         VersionPin.Check(workspace.BundleDirectory, options.AllowDowngrade);
+        workspace.RequireOwnBundle();
         try
         {
             workspace.UpdateSecrets(mayCreateSecrets(workspace.Topology));
@@ -121,6 +121,7 @@ internal sealed class Workspace : IDisposable
     /// <summary>Writes the secrets first, because nothing could create them again.</summary>
     public void Save()
     {
+        RequireOwnBundle();
         if (_transaction is not null)
             ThrowIfAny(_transaction.Save(SecretsUpdate));
         Dispose();
@@ -167,43 +168,24 @@ internal sealed class Workspace : IDisposable
         var input = InventoryInput.Read(options.Inventory, context);
         var inventory = InventoryCompiler.Compile(input, new CompileOptions { ExportHosts = export });
         if (inventory.Build(new DeployEmitter()) is { } bundle)
-            return new Workspace(options, inventory, bundle, context);
+        {
+            var workspace = new Workspace(options, inventory, bundle, context);
+            workspace.Secrets.RequireOwn(context);
+            return workspace;
+        }
+
         new TextFormat(context.UseColor(options.Color)).Write([inventory], context.Out);
         context.Out.Flush();
         const string Message = "The inventory has errors. Nothing was changed.";
         throw inventory.Topology is null ? new InputException(Message) : new DeployException(Message);
     }
 
-    private static string ExportHosts(string path, WorkspaceOptions options, CliContext context)
-    {
-        EngineProcess.RequireUnix("Exporting hosts from Ansible");
-        // ansible-core 2.22 masks parts of what it displays. --output gets the data, and a pipe keeps it off the disk.
-        string[] arguments = ["-i", UserPath.ExpandHome(path), "--list", "--output", "/dev/stdout"];
-        var start = new ProcessStartInfo("ansible-inventory", arguments);
-        start.Environment["ANSIBLE_VERBOSE_TO_STDERR"] = "true";
-        // Otherwise, Ansible only warns about an inventory that it can't read.
-        start.Environment["ANSIBLE_INVENTORY_ANY_UNPARSED_IS_FAILED"] = "true";
-        start = VaultPasswords.WithPassword(start, options.VaultPasswordFile);
-        // Otherwise, Ansible also reads host_vars and group_vars in the current directory. A deployment doesn't.
-        var empty = Directory.CreateTempSubdirectory("consulgen-");
-        start.ArgumentList.Add("--playbook-dir=" + empty.FullName);
-        var result = context.Progress.Pause(() => ExternalProgram.Run(start, input: ""));
-        empty.Delete(recursive: true);
-        if (result.ExitCode != 0)
-        {
-            var details = AnsibleVersion.ExplainFailure(start.FileName, result.Error);
-            throw new DeployException($"Can't export the hosts of {path}. Nothing was changed.", details);
-        }
-
-        // A warning can mean that Ansible has skipped some hosts.
-        if (result.Error.Length > 0)
-            context.Error.Write($"Ansible says about {path}:\n{result.Error}\n");
-        return result.Output;
-    }
-
     /// <summary>Whether the file has this text. Git can have converted its line ends.</summary>
     private static bool IsOnDisk(SourceText file) =>
         File.Exists(file.Path) && File.ReadAllText(file.Path).ReplaceLineEndings() == file.Text.ReplaceLineEndings();
+
+    private void RequireOwnBundle() =>
+        new Ownership(Topology, _options.Inventory, _context).RequireOwnBundle(BundleDirectory, SecretsDirectory);
 
     private void NoteChanges(BundleChanges changes)
     {

@@ -70,7 +70,8 @@ internal static class InventoryInput
                 .Select(path => new SourceText(LocalPath.Join(directory, path), "")),
         ];
 
-        static bool IsForOtherTool(string name) => name is ['.', ..] or "group_vars" or "host_vars";
+        static bool IsForOtherTool(string name) =>
+            name is ['.', ..] or "group_vars" or "host_vars" or EditorSchema.FileName;
     }
 
     /// <summary>The directories in which Ansible would look for variables, in ordinal order.</summary>

@@ -1,7 +1,6 @@
 # Three servers and two clients, two nginx load balancers, and Prometheus, which finds services through Consul.
 # To explain a key, run: consulgen explain KEY
 consulgen: 1
-name: consul
 
 consul:
   version: @@@@@                      # the Consul release that you run

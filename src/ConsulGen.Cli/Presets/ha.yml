@@ -1,7 +1,6 @@
 # Three servers and two clients, with encryption and ACLs. It tolerates one server failure.
 # To explain a key, run: consulgen explain KEY
 consulgen: 1
-name: consul
 
 consul:
   version: @@@@@                      # the Consul release that you run
@@ -25,8 +24,7 @@ datacenters:
     # firewall: nftables              # or firewalld, ufw
     # networks: [10.0.0.0/16]         # firewalls accept these, and don't list each agent
     servers:
-      # hosts_from: { file: hosts.json, group: consul }   # or take them from `ansible-inventory --list`
-      hosts:
+      hosts:                          # or take them from Ansible: consulgen init --from hosts.ini
         server1: { address: 10.0.0.1, zone: a }
         server2: { address: 10.0.0.2, zone: b }
         server3: { address: 10.0.0.3, zone: c }

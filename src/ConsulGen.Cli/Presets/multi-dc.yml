@@ -1,7 +1,6 @@
 # Two datacenters joined over the WAN, with one gossip key, one CA, and ACLs from dc1.
 # Check it with: consulgen lint FILE --profile production. To explain a key, run: consulgen explain KEY
 consulgen: 1
-name: consul
 
 consul:
   version: @@@@@                      # the Consul release that you run

@@ -1,7 +1,6 @@
 # Three servers on one machine, for learning. Each has its own ports, files and unit.
 # To explain a key, run: consulgen explain KEY
 consulgen: 1
-name: consul
 
 consul:                               # each agent needs its own paths
   version: @@@@@                      # the Consul release that you run

@@ -1,7 +1,6 @@
 # A production cluster: three servers in three zones, encrypted gossip, TLS, and ACLs that deny by default.
 # Check it with: consulgen lint FILE --profile production. To explain a key, run: consulgen explain KEY
 consulgen: 1
-name: production
 
 consul:
   version: @@@@@                      # the Consul release that you run

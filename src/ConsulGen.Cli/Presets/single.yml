@@ -1,6 +1,5 @@
 # One server, for tests. If it fails, all data is lost.
 consulgen: 1
-name: consul-test
 
 consul:
   version: @@@@@                      # the Consul release that you run

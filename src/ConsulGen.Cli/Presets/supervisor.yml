@@ -1,7 +1,6 @@
 # Three servers and two clients under supervisor, where there is no systemd.
 # To explain a key, run: consulgen explain KEY
 consulgen: 1
-name: consul
 
 consul:
   version: @@@@@                      # the Consul release that you run

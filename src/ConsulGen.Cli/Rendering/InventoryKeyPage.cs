@@ -29,27 +29,30 @@ internal static class InventoryKeyPage
             select parent.Name
         ).FirstOrDefault();
 
-    /// <param name="key">With dots, such as <c>load_balancers.listeners</c>.</param>
+    /// <param name="key">With dots, such as <c>load_balancers.listeners</c>. <c>inventory</c> is the top.</param>
     /// <returns>False if the inventory has no such key.</returns>
     public static bool Write(string key, TextWriter output)
     {
+        if (key == "inventory")
+        {
+            WriteHead(key, SchemaNode.At([])!, output);
+            WriteKeys(SchemaNode.At([])!, output);
+            return true;
+        }
+
         var path = key.Split('.');
         var places = Levels
             .Select(l => (l.Name, Schema: SchemaNode.At([.. l.Path, .. path])))
             .Where(l => l.Schema?.Description is not null)
             .ToList();
-        if (places is not [{ Schema: { } place }, ..])
+        // Above the groups, `hosts_from` has only some of its keys.
+        if (places.Select(p => p.Schema).MaxBy(schema => schema!.Keys.Count()) is not { } place)
             return false;
 
-        output.WriteLine($"# {key}");
-        output.WriteLine();
-        output.WriteLine(place.Description);
-        output.WriteLine();
+        WriteHead(key, place, output);
         var outermost = path.Length == 1 ? "it" : path[0];
         output.WriteLine($"- set {outermost} in: {string.Join(", ", places.Select(p => p.Name))}");
-        var keys = place.Keys.Select(k => k.Name).Distinct().ToList();
-        if (keys.Count > 0)
-            output.WriteLine($"- keys: {string.Join(", ", keys)}");
+        WriteKeys(place, output);
         var values = place.Values.ToList();
         if (values.Count > 0)
             output.WriteLine($"- example values: {string.Join(", ", values)}");
@@ -60,6 +63,21 @@ internal static class InventoryKeyPage
         output.Write(example);
         output.WriteLine("```");
         return true;
+    }
+
+    private static void WriteHead(string key, SchemaNode place, TextWriter output)
+    {
+        output.WriteLine($"# {key}");
+        output.WriteLine();
+        output.WriteLine(place.Description);
+        output.WriteLine();
+    }
+
+    private static void WriteKeys(SchemaNode place, TextWriter output)
+    {
+        var keys = place.Keys.Select(k => k.Name).Distinct().ToList();
+        if (keys.Count > 0)
+            output.WriteLine($"- keys: {string.Join(", ", keys)}");
     }
 
     /// <summary>The example of the key or of a parent, or else of any key. Null if none of them uses the key.</summary>

@@ -7,16 +7,35 @@ internal sealed class TextFormat(bool color) : IFindingsFormat
 {
     private readonly LocationText _text = new(color);
 
+    /// <summary>One line stands for the findings about a release's age below this severity. Null shows all.</summary>
+    public Severity? SumsUpAgeBelow { get; init; }
+
+    /// <summary>Errors come last, where a terminal still shows them.</summary>
     public void Write(IReadOnlyList<Compilation> compilations, TextWriter output)
     {
-        foreach (var compilation in compilations)
+        var shown = new List<(Finding Finding, MaskedSource Source)>();
+        foreach (var compilation in compilations.Where(compilation => !compilation.Findings.IsEmpty))
         {
-            if (compilation.Findings.IsEmpty)
-                continue;
             var source = new MaskedSource(compilation);
-            foreach (var finding in compilation.Findings)
-                Write(finding, source, output);
+            var isSummedUp = compilation.Findings.ToLookup(finding =>
+                finding.Severity < SumsUpAgeBelow && compilation.LintSettings.Rules[finding.Rule].IsAboutReleaseAge
+            );
+            if (isSummedUp.Contains(true))
+                WriteAge([.. isSummedUp[true]], output);
+            shown.AddRange(isSummedUp[false].Select(finding => (finding, source)));
         }
+
+        foreach (var (finding, source) in shown.OrderBy(item => item.Finding.Severity == Severity.Error))
+            Write(finding, source, output);
+    }
+
+    private void WriteAge(List<Finding> findings, TextWriter output)
+    {
+        var worst = findings.MaxBy(finding => finding.Severity)!;
+        var severity = _text.Paint(FindingText.Describe(worst.Severity), AnsiColor(worst.Severity));
+        var rules = Sentences.List(findings.Select(finding => finding.Rule));
+        var place = SafeText.Sanitize($"{worst.Span.Path}:{worst.Span.Line}:{worst.Span.Column}");
+        output.WriteLine($"{place}: {severity} {rules}: For the details about your Consul, run `consulgen lint`.");
     }
 
     public void Write(Finding finding, MaskedSource source, TextWriter output)

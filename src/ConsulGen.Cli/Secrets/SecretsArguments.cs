@@ -30,6 +30,13 @@ internal sealed record SecretsArguments(
         return Open(vault: null).HasPlainCluster(Topology) ? null : vault;
     }
 
+    /// <inheritdoc cref="Ownership.RequireOwnSecrets"/>
+    public void RequireOwn(CliContext context)
+    {
+        if (!Topology.RequiredSecrets.IsEmpty)
+            new Ownership(Topology, Inventory, context).RequireOwnSecrets(Directory);
+    }
+
     /// <summary>Gives access to the secrets for reading. It takes no lock.</summary>
     public StoredSecrets Open(AnsibleVault? vault) => new(new LocalDirectory(Directory), vault);
 
@@ -37,7 +44,7 @@ internal sealed record SecretsArguments(
     public SecretsRequest CreateRequest(CliContext context) =>
         new(new ExternalSecrets(Topology, context), FormatCommand("secrets"), RepairCommand: FormatCommand("secrets"))
         {
-            RecordsServers = Topology.Name == Path.GetFileNameWithoutExtension(InventoryInput.DefaultPath),
+            Inventory = new Ownership(Topology, Inventory, context).ChooseOwnerOfSecrets(Directory),
         };
 
     /// <summary>A command line for the same inventory, directory and password file.</summary>

@@ -24,6 +24,9 @@ public sealed class Bundle(string name, int parts, Func<int, IReadOnlyList<Bundl
     /// <inheritdoc cref="Manifest.Inventory"/>
     public string? Inventory { get; init; }
 
+    /// <inheritdoc cref="Manifest.Servers"/>
+    public IReadOnlyList<string> Servers { get; init; } = [];
+
     /// <summary>Whether the manifest has the hash of each file, which the engine requires.</summary>
     public bool HasHashes { get; init; }
 
@@ -41,7 +44,8 @@ public sealed class Bundle(string name, int parts, Func<int, IReadOnlyList<Bundl
         ParallelWork.For(Parts, RenderPart, portion: 1 + (Parts / MaxBatches));
         paths.Sort(StringComparer.Ordinal);
         CheckUnique(paths);
-        onFile(new BundleFile(Manifest.FileName, new Manifest(paths, hashes) { Inventory = Inventory }.Write()));
+        var manifest = new Manifest(paths, hashes) { Inventory = Inventory, Servers = Servers };
+        onFile(new BundleFile(Manifest.FileName, manifest.Write()));
         return paths;
 
         void RenderPart(int number)

@@ -40,6 +40,7 @@ public static class BundleBuilder
         {
             HasHashes = vendor,
             Inventory = topology.InventoryPath,
+            Servers = ServerEndpoints.List(topology.Datacenters),
         };
 
         List<BundleFile> CreatePart(int part) =>

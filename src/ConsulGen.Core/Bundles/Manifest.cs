@@ -16,7 +16,7 @@ public sealed record Manifest(IReadOnlyList<string> Paths, IReadOnlyDictionary<s
     /// Increase it when a field is added, is removed, or gets another meaning. All formats have the fields
     /// <c>consulgen</c> and <c>format</c>.
     /// </summary>
-    public const int OwnFormat = 1;
+    public const int OwnFormat = 2;
 
     /// <summary>
     /// ConsulGen's version, such as <c>0.1.0</c>. It has no commit ID, so that a rebuild changes no bundle.
@@ -40,6 +40,9 @@ public sealed record Manifest(IReadOnlyList<string> Paths, IReadOnlyDictionary<s
     /// <summary>The <see cref="Inventories.Inventory.Path"/> of a bundle. Null for an export.</summary>
     public string? Inventory { get; init; }
 
+    /// <summary>The <see cref="Topologies.ServerEndpoints"/> of a bundle's cluster. Empty for an export.</summary>
+    public IReadOnlyList<string> Servers { get; init; } = [];
+
     /// <summary>Whether a newer ConsulGen wrote it. A suffix such as <c>-rc.1</c> is ignored.</summary>
     public bool IsFromNewerVersion => ParseRelease(Version) > ParseRelease(OwnVersion);
 
@@ -60,6 +63,8 @@ public sealed record Manifest(IReadOnlyList<string> Paths, IReadOnlyDictionary<s
             };
             if (head.Format > OwnFormat)
                 return head;
+            if (root.TryGetProperty("servers", out var servers))
+                head = head with { Servers = [.. servers.EnumerateArray().Select(server => $"{server}")] };
             var paths = root.GetProperty("files").EnumerateArray().Select(path => path.GetString() ?? "").ToList();
             var hashes = new Dictionary<string, string>();
             if (root.TryGetProperty("sha256", out var listed))
@@ -99,10 +104,9 @@ public sealed record Manifest(IReadOnlyList<string> Paths, IReadOnlyDictionary<s
         json.WriteNumber("format", Format);
         if (Inventory is not null)
             json.WriteString("inventory", Inventory);
-        json.WriteStartArray("files");
-        foreach (var path in Paths)
-            json.WriteStringValue(path);
-        json.WriteEndArray();
+        if (Servers.Count > 0)
+            WriteList(json, "servers", Servers);
+        WriteList(json, "files", Paths);
         if (Hashes.Count > 0)
         {
             json.WriteStartObject("sha256");
@@ -115,6 +119,14 @@ public sealed record Manifest(IReadOnlyList<string> Paths, IReadOnlyDictionary<s
         json.Flush();
         bytes.Write("\n"u8);
         return new Content(bytes.WrittenMemory);
+    }
+
+    private static void WriteList(Utf8JsonWriter json, string name, IEnumerable<string> items)
+    {
+        json.WriteStartArray(name);
+        foreach (var item in items)
+            json.WriteStringValue(item);
+        json.WriteEndArray();
     }
 
     private static Version? ParseRelease(string text) =>

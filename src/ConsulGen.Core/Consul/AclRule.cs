@@ -69,7 +69,19 @@ public sealed class AclRuleReader
     public static ImmutableArray<string> Kinds { get; } =
     ["agent", "event", "key", "node", "query", "service", "session"];
 
-    private static IEnumerable<string> Resources => [.. Unlabeled, .. Kinds, .. Kinds.Select(k => k + "_prefix")];
+    /// <summary>All resources of the community edition.</summary>
+    public static IEnumerable<string> Resources => [.. Unlabeled, .. Kinds, .. Kinds.Select(k => k + "_prefix")];
+
+    /// <summary>Whether the rules of a resource name what they are for.</summary>
+    public static bool HasLabels(string resource) => !Unlabeled.Contains(resource);
+
+    /// <summary>The access levels of a resource.</summary>
+    public static string[] ListLevels(string resource) =>
+        resource is "key" or "key_prefix" ? ["read", "list", "write", "deny"] : ["read", "write", "deny"];
+
+    /// <summary>The keys in the body of a resource's rule. Each takes an access level.</summary>
+    public static string[] ListAttributes(string resource) =>
+        resource is "service" or "service_prefix" ? ["policy", "intentions"] : ["policy"];
 
     /// <summary>Reads <c>service: { web: write }</c>, or the same form as in a file.</summary>
     public static ImmutableArray<AclRule> ReadYaml(MapValue rules, FindingBag findings) =>
@@ -107,7 +119,7 @@ public sealed class AclRuleReader
                 ReadLabels(resource, value);
             else if (!Resources.Contains(resource))
                 ReadUnknown(resource, span, value);
-            else if (!Unlabeled.Contains(resource))
+            else if (HasLabels(resource))
                 ReadLabels(resource, value);
             else if (ReadAccess(value, resource) is { } access)
                 _rules.Add(new AclRule(resource, null, access, null, span));
@@ -176,7 +188,7 @@ public sealed class AclRuleReader
             return;
         }
 
-        string[] attributes = resource is "service" or "service_prefix" ? ["policy", "intentions"] : ["policy"];
+        var attributes = ListAttributes(resource);
         foreach (var other in body.Entries.Where(e => !attributes.Contains(e.Key)))
             _findings.Add(DescribeUnknown(other.Key, other.KeySpan, "attribute", attributes));
         var intentions = body["intentions"] is { } written ? ReadAccess(written, resource) : null;
@@ -193,9 +205,7 @@ public sealed class AclRuleReader
 
     private string? ReadAccess(Value value, string resource)
     {
-        string[] allowed = resource is "key" or "key_prefix"
-            ? ["read", "list", "write", "deny"]
-            : ["read", "write", "deny"];
+        var allowed = ListLevels(resource);
         if (value is ScalarValue { Text: var text } && allowed.Contains(text))
             return text;
         _findings.Add(

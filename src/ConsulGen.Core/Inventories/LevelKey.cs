@@ -65,7 +65,7 @@ public sealed record LevelKey(
         var definitions = InventorySchema.File.GetProperty("definitions");
         foreach (var key in definitions.GetProperty("trait").GetProperty("properties").EnumerateObject())
         {
-            if (key.Name == "traits" || WithReader.Any(known => known.Name == key.Name))
+            if (key.Name is "traits" or HostsFrom.Key || WithReader.Any(known => known.Name == key.Name))
                 continue;
             var schema = key.Value.TryGetProperty("$ref", out var reference)
                 ? definitions.GetProperty(InventorySchema.NameOf(reference))

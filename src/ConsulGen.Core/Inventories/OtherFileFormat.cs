@@ -52,7 +52,7 @@ public static partial class OtherFileFormat
         if (root is null)
             return keys.Count == 0 && Play().IsMatch(text) ? ("an Ansible playbook", Create) : null;
         if (root["all"] is YamlMapping all && (all["children"] ?? all["hosts"]) is not null)
-            return ("an Ansible inventory", Create);
+            return ("an Ansible inventory", "To take its hosts, run `consulgen init prod.yml --from FILE`.");
 
         var known = InventorySchema.File.GetProperty("properties").EnumerateObject().Select(p => p.Name).ToHashSet();
         var agentKeys = InventorySchema.File.GetProperty("definitions").GetProperty("agent").GetProperty("properties");

@@ -126,9 +126,18 @@ public sealed class SecretFinder
         key switch
         {
             "env" => LooksLikeVariableName(text),
-            "file" => text.StartsWith('/') && !text.AsSpan().ContainsAny('+', '=', ' '),
+            "file" => LooksLikePath(text),
             _ => false,
         };
+
+    /// <summary>A key in Base64 can have slashes, and a token can have dots, but neither ends like a file.</summary>
+    private static bool LooksLikePath(string text)
+    {
+        if (text.AsSpan().ContainsAny('+', '=', ' '))
+            return false;
+        var hasExtension = Path.GetExtension(text) is ".key" or ".token" or ".txt" or ".pem" or ".secret" or ".hclic";
+        return hasExtension || text is ['/', ..] or ['.' or '~', '/', ..] or ['.', '.', '/', ..];
+    }
 
     /// <summary>A long word in mixed case is more likely a random secret.</summary>
     private static bool LooksLikeVariableName(string text)
@@ -298,11 +307,15 @@ public sealed class SecretFinder
                     AddAll(item);
                 break;
             case YamlMapping mapping when !IsReference(mapping):
-                foreach (var entry in mapping.Written)
+                foreach (var entry in mapping.Written.Where(entry => !IsListOfAclNames(entry)))
                     AddAll(entry.Value);
                 break;
         }
     }
+
+    /// <summary>Someone who defines a token in the wrong place lists its policies, whose names are no secret.</summary>
+    private static bool IsListOfAclNames(YamlEntry entry) =>
+        entry is { Key.Text: "policies" or "roles", Value: YamlSequence };
 }
 
 /// <summary>

@@ -15,6 +15,7 @@ public sealed class AgentLinter
     private static readonly ImmutableHashSet<string> InventoryRules =
     [
         "agent-uses-system-directory",
+        "external-binary-unset",
         "flag-configures-agent",
         "forbidden-character",
         "invalid-override",

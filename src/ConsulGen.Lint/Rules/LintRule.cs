@@ -92,8 +92,11 @@ public class RuleDescriptor(string? name = null) : DocumentedRule(name)
     /// <summary>Whether its findings at one position are different problems. Reports show all, in its order.</summary>
     public virtual bool ReportsList => false;
 
-    /// <summary>Whether its findings follow all others, because they aren't about the user's own mistakes.</summary>
-    public virtual bool ComesLast => false;
+    /// <summary>
+    /// Whether each release of Consul gets its findings with time. They aren't the user's own mistakes, so they follow
+    /// all others, <c>build</c> sums them up, and an upgrade is expected to end them.
+    /// </summary>
+    public virtual bool IsAboutReleaseAge => false;
 
     /// <summary>Whether it reports a definition that nothing uses. In a base, another inventory can use it.</summary>
     public bool ReportsUnused { get; init; }

@@ -9,7 +9,7 @@ namespace ConsulGen.Secrets;
 public sealed record SecretIndex(string Cluster, Guid Id, IDictionary<SecretReference, IndexEntry> Secrets)
 {
     /// <summary>Increase it when a field is added, is removed, or gets another meaning.</summary>
-    public const int OwnFormat = 2;
+    public const int OwnFormat = 3;
 
     [JsonPropertyOrder(-1)]
     public int Format { get; init; }
@@ -20,7 +20,13 @@ public sealed record SecretIndex(string Cluster, Guid Id, IDictionary<SecretRefe
     /// <summary>The primary datacenter of a separate cluster. Otherwise null.</summary>
     public string? Datacenter { get; init; }
 
-    /// <summary>The addresses of the servers. They tell inventories apart that have the default name.</summary>
+    /// <summary>The inventory that made the secrets, as a path from their directory. Null if it is unknown.</summary>
+    public string? Inventory { get; init; }
+
+    /// <summary>That inventory's <c>id</c>. Null if it has never had one.</summary>
+    public string? InventoryId { get; init; }
+
+    /// <summary>The cluster's <see cref="ServerEndpoints"/> at the last update. Null if they are unknown.</summary>
     public string[]? Servers { get; init; }
 
     /// <summary>Whether a newer ConsulGen has written the text, in a format that this one doesn't know.</summary>

@@ -109,14 +109,6 @@ public sealed class SecretsTests : SecretsFixture
     }
 
     [Fact]
-    public void inventories_without_a_name_are_told_apart_by_their_servers()
-    {
-        InventoryFile = "inventory.yml";
-        Succeed(Secured, "--new-cluster");
-        Says("a cluster with other servers", Fail(Edit(Secured, "10.0.0.1", "10.9.0.1")));
-    }
-
-    [Fact]
     public void separate_clusters_share_nothing()
     {
         Succeed(Separate, "--new-cluster");

@@ -16,8 +16,8 @@ public sealed class AdviceTests
     [InlineData("config_format: json", "Move it below `consul`.")]
     [InlineData("service_manager: supervisor", "Move it below `consul`.")]
     [InlineData("scrape_agents: true", "Move it below `prometheus`.")]
-    [InlineData("services: [web]", "such as `{ node-exporter: { port: 9100")]
-    [InlineData("lint: { ignore: [single-server] }", "such as `{ even-server-count: \"migration until May\" }`")]
+    [InlineData("services: [web]", "as in `services: { node-exporter: { port: 9100")]
+    [InlineData("lint: { ignore: [single-server] }", "as in `ignore: { even-server-count: \"migration until May\" }`")]
     [InlineData("prometheus: { dashboard: true }", "Set `prometheus.scrape_agents` to `true`.")]
     [InlineData("deploy: { hosts: external }", "Set `deploy.api`")]
     public void a_misplaced_setting_gets_the_right_form(string line, string help) =>

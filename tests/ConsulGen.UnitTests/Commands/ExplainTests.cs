@@ -67,7 +67,47 @@ public class ExplainTests
         Assert.Empty(Inputs.Compile(example).Findings);
     }
 
-    public static TheoryData<string> Examples => [.. InventoryKeyPage.Names];
+    public static TheoryData<string> Examples => [.. InventoryKeyPage.Names.Except(["hosts_from"])];
+
+    [Fact]
+    public void the_example_of_hosts_from_reads_each_kind_of_file()
+    {
+        var files = new Dictionary<string, string>
+        {
+            ["ansible.json"] = """
+                { "_meta": { "hostvars": { "s1": { "ansible_host": "10.0.0.1", "consul_node_role": "server" } } },
+                  "consul_instances": { "hosts": ["s1"] } }
+                """,
+            ["terraform.json"] = """{ "web": { "sensitive": false, "value": { "web1": "10.0.1.1" } } }""",
+            ["db.json"] = """{ "db1": "10.0.2.1" }""",
+        };
+        var page = Tool.Run("explain", "hosts_from").Out.Split("```yaml\n");
+        var example = new SourceText("prod.yml", page[1].Split("```")[0]);
+
+        var inventory = Inputs.CompileFiles([example], "prod", read: (path, _) => new(new(path, files[path])));
+
+        Assert.Matches("(?s)Ansible.*Terraform.*group, output, where", page[0]);
+        Assert.Equal(["s1", "db1", "web1"], inventory.Topology!.Agents.Select(agent => agent.Name));
+    }
+
+    /// <summary>The output replaces a line feed inside of one <c>WriteLine</c> by a question mark.</summary>
+    [Theory]
+    [InlineData("", "Rules of `lint`")]
+    [InlineData("even-server-count", "# even-server-count\n\nerror")]
+    [InlineData("lookup-broken", "# lookup-broken\n\nerror")]
+    [InlineData("bundle-outdated", "# bundle-outdated\n\nerror")]
+    [InlineData("many-management-tokens", "# many-management-tokens\n\n")]
+    [InlineData("log_level", "# log_level\n\n")]
+    [InlineData("hosts_from", "# hosts_from\n\n")]
+    [InlineData("inventory", "# inventory\n\n")]
+    [InlineData("1.22.7", "# Consul 1.22.7\n\nIt has ")]
+    public void each_kind_of_page_has_its_line_breaks(string name, string start)
+    {
+        var page = Tool.Run("explain", name).Out;
+
+        Assert.StartsWith(start, page, StringComparison.Ordinal);
+        Assert.DoesNotMatch(@"\?(\?|- |  )|(?m)^\?", page);
+    }
 
     [Theory]
     [MemberData(nameof(Examples))]

@@ -54,6 +54,8 @@ public sealed class HostsFromTests : IDisposable
         "hosts_from: { group: east }, groups: { a: { zone: z, hosts_from: { group: 'eu:!jinja' } } }",
         "w1.lan=10.0.1.1 w2=10.0.1.2z"
     )]
+    [InlineData("hosts_from: { group: web, where: { p.az: a } }", "w1.lan=10.0.1.1")]
+    [InlineData("hosts_from: { group: web, where: { p.az: [2, null] } }", "10.0.1.9=10.0.1.9 w2=10.0.1.2")]
     [InlineData("hosts_from: { file: t.json, output: web }", "w1=10.0.1.1")]
     [InlineData("hosts_from: { file: t.json, output: vms, address: ip }", "w1=10.0.1.1")]
     [InlineData("hosts_from: { file: map.json }", "w1=10.0.1.1 w2=10.0.1.2")]
@@ -74,6 +76,8 @@ public sealed class HostsFromTests : IDisposable
     [Theory]
     [InlineData("hosts_from: { group: empty }", "inventory.yml", "selects no hosts")]
     [InlineData("hosts_from: { group: wep }", "inventory.yml", "has no group `wep`")]
+    [InlineData("hosts_from: { group: east, where: { password: x } }", "inventory.yml", "selects no hosts")]
+    [InlineData("hosts_from: { group: eu, where: { ansible_host: x } }", "inventory.yml", "is a template")]
     [InlineData("hosts_from: {}", "inventory.yml", "is an inventory of Ansible")]
     [InlineData("hosts_from: { group: east, zone: az }", "inventory.yml", "None of these hosts")]
     [InlineData("hosts_from: { group: jinja }", "a.json", "is a template")]

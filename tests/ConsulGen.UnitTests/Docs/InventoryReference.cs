@@ -104,7 +104,7 @@ internal static partial class InventoryReference
             var path = above + key.Name;
             var about = Description(key.Value, definitions) + (required.Contains(key.Name) ? " Required." : "");
             var value = WithoutTable(key.Value, definitions) ?? key.Value;
-            if (value.TryGetProperty("examples", out var examples))
+            if (FindExamples(value) is { } examples)
                 about += $" Example: `{Yaml(examples[0])}`.";
             text.Line($"| `{path}` | {Kind(value)} | {Cell(about)} |");
             if (Inner(key.Value) is not { } inner)
@@ -113,12 +113,17 @@ internal static partial class InventoryReference
         }
     }
 
+    private static JsonElement? FindExamples(JsonElement schema) =>
+        schema.TryGetProperty("x-examples", out var examples) || schema.TryGetProperty("examples", out examples)
+            ? examples
+            : null;
+
     /// <summary>The definition that a key refers to, if it has an example and no table of its own.</summary>
     private static JsonElement? WithoutTable(JsonElement schema, JsonElement definitions) =>
         schema.TryGetProperty("$ref", out var reference)
         && (reference.GetString() ?? "").Split('/')[^1] is var name
         && !Mappings.Contains(name)
-        && definitions.GetProperty(name).TryGetProperty("examples", out _)
+        && FindExamples(definitions.GetProperty(name)) is not null
             ? definitions.GetProperty(name)
             : null;
 
@@ -150,7 +155,7 @@ internal static partial class InventoryReference
                 ", ",
                 values.EnumerateArray().Where(v => v.ValueKind != JsonValueKind.Null).Select(v => $"`{v}`")
             );
-        if (schema.TryGetProperty("$ref", out var reference))
+        if (schema.TryGetProperty("$ref", out var reference) || schema.TryGetProperty("x-copy-of", out reference))
             return Reference(reference);
         if (schema.TryGetProperty("items", out var items))
             return "list of " + Kind(items);

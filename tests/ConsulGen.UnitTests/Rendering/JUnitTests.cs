@@ -45,8 +45,9 @@ public class JUnitTests
                 Assert.Equal(["message", "type"], outcome.Attributes().Select(a => a.Name.LocalName));
         }
 
-        // All cases together contain the same text as the text format.
-        Assert.Equal(Reports.Of(name, "text"), string.Concat(cases.SelectMany(c => c.Elements()).Select(o => o.Value)));
+        // All cases together contain the same text as the text format, which has the errors last.
+        var outcomes = cases.SelectMany(c => c.Elements()).OrderBy(outcome => outcome.Name == "failure");
+        Assert.Equal(Reports.Of(name, "text"), string.Concat(outcomes.Select(outcome => outcome.Value)));
     }
 
     [Fact]

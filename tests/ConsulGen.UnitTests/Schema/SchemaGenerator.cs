@@ -35,6 +35,7 @@ internal static class SchemaGenerator
         Properties(definitions["risk"])["accept"]!["enum"] = new JsonArray([.. RiskCatalog.All.Keys]);
         AddInheritedKeys(schema, definitions);
         AddEditorHints(schema);
+        new EditorSchemaGenerator(schema).Add();
         return schema.ToJsonString(Format) + "\n";
     }
 
@@ -69,7 +70,8 @@ internal static class SchemaGenerator
 
     /// <summary>
     /// Adds messages for yaml-language-server, which would otherwise show patterns. Defaults are in the descriptions,
-    /// because it would write each default into a completed mapping.
+    /// because it would write each default into a completed mapping. It offers an example with a mapping as
+    /// <c>[object Object]</c>, so only <c>x-examples</c> has those.
     /// </summary>
     private static void AddEditorHints(JsonNode? node, bool hasNamesAsKeys = false)
     {
@@ -92,12 +94,23 @@ internal static class SchemaGenerator
                 schema["patternErrorMessage"] =
                     $"Expected "
                     + $"{schema["x-expected"] ?? schema["x-words"] ?? "a mapping or list, or a placeholder for one"}.";
+            if (schema["examples"] is JsonArray examples && examples.Any(HasMapping))
+            {
+                schema["x-examples"] = examples.DeepClone();
+                examples.RemoveAll(HasMapping);
+                if (examples.Count == 0)
+                    schema.Remove("examples");
+            }
+
             if (schema["default"] is { } value && schema["description"] is { } description && schema.Remove("default"))
                 schema["description"] =
                     $"{description.ToString().TrimEnd('.')}. Default: "
                     + $"`{(value is JsonValue ? value.ToString() : value.ToJsonString())}`.";
         }
     }
+
+    private static bool HasMapping(JsonNode? example) =>
+        example is JsonObject || (example is JsonArray items && items.Any(HasMapping));
 
     private static JsonObject Object(string prefix, string description)
     {

@@ -229,12 +229,12 @@ public sealed class SecretsUpdaterTests
     }
 
     [Theory]
-    [InlineData("\"format\": 3", "a newer ConsulGen")]
-    [InlineData("\"format\": 2, \"other\": 1", "damaged")]
+    [InlineData("\"format\": 4", "a newer ConsulGen")]
+    [InlineData("\"format\": 3, \"other\": 1", "damaged")]
     public void an_index_with_unknown_parts_is_not_rewritten(string fields, string problem)
     {
         Create();
-        _files["index.json"] = _files["index.json"].Replace("\"format\": 2", fields, StringComparison.Ordinal);
+        _files["index.json"] = _files["index.json"].Replace("\"format\": 3", fields, StringComparison.Ordinal);
         Assert.Contains(problem, Assert.Single(Refuse(Request)), StringComparison.Ordinal);
     }
 

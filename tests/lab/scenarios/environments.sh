@@ -43,6 +43,13 @@ task 'first start'
 if git grep -l -e s3cr3t -e '^-----BEGIN.*PRIVATE'; then exit 1; fi
 succeeds consulgen status staging.yml
 
+title 'a copy for other servers gets none of its secrets'
+sed 's/10\.1\./10.2./' ansible/staging.ini >ansible/copy.ini
+sed 's/staging/copy/; $a name: staging' staging.yml >copy.yml
+fails 'secrets/staging belongs to staging.yml' consulgen apply copy.yml --yes --new-cluster
+rm copy.yml ansible/copy.ini
+[[ ! $(git status --porcelain) ]]
+
 title 'a wrong password'
 fails 'Nothing was changed' consulgen apply staging.yml --yes --vault-password-file base.yml
 

@@ -54,7 +54,7 @@ internal sealed class GateTextFormat(bool color, TextWriter output)
     private void WriteFindings(IEnumerable<Finding> findings, MaskedSource source)
     {
         var format = new TextFormat(color);
-        foreach (var finding in findings)
+        foreach (var finding in findings.OrderBy(finding => finding.Severity == Severity.Error))
             format.Write(finding, source, output);
     }
 

@@ -148,6 +148,9 @@ public sealed class AllowedValues
             select (word.Word, FirstReleases.Parse(word.Since), until),
         ];
 
+    /// <summary>The words of all releases, in the order of the table.</summary>
+    public IEnumerable<string> All => _words.Select(w => w.Word);
+
     /// <summary>
     /// The words that a release accepts, in the order of the table. Unsupported releases get those of the oldest one.
     /// </summary>

@@ -1,3 +1,4 @@
+using ConsulGen.Core.Consul;
 using ConsulGen.Core.Formats;
 using ConsulGen.Core.Text;
 
@@ -61,7 +62,7 @@ internal sealed partial class HostList
 
         string Mask(Match token)
         {
-            if (_used.Contains(token.Index))
+            if (_used.Contains(token.Index) || token.ValueSpan is "null")
                 return token.Value;
             var isString = token.Length > 1 && token.ValueSpan.StartsWith('"');
             return isString ? $"\"{new string('*', token.Length - 2)}\"" : "0".PadRight(token.Length);
@@ -80,12 +81,15 @@ internal sealed partial class HostList
             value switch
             {
                 MapValue map => JsonLines.Map(
-                    map.Entries.Where(e => IsUsed(e.KeySpan)).Select(e => (e.Key, CopyUsed(e.Value)))
+                    map.Entries.Where(e => IsUsed(e.KeySpan)).Select(e => (e.Key, CopyUsed(e.Value) ?? Mask(e.Value)))
                 ),
                 ListValue list => JsonLines.List(list.Items.Select(CopyUsed).OfType<JsonNode>()),
                 ScalarValue scalar when IsUsed(scalar.Span) => scalar.Text,
                 _ => null,
             };
+
+        // `where` tells a variable with another value from a missing one.
+        static JsonNode? Mask(Value value) => value.HoldsNull ? null : "***";
     }
 
     /// <summary>Records that a key or value is used, and returns its position for reports.</summary>
@@ -103,6 +107,73 @@ internal sealed partial class HostList
         value = Get(value, "__ansible_unsafe") ?? value;
         return value is ScalarValue { Kind: ScalarKind.Null } ? null : value;
     }
+
+    /// <summary>Finds a host's address, which isn't checked yet.</summary>
+    /// <param name="chosen">The variable that the inventory names. Null for the usual ones.</param>
+    /// <returns>The variable for messages, and its value. That is null if it is missing.</returns>
+    public (string Variable, Value? Value) FindAddress(Entry host, string? chosen, bool isAnsible)
+    {
+        var variable = chosen ?? (isAnsible ? "ansible_host" : "address");
+        var address = host.Value is ScalarValue ? host.Value : Variable(host.Value, variable);
+        if (address is not null || chosen is not null)
+            return (variable, address);
+        if (Variable(host.Value, "ansible_ssh_host") is { } older)
+            return ("ansible_ssh_host", older);
+        // Without the variable, Ansible connects to the host's name, so use that name. A name without a dot is often
+        // only an alias of SSH, and doesn't count.
+        if (host.Key.AsSpan().Contains('.') && Address.IsValid(host.Key))
+            return (variable, new ScalarValue(ScalarKind.String, host.Key) { Origin = new(host.KeySpan, "") });
+        return (variable, null);
+    }
+
+    /// <summary>Whether a host's variable has the wanted value, or one in a list. Null means none.</summary>
+    /// <exception cref="HostListException">Only Ansible knows the variable's value.</exception>
+    public bool Meets(Entry host, YamlEntry condition)
+    {
+        var wanted = (condition.Value is YamlSequence list ? list.Items : [condition.Value]).OfType<YamlScalar>();
+        var value = Variable(host.Value, condition.Key.Text);
+        if (value is null)
+            return wanted.Any(word => word.IsNull);
+        if (DescribeUnknown(value) is { } problem)
+            throw new HostListException(
+                condition.Key.Span,
+                $"`{condition.Key.Text.Truncate()}` of `{host.Key.Truncate()}` {problem}.",
+                "Give it a plain value in Ansible, or select these hosts by their group."
+            );
+        if (value is not ScalarValue scalar)
+            return false;
+        var isMet = wanted.Any(word => !word.IsNull && AreEqual(scalar.Text, word.Text));
+        // Another text can be a secret, and stays masked. The mask of a number is 0, which someone could want.
+        if (isMet || scalar.Kind != ScalarKind.String)
+            Use(scalar.Span);
+        return isMet;
+    }
+
+    /// <summary>Compares a variable with a value. Booleans have the spellings of Ansible's <c>bool</c>.</summary>
+    /// <remarks>In an INI file, <c>true</c> is a string, and <c>True</c> a boolean (ansible-core 2.14, 2.20).</remarks>
+    public static bool AreEqual(string variable, string wanted) =>
+        wanted switch
+        {
+            "true" => variable.ToLowerInvariant() is "true" or "yes" or "on" or "1",
+            "false" => variable.ToLowerInvariant() is "false" or "no" or "off" or "0",
+            _ => variable == wanted,
+        };
+
+    /// <summary>Says why only Ansible knows a value, as the end of a sentence. Null for other values.</summary>
+    public static string? DescribeUnknown(Value value) =>
+        value switch
+        {
+            MapValue map when map["__ansible_vault"] is not null => "is encrypted with Ansible Vault",
+            ScalarValue text when text.Text.Contains("{{", StringComparison.Ordinal) =>
+                "is a template, which the export doesn't render",
+            _ => null,
+        };
+
+    /// <summary>The groups of an Ansible export that have hosts or children, in the order of the file.</summary>
+    public IEnumerable<string> ListGroups() => Keys().Where(name => name is not ("_meta" or "all" or "ungrouped"));
+
+    /// <summary>The groups directly below a group of an Ansible export.</summary>
+    public IEnumerable<string> ListChildren(string group) => Names(group, "children").Select(child => child.Text);
 
     /// <summary>The hosts of a plain map, each with its address or variables.</summary>
     /// <exception cref="HostListException">The file has one of the other formats.</exception>
@@ -242,7 +313,7 @@ internal sealed partial class HostList
         new(
             at,
             $"{Source.Path} has no {kind} `{name.Truncate()}`.",
-            Suggestion.Ask(name, known) ?? "Check the name and the export."
+            Suggestion.Ask(name, known) ?? "Check the name, and export the hosts again."
         );
 
     [GeneratedRegex(@"""(?>[^""\\\r\n]+|\\[^\r\n])*""?|[^\s{}\[\],:""]+")]

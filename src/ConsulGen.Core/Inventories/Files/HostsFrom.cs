@@ -1,12 +1,12 @@
 using ConsulGen.Core.Consul;
 using ConsulGen.Core.Formats;
 using ConsulGen.Core.Text;
-using Options = System.Collections.Immutable.ImmutableDictionary<string, ConsulGen.Core.Formats.YamlScalar>;
 
 namespace ConsulGen.Core.Inventories;
 
 /// <summary>
-/// Adds the hosts that <c>hosts_from</c> selects to the <c>hosts</c> of their group, which override them.
+/// Adds the hosts that <c>hosts_from</c> selects to the <c>hosts</c> of their group, which override them. The
+/// <c>hosts_from</c> of a trait adds no hosts. It gives the trait to those that a group has taken from the same file.
 /// </summary>
 public sealed class HostsFrom
 {
@@ -14,11 +14,16 @@ public sealed class HostsFrom
 
     public const string Rule = "invalid-hosts-from";
 
+    private const string RoleRule = "role-differs-from-ansible";
+
     private readonly ReferencedFiles _files;
     private readonly Dictionary<SourceText, HostList> _lists = [];
 
     /// <summary>The group of each host that the current datacenter has taken from a file.</summary>
     private readonly Dictionary<string, (YamlScalar Name, string Path)> _taken = [];
+
+    /// <summary>The traits that select each host of a file, in ordinal order.</summary>
+    private readonly Dictionary<(HostList List, string Host), List<YamlNode>> _traits = [];
 
     /// <summary>The new exports from Ansible, by the path of the file that they replace.</summary>
     private readonly Dictionary<string, SourceText> _exports = [];
@@ -50,21 +55,43 @@ public sealed class HostsFrom
         return _isUnreadable ? null : expanded;
     }
 
-    private YamlMapping ExpandDatacenters(YamlMapping root) =>
-        ChangeBelow(root, "datacenters", (_, datacenter) =>
+    private YamlMapping ExpandDatacenters(YamlMapping root)
+    {
+        var top = HostsFromOptions.None.Override(root);
+        SelectTraits(root, top);
+        return ChangeBelow(root, "datacenters", (_, datacenter) =>
         {
             _taken.Clear();
-            var above = Inherit(Inherit(Options.Empty, root), datacenter);
+            var above = top.Override(datacenter);
             return Change(datacenter, (key, map) =>
-                Role.All.Any(role => role.Key == key.Text) ? ExpandGroup(key, key.Text + "/", map, above) : map
+                Role.All.FirstOrDefault(role => role.Key == key.Text) is { } role
+                    ? ExpandGroup(role, key, key.Text + "/", map, above)
+                    : map
             );
         });
+    }
+
+    private void SelectTraits(YamlMapping root, HostsFromOptions top)
+    {
+        _traits.Clear();
+        var traits = (root["traits"] as YamlMapping)?.Entries ?? [];
+        foreach (var (name, value) in traits.OrderBy(trait => trait.Key.Text, StringComparer.Ordinal))
+        {
+            if (value is not YamlMapping trait || trait[Key] is not YamlMapping { Span: var at })
+                continue;
+            var options = top.Override(trait);
+            if (OpenList(at, options) is not { } list)
+                continue;
+            foreach (var host in Select(list, options, at) ?? [])
+                _traits.GetOrAdd((list, host.Key), _ => []).Add(name);
+        }
+    }
 
     /// <param name="path">The names of the role and the groups, each followed by a slash.</param>
-    private YamlMapping ExpandGroup(YamlScalar name, string path, YamlMapping group, Options above)
+    private YamlMapping ExpandGroup(Role role, YamlScalar name, string path, YamlMapping group, HostsFromOptions above)
     {
-        var options = Inherit(above.RemoveRange(["group", "output"]), group);
-        group = ChangeBelow(group, "groups", (key, inner) => ExpandGroup(key, $"{path}{key.Text}/", inner, options));
+        var options = above.Override(group);
+        group = ChangeBelow(group, "groups", (key, map) => ExpandGroup(role, key, $"{path}{key.Text}/", map, options));
         if (group[Key] is not YamlMapping { Span: var at })
             return group;
         // The schema check reports other types.
@@ -72,31 +99,75 @@ public sealed class HostsFrom
         if (!canMergeHosts || OpenList(at, options) is not { } list)
             return group;
         var own = group["hosts"] as YamlMapping ?? new YamlMapping(at, []);
-        var isShort = options.GetValueOrDefault("short_names")?.Text.ToLowerInvariant() == "true";
-        var selected = Select(list, options, at).ConvertAll(host => (Host: host, Key: KeyOf(host)));
+        var isShort = options["short_names"]?.Text.ToLowerInvariant() == "true";
+        var selected = SelectMembers(list, options, at).ConvertAll(host => (Host: host, Key: KeyOf(host)));
         var merger = new YamlOverride(_findings);
         own = merger.SplitRanges(own, new(at, [.. selected.Select(h => new YamlEntry(h.Key, h.Key))]));
         var overrides = own.Entries.ToLookup(e => e.Key.Text, e => e.Value);
         var hosts = new List<YamlEntry>();
+        var traits = new Dictionary<string, List<YamlNode>>();
         foreach (var (host, key) in selected)
         {
             var written = overrides[key.Text].LastOrDefault();
             if (written is { IsNull: true })
+            {
                 hosts.Add(new YamlEntry(key, written));
+            }
             else if (!own.Excluded.Contains(key.Text) && AssignToGroup(key, name, path))
+            {
                 hosts.Add(new(key, new YamlMapping(key.Span, [.. Read(list, host, key, options, written)])));
+                CheckRole(list, host, role, at);
+                if (_traits.TryGetValue((list, host.Key), out var names))
+                    traits[key.Text] = names;
+            }
         }
 
         var merged = merger.ApplyToHosts(new YamlMapping(at, [.. hosts]), own);
+        merged = Change(merged, (key, host) => traits.TryGetValue(key.Text, out var more) ? Add(more, host) : host);
         return group.With([.. group.Entries.Where(e => e.Key.Text != "hosts"), Entry("hosts", merged)]);
 
         YamlScalar KeyOf(Entry host) =>
-            new(list.Use(host.KeySpan), isShort && !Address.IsIP(host.Key) ? host.Key.Split('.')[0] : host.Key, false);
+            new(list.Use(host.KeySpan), isShort ? ShortenName(host.Key) : host.Key, plain: false);
     }
 
-    private HostList? OpenList(SourceSpan at, Options options)
+    /// <summary>The name of a host with <c>short_names</c>.</summary>
+    internal static string ShortenName(string name) => Address.IsIP(name) ? name : name.Split('.')[0];
+
+    /// <summary>Adds traits before those that the host names itself, so that the latter win.</summary>
+    private static YamlMapping Add(List<YamlNode> traits, YamlMapping host)
     {
-        if (!options.TryGetValue("file", out var name))
+        // The schema check reports other types.
+        if (host["traits"] is not (null or YamlSequence or { IsNull: true }))
+            return host;
+        var all = new YamlSequence(host.Span, [.. traits, .. (host["traits"] as YamlSequence)?.Items ?? []]);
+        return host.With([.. host.Entries.Where(e => e.Key.Text != "traits"), Entry("traits", all)]);
+    }
+
+    private void CheckRole(HostList list, Entry host, Role role, SourceSpan at)
+    {
+        foreach (var variable in role == Role.LoadBalancer ? [] : RoleVariable.All)
+        {
+            // Ask only for a variable that is there, because a missing one counts as redacted in some exports.
+            var hasVariable = (host.Value as MapValue)?[variable.Name] is not null;
+            var value = hasVariable ? list.Variable(host.Value, variable.Name) : null;
+            if (variable.Parse(value) is not { } meant)
+                continue;
+            list.Use(value!.Span);
+            if (meant != role)
+                _findings.Add(
+                    RoleRule,
+                    at,
+                    $"`{host.Key.Truncate()}` is among the `{role.Key}`, but its `{variable.Name}` in Ansible is "
+                        + $"`{value}`.",
+                    $"Add `where: {{ {variable.FormatCondition(role)} }}` to this `hosts_from`, and select the "
+                        + $"`{meant.Key}` with `where: {{ {variable.FormatCondition(meant)} }}`."
+                );
+        }
+    }
+
+    private HostList? OpenList(SourceSpan at, HostsFromOptions options)
+    {
+        if (options["file"] is not { } name)
         {
             _findings.Add(
                 "missing-key",
@@ -140,7 +211,7 @@ public sealed class HostsFrom
     /// <summary>
     /// Exports a list of hosts from Ansible. Null if the file isn't exported from <c>deploy.ansible_inventory</c>.
     /// </summary>
-    private SourceText? Export(YamlScalar file, Options options)
+    private SourceText? Export(YamlScalar file, HostsFromOptions options)
     {
         if (_files.Export is null || !IsExported(options))
             return null;
@@ -151,43 +222,70 @@ public sealed class HostsFrom
         return _exports[path] = new SourceText($"(export of {inventory})", _files.Export(inventory));
     }
 
-    private bool IsExported(Options options) => _ansibleInventory is { IsNull: false } && options.ContainsKey("group");
+    private bool IsExported(HostsFromOptions options) => _ansibleInventory is { IsNull: false } && options.IsAnsible;
 
-    /// <summary>Each host with its address or variables. Empty after a finding.</summary>
-    private List<Entry> Select(HostList list, Options options, SourceSpan at)
+    /// <summary>Each host with its address or variables. Null after a finding.</summary>
+    private List<Entry>? Select(HostList list, HostsFromOptions options, SourceSpan at)
     {
         try
         {
-            var group = options.GetValueOrDefault("group");
-            var output = options.GetValueOrDefault("output");
-            List<Entry> hosts = (group, output) switch
+            List<Entry> hosts = (options["group"], options["output"]) switch
             {
                 (null, null) => [.. list.FromMap(at)],
-                (_, null) => [.. list.FromAnsible(group)],
-                (null, _) => [.. list.FromTerraform(output)],
+                ({ } group, null) => [.. list.FromAnsible(group)],
+                (null, { } output) => [.. list.FromTerraform(output)],
                 _ => throw new HostListException(at, "`hosts_from` has both `group` and `output`.", "Remove one."),
             };
-            _remainingHosts -= hosts.Count;
-            if (hosts.Count == 0)
-                throw new HostListException(
-                    (group ?? output)?.Span ?? at,
-                    $"This selects no hosts in {list.Source.Path}. A broken export must not remove them all.",
-                    "Check the export. If this group should be empty, remove its `hosts_from`, or set it to `null`."
-                );
-            if (options.TryGetValue("zone", out var zone) && hosts.All(h => list.Variable(h.Value, zone.Text) is null))
-                _findings.Add(
-                    Rule,
-                    at,
-                    $"None of these hosts has the variable `{zone.Text.Truncate()}` for its zone.",
-                    "Correct `zone` in `hosts_from`. If these hosts have no zone, add `zone: null` here."
-                );
+            foreach (var condition in options.Where.Values)
+                hosts = hosts.FindAll(host => Meets(list, host, condition));
             return hosts;
         }
         catch (HostListException e)
         {
             _findings.Add(Rule, e.Span, e.Message, e.Help);
-            return [];
+            return null;
         }
+    }
+
+    /// <exception cref="HostListException">The host has an unknown role, and would silently get no agent.</exception>
+    private static bool Meets(HostList list, Entry host, YamlEntry condition)
+    {
+        if (list.Meets(host, condition))
+            return true;
+        var variable = RoleVariable.All.FirstOrDefault(known => known.Name == condition.Key.Text);
+        if (variable is null || list.Variable(host.Value, variable.Name) is not { } value)
+            return false;
+        if (variable.Parse(value) is null)
+            throw new HostListException(
+                condition.Key.Span,
+                $"`{variable.Name}` of `{host.Key.Truncate()}` is no known role.",
+                $"In Ansible, set it to `{variable.ServerValues[0]}` or `{variable.ClientValue}`."
+            );
+        list.Use(value.Span);
+        return false;
+    }
+
+    /// <summary>Like <see cref="Select"/>, for a group, which needs hosts. Empty after a finding.</summary>
+    private List<Entry> SelectMembers(HostList list, HostsFromOptions options, SourceSpan at)
+    {
+        if (Select(list, options, at) is not { } hosts)
+            return [];
+        _remainingHosts -= hosts.Count;
+        if (hosts.Count == 0)
+            _findings.Add(
+                Rule,
+                (options["group"] ?? options["output"])?.Span ?? at,
+                $"This selects no hosts in {list.Source.Path}. A broken export must not remove them all.",
+                "Check the export. If this group should be empty, remove its `hosts_from`, or set it to `null`."
+            );
+        else if (options["zone"] is { } zone && hosts.All(h => list.Variable(h.Value, zone.Text) is null))
+            _findings.Add(
+                Rule,
+                at,
+                $"None of these hosts has the variable `{zone.Text.Truncate()}` for its zone.",
+                "Correct `zone` in `hosts_from`. If these hosts have no zone, add `zone: null` here."
+            );
+        return hosts;
     }
 
     /// <summary>
@@ -221,32 +319,24 @@ public sealed class HostsFrom
     }
 
     /// <summary>The host's keys. It skips those that the inventory has <paramref name="written"/>.</summary>
-    private IEnumerable<YamlEntry> Read(HostList list, Entry host, YamlScalar key, Options options, YamlNode? written)
+    private IEnumerable<YamlEntry> Read(
+        HostList list,
+        Entry host,
+        YamlScalar key,
+        HostsFromOptions options,
+        YamlNode? written
+    )
     {
-        if (options.ContainsKey("group"))
+        if (options.IsAnsible)
             yield return Entry("ansible_name", new YamlScalar(key.Span, host.Key, plain: false));
         var writtenKeys = written as YamlMapping;
-        var zoneVariable = writtenKeys?["zone"] is null ? options.GetValueOrDefault("zone")?.Text : null;
+        var zoneVariable = writtenKeys?["zone"] is null ? options["zone"]?.Text : null;
         if (zoneVariable is not null && list.Variable(host.Value, zoneVariable) is { } zone)
             yield return Entry("zone", Check("zone", zoneVariable, zone, text => !text.AsSpan().Contains('{')));
         if (writtenKeys?["address"] is not null)
             yield break;
-        var chosen = options.GetValueOrDefault("address")?.Text;
-        var variable = chosen ?? (options.ContainsKey("group") ? "ansible_host" : "address");
-        var address = host.Value is ScalarValue ? host.Value : list.Variable(host.Value, variable);
-        if (address is null && chosen is null && list.Variable(host.Value, "ansible_ssh_host") is { } older)
-        {
-            variable = "ansible_ssh_host";
-            address = older;
-        }
-
-        // Without the variable, Ansible connects to the host's name, so use that name. A name without a dot is often
-        // only an alias of SSH, and doesn't count.
-        var lacksAddress = address is null && chosen is null;
-        if (lacksAddress && host.Key.AsSpan().Contains('.') && Address.IsValid(host.Key))
-            yield return Entry("address", new YamlScalar(key.Span, host.Key, plain: false));
-        else
-            yield return Entry("address", Check("address", variable, address, Address.IsValid));
+        var (variable, address) = list.FindAddress(host, options["address"]?.Text, options.IsAnsible);
+        yield return Entry("address", Check("address", variable, address, Address.IsValid));
 
         // Returns a valid value. An invalid one can be a secret, so it is reported without its text, and the host's
         // name takes its place.
@@ -254,14 +344,7 @@ public sealed class HostsFrom
         {
             if (value is ScalarValue { Kind: ScalarKind.String or ScalarKind.Integer } scalar && isValid(scalar.Text))
                 return new YamlScalar(list.Use(scalar.Span), scalar.Text, plain: false);
-            var problem = value switch
-            {
-                null => "is missing",
-                MapValue map when map["__ansible_vault"] is not null => "is encrypted with Ansible Vault",
-                ScalarValue text when text.Text.Contains("{{", StringComparison.Ordinal) =>
-                    "is a template, which the export doesn't render",
-                _ => $"is not a valid {what}",
-            };
+            var problem = value is null ? "is missing" : HostList.DescribeUnknown(value) ?? $"is not a valid {what}";
             _findings.Add(
                 Rule,
                 value is null ? key.Span : value.Span with { Source = list.Source },
@@ -273,13 +356,6 @@ public sealed class HostsFrom
     }
 
     private static YamlEntry Entry(string key, YamlNode value) => new(new(value.Span, key, plain: true), value);
-
-    private static Options Inherit(Options above, YamlMapping level) =>
-        ((level[Key] as YamlMapping)?.Entries ?? []).Aggregate(above, (options, entry) =>
-            entry.Value is YamlScalar { IsNull: false } value
-                ? options.SetItem(entry.Key.Text, value)
-                : options.Remove(entry.Key.Text)
-        );
 
     private static YamlMapping ChangeBelow(
         YamlMapping map,

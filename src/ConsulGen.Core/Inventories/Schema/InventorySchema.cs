@@ -1,3 +1,4 @@
+using ConsulGen.Core.Formats;
 using ConsulGen.Core.Text;
 using NJsonSchema;
 
@@ -99,9 +100,15 @@ public sealed class InventorySchema
                 schema.ExtensionData ??= new Dictionary<string, object?>();
                 schema.ExtensionData[keyword] = value.GetString();
                 break;
-            case "examples" when value.EnumerateArray().FirstOrDefault() is { ValueKind: JsonValueKind.Object } example:
+            case "x-examples":
                 schema.ExtensionData ??= new Dictionary<string, object?>();
-                schema.ExtensionData["x-example"] = FormatExample(example);
+                schema.ExtensionData["x-example"] = FormatExample(value[value.GetArrayLength() - 1]);
+                break;
+            case "deprecated":
+                schema.IsDeprecated = value.GetBoolean();
+                break;
+            // These parts are only for editors. The lint rules check the same, and have better messages.
+            case "allOf" or "$defs":
                 break;
             default:
                 RequireNote(keyword);
@@ -118,6 +125,7 @@ public sealed class InventorySchema
             JsonValueKind.Object =>
                 $"{{ {string.Join(", ", value.EnumerateObject().Select(FormatExample))} }}",
             JsonValueKind.Array => $"[{string.Join(", ", value.EnumerateArray().Select(FormatExample))}]",
+            JsonValueKind.String => YamlWriter.Word(value.GetString()!),
             _ => value.GetRawText(),
         };
 
@@ -138,12 +146,12 @@ public sealed class InventorySchema
 
     /// <summary>Whether the keyword is our own extension, which standard validators don't know.</summary>
     public static bool IsOwn(string keyword) =>
-        keyword.StartsWith("x-", StringComparison.Ordinal) || keyword is "patternErrorMessage" or "defaultSnippets";
+        keyword.StartsWith("x-", StringComparison.Ordinal)
+        || keyword is "patternErrorMessage" or "defaultSnippets" or "deprecationMessage" or "doNotSuggest";
 
     /// <summary>Whether the keyword doesn't affect validation.</summary>
     private static bool IsNote(string keyword) =>
-        keyword is "$schema" or "$comment" or "title" or "description" or "examples" or "default" or "deprecated"
-        || IsOwn(keyword);
+        keyword is "$schema" or "$comment" or "title" or "description" or "examples" or "default" || IsOwn(keyword);
 
     /// <summary>Throws if the keyword affects validation, because this class doesn't support it.</summary>
     private static void RequireNote(string keyword)

@@ -22,12 +22,13 @@ public static class SchemaValidator
     {
         using var reader = new YamlJsonReader(root);
         var token = JToken.Load(reader);
-        foreach (var error in Schema.Value!.Root.Validate(token))
-            new SchemaFindings(reader, findings).Report(error);
+        var schema = Schema.Value!.Root;
+        foreach (var error in schema.Validate(token))
+            new SchemaFindings(schema, reader, findings).Report(error);
     }
 }
 
-internal sealed class SchemaFindings(YamlJsonReader reader, FindingBag findings)
+internal sealed class SchemaFindings(JsonSchema root, YamlJsonReader reader, FindingBag findings)
 {
     /// <summary>How the schema begins a list of allowed words.</summary>
     private const string Several = "one of ";
@@ -129,13 +130,14 @@ internal sealed class SchemaFindings(YamlJsonReader reader, FindingBag findings)
 
         var known = schema.Properties.Keys.ToList();
         var close = KeySynonyms.Suggest(key, known);
-        var move = SuggestMove(node, key, schema);
+        var mapping = reader.MappingOf(node)!;
+        var misplaced = new MisplacedKeys(root, schema, mapping, reader.KeyOf(mapping)?.Text);
+        var move = IsCaseOf(key, close) ? null : misplaced.Suggest(key);
         var isSure = IsCaseOf(key, close) || (move is null && Suggestion.IsSure(key, close, known));
-        var canFix =
-            isSure && reader.MappingOf(node)?.Entries.Count(e => e.Key == node || IsCaseOf(e.Key.Text, close)) == 1;
+        var canFix = isSure && mapping.Entries.Count(e => e.Key == node || IsCaseOf(e.Key.Text, close)) == 1;
         var suggestion = $"Did you mean `{close}`?";
         if (close is null)
-            suggestion = $"Use one of these keys: {Choices(known, "and")}.";
+            suggestion = misplaced.DescribeValidKeys();
         else if (key == close + "+")
             suggestion = "Remove the `+`. It works only for lists that hosts inherit.";
         findings.Add(
@@ -146,47 +148,6 @@ internal sealed class SchemaFindings(YamlJsonReader reader, FindingBag findings)
             canFix && close is not null ? Fix.Word(node.Span, key, close) : null
         );
     }
-
-    /// <summary>Where a key belongs that is one level too high. Null for other keys.</summary>
-    private string? SuggestMove(YamlNode node, string key, JsonSchema schema)
-    {
-        if (KeySynonyms.Find(key, schema.Properties.Keys) is not null)
-            return null;
-        if (Allows(key + "_file"))
-            return $"Keep the value in a file, and set `{key}_file` to its path.";
-        if (key == "pool")
-            return "Only `servers`, `clients` and their groups can be a pool.";
-        var isTop = Allows("datacenters");
-        var isDatacenter = Allows("servers");
-        // Beside the datacenters, a role counts as one more datacenter, in which its own keys are unknown.
-        var role = isDatacenter ? reader.KeyOf(reader.MappingOf(node)!)?.Text : key;
-        if ((isTop || isDatacenter) && Role.All.Any(r => r.Key == role))
-            return $"`{role}` probably belongs deeper, inside a datacenter. Indent it and the lines below it.";
-        if (isDatacenter && key is "hosts" or "groups")
-            return $"`{key}` probably belongs one level deeper, below `servers` or `clients`.";
-        var parents = schema.Properties.Where(p => p.Value.ActualSchema.Properties.ContainsKey(key)).ToList();
-        if (parents.Exists(parent => parent.Key == "agent"))
-            return "Move it below `agent`.";
-        var isAboveGroups = Allows("zone") && !Allows("hosts") && !Allows("address");
-        if (isAboveGroups && Suggestion.For(key, ["address"]) is not null)
-            return "Set `address` on each host instead.";
-        if (parents.Count > 0)
-            return $"Move it below {Choices(parents.Select(p => p.Key), "or")}.";
-        var value = reader.MappingOf(node)?[key];
-        if (isTop && LooksLikeDatacenter(value))
-            return "If it is a datacenter, move it below `datacenters`.";
-        return Allows("hosts") && LooksLikeHost(value) ? "If it is a host, move it below `hosts`." : null;
-
-        bool Allows(string name) => schema.Properties.ContainsKey(name);
-    }
-
-    private static bool LooksLikeDatacenter(YamlNode? value) =>
-        value is YamlMapping keys && (keys["servers"] ?? keys["clients"]) is not null;
-
-    private static bool LooksLikeHost(YamlNode? value) =>
-        value is YamlMapping keys
-            ? keys.Entries.Any(entry => KeySynonyms.Suggest(entry.Key.Text, ["address"]) is not null)
-            : IsAddress(value);
 
     private void MissingKey(YamlNode node, string key, JsonSchema schema)
     {
@@ -284,7 +245,7 @@ internal sealed class SchemaFindings(YamlJsonReader reader, FindingBag findings)
             MustBe(node, expected),
             Correction(node, schema),
             // A number in quotes is no log level either.
-            node is YamlScalar scalar && reader.KeyOf(node) is not { Text: "log_level" }
+            node is YamlScalar scalar && reader.KeyOf(node) is not { Text: "log_level" } && !IsCommandLine(node)
                 ? FixType(scalar, schema)
                 : null
         );
@@ -364,17 +325,41 @@ internal sealed class SchemaFindings(YamlJsonReader reader, FindingBag findings)
             return "Use the name of a log level, such as `INFO` or `DEBUG`.";
         if (node is YamlScalar version && InventorySchema.Expected(schema, "x-rule") == "unsupported-version")
             return ReleaseLine.SuggestVersion(version.Text);
-        if (IsAddress(node) && schema.Properties.ContainsKey("address"))
+        if (MisplacedKeys.IsAddress(node) && schema.Properties.ContainsKey("address"))
             return $"Write `{{ address: {((YamlScalar)node).Text} }}`.";
         if (InventorySchema.Expected(schema, "x-expected") is { } expected && !type.HasFlag(JsonObjectType.Object))
             return $"Use {expected}.";
         var words = InventorySchema.Expected(schema, "x-words") ?? Words(type);
-        if (node is YamlSequence && words == "a mapping")
-            return InventorySchema.Expected(schema, "x-example") is { } example
-                ? $"Write a mapping instead of a list, such as `{example}`."
-                : "Write `key: value` pairs instead of a list.";
-        var correction = node is YamlScalar scalar ? FindScalarCorrection(scalar, schema, type) : null;
-        return correction ?? $"Use {words}.";
+        if (IsCommandLine(node) && type.HasFlag(JsonObjectType.Array))
+            return CommandArguments.SuggestList(reader.KeyOf(node)!.Text, ((YamlScalar)node).Text);
+        if (node is YamlScalar scalar && FindScalarCorrection(scalar, schema, type) is { } correction)
+            return correction;
+        var isCollection = (type & (JsonObjectType.Object | JsonObjectType.Array)) != 0;
+        if (isCollection && FindExample(node, schema) is { } example)
+            return $"Use {words}, as in `{example}`.";
+        return node is YamlSequence && words == "a mapping"
+            ? "Write `key: value` pairs instead of a list."
+            : $"Use {words}.";
+    }
+
+    private bool IsCommandLine(YamlNode node) =>
+        node is YamlScalar { Text: not ['[', ..] } scalar
+        && CommandArguments.IsKey(reader.KeyOf(node)?.Text)
+        && CommandArguments.IsCommandLine(scalar.Text);
+
+    /// <summary>Shows the node's key with a value of the right shape. Null if the schema has nothing to show.</summary>
+    private string? FindExample(YamlNode node, JsonSchema schema)
+    {
+        var key = reader.KeyOf(node);
+        if (key is not null && InventorySchema.Expected(schema, "x-example") is { } own)
+            return $"{Abbreviate(key.Text)}: {own}";
+        // Below a free name, the example of the parent shows the shape.
+        var place = SchemaPlace.ListFrom(root).FirstOrDefault(place => place.Schema == schema);
+        if (place is { Path: [.., not SchemaPlace.AnyName and var name, SchemaPlace.AnyName], Parent: { } parent }
+            && InventorySchema.Expected(parent.Schema, "x-example") is { } outer)
+            return $"{name}: {outer}";
+        var keys = schema.Properties.Where(p => !p.Value.ActualSchema.IsDeprecated).Select(p => p.Key + ": …").Take(2);
+        return key is not null && keys.Any() ? $"{Abbreviate(key.Text)}: {{ {string.Join(", ", keys)} }}" : null;
     }
 
     /// <summary>The fix for a typical mistake in a scalar. Null if it shows none.</summary>
@@ -439,13 +424,8 @@ internal sealed class SchemaFindings(YamlJsonReader reader, FindingBag findings)
 
     private string For(YamlNode node) => reader.KeyOf(node) is { } key ? $" for `{Abbreviate(key.Text)}`" : "";
 
-    private static bool IsAddress(YamlNode? node) =>
-        node is YamlScalar scalar
-        && scalar.Text.AsSpan().ContainsAny('.', ':')
-        && IPAddress.TryParse(scalar.Text, out _);
-
     /// <summary>`a`, `b` or `c`.</summary>
-    private static string Choices(IEnumerable<string> values, string last) =>
+    public static string Choices(IEnumerable<string> values, string last) =>
         Enumerate([.. values.Order(StringComparer.Ordinal).Select(v => $"`{v}`")], last);
 
     private static string Enumerate(List<string> items, string last) =>
@@ -484,6 +464,8 @@ internal sealed class SchemaFindings(YamlJsonReader reader, FindingBag findings)
             (JsonObjectType.Array, "a list"),
             (JsonObjectType.Object, "a mapping"),
         ];
+        if (type.HasFlag(JsonObjectType.Number))
+            type &= ~JsonObjectType.Integer;
         return Enumerate([.. all.Where(known => type.HasFlag(known.Type)).Select(known => known.Words)], "or");
     }
 

@@ -20,7 +20,7 @@ from .errors import DeployError
 
 VAULT_HEADER = b"$ANSIBLE_VAULT"
 FINGERPRINT_LENGTH = 16  # as in SecretIndex.cs
-INDEX_FORMAT = 2  # as in SecretIndex.cs
+INDEX_FORMAT = 3  # as in SecretIndex.cs
 STATE_KEY = "state.key"  # Signs the deployment state.
 UUID_PATTERN = re.compile(r"[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}", re.IGNORECASE)
 
@@ -72,6 +72,7 @@ class Secrets:
         prefix = f"{cluster.secrets}/" if cluster.secrets else ""
         self._unsaved = {path[len(prefix) :]: text for path, text in (unsaved or {}).items() if path.startswith(prefix)}
         self.cluster_id = ""
+        self.inventory_id = ""  # the `id` of the inventory that made the secrets, if it had one
         self._values: set[str] = set()  # the secrets that this run has seen, for `hide`
         self._directory = Path(directory, cluster.secrets)
         self._decrypt = decrypt
@@ -100,6 +101,7 @@ class Secrets:
         if index.get("cluster") != bundle_name:
             raise DeployError(f"{self._directory} has the secrets of {index.get('cluster')}, not of {bundle_name}.")
         self.cluster_id = index["id"]
+        self.inventory_id = index.get("inventory_id", "")
         self._index = index["secrets"]
         for entry in self._index.values():
             self._value_hashes.update(entry[key] for key in ("sha256", "previous") if key in entry)

@@ -15,6 +15,7 @@ from ..hosts.ansible_names import match_machines
 from ..hosts.relay_client import Lock, create_lock_holder
 from ..model.bundle import Bundle
 from ..model.contract import Contract
+from ..model.errors import DeployError
 from ..model.options import Options
 from ..model.secrets import Secrets
 from ..model.state import DeploymentState, Parts, to_json
@@ -134,6 +135,11 @@ def open_secrets(contract: Contract, options: Options, environment: Environment)
     by_datacenter = {}
     for cluster in contract.clusters:
         secrets = Secrets(contract.name, cluster, options.secrets, environment.decrypt, environment.unsaved_secrets)
+        if contract.id and secrets.inventory_id not in ("", contract.id):
+            raise DeployError(
+                f"{options.secrets} belongs to another inventory with the name {contract.name}. Give this inventory "
+                "another `name`, and create its own secrets."
+            )
         by_datacenter.update(dict.fromkeys(cluster.datacenters, secrets))
     return by_datacenter
 

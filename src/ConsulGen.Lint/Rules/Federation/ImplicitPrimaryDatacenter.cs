@@ -19,7 +19,8 @@ internal sealed class ImplicitPrimaryDatacenter : LintRule
             $"`primary_datacenter` is not set, so ConsulGen uses {primary}, the first datacenter in alphabetical "
                 + $"order. A new datacenter that sorts before {primary} would become the primary, but wouldn't have "
                 + $"the existing ACLs and certificates.",
-            $"For a new cluster, set `agent.primary_datacenter: {primary}` at the top of the inventory. If the "
+            $"If you add a datacenter to one that already runs, set `agent.primary_datacenter` to the running one, at "
+                + $"the top of the inventory. For a new cluster, set `agent.primary_datacenter: {primary}`. If several "
                 + $"datacenters already run without a primary, set it to `null`, so that each keeps its own CA and "
                 + $"ACLs."
         );

@@ -1,4 +1,6 @@
 using ConsulGen.Core.Consul;
+using ConsulGen.Core.Formats;
+using ConsulGen.Core.Inventories;
 using ConsulGen.Core.Text;
 using ConsulGen.Core.Topologies;
 
@@ -39,13 +41,20 @@ internal sealed class UnknownAgentKey : LintRule
             report(
                 visit.Entry.KeySpan,
                 $"Consul refuses to start, because `{visit.Name}` is not a configuration key.",
-                ReplacedKeys.ReplacementFor(visit.Name)
+                SuggestArguments(visit)
+                    ?? ReplacedKeys.ReplacementFor(visit.Name)
                     ?? (close is not null ? $"Did you mean `{close}`?" : SuggestOtherPath(visit)),
                 isSure ? visit.Rename(close!) : null,
                 mayBeNew: isNewerConsul && !isTypo
             );
         return false;
     }
+
+    /// <summary>Turns the command line of a check into its <c>args</c>. Null for other keys.</summary>
+    private static string? SuggestArguments(AgentKeyWalk.Visit visit) =>
+        visit is { Name: "check.script" or "check.command", Entry.Value: ScalarValue { Text: [_, ..] line } }
+            ? $"Replace it with `args`. {CommandArguments.SuggestList("args", line)}"
+            : null;
 
     private static bool IsTenancyKey(AgentKeyWalk.Visit visit) =>
         visit is { Prefix: "service." or "check.", Entry.Key: "namespace" or "partition" };
@@ -59,6 +68,8 @@ internal sealed class UnknownAgentKey : LintRule
     {
         if (visit.Prefix.Length == 0 && visit.Entry.Key is "Kind" or "kind")
             return "If this is a configuration entry, move all its keys to `config_entries`, outside `agent`.";
+        if (visit.Prefix.Length == 0 && LevelKey.Find(visit.Entry.Key) is not null)
+            return "This is a key of ConsulGen. Move it out of `agent`, and put it beside it.";
         if (IsTenancyKey(visit))
             return "Remove it. Only Consul Enterprise has this key.";
         if (visit.Prefix == "config_entries.")

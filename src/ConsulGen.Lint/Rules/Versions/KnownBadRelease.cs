@@ -5,7 +5,7 @@ namespace ConsulGen.Lint;
 /// <summary>Reports the known bugs that affect an inventory, in one finding for each version.</summary>
 public sealed class KnownBadRelease : LintRule
 {
-    public override bool ComesLast => true;
+    public override bool IsAboutReleaseAge => true;
 
     public override void Check(Topology topology, Report report)
     {

@@ -5,7 +5,7 @@ namespace ConsulGen.Lint;
 
 internal sealed class UnmaintainedRelease : LintRule
 {
-    public override bool ComesLast => true;
+    public override bool IsAboutReleaseAge => true;
 
     public override void Check(Topology topology, Report report)
     {

@@ -1,0 +1,189 @@
+using System.Net;
+using ConsulGen.Core.Formats;
+using ConsulGen.Core.Text;
+using NJsonSchema;
+
+namespace ConsulGen.Core.Inventories;
+
+/// <summary>Says where an unknown key belongs, or which other key does its job.</summary>
+/// <param name="schema">That of the mapping with the key.</param>
+/// <param name="mappingKey">The key of that mapping. Null at the top, and for an item of a list.</param>
+internal sealed class MisplacedKeys(JsonSchema root, JsonSchema schema, YamlMapping mapping, string? mappingKey)
+{
+    /// <summary>
+    /// Guesses that the search in the schema would send the wrong way. Each applies to mappings that allow the key
+    /// <c>Beside</c>. <c>*</c> stands for all keys that are no typo.
+    /// </summary>
+    private static readonly (string Beside, string Keys, string Help)[] Hints =
+    [
+        (
+            "agent",
+            "datacenter dc",
+            "Remove it. List each host below its datacenter, as in `datacenters: { dc2: { clients: … } }`."
+        ),
+        (
+            "agent",
+            "server role node_role bootstrap bootstrap_expect",
+            "Remove it. A host is a server if it is below `servers`, and a client if it is below `clients`."
+        ),
+        ("agent", "encrypt raw_key", "Set `gossip: true`. For your own key, set `gossip: { key: { secret: NAME } }`."),
+        ("agent", "ansible_user ansible_ssh_user remote_user", "Write `ssh: { user: … }`."),
+        (
+            "agent",
+            "iface interface bind_interface",
+            "Write `agent: { bind_addr: '{{ GetInterfaceIP \"eth0\" }}' }`, with your interface."
+        ),
+        ("address", "name", "The host's key is its name. For another node name, write `agent: { node_name: … }`."),
+        ("agent", "pool", "Only `servers`, `clients` and their groups can be a pool."),
+        (
+            "config_dir",
+            "groups extra_groups",
+            "To add the agent to more groups, write `systemd: { Service: { SupplementaryGroups: docker } }`."
+        ),
+        (
+            "config_dir",
+            "uid gid user_id group_id manage_user manage_group",
+            "Remove it. A deployment creates the user and the group only if they are missing, so create them before."
+        ),
+        (
+            "config_dir",
+            "args extra_args extra_options flags options",
+            "Each option of `consul agent` has a key below `agent`, such as `ui_config` or `disable_host_node_id`."
+        ),
+        (
+            "config_dir",
+            "url download_url zip_url mirror archive archive_path",
+            "For a mirror, add `--mirror URL` to `apply`. For your own binary, set `install: local`, and add "
+                + "`--binaries DIR`."
+        ),
+        ("config_dir", "package install_from_repo", "Write `install: external`, and `binary: /usr/bin/consul`."),
+        ("certificates", "auto_encrypt", "Write `clients: auto_encrypt`."),
+        (
+            "agent_recovery",
+            "*",
+            "These tokens are for agents. For an application's token, add it to `apps`. For a person or CI, add it to "
+                + "`acl.api_tokens`."
+        ),
+        (
+            "relabel_configs",
+            "filter node_meta meta service services tags",
+            "A job selects services by its `tag`. To select fewer, add a step to `relabel_configs`, such as "
+                + "`{ action: keep, source_labels: [__meta_consul_metadata_rack], regex: r1 }` for node metadata."
+        ),
+    ];
+
+    /// <summary>The prefix of ansible-consul's variables, which are often named like Consul's keys otherwise.</summary>
+    private const string RolePrefix = "consul_";
+
+    /// <returns>Null if the key is probably misspelled, or if it belongs nowhere.</returns>
+    public string? Suggest(string written)
+    {
+        var key = written.StartsWith(RolePrefix, StringComparison.Ordinal) ? written[RolePrefix.Length..] : written;
+        // A synonym is no good guess if the mapping already has the key that it means.
+        if (KeySynonyms.Find(written, schema.Properties.Keys) is { } meant && mapping[meant] is null)
+            return null;
+        if (FindHint(key) is { } hint)
+            return hint;
+        if (Allows(key))
+            return $"Did you mean `{key}`?";
+        if (Allows(key + "_file"))
+            return $"Keep the value in a file, and set `{key}_file` to its path.";
+        if ((SuggestDeeperLevel(written) ?? SuggestNearbyPlace(written, key)) is { } move)
+            return move;
+        var isMisspelled = KeySynonyms.Suggest(written, schema.Properties.Keys) is not null;
+        return isMisspelled ? null : FindHint("*") ?? SuggestDistantPlace(written, key);
+    }
+
+    /// <summary>Lists a few valid keys, or says how to list many.</summary>
+    public string DescribeValidKeys()
+    {
+        const int MaxKeys = 8;
+        var place = SchemaPlace.ListFrom(root).FirstOrDefault(place => place.Schema == schema);
+        if (place is null || schema.Properties.Count <= MaxKeys)
+            return $"Use one of these keys: {SchemaFindings.Choices(schema.Properties.Keys, "and")}.";
+        return $"To list the valid keys, run `consulgen explain {(place.Parent is null ? "inventory" : place.Name)}`.";
+    }
+
+    public static bool IsAddress(YamlNode? node) =>
+        node is YamlScalar scalar
+        && scalar.Text.AsSpan().ContainsAny('.', ':')
+        && IPAddress.TryParse(scalar.Text, out _);
+
+    private bool Allows(string key) => schema.Properties.ContainsKey(key);
+
+    private string? FindHint(string key) =>
+        Array.Find(Hints, hint => Allows(hint.Beside) && hint.Keys.Split(' ').Contains(key)).Help;
+
+    /// <summary>For the keys of datacenters, roles and hosts that lack some indentation.</summary>
+    private string? SuggestDeeperLevel(string key)
+    {
+        var isTop = Allows("datacenters");
+        var isDatacenter = Allows("servers");
+        // Beside the datacenters, a role counts as one more datacenter, in which its own keys are unknown.
+        var role = isDatacenter ? mappingKey : key;
+        if ((isTop || isDatacenter) && Role.All.Any(r => r.Key == role))
+            return $"`{role}` probably belongs deeper, inside a datacenter. Indent it and the lines below it.";
+        if (isDatacenter && key is "hosts" or "groups")
+            return $"`{key}` probably belongs one level deeper, below `servers` or `clients`.";
+        if (isTop && key is "hosts" or "groups")
+            return "Move it below the `servers` or `clients` of a datacenter. For settings that hosts of several "
+                + "groups share, use `traits`.";
+        if (Allows("address") && key is "group" or "groups")
+            return "Move the host below `groups.NAME.hosts` of its role. To put it into several groups, use `traits`.";
+        var isAboveHosts = Allows("zone") && !Allows("hosts") && !Allows("address");
+        if (isAboveHosts && key != "addresses" && Suggestion.For(key, ["address"]) is not null)
+            return "Set `address` on each host instead.";
+        if (isTop && mapping[key] is YamlMapping keys && (keys["servers"] ?? keys["clients"]) is not null)
+            return "If it is a datacenter, move it below `datacenters`.";
+        var isAgentKey = Allows("agent") && schema.Properties["agent"].ActualSchema.Properties.ContainsKey(key);
+        var isHost = Allows("hosts") && !isAgentKey && LooksLikeHost(mapping[key]);
+        return isHost ? "If it is a host, move it below `hosts`." : null;
+    }
+
+    /// <summary>Searches the levels above, and the keys directly below the mapping's own.</summary>
+    private string? SuggestNearbyPlace(string written, string key)
+    {
+        var isLevel = Allows("agent");
+        if (isLevel && root.Properties.ContainsKey(key) && key is not ("name" or "id"))
+            return "Move it to the top of the inventory.";
+        var places = SchemaPlace
+            .ListFrom(schema)
+            .TakeWhile(place => place.Path.Length <= 2)
+            .Where(place => place.Path is [_, var name] && name == key && !place.Schema.IsDeprecated)
+            .ToList();
+        if (places.Count == 0)
+            return null;
+        var parents = places.Exists(place => place.Path[0] == "agent") ? ["agent"] : places.Select(p => p.Path[0]);
+        var rename = written == key ? "Move it" : $"Rename it to `{key}`, and move it";
+        return $"{rename} below {SchemaFindings.Choices(parents, "or")}.";
+    }
+
+    /// <summary>Also finds a key that is joined with its parents, such as <c>ports_dns</c>.</summary>
+    private string? SuggestDistantPlace(string written, string key)
+    {
+        var words = key.Replace('.', '_');
+        if (Find(schema) is { } below)
+            return $"Write it as `{Nest(below.Path)}`.";
+        // The settings of Consul are a natural guess below `consul`. In other sections, the key means something else.
+        if (mappingKey == "consul" && root.Properties.ContainsKey(key))
+            return "Move it out of `consul`, and put it beside it.";
+        if (mappingKey == "consul")
+            return new MisplacedKeys(root, root, mapping, mappingKey: null).Suggest(written);
+        return Allows("agent") && Find(root) is { } place ? $"Write `{Nest(place.Path)}` at the top instead." : null;
+
+        SchemaPlace? Find(JsonSchema start) =>
+            SchemaPlace.ListFrom(start).FirstOrDefault(at => !at.Schema.IsDeprecated && EndsWithWords(at.Path));
+
+        bool EndsWithWords(ImmutableArray<string> path) =>
+            Enumerable.Range(0, path.Length).Any(skipped => string.Join('_', path.Skip(skipped)) == words);
+    }
+
+    /// <summary>Such as <c>agent: { ports: { dns: … } }</c>.</summary>
+    private static string Nest(ImmutableArray<string> path) =>
+        string.Join(": { ", path) + ": …" + string.Concat(Enumerable.Repeat(" }", path.Length - 1));
+
+    private static bool LooksLikeHost(YamlNode? value) =>
+        value is YamlMapping keys
+            ? keys.Entries.Any(entry => KeySynonyms.Suggest(entry.Key.Text, ["address"]) is not null)
+            : IsAddress(value);
+}

@@ -1,0 +1,100 @@
+namespace ConsulGen.Tests.Docs;
+
+/// <summary>Each recipe, added to a small inventory, has no warning, and does what its heading says.</summary>
+public sealed partial class RecipeTests
+{
+    private const string Page = "docs/recipes.md";
+
+    private const string Base = """
+        consul: { version: 2.0.4 }
+        datacenters:
+          dc1:
+            servers: { hosts: { "node[1:3]": { address: "10.0.0.[1:3]" } } }
+            clients: { hosts: { "client[1:2]": { address: "10.0.1.[1:2]" } } }
+        """;
+
+    private const string Export = """
+        { "_meta": { "hostvars": { "a1": { "ansible_host": "10.0.9.1" }, "a2": { "ansible_host": "10.0.9.2" } } },
+          "consul": { "hosts": ["a1", "a2"] } }
+        """;
+
+    private const string Config = "rootfs/etc/consul.d/consul.hcl";
+
+    /// <summary>For each heading: a file below <c>hosts</c>, and a text that only the recipe puts there.</summary>
+    private static readonly Dictionary<string, (string File, string Text)> Results = new()
+    {
+        ["Take hosts from Ansible"] = ($"dc1/node1/{Config}", "10.0.9.2"),
+        ["Register a service on some hosts"] = ("dc1/web2/rootfs/etc/consul.d/service-web.hcl", "//10.0.2.2/health"),
+        ["Run a script as a health check"] = ($"dc1/client1/{Config}", "check_disk\", \"-w\", \"20%\"]"),
+        ["Run a command when a key changes"] = ("dc1/client1/rootfs/etc/consul.d/consul.json", "\"web/limit\""),
+        ["Change one host's data directory"] = ($"dc1/client2/{Config}", "data_dir = \"/srv/consul\""),
+        ["Set a systemd directive"] = ("dc1/node1/rootfs/etc/systemd/system/consul.service", "LimitNOFILE=131072"),
+        ["Install your own file"] = ("dc1/node1/rootfs/etc/motd", "node1, server of dc1"),
+        ["Send metrics to StatsD"] = ($"dc1/node1/{Config}", "statsd_address = \"127.0.0.1:8125\""),
+        ["Write a log file"] = ("dc1/node1/rootfs/etc/systemd/system/consul.service", "/var/log/consul"),
+        ["Bind to an interface"] = ($"dc1/node1/{Config}", "{{ GetInterfaceIP \\\"eth1\\\" }}"),
+        ["Use other values in each environment"] = ($"dc1/node1/{Config}", "log_level = \"DEBUG\""),
+        ["Add a second datacenter"] = ($"dc2/east1/{Config}", "primary_datacenter = \"dc1\""),
+        ["Give an application a token"] = ("dc1/client1/install.conf", "/etc/consul-apps/billing/token"),
+        ["Take the gossip key from Ansible Vault"] = ("dc1/client1/install.conf", "gossip"),
+        ["Rename a host"] = ($"dc1/client2/{Config}", "node_name = \"billing1\""),
+        ["Use a new Consul version"] = ("dc1/node1/install.conf", ConsulVersion.Recommended.ToString()),
+    };
+
+    public static TheoryData<string> Headings => [.. Results.Keys];
+
+    [Theory]
+    [MemberData(nameof(Headings))]
+    public void a_recipe_does_what_it_says(string heading)
+    {
+        var (file, text) = Results[heading];
+
+        var inventory = Compile(ReadBlock(heading));
+
+        Assert.Empty(inventory.Findings.Where(f => f.Severity > Severity.Info && !IsAboutAge(f)).Select(Inputs.Show));
+        Assert.Contains(text, Inputs.Built(inventory).Text("hosts/" + file), StringComparison.Ordinal);
+        var before = Inputs.Built(Compile("")).Files.FirstOrDefault(other => other.Path == "hosts/" + file);
+        Assert.DoesNotContain(text, before?.Text ?? "", StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void a_silenced_warning_is_gone()
+    {
+        Assert.Contains(Compile("").Findings, f => f.Rule == "unmaintained-release");
+        var findings = Compile(ReadBlock("Silence a warning")).Findings;
+        Assert.DoesNotContain(findings, f => f.Rule is "unmaintained-release" or "unused-suppression");
+    }
+
+    [Fact]
+    public void inspect_names_the_origin_of_a_value()
+    {
+        var words = ReadBlock("Find out why a host has a value").Trim().Split(' ');
+        var ran = Tool.RunWith(Base, [.. words[1..], "-"]);
+        Assert.Matches(@"10\.0\.1\.2.*<stdin>:5", ran.Out);
+    }
+
+    [Fact]
+    public void each_recipe_has_a_test()
+    {
+        var headings = Recipe().Matches(DocPage.Text(Page)).Select(recipe => recipe.Groups["heading"].Value);
+        Assert.Equal(["Find out why a host has a value", "Silence a warning"], headings.Except(Results.Keys));
+    }
+
+    private static bool IsAboutAge(Finding finding) => RuleCatalog.All[finding.Rule].IsAboutReleaseAge;
+
+    private static string ReadBlock(string heading) =>
+        Recipe().Matches(DocPage.Text(Page)).Single(r => r.Groups["heading"].Value == heading).Groups["block"].Value;
+
+    private static Compilation Compile(string recipe)
+    {
+        var text = recipe.StartsWith("extends:", StringComparison.Ordinal) ? recipe : $"extends: base.yml\n{recipe}";
+        return Inputs.CompileFiles(
+            [new SourceText("prod.yml", text)],
+            "prod",
+            read: (path, _) => new FileResult(new SourceText(path, path == "base.yml" ? Base : Export))
+        );
+    }
+
+    [GeneratedRegex(@"(?ms)^## (?<heading>[^\n]+)\n.*?^```\w+\n(?<block>.*?)^```")]
+    private static partial Regex Recipe();
+}

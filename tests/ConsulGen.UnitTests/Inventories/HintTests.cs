@@ -1,0 +1,142 @@
+namespace ConsulGen.Tests.Inventories;
+
+/// <summary>A first guess gets one error, whose help leads to an inventory without errors.</summary>
+public sealed class HintTests
+{
+    [Theory]
+    [InlineData("systemd: { Nice: 1 }", "systemd: { Service: { ", "systemd: { Service: { Nice: 1 } }")]
+    [InlineData("systemd: { Service: { Nice: { a: 1 } } }", "a single value", "systemd: { Service: { Nice: 1 } }")]
+    [InlineData(
+        "acl: { tokens: { shop: { policies: [billing] } } }",
+        "`acl.api_tokens`",
+        "acl: { api_tokens: { shop: { policies: [global-management] } } }"
+    )]
+    [InlineData(
+        "acl: { policies: { shop: 'operator = \"read\"' } }",
+        "key_prefix: { billing/: write } }, legacy: { file:",
+        "acl: { policies: { shop: { operator: read } } }"
+    )]
+    [InlineData("consul: 2.1.0", "consul: { version:", "consul: { version: 2.1.0 }")]
+    [InlineData("binary: /bin/consul", "Move it below `consul`.", "consul: { binary: /bin/consul }")]
+    [InlineData("consul: { log_level: WARN }", "Move it below `agent`.", "agent: { log_level: WARN }")]
+    [InlineData("consul: { gossip: true }", "Move it out of `consul`", "gossip: true")]
+    [InlineData(
+        "consul: { groups: [docker] }",
+        "`systemd: { Service: { SupplementaryGroups: docker } }`",
+        "systemd: { Service: { SupplementaryGroups: docker } }"
+    )]
+    [InlineData("consul: { uid: 850 }", "only if they are missing", "")]
+    [InlineData("consul: { extra_args: [-a] }", "below `agent`", "agent: { disable_host_node_id: true }")]
+    [InlineData("consul: { download_url: x }", "`--mirror URL`", "consul: { install: local }")]
+    [InlineData("consul: { install: package }", "`external` for a package", "consul: { install: external }")]
+    [InlineData("tls: { auto_encrypt: true }", "`clients: auto_encrypt`", "tls: { clients: auto_encrypt }")]
+    [InlineData("backup: { retain: 3 }", "Did you mean `keep`?", "backup: { keep: 3 }")]
+    [InlineData("consul_log_level: WARN", "`log_level`, and move it below `agent`", "agent: { log_level: WARN }")]
+    [InlineData("consul_ports_dns: 8653", "`agent: { ports: { dns: … } }`", "agent: { ports: { dns: 8653 } }")]
+    [InlineData("agent.log_level: WARN", "`agent: { log_level: … }`", "agent: { log_level: WARN }")]
+    [InlineData("telemetry: {}", "Move it below `agent`.", "agent: { telemetry: { disable_hostname: true } }")]
+    [InlineData("agent: { files: {} }", "Move it out of `agent`", "files: {}")]
+    [InlineData("groups: { web: {} }", "`servers` or `clients`", "")]
+    [InlineData("wibble: 1", "`consulgen explain inventory`", "")]
+    [InlineData("prometheus: { jobs: { a: { tag: a, filter: x } } }", "`relabel_configs`", "")]
+    [InlineData("prometheus: { jobs: { a: { tag: a, node_meta: {} } } }", "__meta_consul_metadata_", "")]
+    [InlineData("prometheus: { jobs: { a: { tag: a, wibble: 1 } } }", "explain prometheus.jobs.NAME`", "")]
+    [InlineData(
+        "gossip: true\nsecrets: { gossip_key: { file: files/gossip.key } }",
+        "`command: [cat, FILE]`",
+        "gossip: true\nsecrets: { gossip_key: { command: [cat, files/gossip.key] } }"
+    )]
+    [InlineData(
+        "backup: { after: /bin/upload -q now }",
+        "`after: [/bin/upload, \"-q\", now]`",
+        "backup: { after: [/bin/upload, \"-q\", now] }"
+    )]
+    public void at_the_top(string guess, string help, string followed) =>
+        Follow(Compile(top: guess), help, Compile(top: followed));
+
+    [Theory]
+    [InlineData("datacenter: dc2", "`datacenters: { dc2:", "")]
+    [InlineData("server: false", "below `clients`", "")]
+    [InlineData("consul_node_role: client", "below `clients`", "")]
+    [InlineData("name: web", "node_name", "agent: { node_name: web }")]
+    [InlineData("ansible_user: deploy", "`ssh: { user: … }`", "ssh: { user: deploy }")]
+    [InlineData("bind_addr: 10.0.1.1", "Move it below `agent`.", "agent: { bind_addr: 10.0.1.1 }")]
+    [InlineData("config_entries: []", "the top of the inventory", "")]
+    [InlineData("groups: [web]", "`traits`", "")]
+    public void on_a_host(string guess, string help, string followed) =>
+        Follow(Compile(host: guess), help, Compile(host: followed));
+
+    [Theory]
+    [InlineData("script: /bin/df -h /", "[/bin/df, \"-h\", /]")]
+    [InlineData("args: /bin/df -h /", "[/bin/df, \"-h\", /]")]
+    [InlineData("args: [/bin/df -h, /]", "[/bin/df, \"-h\", /]")]
+    [InlineData("args: [df / | grep -q ext4]", "[/bin/sh, \"-c\", \"df / | grep -q ext4\"]")]
+    [InlineData("args: [curl -f http://localhost/]", "[curl, \"-f\", \"http://localhost/\"]")]
+    public void a_command_line_is_split(string guess, string arguments)
+    {
+        var finding = Assert.Single(CompileCheck(guess).Findings, f => f.Help!.Contains("`args: "));
+
+        Assert.EndsWith($"`args: {arguments}`.", finding.Help);
+        Assert.Null(finding.Fix);
+        Assert.Empty(CompileCheck("args: " + arguments).Findings);
+    }
+
+    [Fact]
+    public void a_program_can_have_a_space_in_its_path() =>
+        Assert.Empty(CompileCheck("args: [/opt/my app/check, -q]").Findings);
+
+    [Theory]
+    [InlineData("agent: { watches: [{ type: nodes, args: [/bin/notify all] }] }")]
+    [InlineData("backup: { after: [/bin/upload -q] }")]
+    public void other_commands_are_not_split_either(string yaml) =>
+        Assert.Single(Compile(top: yaml).Findings, f => f.Rule == "command-line-in-one-argument");
+
+    [Fact]
+    public void a_split_command_line_shows_no_secret() =>
+        Assert.DoesNotContain(CompileCheck("script: check --token s3cr3t-1").Findings, f => f.Help!.Contains("s3cr3t"));
+
+    [Theory]
+    [InlineData("files/gossip.key", true)]
+    [InlineData("~/gossip", true)]
+    [InlineData("pUqJrVyVRj5jsiYEkM/tFQ", false)]
+    [InlineData("hvs.CAESIJ1n", false)]
+    public void only_what_can_be_a_secret_is_hidden(string file, bool isShown)
+    {
+        var findings = Compile(top: $"gossip: true\nsecrets: {{ gossip_key: {{ file: {file} }} }}").Findings;
+        Assert.Equal(isShown, Assert.Single(findings, IsError).Message.Contains(file));
+    }
+
+    /// <summary>Each command that a help names prints the keys.</summary>
+    [Theory]
+    [InlineData("inventory", "datacenters")]
+    [InlineData("prometheus.jobs.NAME", "metrics_path")]
+    [InlineData("datacenters.NAME.servers.hosts.NAME", "wan_address")]
+    public void explain_lists_the_valid_keys(string place, string key) =>
+        Assert.Matches($"\n- keys: .*{key}", Tool.Run("explain", place).Out);
+
+    [Fact]
+    public void inspect_takes_a_missing_file_for_a_host() =>
+        Assert.Contains("consulgen inspect --host web1", Tool.Run("inspect", "web1").Error);
+
+    private static void Follow(Compilation guess, string help, Compilation followed)
+    {
+        Assert.Contains(help, Assert.Single(guess.Findings, IsError).Help);
+        Assert.Empty(followed.Findings.Where(IsError).Select(Inputs.Show));
+    }
+
+    private static bool IsError(Finding finding) => finding.Severity == Severity.Error;
+
+    private static Compilation CompileCheck(string key) =>
+        Compile(top: $"agent:\n enable_local_script_checks: true\n checks:\n - name: a\n   interval: 9s\n   {key}");
+
+    private static Compilation Compile(string top = "", string host = "") =>
+        Inputs.Compile(
+            $$"""
+            {{top}}
+            datacenters:
+              dc1:
+                servers: { hosts: { "s[1:3]": { address: "10.0.0.[1:3]" } } }
+                clients: { hosts: { c1: { address: 10.0.1.1, {{host}} } } }
+            """
+        );
+}
