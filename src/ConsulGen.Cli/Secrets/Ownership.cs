@@ -12,10 +12,11 @@ namespace ConsulGen.Cli;
 /// <param name="inventory">The path of the topology's inventory.</param>
 internal sealed class Ownership(Topology topology, string inventory, CliContext context)
 {
-    private readonly List<string> _servers = ListServers(topology);
-
     /// <summary>The directory that has the inventory's files.</summary>
     private string Home => Directory.Exists(inventory) ? inventory : InventoryInput.DirectoryOf(inventory);
+
+    /// <summary>The inventory in messages.</summary>
+    private string Shown => inventory == "-" ? "the inventory from standard input" : inventory;
 
     /// <summary>Also warns if all servers have changed, because the original of a copy can be elsewhere.</summary>
     /// <param name="directory">It needn't exist.</param>
@@ -31,15 +32,15 @@ internal sealed class Ownership(Topology topology, string inventory, CliContext 
             RequireSameId(directory, index);
 
         var servers = indexes.SelectMany(index => index.Servers ?? []).ToList();
+        var recorded = new Cluster(Id: "", servers);
         var makers = ListMakers(directory, indexes);
-        var owner = makers.Exists(IsThisInventory)
-            ? FindOwner([], ListTwins().Where(twin => HasCopyOf(directory, twin)), servers)
-            : FindOwner(makers, ListFilesBeside().Concat(ListTwins()), servers);
-        if (owner is not null)
-            throw Refuse(directory, owner);
-        if (AreAllReplaced(servers))
+        if (makers.Exists(IsThisInventory))
+            RequireNoOwner(directory, [], ListTwinsOutside().Where(twin => HasCopyOf(directory, twin)), recorded);
+        else
+            RequireNoOwner(directory, makers, ListFilesNearby().Concat(ListTwinsOutside()), recorded);
+        if (!Fits(topology, recorded))
             context.Error.WriteLine(
-                $"warning: {directory} was made for other servers: {HostNames.Short(servers)}. If {inventory} is a "
+                $"warning: {directory} was made for other servers: {HostNames.Short(servers)}. If {Shown} is a "
                     + "second cluster, give it another `name`. Otherwise, both have the same keys and tokens."
             );
     }
@@ -49,21 +50,21 @@ internal sealed class Ownership(Topology topology, string inventory, CliContext 
     /// <exception cref="DeployException">The bundle belongs to another inventory.</exception>
     public void RequireOwnBundle(string directory, string secrets)
     {
-        if (EarlierBuilds.ReadManifests(directory) is not [{ Inventory: { } recorded } manifest, ..])
+        if (EarlierBuilds.ReadManifests(directory) is not [{ Inventory: { } builder } manifest, ..])
             return;
-        if (SharesServer(manifest.Servers))
+        var recorded = new Cluster(manifest.InventoryId, manifest.Servers);
+        if (manifest.Servers.Count > 0 && Fits(topology, recorded))
             return;
         // A manifest names the inventory of the last build, which can be a copy that nobody had edited yet. The
-        // secrets know better. If this inventory has made them, a file beside it with its old servers is a backup.
-        var isLastBuilder = recorded == topology.InventoryPath;
-        var isMaker = ListMakers(secrets, ReadIndexes(secrets)).Exists(IsThisInventory);
-        var beside = LocalPath.Join(Path.GetDirectoryName(inventory), Path.GetFileName(recorded));
-        var candidates = isLastBuilder && isMaker ? [] : ListFilesBeside();
+        // secrets know better. If this inventory has made them, a file nearby with its old servers is a backup.
+        var makers = ListMakers(secrets, ReadIndexes(secrets));
+        var isLastBuilder = builder == topology.InventoryPath;
+        var candidates = isLastBuilder && makers.Exists(IsThisInventory) ? [] : makers.Concat(ListFilesNearby());
         // A manifest lacks the inventory's directory, so prod/inventory.yml looks like staging/inventory.yml.
         if (!IsInHome(directory))
-            candidates = candidates.Concat(ListTwins());
-        if (FindOwner(isLastBuilder ? [] : [beside, recorded], candidates, manifest.Servers) is { } owner)
-            throw Refuse(directory, owner);
+            candidates = candidates.Concat(ListTwinsOutside());
+        var beside = LocalPath.Join(Path.GetDirectoryName(inventory), Path.GetFileName(builder));
+        RequireNoOwner(directory, isLastBuilder ? [] : [beside, builder], candidates, recorded);
     }
 
     /// <summary>Returns <see cref="SecretIndex.Inventory"/>: the same as before, unless that file is gone.</summary>
@@ -91,7 +92,7 @@ internal sealed class Ownership(Topology topology, string inventory, CliContext 
 
     private void RequireSameId(string directory, SecretIndex index)
     {
-        if (index.InventoryId is not { } id || !IsOtherId(id))
+        if (index.InventoryId is not { } id || !DifferInId(topology, id))
             return;
         var maker = FindMaker(directory, index) ?? "another inventory";
         if (!IsThisInventory(maker))
@@ -109,43 +110,57 @@ internal sealed class Ownership(Topology topology, string inventory, CliContext 
         if (Path.GetFileName(directory) != topology.Name || !Directory.Exists(parent))
             return;
         foreach (var other in ListSubdirectories(parent))
-            foreach (var index in ReadIndexes(other).Where(index => index.InventoryId == topology.Identity.Id))
-                if (FindMaker(other, index) is { } maker && !Path.Exists(maker) && SharesServer(index.Servers ?? []))
-                    throw new DeployException(
-                        $"{inventory} was {maker} before, and its secrets are in {other}. Nothing was changed.",
-                        $"To keep the cluster, add `name: {index.Cluster.Truncate()}` to {inventory}."
-                    );
+            if (ReadIndexes(other).Find(index => WasMadeBeforeRename(other, index)) is { } index)
+                throw new DeployException(
+                    $"{Shown} was {FindMaker(other, index)} before, and its secrets are in {other}. "
+                        + "Nothing was changed.",
+                    $"To keep the cluster, add `name: {index.Cluster.Truncate()}` to {Shown}."
+                );
     }
 
-    /// <summary>Finds an inventory that has this one's name, but describes another cluster.</summary>
-    /// <param name="makers">Where the inventory was that has written the files.</param>
-    /// <param name="candidates">Where else it can be, if it still has a server of that time.</param>
-    /// <param name="servers">Its servers at that time.</param>
-    private string? FindOwner(List<string> makers, IEnumerable<string> candidates, IReadOnlyList<string> servers)
+    private bool WasMadeBeforeRename(string directory, SecretIndex index) =>
+        index.InventoryId == topology.Identity.Id
+        && HasServer(topology, index.Servers ?? [])
+        && FindMaker(directory, index) is { } maker
+        && !Path.Exists(maker);
+
+    /// <summary>Searches for an inventory that has this one's name, but describes another cluster.</summary>
+    /// <param name="makers">Where the inventory was that has written the directory.</param>
+    /// <param name="candidates">Where else it can be. These count only if they fit the record.</param>
+    /// <exception cref="DeployException">There is one, or a maker is so broken that it could be one.</exception>
+    private void RequireNoOwner(string directory, List<string> makers, IEnumerable<string> candidates, Cluster recorded)
     {
         foreach (var maker in makers)
-            if (ReadNamesake(maker) is { } other)
-                return IsOtherCluster(other) ? maker : null;
-        return AreAllReplaced(servers) ? candidates.FirstOrDefault(HasThoseServers) : null;
+        {
+            var compilation = Compile(maker);
+            if (compilation is { Topology: null } && compilation.Findings.All(f => f.Rule != OtherFileFormat.Rule))
+                throw new DeployException(
+                    $"{directory} belongs to {maker}, which has errors. Nothing was changed.",
+                    $"Fix them first. If {Shown} is another cluster, give it another `name`."
+                );
+            if (AsNamesake(compilation) is not { } other)
+                continue;
+            if (IsOtherCluster(other))
+                throw Refuse(directory, maker);
+            return;
+        }
 
-        bool HasThoseServers(string path) =>
-            ReadNamesake(path) is { } other && IsOtherCluster(other) && ListServers(other).Intersect(servers).Any();
+        if (Fits(topology, recorded))
+            return;
+        foreach (var path in candidates)
+            if (AsNamesake(Compile(path)) is { } other && IsOtherCluster(other) && Fits(other, recorded))
+                throw Refuse(directory, path);
     }
 
-    /// <summary>Returns the inventory at a path, if it is another one with the same name, and has servers.</summary>
-    private Topology? ReadNamesake(string path)
+    /// <returns>Null if the path is that of this inventory, or if it can't be read.</returns>
+    private Compilation? Compile(string path)
     {
         var isReadable = Directory.Exists(path) || (File.Exists(path) && InputFile.IsFile(path));
-        if (!isReadable || IsThisInventory(path) || Compile(path) is not { } other)
+        if (!isReadable || IsThisInventory(path))
             return null;
-        return other.Name == topology.Name && ListServers(other).Count > 0 ? other : null;
-    }
-
-    private Topology? Compile(string path)
-    {
         try
         {
-            return InventoryCompiler.Compile(InventoryInput.Read(path, context), new() { Lint = false }).Topology;
+            return InventoryCompiler.Compile(InventoryInput.Read(path, context), new() { Lint = false });
         }
         catch (InputException)
         {
@@ -153,24 +168,38 @@ internal sealed class Ownership(Topology topology, string inventory, CliContext 
         }
     }
 
-    private IEnumerable<string> ListFilesBeside()
+    /// <summary>Returns the topology if it has this one's name. A base without servers is no cluster.</summary>
+    private Topology? AsNamesake(Compilation? other) =>
+        other?.Topology is { } cluster && cluster.Name == topology.Name && ListServers(cluster).Count > 0
+            ? cluster
+            : null;
+
+    /// <summary>The YAML files beside the inventory, and those with its name one directory below.</summary>
+    private IEnumerable<string> ListFilesNearby()
     {
         var directory = InventoryInput.DirectoryOf(inventory);
         return Directory
             .EnumerateFiles(directory, "*", new EnumerationOptions())
             .Where(InventoryInput.IsPartOfDirectory)
             .Select(file => LocalPath.GetRelativePath(".", file))
-            .Order(StringComparer.Ordinal);
+            .Order(StringComparer.Ordinal)
+            .Concat(ListSubdirectories(directory).Select(below => LocalPath.Join(below, Path.GetFileName(inventory))));
     }
 
-    /// <summary>For staging/inventory.yml, such as prod/inventory.yml. For a directory, those beside it.</summary>
-    private IEnumerable<string> ListTwins()
+    /// <summary>
+    /// For staging/inventory.yml, these are such as prod/inventory.yml and inventory.yml. For a directory, they are the
+    /// directories beside it.
+    /// </summary>
+    private IEnumerable<string> ListTwinsOutside()
     {
         // Beside the top of a repository, there are other repositories, and other clones of this one.
         if (Path.Exists(Path.Join(Home, ".git")))
             return [];
-        var fileName = Directory.Exists(inventory) ? "" : Path.GetFileName(inventory);
-        return ListSubdirectories(Path.Join(Home, "..")).Select(directory => LocalPath.Join(directory, fileName));
+        var parent = Path.Join(Home, "..");
+        if (Directory.Exists(inventory))
+            return ListSubdirectories(parent);
+        return from directory in ListSubdirectories(parent).Append(parent)
+               select LocalPath.GetRelativePath(".", Path.Join(directory, Path.GetFileName(inventory)));
     }
 
     private bool IsInHome(string directory) => LinkPolicy.IsBelow(Path.GetFullPath(directory), Path.GetFullPath(Home));
@@ -198,24 +227,38 @@ internal sealed class Ownership(Topology topology, string inventory, CliContext 
             || own == LocalPath.Join(other, InventoryInput.DefaultPath);
     }
 
+    private bool IsOtherCluster(Topology other) => !Fits(topology, new Cluster(other.Identity.Id, ListServers(other)));
+
+    /// <summary>Whether nothing that is known about a cluster contradicts the inventory.</summary>
+    private static bool Fits(Topology candidate, Cluster cluster) =>
+        !DifferInId(candidate, cluster.Id) && (cluster.Servers.Count == 0 || HasServer(candidate, cluster.Servers));
+
+    private static bool DifferInId(Topology candidate, string id) =>
+        id != "" && candidate.Identity.Id != "" && id != candidate.Identity.Id;
+
+    /// <param name="servers">Endpoints, or only addresses in an index of format 2.</param>
+    private static bool HasServer(Topology candidate, IEnumerable<string> servers)
+    {
+        var addresses = candidate.Datacenters.SelectMany(datacenter => datacenter.Servers).Select(s => s.Address);
+        return ListServers(candidate).Concat(addresses).Intersect(servers).Any();
+    }
+
     private static List<string> ListServers(Topology cluster) => ServerEndpoints.List(cluster.Datacenters);
-
-    private bool IsOtherCluster(Topology other) => IsOtherId(other.Identity.Id) || !SharesServer(ListServers(other));
-
-    private bool IsOtherId(string id) => id != "" && topology.Identity.Id != "" && id != topology.Identity.Id;
-
-    private bool SharesServer(IEnumerable<string> servers) => servers.Intersect(_servers).Any();
-
-    private bool AreAllReplaced(IReadOnlyList<string> servers) => servers.Count > 0 && !SharesServer(servers);
 
     private DeployException Refuse(string directory, string owner)
     {
-        string[] names = [Path.GetFileNameWithoutExtension(inventory), new DirectoryInfo(Home).Name];
-        var name = Array.Find(names, name => NamePatterns.IsNode(name) && name != topology.Name && name != "inventory");
+        var file = Path.GetFileNameWithoutExtension(inventory);
+        var name = file == "inventory" ? new DirectoryInfo(Home).Name : file;
         return new DeployException(
-            $"{directory} belongs to {owner}. {inventory} is another cluster, but has the same name, {topology.Name}. "
+            $"{directory} belongs to {owner}, but {Shown} is another cluster with the same name, {topology.Name}. "
                 + "Nothing was changed.",
-            $"To separate them, set `name: {name ?? "NAME"}` in {inventory}. It then gets its own secrets and bundle."
+            $"To separate them, set `name: {(NamePatterns.IsNode(name) && name != topology.Name ? name : "NAME")}` in "
+                + $"{Shown}. It then gets its own secrets and bundle."
         );
     }
+
+    /// <summary>What tells a cluster from others with its name.</summary>
+    /// <param name="Id">The <c>id</c> of its inventory. Empty if that is unknown.</param>
+    /// <param name="Servers">Its <see cref="ServerEndpoints"/>. Empty if they are unknown.</param>
+    private sealed record Cluster(string Id, IReadOnlyList<string> Servers);
 }

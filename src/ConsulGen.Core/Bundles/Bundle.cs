@@ -24,6 +24,9 @@ public sealed class Bundle(string name, int parts, Func<int, IReadOnlyList<Bundl
     /// <inheritdoc cref="Manifest.Inventory"/>
     public string? Inventory { get; init; }
 
+    /// <inheritdoc cref="Manifest.InventoryId"/>
+    public string InventoryId { get; init; } = "";
+
     /// <inheritdoc cref="Manifest.Servers"/>
     public IReadOnlyList<string> Servers { get; init; } = [];
 
@@ -44,7 +47,7 @@ public sealed class Bundle(string name, int parts, Func<int, IReadOnlyList<Bundl
         ParallelWork.For(Parts, RenderPart, portion: 1 + (Parts / MaxBatches));
         paths.Sort(StringComparer.Ordinal);
         CheckUnique(paths);
-        var manifest = new Manifest(paths, hashes) { Inventory = Inventory, Servers = Servers };
+        var manifest = new Manifest(paths, hashes) { Inventory = Inventory, InventoryId = InventoryId, Servers = Servers };
         onFile(new BundleFile(Manifest.FileName, manifest.Write()));
         return paths;
 

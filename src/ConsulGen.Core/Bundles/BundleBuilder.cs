@@ -40,6 +40,7 @@ public static class BundleBuilder
         {
             HasHashes = vendor,
             Inventory = topology.InventoryPath,
+            InventoryId = topology.Identity.Id,
             Servers = ServerEndpoints.List(topology.Datacenters),
         };
 

@@ -40,6 +40,9 @@ public sealed record Manifest(IReadOnlyList<string> Paths, IReadOnlyDictionary<s
     /// <summary>The <see cref="Inventories.Inventory.Path"/> of a bundle. Null for an export.</summary>
     public string? Inventory { get; init; }
 
+    /// <summary>The <c>id</c> of a bundle's inventory. Empty if it has none.</summary>
+    public string InventoryId { get; init; } = "";
+
     /// <summary>The <see cref="Topologies.ServerEndpoints"/> of a bundle's cluster. Empty for an export.</summary>
     public IReadOnlyList<string> Servers { get; init; } = [];
 
@@ -60,6 +63,7 @@ public sealed record Manifest(IReadOnlyList<string> Paths, IReadOnlyDictionary<s
                 Version = $"{root.GetProperty("consulgen")}".Truncate(),
                 Format = root.TryGetProperty("format", out var format) ? format.GetInt32() : OwnFormat,
                 Inventory = root.TryGetProperty("inventory", out var inventory) ? $"{inventory}" : null,
+                InventoryId = root.TryGetProperty("inventory_id", out var id) ? $"{id}" : "",
             };
             if (head.Format > OwnFormat)
                 return head;
@@ -104,6 +108,8 @@ public sealed record Manifest(IReadOnlyList<string> Paths, IReadOnlyDictionary<s
         json.WriteNumber("format", Format);
         if (Inventory is not null)
             json.WriteString("inventory", Inventory);
+        if (InventoryId.Length > 0)
+            json.WriteString("inventory_id", InventoryId);
         if (Servers.Count > 0)
             WriteList(json, "servers", Servers);
         WriteList(json, "files", Paths);

@@ -15,6 +15,8 @@ public static class CommandArguments
     {
         if (text.Split((char[])[' ', '\t'], StringSplitOptions.RemoveEmptyEntries) is not [var program, var next, ..])
             return false;
+        if (program.Split('/') is [.., "bin" or "sbin", _])
+            return true;
         var continuesPath = program[0] == '/' && char.IsAsciiLetterOrDigit(next[0]) && next.AsSpan().Contains('/');
         return !continuesPath || next.Contains("://", StringComparison.Ordinal);
     }
@@ -28,7 +30,9 @@ public static class CommandArguments
         if (SecretNames.ContainsSecret(whole) || whole.Length > MaxLength)
             return $"Write `{key}` as a list, with the program and each argument as an item of its own.";
         // A placeholder of ours is no variable of the shell.
-        var needsShell = line.Replace("${", "", StringComparison.Ordinal).AsSpan().ContainsAny("|&;<>()$`\\\"'*\n");
+        var text = line.Replace("${", "", StringComparison.Ordinal).Trim();
+        var setsVariable = text.Split(' ')[0].Contains('=', StringComparison.Ordinal);
+        var needsShell = setsVariable || text.AsSpan().ContainsAny("|&;<>()$`\\\"'*~\n");
         string[] words = needsShell
             ? ["/bin/sh", "-c", whole]
             : [.. line.Split((char[])[' ', '\t'], StringSplitOptions.RemoveEmptyEntries), .. rest];

@@ -37,7 +37,11 @@ internal sealed class Traits
         foreach (var (key, value) in traits.Entries)
         {
             var map = value as YamlMapping ?? new YamlMapping(key.Span, []);
-            _traits[key.Text] = new Trait(key, read(map, "trait " + key.Text)) { Names = Names(map) };
+            _traits[key.Text] = new Trait(key, read(map, "trait " + key.Text))
+            {
+                Names = Names(map),
+                SelectsHosts = map[HostsFrom.Key] is YamlMapping,
+            };
         }
 
         // The traits are resolved in the order of the file.
@@ -53,6 +57,9 @@ internal sealed class Traits
 
         /// <summary>The names of the traits that this one uses.</summary>
         public required ImmutableArray<YamlScalar> Names { get; init; }
+
+        /// <summary>Whether it has <c>hosts_from</c>.</summary>
+        public required bool SelectsHosts { get; init; }
 
         /// <summary>The valid ones among them. Null before they are resolved.</summary>
         public List<Trait>? ResolvedTraits { get; set; }
@@ -89,7 +96,10 @@ internal sealed class Traits
                 "unused-trait",
                 trait.Key.Span,
                 $"No host uses the trait `{trait.Key.Text.Truncate()}` (a named set of settings), so it has no effect.",
-                $"Add `traits: [{trait.Key.Text.Truncate()}]` to a host or group, or remove the trait."
+                trait.SelectsHosts
+                    ? "Its `hosts_from` selects none of your hosts. Correct that, export the hosts again, or remove "
+                        + "the trait."
+                    : $"Add `traits: [{trait.Key.Text.Truncate()}]` to a host or group, or remove the trait."
             );
     }
 

@@ -48,7 +48,7 @@ public sealed record SecretIndex(string Cluster, Guid Id, IDictionary<SecretRefe
         try
         {
             var index = JsonSerializer.Deserialize(json, SecretsJson.Strict.SecretIndex);
-            if (index is not { Format: <= OwnFormat })
+            if (index is not { Format: <= OwnFormat } || index.Servers?.Any(server => server is null) is true)
                 return null;
             return index.Secrets.All(secret => IsValid(secret.Key, secret.Value)) ? index : null;
         }

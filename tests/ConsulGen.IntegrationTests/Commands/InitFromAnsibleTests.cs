@@ -55,6 +55,8 @@ public sealed class InitFromAnsibleTests : IDisposable
         s1
         [apps:children]
         web
+        [no_consul_agent]
+        alias
         [windows]
         win1 ansible_host=10.0.1.9 ansible_connection=winrm
         """;
@@ -161,6 +163,8 @@ public sealed class InitFromAnsibleTests : IDisposable
     [ConditionalTheory("ansible-inventory")]
     [InlineData("[consul]\ns1 ansible_host=10.0.0.1\ns2\ns3.lan", 2, "Can't use s2 as a server")]
     [InlineData("[consul]\ns[1:5].lan", 2, "Can't tell which hosts are servers")]
+    [InlineData("[consul_servers]\ns1.lan\n[consul_servers_west]\nt1.lan", 2, "can have servers too")]
+    [InlineData("[consul]\ns1.lan consul_dc=east\n[web]\nw1.lan consul_dc=East", 2, "in lower case")]
     [InlineData("[a]\ns1.lan\n[a:vars]\nconsul_node_role=server # comment", 2, "none of the plain values")]
     [InlineData("[consul_servers]\ns1.lan\ns2.lan consul_node_role=client", 2, "disagree about s2.lan")]
     [InlineData("[consul_servers]\ns1.lan consul_version=1.20", 2, "as the number 1.2")]

@@ -106,6 +106,27 @@ public sealed class HostsFromTests : IDisposable
         Assert.All(errors, error => Assert.DoesNotMatch("s3cr3t|7357", error.Span.Source!.Text + error.Message));
     }
 
+    [Fact]
+    public void a_trait_selects_hosts_and_only_warns_if_its_group_is_gone()
+    {
+        const string Yaml = """
+            consul: { version: 2.1.0 }
+            hosts_from: { file: a.json }
+            traits:
+              eu: { hosts_from: { group: eu }, zone: eu, vars: { a: 1 } }
+              gone: { hosts_from: { group: gone } }
+              own: { zone: own }
+            datacenters: { dc1: { servers: { hosts_from: { group: web }, hosts: { w2: { traits: [own] } } } } }
+            """;
+
+        var inventory = Inputs.CompileFiles([new("a.yml", Yaml)], "a", read: (path, _) => new(new(path, Ansible)));
+
+        var w2 = inventory.Topology!.Agents.Single(agent => agent.Name == "w2");
+        Assert.Equal(("own", "1"), (w2.Zone, $"{w2.Vars()["a"]}"));
+        Assert.False(inventory.HasErrors);
+        Assert.Contains("selects none", Assert.Single(inventory.Findings, f => f.Rule == "unused-trait").Help);
+    }
+
     [Theory]
     [InlineData("7357", "$REDACTED$")]
     [InlineData("east", "$REDACTED$")]

@@ -127,6 +127,31 @@ public sealed class OwnershipTests : IDisposable
         Assert.Contains("belongs to ../prod/inventory.yml", ran.Error);
     }
 
+    [Theory]
+    [InlineData("inventory.yml", "staging/inventory.yml")]
+    [InlineData("staging/inventory.yml", "inventory.yml")]
+    [InlineData("prod/inventory.yml", "staging/inventory.yml")]
+    public void a_second_init_does_not_replace_the_bundle(string first, string second)
+    {
+        Succeed("init", first);
+        Succeed("build", first);
+        Succeed("init", second);
+
+        Refuse(first, "build", second);
+        File.Delete(_scratch[first]);
+        Succeed("build", second);
+    }
+
+    [Fact]
+    public void a_broken_original_still_owns_its_secrets()
+    {
+        Start("prod.yml");
+        _scratch.Write("prod.yml", Production + "agent: [");
+        _scratch.Write("staging.yml", Staging);
+
+        Refuse("prod.yml, which has errors", "prepare", "staging.yml");
+    }
+
     [Fact]
     public void another_id_is_refused_even_with_the_same_servers()
     {
@@ -183,15 +208,16 @@ public sealed class OwnershipTests : IDisposable
         var key = Start("prod.yml");
         var index = JsonNode.Parse(File.ReadAllText(_scratch["secrets/consul/index.json"]))!.AsObject();
         index["format"] = 2;
-        foreach (var field in (string[])["inventory", "inventory_id", "servers"])
-            Assert.True(index.Remove(field));
+        index["servers"] = new JsonArray("10.0.0.1");
+        Assert.True(index.Remove("inventory") && index.Remove("inventory_id"));
         _scratch.Write("secrets/consul/index.json", index.ToJsonString());
+        _scratch.Write("staging.yml", Staging);
 
-        Succeed("prepare", "prod.yml");
+        Refuse("prod.yml", "secrets", "staging.yml");
+        Assert.DoesNotContain("warning", Succeed("prepare", "prod.yml").Error);
 
         Assert.Equal(key, ShowKey("prod.yml"));
-        _scratch.Write("staging.yml", Staging);
-        Refuse("prod.yml", "secrets", "staging.yml");
+        Assert.Contains("a1b2c3d4", File.ReadAllText(_scratch["secrets/consul/index.json"]));
     }
 
     /// <returns>The gossip key.</returns>

@@ -61,6 +61,10 @@ public sealed class HintTests
     [InlineData("name: web", "node_name", "agent: { node_name: web }")]
     [InlineData("ansible_user: deploy", "`ssh: { user: … }`", "ssh: { user: deploy }")]
     [InlineData("bind_addr: 10.0.1.1", "Move it below `agent`.", "agent: { bind_addr: 10.0.1.1 }")]
+    [InlineData("meta: { rack: a }", "node_meta", "agent: { node_meta: { rack: a } }")]
+    [InlineData("tags: [a]", "`services: {", "services: { web: { port: 80, tags: [a] } }")]
+    [InlineData("timeout: 5s", "To list the valid keys", "")]
+    [InlineData("ansible_port: 2222", "`deploy.ansible_inventory`", "")]
     [InlineData("config_entries: []", "the top of the inventory", "")]
     [InlineData("groups: [web]", "`traits`", "")]
     public void on_a_host(string guess, string help, string followed) =>
@@ -71,6 +75,8 @@ public sealed class HintTests
     [InlineData("args: /bin/df -h /", "[/bin/df, \"-h\", /]")]
     [InlineData("args: [/bin/df -h, /]", "[/bin/df, \"-h\", /]")]
     [InlineData("args: [df / | grep -q ext4]", "[/bin/sh, \"-c\", \"df / | grep -q ext4\"]")]
+    [InlineData("args: [/usr/bin/python3 scripts/check.py]", "[/usr/bin/python3, scripts/check.py]")]
+    [InlineData("args: [A=1 /bin/check]", "[/bin/sh, \"-c\", \"A=1 /bin/check\"]")]
     [InlineData("args: [curl -f http://localhost/]", "[curl, \"-f\", \"http://localhost/\"]")]
     public void a_command_line_is_split(string guess, string arguments)
     {

@@ -47,6 +47,14 @@ internal sealed partial class AnsibleRoles
 
         var servers = SelectGroup(group, $"from the group {group}");
         var members = servers.Hosts.Select(host => host.Key).ToHashSet();
+        var rivals = _hosts.Groups.FindAll(other =>
+            ServerGroup().IsMatch(other) && _hosts.Select(other).Exists(host => !members.Contains(host.Key))
+        );
+        if (rivals.Count > 0)
+            throw new StarterException(
+                $"Besides {group}, {Sentences.List(rivals)} can have servers too. {AskForGroup} For several groups, "
+                    + "write GROUP:GROUP."
+            );
         foreach (var variable in RoleVariable.All)
         {
             var contrary = _hosts.All.FindAll(host =>
@@ -155,6 +163,6 @@ internal sealed partial class AnsibleRoles
     [GeneratedRegex("consul[-_]?(servers?|masters?|leaders?|bootstrap)([-_](nodes|hosts))?", RegexOptions.IgnoreCase)]
     private static partial Regex ServerGroup();
 
-    [GeneratedRegex("^consul([-_]?(nodes|hosts|cluster|members))?$|consul[-_]?(client|agent)", RegexOptions.IgnoreCase)]
+    [GeneratedRegex("(?i)^consul([-_]?(nodes|hosts|cluster|members))?$|(?<!(no[nt]?|without).?)consul.?(client|agent)")]
     private static partial Regex MemberGroup();
 }

@@ -7,11 +7,9 @@ namespace ConsulGen.Core.Inventories;
 /// <summary>The first inventory of a team that has an Ansible inventory. It takes all hosts from there.</summary>
 public sealed class AnsibleStarter
 {
+    private const string AddressVariable = "consul_bind_address";
     private const string DefaultDatacenter = "dc1";
     private const string VersionVariable = "consul_version";
-
-    /// <summary>The variables of ansible-consul for an address that differs from the one for SSH.</summary>
-    private static readonly string[] AddressVariables = ["consul_advertise_address", "consul_bind_address"];
 
     /// <summary>The variable of ansible-consul, and the usual one of other roles.</summary>
     private static readonly string[] DatacenterVariables = ["consul_datacenter", "consul_dc"];
@@ -152,13 +150,12 @@ public sealed class AnsibleStarter
         }
     }
 
-    /// <summary>Prefers a variable for Consul, unless fewer hosts have it than have an address for SSH.</summary>
+    /// <summary>Prefers the variable of ansible-consul, unless fewer hosts have it than have an address for SSH.</summary>
     private string? ChooseAddressVariable(List<Entry> hosts)
     {
         var reachable = hosts.FindAll(host => _hosts.FindAddress(host, variable: null) is not null);
-        return Array.Find(AddressVariables, variable =>
-            reachable.Concat(_roles.Servers.Hosts).All(host => _hosts.FindAddress(host, variable) is not null)
-        );
+        var needed = reachable.Concat(_roles.Servers.Hosts);
+        return needed.All(host => _hosts.FindAddress(host, AddressVariable) is not null) ? AddressVariable : null;
     }
 
     private void FindUnusableHosts(List<Entry> hosts)
@@ -201,7 +198,8 @@ public sealed class AnsibleStarter
 
     private void NoteHosts(List<Entry> selected)
     {
-        _notes.Add($"The Ansible inventory has {Quantity.Format(_hosts.All.Count, "host")}.");
+        var addresses = _addressVariable is null ? "" : $" Their addresses are from {_addressVariable}.";
+        _notes.Add($"The Ansible inventory has {Quantity.Format(_hosts.All.Count, "host")}.{addresses}");
         foreach (var (noun, role) in new[] { ("server", _roles.Servers), ("client", _roles.Clients) })
             if (role.Hosts.FindAll(host => !_leftOut.ContainsKey(host.Key)) is [_, ..] hosts)
                 _notes.Add($"  {Quantity.Format(hosts.Count, noun)}, {role.Reason}: {ListNames(hosts)}");
@@ -258,6 +256,8 @@ public sealed class AnsibleStarter
             return _agents.ToLookup(_ => DefaultDatacenter);
         }
 
+        if (names.Distinct(StringComparer.OrdinalIgnoreCase).Count() < names.Count)
+            throw new StarterException($"Write {_datacenterVariable} in lower case: {Sentences.List(names)}.");
         // If only the servers name their datacenter, the other hosts belong to it too.
         var named = _agents.FindAll(host => _hosts.FindVariable(host, _datacenterVariable) is not null);
         var namesAllServers = _agents.Where(IsServer).All(named.Contains);

@@ -172,6 +172,9 @@ internal sealed partial class HostList
     /// <summary>The groups of an Ansible export that have hosts or children, in the order of the file.</summary>
     public IEnumerable<string> ListGroups() => Keys().Where(name => name is not ("_meta" or "all" or "ungrouped"));
 
+    /// <summary>Whether an Ansible export has a host with this name, or a group that isn't empty.</summary>
+    public bool Has(string name) => Keys().Contains(name) || FindHost(name) is not null;
+
     /// <summary>The groups directly below a group of an Ansible export.</summary>
     public IEnumerable<string> ListChildren(string group) => Names(group, "children").Select(child => child.Text);
 

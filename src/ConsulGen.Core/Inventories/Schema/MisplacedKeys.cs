@@ -33,6 +33,13 @@ internal sealed class MisplacedKeys(JsonSchema root, JsonSchema schema, YamlMapp
             "iface interface bind_interface",
             "Write `agent: { bind_addr: '{{ GetInterfaceIP \"eth0\" }}' }`, with your interface."
         ),
+        (
+            "agent",
+            "ansible_port ansible_become ansible_connection ansible_password ansible_ssh_private_key_file",
+            "Set it in your Ansible inventory, and name that in `deploy.ansible_inventory`."
+        ),
+        ("address", "meta", "For the node's metadata, write `agent: { node_meta: { rack: r1 } }`."),
+        ("agent", "port tags", "It belongs to a service, as in `services: { web: { port: 80, tags: [v1] } }`."),
         ("address", "name", "The host's key is its name. For another node name, write `agent: { node_name: … }`."),
         ("agent", "pool", "Only `servers`, `clients` and their groups can be a pool."),
         (
@@ -162,14 +169,16 @@ internal sealed class MisplacedKeys(JsonSchema root, JsonSchema schema, YamlMapp
     private string? SuggestDistantPlace(string written, string key)
     {
         var words = key.Replace('.', '_');
-        if (Find(schema) is { } below)
+        // One word, such as `name` or `timeout`, means something else in each section.
+        if (words.Contains('_', StringComparison.Ordinal) && Find(schema) is { } below)
             return $"Write it as `{Nest(below.Path)}`.";
         // The settings of Consul are a natural guess below `consul`. In other sections, the key means something else.
         if (mappingKey == "consul" && root.Properties.ContainsKey(key))
             return "Move it out of `consul`, and put it beside it.";
         if (mappingKey == "consul")
             return new MisplacedKeys(root, root, mapping, mappingKey: null).Suggest(written);
-        return Allows("agent") && Find(root) is { } place ? $"Write `{Nest(place.Path)}` at the top instead." : null;
+        var isSpecific = Allows("agent") && words.Contains('_', StringComparison.Ordinal);
+        return isSpecific && Find(root) is { } place ? $"Write `{Nest(place.Path)}` at the top instead." : null;
 
         SchemaPlace? Find(JsonSchema start) =>
             SchemaPlace.ListFrom(start).FirstOrDefault(at => !at.Schema.IsDeprecated && EndsWithWords(at.Path));

@@ -52,9 +52,14 @@ internal sealed class UnknownAgentKey : LintRule
 
     /// <summary>Turns the command line of a check into its <c>args</c>. Null for other keys.</summary>
     private static string? SuggestArguments(AgentKeyWalk.Visit visit) =>
-        visit is { Name: "check.script" or "check.command", Entry.Value: ScalarValue { Text: [_, ..] line } }
-            ? $"Replace it with `args`. {CommandArguments.SuggestList("args", line)}"
-            : null;
+        (visit.Name, visit.Entry.Value) switch
+        {
+            ("check.script" or "check.command", ScalarValue { Text: [_, ..] line }) =>
+                $"Replace it with `args`. {CommandArguments.SuggestList("args", line)}",
+            ("service.script", ScalarValue { Text: [_, ..] line }) =>
+                $"Add a `check` with an `interval` and `args`. {CommandArguments.SuggestList("args", line)}",
+            _ => null,
+        };
 
     private static bool IsTenancyKey(AgentKeyWalk.Visit visit) =>
         visit is { Prefix: "service." or "check.", Entry.Key: "namespace" or "partition" };
@@ -72,6 +77,8 @@ internal sealed class UnknownAgentKey : LintRule
             return "This is a key of ConsulGen. Move it out of `agent`, and put it beside it.";
         if (IsTenancyKey(visit))
             return "Remove it. Only Consul Enterprise has this key.";
+        if (visit is { Prefix: "service." or "check.", Entry.Key: "datacenter" })
+            return "Remove it. It is registered in the datacenter of its host.";
         if (visit.Prefix == "config_entries.")
             return "Put each configuration entry into the list `config_entries.bootstrap`.";
         if (AgentKeys.Instance.Find(visit.Prefix, "enable_" + visit.Entry.Key) is { } flag)
