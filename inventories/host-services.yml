@@ -57,4 +57,5 @@ prometheus:
   scrape_agents: true
   blackbox: 127.0.0.1:9115            # runs the health checks of services from the Prometheus host
   alerts: true
+  alertmanagers: [127.0.0.1:9093]
   dashboard: true

@@ -1525,7 +1525,7 @@ definitions:
         description: >-
           File on the Prometheus machine with its ACL token, which ConsulGen creates. If several datacenters have
           separate ACLs, ${datacenter} in the path is replaced by the primary datacenter. null means no token. Default
-          with ACLs: /etc/prometheus/consul.token, or consul-${datacenter}.token there.
+          with ACLs: /etc/prometheus/consul-NAME/consul.token, or consul-${datacenter}.token there.
         type: [string, "null"]
         examples: [/etc/prometheus/consul.token]
       address:
@@ -1534,10 +1534,11 @@ definitions:
         items: { type: string }
         examples: ["10.0.9.1"]
       ca_file:
-        description: File on the Prometheus machine with the CA of agents that use HTTPS.
+        description: >-
+          File on the Prometheus machine with the CA of agents that use HTTPS. Default:
+          /etc/prometheus/consul-NAME/consul-ca.pem.
         type: [string, "null"]
         examples: [/etc/prometheus/consul-ca.pem]
-        default: /etc/prometheus/consul-ca.pem
       cert_file:
         description: File on the Prometheus machine with a client certificate, if agents require one.
         type: [string, "null"]
@@ -1548,7 +1549,8 @@ definitions:
         examples: [/etc/prometheus/consul-key.pem]
       blackbox:
         description: >-
-          Address and port of the blackbox exporter. It repeats the HTTP and TCP checks of services over the network.
+          Address and port of the blackbox exporter. It repeats the HTTP and TCP checks of services over the network,
+          except those of a loopback address.
         type: [string, "null"]
         pattern: '^([A-Za-z0-9._-]+|\[[0-9a-fA-F:.]+\]):[0-9]{1,5}$'
         x-expected: an address and a port such as "127.0.0.1:9115"
@@ -1588,10 +1590,10 @@ definitions:
               type: [array, "null"]
               items:
                 type: string
-                pattern: "^(?!(datacenter|instance|job|node|role|service|service_id)$)[A-Za-z][A-Za-z0-9_]*$"
+                pattern: "^(?!(consul_cluster|datacenter|instance|job|node|role|service|service_id)$)[A-Za-z][A-Za-z0-9_]*$"
                 x-expected: >-
-                  a label name of letters, digits and "_" that is not one of datacenter, instance, job, node, role,
-                  service, service_id
+                  a label name of letters, digits and "_" that is not one of consul_cluster, datacenter, instance, job,
+                  node, role, service, service_id
               examples: [[team, app]]
             relabel_configs:
               description: Relabel rules for targets. They follow the generated ones.
@@ -1627,10 +1629,10 @@ definitions:
             enable_compression:
               description: Ask for compressed responses.
               type: [boolean, "null"]
-            enable_http2:
+            enable_http2: &http_enable_http2
               description: Use HTTP/2 if possible.
               type: [boolean, "null"]
-            follow_redirects:
+            follow_redirects: &http_follow_redirects
               description: Follow HTTP redirects.
               type: [boolean, "null"]
             native_histogram_bucket_limit:
@@ -1640,19 +1642,19 @@ definitions:
             native_histogram_min_bucket_factor:
               description: Least growth from one bucket to the next.
               type: [number, "null"]
-            proxy_url:
+            proxy_url: &http_proxy_url
               description: URL of a proxy, without credentials.
               type: [string, "null"]
-            no_proxy:
+            no_proxy: &http_no_proxy
               description: Addresses to reach without the proxy.
               type: [string, "null"]
-            proxy_from_environment:
+            proxy_from_environment: &http_proxy_from_environment
               description: Take the proxy from environment variables.
               type: [boolean, "null"]
-            bearer_token_file:
+            bearer_token_file: &http_bearer_token_file
               description: File with a bearer token.
               type: [string, "null"]
-            authorization:
+            authorization: &http_authorization
               description: The header Authorization.
               type: [object, "null"]
               properties:
@@ -1664,7 +1666,7 @@ definitions:
                   description: File with the credentials.
                   type: [string, "null"]
               additionalProperties: false
-            basic_auth:
+            basic_auth: &http_basic_auth
               description: HTTP basic authentication.
               type: [object, "null"]
               properties:
@@ -1678,7 +1680,7 @@ definitions:
                   description: File with the password.
                   type: [string, "null"]
               additionalProperties: false
-            oauth2:
+            oauth2: &http_oauth2
               description: OAuth 2.0 with client credentials.
               type: [object, "null"]
               properties:
@@ -1701,7 +1703,7 @@ definitions:
                   additionalProperties: { type: [string, "null"] }
               x-required: [client_id, token_url]
               additionalProperties: false
-            http_headers:
+            http_headers: &http_headers
               description: More headers, by name.
               type: [object, "null"]
               additionalProperties:
@@ -1717,8 +1719,8 @@ definitions:
                     type: [array, "null"]
                     items: { type: string }
                 additionalProperties: false
-            tls_config:
-              description: TLS for the targets.
+            tls_config: &http_tls_config
+              description: TLS for the servers that Prometheus connects to.
               type: [object, "null"]
               properties:
                 ca_file:
@@ -1821,6 +1823,16 @@ definitions:
         description: Write alert rules for the cluster, with tests.
         type: [boolean, "null"]
         default: false
+      alertmanagers:
+        description: The Alertmanagers that get the alerts. Each is `HOST:PORT`, or a mapping in Prometheus's own keys.
+        type: [string, array, "null"]
+        items: { $ref: "#/definitions/alertmanager" }
+        examples: [["10.0.9.1:9093"]]
+      remote_write:
+        description: Remote storage that gets the samples, in Prometheus's own keys.
+        type: [array, "null"]
+        items: { $ref: "#/definitions/remote_write" }
+        examples: [[{ url: "https://metrics.example.org/api/v1/write" }]]
       dashboard:
         description: Write a dashboard for Grafana. It requires `scrape_agents`.
         type: [boolean, "null"]
@@ -1872,6 +1884,187 @@ definitions:
           convert_classic_histograms_to_nhcb: *convert_classic_histograms_to_nhcb
           extra_scrape_metrics: *extra_scrape_metrics
         additionalProperties: false
+    additionalProperties: false
+
+  alertmanager:
+    description: >-
+      An Alertmanager as `HOST:PORT`, or several in Prometheus's own keys. Discovery through Consul isn't offered,
+      because it would fail together with the agent that an alert is about.
+    type: [string, object]
+    properties:
+      static_configs:
+        description: Fixed addresses.
+        type: [array, "null"]
+        items:
+          description: A group of addresses.
+          type: object
+          properties:
+            targets:
+              description: Hosts with their ports.
+              type: array
+              items: { type: string }
+            labels:
+              description: Labels for `relabel_configs`.
+              type: [object, "null"]
+              additionalProperties: { type: [string, "null"] }
+          x-required: [targets]
+          additionalProperties: false
+        examples: [[{ targets: ["10.0.9.1:9093"] }]]
+      dns_sd_configs:
+        description: Addresses from DNS.
+        type: [array, "null"]
+        items:
+          description: A set of DNS names.
+          type: object
+          properties:
+            names:
+              description: Names to look up.
+              type: array
+              items: { type: string }
+            type:
+              description: Type of the records.
+              type: [string, "null"]
+              enum: [SRV, A, AAAA, MX, NS, null]
+              default: SRV
+            port:
+              description: The port, unless the type is SRV.
+              type: [integer, "null"]
+              minimum: 1
+              maximum: 65535
+            refresh_interval: &refresh_interval
+              description: Time between two refreshes.
+              type: [string, "null"]
+              pattern: "^([0-9]{1,9}(ms|s|m|h|d|w|y))+$"
+              x-expected: a duration such as "15s"
+          x-required: [names]
+          additionalProperties: false
+      file_sd_configs:
+        description: Addresses from files on the Prometheus machine.
+        type: [array, "null"]
+        items:
+          description: A set of files.
+          type: object
+          properties:
+            files:
+              description: Paths or patterns.
+              type: array
+              items: { type: string }
+            refresh_interval: *refresh_interval
+          x-required: [files]
+          additionalProperties: false
+      scheme:
+        description: Protocol of the Alertmanagers.
+        type: [string, "null"]
+        enum: [http, https, null]
+        default: http
+      path_prefix:
+        description: Path before that of the API.
+        type: [string, "null"]
+      api_version:
+        description: Version of the API. Prometheus 3 has only v2.
+        type: [string, "null"]
+        enum: [v1, v2, null]
+        default: v2
+      timeout:
+        description: Time after which sending fails.
+        type: [string, "null"]
+        pattern: "^([0-9]{1,9}(ms|s|m|h|d|w|y))+$"
+        x-expected: a duration such as "15s"
+      relabel_configs:
+        description: Relabel rules for the Alertmanagers.
+        type: [array, "null"]
+        items: { $ref: "#/definitions/relabel_config" }
+      alert_relabel_configs:
+        description: Relabel rules for alerts.
+        type: [array, "null"]
+        items: { $ref: "#/definitions/relabel_config" }
+      sigv4: &sigv4
+        description: Signs requests for AWS, with the credentials of the Prometheus machine.
+        type: [object, "null"]
+        properties:
+          region:
+            description: The region.
+            type: [string, "null"]
+          profile:
+            description: The profile in the files of AWS.
+            type: [string, "null"]
+          role_arn:
+            description: A role to assume.
+            type: [string, "null"]
+        additionalProperties: false
+      enable_http2: *http_enable_http2
+      follow_redirects: *http_follow_redirects
+      proxy_url: *http_proxy_url
+      no_proxy: *http_no_proxy
+      proxy_from_environment: *http_proxy_from_environment
+      bearer_token_file: *http_bearer_token_file
+      authorization: *http_authorization
+      basic_auth: *http_basic_auth
+      oauth2: *http_oauth2
+      http_headers: *http_headers
+      tls_config: *http_tls_config
+    additionalProperties: false
+
+  remote_write:
+    description: A remote storage, in Prometheus's own keys.
+    type: object
+    properties:
+      url:
+        description: Where Prometheus sends the samples, without credentials.
+        type: string
+        pattern: '^https?://[^/\s]\S*$'
+        x-expected: a URL that starts with "http://" or "https://"
+        examples: ["https://metrics.example.org/api/v1/write"]
+      name:
+        description: A unique name, for metrics and the log.
+        type: [string, "null"]
+      remote_timeout:
+        description: Time after which a request fails.
+        type: [string, "null"]
+        pattern: "^([0-9]{1,9}(ms|s|m|h|d|w|y))+$"
+        x-expected: a duration such as "15s"
+      headers:
+        description: More headers by name, without credentials.
+        type: [object, "null"]
+        additionalProperties: { type: [string, number, "null"] }
+      write_relabel_configs:
+        description: Relabel rules for the samples.
+        type: [array, "null"]
+        items: { $ref: "#/definitions/relabel_config" }
+      protobuf_message:
+        description: Version of the protocol.
+        type: [string, "null"]
+        enum: [prometheus.WriteRequest, io.prometheus.write.v2.Request, null]
+      send_exemplars:
+        description: Send exemplars too.
+        type: [boolean, "null"]
+      send_native_histograms:
+        description: Send native histograms too.
+        type: [boolean, "null"]
+      round_robin_dns:
+        description: Choose a random address of the host for each connection.
+        type: [boolean, "null"]
+      queue_config:
+        description: Settings of the queue, such as `max_shards`.
+        type: [object, "null"]
+        additionalProperties: { type: [string, number, boolean, "null"] }
+      metadata_config:
+        description: Settings for the metadata of metrics, such as `send`.
+        type: [object, "null"]
+        additionalProperties: { type: [string, number, boolean, "null"] }
+      sigv4: *sigv4
+      enable_http2: *http_enable_http2
+      follow_redirects: *http_follow_redirects
+      proxy_url: *http_proxy_url
+      no_proxy: *http_no_proxy
+      proxy_from_environment: *http_proxy_from_environment
+      bearer_token_file: *http_bearer_token_file
+      authorization: *http_authorization
+      basic_auth: *http_basic_auth
+      oauth2: *http_oauth2
+      http_headers: *http_headers
+      tls_config: *http_tls_config
+    x-required: [url]
     additionalProperties: false
 
   relabel_config:

@@ -184,7 +184,8 @@ internal static class ManualTasks
             yield return "Copy `prometheus/` and its secrets to Prometheus as the bundle's README shows, "
                 + "and reload it.";
         else if (changed.Count > 0)
-            yield return $"Copy {string.Join(", ", changed)} to Prometheus, and reload it.";
+            yield return $"Copy {string.Join(", ", changed)} to Prometheus as the bundle's README shows, "
+                + "and reload it.";
     }
 
     private static bool NeedsNewCredentials(TopologyChange change)

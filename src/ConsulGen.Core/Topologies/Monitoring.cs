@@ -5,8 +5,18 @@ using ConsulGen.Core.Text;
 namespace ConsulGen.Core.Topologies;
 
 /// <summary>The inventory's <c>prometheus</c> block.</summary>
-public sealed record Monitoring
+/// <param name="Cluster">The inventory's name. It has only letters, digits, dots, hyphens and underscores.</param>
+public sealed record Monitoring(string Cluster)
 {
+    /// <summary>The label of each series and alert, whose value is <see cref="Cluster"/>.</summary>
+    public const string ClusterLabel = "consul_cluster";
+
+    /// <summary>The <c>job</c> label of all agents.</summary>
+    public const string AgentJob = "consul";
+
+    /// <summary>The <c>job</c> label of the node exporters that report backups.</summary>
+    public const string BackupJob = "consul-backup";
+
     /// <summary>The block as the inventory has it, after placeholders are expanded.</summary>
     public MapValue Source { get; init; } = MapValue.Empty;
 
@@ -37,7 +47,13 @@ public sealed record Monitoring
     /// <summary>Address and port of the blackbox exporter. Null if services aren't probed.</summary>
     public string? Blackbox { get; init; }
 
-    public string? ScrapeInterval { get; init; }
+    public string ScrapeInterval { get; init; } = "15s";
+
+    /// <summary>Each is <c>HOST:PORT</c>, or a map in Prometheus's own keys.</summary>
+    public ImmutableArray<Value> Alertmanagers { get; init; } = [];
+
+    /// <summary>The items of <c>remote_write</c>, which Prometheus gets as they are.</summary>
+    public ImmutableArray<MapValue> RemoteWrite { get; init; } = [];
 
     /// <summary>The keys of <c>global</c>, which Prometheus gets as they are.</summary>
     public MapValue Global { get; init; } = MapValue.Empty;
@@ -48,10 +64,36 @@ public sealed record Monitoring
     /// <summary>The jobs for services, in ordinal order of names.</summary>
     public ImmutableArray<ScrapeJob> Jobs { get; init; } = [];
 
-    /// <summary>The address of an agent's port if Prometheus runs on the agent's host. Otherwise, null.</summary>
+    /// <summary>The default directory of this inventory's token and certificates on the Prometheus machine.</summary>
+    public string SecretsDirectory => $"/etc/prometheus/consul-{Cluster}";
+
+    /// <summary>The address of an agent's port if the only Prometheus runs on the agent's host. Else, null.</summary>
     public string? LocalAddressOf(Agent agent, string port) =>
         Addresses is [var only] && Address.Canonical(only) == agent.Address
             ? Listening.LocalAddressOf(agent, port)
+            : null;
+
+    /// <summary>
+    /// The agents of a datacenter that Prometheus asks on its own machines. Empty unless each machine has one. They
+    /// must also listen at the same local address and port, because all machines get the same configuration.
+    /// </summary>
+    public ImmutableArray<Agent> FindLocalAgents(Datacenter datacenter)
+    {
+        var agents = new List<Agent>();
+        foreach (var address in Addresses.Select(Address.Canonical).Distinct())
+        {
+            var agent = datacenter.Agents.FirstOrDefault(a => a.Address == address && FindLocalApi(a) is not null);
+            if (agent is null)
+                return [];
+            agents.Add(agent);
+        }
+
+        return agents.DistinctBy(FindLocalApi).Count() == 1 ? [.. agents] : [];
+    }
+
+    private static string? FindLocalApi(Agent agent) =>
+        MetricsPort.Find(agent) is { } port && Listening.LocalAddressOf(agent, port) is { } address
+            ? $"{port}://{Address.WithPort(address, agent.Ports[port])}"
             : null;
 }
 
@@ -67,6 +109,9 @@ public sealed record ScrapeJob(string Name, string Tag, SourceSpan Span)
 
     /// <summary>Its other keys, which Prometheus gets as they are.</summary>
     public MapValue Settings { get; init; } = MapValue.Empty;
+
+    /// <summary>The author's relabel rules for targets.</summary>
+    public IEnumerable<MapValue> RelabelRules => Settings["relabel_configs"].ListItems<MapValue>();
 
     /// <summary>Keys of a service's <c>meta</c> that become labels. If it is empty, all do, under safe names.</summary>
     public ImmutableArray<string> MetaLabels { get; init; } = [];

@@ -105,6 +105,8 @@ internal sealed class UncheckedChanges(Compilation? old, Compilation next, Topol
             ["kv"] => ExplainKey(difference),
             ["managed"] => UnknownHosts,
             ["nginx" or "supervisor" or "systemd", ..] => "ConsulGen can't tell whether this override is harmless.",
+            ["prometheus", "alertmanagers"] => "The inventory doesn't show whom these Alertmanagers notify.",
+            ["prometheus", "remote_write"] => "The inventory doesn't show who reads these remote storages.",
             ["prometheus", ..] => "It can make Prometheus drop samples, or scrape other targets.",
             ["services", "port"] when difference.Relation == Relation.Addition =>
                 "This new instance gets requests for the running ones, which have another port.",

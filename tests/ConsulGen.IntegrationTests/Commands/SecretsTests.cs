@@ -147,7 +147,7 @@ public sealed class SecretsTests : SecretsFixture
         var scrape = Inputs.Build(inventory).Text("prometheus/prometheus.yml");
         Assert.All(Inputs.Compile(inventory).Topology!.RequiredSecrets.Clusters, cluster =>
         {
-            var path = $"/etc/prometheus/consul-client-{cluster.Directory}.pem";
+            var path = $"/etc/prometheus/consul-inventory/consul-client-{cluster.Directory}.pem";
             Assert.Contains(new SecretCopy(new("prometheus.pem"), path), cluster.Prometheus);
             Says(path, scrape);
         });

@@ -46,7 +46,7 @@ public class AlertReplayTests
         foreach (var series in ((YamlSequenceNode)root["series"]).Cast<YamlMappingNode>())
             text.Append(
                 CultureInfo.InvariantCulture,
-                $"      - {{ series: '{Text(series, "series")}', values: '{Text(series, "values")}' }}\n"
+                $"      - {{ series: '{AddCluster(Text(series, "series"))}', values: '{Text(series, "values")}' }}\n"
             );
         text.Append("    promql_expr_test:\n");
         foreach (var moment in ((YamlSequenceNode)root["fire"]).Cast<YamlMappingNode>())
@@ -61,6 +61,10 @@ public class AlertReplayTests
 
         return text.ToString();
     }
+
+    /// <summary>The recordings have only Consul's labels and those of their targets.</summary>
+    private static string AddCluster(string series) =>
+        series.Replace("{", "{consul_cluster=\"inventory\", ", StringComparison.Ordinal);
 
     private static YamlMappingNode Load(string text)
     {

@@ -49,12 +49,12 @@ public class DashboardTests
         var test = $$"""
             tests:
               - input_series:
-                  - { series: 'up{{{Labels}}}', values: '1 1' }
-                  - { series: 'probe_success{{{Labels}}}', values: '0 0' }
+                  - { series: 'up{consul_cluster="{{bundle}}", {{Labels}}}', values: '1 1' }
+                  - { series: 'probe_success{consul_cluster="{{bundle}}", {{Labels}}}', values: '0 0' }
                 promql_expr_test:
                   - expr: {{JsonSerializer.Serialize(query)}}
                     eval_time: 1m
-                    exp_samples: [{ labels: '{job="probe-tcp", service="web"}', value: 0 }]
+                    exp_samples: [{ labels: '{{{Labels}}}', value: 0 }]
             """;
 
         var ran = Run.Program(Programs.Path("promtool"), ["test", "rules", directory.Write("test.yml", test)]);

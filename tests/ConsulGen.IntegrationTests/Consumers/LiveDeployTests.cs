@@ -131,6 +131,22 @@ public sealed class LiveDeployTests(ITestOutputHelper log)
     public void each_alert_fires_for_its_fault_and_only_then(string version) =>
         Run("alerts", version, inventoryName: "alerts");
 
+    /// <summary><c>.ci/install-monitoring</c> installs the programs of Debian sid and conda-forge.</summary>
+    [ConditionalTheory(
+        Needs.Lab,
+        "conda-prometheus",
+        "sid-prometheus",
+        "sid-prometheus-alertmanager",
+        "sid-prometheus-blackbox-exporter",
+        "sid-promtool",
+        "prometheus-node-exporter",
+        "vmagent",
+        "jq"
+    )]
+    [ConsulSince("1.21.4")]
+    public void alerts_of_two_clusters_reach_a_receiver(string version) =>
+        Run("two-clusters", version, inventoryName: "two-clusters");
+
     [ConditionalTheory(Needs.Lab, "jq")]
     [ConsulSince("1.21.4", "evidence")]
     [ConsulSince("1.21.4", "moved")]

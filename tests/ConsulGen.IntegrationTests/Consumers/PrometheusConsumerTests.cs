@@ -138,6 +138,7 @@ public class PrometheusConsumerTests
             "__metrics_path__",
             "__param_target",
             "__scrape_interval__",
+            "consul_cluster",
             "job",
             "instance",
         ];
@@ -161,7 +162,8 @@ public class PrometheusConsumerTests
                     : Label(t, "discoveredLabels", "__meta_consul_tags")?[..1]
             );
         Assert.All(targets[","], t => Assert.Equal(Target, Label(t, "labels", "__address__")));
-        Assert.All(targets[","], t => Assert.Equal(job, Label(t, "labels", "job")));
+        Assert.All(targets[","], t => Assert.Equal(job, $"{bundle}/{Label(t, "labels", "job")}"));
+        Assert.All(targets[","], t => Assert.Equal(bundle, Label(t, "labels", "consul_cluster")));
         Assert.NotEmpty(targets[","]);
         // Only our own labels can't be replaced.
         var taken = targets["evil"]

@@ -37,6 +37,8 @@ internal static partial class InventoryReference
         "file",
         "secret",
         "prometheus",
+        "alertmanager",
+        "remote_write",
         "relabel_config",
         "lint",
         "risk",

@@ -46,7 +46,7 @@ public sealed class JudgmentTests
     [InlineData("templates: { alerts.yml: alerts.yml.liquid }", "? templates.alerts.yml")]
     [InlineData("prometheus: { global: { sample_limit: 5000 } }", "? prometheus.global.sample_limit")]
     [InlineData(
-        "prometheus: { jobs: { a: { tag: a, relabel_configs: [{ action: drop }] } } }\nservices: { a: { tags: [a] } }",
+        "prometheus: { jobs: { a: { tag: a, relabel_configs: [{ action: keep }] } } }\nservices: { a: { tags: [a] } }",
         "a.relabel_configs"
     )]
     [InlineData("consul: { binary: /opt/bin/consul }", "? consul.binary")]

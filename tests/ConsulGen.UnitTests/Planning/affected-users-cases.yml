@@ -21,6 +21,12 @@ blocked:
         with: 'sql, tags: [main]'
     rule: lookup-broken
     message: 'has the tag `main`'
+  a relabel rule drops all targets of a scrape job:
+    edits:
+      - replace: 'metrics }'
+        with: 'metrics, relabel_configs: [{ source_labels: [__meta_consul_service], regex: x, action: keep }] }'
+    rule: lookup-broken
+    message: 'drop each service with this tag'
   the only host of a subset is removed:
     edits:
       - delete_line: 'canary1:'
@@ -344,12 +350,6 @@ warned:
         with: 'wait: 30ms'
     rule: value-implausible
     message: 'far from its old 30s'
-  a relabel rule drops all targets of a scrape job:
-    edits:
-      - replace: 'metrics }'
-        with: 'metrics, relabel_configs: [{ source_labels: [__meta_consul_service], regex: x, action: keep }] }'
-    rule: settings-disagree
-    message: 'drops all its services'
   the selector of a binding rule is inverted:
     edits:
       - replace: 'repo == store'

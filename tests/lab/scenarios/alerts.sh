@@ -13,7 +13,6 @@ start_monitoring() {
     cp -r prometheus "$monitor"
     sed -i -e 's/for: .*/for: 15s/' -e 's/\[5m\]/[30s]/g' -e 's/^  - name: .*/&\n    interval: 5s/' \
         -e 's/\[15m\]/[2h]/' "$monitor/rules/consul.rules.yml"
-    echo 'global: { scrape_interval: 5s }' >>"$monitor/consul.scrape.yml"
     prometheus --config.file "$monitor/prometheus.yml" --storage.tsdb.path "$monitor/prometheus" \
         --query.lookback-delta 30s --web.listen-address "$prometheus" &>"$monitor/prometheus.log" &
     scrapers=($!)
@@ -114,13 +113,14 @@ shows 'Failure tolerance' '== 1'
 shows Servers '== 3'
 shows Clients '== 1'
 shows Catalog '== 4'
+for panel in 'New failures of members' 'Flapping members' 'Suspected members'; do shows "$panel" '== 0'; done
 for panel in Memory 'Open files' CPU 'HTTP latency'; do shows "$panel" '> 0'; done
 expect
 
 title 'a client is cut off'
 unplug web1
 shows 'Suspected members' '> 0'
-shows 'Failed members' '== 1'
+shows 'New failures of members' '== 1'
 shows Clients '== 0'
 WITHIN=30 eventually are_firing ConsulAgentDown
 plug web1
@@ -173,6 +173,12 @@ renew_certificate 300
 take_backups
 expect
 
+title 'the node exporter of a follower is unreachable'
+follower=$(list_followers | tail -n 1)
+drop_packets "$follower" 'tcp dport 9100'
+expect ConsulExporterDown
+on "$follower" 'nft delete table ip cut'
+
 title 'a follower gets no writes, and the peer is cut off'
 current=$(leader web1)
 follower=$(list_followers | tail -n 1)
@@ -194,11 +200,13 @@ title 'the quorum is lost'
 for host in $(list_followers); do on "$host" 'systemctl stop consul'; done
 eventually fails error api web1 'catalog/nodes?consistent'
 shows Servers '== 1'
+for panel in Leader Healthy 'Failure tolerance'; do shows "$panel" '== 0'; done
 shows 'RPC requests' '> 0' 1
 expect ConsulAgentDown ConsulLeaderFlaps ConsulNoLeader
 
 title 'the job is missing'
-sed -i 's/job_name: "consul"/job_name: "renamed"/' "$monitor"/{prometheus,consul.scrape}.yml
+sed -i 's/replacement: "consul"$/&\n      - { source_labels: [job], regex: consul, action: drop }/' \
+    "$monitor"/{prometheus,consul.scrape}.yml
 kill -HUP "${scrapers[@]}"
 expect ConsulLeaderFlaps ConsulScrapeJobMissing
 

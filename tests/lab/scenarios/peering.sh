@@ -82,7 +82,8 @@ title 'the link is cut'
 for datacenter in dc1 dc2; do
     show_secret "$datacenter/prometheus" >"$HOME/consul-$datacenter.token"
 done
-sed "s|/etc/prometheus|$HOME|; s|rules/|$bundle/prometheus/&|" prometheus/prometheus.yml >"$HOME/prometheus.yml"
+sed "s|/etc/prometheus/[^/]*|$HOME|; s|rules/|$bundle/prometheus/&|" prometheus/prometheus.yml \
+    >"$HOME/prometheus.yml"
 prometheus --config.file "$HOME/prometheus.yml" --storage.tsdb.path "$HOME/metrics" \
     --web.listen-address 127.0.0.1:9090 &>"$HOME/prometheus.log" &
 prometheus=$!

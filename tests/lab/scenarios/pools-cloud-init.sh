@@ -101,7 +101,7 @@ consulgen secrets "$INVENTORY" -o secrets --show 'tokens.json#prometheus' >consu
 cp secrets/ca.pem consul-ca.pem
 api s1 connect/ca/roots | python3 -c 'import json, sys; print(json.load(sys.stdin)["Roots"][0]["RootCert"])' \
     >>consul-ca.pem
-sed "s|/etc/prometheus|$HOME|" "$bundle/prometheus/prometheus.yml" >prometheus.yml
+sed "s|/etc/prometheus/[^/]*|$HOME|" "$bundle/prometheus/prometheus.yml" >prometheus.yml
 prometheus --config.file prometheus.yml --storage.tsdb.path metrics --web.listen-address 127.0.0.1:9090 &>"$output" &
 eventually scrapes 5 || { curl -s 127.0.0.1:9090/api/v1/targets | grep -o '"lastError":"[^,]*' && false; }
 title 'done'

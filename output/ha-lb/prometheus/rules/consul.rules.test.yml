@@ -7,7 +7,7 @@ tests:
   - name: "ConsulAgentDown"
     interval: "15s"
     input_series:
-      - series: "up{datacenter=\"dc1\", instance=\"n1:8500\", job=\"consul\", node=\"n1\", role=\"server\"}"
+      - series: "up{datacenter=\"dc1\", instance=\"n1:8500\", consul_cluster=\"ha-lb\", job=\"consul\", node=\"n1\", role=\"server\"}"
         values: "0x60"
     alert_rule_test:
       - eval_time: "10m"
@@ -19,15 +19,16 @@ tests:
               job: "consul"
               node: "n1"
               role: "server"
+              consul_cluster: "ha-lb"
               severity: "warning"
             exp_annotations:
-              summary: "Prometheus can't reach the agent n1"
+              summary: "ha-lb: Prometheus can't reach the agent n1"
               description: "Check that Consul runs on n1. If it is a server, dc1 tolerates one failure less."
               runbook_url: "prometheus/rules/README.md#consulagentdown"
   - name: "ConsulScrapeJobMissing"
     interval: "15s"
     input_series:
-      - series: "up{job=\"consul-node-exporter\"}"
+      - series: "up{consul_cluster=\"ha-lb\", job=\"consul-node-exporter\"}"
         values: "1x60"
     alert_rule_test:
       - eval_time: "10m"
@@ -35,17 +36,37 @@ tests:
         exp_alerts:
           - exp_labels:
               job: "consul"
+              consul_cluster: "ha-lb"
               severity: "warning"
             exp_annotations:
-              summary: "Prometheus has no targets for the job consul"
+              summary: "ha-lb: Prometheus has no targets for the job consul"
               description: "No other alert about them can fire. Check the log of Prometheus for errors of this job, for example a missing CA or token file."
               runbook_url: "prometheus/rules/README.md#consulscrapejobmissing"
+  - name: "ConsulExporterDown"
+    interval: "15s"
+    input_series:
+      - series: "up{consul_cluster=\"ha-lb\", instance=\"n1:80\", job=\"node\", service=\"web\"}"
+        values: "0x60"
+    alert_rule_test:
+      - eval_time: "10m"
+        alertname: "ConsulExporterDown"
+        exp_alerts:
+          - exp_labels:
+              instance: "n1:80"
+              job: "node"
+              service: "web"
+              consul_cluster: "ha-lb"
+              severity: "warning"
+            exp_annotations:
+              summary: "ha-lb: Prometheus can't scrape n1:80 for the job node"
+              description: "Check that the exporter runs, and that Prometheus can reach its port. The page of targets in Prometheus shows the error. The alert also ends if the service or its agent leaves Consul."
+              runbook_url: "prometheus/rules/README.md#consulexporterdown"
   - name: "ConsulNoLeader"
     interval: "15s"
     input_series:
-      - series: "up{datacenter=\"dc1\", instance=\"n1:8500\", job=\"consul\", node=\"n1\", role=\"server\"}"
+      - series: "up{datacenter=\"dc1\", instance=\"n1:8500\", consul_cluster=\"ha-lb\", job=\"consul\", node=\"n1\", role=\"server\"}"
         values: "1x60"
-      - series: "up{datacenter=\"dc1\", instance=\"n2:8500\", job=\"consul\", node=\"n2\", role=\"server\"}"
+      - series: "up{datacenter=\"dc1\", instance=\"n2:8500\", consul_cluster=\"ha-lb\", job=\"consul\", node=\"n2\", role=\"server\"}"
         values: "1x60"
     alert_rule_test:
       - eval_time: "10m"
@@ -53,19 +74,20 @@ tests:
         exp_alerts:
           - exp_labels:
               datacenter: "dc1"
+              consul_cluster: "ha-lb"
               severity: "critical"
             exp_annotations:
-              summary: "dc1 has no leader"
+              summary: "ha-lb: dc1 has no leader"
               description: "Writes and consistent reads fail. Check that a majority of the servers runs, and that they can reach each other."
               runbook_url: "prometheus/rules/README.md#consulnoleader"
   - name: "ConsulLeaderFlaps"
     interval: "15s"
     input_series:
-      - series: "consul_raft_leader_lastContact_count{datacenter=\"dc1\", job=\"consul\", node=\"n1\", role=\"server\"}"
+      - series: "consul_raft_leader_lastContact_count{datacenter=\"dc1\", consul_cluster=\"ha-lb\", job=\"consul\", node=\"n1\", role=\"server\"}"
         values: "0+12x60"
-      - series: "consul_raft_leader_lastContact_count{datacenter=\"dc1\", job=\"consul\", node=\"n2\", role=\"server\"}"
+      - series: "consul_raft_leader_lastContact_count{datacenter=\"dc1\", consul_cluster=\"ha-lb\", job=\"consul\", node=\"n2\", role=\"server\"}"
         values: "0+12x60"
-      - series: "consul_raft_leader_lastContact_count{datacenter=\"dc1\", job=\"consul\", node=\"n3\", role=\"server\"}"
+      - series: "consul_raft_leader_lastContact_count{datacenter=\"dc1\", consul_cluster=\"ha-lb\", job=\"consul\", node=\"n3\", role=\"server\"}"
         values: "0+12x60"
     alert_rule_test:
       - eval_time: "10m"
@@ -73,17 +95,18 @@ tests:
         exp_alerts:
           - exp_labels:
               datacenter: "dc1"
+              consul_cluster: "ha-lb"
               severity: "warning"
             exp_annotations:
-              summary: "dc1 often changes its leader"
+              summary: "ha-lb: dc1 often changes its leader"
               description: "The leader changed more than twice in 15 minutes. Writes pause for some seconds each time. Unless you are restarting servers, check their load, disks and network."
               runbook_url: "prometheus/rules/README.md#consulleaderflaps"
   - name: "ConsulUnhealthy"
     interval: "15s"
     input_series:
-      - series: "consul_autopilot_healthy{datacenter=\"dc1\", job=\"consul\", node=\"n1\", role=\"server\"}"
+      - series: "consul_autopilot_healthy{datacenter=\"dc1\", consul_cluster=\"ha-lb\", job=\"consul\", node=\"n1\", role=\"server\"}"
         values: "0x60"
-      - series: "consul_raft_leader_lastContact_count{datacenter=\"dc1\", job=\"consul\", node=\"n1\", role=\"server\"}"
+      - series: "consul_raft_leader_lastContact_count{datacenter=\"dc1\", consul_cluster=\"ha-lb\", job=\"consul\", node=\"n1\", role=\"server\"}"
         values: "0+12x60"
     alert_rule_test:
       - eval_time: "10m"
@@ -91,17 +114,18 @@ tests:
         exp_alerts:
           - exp_labels:
               datacenter: "dc1"
+              consul_cluster: "ha-lb"
               severity: "warning"
             exp_annotations:
-              summary: "A server in dc1 is unhealthy"
+              summary: "ha-lb: A server in dc1 is unhealthy"
               description: "To find it, run `curl http://127.0.0.1:8500/v1/operator/autopilot/health` on a server."
               runbook_url: "prometheus/rules/README.md#consulunhealthy"
   - name: "ConsulNoFailureTolerance"
     interval: "15s"
     input_series:
-      - series: "consul_autopilot_failure_tolerance{datacenter=\"dc1\", job=\"consul\", node=\"n1\", role=\"server\"}"
+      - series: "consul_autopilot_failure_tolerance{datacenter=\"dc1\", consul_cluster=\"ha-lb\", job=\"consul\", node=\"n1\", role=\"server\"}"
         values: "0x60"
-      - series: "consul_raft_leader_lastContact_count{datacenter=\"dc1\", job=\"consul\", node=\"n1\", role=\"server\"}"
+      - series: "consul_raft_leader_lastContact_count{datacenter=\"dc1\", consul_cluster=\"ha-lb\", job=\"consul\", node=\"n1\", role=\"server\"}"
         values: "0+12x60"
     alert_rule_test:
       - eval_time: "10m"
@@ -109,17 +133,18 @@ tests:
         exp_alerts:
           - exp_labels:
               datacenter: "dc1"
+              consul_cluster: "ha-lb"
               severity: "critical"
             exp_annotations:
-              summary: "dc1 stops if one more server fails"
+              summary: "ha-lb: dc1 stops if one more server fails"
               description: "Repair or replace the failed server before you restart another one."
               runbook_url: "prometheus/rules/README.md#consulnofailuretolerance"
   - name: "ConsulSlowLeaderContact"
     interval: "15s"
     input_series:
-      - series: "consul_raft_leader_lastContact{datacenter=\"dc1\", job=\"consul\", node=\"n1\", quantile=\"0.99\"}"
+      - series: "consul_raft_leader_lastContact{datacenter=\"dc1\", consul_cluster=\"ha-lb\", job=\"consul\", node=\"n1\", quantile=\"0.99\"}"
         values: "400x60"
-      - series: "consul_raft_leader_lastContact_count{datacenter=\"dc1\", job=\"consul\", node=\"n1\", role=\"server\"}"
+      - series: "consul_raft_leader_lastContact_count{datacenter=\"dc1\", consul_cluster=\"ha-lb\", job=\"consul\", node=\"n1\", role=\"server\"}"
         values: "0+12x60"
     alert_rule_test:
       - eval_time: "10m"
@@ -127,19 +152,20 @@ tests:
         exp_alerts:
           - exp_labels:
               datacenter: "dc1"
+              consul_cluster: "ha-lb"
               severity: "warning"
             exp_annotations:
-              summary: "The leader of dc1 is slow to contact its followers"
+              summary: "ha-lb: The leader of dc1 is slow to contact its followers"
               description: "The 99th percentile is above 200 ms. At 1 s, the followers elect a new leader. Check the load, disks and network of the servers. A follower can also be unreachable, although autopilot calls it healthy."
               runbook_url: "prometheus/rules/README.md#consulslowleadercontact"
   - name: "ConsulSlowCommit"
     interval: "15s"
     input_series:
-      - series: "consul_raft_commitTime{datacenter=\"dc1\", job=\"consul\", node=\"n1\", quantile=\"0.99\"}"
+      - series: "consul_raft_commitTime{datacenter=\"dc1\", consul_cluster=\"ha-lb\", job=\"consul\", node=\"n1\", quantile=\"0.99\"}"
         values: "350 NaN NaN NaN 350 NaN NaN NaN 350 NaN NaN NaN 350 NaN NaN NaN 350 NaN NaN NaN 350 NaN NaN NaN 350 NaN NaN NaN 350 NaN NaN NaN 350 NaN NaN NaN 350 NaN NaN NaN 350 NaN NaN NaN"
-      - series: "consul_raft_commitTime_sum{datacenter=\"dc1\", job=\"consul\", node=\"n1\"}"
+      - series: "consul_raft_commitTime_sum{datacenter=\"dc1\", consul_cluster=\"ha-lb\", job=\"consul\", node=\"n1\"}"
         values: "350x3 700x3 1050x3 1400x3 1750x3 2100x3 2450x3 2800x3 3150x3 3500x3 3850x3"
-      - series: "consul_raft_commitTime_count{datacenter=\"dc1\", job=\"consul\", node=\"n1\"}"
+      - series: "consul_raft_commitTime_count{datacenter=\"dc1\", consul_cluster=\"ha-lb\", job=\"consul\", node=\"n1\"}"
         values: "1x3 2x3 3x3 4x3 5x3 6x3 7x3 8x3 9x3 10x3 11x3"
     alert_rule_test:
       - eval_time: "10m"
@@ -147,8 +173,9 @@ tests:
         exp_alerts:
           - exp_labels:
               datacenter: "dc1"
+              consul_cluster: "ha-lb"
               severity: "warning"
             exp_annotations:
-              summary: "Writes in dc1 are slow"
+              summary: "ha-lb: Writes in dc1 are slow"
               description: "On average, a commit takes more than 100 ms. Check the disks of the servers first."
               runbook_url: "prometheus/rules/README.md#consulslowcommit"

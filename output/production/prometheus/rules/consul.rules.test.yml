@@ -7,7 +7,7 @@ tests:
   - name: "ConsulAgentDown"
     interval: "15s"
     input_series:
-      - series: "up{datacenter=\"dc1\", instance=\"n1:8500\", job=\"consul\", node=\"n1\", role=\"server\"}"
+      - series: "up{datacenter=\"dc1\", instance=\"n1:8500\", consul_cluster=\"production\", job=\"consul\", node=\"n1\", role=\"server\"}"
         values: "0x60"
     alert_rule_test:
       - eval_time: "10m"
@@ -19,15 +19,16 @@ tests:
               job: "consul"
               node: "n1"
               role: "server"
+              consul_cluster: "production"
               severity: "warning"
             exp_annotations:
-              summary: "Prometheus can't reach the agent n1"
+              summary: "production: Prometheus can't reach the agent n1"
               description: "Check that Consul runs on n1. If it is a server, dc1 tolerates one failure less."
               runbook_url: "prometheus/rules/README.md#consulagentdown"
   - name: "ConsulScrapeJobMissing"
     interval: "15s"
     input_series:
-      - series: "up{job=\"node-exporter\"}"
+      - series: "up{consul_cluster=\"production\", job=\"node-exporter\"}"
         values: "1x60"
     alert_rule_test:
       - eval_time: "10m"
@@ -35,17 +36,37 @@ tests:
         exp_alerts:
           - exp_labels:
               job: "consul"
+              consul_cluster: "production"
               severity: "warning"
             exp_annotations:
-              summary: "Prometheus has no targets for the job consul"
+              summary: "production: Prometheus has no targets for the job consul"
               description: "No other alert about them can fire. Check the log of Prometheus for errors of this job, for example a missing CA or token file."
               runbook_url: "prometheus/rules/README.md#consulscrapejobmissing"
+  - name: "ConsulExporterDown"
+    interval: "15s"
+    input_series:
+      - series: "up{consul_cluster=\"production\", instance=\"n1:80\", job=\"node\", service=\"web\"}"
+        values: "0x60"
+    alert_rule_test:
+      - eval_time: "10m"
+        alertname: "ConsulExporterDown"
+        exp_alerts:
+          - exp_labels:
+              instance: "n1:80"
+              job: "node"
+              service: "web"
+              consul_cluster: "production"
+              severity: "warning"
+            exp_annotations:
+              summary: "production: Prometheus can't scrape n1:80 for the job node"
+              description: "Check that the exporter runs, and that Prometheus can reach its port. The page of targets in Prometheus shows the error. The alert also ends if the service or its agent leaves Consul."
+              runbook_url: "prometheus/rules/README.md#consulexporterdown"
   - name: "ConsulNoLeader"
     interval: "15s"
     input_series:
-      - series: "up{datacenter=\"dc1\", instance=\"n1:8500\", job=\"consul\", node=\"n1\", role=\"server\"}"
+      - series: "up{datacenter=\"dc1\", instance=\"n1:8500\", consul_cluster=\"production\", job=\"consul\", node=\"n1\", role=\"server\"}"
         values: "1x60"
-      - series: "up{datacenter=\"dc1\", instance=\"n2:8500\", job=\"consul\", node=\"n2\", role=\"server\"}"
+      - series: "up{datacenter=\"dc1\", instance=\"n2:8500\", consul_cluster=\"production\", job=\"consul\", node=\"n2\", role=\"server\"}"
         values: "1x60"
     alert_rule_test:
       - eval_time: "10m"
@@ -53,15 +74,16 @@ tests:
         exp_alerts:
           - exp_labels:
               datacenter: "dc1"
+              consul_cluster: "production"
               severity: "critical"
             exp_annotations:
-              summary: "dc1 has no leader"
+              summary: "production: dc1 has no leader"
               description: "Writes and consistent reads fail. Check that a majority of the servers runs, and that they can reach each other."
               runbook_url: "prometheus/rules/README.md#consulnoleader"
   - name: "ConsulLeaderFlaps"
     interval: "15s"
     input_series:
-      - series: "consul_server_isLeader{datacenter=\"dc1\", job=\"consul\", node=\"n1\", role=\"server\"}"
+      - series: "consul_server_isLeader{datacenter=\"dc1\", consul_cluster=\"production\", job=\"consul\", node=\"n1\", role=\"server\"}"
         values: "1x4 0x4 1x4 0x4 1x4 0x4 1x40"
     alert_rule_test:
       - eval_time: "10m"
@@ -69,17 +91,18 @@ tests:
         exp_alerts:
           - exp_labels:
               datacenter: "dc1"
+              consul_cluster: "production"
               severity: "warning"
             exp_annotations:
-              summary: "dc1 often changes its leader"
+              summary: "production: dc1 often changes its leader"
               description: "The leader changed more than twice in 15 minutes. Writes pause for some seconds each time. Unless you are restarting servers, check their load, disks and network."
               runbook_url: "prometheus/rules/README.md#consulleaderflaps"
   - name: "ConsulUnhealthy"
     interval: "15s"
     input_series:
-      - series: "consul_autopilot_healthy{datacenter=\"dc1\", job=\"consul\", node=\"n1\", role=\"server\"}"
+      - series: "consul_autopilot_healthy{datacenter=\"dc1\", consul_cluster=\"production\", job=\"consul\", node=\"n1\", role=\"server\"}"
         values: "0x60"
-      - series: "consul_server_isLeader{datacenter=\"dc1\", job=\"consul\", node=\"n1\", role=\"server\"}"
+      - series: "consul_server_isLeader{datacenter=\"dc1\", consul_cluster=\"production\", job=\"consul\", node=\"n1\", role=\"server\"}"
         values: "1x60"
     alert_rule_test:
       - eval_time: "10m"
@@ -87,17 +110,18 @@ tests:
         exp_alerts:
           - exp_labels:
               datacenter: "dc1"
+              consul_cluster: "production"
               severity: "warning"
             exp_annotations:
-              summary: "A server in dc1 is unhealthy"
+              summary: "production: A server in dc1 is unhealthy"
               description: "To find it, run `consul operator autopilot state`."
               runbook_url: "prometheus/rules/README.md#consulunhealthy"
   - name: "ConsulNoFailureTolerance"
     interval: "15s"
     input_series:
-      - series: "consul_autopilot_failure_tolerance{datacenter=\"dc1\", job=\"consul\", node=\"n1\", role=\"server\"}"
+      - series: "consul_autopilot_failure_tolerance{datacenter=\"dc1\", consul_cluster=\"production\", job=\"consul\", node=\"n1\", role=\"server\"}"
         values: "0x60"
-      - series: "consul_server_isLeader{datacenter=\"dc1\", job=\"consul\", node=\"n1\", role=\"server\"}"
+      - series: "consul_server_isLeader{datacenter=\"dc1\", consul_cluster=\"production\", job=\"consul\", node=\"n1\", role=\"server\"}"
         values: "1x60"
     alert_rule_test:
       - eval_time: "10m"
@@ -105,15 +129,16 @@ tests:
         exp_alerts:
           - exp_labels:
               datacenter: "dc1"
+              consul_cluster: "production"
               severity: "critical"
             exp_annotations:
-              summary: "dc1 stops if one more server fails"
+              summary: "production: dc1 stops if one more server fails"
               description: "Repair or replace the failed server before you restart another one."
               runbook_url: "prometheus/rules/README.md#consulnofailuretolerance"
   - name: "ConsulCertificateExpires"
     interval: "15s"
     input_series:
-      - series: "consul_agent_tls_cert_expiry{datacenter=\"dc1\", job=\"consul\", node=\"n1\", role=\"server\"}"
+      - series: "consul_agent_tls_cert_expiry{datacenter=\"dc1\", consul_cluster=\"production\", job=\"consul\", node=\"n1\", role=\"server\"}"
         values: "3600x60"
     alert_rule_test:
       - eval_time: "10m"
@@ -124,17 +149,18 @@ tests:
               job: "consul"
               node: "n1"
               role: "server"
+              consul_cluster: "production"
               severity: "warning"
             exp_annotations:
-              summary: "The certificate of n1 expires within a week"
+              summary: "production: The certificate of n1 expires within a week"
               description: "Renew it with `consulgen secrets`, deploy it, and reload the agent. Other agents reject an expired certificate. Consul updates this metric once an hour."
               runbook_url: "prometheus/rules/README.md#consulcertificateexpires"
   - name: "ConsulMeshRootExpires"
     interval: "15s"
     input_series:
-      - series: "consul_mesh_active_root_ca_expiry{datacenter=\"dc1\", job=\"consul\", node=\"n1\", role=\"server\"}"
+      - series: "consul_mesh_active_root_ca_expiry{datacenter=\"dc1\", consul_cluster=\"production\", job=\"consul\", node=\"n1\", role=\"server\"}"
         values: "3600x60"
-      - series: "consul_server_isLeader{datacenter=\"dc1\", job=\"consul\", node=\"n1\", role=\"server\"}"
+      - series: "consul_server_isLeader{datacenter=\"dc1\", consul_cluster=\"production\", job=\"consul\", node=\"n1\", role=\"server\"}"
         values: "1x60"
     alert_rule_test:
       - eval_time: "10m"
@@ -142,17 +168,18 @@ tests:
         exp_alerts:
           - exp_labels:
               datacenter: "dc1"
+              consul_cluster: "production"
               severity: "warning"
             exp_annotations:
-              summary: "The root certificate of the service mesh in dc1 expires within a month"
+              summary: "production: The root certificate of the service mesh in dc1 expires within a month"
               description: "Rotate it with `consul connect ca set-config`. Proxies trust the old root for twice `leaf_cert_ttl`."
               runbook_url: "prometheus/rules/README.md#consulmeshrootexpires"
   - name: "ConsulSlowLeaderContact"
     interval: "15s"
     input_series:
-      - series: "consul_raft_leader_lastContact{datacenter=\"dc1\", job=\"consul\", node=\"n1\", quantile=\"0.99\"}"
+      - series: "consul_raft_leader_lastContact{datacenter=\"dc1\", consul_cluster=\"production\", job=\"consul\", node=\"n1\", quantile=\"0.99\"}"
         values: "400x60"
-      - series: "consul_server_isLeader{datacenter=\"dc1\", job=\"consul\", node=\"n1\", role=\"server\"}"
+      - series: "consul_server_isLeader{datacenter=\"dc1\", consul_cluster=\"production\", job=\"consul\", node=\"n1\", role=\"server\"}"
         values: "1x60"
     alert_rule_test:
       - eval_time: "10m"
@@ -160,19 +187,20 @@ tests:
         exp_alerts:
           - exp_labels:
               datacenter: "dc1"
+              consul_cluster: "production"
               severity: "warning"
             exp_annotations:
-              summary: "The leader of dc1 is slow to contact its followers"
+              summary: "production: The leader of dc1 is slow to contact its followers"
               description: "The 99th percentile is above 200 ms. At 1 s, the followers elect a new leader. Check the load, disks and network of the servers. A follower can also be unreachable, although autopilot calls it healthy."
               runbook_url: "prometheus/rules/README.md#consulslowleadercontact"
   - name: "ConsulSlowCommit"
     interval: "15s"
     input_series:
-      - series: "consul_raft_commitTime{datacenter=\"dc1\", job=\"consul\", node=\"n1\", quantile=\"0.99\"}"
+      - series: "consul_raft_commitTime{datacenter=\"dc1\", consul_cluster=\"production\", job=\"consul\", node=\"n1\", quantile=\"0.99\"}"
         values: "350 NaN NaN NaN 350 NaN NaN NaN 350 NaN NaN NaN 350 NaN NaN NaN 350 NaN NaN NaN 350 NaN NaN NaN 350 NaN NaN NaN 350 NaN NaN NaN 350 NaN NaN NaN 350 NaN NaN NaN 350 NaN NaN NaN"
-      - series: "consul_raft_commitTime_sum{datacenter=\"dc1\", job=\"consul\", node=\"n1\"}"
+      - series: "consul_raft_commitTime_sum{datacenter=\"dc1\", consul_cluster=\"production\", job=\"consul\", node=\"n1\"}"
         values: "350x3 700x3 1050x3 1400x3 1750x3 2100x3 2450x3 2800x3 3150x3 3500x3 3850x3"
-      - series: "consul_raft_commitTime_count{datacenter=\"dc1\", job=\"consul\", node=\"n1\"}"
+      - series: "consul_raft_commitTime_count{datacenter=\"dc1\", consul_cluster=\"production\", job=\"consul\", node=\"n1\"}"
         values: "1x3 2x3 3x3 4x3 5x3 6x3 7x3 8x3 9x3 10x3 11x3"
     alert_rule_test:
       - eval_time: "10m"
@@ -180,8 +208,9 @@ tests:
         exp_alerts:
           - exp_labels:
               datacenter: "dc1"
+              consul_cluster: "production"
               severity: "warning"
             exp_annotations:
-              summary: "Writes in dc1 are slow"
+              summary: "production: Writes in dc1 are slow"
               description: "On average, a commit takes more than 100 ms. Check the disks of the servers first."
               runbook_url: "prometheus/rules/README.md#consulslowcommit"

@@ -11,7 +11,7 @@ internal static class AlertTestFile
             MapValue.InOrder(
                 ("rule_files", ListValue.From(["consul.rules.yml"])),
                 ("evaluation_interval", "15s"),
-                ("tests", new ListValue([.. alerts.Select(alert => Test(alert, Cause(alert.Name, model, topology)))]))
+                ("tests", new ListValue([.. alerts.Select(alert => Test(alert, model, topology))]))
             ),
             GeneratedComment.Text + "\nRun: promtool test rules consul.rules.test.yml"
         );
@@ -25,14 +25,17 @@ internal static class AlertTestFile
         {
             "ConsulNoFailureTolerance" => model.TolerantDatacenters[0],
             "ConsulBackupLate" => model.Backups[0].Datacenter,
-            _ => topology.Datacenters.First(d => !d.Servers.IsEmpty).Name,
+            _ => topology.Datacenters.FirstOrDefault(d => !d.Servers.IsEmpty)?.Name ?? "dc1",
         };
         (string, string)[] datacenter = [("datacenter", dc)];
-        (string, string)[] node = [("job", PrometheusEmitter.AgentJob), ("node", "n1"), ("role", "server")];
+        (string, string)[] node = [("job", Monitoring.AgentJob), ("node", "n1"), ("role", "server")];
         return alert switch
         {
             "ConsulAgentDown" => new([(Up("n1"), "0x60")], [.. datacenter, ("instance", "n1:8500"), .. node]),
             "ConsulScrapeJobMissing" => new(model.JobSeries.Skip(1).Select(s => (s, "1x60")), model.JobLabels[0]),
+            "ConsulExporterDown" => OnTarget("up", "node"),
+            "ConsulProbeFailed" => OnTarget("probe_success", model.ProbeJobs[0]),
+            "ConsulBlackboxExporterDown" => OnTarget("up", model.ProbeJobs[0]) with { Labels = [] },
             "ConsulNoLeader" => new([(Up("n1"), "1x60"), (Up("n2"), "1x60")], datacenter),
             "ConsulLeaderFlaps" => new(leader.Flapping(dc), datacenter),
             "ConsulUnhealthy" => OnLeader("consul_autopilot_healthy"),
@@ -70,19 +73,26 @@ internal static class AlertTestFile
         };
 
         string Series(string metric, string labels = "") =>
-            $"{metric}{{datacenter=\"{dc}\", {AlertsModel.Job}, node=\"n1\"{labels}}}";
+            $"{metric}{{datacenter=\"{dc}\", {model.Agents}, node=\"n1\"{labels}}}";
 
         string PeerSeries(string peer) => Series("consul_peering_exported_services", $", peer_name=\"{peer}\"");
 
         string Up(string name) =>
-            $"up{{datacenter=\"{dc}\", instance=\"{name}:8500\", {AlertsModel.Job}, node=\"{name}\"{Server}}}";
+            $"up{{datacenter=\"{dc}\", instance=\"{name}:8500\", {model.Agents}, node=\"{name}\"{Server}}}";
+
+        AlertCause OnTarget(string metric, string job) =>
+            new(
+                [($"{metric}{{{model.InCluster}, instance=\"n1:80\", job=\"{job}\", service=\"web\"}}", "0x60")],
+                [("instance", "n1:80"), ("job", job), ("service", "web")]
+            );
 
         AlertCause OnLeader(string metric) =>
             new([(Series(metric, Server), "0x60"), leader.LeaderSeries(dc, "n1")], datacenter);
 
         (string, string) LastBackup(BackupAgeModel backup) =>
             (
-                $"consul_backup_last_success_timestamp_seconds{{datacenter=\"{backup.Datacenter}\", node=\"n1\"}}",
+                "consul_backup_last_success_timestamp_seconds"
+                    + $"{{{model.InCluster}, datacenter=\"{backup.Datacenter}\", node=\"n1\"}}",
                 backup.Datacenter == dc ? $"-{backup.MaxSeconds}x60" : "0+15x60"
             );
     }
@@ -91,10 +101,12 @@ internal static class AlertTestFile
     private static string EachMinute(Func<int, string> samples) =>
         string.Join(' ', Enumerable.Range(1, 11).Select(samples));
 
-    private static MapValue Test(Alert alert, AlertCause cause)
+    private static MapValue Test(Alert alert, AlertsModel model, Topology topology)
     {
+        var cause = Cause(alert.Name, model, topology);
+        (string, string)[] ofRule = [(Monitoring.ClusterLabel, model.Cluster), ("severity", alert.Severity)];
         var expected = MapValue.InOrder(
-            ("exp_labels", Texts([.. cause.Labels, ("severity", alert.Severity)])),
+            ("exp_labels", Texts([.. cause.Labels, .. ofRule])),
             (
                 "exp_annotations",
                 Texts(
@@ -126,7 +138,7 @@ internal static class AlertTestFile
     private static MapValue Texts(params (string Key, string Text)[] entries) =>
         MapValue.InOrder(entries.Select(e => (e.Key, (Value)ScalarValue.From(e.Text))));
 
-    /// <summary>The series that raise an alert, and its labels except the severity.</summary>
+    /// <summary>The series that raise an alert, and its labels except those that the rule sets.</summary>
     private sealed record AlertCause(
         IEnumerable<(string Name, string Values)> Series,
         (string Name, string Value)[] Labels

@@ -9,15 +9,37 @@ namespace ConsulGen.Core.Bundles;
 /// depending on the release.</remarks>
 internal sealed class AlertsModel(Topology topology) : ITemplateModel
 {
-    public const string Job = $"job=\"{PrometheusEmitter.AgentJob}\"";
-
+    private readonly Monitoring _monitoring = topology.Monitoring!;
     private readonly LeaderMetric _leader = LeaderMetric.ForTopology(topology);
 
     /// <summary>
     /// Placeholders of Prometheus. They are variables, because Liquid would expand their braces in a template.
     /// </summary>
     public AlertLabelsModel Labels { get; } =
-        new("{{ $labels.datacenter }}", "{{ $labels.node }}", "{{ $labels.job }}");
+        new(
+            "{{ $labels.datacenter }}",
+            "{{ $labels.node }}",
+            "{{ $labels.job }}",
+            "{{ $labels.instance }}",
+            "{{ $labels.service }}"
+        );
+
+    /// <summary>The inventory's name.</summary>
+    public string Cluster => _monitoring.Cluster;
+
+    /// <summary>The matcher for all series of this inventory.</summary>
+    public string InCluster => Matchers.ForCluster(_monitoring);
+
+    /// <summary>The matchers for the series of this inventory's agents.</summary>
+    public string Agents => Matchers.ForAgents(_monitoring);
+
+    /// <summary>The <c>job</c> labels of the exporters: those of <c>jobs</c>, and the one for backups.</summary>
+    public List<string> ExporterJobs =>
+        [.. Jobs.Select(job => job.JobLabel).Except([Monitoring.AgentJob, .. ProbeJobs])];
+
+    /// <summary>The <c>job</c> labels of the probes.</summary>
+    public List<string> ProbeJobs =>
+        [.. Jobs.Select(job => job.JobLabel).Intersect(ProbeKind.All.Select(kind => kind.Job))];
 
     public bool HasServers => topology.Agents.Any(a => a.IsServer);
 
@@ -64,41 +86,39 @@ internal sealed class AlertsModel(Topology topology) : ITemplateModel
     /// <summary>For each scrape job that certainly has targets, the selector of one of its series.</summary>
     public List<string> JobSeries => JobLabels.ConvertAll(labels => Selector(labels));
 
-    /// <summary>The labels of <see cref="JobSeries"/>.</summary>
-    internal List<(string Name, string Value)[]> JobLabels => field ??= [.. SeriesOf(topology, topology.Monitoring!)];
+    /// <summary>The labels of <see cref="JobSeries"/>, except the cluster's.</summary>
+    internal List<(string Name, string Value)[]> JobLabels => field ??= [.. ListJobLabels()];
+
+    private List<ScrapeConfig> Jobs => field ??= PrometheusEmitter.ListJobs(topology, _monitoring);
 
     private static bool HasOwnCertificate(Agent agent) =>
         agent.Version.Has(Feature.ExpiryMetrics) && agent.Tls.HasCertificate(TlsSettings.Rpc);
 
     /// <summary>The labels of a series that exists as long as Prometheus runs the job.</summary>
-    private static IEnumerable<(string Name, string Value)[]> SeriesOf(Topology topology, Monitoring monitoring)
+    private IEnumerable<(string Name, string Value)[]> ListJobLabels()
     {
-        // All jobs for agents share a label, so use the first target of each.
-        var agentJobs = PrometheusEmitter.AgentJobs(topology, monitoring).ToList();
-        foreach (var job in agentJobs)
-            yield return agentJobs.Count == 1
-                ? [("job", PrometheusEmitter.AgentJob)]
-                : [("instance", FirstTarget(job)), ("job", PrometheusEmitter.AgentJob)];
-        if (agentJobs.Count == 0 && monitoring.ScrapeAgents && topology.Pools.Any())
-            yield return [("job", PrometheusEmitter.AgentJob)];
-        foreach (var job in ProbeJobs.Create(topology, monitoring).OfType<MapValue>())
-            yield return [("job", job.Text("job_name") ?? "")];
-        // Expect targets only if the inventory has a service with the job's tag. Other programs may not have registered
-        // theirs yet.
-        foreach (var job in monitoring.Jobs)
-            if (topology.Agents.Any(a => a.Services.Any(s => DefinitionKeys.HasTag(s.Definition, job.Tag))))
-                yield return [("job", job.Name)];
+        // All jobs for agents share a label, so use the first target of each. The jobs of pools have none.
+        var agentJobs = Jobs.FindAll(job => job.JobLabel == Monitoring.AgentJob);
+        var firstTargets = agentJobs.Select(job => job.FirstTarget).OfType<string>().ToList();
+        if (firstTargets.Count > 1)
+            foreach (var target in firstTargets)
+                yield return [("instance", target), ("job", Monitoring.AgentJob)];
+        else if (agentJobs.Count > 0)
+            yield return [("job", Monitoring.AgentJob)];
+        foreach (var job in ProbeJobs)
+            yield return [("job", job)];
+        foreach (var job in _monitoring.Jobs.Where(job => HasService(job) && KeepsJobLabel(job)))
+            yield return [("job", job.Name)];
     }
 
-    private static string FirstTarget(Value job)
-    {
-        var groups = ((job as MapValue)?["static_configs"]).ListItems<MapValue>();
-        var targets = (groups.FirstOrDefault()?["targets"]).ListItems<ScalarValue>();
-        return targets.FirstOrDefault()?.Text ?? "";
-    }
+    /// <summary>Whether the inventory has a service for a job. Apps may not have registered theirs yet.</summary>
+    private bool HasService(ScrapeJob job) =>
+        topology.Agents.Any(a => a.Services.Any(service => DefinitionKeys.HasTag(service.Definition, job.Tag)));
 
-    private static string Selector(IEnumerable<(string Name, string Value)> labels) =>
-        $"up{{{string.Join(", ", labels.Select(l => $"{l.Name}=\"{Escape(l.Value)}\""))}}}";
+    private static bool KeepsJobLabel(ScrapeJob job) => job.RelabelRules.All(r => r.Text("target_label") != "job");
+
+    private string Selector(IEnumerable<(string Name, string Value)> labels) =>
+        $"up{{{InCluster}, {string.Join(", ", labels.Select(l => $"{l.Name}=\"{Escape(l.Value)}\""))}}}";
 
     /// <summary>PromQL uses Go's escape sequences. Users choose the names of jobs.</summary>
     private static string Escape(string value) =>
@@ -108,6 +128,18 @@ internal sealed class AlertsModel(Topology topology) : ITemplateModel
             .Replace("\n", "\\n", StringComparison.Ordinal);
 }
 
-internal sealed record AlertLabelsModel(string Datacenter, string Node, string Job) : ITemplateModel;
+/// <summary>
+/// Label matchers of PromQL. Each selector needs one of them, because another cluster in the same Prometheus can have
+/// the same names of datacenters and nodes.
+/// </summary>
+internal static class Matchers
+{
+    public static string ForCluster(Monitoring monitoring) => $"{Monitoring.ClusterLabel}=\"{monitoring.Cluster}\"";
+
+    public static string ForAgents(Monitoring monitoring) => $"{ForCluster(monitoring)}, job=\"{Monitoring.AgentJob}\"";
+}
+
+internal sealed record AlertLabelsModel(string Datacenter, string Node, string Job, string Instance, string Service)
+    : ITemplateModel;
 
 internal sealed record BackupAgeModel(string Datacenter, int MaxSeconds) : ITemplateModel;

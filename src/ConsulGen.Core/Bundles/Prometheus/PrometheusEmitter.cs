@@ -10,38 +10,36 @@ namespace ConsulGen.Core.Bundles;
 /// </summary>
 public sealed class PrometheusEmitter : ITopologyEmitter
 {
-    /// <summary>The job for agents, which alert rules refer to.</summary>
-    public const string AgentJob = "consul";
-
     private static readonly string[] CredentialKeys = ["ca_file", "cert_file", "credentials_file", "key_file"];
 
     /// <summary>
-    /// Writes a whole <c>prometheus.yml</c>, and a file with only its jobs. Nothing without <c>prometheus</c>.
+    /// Writes a whole <c>prometheus.yml</c>, and the same in two parts: the jobs, and a main file that loads the jobs
+    /// and rules of several inventories. Nothing without <c>prometheus</c>.
     /// </summary>
     public IEnumerable<BundleFile> Emit(Topology topology)
     {
         if (topology.Monitoring is not { } monitoring)
             yield break;
-        var interval = ScalarValue.From(monitoring.ScrapeInterval ?? "15s");
-        var global = AddSettings([("scrape_interval", interval), ("evaluation_interval", interval)], monitoring.Global);
-        var document = new List<(string, Value)> { ("global", global) };
+        var configs = ListJobs(topology, monitoring).Select(job => job.Write(monitoring));
+        (string, Value) jobs = ("scrape_configs", new ListValue([.. configs]));
+        // These patterns fit the files in the bundle, and their copies with the inventory's name.
+        (string, Value) ruleFiles = ("rule_files", ListValue.From(["rules/consul*.rules.yml"]));
+        (string, Value) jobFiles = ("scrape_config_files", ListValue.From(["consul*.scrape.yml"]));
+
+        var whole = CreateServerSettings(monitoring, monitoring.Global);
         if (monitoring.Alerts)
-            document.Add(("rule_files", ListValue.From(["rules/consul.rules.yml"])));
-        (string, Value) jobs = ("scrape_configs", CreateJobs(topology, monitoring));
-        document.Add(jobs);
-        yield return new BundleFile(
-            "prometheus/prometheus.yml",
-            new Content(YamlWriter.Write(MapValue.InOrder(document), GeneratedComment.Text))
+            whole.Add(ruleFiles);
+        yield return Write("prometheus.yml", [.. whole, jobs], "For a Prometheus that watches only this inventory.");
+
+        // One inventory's defaults for jobs must not apply to the jobs of another.
+        var jobKeys = ScrapeConfig.FindJobDefaults(monitoring).Entries.Select(entry => entry.Key);
+        var shared = CreateServerSettings(monitoring, monitoring.Global.Without([.. jobKeys]));
+        yield return Write(
+            "prometheus.shared.yml",
+            [.. shared, ruleFiles, jobFiles],
+            "A prometheus.yml that loads the jobs and rules of all inventories. It requires Prometheus 2.43 or later."
         );
-        yield return new BundleFile(
-            "prometheus/consul.scrape.yml",
-            new Content(
-                YamlWriter.Write(
-                    MapValue.InOrder(jobs),
-                    GeneratedComment.Text + "\nFor scrape_config_files of a Prometheus that has other jobs too."
-                )
-            )
-        );
+        yield return Write("consul.scrape.yml", [jobs], "For scrape_config_files of Prometheus, or for vmagent.");
     }
 
     /// <summary>Whether a job finds its targets in Consul's catalog.</summary>
@@ -54,9 +52,8 @@ public sealed class PrometheusEmitter : ITopologyEmitter
     {
         if (topology.Monitoring is not { } monitoring)
             return [];
-        // The files in a job's own settings aren't for Consul.
-        var plainJobs = monitoring.Jobs.Select(job => job with { Settings = MapValue.Empty });
-        return FindIn(CreateJobs(topology, monitoring with { Jobs = [.. plainJobs] }));
+        // Only the generated keys, because the files in a job's own settings aren't for Consul.
+        return ListJobs(topology, monitoring).SelectMany(job => FindIn(MapValue.InOrder(job.Keys)));
 
         static IEnumerable<string> FindIn(Value value) =>
             value is MapValue map
@@ -64,22 +61,54 @@ public sealed class PrometheusEmitter : ITopologyEmitter
                 : value.ListItems<MapValue>().SelectMany(FindIn);
     }
 
-    private static ListValue CreateJobs(Topology topology, Monitoring monitoring)
+    internal static List<ScrapeConfig> ListJobs(Topology topology, Monitoring monitoring)
     {
         // All jobs use the same servers for discovery.
         var asked = monitoring.Jobs.IsEmpty
             ? []
             : topology.Datacenters.SelectMany(d => Discoveries(d, monitoring)).ToList();
-        return new ListValue([
+        return
+        [
             .. AgentJobs(topology, monitoring),
             .. monitoring.ScrapeAgents ? topology.Pools.SelectMany(p => PoolJob(p, topology, monitoring)) : [],
-            .. ProbeJobs.Create(topology, monitoring),
+            .. ProbeJobs(topology, monitoring),
             .. BackupJob(topology, monitoring),
             .. monitoring.Jobs.Select(job => ServiceJob(job, asked, HasSidecars(topology, job.Tag))),
-        ]);
+        ];
     }
 
-    public static IEnumerable<Value> AgentJobs(Topology topology, Monitoring monitoring)
+    private static BundleFile Write(string name, List<(string, Value)> document, string purpose) =>
+        new(
+            "prometheus/" + name,
+            new Content(YamlWriter.Write(MapValue.InOrder(document), $"{GeneratedComment.Text}\n{purpose}"))
+        );
+
+    /// <summary>The keys that a Prometheus has only once, for all inventories.</summary>
+    private static List<(string, Value)> CreateServerSettings(Monitoring monitoring, MapValue global)
+    {
+        var interval = ScalarValue.From(monitoring.ScrapeInterval);
+        List<(string, Value)> intervals = [("scrape_interval", interval), ("evaluation_interval", interval)];
+        List<(string, Value)> settings = [("global", ScrapeConfig.AddSettings(intervals, global))];
+        if (!monitoring.Alertmanagers.IsEmpty)
+        {
+            var alertmanagers = new ListValue([.. monitoring.Alertmanagers.Select(ExpandAlertmanager)]);
+            settings.Add(("alerting", MapValue.InOrder(("alertmanagers", alertmanagers))));
+        }
+
+        if (!monitoring.RemoteWrite.IsEmpty)
+            settings.Add(("remote_write", new ListValue([.. monitoring.RemoteWrite])));
+        return settings;
+    }
+
+    private static Value ExpandAlertmanager(Value alertmanager)
+    {
+        if (alertmanager is not ScalarValue address)
+            return alertmanager;
+        var group = MapValue.InOrder(("targets", ListValue.From([address.Text])));
+        return MapValue.InOrder(("static_configs", new ListValue([group])));
+    }
+
+    private static IEnumerable<ScrapeConfig> AgentJobs(Topology topology, Monitoring monitoring)
     {
         if (!monitoring.ScrapeAgents)
             yield break;
@@ -96,29 +125,20 @@ public sealed class PrometheusEmitter : ITopologyEmitter
             if (group.Key.Port is not { } port)
                 continue;
             var agents = group.ToList();
-            var name = port == "http" ? AgentJob : AgentJob + "-https";
+            var name = port == "http" ? Monitoring.AgentJob : Monitoring.AgentJob + "-https";
             var hasOwnToken = group.Key.Token is not null && group.Key.Token != monitoring.TokenFile;
             if (hasCertificatePerCluster || hasOwnToken)
                 name += "@" + agents[0].Acl.Primary;
-            var job = StartAgentJob(name, port, agents, monitoring);
+            var job = StartAgentJob(port, agents, monitoring);
             job.Add(("static_configs", new ListValue([.. agents.Select(a => Target(a, port, monitoring))])));
-            // Names of jobs must be unique, but the alert rules expect one value of the label `job`, so set that.
-            if (name != AgentJob)
-                job.Add(("relabel_configs", new ListValue([Relabel.Set("job", AgentJob)])));
-            yield return MapValue.InOrder(job);
+            yield return new ScrapeConfig(name, job) { JobLabel = Monitoring.AgentJob };
         }
     }
 
-    private static List<(string, Value)> StartAgentJob(
-        string name,
-        string port,
-        List<Agent> agents,
-        Monitoring monitoring
-    )
+    private static List<(string, Value)> StartAgentJob(string port, List<Agent> agents, Monitoring monitoring)
     {
         var job = new List<(string, Value)>
         {
-            ("job_name", name),
             ("metrics_path", "/v1/agent/metrics"),
             ("scheme", port),
             ("params", MapValue.InOrder(("format", ListValue.From(["prometheus"])))),
@@ -134,48 +154,83 @@ public sealed class PrometheusEmitter : ITopologyEmitter
         return job;
     }
 
-    private static IEnumerable<Value> PoolJob(Agent pool, Topology topology, Monitoring monitoring)
+    private static IEnumerable<ScrapeConfig> PoolJob(Agent pool, Topology topology, Monitoring monitoring)
     {
         if (MetricsPort.Find(pool) is not { } port)
             yield break;
-        MapValue[] labels =
-        [
-            Relabel.Copy("__meta_consul_dc", "datacenter"),
-            Relabel.Copy("__meta_consul_node", "node"),
-            Relabel.Set("role", pool.Role.Name),
-            Relabel.Set("job", AgentJob),
-        ];
-        yield return MapValue.InOrder([
-            .. StartAgentJob($"{AgentJob}@{pool.Datacenter}/{pool.Name}", port, [pool], monitoring),
-            .. DiscoverPool(pool, pool.Ports[port].Number, topology, labels),
-        ]);
+        var name = $"{Monitoring.AgentJob}@{pool.Datacenter}/{pool.Name}";
+        yield return new ScrapeConfig(name, [.. StartAgentJob(port, [pool], monitoring), DiscoverPool(pool, topology)])
+        {
+            JobLabel = Monitoring.AgentJob,
+            RelabelRules = [.. RelabelMachines(pool.Ports[port].Number), Relabel.Set("role", pool.Role.Name)],
+        };
     }
 
     /// <summary>
-    /// The keys of a job with a target for each machine. Prometheus discovers only services, so a machine needs one.
-    /// It ignores the duplicates of a machine with several.
+    /// The key of a job with a target for each machine. Prometheus discovers only services, so a machine needs one. It
+    /// ignores the duplicates of a machine with several.
     /// </summary>
-    private static (string, Value)[] DiscoverPool(Agent pool, int port, Topology topology, params MapValue[] labels)
+    private static (string, Value) DiscoverPool(Agent pool, Topology topology)
     {
         var meta = MapValue.InOrder((Pool.MetaKey, ScalarValue.From(pool.Name)));
         var asked = Discoveries(topology.Datacenters.First(d => d.Name == pool.Datacenter), topology.Monitoring!);
-        var address = MapValue.InOrder(
-            ("source_labels", ListValue.From(["__meta_consul_address"])),
-            ("target_label", "__address__"),
-            ("replacement", Address.WithPort("$1", port))
-        );
-        return
+        return ("consul_sd_configs", new ListValue([.. asked.Select(a => a.For("node_meta", meta))]));
+    }
+
+    /// <summary>The rules that turn a discovered service into a port of its machine.</summary>
+    private static Value[] RelabelMachines(int port) =>
         [
-            ("consul_sd_configs", new ListValue([.. asked.Select(a => a.For("node_meta", meta))])),
-            ("relabel_configs", new ListValue([address, .. labels])),
+            MapValue.InOrder(
+                ("source_labels", ListValue.From(["__meta_consul_address"])),
+                ("target_label", "__address__"),
+                ("replacement", Address.WithPort("$1", port))
+            ),
+            Relabel.Copy("__meta_consul_dc", "datacenter"),
+            Relabel.Copy("__meta_consul_node", "node"),
         ];
+
+    /// <summary>The jobs with which the blackbox exporter repeats the checks of services.</summary>
+    private static IEnumerable<ScrapeConfig> ProbeJobs(Topology topology, Monitoring monitoring)
+    {
+        var possible = Probe.List(topology).Where(probe => probe.Obstacle is null);
+        foreach (var probes in possible.GroupBy(p => p.Kind).OrderBy(kind => kind.Key.Job, StringComparer.Ordinal))
+        {
+            var groups = probes
+                .GroupBy(probe => (probe.Datacenter, probe.Service), probe => probe.Target)
+                .OrderBy(targets => targets.Key.Datacenter, StringComparer.Ordinal)
+                .ThenBy(targets => targets.Key.Service, StringComparer.Ordinal)
+                .Select(targets =>
+                    MapValue.InOrder(
+                        ("targets", ListValue.From(targets.Distinct())),
+                        (
+                            "labels",
+                            MapValue.InOrder(("datacenter", targets.Key.Datacenter), ("service", targets.Key.Service))
+                        )
+                    )
+                );
+            (string, Value)[] keys =
+            [
+                ("metrics_path", "/probe"),
+                ("params", MapValue.InOrder(("module", ListValue.From([probes.Key.Module])))),
+                ("static_configs", new ListValue([.. groups])),
+            ];
+            yield return new ScrapeConfig(probes.Key.Job, keys)
+            {
+                RelabelRules =
+                [
+                    Relabel.Copy("__address__", "__param_target"),
+                    Relabel.Copy("__param_target", "instance"),
+                    Relabel.Set("__address__", monitoring.Blackbox!),
+                ],
+            };
+        }
     }
 
     /// <summary>
     /// The job for node exporters on servers with backups, which report the age of the last backup. Empty if another
     /// job finds a service on port 9100 there.
     /// </summary>
-    private static IEnumerable<Value> BackupJob(Topology topology, Monitoring monitoring)
+    private static IEnumerable<ScrapeConfig> BackupJob(Topology topology, Monitoring monitoring)
     {
         const int NodeExporter = 9100;
         if (!monitoring.Alerts)
@@ -184,15 +239,25 @@ public sealed class PrometheusEmitter : ITopologyEmitter
         var servers = withBackups.Where(server => !server.Services.Any(IsScrapedNodeExporter)).ToList();
         if (servers.Count == 0)
             yield break;
-        var targets = ListValue.From(servers.Select(s => Address.WithPort(s.Address, NodeExporter)));
-        yield return MapValue.InOrder([
-            ("job_name", "consul-backup"),
-            // The backup script sets the labels datacenter and node.
-            ("honor_labels", true),
-            .. servers is [{ Pool: not null } pool]
-                ? DiscoverPool(pool, NodeExporter, topology)
-                : [("static_configs", new ListValue([MapValue.InOrder(("targets", targets))]))],
-        ]);
+        // The backup script sets the labels datacenter and node too.
+        (string, Value) honorLabels = ("honor_labels", true);
+        if (servers is [{ Pool: not null } pool])
+        {
+            yield return new ScrapeConfig(Monitoring.BackupJob, [honorLabels, DiscoverPool(pool, topology)])
+            {
+                RelabelRules = RelabelMachines(NodeExporter),
+            };
+            yield break;
+        }
+
+        var groups = servers.Select(server =>
+            MapValue.InOrder(
+                ("targets", ListValue.From([Address.WithPort(server.Address, NodeExporter)])),
+                ("labels", MapValue.InOrder(("datacenter", server.Datacenter), ("node", server.NodeName)))
+            )
+        );
+        (string, Value) targets = ("static_configs", new ListValue([.. groups]));
+        yield return new ScrapeConfig(Monitoring.BackupJob, [honorLabels, targets]);
 
         bool IsScrapedNodeExporter(Service service) =>
             service.Definition.Number("port") == NodeExporter
@@ -220,33 +285,20 @@ public sealed class PrometheusEmitter : ITopologyEmitter
             )
         );
 
-    private static MapValue ServiceJob(ScrapeJob scrape, List<ConsulEndpoint> asked, bool hasSidecars)
+    private static ScrapeConfig ServiceJob(ScrapeJob scrape, List<ConsulEndpoint> asked, bool hasSidecars)
     {
-        var job = new List<(string, Value)> { ("job_name", scrape.Name) };
-        if (scrape.Interval is not null)
-            job.Add(("scrape_interval", scrape.Interval));
+        var job = new List<(string, Value)>();
         if (scrape.MetricsPath is not null)
             AddPathAndQuery(job, scrape.MetricsPath);
         if (scrape.Scheme is not null)
             job.Add(("scheme", scrape.Scheme));
         var tags = ListValue.From([scrape.Tag]);
         job.Add(("consul_sd_configs", new ListValue([.. asked.Select(a => a.For("tags", tags))])));
-        job.Add(("relabel_configs", new ListValue([.. Relabel.Steps(scrape, hasSidecars)])));
-        return AddSettings(job, scrape.Settings);
-    }
-
-    /// <summary>The author's scalars replace generated ones. Lists follow the generated items.</summary>
-    private static MapValue AddSettings(List<(string Key, Value Value)> generated, MapValue settings)
-    {
-        var merged = new OrderedDictionary<string, Value>(generated.Select(e => KeyValuePair.Create(e.Key, e.Value)));
-        foreach (var (key, _, value) in settings.Entries)
-            merged[key] = (merged.GetValueOrDefault(key), value) switch
-            {
-                (ListValue first, ListValue own) => new ListValue([.. first.Items, .. own.Items]),
-                (MapValue first, MapValue own) => Merge.Maps(MapValue.Sorted(first.Entries), own),
-                _ => value,
-            };
-        return MapValue.InOrder(merged.Select(entry => (entry.Key, entry.Value)));
+        return new ScrapeConfig(scrape.Name, job)
+        {
+            RelabelRules = [.. Relabel.Steps(scrape, hasSidecars)],
+            Source = scrape,
+        };
     }
 
     /// <summary>
@@ -332,138 +384,5 @@ public sealed class PrometheusEmitter : ITopologyEmitter
     private sealed record ConsulEndpoint(IReadOnlyList<(string, Value)> Server, IReadOnlyList<(string, Value)> Access)
     {
         public MapValue For(string filter, Value value) => MapValue.InOrder([.. Server, (filter, value), .. Access]);
-    }
-}
-
-/// <summary>
-/// Scrape jobs with which the blackbox exporter repeats the checks of services over the network, because agents only
-/// check their own machine. They use the exporter's default modules.
-/// </summary>
-internal static class ProbeJobs
-{
-    private static readonly ImmutableArray<(string Key, string Module)> Kinds =
-    [
-        ("http", "http_2xx"),
-        ("tcp", "tcp_connect"),
-    ];
-
-    public static IEnumerable<Value> Create(Topology topology, Monitoring monitoring)
-    {
-        if (monitoring.Blackbox is not { } exporter)
-            yield break;
-        var services = topology
-            .AsRegistered()
-            .Agents.SelectMany(a => a.Services.Select(s => (a.Datacenter, s.Name, s.Definition)))
-            .GroupBy(s => (s.Datacenter, s.Name), s => s.Definition)
-            .OrderBy(service => service.Key.Datacenter, StringComparer.Ordinal)
-            .ThenBy(service => service.Key.Name, StringComparer.Ordinal)
-            .ToList();
-        foreach (var (key, module) in Kinds)
-        {
-            var groups = new List<Value>();
-            foreach (var service in services)
-            {
-                var targets = service.SelectMany(definition => TargetsOf(definition, key)).Distinct().ToList();
-                if (targets.Count == 0)
-                    continue;
-                var labels = MapValue.InOrder(("datacenter", service.Key.Datacenter), ("service", service.Key.Name));
-                groups.Add(MapValue.InOrder(("targets", ListValue.From(targets)), ("labels", labels)));
-            }
-
-            if (groups.Count == 0)
-                continue;
-            yield return MapValue.InOrder(
-                ("job_name", "probe-" + key),
-                ("metrics_path", "/probe"),
-                ("params", MapValue.InOrder(("module", ListValue.From([module])))),
-                ("static_configs", new ListValue([.. groups])),
-                (
-                    "relabel_configs",
-                    new ListValue([
-                        Relabel.Copy("__address__", "__param_target"),
-                        Relabel.Copy("__param_target", "instance"),
-                        Relabel.Set("__address__", exporter),
-                    ])
-                )
-            );
-        }
-    }
-
-    /// <summary>Skips targets that only the agent's own machine can reach.</summary>
-    private static IEnumerable<string> TargetsOf(MapValue service, string key)
-    {
-        foreach (var check in AgentDefinitions.ChecksOf(service))
-        {
-            if (check.Text(key) is not { Length: > 0 } target || check.Text("method") is not (null or "GET"))
-                continue;
-            var host = HostOf(target);
-            if (!Address.IsLoopback(host) && host != Pool.Address)
-                yield return target;
-        }
-    }
-
-    private static string HostOf(string target)
-    {
-        var withoutScheme = target.Split("://", 2)[^1];
-        var place = withoutScheme.Split('/')[0];
-        return place.StartsWith('[') ? place[1..].Split(']')[0] : place.Split(':')[0];
-    }
-}
-
-/// <summary>
-/// Relabeling of discovered services. Anyone who can register a service can set its <c>meta</c>, where
-/// <c>__address__</c> or <c>job</c> would redirect the scrape. So only listed keys become labels, or all with a prefix,
-/// and our own labels are set afterwards.
-/// </summary>
-internal static class Relabel
-{
-    /// <param name="hasSidecars">Whether sidecars have the same tag. They only accept connections of the mesh.</param>
-    public static IEnumerable<Value> Steps(ScrapeJob scrape, bool hasSidecars)
-    {
-        yield return MapValue.InOrder(
-            ("source_labels", ListValue.From(["__meta_consul_tags"])),
-            // Prometheus joins tags with commas, also at both ends.
-            ("regex", $"(?s).*,{Escape(scrape.Tag)},.*"),
-            ("action", "keep")
-        );
-        // Drop sidecars by their name, because no label contains the kind of a service.
-        if (hasSidecars)
-            yield return MapValue.InOrder(
-                ("source_labels", ListValue.From(["__meta_consul_service"])),
-                ("regex", ".+-sidecar-proxy"),
-                ("action", "drop")
-            );
-        var metaKeys = scrape.MetaLabels.IsEmpty
-            ? ".+"
-            : string.Join('|', scrape.MetaLabels.Order(StringComparer.Ordinal));
-        yield return MapValue.InOrder(
-            ("regex", $"__meta_consul_service_metadata_({metaKeys})"),
-            ("replacement", scrape.MetaLabels.IsEmpty ? "meta_$1" : "$1"),
-            ("action", "labelmap")
-        );
-        yield return Copy("__meta_consul_dc", "datacenter");
-        yield return Copy("__meta_consul_node", "node");
-        // Nodes can have their role in node_meta.
-        yield return Copy("__meta_consul_metadata_role", "role");
-        yield return Copy("__meta_consul_service", "service");
-        yield return Copy("__meta_consul_service_id", "service_id");
-    }
-
-    public static MapValue Set(string to, string text) => MapValue.InOrder(("target_label", to), ("replacement", text));
-
-    public static MapValue Copy(string from, string to) =>
-        MapValue.InOrder(("source_labels", ListValue.From([from])), ("target_label", to));
-
-    private static string Escape(string literal)
-    {
-        var text = new StringBuilder();
-        foreach (var c in literal)
-        {
-            if (@"\.+*?()|[]{}^$".Contains(c, StringComparison.Ordinal))
-                text.Append('\\');
-            text.Append(c);
-        }
-
-        return text.ToString();
     }
 }

@@ -24,6 +24,7 @@ internal sealed class LeaderMetric
     private const string LastContact = "consul_raft_leader_lastContact_count";
     private const string AutopilotHealthy = "consul_autopilot_healthy";
 
+    private readonly string _agents;
     private readonly bool _hasGauge;
     private readonly bool _needsCounter;
     private readonly ImmutableArray<string> _withOneVoter;
@@ -31,12 +32,14 @@ internal sealed class LeaderMetric
 
     private LeaderMetric(Topology topology)
     {
+        var monitoring = topology.Monitoring!;
+        _agents = Matchers.ForAgents(monitoring);
         var older = topology.Datacenters.Where(d => d.Servers.Any(s => !HasLeaderGauge(s))).ToList();
         _hasGauge = topology.Agents.Any(a => a.IsServer && a.Version.Has(Feature.LeaderGauge));
         // A single server reports no contact with followers, so autopilot's metric stands in for it.
         _withOneVoter = [.. older.Where(d => Voters.QuorumOf(d).Voters == 1).Select(d => d.Name)];
         _needsCounter = older.Count > _withOneVoter.Length;
-        var interval = GoDuration.Seconds(topology.Monitoring?.ScrapeInterval ?? "15s") ?? 15;
+        var interval = GoDuration.Seconds(monitoring.ScrapeInterval) ?? 15;
         // At least a minute, and four scrapes.
         _window = string.Create(CultureInfo.InvariantCulture, $"{Math.Max(60, Math.Ceiling(4 * interval))}s");
     }
@@ -50,12 +53,12 @@ internal sealed class LeaderMetric
         {
             var parts = new List<string>(3);
             if (_hasGauge)
-                parts.Add($"{IsLeader}{{{AlertsModel.Job}}} == 1");
+                parts.Add($"{IsLeader}{{{_agents}}} == 1");
             if (_needsCounter)
-                parts.Add($"increase({LastContact}{{{AlertsModel.Job}}}[{_window}]) > 0");
+                parts.Add($"increase({LastContact}{{{_agents}}}[{_window}]) > 0");
             var datacenters = string.Join('|', _withOneVoter);
             if (!_withOneVoter.IsEmpty)
-                parts.Add($"{AutopilotHealthy}{{{AlertsModel.Job}, datacenter=~\"{datacenters}\"}} >= 0");
+                parts.Add($"{AutopilotHealthy}{{{_agents}, datacenter=~\"{datacenters}\"}} >= 0");
             return $"({string.Join(" or ", parts)})";
         }
     }
@@ -71,9 +74,9 @@ internal sealed class LeaderMetric
             var parts = new List<string>(2);
             // Counts how often a leader became a follower. In VictoriaMetrics, changes() also counts each new series.
             if (_hasGauge)
-                parts.Add($"sum by (datacenter) (resets({IsLeader}{{{AlertsModel.Job}, role=\"server\"}}[15m])) > 2");
+                parts.Add($"sum by (datacenter) (resets({IsLeader}{{{_agents}, role=\"server\"}}[15m])) > 2");
             if (_needsCounter)
-                parts.Add($"count by (datacenter) (increase({LastContact}{{{AlertsModel.Job}}}[15m]) > 0) > 2");
+                parts.Add($"count by (datacenter) (increase({LastContact}{{{_agents}}}[15m]) > 0) > 2");
             return parts.Count == 0 ? null : string.Join(" or ", parts);
         }
     }
@@ -94,8 +97,8 @@ internal sealed class LeaderMetric
             ? [($"{IsLeader}{{{Labels(datacenter, "n1")}}}", "1x4 0x4 1x4 0x4 1x4 0x4 1x40")]
             : [.. Enumerable.Range(1, 3).Select(i => ($"{LastContact}{{{Labels(datacenter, $"n{i}")}}}", "0+12x60"))];
 
-    private static string Labels(string datacenter, string node) =>
-        $"datacenter=\"{datacenter}\", {AlertsModel.Job}, node=\"{node}\", role=\"server\"";
+    private string Labels(string datacenter, string node) =>
+        $"datacenter=\"{datacenter}\", {_agents}, node=\"{node}\", role=\"server\"";
 
     private static bool HasLeaderGauge(Agent server) =>
         server.Install.IsPinned && server.Version.Has(Feature.LeaderGauge);

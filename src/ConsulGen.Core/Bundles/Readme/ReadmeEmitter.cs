@@ -173,6 +173,11 @@ internal sealed class ReadmeModel(Topology topology) : ITemplateModel
 
     public bool HasPrometheus => topology.Monitoring is not null;
 
+    public bool HasAlertmanagers => topology.Monitoring is { Alertmanagers.IsEmpty: false };
+
+    /// <summary>The name that tells this inventory's files on the Prometheus machine from those of others.</summary>
+    public string? PrometheusCluster => topology.Monitoring?.Cluster;
+
     public bool PrometheusUsesDiscovery => PrometheusEmitter.UsesDiscovery(topology);
 
     /// <summary>Prometheus's secret files. If separate clusters name the same CA file, it gets all their CAs.</summary>

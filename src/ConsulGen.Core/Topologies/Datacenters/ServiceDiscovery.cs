@@ -24,9 +24,12 @@ internal sealed record ServiceDiscovery(Host Host, string Scheme, int Port, stri
     {
         if (datacenter.ServerPool is { Pool.Api: { } api } pool)
             return [new(pool, api.Scheme, api.Port, api.DnsSafeHost)];
-        foreach (var agent in datacenter.Agents)
-            if (MetricsPort.Find(agent) is { } port && monitoring?.LocalAddressOf(agent, port) is { } local)
-                return [new(agent, port, agent.Ports[port].Number, local)];
+        if (monitoring?.FindLocalAgents(datacenter) is [var first, ..] agents && MetricsPort.Find(first) is { } port)
+        {
+            var local = Listening.LocalAddressOf(first, port);
+            return [.. agents.Select(agent => new ServiceDiscovery(agent, port, agent.Ports[port].Number, local))];
+        }
+
         foreach (var scheme in new[] { "https", "http" })
         {
             var balanced = new List<ServiceDiscovery>();
@@ -49,13 +52,16 @@ internal sealed record ServiceDiscovery(Host Host, string Scheme, int Port, stri
 /// <summary>The TLS files with which Prometheus connects to agents.</summary>
 internal static class ScrapeTls
 {
-    private const string DefaultCa = "/etc/prometheus/consul-ca.pem";
-
     /// <summary>
     /// The CA file. Null if no agent has a CA of its own, so that the CAs of Prometheus' machine apply.
     /// </summary>
-    public static string? Ca(Monitoring monitoring, IEnumerable<Agent> asked) =>
-        monitoring.CaFile ?? (Encrypted(asked).Any(a => a.Tls.HasCa(TlsSettings.Https)) ? DefaultCa : null);
+    public static string? Ca(Monitoring monitoring, IEnumerable<Agent> asked)
+    {
+        if (monitoring.CaFile is { } chosen)
+            return chosen;
+        var hasCa = Encrypted(asked).Any(a => a.Tls.HasCa(TlsSettings.Https));
+        return hasCa ? $"{monitoring.SecretsDirectory}/consul-ca.pem" : null;
+    }
 
     /// <summary>The client certificate. Null if no agent requires one. Each separate cluster issues its own.</summary>
     public static (string Certificate, string Key)? Client(Monitoring monitoring, IEnumerable<Agent> asked)
@@ -64,7 +70,8 @@ internal static class ScrapeTls
             return chosen;
         if (Encrypted(asked).FirstOrDefault(a => a.Tls.VerifyIncoming(TlsSettings.Https) is not null) is not { } agent)
             return null;
-        var stem = "/etc/prometheus/consul-client" + (monitoring.HasSeparateClusters ? "-" + agent.Acl.Primary : "");
+        var suffix = monitoring.HasSeparateClusters ? "-" + agent.Acl.Primary : "";
+        var stem = $"{monitoring.SecretsDirectory}/consul-client{suffix}";
         return (stem + ".pem", stem + "-key.pem");
     }
 

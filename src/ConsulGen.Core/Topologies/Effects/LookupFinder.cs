@@ -232,7 +232,11 @@ internal sealed partial class LookupFinder(Topology topology, Datacenter datacen
     private void AddScrapeJobs()
     {
         foreach (var job in topology.Monitoring?.Jobs ?? [])
-            Add(Create(LookupKind.ScrapeJob, new(UserKind.ScrapeJob, job.Name), TargetKind.Tag, job.Tag, job.Span));
+        {
+            var user = new ConsulUser(UserKind.ScrapeJob, job.Name);
+            var lookup = Create(LookupKind.ScrapeJob, user, TargetKind.Tag, job.Tag, job.Span);
+            _lookups.Add(lookup with { Answer = resolver.ResolveJob(job, datacenter) });
+        }
     }
 
     private void AddNamesInKeys()

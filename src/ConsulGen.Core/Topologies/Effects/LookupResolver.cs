@@ -26,6 +26,23 @@ internal sealed class LookupResolver(Topology topology)
     public LookupResult Resolve(LookupTarget target, string origin, Authorizer? rights) =>
         _answers.GetOrAdd((target, origin, rights), _ => ResolveUncached(target, origin, rights));
 
+    /// <summary>The instances with a job's tag that its relabel rules keep.</summary>
+    public LookupResult ResolveJob(ScrapeJob job, Datacenter datacenter)
+    {
+        var tagged = Resolve(new LookupTarget(TargetKind.Tag, job.Tag, datacenter.Name), datacenter.Name, rights: null);
+        if (tagged.Outcome != Outcome.Found)
+            return tagged;
+        var keeps = TargetFilter.Create(job);
+        var kept = tagged.Instances.ToLookup(instance => keeps(instance));
+        if (kept.Contains(null))
+            return new LookupResult(Outcome.Unknown) { Instances = [.. kept[true], .. kept[null]] };
+        if (kept.Contains(true))
+            return new LookupResult(Outcome.Found) { Instances = [.. kept[true]] };
+        var isInDoubt = Catalog.MayHaveUndeclared(datacenter.Name, service: null);
+        var outcome = isInDoubt ? Outcome.OutsideInventory : Outcome.NoMatch;
+        return new LookupResult(outcome, "the job's `relabel_configs` drop each service with this tag");
+    }
+
     private LookupResult ResolveUncached(LookupTarget target, string origin, Authorizer? rights)
     {
         if (target.Kind == TargetKind.Mesh)

@@ -1,3 +1,4 @@
+using ConsulGen.Core.Consul;
 using ConsulGen.Core.Formats;
 
 namespace ConsulGen.Core.Topologies;
@@ -28,20 +29,9 @@ internal static class QueryTemplate
     /// <summary>The text of each group. Empty if there is no pattern, or if only Go can read it.</summary>
     private static List<string> MatchGroups(string? pattern, string name)
     {
-        // Skip patterns that mean something else in .NET than in Go: classes such as [[:alpha:]], and named groups,
-        // which are numbered differently.
-        string[] otherInGo = ["[:", "(?<"];
-        if (pattern is null || otherInGo.Any(pattern.Contains))
+        if (pattern is null || GoRegex.Parse(pattern) is not { } regex)
             return [];
-        try
-        {
-            var regex = new Regex(pattern, RegexOptions.NonBacktracking | RegexOptions.CultureInvariant);
-            var match = regex.Match(name);
-            return [.. regex.GetGroupNumbers().Select(number => match.Groups[number].Value)];
-        }
-        catch (Exception e) when (e is ArgumentException or NotSupportedException)
-        {
-            return [];
-        }
+        var match = regex.Match(name);
+        return [.. regex.GetGroupNumbers().Select(number => match.Groups[number].Value)];
     }
 }

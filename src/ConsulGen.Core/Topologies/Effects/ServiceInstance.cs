@@ -45,6 +45,9 @@ public sealed record ServiceInstance(string Name, Agent Agent, MapValue Definiti
 
     public IEnumerable<string> Tags => Definition["tags"].ListItems<ScalarValue>().Select(tag => tag.Text);
 
+    /// <summary>Whether a program, or a machine of a pool, can give it other tags than <see cref="Tags"/>.</summary>
+    public bool HasUnknownTags => Definition.Flag("enable_tag_override") is true || IsSetOnHost(Definition["tags"]);
+
     /// <summary>The position of its app or definition, or else of its host.</summary>
     public SourceSpan Span => App?.Span ?? (Definition.Span.Exists ? Definition.Span : Agent.Span);
 
@@ -54,8 +57,7 @@ public sealed record ServiceInstance(string Name, Agent Agent, MapValue Definiti
     {
         if (Tags.Contains(tag, comparer))
             return true;
-        var hasUnknownTags = Definition.Flag("enable_tag_override") is true || IsSetOnHost(Definition["tags"]);
-        return hasUnknownTags ? null : false;
+        return HasUnknownTags ? null : false;
     }
 
     /// <summary>Whether its <c>meta</c> has a value. Null if only the app or the host knows.</summary>

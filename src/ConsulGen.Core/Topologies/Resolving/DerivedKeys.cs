@@ -128,7 +128,7 @@ internal sealed class DerivedKeys(
     /// </summary>
     private static MapValue Telemetry(Monitoring monitoring)
     {
-        var interval = GoDuration.Seconds(monitoring.ScrapeInterval ?? "") ?? 0;
+        var interval = GoDuration.Seconds(monitoring.ScrapeInterval) ?? 0;
         return MapValue.Derived(
             ("disable_hostname", true),
             (

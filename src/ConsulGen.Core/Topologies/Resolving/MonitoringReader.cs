@@ -8,10 +8,17 @@ namespace ConsulGen.Core.Topologies;
 /// <summary>Reads the inventory's <c>prometheus</c> block.</summary>
 internal static class MonitoringReader
 {
-    /// <summary>The names of jobs that <c>scrape_agents</c> and <c>blackbox</c> create.</summary>
-    private static readonly ImmutableArray<string> ReservedJobs = ["consul", "consul-https", "probe-http", "probe-tcp"];
+    /// <summary>The names of jobs that <c>scrape_agents</c>, <c>alerts</c> and <c>blackbox</c> create.</summary>
+    private static readonly ImmutableArray<string> ReservedJobs =
+    [
+        Monitoring.AgentJob,
+        Monitoring.AgentJob + "-https",
+        Monitoring.BackupJob,
+        .. ProbeKind.All.Select(kind => kind.Job),
+    ];
 
-    public static Monitoring? Read(MapValue? prometheus, FindingBag findings)
+    /// <param name="cluster">The inventory's name.</param>
+    public static Monitoring? Read(MapValue? prometheus, string cluster, FindingBag findings)
     {
         if (prometheus is null)
             return null;
@@ -32,9 +39,10 @@ internal static class MonitoringReader
                 "The dashboard shows the metrics of the agents, but Prometheus doesn't scrape them.",
                 "Set `prometheus.scrape_agents` to `true`."
             );
-        return new Monitoring
+        var source = Merge.Prune(prometheus);
+        return new Monitoring(cluster)
         {
-            Source = Merge.Prune(prometheus),
+            Source = source,
             ScrapeAgents = prometheus.Flag("scrape_agents") ?? false,
             Alerts = prometheus.Flag("alerts") ?? false,
             AlertsSpan = prometheus["alerts"]?.Span ?? SourceSpan.None,
@@ -45,7 +53,11 @@ internal static class MonitoringReader
             CaFileSpan = prometheus["ca_file"]?.Span ?? SourceSpan.None,
             Client = Client(prometheus, findings),
             Blackbox = prometheus.Text("blackbox"),
-            ScrapeInterval = prometheus.Map("global").Text("scrape_interval") ?? prometheus.Text("scrape_interval"),
+            ScrapeInterval = source.Map("global").Text("scrape_interval") ?? source.Text("scrape_interval") ?? "15s",
+            Alertmanagers = source["alertmanagers"] is ScalarValue only
+                ? [only]
+                : [.. source["alertmanagers"].ListItems<Value>().Select(PruneItem)],
+            RemoteWrite = [.. source["remote_write"].ListItems<MapValue>().Select(item => Merge.Prune(item))],
             Global = Merge.Prune(prometheus.Map("global")).Without("scrape_interval"),
             Addresses = new NetworkListReader(findings).Read("prometheus.address", prometheus["address"]),
             Jobs =
@@ -69,8 +81,10 @@ internal static class MonitoringReader
         if (withAcls.Count == 0 || !withAcls.TrueForAll(a => a.Version.Has(Feature.ChosenTokenSecrets)))
             return monitoring;
         var suffix = withAcls.Exists(a => a.Acl.Primary != withAcls[0].Acl.Primary) ? "-" + ScrapeToken.Domain : "";
-        return monitoring with { TokenFile = $"/etc/prometheus/consul{suffix}.token" };
+        return monitoring with { TokenFile = $"{monitoring.SecretsDirectory}/consul{suffix}.token" };
     }
+
+    private static Value PruneItem(Value item) => item is MapValue map ? Merge.Prune(map) : item;
 
     private static bool IsReserved(string job) =>
         ReservedJobs.Contains(job)

@@ -37,7 +37,7 @@ public sealed class TopologyResolver
 
     private Topology Resolve(ReferencedFiles files)
     {
-        var monitoring = MonitoringReader.Read(_inventory.Prometheus, _findings);
+        var monitoring = MonitoringReader.Read(_inventory.Prometheus, _inventory.Name, _findings);
         if (monitoring is not null && _inventory.Federation.AreSeparate)
             monitoring = monitoring with { HasSeparateClusters = true };
         var hosts = _inventory.Datacenters.SelectMany(HostReferences.Indexed).ToArray();

@@ -15,14 +15,14 @@ internal sealed class AlertWithoutMetric : LintRule
         {
             report(
                 monitoring.AlertsSpan,
-                "No alert ever fires, because Prometheus doesn't scrape the agents.",
+                "No alert about Consul itself ever fires, because Prometheus doesn't scrape the agents.",
                 "Set `prometheus.scrape_agents: true`, or remove `alerts`."
             );
             return;
         }
 
         // The default of Prometheus's --query.lookback-delta is 5 minutes.
-        if (GoDuration.Seconds(monitoring.ScrapeInterval ?? "") is >= 300)
+        if (GoDuration.Seconds(monitoring.ScrapeInterval) is >= 300)
             report(
                 monitoring.AlertsSpan,
                 $"Alerts are unreliable, because `scrape_interval` is {monitoring.ScrapeInterval}, and Prometheus "

@@ -11,23 +11,25 @@ internal sealed class DiscoveryExceedsConnections : LintRule
             return;
         foreach (var datacenter in topology.Datacenters)
         {
-            var jobs = topology.Effects.Lookups.Where(lookup =>
-                lookup.Kind == LookupKind.ScrapeJob && lookup.Datacenter == datacenter.Name
+            // One blocking query for each service with the tag, even if the job drops it, and one for the list.
+            var instances = topology.Effects.Catalog.ListInstances(datacenter.Name);
+            var needed = monitoring.Jobs.Sum(job =>
+                1 + instances.Where(i => i.Tags.Contains(job.Tag)).DistinctBy(i => i.Name).Count()
             );
-            // One blocking query for each service, and one for the list.
-            var needed = jobs.Sum(job => 1 + job.Answer.Instances.DistinctBy(instance => instance.Name).Count());
-            // Only plain HTTP can exceed the limit. With HTTPS, requests share a connection.
             var exceeded = Connections
                 .Find(datacenter, monitoring, ConnectionPurpose.Discovery)
-                .FirstOrDefault(c => c.Port == "http" && needed > c.Limit * CountAgents(c));
-            if (exceeded is { Agent: var agent })
-                report(
-                    exceeded.LimitSetting?.Span.SpanOr(agent) ?? monitoring.Jobs[0].Span,
-                    $"To discover services, Prometheus opens {needed} connections, but {agent.Name} allows only "
-                        + $"{exceeded.Limit}. Some targets will be missing.",
-                    $"Set `limits.http_max_conns_per_client` to more than {needed} on the {agent.Role}s of "
-                        + $"{datacenter.Name}."
-                );
+                .FirstOrDefault(c => needed > c.Limit * CountAgents(c));
+            if (exceeded is not { Agent: var agent })
+                continue;
+            // Over HTTPS, Prometheus sends its requests through a few connections with HTTP/2, but vmagent doesn't.
+            var scraper = exceeded.Port == "http" ? "Prometheus or vmagent" : "vmagent";
+            report(
+                exceeded.LimitSetting?.Span.SpanOr(agent) ?? monitoring.Jobs[0].Span,
+                $"To discover services, {scraper} opens {needed} connections, but {agent.Name} allows only "
+                    + $"{exceeded.Limit}. Some targets will be missing.",
+                $"Set `limits.http_max_conns_per_client` to more than {needed} on the {agent.Role}s of "
+                    + $"{datacenter.Name}."
+            );
         }
     }
 

@@ -10,19 +10,34 @@ internal sealed partial class InvalidScrapeSetting() : LintRule(isConfigurable: 
 {
     private const string Rejected = "Prometheus rejects its configuration, because ";
 
+    private static readonly string[] RelabelKeys =
+    [
+        "alert_relabel_configs",
+        "metric_relabel_configs",
+        "relabel_configs",
+        "write_relabel_configs",
+    ];
+
     public override void Check(Topology topology, Report report)
     {
         if (topology.Monitoring is not { } monitoring)
             return;
-        var interval = monitoring.ScrapeInterval ?? "15s";
-        CheckTimeout(monitoring.Global, interval, report);
+        CheckTimeout(monitoring.Global, monitoring.ScrapeInterval, report);
         foreach (var job in monitoring.Jobs)
+            CheckTimeout(job.Settings, job.Interval ?? monitoring.ScrapeInterval, report);
+
+        // All of these have the keys of Prometheus's HTTP client.
+        MapValue[] clients =
+        [
+            .. monitoring.Jobs.Select(job => job.Settings),
+            .. monitoring.Alertmanagers.OfType<MapValue>(),
+            .. monitoring.RemoteWrite,
+        ];
+        foreach (var client in clients)
         {
-            CheckTimeout(job.Settings, job.Interval ?? interval, report);
-            CheckCredentials(job.Settings, report);
-            foreach (var key in (string[])["relabel_configs", "metric_relabel_configs"])
-                foreach (var rule in job.Settings[key].ListItems<MapValue>())
-                    CheckRelabeling(rule, report);
+            CheckCredentials(client, report);
+            foreach (var rule in RelabelKeys.SelectMany(key => client[key].ListItems<MapValue>()))
+                CheckRelabeling(rule, report);
         }
     }
 
@@ -36,19 +51,21 @@ internal sealed partial class InvalidScrapeSetting() : LintRule(isConfigurable: 
             );
     }
 
-    private static void CheckCredentials(MapValue job, Report report)
+    private static void CheckCredentials(MapValue client, Report report)
     {
-        string[] methods = ["authorization", "basic_auth", "bearer_token_file", "oauth2"];
-        foreach (var method in job.Entries.Where(entry => methods.Contains(entry.Key)).Skip(1))
-            report(method.KeySpan, Rejected + "this job authenticates in several ways.", "Keep only one of them.");
+        string[] methods = ["authorization", "basic_auth", "bearer_token_file", "oauth2", "sigv4"];
+        foreach (var method in client.Entries.Where(entry => methods.Contains(entry.Key)).Skip(1))
+            report(method.KeySpan, Rejected + "this block authenticates in several ways.", "Keep only one of them.");
 
         Entry[] named =
         [
-            .. job.Map("params").Entries,
-            .. job.Map("oauth2").Map("endpoint_params").Entries,
-            .. job.Map("http_headers").Entries.Where(header => (header.Value as MapValue)?["values"] is not null),
+            .. client.Map("params").Entries,
+            .. client.Map("headers").Entries,
+            .. client.Map("oauth2").Map("endpoint_params").Entries,
+            .. client.Map("http_headers").Entries.Where(e => (e.Value as MapValue)?["values"] is not null),
         ];
-        var inTexts = job.Without("relabel_configs", "metric_relabel_configs")
+        var inTexts = client
+            .Without(RelabelKeys)
             .Leaves()
             .Where(value => value.Texts().Any(SecretNames.ContainsSecret));
         foreach (var secret in named.Where(e => SecretNames.IsName(e.Key)).Select(e => e.Value).Concat(inTexts))

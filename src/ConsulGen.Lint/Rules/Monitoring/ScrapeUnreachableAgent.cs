@@ -15,10 +15,12 @@ internal sealed class ScrapeUnreachableAgent : LintRule
                 "Add a service to the pool, such as `node-exporter`."
             );
         // backend-on-loopback reports agents behind a load balancer.
+        var asked = topology.Datacenters.SelectMany(d => monitoring.FindLocalAgents(d)).ToList();
         var local = Connections
             .Find(topology, monitoring.ScrapeAgents ? ConnectionPurpose.Scrape : ConnectionPurpose.Discovery)
             .Where(c => c is { Via: null, IsUnreachable: true } && ClientAddress.FindEmpty(c.Agent) is null)
             .Where(c => monitoring.LocalAddressOf(c.Agent, c.Port) is null)
+            .Where(c => monitoring.ScrapeAgents || !asked.Contains(c.Agent, ReferenceEqualityComparer.Instance))
             .ToList();
         if (local.Count == 0)
             return;

@@ -70,6 +70,7 @@ internal sealed class LookupBroken : LookupRisk
             _ when worst.Kind == LookupKind.KeyValue => $"names {name}, which would find nothing",
             TargetKind.Key => $"would lose the key {name}",
             TargetKind.Query => $"would get no answer from the prepared query {name}",
+            _ when worst.Kind == LookupKind.ScrapeJob => $"would have no target with the tag {name}",
             TargetKind.Tag => $"would find no service with the tag {name}",
             _ when worst.Target.Subset != "" => $"would find no `{worst.Target.Subset.Truncate()}` of {name}",
             _ => $"would find no {name}",

@@ -92,6 +92,7 @@ internal sealed class LookupDegraded : LookupRisk
     {
         var remaining = lookup.New.Answer.Instances.ToLookup(instance => instance.Name, InstanceKey.From);
         var lost = new List<string>();
+        var isDroppedByJob = false;
         foreach (var service in lookup.Old!.Answer.Instances.GroupBy(instance => instance.Name))
         {
             var successors = service.Select(change.Pairs.FindSuccessor).OfType<ServiceInstance>();
@@ -99,14 +100,18 @@ internal sealed class LookupDegraded : LookupRisk
             // Other rules report a service that is removed, or that may no longer register.
             if (successors.All(instance => change.New.Effects.Rights.DeniesRegistration(instance)))
                 continue;
+            var tagged = successors.Where(instance => instance.Tags.Contains(lookup.New.Target.Name));
+            isDroppedByJob |= tagged.Select(InstanceKey.From).Except(remaining[service.Key]).Any();
             if (!remaining.Contains(service.Key))
                 lost.Add($"`{service.Key.Truncate()}`");
             else if (untagged.Any())
                 lost.Add($"`{service.Key.Truncate()}` on {HostNames.Short(untagged)}");
         }
 
-        const string Help = "Keep the tag on each service that stays. A list of tags replaces an inherited one.";
-        return lost.Count == 0 ? null : new Loss($"no longer finds {Sentences.List(lost)}", Help);
+        var help = isDroppedByJob
+            ? "Check the `keep` and `drop` rules of the job, and the values that they read."
+            : "Keep the tag on each service that stays. A list of tags replaces an inherited one.";
+        return lost.Count == 0 ? null : new Loss($"no longer finds {Sentences.List(lost)}", help);
     }
 
     private static Loss? FindFailover(LookupResult old, LookupResult next)

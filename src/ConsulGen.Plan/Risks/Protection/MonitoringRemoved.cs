@@ -14,8 +14,10 @@ internal sealed class MonitoringRemoved : RiskRule
         ["agent.telemetry.dogstatsd_addr"] = "Agents will no longer send metrics to DogStatsD.",
         ["agent.telemetry.statsd_address"] = "Agents will no longer send metrics to statsd.",
         ["agent.telemetry.statsite_address"] = "Agents will no longer send metrics to statsite.",
+        ["prometheus.alertmanagers"] = "Alerts will reach nobody, because Prometheus will have no Alertmanager.",
         ["prometheus.alerts"] = "Prometheus will no longer alert you if this cluster fails.",
         ["prometheus.blackbox"] = "Prometheus will no longer probe the services.",
+        ["prometheus.remote_write"] = "Prometheus will no longer send samples to a remote storage.",
         ["prometheus.scrape_agents"] = "Prometheus will no longer scrape the agents.",
     };
 
@@ -23,6 +25,8 @@ internal sealed class MonitoringRemoved : RiskRule
 
     public override bool Judges(Difference difference, TopologyChange change)
     {
+        if (difference.Key == "prometheus.alertmanagers" && KeepsAlertmanagers(change))
+            return true;
         // Judge only turning such a key on or off. The inventory doesn't show what is behind another address.
         if (Consequences.ContainsKey(difference.Key))
             return !IsOn(difference.Old) || !IsOn(difference.New);
@@ -76,7 +80,16 @@ internal sealed class MonitoringRemoved : RiskRule
     private static ILookup<ConsulUser, Lookup> ListJobs(Topology topology) =>
         topology.Effects.Lookups.Where(lookup => lookup.Kind == LookupKind.ScrapeJob).ToLookup(job => job.User);
 
-    private static bool IsOn(Value? value) => value is not (null or ScalarValue { Text: "false" or "" });
+    private static bool IsOn(Value? value) =>
+        value is not (null or ScalarValue { Text: "false" or "" } or ListValue { Items.IsEmpty: true });
+
+    /// <summary>Prometheus sends each alert to all Alertmanagers, so another one does no harm.</summary>
+    private static bool KeepsAlertmanagers(TopologyChange change)
+    {
+        var next = change.New.Monitoring?.Alertmanagers ?? [];
+        var old = change.Old.Monitoring?.Alertmanagers ?? [];
+        return old.All(before => next.Any(after => ValueComparison.AreEqual(before, after)));
+    }
 
     /// <summary>
     /// Whether the change only appends steps that set custom labels. Other relabeling steps can drop targets, or change

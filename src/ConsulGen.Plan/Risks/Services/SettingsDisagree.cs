@@ -17,8 +17,8 @@ internal sealed partial class SettingsDisagree : RiskRule
 
     public override void Check(TopologyChange change, Report report)
     {
-        var newOfTopology = List(change.New)
-            .ExceptBy(List(change.Old).Select(old => old.Disagreement), next => next.Disagreement);
+        var newOfTopology = ForStateOfApps(change.New)
+            .ExceptBy(ForStateOfApps(change.Old).Select(old => old.Disagreement), next => next.Disagreement);
         IEnumerable<Occurrence> all =
         [
             .. change.Differences.SelectMany(ListAdded),
@@ -56,9 +56,6 @@ internal sealed partial class SettingsDisagree : RiskRule
                 .Select(text => new Disagreement(new(UserKind.AuthMethod, difference.ObjectName), text)),
             _ => [],
         };
-
-    private static IEnumerable<Occurrence> List(Topology topology) =>
-        [.. ForScrapeJobs(topology), .. ForStateOfApps(topology)];
 
     /// <summary>The rules for sessions name nodes, so they must follow the hosts' names.</summary>
     private static IEnumerable<Occurrence> ForSessions(TopologyChange change)
@@ -133,34 +130,6 @@ internal sealed partial class SettingsDisagree : RiskRule
                select $"needs `{claim.Truncate()}` for a binding rule, but no claim is mapped to it";
     }
 
-    /// <summary>
-    /// Finds relabeling steps that drop all services of a job. It understands only steps without patterns.
-    /// </summary>
-    private static IEnumerable<Occurrence> ForScrapeJobs(Topology topology)
-    {
-        var jobs = topology.Effects.Lookups.Where(lookup => lookup.Kind == LookupKind.ScrapeJob);
-        foreach (var job in jobs.GroupBy(lookup => lookup.User))
-        {
-            var services = job.SelectMany(lookup => lookup.Answer.Instances, (_, instance) => instance.Name);
-            var steps = topology.Monitoring?.Source.At("jobs", job.Key.Name, "relabel_configs");
-            foreach (var step in steps.ListItems<MapValue>())
-                if (services.Any() && services.Distinct().All(service => Drops(step, service)))
-                {
-                    var disagreement = new Disagreement(job.Key, "has a relabeling step that drops all its services");
-                    yield return new Occurrence(disagreement, step.Span);
-                }
-        }
-
-        static bool Drops(MapValue step, string service)
-        {
-            if (step["source_labels"]?.Texts().ToList() is not ["__meta_consul_service"])
-                return false;
-            if (step.Text("regex") is not { } names || !PlainNames().IsMatch(names))
-                return false;
-            return step.Text("action") == (names.Split('|').Contains(service) ? "drop" : "keep");
-        }
-    }
-
     /// <summary>Finds keys whose values name an address that its host or service has left.</summary>
     private static IEnumerable<Occurrence> ForKeys(TopologyChange change)
     {
@@ -210,9 +179,6 @@ internal sealed partial class SettingsDisagree : RiskRule
 
     [GeneratedRegex(@"(?<![\w""./@-])(value|list)\.\w+")]
     private static partial Regex Claim();
-
-    [GeneratedRegex(@"^[\w|-]+$")]
-    private static partial Regex PlainNames();
 
     [GeneratedRegex("(?<address>[0-9.]+)(:(?<port>[0-9]+))?")]
     private static partial Regex AddressAndPort();

@@ -29,5 +29,6 @@ datacenters:
           agent: { client_addr: "127.0.0.1 ${address}", node_meta: { zone: "${values.zone}" } }
           apps: { vault: {} }
           services:
+            # consulgen:ignore check-not-probed the snapshot shows that a pool gets no probe
             web: { port: 80, checks: [{ http: "http://${address}/", interval: 10s }] }
 prometheus: { address: 10.0.9.1, scrape_agents: true, alerts: true, blackbox: "127.0.0.1:9115" }

@@ -1,10 +1,26 @@
-# snapshot: prometheus/prometheus.yml
+# snapshot: prometheus/prometheus*.yml
 consul: { version: 2.1.0 }
 acl: true
 agent: { client_addr: 0.0.0.0 }
 prometheus:
-  global: { external_labels: { env: prod, shard: 1 }, scrape_interval: 30s, evaluation_interval: 1m }
+  global:
+    external_labels: { env: prod, shard: 1 }
+    scrape_interval: 30s
+    scrape_timeout: 12s
+    evaluation_interval: 1m
+  alertmanagers:
+    - 10.0.9.1:9093
+    - scheme: https
+      path_prefix: /alerts
+      basic_auth: { username: prometheus, password_file: /etc/prometheus/alerts.password }
+      static_configs: [{ targets: [alerts.example.org] }]
+  remote_write:
+    - url: https://metrics.example.org/api/v1/write
+      headers: { X-Scope-OrgID: platform }
+      authorization: { credentials_file: /etc/prometheus/metrics.token }
+      queue_config: { max_shards: 10 }
   jobs:
+    fast: { tag: fast, scrape_interval: 5s }
     web:
       tag: web
       metrics_path: /metrics?format=text

@@ -14,7 +14,7 @@ internal sealed class DashboardEmitter : ITopologyEmitter
 
     public IEnumerable<BundleFile> Emit(Topology topology)
     {
-        if (topology.Monitoring is not { Dashboard: true })
+        if (topology.Monitoring is not { Dashboard: true } monitoring)
             yield break;
         var panels = new List<Value>();
         var y = 0;
@@ -49,7 +49,7 @@ internal sealed class DashboardEmitter : ITopologyEmitter
             ("graphTooltip", 1),
             ("refresh", "30s"),
             ("time", Object(("from", "now-3h"), ("to", "now"))),
-            ("templating", Object(("list", List(Source(), Datacenters())))),
+            ("templating", Object(("list", List(Source(), Datacenters(monitoring))))),
             ("annotations", Object(("list", List()))),
             ("panels", List(panels))
         );
@@ -58,13 +58,14 @@ internal sealed class DashboardEmitter : ITopologyEmitter
 
     private static MapValue Panel(Panel panel, int id, MapValue place)
     {
-        // Grafana needs a first threshold without a value.
-        var none = new ScalarValue(ScalarKind.Null, "null");
-        List<Value> limits = [Object(("color", panel.HealthyThreshold is null ? "green" : "red"), ("value", none))];
-        if (panel.HealthyThreshold is { } from)
-            limits.Add(Object(("color", "green"), ("value", from)));
-        var thresholds = Object(("mode", "absolute"), ("steps", List(limits)));
+        var thresholds = Thresholds(panel.Color, minimum: panel.IsNumber ? 1 : null);
         var defaults = Object(("unit", panel.Unit), ("min", 0), ("thresholds", thresholds));
+        var overrides = panel.Expected.Select(expected =>
+            Object(
+                ("matcher", Object(("id", "byName"), ("options", expected.Datacenter))),
+                ("properties", List(Object(("id", "thresholds"), ("value", Thresholds(panel.Color, expected.Minimum)))))
+            )
+        );
         return Object(
             ("id", id),
             ("type", panel.IsNumber ? "stat" : "timeseries"),
@@ -72,16 +73,28 @@ internal sealed class DashboardEmitter : ITopologyEmitter
             ("description", panel.Description),
             ("datasource", Prometheus()),
             ("gridPos", place),
-            ("fieldConfig", Object(("defaults", defaults), ("overrides", List()))),
+            ("fieldConfig", Object(("defaults", defaults), ("overrides", List(overrides)))),
             ("options", panel.IsNumber ? NumberOptions(panel) : LineOptions()),
             ("targets", List(panel.Queries.Select((query, index) => Target(query, index, panel.IsNumber))))
         );
     }
 
+    /// <param name="minimum">Lower values are red. Null if all are good.</param>
+    private static MapValue Thresholds(string color, int? minimum)
+    {
+        // Grafana needs a first threshold without a value.
+        var none = new ScalarValue(ScalarKind.Null, "null");
+        List<Value> steps = [Object(("color", minimum is null ? color : "red"), ("value", none))];
+        if (minimum is { } from)
+            steps.Add(Object(("color", color), ("value", from)));
+        return Object(("mode", "absolute"), ("steps", List(steps)));
+    }
+
     private static MapValue NumberOptions(Panel panel) =>
         Object(
             ("reduceOptions", Object(("calcs", List("lastNotNull")), ("fields", ""), ("values", false))),
-            ("textMode", panel.Queries[0].Legend == "{{node}}" ? "name" : "auto"),
+            // With "auto", Grafana would hide the name if there is only one number.
+            ("textMode", panel.ShowsOnlyNames ? "name" : "value_and_name"),
             ("colorMode", "value"),
             ("graphMode", "none")
         );
@@ -110,13 +123,13 @@ internal sealed class DashboardEmitter : ITopologyEmitter
     private static MapValue Source() =>
         Object(("name", "source"), ("label", "Prometheus"), ("type", "datasource"), ("query", "prometheus"));
 
-    private static MapValue Datacenters() =>
+    private static MapValue Datacenters(Monitoring monitoring) =>
         Object(
             ("name", "datacenter"),
             ("label", "Datacenter"),
             ("type", "query"),
             ("datasource", Prometheus()),
-            ("query", $"label_values(up{{{AlertsModel.Job}}}, datacenter)"),
+            ("query", $"label_values(up{{{Matchers.ForAgents(monitoring)}}}, datacenter)"),
             ("refresh", 1),
             ("sort", 1),
             ("multi", true),
