@@ -186,6 +186,9 @@ internal static class ManualTasks
         else if (changed.Count > 0)
             yield return $"Copy {string.Join(", ", changed)} to Prometheus as the bundle's README shows, "
                 + "and reload it.";
+        // A main file that several inventories share would go on loading the old rules.
+        if (change is { Old.Monitoring: { Alerts: true, Cluster: var cluster }, New.Monitoring.Alerts: false })
+            yield return $"Delete `rules/consul-{cluster}.rules.yml` on the Prometheus machine, and reload Prometheus.";
     }
 
     private static bool NeedsNewCredentials(TopologyChange change)

@@ -114,7 +114,7 @@ public sealed class MonitoringTests
     {
         var bundle = Inputs.Built(Compile("scrape_agents: true, " + keys));
 
-        Assert.Equal(isNobody, bundle.Text("README.md").Contains("name no Alertmanager", StringComparison.Ordinal));
+        Assert.Equal(isNobody, bundle.Text("README.md").Contains("names no Alertmanager", StringComparison.Ordinal));
         Assert.NotEqual(isNobody, bundle.Text("prometheus/prometheus.yml").Contains("9093", StringComparison.Ordinal));
     }
 
@@ -128,6 +128,26 @@ public sealed class MonitoringTests
 
         var finding = Assert.Single(findings, finding => finding.Rule == "discovery-exceeds-connections");
         Assert.Contains("services, vmagent opens 202 connections", finding.Message, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("keep", false)]
+    [InlineData("drop", true)]
+    public void backups_get_their_own_job_unless_another_keeps_the_node_exporters(string action, bool hasOwnJob)
+    {
+        var bundle = Inputs.Build(
+            $$"""
+            consul: { version: 2.1.0 }
+            backup: { every: 1h }
+            services: { node: { port: 9100, tags: [metrics] } }
+            prometheus: { alerts: true, jobs: { node: { tag: metrics, relabel_configs: [{ action: {{action}} }] } } }
+            datacenters: { dc1: { servers: { hosts: { s1: { address: 10.0.0.1 } } } } }
+            """
+        );
+
+        var jobs = bundle.Text("prometheus/consul.scrape.yml");
+
+        Assert.Equal(hasOwnJob, jobs.Contains("consul-backup", StringComparison.Ordinal));
     }
 
     private static Bundle BuildEverything(string name) =>

@@ -37,7 +37,8 @@ install_monitoring() {
     package_root=${package_root%/usr/bin/*}
     add_host monitor $monitor
     on monitor 'useradd --system prometheus && install -d -o prometheus /var/lib/prometheus && rm -rf /etc/prometheus'
-    tar -c -C "$package_root" etc/prometheus etc/default usr | on monitor 'tar -x -C / --keep-directory-symlink'
+    (cd "$package_root" && tar -c {etc,etc/default,usr/bin,usr/share,usr/lib/systemd/system}/prom*) |
+        on monitor 'tar -x -C /'
     on monitor 'cat >/etc/prometheus/alertmanager.yml' <<'END'
 route: { receiver: hook, group_by: ["..."], group_wait: 1s, group_interval: 2s }
 receivers: [{ name: hook, webhook_configs: [{ url: "http://10.255.255.254:9999/" }] }]

@@ -236,7 +236,7 @@ public sealed class PrometheusEmitter : ITopologyEmitter
         if (!monitoring.Alerts)
             yield break;
         var withBackups = topology.Agents.Where(a => a.IsServer && a.ActiveBackup is not null && a.Address.Length > 0);
-        var servers = withBackups.Where(server => !server.Services.Any(IsScrapedNodeExporter)).ToList();
+        var servers = withBackups.Where(server => !HasScrapedNodeExporter(server)).ToList();
         if (servers.Count == 0)
             yield break;
         // The backup script sets the labels datacenter and node too.
@@ -259,9 +259,11 @@ public sealed class PrometheusEmitter : ITopologyEmitter
         (string, Value) targets = ("static_configs", new ListValue([.. groups]));
         yield return new ScrapeConfig(Monitoring.BackupJob, [honorLabels, targets]);
 
-        bool IsScrapedNodeExporter(Service service) =>
-            service.Definition.Number("port") == NodeExporter
-            && monitoring.Jobs.Any(job => DefinitionKeys.HasTag(service.Definition, job.Tag));
+        bool HasScrapedNodeExporter(Agent server) =>
+            topology
+                .Effects.Lookups.Where(job => job.Kind == LookupKind.ScrapeJob && job.Datacenter == server.Datacenter)
+                .SelectMany(job => job.Answer.Instances)
+                .Any(target => target is { Port: NodeExporter, IsExternal: false } && target.Agent.Name == server.Name);
     }
 
     private static string EndpointOf(Agent agent, string port, Monitoring monitoring) =>

@@ -60,7 +60,7 @@ public static partial class TargetLabels
     /// <summary>Replaces what a label's name can't contain with underscores, as the discovery does for keys.</summary>
     public static string Sanitize(string key) => InvalidCharacter().Replace(key, "_");
 
-    /// <summary>The value of a label. Empty if the target lacks it, and null if the inventory doesn't show it.</summary>
+    /// <summary>A label's value. Empty if the target lacks it, and null if the inventory doesn't show it.</summary>
     internal static string? FindValue(string label, ServiceInstance instance, ScrapeJob job)
     {
         if (label == "job")
@@ -99,12 +99,16 @@ public static partial class TargetLabels
                 return from;
         if (job.MetaLabels.Contains(label))
             return ServiceMeta + label;
-        return job.MetaLabels.IsEmpty && HasPrefix(label, CopiedMeta) ? ServiceMeta + label[CopiedMeta.Length..] : label;
+        if (job.MetaLabels.IsEmpty && HasPrefix(label, CopiedMeta))
+            return ServiceMeta + label[CopiedMeta.Length..];
+        return label;
     }
 
-    /// <summary>Consul adds keys of its own, such as <c>consul-version</c>.</summary>
+    /// <summary>Consul adds keys of its own, such as <c>consul-version</c>, and so does a pool.</summary>
     private static string? FindNodeMeta(string name, ServiceInstance instance) =>
-        HasPrefix(name, "consul_") ? null : FindMeta(name, instance.Agent.Config.Map("node_meta"), instance.HasNodeMeta);
+        HasPrefix(name, "consul_") || name == Sanitize(Pool.MetaKey)
+            ? null
+            : FindMeta(name, instance.Agent.Config.Map("node_meta"), instance.HasNodeMeta);
 
     private static string? FindMeta(string name, MapValue meta, Func<string, string, bool?> hasValue)
     {

@@ -4,11 +4,9 @@ using ConsulGen.Core.Topologies;
 
 namespace ConsulGen.Lint;
 
-/// <remarks>Sources: <c>CheckTargetAddress</c> and <c>AlertmanagerConfig</c> in Prometheus's config/config.go.</remarks>
+/// <remarks><c>CheckTargetAddress</c> and <c>AlertmanagerConfig</c> in Prometheus's config/config.go.</remarks>
 internal sealed class InvalidAlertmanager() : LintRule(isConfigurable: false)
 {
-    private static readonly string[] Discoveries = ["dns_sd_configs", "file_sd_configs"];
-
     public override void Check(Topology topology, Report report)
     {
         foreach (var alertmanager in topology.Monitoring?.Alertmanagers ?? [])
@@ -46,7 +44,10 @@ internal sealed class InvalidAlertmanager() : LintRule(isConfigurable: false)
 
     private static IEnumerable<ScalarValue> ListTargets(MapValue group) => group["targets"].ListItems<ScalarValue>();
 
-    private static bool HasDiscovery(MapValue map) => Discoveries.Any(key => map[key].ListItems<MapValue>().Any());
+    private static bool HasDiscovery(MapValue map) =>
+        map.Entries.Any(entry =>
+            entry.Key.EndsWith("_sd_configs", StringComparison.Ordinal) && entry.Value.ListItems<MapValue>().Any()
+        );
 
     /// <summary>The texts never repeat the address, because a URL can contain a password.</summary>
     /// <param name="requiresPort">In a mapping, the port can follow from <c>scheme</c>.</param>

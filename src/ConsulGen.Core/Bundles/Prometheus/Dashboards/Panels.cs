@@ -77,7 +77,7 @@ internal sealed class Panels(Topology topology)
             Color = "text",
         };
 
-        // `>= 0` removes NaN, which a server reports until its autopilot runs.
+        // `>= 0` removes NaN, which some releases report while they have no value.
         string OnLeader(string metric) =>
             $"min by (datacenter) ({metric}{{{Agents}}} >= 0 and on (datacenter, node) {_leader}) or {noServers}";
     }
