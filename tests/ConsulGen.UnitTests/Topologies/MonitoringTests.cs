@@ -1,5 +1,3 @@
-using ConsulGen.Core.Topologies;
-
 namespace ConsulGen.Tests.Topologies;
 
 public sealed class MonitoringTests

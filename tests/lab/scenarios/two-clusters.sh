@@ -135,7 +135,7 @@ list_targets() { # PORT
 
 vmagent_agrees() {
     list_targets 9091 >"$HOME/targets"
-    [[ $(wc -l <"$HOME/targets") == 6 ]] && list_targets 8429 | diff "$HOME/targets" -
+    [[ $(grep -c '"5s","5s"]$' "$HOME/targets") == 6 ]] && list_targets 8429 | diff "$HOME/targets" -
 }
 
 are_firing() { # "CLUSTER ALERT"...: at the receiver, exactly these, in alphabetical order
