@@ -217,8 +217,15 @@ inherited:
       distributed.
     type: [string, integer, "null"]
     examples: [eu-west-1a]
+  environment:
+    description: The agent's environment variables, under systemd or supervisor. null removes an inherited one.
+    x-used-by: Agents
+    $ref: "#/definitions/environment"
+    not-on: [load_balancers]
   systemd:
-    description: Directives for the generated systemd unit, by section. A list repeats a directive, and null removes it.
+    description: >-
+      Directives for the generated systemd unit, by section. Paths, dependencies, variables and extra commands are added
+      to the unit's own, and other directives replace them. A list repeats a directive, and null removes it.
     x-used-by: SystemdAgents
     $ref: "#/definitions/systemd"
   supervisor:
@@ -921,6 +928,19 @@ definitions:
     type: [string, "null"]
     enum: [systemd-resolved, dnsmasq, unbound, null]
     examples: [systemd-resolved]
+
+  environment:
+    description: The agent's environment variables, under systemd or supervisor. null removes an inherited one.
+    type: [object, "null"]
+    patternProperties:
+      "^[A-Za-z_][A-Za-z0-9_]*$":
+        description: The variable's value. It can't be a secret. Put those into `systemd.Service.EnvironmentFile`.
+        type: [string, integer, number, boolean, "null"]
+        x-words: a text
+        x-expected: a text. For a secret, name a file on the host in `systemd.Service.EnvironmentFile`
+    additionalProperties: false
+    x-expected: the name of a variable, with only letters, digits and "_", and no digit at its start
+    examples: [{ GOMAXPROCS: 4 }]
 
   duration:
     type: [string, object, "null"]
@@ -2042,7 +2062,9 @@ definitions:
     x-expected: a supervisord option with only lower-case letters and "_", such as `startsecs`
 
   systemd:
-    description: Directives for the generated systemd unit, by section. A list repeats a directive, and null removes it.
+    description: >-
+      Directives for the generated systemd unit, by section. Paths, dependencies, variables and extra commands are added
+      to the unit's own, and other directives replace them. A list repeats a directive, and null removes it.
     type: [object, "null"]
     patternProperties:
       "^[A-Za-z][A-Za-z0-9-]*$":

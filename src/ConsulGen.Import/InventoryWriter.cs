@@ -51,6 +51,7 @@ internal static class InventoryWriter
         [
             ("agent", EscapedPlaceholders.Escape(agent)),
             ("consul", host.Consul),
+            ("environment", EscapedPlaceholders.Escape(host.Environment)),
             ("services", EscapedPlaceholders.Escape(host.Services)),
             ("supervisor", EscapedPlaceholders.Escape(host.Supervisor)),
             ("systemd", EscapedPlaceholders.Escape(host.Systemd)),

@@ -34,7 +34,11 @@ internal static class ManualTasks
         tasks.AddRange(ForPools(change));
         Add(Timing.After, ForDatacenters(change));
         if (canBuild)
+        {
             Add(Timing.After, [.. ForApps(change), .. ForPermissions(change), .. ForPrometheus(change)]);
+            Add(Timing.After, ForFirewalld(change));
+        }
+
         return tasks;
 
         void Add(Timing timing, IEnumerable<string> texts) => tasks.AddRange(texts.Select(text => (timing, text)));
@@ -159,12 +163,32 @@ internal static class ManualTasks
             from files in changed.GroupBy(f => f.App.Name)
             let restartOrReload = files.Any(f => f.Action == "restart") ? "Restart" : "Reload"
             let action = stoppedBefore.Contains((agent.Agent.BundlePath, files.Key)) ? "Start" : restartOrReload
-            group agent.Name by (action, App: files.Key, Directory: files.First().App.DirectoryOn(agent.Agent));
+            let directory = files.First().App.DirectoryOn(agent.Agent)
+            let oldDirectory = files.First().App.DirectoryOn(agent.Old!)
+            let reason = directory == oldDirectory
+                ? $"Its files in `{directory}` change."
+                : $"Point it to `{directory}` first, because its files move there from `{oldDirectory}`."
+            group agent.Name by (action, App: files.Key, reason);
         return tasks.Select(hosts =>
             $"{hosts.Key.action} {hosts.Key.App} on {HostNames.Short(hosts)}"
             + (hosts.Count() > 1 ? ", one at a time" : "")
-            + $". Its files in `{hosts.Key.Directory}` change."
+            + $". {hosts.Key.reason}"
         );
+    }
+
+    /// <summary>Asks for the reload that a deployment avoids, if the team's own files for firewalld change.</summary>
+    private static IEnumerable<string> ForFirewalld(TopologyChange change)
+    {
+        var hosts = change
+            .Hosts.Where(host => host.Host.IsDeployed && host.Keys.Any(IsForFirewalld))
+            .Select(host => host.Host.Name)
+            .ToList();
+        if (hosts.Count > 0)
+            yield return $"Run `firewall-cmd --reload` on {HostNames.Short(hosts)}, because your files for firewalld "
+                + "change. That deletes the rules that others have added at run time, such as those of containers.";
+
+        static bool IsForFirewalld(KeyChange key) =>
+            key.Path.StartsWith("files./etc/firewalld/", StringComparison.Ordinal);
     }
 
     private static IEnumerable<string> ForPermissions(TopologyChange change) =>

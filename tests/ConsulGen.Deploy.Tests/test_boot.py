@@ -3,7 +3,10 @@
 from __future__ import annotations
 
 import json
+import os
+import tempfile
 import unittest
+from pathlib import Path
 
 from pool_script import consul_pool
 
@@ -16,6 +19,19 @@ POOL = {
 
 def fetch(output: object) -> dict[str, str]:
     return consul_pool.read_values({**POOL, "values_command": ["printf", "%s", json.dumps(output)]})
+
+
+class Directories(unittest.TestCase):
+    def test_a_directory_with_the_files_of_others_is_shared(self) -> None:
+        pool = {"user": "root", "machine_config": "/etc/consul.d/machine.json"}
+        with tempfile.TemporaryDirectory() as path:
+            directory = {"path": path, "entries": ["consul.log"]}
+            for name in ("consul.log", "lost+found", "node-id"):
+                Path(path, name).touch()
+            self.assertEqual(consul_pool.is_shared(pool, directory), os.getuid() != 0)
+            Path(path, "shop.log").touch()
+            self.assertTrue(consul_pool.is_shared(pool, directory))
+            self.assertFalse(consul_pool.is_shared({**pool, "machine_config": f"{path}/machine.json"}, directory))
 
 
 class Values(unittest.TestCase):

@@ -1,12 +1,13 @@
 #!/usr/bin/env bash
-# Builds the root file systems of other hosts for lab.sh, unless DIRECTORY has them. Needs root, mmdebstrap,
-# debian-archive-keyring, micromamba, 2 GB, and about ten minutes.
+# Builds root file systems of other hosts for lab.sh, unless DIRECTORY has them. Needs root, mmdebstrap,
+# debian-archive-keyring and micromamba. Each takes up to 1.5 GB, and a few minutes.
 #
-#   tests/lab/make-roots.sh DIRECTORY
+#   tests/lab/make-roots.sh DIRECTORY NAME...
 #
 #   debian11, debian13
-#   rust    Debian 13 with the Rust coreutils and sudo-rs, as in Ubuntu 26.04
-#   rhel8   Debian 11 that imitates RHEL 8: its os-release, its paths, bash 4.4, and Python 3.6 only as platform-python
+#   containers  Debian 13 with Docker, Compose, Podman, Nomad, the CNI plugins, dnsmasq, ufw and systemd-resolved
+#   rust        Debian 13 with the Rust coreutils and sudo-rs, as in Ubuntu 26.04
+#   rhel8       Debian 11 that imitates RHEL 8: its os-release, its paths, bash 4.4, and Python 3.6 as platform-python
 set -euo pipefail
 
 PACKAGES=(systemd systemd-sysv dbus openssh-server sudo iproute2 nftables python3 curl procps mount passwd
@@ -25,8 +26,19 @@ make_debian11() { bootstrap bullseye "$1"; }
 
 make_debian13() { bootstrap trixie "$1" --include=rust-coreutils,sudo-rs; }
 
+make_containers() {
+    local packages=(docker.io docker-cli docker-compose podman netavark aardvark-dns crun containernetworking-plugins
+        iptables ufw dnsmasq systemd-resolved bind9-dnsutils)
+    bootstrap trixie "$1" --include="${packages[*]}"
+    rm -rf nomad
+    micromamba create --quiet --yes --channel conda-forge --prefix "$PWD/nomad" nomad=1.11.3
+    cp nomad/bin/nomad "$1/usr/bin"
+    rm -rf nomad
+}
+
 make_rust() {
     local program
+    make_root debian13
     cp -al debian13 "$1"
     for program in "$1"/usr/lib/cargo/bin/coreutils/*; do
         ln -sf "${program#"$1"}" "$1/usr/bin/${program##*/}"
@@ -35,6 +47,7 @@ make_rust() {
 }
 
 make_rhel8() {
+    make_root debian11
     cp -a debian11 "$1"
     micromamba create --quiet --yes --always-copy --channel conda-forge --prefix "$PWD/$1/usr/lib/rhel8" \
         bash=4.4.18 python=3.6
@@ -50,16 +63,19 @@ make_rhel8() {
     echo 'include: /etc/unbound/conf.d/*.conf' >"$1/etc/unbound/unbound.conf"
 }
 
-if [[ $# != 1 || $EUID != 0 ]]; then
+make_root() { # NAME
+    [[ ! -d $1 ]] || return 0
+    rm -rf "$1.new"
+    "make_$1" "$1.new"
+    mv "$1.new" "$1"
+}
+
+if [[ $# -lt 2 || $EUID != 0 ]]; then
     sed -n '2,/^set/s/^# \?//p' "$0" >&2
     exit 2
 fi
 mkdir -p "$1"
 cd "$1"
-for name in debian13 debian11 rust rhel8; do
-    if [[ ! -d $name ]]; then
-        rm -rf "$name.new"
-        "make_$name" "$name.new"
-        mv "$name.new" "$name"
-    fi
+for name in "${@:2}"; do
+    make_root "$name"
 done

@@ -1,7 +1,7 @@
 """Checks a deployment's promise in the lab: promise.py BUNDLE SECRETS
 
 It shares no code with the deployment, and doesn't read deploy/. It looks at the machines' disks and processes, and asks
-Consul with curl. It prints what is wrong, and exits with 1 then.
+Consul with curl. It prints what is wrong, and exits with 1 then. It skips the directories in SHARED_DIRECTORIES.
 """
 
 import base64
@@ -81,6 +81,8 @@ def check_files(host):
     root, sources = root_of(host.machine), dict(reversed(line.split(" ")) for line in host.all("source"))
     for line in host.all("file") + host.all("secret_file") + host.all("directory"):
         (mode, owner, group, *_), path = line.split(" "), line[line.index("/") :]
+        if path in os.environ.get("SHARED_DIRECTORIES", "").split():
+            continue
         expect(f"{host.node}: {path}", on(host.machine, f"stat -c '%04a %U %G' {path}"), f"{mode} {owner} {group}")
         file, installed = host.path / f"rootfs{path}", Path(root + path)
         if "rootfs" + path in sources or file.is_file():

@@ -89,6 +89,21 @@ internal static partial class AgentPaths
         return [.. paths];
     }
 
+    /// <summary>The agent's log, PID file and sockets, with the names that Consul gives them.</summary>
+    public static IEnumerable<string> WrittenFiles(Agent agent)
+    {
+        foreach (var directory in WritableDirectory.UsedBy(agent).Where(d => d.File.Length > 0))
+        {
+            var path = StandardDirectories.Current(directory.Path) + directory.File;
+            // Consul completes the name of a log (logging/logfile.go).
+            if (directory is { Key: "log_file", File: "/" })
+                path += "consul.log";
+            else if (directory.Key == "log_file" && !directory.File.Contains('.', StringComparison.Ordinal))
+                path += ".log";
+            yield return path;
+        }
+    }
+
     [GeneratedRegex(@"^0?[0-7]{3}\z")]
     private static partial Regex OctalMode();
 }

@@ -112,6 +112,12 @@ public sealed record Agent(string Name, string Datacenter, string Address, Sourc
     /// <summary>The overrides of supervisor's options.</summary>
     public MapValue Supervisor => Settings.Map("supervisor");
 
+    /// <summary>The inventory's <c>environment</c>, without the variables that null removes.</summary>
+    public IEnumerable<AgentVariable> Variables =>
+        from entry in Settings.Map("environment").Entries
+        where entry.Value is ScalarValue { Kind: not ScalarKind.Null }
+        select new AgentVariable(entry.Key, ((ScalarValue)entry.Value).Spelling, entry.Value);
+
     /// <summary>The value of <c>supervisor.conf_dir</c>. Null for the directory of the host's OS family.</summary>
     public string? SupervisorDirectory { get; init; }
 

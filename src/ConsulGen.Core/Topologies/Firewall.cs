@@ -56,8 +56,11 @@ internal readonly record struct FirewallUnit(Host Host)
     /// </summary>
     public string? Service => Host.Firewall?.Tool == FirewallTool.Nftables ? Unit + "-firewall" : null;
 
-    /// <summary>The script that adds the rules to ufw.</summary>
-    public string UfwScript => $"{Host.ScriptDir}/{Name}-ufw";
+    /// <summary>The script that adds the rules to the running ufw or firewalld. Null for nftables.</summary>
+    public string? Script =>
+        Host.Firewall?.Tool is { } tool and not FirewallTool.Nftables
+            ? $"{Host.ScriptDir}/{Name}-{tool.ToWord()}"
+            : null;
 
     /// <summary>The comment that marks our rules in ufw.</summary>
     public string UfwMark => "consulgen " + Name;

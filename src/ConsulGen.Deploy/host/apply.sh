@@ -16,6 +16,7 @@ run_check() {
     local is_preview=1 manual_repairs=''
     read_and_report_current_service
     refuse_harmful_export
+    check_directories
     plan_and_validate_change
     report_differences "$is_preview"
     prove_or_report_backup "$is_preview"
@@ -23,7 +24,7 @@ run_check() {
         manual_repairs=$(list_security_overrides "${foreign_paths[@]}")
     fi
     if [[ ! $has_differences && ! $manual_repairs && ${conf[dns_forward]-} ]]; then
-        manual_repairs=$(list_dns_failure)
+        manual_repairs=$(list_dns_failure && list_docker_dns_failure)
     fi
     report_each broken "$manual_repairs"
     if [[ ${option[porcelain]-} ]]; then
@@ -47,6 +48,7 @@ run_apply() {
     local is_preview=''
     read_and_report_current_service
     refuse_harmful_export
+    check_directories
     create_user
     plan_and_validate_change
     if [[ $has_differences ]]; then refuse_failed_export; fi
@@ -100,6 +102,7 @@ plan_and_validate_change() {
     if [[ $has_differences && ! $root ]]; then
         refuse_flushed_firewalld
         validate_firewall
+        if restarts_dnsmasq; then refuse_dnsmasq_conflict; fi
         validate_ca
         validate_configuration
     fi

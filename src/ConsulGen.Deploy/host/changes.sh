@@ -3,10 +3,10 @@
 #
 # Globals read: attributes_of (the wanted MODE UID GID), conf (install.conf), installed (the record of the last run),
 #   obstacle (why the host must wait), option (the command line), process (PID:START_TIME of the running service),
-#   root (the path prefix of an image), stale_units (the units to restart), changed_files, config_dir, data_dir,
-#   export_conf, has_saved_tokens, has_service_manager, holds_restart_lock, interruption, kind_of, old_data_dir,
-#   old_service, old_service_manager, removed_files, running_version, service, service_manager, source_of, state_dir,
-#   undo_archive, unit, version, work_dir
+#   root (the path prefix of an image), stale_units (the units to restart), changed_files, changes_owner, config_dir,
+#   data_dir, export_conf, failed_unit, has_saved_tokens, has_service_manager, holds_restart_lock, interruption,
+#   kind_of, old_data_dir, old_service, old_service_manager, removed_files, running_version, service, service_manager,
+#   source_of, state_dir, undo_archive, unit, version, work_dir
 # Globals set: upgraded_from
 
 # What Consul keeps in its data_dir. The directory can contain other things too.
@@ -21,6 +21,8 @@ apply_changes() {
     archive_old_files
     save_undo_archive
     create_directories
+    save_originals
+    require_valid_supervisor_file
     stop_service_if_data_changes
     change_agent_data
     change_files
@@ -61,19 +63,33 @@ create_user() {
     fi
 }
 
-# The old service must stop before its data moves, its keyring is deleted, or another service replaces it.
+# supervisor starts none of its programs if it rejects one file. So it reads the new one before anything stops.
+require_valid_supervisor_file() {
+    local answer path=${conf[unit_file]-}
+    [[ $has_service_manager && $service_manager == supervisor ]] && contains "$path" "${changed_files[@]}" || return 0
+    local changed_files=("$path") # This hides the global, so that only this file is written.
+    write_changed_files
+    # supervisor 3 exits with 0 after an error.
+    if ! answer=$(supervisorctl reread 2>&1) || [[ $answer == *ERROR:* ]]; then
+        fail_change "supervisor rejects its new configuration: $answer"
+    fi
+}
+
+# The old service must stop before its data moves or gets another owner, before its keyring is deleted, and before
+# another service replaces it.
 stop_service_if_data_changes() {
     [[ $has_service_manager && $old_service_manager != nginx ]] || return 0 # nginx can serve other sites too.
-    if is_service_moving || [[ ${option[keyring]} == reset ]]; then
+    if is_service_moving || [[ $changes_owner || ${option[keyring]} == reset ]]; then
         require_lock_after_writes restart
         with_old_service control_service disable &>/dev/null || true
     fi
 }
 
-# Repairs and moves the agent's data, and deletes the keyrings and saved tokens that compare.sh has marked.
+# Repairs, moves and hands over the agent's data, and deletes the keyrings and saved tokens that compare.sh has marked.
 change_agent_data() {
     repair_agent_data
     if [[ $old_data_dir != "$data_dir" ]]; then move_data "$old_data_dir" "$data_dir"; fi
+    if [[ $changes_owner ]]; then hand_over_files; fi
     if [[ ${option[keyring]} == reset ]]; then
         rm -f "$root$data_dir"/serf/{local,remote}.keyring
     fi
@@ -108,15 +124,18 @@ delete_saved_tokens() {
 change_files() {
     local path dropped_units
     dropped_units=$(subtract_units "${installed[extra_unit]-}" "${conf[extra_unit]-}")
-    release_units dedicated "$dropped_units"
+    stop_dedicated_units "$dropped_units"
+    # The rules of firewalld have the unit's name. Without a reload, those with the old name would stay.
+    if [[ ${installed[firewall]-}/${conf[firewall]-} == firewalld/firewalld && ${installed[unit]} != "$unit" ]]; then
+        unload_firewall
+    fi
     for path in "${removed_files[@]}"; do
         remove_file_and_restore_original "$path"
     done
-    release_units shared "$dropped_units"
+    restart_shared_units "$dropped_units" || fail_change "$(describe_unit_failure "$failed_unit")"
     if [[ $has_service_manager && $old_service_manager/$old_service != "$service_manager/$service" ]]; then
         unload_old_service
     fi
-    save_originals
     write_changed_files
     if [[ ${removed_files[*]} ]]; then remove_empty_directories "${installed[parent]-}"; fi
 }

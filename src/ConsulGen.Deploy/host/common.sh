@@ -6,7 +6,7 @@
 readonly EXIT_DIFFERS=3
 readonly EXIT_PENDING=4
 readonly EXIT_CANT_WRITE=5
-readonly RECORD_FORMAT=1 # Increase this when a key of the record is added, is removed, or gets another meaning.
+readonly RECORD_FORMAT=2 # Increase this when a key of the record is added, is removed, or gets another meaning.
 readonly STATE_DIR=/var/lib/consulgen
 
 # The command line, which arguments.sh parses.
@@ -39,6 +39,7 @@ service='' service_manager=''
 old_service='' old_service_manager='' old_data_dir=''
 has_service_manager='' # whether services can be started, which they can't in an image
 process=''             # "PID:START_TIME" of the service, or empty if it is stopped
+previous_owner=''      # the agent's UID:GID before this run, or empty if no agent has run here
 is_takeover=''         # whether an agent ran here that ConsulGen didn't install
 is_occupied=''         # whether ConsulGen has installed a different agent under the same unit name
 
@@ -60,6 +61,7 @@ declare -A stale_units=() # the set of systemd units that must be enabled, start
 required_action=none      # what a running service needs: none, reload or restart
 running_version=''        # the version of Consul that runs, if it is known
 has_saved_tokens=''       # whether a token that was set through the API overrides a configured one
+changes_owner=''          # whether the agent gets another user or group
 upgraded_from=''          # the earlier version, once a new minor version may have changed a server's data
 
 declare -A account_ids=() # the cache of read_account_id
@@ -181,11 +183,16 @@ read_account_id() {
 # Usage: as_agent_user DIRECTORY COMMAND...
 # Runs the command in the directory, as the agent's user. Root must not follow links that this user may have put there.
 as_agent_user() {
-    local uid gid as_owner=()
-    read_account_id passwd "${conf[user]}" uid
-    read_account_id group "${conf[group]}" gid
-    if [[ $EUID == 0 ]]; then as_owner=(setpriv --reuid "$uid" --regid "$gid" --clear-groups); fi
-    (cd "$root$1" && "${as_owner[@]}" "${@:2}")
+    local owner
+    get_agent_owner owner
+    run_as "$owner" "$@"
+}
+
+# Usage: run_as UID:GID DIRECTORY COMMAND...
+run_as() {
+    local owner=$1 directory=$2 as_owner=()
+    if [[ $EUID == 0 ]]; then as_owner=(setpriv --reuid "${owner%:*}" --regid "${owner#*:}" --clear-groups); fi
+    (cd "$root$directory" && "${as_owner[@]}" "${@:3}")
 }
 
 # Notes that the service needs a reload or a restart. A restart includes a reload.

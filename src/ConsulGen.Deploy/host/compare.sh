@@ -57,10 +57,12 @@ compare_host() {
     keep_binary_reachable
     compare_files
     if [[ $is_takeover ]]; then mark_old_files_for_removal; fi
+    compare_owner
     compare_service
     compare_keyring
     compare_saved_tokens
     compare_units
+    if restarts_dnsmasq; then compare_dnsmasq_bridges; fi
     compare_proxies
     configure_selinux check
     compare_record
@@ -119,8 +121,14 @@ compare_files() {
 
 # `found` has the directory's attributes, and is empty if the directory is missing.
 compare_directory() {
-    local path=$1 found=$2
+    local path=$1 found=$2 entry=''
     if [[ $found == "${attributes_of[$path]}" ]] || ! directory_differs "$path"; then return 0; fi
+    # Another program can have moved into a directory that was created for one of our files. It is that program's now.
+    if [[ ${kind_of[$path]} == parent ]]; then find_foreign_entry "$path" entry; fi
+    if [[ $entry ]]; then
+        kind_of[$path]=foreign
+        return
+    fi
     if [[ -d $root$path && ${kind_of[$path]} == directory ]] && ! (enter_directory_safely "$path"); then
         fail_for_unsafe_directory "$path"
     fi

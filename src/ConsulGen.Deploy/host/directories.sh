@@ -4,7 +4,8 @@
 # could replace a directory below it with a symbolic link, and so make root change the owner of any other directory.
 # The functions here prevent that. A group to which root has given write access is trusted.
 #
-# Globals read: conf (install.conf), root (the path prefix of an image), binary, data_dir, version, wanted_paths
+# Globals read: conf (install.conf), root (the path prefix of an image), binary, data_dir, previous_owner, version,
+#   wanted_paths
 # Globals set: attributes_of (the wanted MODE UID GID), kind_of
 
 # Succeeds if the directory is missing, or has the wrong owner or mode. Links are followed, but a data_dir that is a
@@ -32,17 +33,28 @@ read_untrusted_parent() {
 }
 
 # Changes into the directory, so call it in a subshell. The caller then works on `.`, which nobody can replace.
-# Below an untrusted parent, it returns false if the path has a link, or if the directory belongs to an unexpected user.
-enter_directory_safely() {
+# Below an untrusted parent, it returns false if the path has a link.
+enter_without_links() {
     local path=$1
-    local untrusted expected mode uid gid agent_uid
+    local untrusted expected
     untrusted=$(read_untrusted_parent "$path")
-    cd -P "$root${untrusted:-$path}" || return
+    cd -P "$root${untrusted:-$path}/" || return
     [[ $untrusted ]] || return 0
     expected=$PWD${path#"$untrusted"}
-    read -r mode uid gid <<<"${attributes_of[$path]}"
+    cd -P "$expected" && [[ $(realpath .) == "$expected" ]]
+}
+
+# Like enter_without_links. The owner of an untrusted parent can also move another directory to the path. So below such
+# a parent, the directory must belong to its wanted owner or to the agent, or be empty.
+enter_directory_safely() {
+    local path=$1
+    local uid agent_uid entries
+    enter_without_links "$path" || return
+    [[ $(read_untrusted_parent "$path") ]] || return 0
+    read -r _ uid _ <<<"${attributes_of[$path]}"
     read_account_id passwd "${conf[user]-root}" agent_uid
-    cd -P "$expected" && [[ $PWD == "$expected" && $(stat -c %u .) == @("$uid"|"$agent_uid") ]]
+    entries=$(find . -mindepth 1 -maxdepth 1 ! -name lost+found -print -quit)
+    [[ ! $entries ]] || contains "$(stat -c %u .)" "$uid" "$agent_uid" "${previous_owner%:*}"
 }
 
 fail_for_unsafe_directory() {
@@ -74,26 +86,31 @@ create_directories() {
 # Creates the directory if it is missing, and gives it the wanted owner and mode.
 create_directory() {
     local path=$1
-    local mode uid gid untrusted as_owner=()
+    local mode uid gid untrusted
     read -r mode uid gid <<<"${attributes_of[$path]}"
     untrusted=$(read_untrusted_parent "$path")
     if [[ $untrusted && ${kind_of[$path]} == parent ]]; then
-        # Root creates nothing here. `install -d` creates this parent later, when it runs as the owner of the child.
-        kind_of[$path]=unrecorded
+        kind_of[$path]=unrecorded # It is created together with its child, and later runs leave it alone.
         return
     fi
-    if [[ ! -d $root$path ]]; then
-        if [[ $untrusted ]]; then
-            as_owner=(setpriv --reuid "$uid" --regid "$gid" --clear-groups)
-        fi
-        local advice="Create it yourself: other users can write to $untrusted"
-        (umask 022 && cd "$root$untrusted/" && "${as_owner[@]}" install -d -m "$mode" ".${path#"$untrusted"}") ||
-            fail "cannot create $path${untrusted:+ as its owner. $advice}"
+    if [[ ! -d $root$path && $untrusted ]]; then
+        create_without_links "$path" ||
+            fail "cannot create $path safely, because other users can write to $untrusted. Create it yourself."
+    elif [[ ! -d $root$path ]]; then
+        (umask 022 && install -d -m "$mode" "$root$path") || fail "cannot create $path"
     fi
     # A linked data_dir never counts as different, but the agent must own its target. So a trusted link goes on too.
     directory_differs "$path" || [[ -L $root$path && ! $untrusted ]] || return 0
     (enter_directory_safely "$path" && set_current_directory_attributes "$mode" "$uid" "$gid") ||
         fail_for_unsafe_directory "$path"
+}
+
+# Creates the directory and its missing parents for root, and follows no link below an untrusted parent.
+create_without_links() {
+    local path=$1
+    local parent=${path%/*}
+    if [[ ! -d $root$parent ]]; then create_without_links "$parent" || return; fi
+    (enter_without_links "$parent" && umask 022 && mkdir -- "${path##*/}")
 }
 
 # Also clears the setgid bit, which a new directory inherits and a numeric chmod keeps.

@@ -2,8 +2,8 @@
 # empty, and stops the agent on a disk that is read-only or hangs.
 #
 # Globals read: installed (the record of the last run), is_occupied (another agent has the unit),
-#   option (the command line), root (the path prefix of an image), has_service_manager, old_data_dir, service_manager,
-#   subcommand
+#   option (the command line), root (the path prefix of an image), has_service_manager, old_data_dir, previous_owner,
+#   service_manager, subcommand
 # Globals set: write_error
 
 readonly DISK_SECONDS=20 # how long one small write may take
@@ -107,9 +107,9 @@ repair_agent_data() {
     local name
     for name in "${empty_data_files[@]}"; do
         if [[ $name == node-id && ${installed[node_id]-} ]]; then
-            printf %s "${installed[node_id]}" | as_agent_user "$old_data_dir" tee node-id >/dev/null
+            printf %s "${installed[node_id]}" | run_as "$previous_owner" "$old_data_dir" tee node-id >/dev/null
         else
-            as_agent_user "$old_data_dir" rm -f "$name"
+            run_as "$previous_owner" "$old_data_dir" rm -f "$name"
         fi
     done
 }

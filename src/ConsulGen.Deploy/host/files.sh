@@ -7,7 +7,7 @@
 
 # Adds a path to wanted_paths, and describes it in four maps:
 #   kind_of        directory, parent (a directory that was created only to hold a file), file, secret_file,
-#                  generated (a file with secrets filled in) or link
+#                  generated (a file with secrets filled in), link, or foreign (it is never changed or removed)
 #   source_of      the file with the wanted content, or the target of a link
 #   attributes_of  "MODE UID GID", as `stat` prints them
 #   effect_of      what a change requires: none, reload, restart, or the name of another unit to restart
@@ -27,7 +27,10 @@ add_wanted_path() {
 add_wanted_files() {
     local kind mode owner group effect path
     while read -r mode owner group path; do
-        if [[ $path ]]; then add_wanted_path directory '' "$mode" "$owner" "$group" none "$path"; fi
+        # check_directories has given the shared ones the kind "foreign".
+        if [[ $path && ! ${kind_of[$path]-} ]]; then
+            add_wanted_path directory '' "$mode" "$owner" "$group" none "$path"
+        fi
     done <<<"${conf[directory]-}"
     while IFS= read -r path; do
         # A path with an entry in kind_of is already wanted, and keeps its own attributes.

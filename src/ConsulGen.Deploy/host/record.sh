@@ -119,14 +119,18 @@ print_setting() {
 }
 
 print_recorded_settings() {
-    local key
+    local key owner
     for key in cluster datacenter node identity role service_manager unit binary version data_dir restart_hash \
         unit_hash firewall firewall_name api ca cert key; do
         echo "$key=${conf[$key]-}"
     done
-    for key in start_command stop_command pid_command log_command extra_unit proxy backup_metric; do
+    for key in start_command stop_command pid_command log_command extra_unit proxy backup_metric firewall_script; do
         print_setting "$key" "${conf[$key]-}"
     done
+    if [[ ${conf[user]-} ]]; then
+        get_agent_owner owner
+        echo "owner=$owner"
+    fi
     print_setting firewall_test "$(print_firewall_test)"
     echo "has_gossip_key=${conf[gossip_key]+1}${conf[gossip_secret]+1}"
     echo "cluster_id=${secrets_conf[cluster_id]-${installed[cluster_id]-}}"
@@ -148,6 +152,7 @@ print_recorded_agent_state() {
 # Only files without secrets get a checksum. `check --diff` uses it to recognize a file that nobody has edited.
 print_recorded_paths() {
     local path public_files=()
+    print_setting directory "$(list_own_directories)"
     for path in "${wanted_paths[@]}"; do
         case ${kind_of[$path]} in
             parent) echo "parent=$path" ;;

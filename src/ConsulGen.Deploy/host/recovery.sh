@@ -46,7 +46,7 @@ remove_fences_except() {
     for address in $(list_fenced_addresses); do
         name=consul-fence-$node@$address.service
         if ! contains "$address" "$@"; then
-            release_units dedicated "$name dedicated"
+            stop_dedicated_units "$name dedicated"
             rm -f "$root/etc/systemd/system/$name"
         fi
     done

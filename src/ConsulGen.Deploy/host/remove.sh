@@ -1,10 +1,11 @@
 # The subcommand remove: stops the service, removes all that the record lists, and moves Consul's data aside.
 #
 # Globals read: conf (install.conf), installed (the record of the last run), option (the command line),
-#   root (the path prefix of an image), has_service_manager, node, old_data_dir, service_manager, state_dir
+#   root (the path prefix of an image), failed_unit, has_service_manager, node, old_data_dir, service_manager, state_dir
 
 run_remove() {
     use_installed_service_or_exit
+    refuse_harmful_removal
     if [[ ${option[dry-run]-} ]]; then
         if [[ ${option[porcelain]-} ]]; then
             report_registrations
@@ -13,24 +14,35 @@ run_remove() {
         report_summary 'would be removed'
     else
         remove_host
+        [[ ! $failed_unit ]] || fail "it is removed, but $(describe_unit_failure "$failed_unit")"
         report_summary removed
     fi
+}
+
+# dnsmasq may not start again without our file.
+refuse_harmful_removal() {
+    local path removed_files=()
+    [[ $has_service_manager && ${installed[extra_unit]-} == *'dnsmasq.service shared'* ]] || return 0
+    while read -r _ path; do
+        if ! is_shared_with_other_host "$path"; then removed_files+=("$path"); fi
+    done <<<"${installed[file]}"
+    refuse_dnsmasq_conflict
 }
 
 remove_host() {
     local path other_records
     if [[ $service_manager != nginx ]]; then stop_and_disable_service; fi # nginx can serve other sites too.
     remove_fences_except
-    release_units dedicated "${installed[extra_unit]-}"
+    stop_dedicated_units "${installed[extra_unit]-}"
+    unload_firewall
     while read -r _ path; do
         if [[ $path ]]; then remove_file_and_restore_original "$path"; fi
     done <<<"${installed[file]-}"
     remove_empty_directories "${installed[parent]-}"
-    release_units shared "${installed[extra_unit]-}"
+    restart_shared_units "${installed[extra_unit]-}" || true # run_remove reports that, once all else is removed.
     if [[ $has_service_manager ]]; then
         unload_old_service
         reload_systemd
-        unload_firewall "${installed[firewall]}" "${installed[firewall_name]}"
     fi
     if [[ ${installed[backup_metric]-} ]]; then rm -f "$root${installed[backup_metric]}"; fi
     move_data_aside

@@ -68,8 +68,9 @@ describe_unsafe_rollback() {
     echo "a rollback isn't safe now: $obstacle. The next run tries again. To roll back anyway, use --restart."
 }
 
-# Succeeds if the change moves data_dir, or deletes the keyrings.
+# Succeeds if the change moves data_dir, gives it another owner, or deletes the keyrings.
 must_stop_to_restore_data() {
+    if [[ ${undo_notes[new_owner]-} ]]; then return 0; fi
     [[ ${undo_notes[data_dir]} != "${undo_notes[new_data_dir]}" || ${undo_notes[keyring]} == reset ]]
 }
 
@@ -90,14 +91,17 @@ is_undo_archive_usable() {
     [[ ! $binary_version || ${binary_version%.*} == "${undo_notes[version]%.*}" ]]
 }
 
-# Returns false if the service doesn't work with the old files either.
+# Returns false if the service or another unit doesn't work with the old files either.
 # The undo archive is deleted in that case too.
 roll_back() {
     local status=0
     read_undo_notes
     if [[ $has_service_manager ]]; then stop_new_service_if_required; fi
     restore_files_and_data
-    if [[ $has_service_manager ]]; then restore_old_service || status=1; fi
+    if [[ $has_service_manager ]]; then
+        restore_old_service || status=1
+        restore_running_units || status=1
+    fi
     rm -f "$undo_archive"
     sync_paths "$state_dir"
     return $status
@@ -116,11 +120,12 @@ stop_new_service_if_required() {
         # The user's service manager may keep restarting a failed agent, even when only half of the files are back.
         control_service stop &>/dev/null || true
     fi
-    release_units dedicated "${undo_notes[new_unit]-}"
+    stop_dedicated_units "${undo_notes[new_unit]-}"
 }
 
 restore_files_and_data() {
     local path
+    if [[ ${undo_notes[new_owner]-} ]]; then give_back_files; fi
     if [[ ${undo_notes[data_dir]-} != "${undo_notes[new_data_dir]-}" ]]; then
         move_data "${undo_notes[new_data_dir]}" "${undo_notes[data_dir]}"
     fi
@@ -130,15 +135,15 @@ restore_files_and_data() {
     remove_empty_directories "${undo_notes[new_directory]-}"
     extract_old_files || fail "the old files could not be restored. They are in $undo_archive."
     if [[ ${undo_notes[keyring]-} == reset ]]; then
-        as_agent_user "${undo_notes[data_dir]}" tar -x <"$work_dir/keyring"
+        run_as "${undo_notes[owner]}" "${undo_notes[data_dir]}" tar -x <"$work_dir/keyring"
     fi
 }
 
 # Reloads the service if its old process still runs, and otherwise restarts it. A service that was stopped stays so.
 restore_old_service() {
-    local service_manager=${undo_notes[service_manager]} service=${undo_notes[service]} action=restart
-    release_units shared "${undo_notes[new_unit]-}"
-    restore_extra_units
+    local service_manager=${undo_notes[service_manager]} service=${undo_notes[service]} action=restart status=0
+    restart_shared_units "${undo_notes[new_unit]-}" || true # restore_running_units tries again, and reports it.
+    restore_extra_units || status=1
     if [[ ${undo_notes[is_enabled]-} ]]; then systemctl enable "$service" &>/dev/null || true; fi
     read_process
     if [[ $process == "${undo_notes[process]}" ]]; then action=reload; fi
@@ -148,18 +153,43 @@ restore_old_service() {
         report_failed_rollback "${undo_notes[version]}"
         return 1
     fi
+    return $status
 }
 
-# Restarts the other units whose files are back, such as the firewall.
+# Restarts the other units whose files are back. Returns false if the firewall doesn't load its old rules.
 restore_extra_units() {
-    local name
+    local name status=0
     # These locals hide the globals, so that start_extra_unit loads the firewall with the settings of the old record.
     local -A conf=() option=([admit]=${undo_notes[admit]})
     read_settings "${undo_notes[record]}" conf
     reload_systemd
     for name in ${undo_notes[old_unit]-}; do
-        unit=${conf[unit]} start_extra_unit "$name" || warn "$(describe_unit_failure "$name")"
+        if unit=${conf[unit]} start_extra_unit "$name"; then continue; fi
+        # restore_running_units tries the units again that keep running.
+        if [[ $name == "${conf[unit]}-firewall.service" ]]; then
+            warn "the rollback is incomplete: $(describe_unit_failure "$name")"
+            status=1
+        fi
     done
+    return $status
+}
+
+# Starts each other unit that ran before the change, and is stopped now. Returns false if one stays stopped.
+restore_running_units() {
+    local name state status=0
+    while read -r name state; do
+        [[ $name ]] || continue
+        if [[ $state == enabled ]]; then systemctl enable --quiet "$name" 2>/dev/null || true; fi
+        if systemctl is-active --quiet "$name"; then continue; fi
+        systemctl reset-failed "$name" 2>/dev/null || true
+        # A simple service counts as started at once, even if it exits a moment later.
+        if systemctl start "$name" 2>/dev/null && sleep 1 && retry 10 systemctl is-active --quiet "$name"; then
+            continue
+        fi
+        warn "the rollback is incomplete: $name ran before, and is stopped now. $(describe_unit_failure "$name")"
+        status=1
+    done <<<"${undo_notes[running_unit]-}"
+    return $status
 }
 
 describe_service() {

@@ -8,15 +8,18 @@
 #   admit, keyring             the options of the run
 #   new_file, new_directory, new_unit   each thing that the change adds, and a rollback removes
 #   old_unit                   each existing unit that the change restarts, and a rollback restarts again
+#   running_unit               "NAME STATE" for each other unit that ran before, with its state such as "enabled"
+#   owner                      the agent's UID:GID before the change
+#   new_owner, written_directory, own_directory, agent_file   what give_back_files needs, if the owner changes
 #   api, ca, cert, key, binary   how to reach the agent once it runs with the new files
 #   holds_lock, interrupts_proxy, healthy_service, changed_check   what --restart-when-safe knew before the change
 #
 # Globals read: conf (install.conf), installed (the record of the last run), option (the command line),
 #   process (PID:START_TIME of the running service), root (the path prefix of an image),
-#   stale_units (the units to restart), changed_directories, changed_files, data_dir, has_saved_tokens,
+#   stale_units (the units to restart), changed_directories, changed_files, changes_owner, data_dir, has_saved_tokens,
 #   has_service_manager, healthy_before, interrupts_proxy, kind_of, old_data_dir, old_record_file, old_service,
-#   old_service_manager, record_file, removed_files, running_version, service, service_manager, state_dir, undo_archive,
-#   unit, wanted_paths, work_dir
+#   old_service_manager, previous_owner, record_file, removed_files, running_version, service, service_manager,
+#   state_dir, undo_archive, unit, wanted_paths, work_dir
 # Globals set: changed_checks, has_saved_undo, holds_restart_lock
 
 declare -A undo_notes=() # what read_undo_notes has read
@@ -33,7 +36,7 @@ save_undo_archive() {
     if [[ $has_saved_tokens ]]; then affected+=("$old_data_dir/acl-tokens.json"); fi
     # The keyrings get an inner archive, which the agent's user packs and unpacks.
     if [[ ${option[keyring]} == reset ]]; then
-        as_agent_user "$old_data_dir" tar -c --ignore-failed-read serf/{local,remote}.keyring \
+        run_as "$previous_owner" "$old_data_dir" tar -c --ignore-failed-read serf/{local,remote}.keyring \
             >"$work_dir/keyring" 2>/dev/null
         archived+=(".$STATE_DIR/$unit.new/keyring")
     fi
@@ -54,7 +57,7 @@ save_undo_archive() {
 }
 
 print_undo_notes() {
-    local name path staged
+    local name path staged owner
     printf '%s\n' "service=$old_service" "service_manager=$old_service_manager" "data_dir=$old_data_dir"
     printf '%s\n' "new_service=$service" "new_service_manager=$service_manager" "new_data_dir=$data_dir"
     printf '%s\n' "process=$process" "version=${running_version:-${installed[version]-}}" "record=$old_record_file"
@@ -66,6 +69,15 @@ print_undo_notes() {
     while read -r name _; do
         if [[ $name && ${stale_units[$name]-} ]]; then echo "old_unit=$name"; fi
     done <<<"${installed[extra_unit]-}"
+    if [[ $has_service_manager ]]; then print_setting running_unit "$(list_running_units)"; fi
+    echo "owner=$previous_owner"
+    if [[ $changes_owner ]]; then
+        get_agent_owner owner
+        echo "new_owner=$owner"
+        print_setting written_directory "$(list_written_directories)"
+        print_setting own_directory "$(list_own_directories)"
+        print_setting agent_file "${conf[agent_file]-}"
+    fi
     for path in "${wanted_paths[@]}"; do
         if [[ ${kind_of[$path]} == parent && ! -e $root$path ]]; then echo "new_directory=$path"; fi
     done
@@ -73,6 +85,18 @@ print_undo_notes() {
         get_staging_path "$path" staged
         echo "new_file=${staged#"$root"}"
     done
+}
+
+# Prints "NAME STATE" for each of the other units that runs now, and that the change restarts or stops.
+list_running_units() {
+    local name kind
+    while read -r name kind; do
+        [[ $name && $kind != oneshot && ${stale_units[$name]-} ]] || continue
+        # Another kind of firewall has a unit with the same name, which doesn't stay active.
+        if [[ $name != "$unit-firewall.service" ]] && systemctl is-active --quiet "$name"; then
+            echo "$name $(systemctl is-enabled "$name")"
+        fi
+    done < <(printf '%s\n' "${conf[extra_unit]-}" "${installed[extra_unit]-}" | sort -u)
 }
 
 # With these notes, a later run with --restart-when-safe can roll back as carefully as this one.

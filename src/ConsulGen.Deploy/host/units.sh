@@ -10,6 +10,8 @@
 #   service_manager, state_dir, unit
 # Globals set: conf (install.conf), stale_units (the units to restart), changed_files
 
+failed_unit='' # the unit that restart_shared_units couldn't start again
+
 # The subcommand firewall installs and loads only the firewall's rules.
 run_firewall() {
     if is_other_host_installed; then fail_for_other_host; fi
@@ -27,6 +29,7 @@ run_admit() {
     use_installed_service_or_exit
     conf[firewall]=${installed[firewall]}
     conf[firewall_name]=${installed[firewall_name]}
+    conf[firewall_script]=${installed[firewall_script]-}
     load_firewall_and_report
 }
 
@@ -46,14 +49,13 @@ print_firewall_test() {
     local name=${conf[firewall_name]-}
     case ${conf[firewall]-} in
         nftables) echo "nft list chain inet $name input | grep -q dport" ;;
-        ufw) echo "iptables -w -C INPUT -j ufw-before-input && ufw status | grep -q '# $name\$'" ;;
+        ufw) echo "iptables -w -C INPUT -j ufw-before-input && ufw status | grep -q ALLOW" ;;
         firewalld)
             # firewalld uses nftables or iptables, and also works on a host without the command nft.
             if command -v nft >/dev/null; then
-                echo "{ nft list table inet firewalld || iptables -w -S; } | grep -qE '(jump|-j) .*_${name}_allow'"
-            else
-                echo "firewall-cmd --info-policy $name"
+                echo -n "{ nft list table inet firewalld || iptables -w -S; } | grep -qE '(jump|-j) .*_allow' && "
             fi
+            echo "${conf[firewall_script]@Q} list | grep -q rule"
             ;;
     esac
 }
@@ -79,36 +81,39 @@ refuse_flushed_firewalld() {
 read_firewall_fingerprint() {
     case ${conf[firewall]} in
         nftables) nft --stateless list table inet "${conf[firewall_name]}" ;;
-        ufw) ufw status verbose | grep -e ^Status -e ^Default -e "# ${conf[firewall_name]}\$" ;;
-        firewalld) firewall-cmd --info-policy "${conf[firewall_name]}" ;;
+        ufw) ufw status verbose | grep -e ^Status -e ^Default && "${conf[firewall_script]}" list ;;
+        firewalld) "${conf[firewall_script]}" list ;;
     esac 2>&1 | cksum || true
     echo "admit=${option[admit]-}"
 }
 
 # Loads the installed rules, adds temporary rules for the addresses of --admit, and saves the fingerprint of the result.
 load_firewall() {
-    local name=$unit-firewall.service addresses=${option[admit]-} address family
+    local name=$unit-firewall.service addresses address family
+    IFS=, read -ra addresses <<<"${option[admit]-}"
     systemctl enable --quiet "$name" 2>/dev/null || return 1
     systemctl reload-or-restart "$name" || return 1
-    for address in ${addresses//,/ }; do
-        family=4
-        if [[ $address == *:* ]]; then family=6; fi
-        case ${conf[firewall]} in
-            nftables) nft insert rule inet "${conf[firewall_name]}" input "ip${family#4}" saddr "$address" accept ;;
-            ufw) ufw allow from "$address" comment "${conf[firewall_name]}" ;;
-            firewalld) firewall-cmd "--add-rich-rule=rule family=ipv$family source address=$address accept" ;;
-        esac >/dev/null || return 1
-    done
+    if [[ ${conf[firewall]} == nftables ]]; then
+        for address in "${addresses[@]}"; do
+            family=ip
+            if [[ $address == *:* ]]; then family=ip6; fi
+            nft insert rule inet "${conf[firewall_name]}" input $family saddr "$address" accept || return 1
+        done
+    elif ((${#addresses[@]} > 0)); then
+        "${conf[firewall_script]}" load "${addresses[@]}" >/dev/null || return 1
+    fi
     read_firewall_fingerprint >"$state_dir/$unit.firewall"
     sync_paths "$state_dir/$unit.firewall"
 }
 
-# Removes the loaded rules after their files are gone. With nftables, stopping the unit has already done that.
+# Removes the loaded rules of the record's firewall. Call it before their files are removed.
+# With nftables, stopping the unit does that.
 unload_firewall() {
-    local tool=$1 name=$2
+    local tool=${installed[firewall]} name=${installed[firewall_name]} script=${installed[firewall_script]-}
     local rule
-    if [[ $tool == firewalld ]] && systemctl is-active --quiet firewalld && ! is_firewalld_flushed; then
-        firewall-cmd --reload >/dev/null
+    [[ $has_service_manager ]] || return 0
+    if [[ $tool == firewalld && -x $script ]] && systemctl is-active --quiet firewalld && ! is_firewalld_flushed; then
+        "$script" unload >/dev/null || fail "firewalld doesn't delete the rules of $name"
     elif [[ $tool == ufw ]]; then
         # After `systemctl stop ufw` or a flush, ufw deletes the rule from its file, but then fails.
         while read -ra rule; do
@@ -160,18 +165,29 @@ subtract_units() {
     subtract_lines "$units" "$units_to_omit"
 }
 
-# Stops the dedicated units, or restarts the shared units, of a list of "NAME KIND" lines.
-# Call it for dedicated units before their files are removed, and for shared units afterwards.
-release_units() {
-    local selected_kind=$1 units=$2
+# Stops and disables the dedicated units of a list of "NAME KIND" lines. Call it before their files are removed.
+stop_dedicated_units() {
+    local units=$1
     local name kind
     [[ $has_service_manager ]] || return 0
     while read -r name kind; do
-        case $selected_kind:$kind in
-            dedicated:dedicated) systemctl disable --quiet --now "$name" && systemctl reset-failed "$name" ;;
-            shared:shared) systemctl try-restart "$name" ;;
-        esac 2>/dev/null || true
+        [[ $kind == dedicated ]] || continue
+        { systemctl disable --quiet --now "$name" && systemctl reset-failed "$name"; } 2>/dev/null || true
     done <<<"$units"
+}
+
+# Restarts the running shared units of a list of "NAME KIND" lines. Call it after their files are removed.
+# If one doesn't start again, this sets failed_unit and returns false.
+restart_shared_units() {
+    local units=$1
+    local name kind
+    failed_unit=''
+    [[ $has_service_manager ]] || return 0
+    while read -r name kind; do
+        [[ $kind == shared ]] && systemctl is-active --quiet "$name" || continue
+        systemctl restart "$name" 2>/dev/null || failed_unit=$name
+    done <<<"$units"
+    [[ ! $failed_unit ]]
 }
 
 # Adds to stale_units each unit that is disabled or stopped, and the firewall's unit if its loaded rules differ.

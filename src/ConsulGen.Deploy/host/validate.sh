@@ -4,12 +4,28 @@
 #   process (PID:START_TIME of the running service), binary, changed_files, config_dir, has_service_manager, kind_of,
 #   needs_binary, removed_files, required_action, source_of, version, wanted_paths, work_dir
 
-# If nft rejected the installed rules, Consul's ports would be open to everyone.
 validate_firewall() {
     local output rules=${conf[firewall_rules]-}
-    if [[ $has_service_manager && ${conf[firewall]-} == nftables ]] && contains "$rules" "${changed_files[@]}"; then
+    [[ $has_service_manager ]] && contains "$rules" "${changed_files[@]}" || return 0
+    if [[ ${conf[firewall]} == firewalld && ! -e $rules ]]; then
+        require_firewalld_policy
+    elif [[ ${conf[firewall]} == nftables ]]; then
+        # If nft rejected the installed rules, Consul's ports would be open to everyone.
         output=$(nft -c -f "${source_of[$rules]}" 2>&1) || fail "nft rejects $rules; nothing was changed: $output"
     fi
+}
+
+# Only a reload adds a policy to firewalld, and it deletes the rules that others have added at run time. Our script
+# avoids that with a policy that firewalld has by default. This fails if the host has neither policy.
+require_firewalld_policy() {
+    local active name=${conf[firewall_name]}
+    active=$(firewall-cmd --get-active-policies 2>/dev/null) || return 0 # The unit reports that firewalld is stopped.
+    grep -qFx -e "$name" -e allow-host-ipv6 <<<"$active" ||
+        fail "firewalld needs a reload for the policy $name. That deletes the rules that others have added at run time,
+such as those of containers. Nothing was changed. When the host can lose these rules, run:
+  firewall-cmd --permanent --new-policy $name
+  firewall-cmd --permanent --policy $name --add-ingress-zone ANY --add-egress-zone HOST
+  firewall-cmd --reload"
 }
 
 # Refuses a first installation that replaces the agent's CA with an unrelated one, which would cut the agent off.

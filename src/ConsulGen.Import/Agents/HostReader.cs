@@ -213,6 +213,7 @@ internal sealed class HostReader(FindingBag findings)
             Consul = InstallOf(agent, config),
             Tls = agent.Host is null ? Assumptions.KeepCertificates(config) : MapValue.Empty,
             Systemd = agent.Launch?.Systemd ?? MapValue.Empty,
+            Environment = agent.Launch?.Environment ?? MapValue.Empty,
             Supervisor = agent.Launch?.Supervisor ?? MapValue.Empty,
         };
         ReportAssumptions(host);

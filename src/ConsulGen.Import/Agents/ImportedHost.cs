@@ -35,6 +35,8 @@ public sealed record ImportedHost(string Name, string Datacenter, bool IsServer,
 
     public MapValue Supervisor { get; init; } = MapValue.Empty;
 
+    public MapValue Environment { get; init; } = MapValue.Empty;
+
     /// <summary>The inventory's <c>tls</c> block.</summary>
     public MapValue Tls { get; init; } = MapValue.Empty;
 

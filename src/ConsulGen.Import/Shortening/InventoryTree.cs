@@ -14,6 +14,7 @@ internal sealed class InventoryTree
     private static readonly ImmutableArray<string> Blocks =
     [
         "consul",
+        "environment",
         "systemd",
         "supervisor",
         "tls",

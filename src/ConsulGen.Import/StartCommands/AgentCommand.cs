@@ -217,6 +217,9 @@ public sealed record Launch(SourceSpan Span, string? Name, AgentCommand Command)
 
     public MapValue Supervisor { get; init; } = MapValue.Empty;
 
+    /// <summary>The variables of a supervisor program. Those of a unit stay in <see cref="Systemd"/>.</summary>
+    public MapValue Environment { get; init; } = MapValue.Empty;
+
     /// <summary>A systemd unit and its drop-ins, in the order in which systemd reads them.</summary>
     public ImmutableArray<SourceText> UnitFiles { get; init; } = [];
 }

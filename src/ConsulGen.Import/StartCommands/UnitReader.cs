@@ -53,7 +53,7 @@ internal static partial class UnitReader
         "Slice",
         "Tasks",
         "TimeoutStop",
-        .. "directory environment numprocs priority process_name startretries startsecs stopwaitsecs umask".Split(' '),
+        .. "directory numprocs priority process_name startretries startsecs stopwaitsecs umask".Split(' '),
     ];
 
     /// <summary>Directives that ConsulGen's units always contain.</summary>
@@ -249,8 +249,6 @@ internal static partial class UnitReader
             var units = group.SelectMany(l => l.Setting!.Value.Value.Split(' ')).Except(["", "network.target", Online]);
             if (!units.Any() || group.Key is "Description" or "Documentation" or "ConditionFileNotEmpty")
                 continue;
-            if (group.Key is "After" or "Wants")
-                units = units.Prepend(Online);
             if (!Dependencies.Contains(group.Key) || units.Any(Instance().IsMatch))
                 ReportDropped(group.Key, group.First().Span, findings);
             else
@@ -335,11 +333,13 @@ internal static partial class UnitReader
             if ((running ?? AgentCommand.Find(ShellWords.Split(text), span, findings)) is not { } command)
                 continue;
             var user = lines.Find(l => l.Setting?.Key == "user")?.Setting?.Value;
-            lines.RemoveAll(l => l.Setting?.Key is "command" or "user");
+            var environment = lines.Find(l => l.Setting?.Key == "environment");
+            lines.RemoveAll(l => l.Setting?.Key is "command" or "environment" or "user");
             var options = Keep(lines, source, OwnOptions, findings);
             yield return new Launch(span, program.Key, command)
             {
                 Consul = Install(program.Key, user, null, [("service_manager", ScalarValue.From("supervisor"))]),
+                Environment = environment is null ? MapValue.Empty : ReadEnvironment(environment, findings),
                 Supervisor =
                     directory is null or StandardPrograms
                         ? options
@@ -347,6 +347,42 @@ internal static partial class UnitReader
             };
         }
     }
+
+    /// <summary>Splits supervisor's option <c>environment</c> into names and values, as supervisor does.</summary>
+    public static IEnumerable<(string Name, string Value)> SplitEnvironment(string option) =>
+        from pair in SupervisorVariable().Matches(option)
+        select (pair.Groups["name"].Value, pair.Groups["value"].Value.Trim('"', '\''));
+
+    /// <summary>The variables of a supervisor program that the inventory can have. The others are reported.</summary>
+    private static MapValue ReadEnvironment(IniText.Line line, FindingBag findings)
+    {
+        var variables = new Dictionary<string, Value>();
+        foreach (var (name, value) in SplitEnvironment(line.Setting!.Value.Value))
+        {
+            var hasExpression = value.Contains("%(", StringComparison.Ordinal);
+            if (SecretNames.ContainsSecret($"{name}={value}"))
+                findings.Add(
+                    ImportRules.Todo,
+                    line.Span,
+                    "The environment of this program contains a secret, which the new program lacks.",
+                    "Put it into a file on the host."
+                );
+            else if (hasExpression)
+                findings.Add(
+                    ImportRules.Todo,
+                    line.Span,
+                    $"The new program lacks the variable {name.Truncate()}, because only supervisor knows its value.",
+                    "Write its value below `environment`."
+                );
+            else
+                variables[name] = ScalarValue.From(value.Replace("%%", "%", StringComparison.Ordinal));
+        }
+
+        return MapValue.Derived(variables.Select(variable => (variable.Key, variable.Value)));
+    }
+
+    [GeneratedRegex("""(?<name>[A-Za-z_][A-Za-z0-9_]*)\s*=\s*(?<value>"[^"]*"|'[^']*'|[^,\s]*)""")]
+    private static partial Regex SupervisorVariable();
 
     /// <summary>Whether the command of a unit or program contains one of these file names.</summary>
     public static bool StartsAny(SourceText source, IReadOnlySet<string> scripts)

@@ -207,7 +207,7 @@ public sealed class ImportVerification
             ? ("supervisor", "supervisor.")
             : ("systemd", "systemd.Service.");
         CompareText("consul.service_manager", old, agent.Install.ServiceManager.ToWord(), agent);
-        string[] others = ["ExecStart", "Environment", "Group", "User", "command", "user"];
+        string[] others = ["ExecStart", "Environment", "Group", "User", "command", "environment", "user"];
         var directives = before.Keys.Union(old == agent.Install.ServiceManager.ToWord() ? after.Keys : []);
         var runtime = after.GetValueOrDefault("RuntimeDirectory", "").Split().Select(name => "/run/" + name).ToList();
         foreach (var key in directives.Except(others))
@@ -220,11 +220,9 @@ public sealed class ImportVerification
             var isReplaced = previous is null
                 ? key is "RuntimeDirectory" or "RuntimeDirectoryMode"
                 : becomes is null && previous.Split('\n').All(command => UnitReader.OnlyPrepares(command, runtime));
-            // Any argument of another program can be a password, and so can any variable.
+            // Any argument of another program can be a password.
             if (key.StartsWith("Exec", StringComparison.Ordinal) && previous?.Split() is [var program, _, ..])
                 previous = program + " ...";
-            if (key == "environment" && previous is not null)
-                previous = "(hidden)";
             if (isReplaced || UnitReader.IsSetByConsulGen(key, previous is not null))
                 _expected.Add((agent.Name, $"{key} {previous ?? "(not set)"} -> {becomes ?? "(not set)"}"));
             else
@@ -266,7 +264,9 @@ public sealed class ImportVerification
     }
 
     private static ImmutableArray<string> ReadEnvironment(Dictionary<string, string> unit) =>
-        ShellWords.Split(unit.GetValueOrDefault("Environment", "").Replace('\n', ' '));
+        unit.TryGetValue("environment", out var option)
+            ? [.. UnitReader.SplitEnvironment(option).Select(variable => $"{variable.Name}={variable.Value}")]
+            : ShellWords.Split(unit.GetValueOrDefault("Environment", "").Replace('\n', ' '));
 
     /// <summary>
     /// Replaces host names in the old <c>retry_join</c> with addresses, which is what a build writes.

@@ -12,6 +12,14 @@ internal sealed partial record ContainerBridge(string Interface, string Address,
         new("podman0", "10.88.0.1", "10.88.0.0/15"),
     ];
 
+    /// <summary>The help for a listener on a bridge.</summary>
+    public const string UseFixedAddress =
+        "Listen on 169.254.1.1, and add that address to `lo` before the agent starts. The section \"Run beside "
+        + "containers\" of docs/services.md shows how.";
+
+    /// <summary>Docker creates its bridge when it starts. Other runtimes wait for their first container.</summary>
+    public bool NeedsContainer => Interface != "docker0";
+
     /// <summary>The name of the first bridge that a go-sockaddr template selects. Null if there is none.</summary>
     public static string? FindInTemplate(string text) =>
         Selection().Match(text) is { Success: true } match ? match.Groups["name"].Value : null;

@@ -99,12 +99,10 @@ internal static class GeneralIssues
             "1.18.0",
             "1.18.2",
             "agents that supervisor runs, which gives them no HOME",
-            (a, _) =>
-                a.Install.Supervisor
-                && a.Supervisor.Text("environment")?.Contains("HOME=", StringComparison.Ordinal) is not true,
+            (a, _) => a.Install.Supervisor && AgentVariable.Find(a, "HOME") is null,
             "Agents don't start if the environment variable HOME is not set.",
             "github.com/hashicorp/consul issue 20889 and pull request 20926",
-            workaround: "Set `environment: HOME=\"/opt/consul\"` under `supervisor`."
+            workaround: "Set `environment: { HOME: /opt/consul }`."
         ),
         new(
             "1.21.5",

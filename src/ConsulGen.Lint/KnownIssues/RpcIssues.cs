@@ -201,16 +201,7 @@ internal static class RpcIssues
 
     private const string NoStreaming = "Set `use_streaming_backend: false`.";
 
-    private static bool SetsServerName(Agent agent)
-    {
-        var environment = agent.Install.Supervisor
-            ? agent.Supervisor["environment"]
-            : agent.Systemd.At("Service", "Environment");
-        return environment is ListValue list ? list.Items.Any(IsServerName) : IsServerName(environment);
-
-        static bool IsServerName(Value? words) =>
-            (words as ScalarValue)?.Text.Contains("CONSUL_TLS_SERVER_NAME=", StringComparison.Ordinal) is true;
-    }
+    private static bool SetsServerName(Agent agent) => AgentVariable.Find(agent, "CONSUL_TLS_SERVER_NAME") is not null;
 
     private static bool HasClientBefore(Datacenter datacenter, string release) =>
         ConsulVersion.Parse(release) is { } first

@@ -171,7 +171,7 @@ internal sealed class AgentDifference(Topology oldTopology, Topology newTopology
             : null;
 
     private static bool IsUnitSetting(ChangedValue change) =>
-        new KeyPath(change.Path).IsBelow("systemd") || new KeyPath(change.Path).IsBelow("supervisor");
+        new KeyPath(change.Path).Root is "environment" or "supervisor" or "systemd";
 
     private void CollectApps(Agent old, Agent next, List<ChangedValue> changes)
     {

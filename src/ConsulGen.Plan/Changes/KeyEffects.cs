@@ -187,7 +187,7 @@ public static class KeyEffects
         var key = new KeyPath(path);
         if (key.IsBelow("services"))
             return new(ChangeClass.Reload);
-        if (key.IsBelow("consul") || key.IsBelow("systemd") || key.IsBelow("supervisor"))
+        if (key.Root is "consul" or "environment" or "supervisor" or "systemd")
             return new(ChangeClass.Restart);
         if (before.IsServer == after.IsServer && FindNearestKey(path)?.AppliesToRole(after.IsServer) is false)
             return new(ChangeClass.NoEffect, $"only {(after.IsServer ? "clients" : "servers")} use it");

@@ -24,6 +24,9 @@ internal sealed record TuningKey(string Key, (double Min, double Max)? Range)
     /// <param name="value">Null if the key is removed.</param>
     public bool IsHarmless(Value? value)
     {
+        // Only supervisor knows what an expression such as %(ENV_X)s expands to, so `lint` can't check it.
+        if (value?.Texts().Any(text => text.Contains("%(", StringComparison.Ordinal)) is true)
+            return false;
         if (Range is not { } range || value is null)
             return true;
         var number = value is ScalarValue scalar ? ParseNumber(scalar.Text) : null;

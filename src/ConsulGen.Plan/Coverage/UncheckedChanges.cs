@@ -20,6 +20,8 @@ internal sealed class UncheckedChanges(Compilation? old, Compilation next, Topol
     private const string UnknownHosts =
         "No earlier inventory shows what runs today. Compare it with `consulgen apply --check --diff`.";
 
+    private const string CannotJudge = "The plan can't judge all that this change can do.";
+
     private static readonly ILookup<string, RiskRule> Judges = RiskCatalog
         .Rules.SelectMany(rule => rule.JudgedKeys, (rule, key) => (Key: key, Rule: rule))
         .ToLookup(judge => judge.Key, judge => judge.Rule);
@@ -99,6 +101,9 @@ internal sealed class UncheckedChanges(Compilation? old, Compilation next, Topol
             ["config_entries", ..] =>
                 "ConsulGen checks that Consul accepts this entry, but not all that it does to your traffic.",
             ["consul", "version"] => $"ConsulGen knows no version after Consul {ConsulVersion.Newest}.",
+            ["consul", "group" or "user"] when difference.NewHost is Agent agent =>
+                AccountChange.FindUnknown(difference.OldHost as Agent, agent) ?? CannotJudge,
+            ["environment", ..] => "ConsulGen can't tell what this variable does to the agent and its scripts.",
             ["files", ..] => "ConsulGen can't tell what your own file does.",
             ["firewall" or "networks"] or ["prometheus", "address"] =>
                 "The firewalls let in a public or a wider network, and the inventory doesn't show who is in it.",
@@ -113,7 +118,7 @@ internal sealed class UncheckedChanges(Compilation? old, Compilation next, Topol
                 "It has run only in another group. Check that these hosts have the application and its scripts.",
             ["services", "tags"] => "A proxy takes its routes from these tags, and ConsulGen doesn't read them.",
             ["templates", ..] => "ConsulGen can't tell what your own template does.",
-            _ => "The plan can't judge all that this change can do.",
+            _ => CannotJudge,
         };
 
     private string ExplainKey(Difference difference)

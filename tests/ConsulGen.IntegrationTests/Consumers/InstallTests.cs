@@ -9,6 +9,15 @@ public class InstallTests
         install() { "$1/install.sh" apply "${@:2}" "$1/hosts/dc1/server1" 2>&1; } # BUNDLE [OPTION...]
         run() { "$2/install.sh" "$1" "${@:3}" "$2/hosts/dc1/server1" 2>&1; } # SUBCOMMAND BUNDLE [OPTION...]
         process() { systemctl show -p MainPID --value consul; }
+        start_supervisor() {
+            mkdir -p /etc/supervisor/conf.d
+            printf '%s\n' '[unix_http_server]' file=/run/supervisor.sock '[supervisord]' logfile=/run/supervisord.log \
+                '[rpcinterface:supervisor]' \
+                'supervisor.rpcinterface_factory = supervisor.rpcinterface:make_main_rpcinterface' \
+                '[supervisorctl]' serverurl=unix:///run/supervisor.sock \
+                '[include]' 'files=/etc/supervisor/conf.d/*.conf' >/etc/supervisord.conf
+            supervisord -c /etc/supervisord.conf
+        }
 
         """;
 
@@ -219,7 +228,8 @@ public class InstallTests
             Functions + TestScript.Read("install/supervisor.sh"),
             ("good", Inventory(version, "supervisor", SystemdMachine.Address)),
             ("debug", Inventory(version, "supervisor", SystemdMachine.Address, ", log_level: DEBUG")),
-            ("unreachable", Inventory(version, "supervisor", SystemdMachine.Address, ", client_addr: 10.79.0.99"))
+            ("unreachable", Inventory(version, "supervisor", SystemdMachine.Address, ", client_addr: 10.79.0.99")),
+            ("rejected", Inventory(version, "supervisor", SystemdMachine.Address) + "\nsupervisor: { umask: wide }")
         );
 
         Assert.Equal(
@@ -227,6 +237,10 @@ public class InstallTests
             server1: 2 files changed, consul started
             server1: nothing to do
             server1: 1 file changed, consul reloaded
+            supervisor rejects its new configuration
+            the old files are back
+            the same process
+            No config updates to processes
             the old files are back
             server1: nothing to do
             consul
@@ -234,6 +248,43 @@ public class InstallTests
             """,
             said
         );
+    }
+
+    [ConditionalTheory(Needs.Systemd, "supervisord")]
+    [ConsulSince("1.7.3", "systemd")]
+    [ConsulSince("1.7.3", "supervisor")]
+    public void the_agent_gets_each_variable_unchanged_unless_lint_refuses_it(string version, string manager)
+    {
+        string[] values =
+        [
+            "", " a b ", "localhost,127.0.0.1", "netdns=go", "%C3%A9", "me%40b", "%(here)s", "%%", "$HOME", "${HOME}",
+            @"C:\new\", "say 'hi' now", "say 'hi'", "say \"hi\" now", "a\"b'c", "a ;b", "a #b", "a;b#c", "é€😀",
+            .. EdgeCaseStrings.Lines(200),
+        ];
+        var start = Inventory(version, manager, SystemdMachine.Address) + "\nenvironment:\n";
+        var all = values.Select((value, i) => (Name: $"ODD_{i}", Value: value)).ToList();
+        var accepted = all.FindAll(variable => !Inputs.Compile(start + Write(variable)).HasErrors);
+        const string Story = """
+            start_supervisor
+            install good >/dev/null
+            grep -z ^ODD_ "/proc/$(pgrep -x consul)/environ" | base64
+            """;
+
+        var said = SystemdMachine.Tell(
+            version,
+            Functions + Story,
+            ("good", start + string.Concat(accepted.Select(Write)))
+        );
+
+        var received = Encoding.UTF8.GetString(Convert.FromBase64String(said)).TrimEnd('\0').Split('\0');
+        Assert.Equal(
+            accepted.Select(variable => $"{variable.Name}={variable.Value}").Order(StringComparer.Ordinal),
+            received.Order(StringComparer.Ordinal)
+        );
+        Assert.InRange(accepted.Count, all.Count / 2, all.Count);
+
+        static string Write((string Name, string Value) variable) =>
+            $"  {variable.Name}: {JsonWriter.Quote(variable.Value.Replace("${", "$${", StringComparison.Ordinal))}\n";
     }
 
     /// <summary>The old package is gone, so only the operator can bring the server back.</summary>
@@ -289,6 +340,33 @@ public class InstallTests
             1 name, 0 table, 0 links, 0 debug
             server1: nothing to roll back
             server1: nothing to do
+
+            """,
+            said
+        );
+    }
+
+    [ConditionalTheory(Needs.Systemd, "dnsmasq")]
+    [ConsulSince("1.7.3")]
+    public void a_rollback_starts_the_resolver_again_or_says_that_it_is_stopped(string version)
+    {
+        var plain = Inventory(version, "systemd", SystemdMachine.Address);
+        var said = SystemdMachine.Tell(
+            version,
+            Functions + TestScript.Read("install/stopped-resolver.sh"),
+            ("plain", plain),
+            ("dnsmasq", plain + "\ndns_forward: dnsmasq")
+        );
+
+        Assert.Equal(
+            """
+            the old files are back
+            active
+            the rollback is incomplete: dnsmasq.service ran before, and is stopped now
+            failed
+            dnsmasq would not start again, because python3 has port 53 of 10.89.0.1
+            after a reboot, dnsmasq misses podman1
+            server1: 1 file changed
 
             """,
             said

@@ -294,14 +294,24 @@ public sealed class LiveDeployTests(ITestOutputHelper log)
     public void the_hosts_of_other_installers_are_taken_over_and_given_back(string version) =>
         Run("installers", version, $"VERSION={version}", inventoryName: "installers");
 
-    /// <summary>It builds the root file systems in <c>LAB_ROOTS</c>, unless they are there.</summary>
+    [ConditionalTheory(Needs.Lab, "unbound", "firewalld", "ufw", "supervisord")]
+    [ConsulSince("1.21.4")]
+    public void the_other_programs_of_a_host_notice_nothing(string version) =>
+        Run("neighbors", version, inventoryName: "neighbors");
+
+    [ConditionalTheory(Needs.Lab, "mmdebstrap", "micromamba", "unbound", "firewalld", "dig", "jq")]
+    [ConsulSince("1.21.4")]
+    public void the_recipe_for_containers_works(string version)
+    {
+        var roots = ("LAB_ROOTS", MakeRoots("containers"));
+        log.WriteLine(Lab.RunScenario("containers", version, name: "containers", environment: roots));
+    }
+
     [ConditionalTheory(Needs.Lab, "mmdebstrap", "micromamba")]
     [ConsulSince("1.21.4")]
     public void a_cluster_with_hosts_of_four_systems_works(string version)
     {
-        var roots = Environment.GetEnvironmentVariable("LAB_ROOTS") ?? Repository.PathOf("artifacts/roots");
-        var built = Support.Run.Program("bash", [Repository.PathOf("tests/lab/make-roots.sh"), roots], minutes: 30);
-        Assert.True(built.ExitCode == 0, built.Error);
+        var roots = MakeRoots("debian11", "debian13", "rust", "rhel8");
         const string Systems = "server1=debian11 server2=rust server3=rhel8 web1=debian13 web2=rust web3=rhel8";
         (string, string)[] environment = [("LAB_ROOTS", roots), ("LAB_SYSTEMS", Systems + " lb1=rhel8")];
         log.WriteLine(Lab.RunScenario("systems", version, name: "systems", environment: environment));
@@ -332,6 +342,16 @@ public sealed class LiveDeployTests(ITestOutputHelper log)
         var built = Support.Run.Program("bash", [Repository.PathOf("tests/lab/xds-client/install"), directory]);
         Assert.True(built.ExitCode == 0, built.Error);
         return directory;
+    }
+
+    /// <summary>Builds root file systems in <c>LAB_ROOTS</c>, unless they are there. Returns that directory.</summary>
+    private static string MakeRoots(params string[] names)
+    {
+        var roots = Environment.GetEnvironmentVariable("LAB_ROOTS") ?? Repository.PathOf("artifacts/roots");
+        var script = Repository.PathOf("tests/lab/make-roots.sh");
+        var built = Support.Run.Program("bash", [script, roots, .. names], minutes: 30);
+        Assert.True(built.ExitCode == 0, built.Error);
+        return roots;
     }
 
     private void Run(string scenario, string version, string variables = "", string inventoryName = "prod") =>

@@ -200,7 +200,7 @@ public class ImportProblemTests
             )
         );
         Has("doesn't have this ExecStartPre", result.Inventory);
-        Has("After: \"network-online.target vpn.service\"", result.Inventory);
+        Has("After: vpn.service", result.Inventory);
         Has("ExecStartPre is \"/bin/up\"", result.Differences);
         Has("reads /etc/b, but the inventory has the files in /etc/consul.d", result.Todos);
     }

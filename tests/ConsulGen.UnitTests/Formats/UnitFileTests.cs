@@ -52,6 +52,7 @@ public class UnitFileTests
         Assert.Equal(
             """
             [Service]
+            Environment=A=1
             Environment=B=%i
             Environment=C="$x y"
             LimitNOFILE=131072

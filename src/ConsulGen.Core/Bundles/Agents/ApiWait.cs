@@ -9,7 +9,6 @@ namespace ConsulGen.Core.Bundles;
 /// </summary>
 internal static class ApiWait
 {
-    private const string Directive = "ExecStartPost";
     private const double MaxSeconds = 30;
     private const string Loop = """while [ -e /proc/$$MAINPID ] && [ -z "$$(ss -Hln "$$@")" ]; do sleep 0.1; done""";
 
@@ -23,24 +22,6 @@ internal static class ApiWait
         var listener = api.Socket is { } path ? $"--unix src {Systemd.Argument(path)}" : $"--tcp sport :{api.Port}";
         var seconds = FindLimit(agent).ToString(CultureInfo.InvariantCulture);
         return $"-/usr/bin/timeout {seconds} /bin/sh -c '{Loop}' sh {listener}";
-    }
-
-    /// <summary>
-    /// Returns the inventory's directives. If they set <c>ExecStartPost</c>, which would replace the wait, the wait is
-    /// inserted as the first command.
-    /// </summary>
-    public static MapValue AddToOverrides(Agent agent)
-    {
-        if (agent.Systemd.Map("Service").Find(Directive) is not { } entry || CreateCommand(agent) is not { } wait)
-            return agent.Systemd;
-        var own = OverrideValues.Read(entry);
-        if (own.IsEmpty)
-            return agent.Systemd;
-        var service = Replace(agent.Systemd.Map("Service"), Directive, ListValue.From([wait, .. own]));
-        return Replace(agent.Systemd, "Service", service);
-
-        static MapValue Replace(MapValue map, string key, Value value) =>
-            MapValue.Derived(map.Entries.Select(e => (e.Key, e.Key == key ? value : e.Value)));
     }
 
     /// <summary>

@@ -23,6 +23,8 @@ internal sealed class SupervisorEmitter : IAgentEmitter
         );
         var program = templates.Render("supervisor.conf", Supervisor.Value, model);
         program = Supervisor.Override(program, agent.Supervisor.Without("conf_dir"));
+        var variables = agent.Variables.Select(variable => Supervisor.Assignment(variable.Name, variable.Text));
+        program = Supervisor.AddVariables(program, [.. variables]);
         return [HostFile.CreateUnit(agent.SupervisorFile, program)];
     }
 }

@@ -16,7 +16,8 @@ internal sealed class SystemdEmitter : IAgentEmitter, ICachedEmitter
         if (!agent.Install.Systemd)
             return [];
         var unit = templates.Render("consul.service", Systemd.Argument, new SystemdModel(agent));
-        unit = Systemd.Override(unit, ApiWait.AddToOverrides(agent));
+        unit = Systemd.Override(unit, agent.Systemd);
+        unit = AddVariables(unit, agent);
         // In some versions, a starting server asks its own API for its address before that API is up, and then skips
         // entries of its Raft log. Point such a server to the socket unit that answers in time.
         if (RaftReplay.IsProtected(agent))
@@ -24,12 +25,19 @@ internal sealed class SystemdEmitter : IAgentEmitter, ICachedEmitter
         var path = $"{agent.Install.UnitDir}/{agent.Install.Unit}.service";
         return [HostFile.CreateUnit(path, unit)];
     }
+
+    private static string AddVariables(string unit, Agent agent)
+    {
+        var assignments = agent.Variables.Select(variable => Systemd.Assignment(variable.Name, variable.Text)).ToList();
+        if (assignments.Count == 0)
+            return unit;
+        return Systemd.Override(unit, MapValue.Nest(["Service", "Environment"], ListValue.From(assignments)));
+    }
 }
 
 internal sealed class SystemdModel(Agent agent) : ITemplateModel
 {
     private const string Run = "/run/";
-    private const string TmpDir = "TMPDIR=";
     private const long StandardFileLimit = 65536;
 
     private static readonly string[] TempDirectories = ["/tmp", "/var/tmp"];
@@ -83,7 +91,7 @@ internal sealed class SystemdModel(Agent agent) : ITemplateModel
 
     public bool HasSandbox => agent.Install.HasSandbox;
 
-    public bool UsesHome => UsesPathBelow(HomeDirectories);
+    public bool UsesHome => UsesPathBelow(HomeDirectories) || AddsPathBelow(HomeDirectories);
 
     public bool UsesTmp => UsesPathBelow(TempDirectories);
 
@@ -91,24 +99,22 @@ internal sealed class SystemdModel(Agent agent) : ITemplateModel
     public bool HasPrivilegedPort => PortName.All.Any(name => agent.Ports[name.Name].Number is > 0 and < 1024);
 
     /// <summary>
-    /// The directories that the inventory's unit sets as TMPDIR, except /tmp and /var/tmp, which are always writable.
+    /// The directories that the inventory sets as TMPDIR, except /tmp and /var/tmp, which are always writable.
     /// Servers write each snapshot to TMPDIR first (hashicorp/consul issue 3997). Other programs can share the
     /// directory, so ConsulGen doesn't create it or change its owner.
     /// </summary>
-    public IEnumerable<string> TemporaryDirectories
-    {
-        get
-        {
-            var environment = agent.Systemd.Map("Service").Entries.Where(entry => entry.Key == "Environment");
-            var variables = environment.SelectMany(entry => OverrideValues.Read(entry)).SelectMany(SplitVariables);
-            var assignments = variables.Where(variable => variable.StartsWith(TmpDir, StringComparison.Ordinal));
-            var paths = assignments.Select(assignment => assignment[TmpDir.Length..].TrimEnd('/'));
-            return paths.Where(path => NamePatterns.IsAbsolutePath(path) && !TempDirectories.Contains(path));
+    public IEnumerable<string> TemporaryDirectories =>
+        from variable in AgentVariable.ListAll(agent)
+        where variable.Name == "TMPDIR"
+        let path = variable.Text.TrimEnd('/')
+        where NamePatterns.IsAbsolutePath(path) && !TempDirectories.Contains(path)
+        select path;
 
-            static string[] SplitVariables(string line) =>
-                line.Replace("\"", "", StringComparison.Ordinal).Split(' ', '\'');
-        }
-    }
+    /// <summary>Whether the inventory's <c>ReadWritePaths</c> has such a path. The sandbox would hide it.</summary>
+    private bool AddsPathBelow(string[] directories) =>
+        (agent.Systemd.At("Service", "ReadWritePaths")?.Texts() ?? [])
+            .SelectMany(Systemd.SplitWords)
+            .Any(path => Array.Exists(directories, top => StandardDirectories.IsBelow(path.TrimStart('-', '+'), top)));
 
     private bool UsesPathBelow(string[] directories) =>
         _readFiles

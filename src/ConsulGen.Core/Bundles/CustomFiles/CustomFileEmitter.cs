@@ -15,7 +15,7 @@ internal sealed class CustomFileEmitter : IHostEmitter
         select new HostFile(file.Path, new Content(custom.Text), file.Mode, file.Owner, file.Group)
         {
             Effect = IsReadByService(file.Path, host) ? FileEffect.Reload : FileEffect.None,
-            ExtraUnit = FindReader(file.Path, host),
+            ExtraUnit = FindReader(file.Path),
         };
 
     private static bool IsReadByService(string path, Host host) =>
@@ -23,10 +23,9 @@ internal sealed class CustomFileEmitter : IHostEmitter
             ? StandardDirectories.IsBelow(path, $"/etc/{balancer.Software}")
             : StandardDirectories.IsBelow(path, ((Agent)host).Install.ConfigDir);
 
-    private static ExtraUnit? FindReader(string path, Host host) =>
+    private static ExtraUnit? FindReader(string path) =>
         path.Split('/') switch
         {
-            [_, "etc", "firewalld", ..] when host.Firewall is not null => ExtraUnit.ForFirewall(host),
             [_, "etc", "sysctl.d", ..] => ExtraUnit.Sysctl,
             [_, "etc", "keepalived", "keepalived.conf"] => ExtraUnit.Keepalived,
             [_, "etc", "dnsmasq.d", ..] => ExtraUnit.Dnsmasq,

@@ -30,7 +30,8 @@ internal sealed class FirewallEmitter : IHostEmitter, ICachedEmitter
             unit.Name,
             unit.Unit,
             unit.Service ?? (tool == FirewallTool.Firewalld ? "firewalld" : "ufw"),
-            Describe(host).RulesFile
+            Describe(host).RulesFile,
+            unit.Script
         );
         var rules = topology.GetOrCreate(t => new FirewallRules(t)).Render(tool, hosts, model);
         yield return new HostFile(model.RulesFile, rules, tool == FirewallTool.Ufw ? "0755" : "0644")
@@ -44,6 +45,13 @@ internal sealed class FirewallEmitter : IHostEmitter, ICachedEmitter
             var watcher = ExtraUnit.ForFirewallWatcher(host);
             var watcherFile = Render($"{unit.UnitDir}/{watcher.Name}", "nftables-watch.service");
             yield return watcherFile with { ExtraUnit = watcher };
+        }
+
+        if (tool == FirewallTool.Firewalld)
+        {
+            var policy = new FirewalldScriptModel(Describe(host).Name);
+            var script = topology.TemplatesFor(hosts[0]).Render("firewalld.sh", Shell.Word, policy);
+            yield return new HostFile(unit.Script!, script, "0755");
         }
 
         if (host is Agent { Install.Systemd: true })
@@ -60,7 +68,7 @@ internal sealed class FirewallEmitter : IHostEmitter, ICachedEmitter
         return host.Firewall?.Tool switch
         {
             FirewallTool.Firewalld => (PolicyName(unit.Name), $"/etc/firewalld/policies/{PolicyName(unit.Name)}.xml"),
-            FirewallTool.Ufw => (unit.UfwMark, unit.UfwScript),
+            FirewallTool.Ufw => (unit.UfwMark, unit.Script!),
             _ => (unit.Name, unit.RulesFile),
         };
     }
@@ -73,8 +81,22 @@ internal sealed class FirewallEmitter : IHostEmitter, ICachedEmitter
 /// <param name="Name">See <see cref="FirewallUnit.Name"/>.</param>
 /// <param name="Unit">The service that the firewall protects.</param>
 /// <param name="Service">The service that loads the rules at boot.</param>
-internal sealed record FirewallUnitModel(string Hosts, string Name, string Unit, string Service, string RulesFile)
-    : ITemplateModel;
+/// <param name="Script">See <see cref="FirewallUnit.Script"/>.</param>
+internal sealed record FirewallUnitModel(
+    string Hosts,
+    string Name,
+    string Unit,
+    string Service,
+    string RulesFile,
+    string? Script
+) : ITemplateModel;
+
+/// <param name="Name">The name of the policy.</param>
+internal sealed record FirewalldScriptModel(string Name) : ITemplateModel
+{
+    /// <summary>A priority of rich rules from -32000 to -2001, which tells the agents of a machine apart.</summary>
+    public int Priority => -32000 + (Convert.ToInt32(new Content(Name).Hash[..6], 16) % 30000);
+}
 
 /// <summary>
 /// The firewall rules of a topology's hosts. They are long, because they contain the addresses of all agents, and

@@ -168,6 +168,7 @@ internal static class InstallConf
         Set(text, "firewall", tool.ToString().ToLowerInvariant());
         Set(text, "firewall_name", firewall.Name);
         Set(text, "firewall_rules", firewall.RulesFile);
+        Set(text, "firewall_script", new FirewallUnit(host).Script);
     }
 
     private static void Set(StringBuilder text, string name, string? value)
@@ -203,6 +204,8 @@ internal static class InstallConf
                 Set(Encryption, name, value);
             foreach (var (path, mode, owner, group) in AgentPaths.Directories(agent).Where(d => d.Mode.Length > 0))
                 Set(Directories, "directory", $"{mode} {owner} {group} {path}");
+            foreach (var path in AgentPaths.WrittenFiles(agent))
+                Set(Directories, "agent_file", path);
             RequiredFiles = [.. AgentFiles.RequiredFiles(agent).Select(f => f.Path)];
         }
 

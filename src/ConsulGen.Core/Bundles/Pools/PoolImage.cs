@@ -128,7 +128,8 @@ public sealed class PoolImage
         var directories =
             from directory in AgentPaths.Directories(_agent)
             where directory.Mode.Length > 0
-            select Describe(directory.Path, directory.Mode, directory.Owner, directory.Group);
+            let access = Describe(directory.Path, directory.Mode, directory.Owner, directory.Group)
+            select access.With("entries", ListValue.From(ListOwnEntries(directory.Path)));
         var pathsOfSecrets =
             from name in SecretsTemplate.For(_agent, _topology).Names
             where _agent.Secrets[name].Source == SecretSource.File
@@ -205,6 +206,20 @@ public sealed class PoolImage
         var start = Shell.Line(["systemctl", "restart", "--no-block", .. units]);
         document.Add(("runcmd", ListValue.From([$"{enable} && {start}"])));
         return "#cloud-config\n" + YamlWriter.Write(MapValue.InOrder(document), GeneratedComment.Text);
+    }
+
+    /// <summary>The names in a directory that are the agent's files or the image's, or lead to them.</summary>
+    private IEnumerable<string> ListOwnEntries(string directory)
+    {
+        string[] paths =
+        [
+            _agent.Install.Binary,
+            .. AgentPaths.WrittenFiles(_agent),
+            .. AgentPaths.Directories(_agent).Select(other => other.Path),
+            .. _agent.CustomFiles.Select(file => file.Path),
+        ];
+        var below = paths.Where(path => path != directory && StandardDirectories.IsBelow(path, directory));
+        return below.Select(path => path[directory.Length..].Split('/')[1]).Distinct();
     }
 
     private static MapValue Describe(string path, string mode, string user, string group, MapValue? secrets = null) =>

@@ -210,8 +210,32 @@ def create_directories(pool: Json) -> None:
     for directory in pool["directories"]:
         mode, owner, owning_group = directory["access"].split()
         os.makedirs(directory["path"], int(mode, 8), exist_ok=True)
-        # The agent's user can have put a link there.
-        os.lchown(directory["path"], pwd.getpwnam(owner).pw_uid, grp.getgrnam(owning_group).gr_gid)
+        if is_shared(pool, directory):
+            require_usable(pool, directory["path"])
+        else:
+            # The agent's user can have put a link there.
+            os.lchown(directory["path"], pwd.getpwnam(owner).pw_uid, grp.getgrnam(owning_group).gr_gid)
+
+
+def is_shared(pool: Json, directory: Json) -> bool:
+    """Whether other programs use one of the agent's directories, so that it must keep its owner."""
+    path, agent = Path(directory["path"]), pwd.getpwnam(pool["user"]).pw_uid
+    if path == Path(pool["machine_config"]).parent:
+        return False
+    own_names = {*directory["entries"], *CONSUL_DATA, "lost+found"}
+    others = [entry for entry in path.iterdir() if entry.name not in own_names]
+    # Root's files can be those of any program.
+    has_foreign_files = any(agent == 0 or entry.lstat().st_uid != agent for entry in others)
+    return has_foreign_files or path.lstat().st_uid not in (0, agent)
+
+
+def require_usable(pool: Json, path: str) -> None:
+    """Raises an error unless the agent can use a shared directory as it is."""
+    with act_as_agent(pool):
+        can_write = os.access(path, os.W_OK | os.X_OK, effective_ids=True)
+    # systemd gives a directory below /run to the agent, and deletes it when the agent stops.
+    if not can_write or path.startswith("/run/"):
+        raise RetryableError(f"Other programs use {path}. Give the agent a subdirectory, such as {path}/consul.")
 
 
 def read_address_and_interface(pool: Json) -> tuple[str, str]:

@@ -4,7 +4,7 @@ namespace ConsulGen.Core.Formats;
 /// Values in supervisor's files. Python reads them: it interpolates <c>%</c>, and cuts a value at <c>;</c> or <c>#</c>
 /// after a space, even within quotes.
 /// </summary>
-public static class Supervisor
+public static partial class Supervisor
 {
     private static readonly string[] Numbers =
     [
@@ -13,6 +13,8 @@ public static class Supervisor
         "priority",
         "startretries",
         "startsecs",
+        "stderr_logfile_backups",
+        "stdout_logfile_backups",
         "stopwaitsecs",
     ];
 
@@ -42,6 +44,38 @@ public static class Supervisor
             if (text[i] is ';' or '#' && char.IsWhiteSpace(text[i - 1]))
                 throw new FormatException("Remove the space before `;` or `#`, which begins a comment.");
         return text.Replace("%", "%%", StringComparison.Ordinal);
+    }
+
+    /// <summary>
+    /// One variable of the option <c>environment</c>. supervisor has no escapes there, and strips all quotes from both
+    /// ends of a value (datatypes.py, 4.2.5 and 4.3.0).
+    /// </summary>
+    /// <exception cref="FormatException">The value would not arrive unchanged.</exception>
+    public static string Assignment(string name, string value)
+    {
+        if (value.Trim('"', '\'') != value)
+            throw new FormatException("Remove the quotes at the start and the end of the value.");
+        var quote = value.Contains('"', StringComparison.Ordinal) ? '\'' : '"';
+        if (value.Contains(quote, StringComparison.Ordinal))
+            throw new FormatException("Use only one kind of quotes in the value.");
+        return Value($"{name}={quote}{value}{quote}");
+    }
+
+    /// <summary>
+    /// Adds variables to a file with one program. They join its line <c>environment</c>, because supervisor reads only
+    /// the last such line.
+    /// </summary>
+    /// <param name="assignments">Results of <see cref="Assignment"/>.</param>
+    public static string AddVariables(string program, IReadOnlyCollection<string> assignments)
+    {
+        const string Option = "environment";
+        if (assignments.Count == 0)
+            return program;
+        var lines = program.TrimEnd('\n').Split('\n').ToList();
+        var own = lines.FindLast(line => OverrideValues.KeyOf(line) == Option);
+        var start = own is null ? $"{Option}=" : own.TrimEnd(' ', ',') + ",";
+        OverrideValues.Replace(lines, Option, [start + string.Join(',', assignments)]);
+        return string.Join('\n', lines) + "\n";
     }
 
     /// <summary>
@@ -83,6 +117,8 @@ public static class Supervisor
         var isNumber = int.TryParse(value, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out _);
         if (Numbers.Contains(key) && !isNumber)
             throw new FormatException("Write a whole number.");
+        if (key.EndsWith("_maxbytes", StringComparison.Ordinal) && !ByteSize().IsMatch(value))
+            throw new FormatException("Write a whole number of bytes, or one with KB, MB or GB, such as `50MB`.");
         if (key == "process_name" && value.AsSpan().ContainsAny(' ', ':', '/'))
             throw new FormatException("Remove spaces, colons and slashes.");
         return value;
@@ -96,4 +132,7 @@ public static class Supervisor
             return key;
         throw new FormatException("Use only lower-case letters and `_` in the name, such as `startsecs`.");
     }
+
+    [GeneratedRegex(@"^ *[-+]?[0-9]+ *([kKmMgG][bB])?\z")]
+    private static partial Regex ByteSize();
 }

@@ -1,3 +1,5 @@
+using System.Collections.Frozen;
+
 namespace ConsulGen.Core.Formats;
 
 /// <summary>
@@ -6,9 +8,23 @@ namespace ConsulGen.Core.Formats;
 /// </summary>
 public static partial class Systemd
 {
+    /// <summary>The lists of paths, dependencies, variables and extra commands, to which the user adds.</summary>
+    private static readonly FrozenSet<string> AddedDirectives = (
+        "BindPaths BindReadOnlyPaths CacheDirectory ConfigurationDirectory ExecPaths InaccessiblePaths LogsDirectory "
+        + "NoExecPaths ReadOnlyPaths ReadWritePaths RuntimeDirectory StateDirectory TemporaryFileSystem "
+        + "After Also AssertFileNotEmpty Before BindsTo Conflicts OnFailure OnSuccess PartOf RequiredBy Requires "
+        + "RequiresMountsFor Requisite UpheldBy Upholds WantedBy Wants WantsMountsFor "
+        + "Environment EnvironmentFile ExecCondition ExecStartPost ExecStartPre ExecStopPost"
+    )
+        .Split(' ')
+        .ToFrozenSet();
+
     /// <summary>A word of <c>ExecStart=</c> after the program.</summary>
     public static string Argument(string argument) =>
         PlainWord.IsBare(argument) ? argument : Quoted(argument, dollar: "$$");
+
+    /// <summary>The value of <c>Environment=</c> that sets one variable. A dollar isn't special in it.</summary>
+    public static string Assignment(string name, string value) => Quoted($"{name}={value}", dollar: "$");
 
     /// <summary>The program in <c>ExecStart=</c>: an absolute path, in which a dollar isn't special.</summary>
     public static string Executable(string path)
@@ -62,8 +78,9 @@ public static partial class Systemd
     }
 
     /// <summary>
-    /// Applies the user's directives to a unit, by section and key. A text replaces all values of the key, a list gives
-    /// it several, an empty text writes <c>Key=</c>, and null removes the key or section.
+    /// Applies the user's directives to a unit, by section and key. Paths, dependencies, variables and extra commands
+    /// follow the unit's own, and other values replace them. A list gives a key several values, an empty text writes
+    /// <c>Key=</c>, and null removes the key or section.
     /// </summary>
     /// <exception cref="FormatException">A name or value would break the file.</exception>
     public static string Override(string unit, MapValue overrides)
@@ -85,7 +102,7 @@ public static partial class Systemd
                 sections.Remove(lines);
             else if (value is MapValue keys)
                 foreach (var entry in keys.Entries.OrderBy(e => e.Key, StringComparer.Ordinal))
-                    OverrideValues.Replace(lines, entry.Key, OverrideValues.Read(entry).Select(v => Set(entry.Key, v)));
+                    Apply(lines, entry);
             else
                 throw new FormatException($"Write directives below `{name}`.");
         }
@@ -93,8 +110,26 @@ public static partial class Systemd
         // Sections that have only their heading are left out.
         sections.RemoveAll(lines => lines is [var only] && (only == "" || only.StartsWith('[')));
         return string.Join("\n\n", sections.Select(lines => string.Join('\n', lines))) + "\n";
+    }
 
-        static string Set(string key, string text) => $"{Name(key)}={PreventLineContinuation(PlainWord.OneLine(text))}";
+    /// <summary>The words of a list, such as <c>Environment=</c>, without their quotes. Escapes stay.</summary>
+    public static IEnumerable<string> SplitWords(string value) =>
+        Word().Matches(value).Select(word => string.Concat(word.Groups["text"].Captures));
+
+    private static void Apply(List<string> lines, Entry directive)
+    {
+        var values = OverrideValues.Read(directive).Select(value => PreventLineContinuation(PlainWord.OneLine(value)));
+        var added = values.Select(value => $"{Name(directive.Key)}={value}").ToList();
+        if (!AddedDirectives.Contains(directive.Key) || directive.Value is ScalarValue { Kind: ScalarKind.Null })
+        {
+            OverrideValues.Replace(lines, directive.Key, added);
+            return;
+        }
+
+        var own = lines.FindAll(line => OverrideValues.KeyOf(line) == directive.Key);
+        // Leave out what only repeats the unit. After an empty value, which resets the list, each line counts.
+        var repeated = added.TakeWhile(own.Contains).Count();
+        OverrideValues.Replace(lines, directive.Key, [.. own, .. added.Skip(repeated)]);
     }
 
     private static string Name(string name) =>
@@ -107,6 +142,10 @@ public static partial class Systemd
 
     [GeneratedRegex(@"(?<!\\)\n")]
     private static partial Regex LineEnd();
+
+    /// <summary>Quoted and bare parts up to a space. A quote that isn't closed stays in the text.</summary>
+    [GeneratedRegex("""(?:"(?<text>(?:[^"\\]|\\.)*)"|'(?<text>(?:[^'\\]|\\.)*)'|(?<text>\\.|[^ ]))+""")]
+    private static partial Regex Word();
 
     private static string Quoted(string text, string dollar)
     {

@@ -149,10 +149,13 @@ public static class AgentCommands
             yield break;
         yield return command.Text;
         foreach (var line in others.OfType<ScalarValue>().Where(o => o.Text.Contains(' ', StringComparison.Ordinal)))
-            foreach (var part in line.Text.Split(Separators))
-                if (part.Split(Blanks, StringSplitOptions.RemoveEmptyEntries) is [var first, ..])
-                    yield return first;
+            foreach (var first in FromShellLine(line.Text))
+                yield return first;
     }
+
+    /// <summary>The first word of each command.</summary>
+    public static IEnumerable<string> FromShellLine(string line) =>
+        line.Split(Separators).SelectMany(part => part.Split(Blanks, StringSplitOptions.RemoveEmptyEntries).Take(1));
 
     /// <summary>All words of <c>args</c>, because the script can follow its interpreter.</summary>
     public static IEnumerable<string> WordsOf(MapValue check) =>

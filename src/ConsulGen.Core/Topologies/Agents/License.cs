@@ -1,5 +1,3 @@
-using ConsulGen.Core.Formats;
-
 namespace ConsulGen.Core.Topologies;
 
 /// <summary>
@@ -11,19 +9,8 @@ internal static class License
     /// <summary>
     /// Whether the agent can have a license. Any <c>EnvironmentFile</c> counts, because it can contain one.
     /// </summary>
-    public static bool IsConfigured(Agent agent)
-    {
-        if (agent.Config["license_path"] is not null)
-            return true;
-        if (agent.Install.Supervisor)
-            return IsIn(agent.Supervisor["environment"]);
-        var service = agent.Systemd.Map("Service");
-        return service["EnvironmentFile"] is not null || IsIn(service["Environment"]);
-    }
-
-    private static bool IsIn(Value? environment) =>
-        environment is not null
-        && environment.Leaves().Any(value =>
-            value is not ScalarValue words || words.Text.Contains("CONSUL_LICENSE", StringComparison.Ordinal)
-        );
+    public static bool IsConfigured(Agent agent) =>
+        agent.Config["license_path"] is not null
+        || AgentVariable.HasFile(agent)
+        || AgentVariable.ListAll(agent).Any(variable => variable.Name is "CONSUL_LICENSE" or "CONSUL_LICENSE_PATH");
 }

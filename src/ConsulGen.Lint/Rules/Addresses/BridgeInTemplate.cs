@@ -14,13 +14,11 @@ internal sealed class BridgeInTemplate : AgentRule
                 continue;
             if (ContainerBridge.FindInTemplate(value.Text) is not { } bridge || StartsAfter(bridge, agent))
                 continue;
-            var known = ContainerBridge.Defaults.FirstOrDefault(candidate => candidate.Interface == bridge);
-            var example = known is null ? "" : $", which is {known.Address} by default";
             report(
                 agent.SpanOf(value),
                 $"If the agent starts before `{bridge}` exists, it never listens there, because it evaluates the "
                     + $"template in `{key}` only once.",
-                $"Write the address of the bridge{example}. The agent then restarts until the bridge exists."
+                ContainerBridge.UseFixedAddress
             );
         }
     }

@@ -40,10 +40,16 @@ internal sealed class InvalidOverride() : LintRule(isConfigurable: false)
     {
         foreach (var entry in overrides.Entries)
         {
-            if (entry.Key != "conf_dir")
-                CheckWritable(entry, "supervisor", report, () => Supervisor.Override("", ToMap(entry)));
-            else
+            if (entry.Key == "conf_dir")
                 CheckConfDir(entry.Value, report);
+            else if (entry is { Key: "environment", Value.HoldsNull: false })
+                report(
+                    entry.KeySpan,
+                    "Variables don't belong below `supervisor`, where a missing quote stops all its programs.",
+                    "Move them to the inventory's key `environment`, such as `environment: { GOMAXPROCS: 4 }`."
+                );
+            else
+                CheckWritable(entry, "supervisor", report, () => Supervisor.Override("", ToMap(entry)));
         }
     }
 

@@ -24,7 +24,11 @@ internal sealed class MisspelledDirective : LintRule
             where directive.Key.All(char.IsAsciiLetterOrDigit)
             select (directive.Key, directive.KeySpan);
         foreach (var (name, span) in directives.Distinct())
-            if (!Known.Contains(name) && Suggestion.For(name, Known) is { } close && Suggestion.IsTypo(name, close))
+            if (!Known.Contains(name) && Suggestion.For(name, Known) is { } close && IsTypo(name, close))
                 report(span, $"`{name}` is not a directive, so systemd ignores it.", $"Did you mean `{close}`?");
     }
+
+    /// <summary>A wrong case counts as no edit, so that <c>LimitNoFile</c> is reported too.</summary>
+    private static bool IsTypo(string name, string directive) =>
+        Suggestion.IsTypo(name.ToUpperInvariant(), directive.ToUpperInvariant());
 }

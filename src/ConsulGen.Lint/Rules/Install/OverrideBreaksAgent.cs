@@ -21,6 +21,8 @@ internal sealed class OverrideBreaksAgent : LintRule
                 "systemd stops the agent after a timeout, because it waits for Consul to fork.",
             ("Type", "notify" or "notify-reload") when !LanJoins.HasJoinList(agent) =>
                 "systemd stops the agent after a timeout, because Consul reports that it is ready only after a join.",
+            ("ReadWritePaths", "null" or "") when ProtectsSystem(agent) =>
+                "The agent doesn't start, because the unit's sandbox makes its data directory read-only.",
             ("WatchdogSec", _) when value.AsSpan().ContainsAnyInRange('1', '9') =>
                 "systemd kills the agent again and again, because Consul doesn't answer its watchdog.",
             ("PrivateNetwork", "true" or "yes" or "on" or "1")
@@ -30,6 +32,9 @@ internal sealed class OverrideBreaksAgent : LintRule
                 "The agent doesn't start, because it needs `AF_NETLINK` to find its address.",
             _ => null,
         };
+
+    private static bool ProtectsSystem(Agent agent) =>
+        agent.Install.HasSandbox && (agent.Systemd.At("Service", "ProtectSystem")?.ToString() ?? "strict") == "strict";
 
     private static bool AllowsOnlyOtherFamilies(string families) =>
         families.StartsWith("AF_", StringComparison.Ordinal)

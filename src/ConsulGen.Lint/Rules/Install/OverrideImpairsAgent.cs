@@ -10,11 +10,22 @@ internal sealed class OverrideImpairsAgent : LintRule
     private static readonly ImmutableArray<string> TmpOverrides =
     [
         "BindPaths",
-        "Environment",
         "EnvironmentFile",
         "ReadWriteDirectories",
         "ReadWritePaths",
         "TemporaryFileSystem",
+    ];
+
+    private static readonly ImmutableArray<string> ClientVariables =
+    [
+        "CONSUL_CACERT",
+        "CONSUL_CAPATH",
+        "CONSUL_CLIENT_CERT",
+        "CONSUL_CLIENT_KEY",
+        "CONSUL_HTTP_AUTH",
+        "CONSUL_HTTP_SSL",
+        "CONSUL_HTTP_TOKEN",
+        "CONSUL_HTTP_TOKEN_FILE",
     ];
 
     public override void Check(Topology topology, Report report)
@@ -23,8 +34,8 @@ internal sealed class OverrideImpairsAgent : LintRule
             CheckUnit(agent, report);
         foreach (var agent in topology.DistinctConfigs)
             CheckStopSignal(agent, report);
-        foreach (var defined in topology.Definitions)
-            CheckProxy(defined, report);
+        foreach (var agent in topology.DistinctConfigs.Where(a => a.Watches.Any()))
+            CheckClientVariables(agent, report);
     }
 
     private static void CheckStopSignal(Agent agent, Report report)
@@ -65,32 +76,19 @@ internal sealed class OverrideImpairsAgent : LintRule
         var protection = service["ProtectSystem"]?.ToString() ?? (agent.Install.HasSandbox ? "strict" : "");
         return protection == "strict"
             && TmpOverrides.All(directive => service[directive] is null)
+            && AgentVariable.Find(agent, "TMPDIR") is null
             && !WritableDirectory.UsedBy(agent).Any(d => StandardDirectories.IsBelow(d.Path, "/tmp"));
     }
 
-    /// <remarks>agent/checks/check.go uses Go's proxy variables, which never apply to loopback addresses.</remarks>
-    private static void CheckProxy(AgentDefinitions defined, Report report)
+    /// <remarks>A watch uses Consul's API client, which reads these variables. Run with 1.7.3 and 1.22.7.</remarks>
+    private static void CheckClientVariables(Agent agent, Report report)
     {
-        var service = defined.Agent.Systemd.Map("Service");
-        if (service["Environment"] is not { } environment || service["EnvironmentFile"] is not null)
-            return;
-        var values = (environment as ListValue)?.Items ?? [environment];
-        var variables = string.Join(' ', values.OfType<ScalarValue>().Select(v => v.Text.ToUpperInvariant()));
-        if (variables.Contains("NO_PROXY=", StringComparison.Ordinal))
-            return;
-        if (defined.Checks.Any(check => UsesProxy(check, variables)))
+        foreach (var variable in agent.Variables.Where(variable => ClientVariables.Contains(variable.Name)))
             report(
-                defined.Agent.SpanOf(environment),
-                "The agent sends its HTTP health checks to the proxy in `Environment`. They fail if the proxy can't "
-                    + "reach the services.",
-                "Add `NO_PROXY` with the addresses of the services, such as `NO_PROXY=10.0.0.0/8`."
+                agent.SpanOf(variable.Source),
+                $"`{variable.Name}` is for Consul's command line, but it also changes how the agent's watches connect. "
+                    + $"A wrong value stops them.",
+                "Remove it, and set it in the script that needs it. For a token, set the watch's `token`."
             );
-    }
-
-    private static bool UsesProxy(MapValue check, string variables)
-    {
-        if (!Uri.TryCreate(check.Text("http"), UriKind.Absolute, out var url) || url.IsLoopback)
-            return false;
-        return variables.Contains($"{url.Scheme.ToUpperInvariant()}_PROXY=", StringComparison.Ordinal);
     }
 }

@@ -58,6 +58,7 @@ internal sealed class PlaintextSecret : LintRule
 
     private static IEnumerable<(string Key, MapValue Map)> ListOverrides(Topology topology) =>
         [
+            .. topology.Agents.Select(agent => ("environment", agent.Settings.Map("environment"))),
             .. topology.Agents.Select(agent => ("systemd", agent.Systemd)),
             .. topology.Agents.Select(agent => ("supervisor", agent.Supervisor)),
             .. topology.Datacenters.SelectMany(d => d.LoadBalancers).Select(balancer => ("nginx", balancer.Nginx)),
@@ -97,6 +98,8 @@ internal sealed class PlaintextSecret : LintRule
                         + $"Git.",
                     where switch
                     {
+                        "environment" => "Put it into a file on the host, and name that in "
+                            + "`systemd.Service.EnvironmentFile`.",
                         "systemd" => "Use an `EnvironmentFile` on the host.",
                         "supervisor" or "nginx" => "Use a file on the host.",
                         _ =>

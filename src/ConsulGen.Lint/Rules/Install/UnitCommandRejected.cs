@@ -13,7 +13,7 @@ internal sealed class UnitCommandRejected : AgentRule
             return;
         var defaultsWork = !agent.Acl.DeniesByDefault && !agent.Ports.Http.IsOff;
         // The unit's variables can contain the token and the address.
-        var hasVariables = service["Environment"] is not null || service["EnvironmentFile"] is not null;
+        var hasVariables = AgentVariable.ListAll(agent).Any() || AgentVariable.HasFile(agent);
         if (defaultsWork || hasVariables)
             return;
         var callsConsul = reload.Text.Contains("consul reload", StringComparison.Ordinal);

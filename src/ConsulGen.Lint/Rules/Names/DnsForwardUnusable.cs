@@ -37,8 +37,20 @@ internal sealed class DnsForwardUnusable : LintRule
                         + $"empty.",
                     "Set a domain, such as `domain: consul`."
                 );
+            else if (forward.Resolver == DnsResolver.SystemdResolved && GuessesPrivateAddress(agent))
+                report(
+                    forward.Span,
+                    "The agent's next start fails, because it must guess its address, and this `dns_forward` adds a "
+                        + "second private one, 127.0.0.86.",
+                    "Set `advertise_addr: \"${address}\"` below `agent`."
+                );
         }
     }
+
+    /// <remarks>Run with Consul 1.22.7. Without <c>bind_addr</c>, an agent binds to 0.0.0.0.</remarks>
+    private static bool GuessesPrivateAddress(Agent agent) =>
+        (agent.Config.Text("bind_addr") ?? "0.0.0.0") == "0.0.0.0"
+        && string.IsNullOrEmpty(agent.Config.Text("advertise_addr"));
 
     /// <summary>
     /// dnsmasq listens on all addresses, unbound on loopback addresses, and systemd-resolved on 127.0.0.53.

@@ -51,6 +51,8 @@ internal sealed class PoolSettingUnsupported() : LintRule(isConfigurable: false,
             Reject(file, "secrets_file", "it also has a `secrets_command`");
         if (pool.FindStandIn(agent.Systemd) is { } directive)
             Reject(directive, "systemd", "systemd reads this directive before a machine has its values");
+        if (pool.FindStandIn(agent.Settings.Map("environment")) is { } variable)
+            Reject(variable, "environment", "systemd reads this variable before a machine has its values");
         if (pool.FindStandIn(pool.Source.Without("secrets_command")) is { } early)
             Reject(early, "${…}", "a machine reads this setting before it has its values");
         if (agent.DnsForward is { } resolver && DnsService.FromAgent(agent) is { Address: Pool.Address })

@@ -139,10 +139,13 @@ internal sealed class ProtectionRemoved : RiskRule
         ];
 
     /// <summary>
-    /// Leaves another backup path or command unjudged, because only the host knows what is behind it.
+    /// Leaves another backup path or command unjudged, because only the host knows what is behind it. The same goes for
+    /// another user that needs more than the files that ConsulGen installs.
     /// </summary>
     public override bool Judges(Difference difference, TopologyChange change)
     {
+        if (difference is { Key: "consul.group" or "consul.user", NewHost: Agent agent })
+            return AccountChange.FindUnknown(difference.OldHost as Agent, agent) is null;
         if (difference.Key == "backup.after")
             return difference.New is null;
         if (difference is { Key: "backup", OldHost: Agent { Backup: { } old }, NewHost: Agent { Backup: { } next } })

@@ -3,7 +3,7 @@ consul: { version: 1.21.4 }
 agent: { data_dir: /opt/consul }
 systemd:
   Unit: { Description: null, ConditionPathExists: /etc/consul.d }
-  Service: { LimitNOFILE: 131072, Environment: ["GOMAXPROCS=2", "X=%H"], PrivateTmp: null, MemoryMax: 2G, Nice: -5 }
+  Service: { LimitNOFILE: 131072, Environment: ["GOMAXPROCS=2", "X=%H"], PrivateDevices: null, MemoryMax: 2G, Nice: -5 }
   X-Ours: { Key: value }
 supervisor: { startsecs: 5, exitcodes: "0,2", stdout_logfile: "/var/log/%(program_name)s.log", stopwaitsecs: null }
 datacenters:

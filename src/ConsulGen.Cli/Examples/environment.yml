@@ -1,0 +1,9 @@
+consulgen: 1
+consul: { version: 1.21.4 }
+agent: { data_dir: /opt/consul }
+environment: { GOMAXPROCS: 4, GOMEMLIMIT: 2GiB }
+datacenters:
+  dc1:
+    servers:
+      hosts:
+        "server[1:3]": { address: "10.0.0.[1:3]" }
