@@ -13,6 +13,8 @@
 readonly CONSUL_DATA=(acl-tokens.json auto-config.json checkpoint-signature checks node-id proxy raft serf
     server_metadata.json services)
 
+stopped_dependents='' # the units that have stopped together with the old service
+
 # The action is start, reload, restart, or empty if only files change.
 apply_changes() {
     local action=$1 started_at=$SECONDS
@@ -31,6 +33,7 @@ apply_changes() {
         require_lock_after_writes "$interruption"
         disable_rollback_if_upgrading
         activate_new_files "$action" "$started_at"
+        start_stopped_dependents
     fi
     select_agent_api conf
     if [[ $has_service_manager ]]; then restart_stale_proxies; fi
@@ -81,8 +84,19 @@ stop_service_if_data_changes() {
     [[ $has_service_manager && $old_service_manager != nginx ]] || return 0 # nginx can serve other sites too.
     if is_service_moving || [[ $changes_owner || ${option[keyring]} == reset ]]; then
         require_lock_after_writes restart
+        stopped_dependents=$(list_running_dependents)
         with_old_service control_service disable &>/dev/null || true
     fi
+}
+
+# After a stop and a start, unlike after a restart, systemd leaves the units stopped that require the agent.
+# They can't start if the agent's unit has another name now. The plan warns about that.
+start_stopped_dependents() {
+    local name
+    [[ $old_service_manager/$old_service == "$service_manager/$service" ]] || return 0
+    for name in $stopped_dependents; do
+        systemctl start -- "$name" 2>/dev/null || fail_change "$(describe_unit_failure "$name")"
+    done
 }
 
 # Repairs, moves and hands over the agent's data, and deletes the keyrings and saved tokens that compare.sh has marked.
@@ -125,10 +139,7 @@ change_files() {
     local path dropped_units
     dropped_units=$(subtract_units "${installed[extra_unit]-}" "${conf[extra_unit]-}")
     stop_dedicated_units "$dropped_units"
-    # The rules of firewalld have the unit's name. Without a reload, those with the old name would stay.
-    if [[ ${installed[firewall]-}/${conf[firewall]-} == firewalld/firewalld && ${installed[unit]} != "$unit" ]]; then
-        unload_firewall
-    fi
+    if renames_firewall; then unload_firewall installed; fi
     for path in "${removed_files[@]}"; do
         remove_file_and_restore_original "$path"
     done

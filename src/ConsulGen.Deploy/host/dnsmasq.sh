@@ -11,7 +11,7 @@ readonly CONTAINER_BRIDGE='@(docker*|br-*|podman*|cni*|nomad)'
 readonly USE_FIXED_ADDRESS='Give containers an address on lo instead: see "Run beside containers" in docs/services.md.'
 
 # Prints the lines that choose dnsmasq's addresses, as they are after this run.
-list_dnsmasq_settings() {
+list_dnsmasq_options() {
     local path files=()
     for path in /etc/dnsmasq.conf /etc/dnsmasq.d/!(*~|*.dpkg-*|*.rpm*); do
         if [[ -f $path ]] && ! contains "$path" "${changed_files[@]}" "${removed_files[@]}"; then files+=("$path"); fi
@@ -50,9 +50,9 @@ read_interface_of() {
     echo "$name"
 }
 
-# Succeeds if the settings make dnsmasq serve this address of this interface.
+# Succeeds if these options make dnsmasq serve this address of this interface.
 dnsmasq_serves() {
-    local settings=$1 address=$2 interface=$3
+    local options=$1 address=$2 interface=$3
     local key values value is_restricted='' is_named=''
     [[ $interface ]] || return 1
     while IFS='=' read -r key values; do
@@ -65,7 +65,7 @@ dnsmasq_serves() {
                 listen-address) if [[ $address == "$value" ]]; then is_named=1; fi ;;
             esac
         done <<<"${values//,/$'\n'}"
-    done <<<"$settings"
+    done <<<"$options"
     [[ $is_named || ! $is_restricted ]]
 }
 
@@ -76,17 +76,17 @@ restarts_dnsmasq() {
 
 # Fails if dnsmasq runs now, and wouldn't start again because another program has port 53.
 refuse_dnsmasq_conflict() {
-    local settings current main_pid address pid program
+    local options current main_pid address pid program
     main_pid=$(systemctl show -p MainPID --value dnsmasq.service)
     [[ $main_pid != 0 ]] || return 0
-    settings=$(list_dnsmasq_settings)
+    options=$(list_dnsmasq_options)
     mapfile -t current < <(list_dnsmasq_addresses)
     # dnsmasq may use another port, and with bind-dynamic it skips an address that is taken.
-    [[ ${current[*]} && $settings != *bind-dynamic* ]] || return 0
+    [[ ${current[*]} && $options != *bind-dynamic* ]] || return 0
     while read -r address pid program; do
         if [[ $pid == "$main_pid" ]] || contains "$address" "${current[@]}"; then continue; fi
-        if [[ $settings == *bind-interfaces* ]]; then
-            dnsmasq_serves "$settings" "$address" "$(read_interface_of "$address")" || continue
+        if [[ $options == *bind-interfaces* ]]; then
+            dnsmasq_serves "$options" "$address" "$(read_interface_of "$address")" || continue
         elif contains 0.0.0.0 "${current[@]}"; then
             continue
         fi
@@ -98,12 +98,12 @@ other machines. If the host doesn't need dnsmasq, stop it."
 
 # Notes the bridges of containers on which dnsmasq answers today, but may not after a reboot.
 compare_dnsmasq_bridges() {
-    local settings interface address
-    settings=$(list_dnsmasq_settings)
-    [[ $settings == *bind-interfaces* && $(list_dnsmasq_addresses) == *0.0.0.0* ]] || return 0
+    local options interface address
+    options=$(list_dnsmasq_options)
+    [[ $options == *bind-interfaces* && $(list_dnsmasq_addresses) == *0.0.0.0* ]] || return 0
     while read -r _ interface _ address _; do
         # shellcheck disable=SC2053 # It is a pattern.
-        if [[ $interface == $CONTAINER_BRIDGE ]] && dnsmasq_serves "$settings" "${address%/*}" "$interface"; then
+        if [[ $interface == $CONTAINER_BRIDGE ]] && dnsmasq_serves "$options" "${address%/*}" "$interface"; then
             add_problem "after a reboot, dnsmasq misses $interface, so containers that ask ${address%/*} resolve no \
 name. $USE_FIXED_ADDRESS"
         fi

@@ -188,8 +188,8 @@ Name another directory in the inventory, or let all users pass through: chmod o+
 agent_has_access() {
     local operator=$1 directory=$2
     local owner groups names name gid
-    [[ $EUID == 0 && ${conf[user]} != root ]] || return 0
     get_agent_owner owner
+    [[ $EUID == 0 && ${owner%:*} != 0 ]] || return 0
     groups=${owner#*:}
     names=$(sed -n 's/^SupplementaryGroups=//p' "$host_dir/rootfs${conf[unit_file]-/}" 2>/dev/null) || true
     if [[ ! $root ]]; then names+=" $(id -Gn "${conf[user]}" 2>/dev/null)" || true; fi
@@ -197,7 +197,8 @@ agent_has_access() {
         read_account_id group "$name" gid
         if [[ $gid != 0 ]]; then groups+=,$gid; fi
     done
-    (cd "$root$directory" && setpriv --reuid "${owner%:*}" --regid "${owner#*:}" --groups "$groups" test "$operator" .)
+    local as_agent=(setpriv --reuid "${owner%:*}" --regid "${owner#*:}" --groups "$groups")
+    (cd "$root$directory" && "${as_agent[@]}" "$BASH" -c "test $operator .")
 }
 
 # Gives the agent's data and logs to its new owner. The agent must be stopped.

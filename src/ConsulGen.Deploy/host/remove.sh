@@ -34,7 +34,7 @@ remove_host() {
     if [[ $service_manager != nginx ]]; then stop_and_disable_service; fi # nginx can serve other sites too.
     remove_fences_except
     stop_dedicated_units "${installed[extra_unit]-}"
-    unload_firewall
+    unload_firewall installed
     while read -r _ path; do
         if [[ $path ]]; then remove_file_and_restore_original "$path"; fi
     done <<<"${installed[file]-}"

@@ -33,7 +33,7 @@ list_missing_requirements() {
 list_missing_programs() {
     local program package uid
     local -A packages=([diff]=diffutils [find]=findutils [flock]=util-linux [grep]=grep [sed]=sed [tar]=tar)
-    for program in cat chmod chown cksum cp cut install ln mkdir mktemp mv od readlink realpath rm rmdir sha256sum \
+    for program in cat chmod chown cksum cp cut id install ln mkdir mktemp mv od readlink realpath rm rmdir sha256sum \
         sleep sort stat sync tail tee timeout tr uniq; do
         packages[$program]=coreutils
     done
@@ -44,6 +44,7 @@ list_missing_programs() {
             if [[ $program ]]; then packages[$program]=$package; fi
         done <<<"${conf[program]-}"
     fi
+    if [[ ${conf[user]-root} != root && $EUID == 0 && -f $root/etc/passwd ]]; then packages[setpriv]=util-linux; fi
     # useradd and groupadd are required only while the agent's user doesn't exist, which gives the ID 0.
     if [[ ${conf[user]-root} != root && $EUID == 0 && -f $root/etc/passwd ]] && ! hash useradd groupadd; then
         read_account_id passwd "${conf[user]}" uid

@@ -121,6 +121,7 @@ stop_new_service_if_required() {
         control_service stop &>/dev/null || true
     fi
     stop_dedicated_units "${undo_notes[new_unit]-}"
+    if [[ ${undo_notes[firewall]-} ]]; then (unload_firewall undo_notes) || true; fi
 }
 
 restore_files_and_data() {
@@ -165,10 +166,11 @@ restore_extra_units() {
     reload_systemd
     for name in ${undo_notes[old_unit]-}; do
         if unit=${conf[unit]} start_extra_unit "$name"; then continue; fi
-        # restore_running_units tries the units again that keep running.
         if [[ $name == "${conf[unit]}-firewall.service" ]]; then
             warn "the rollback is incomplete: $(describe_unit_failure "$name")"
             status=1
+        elif [[ ${undo_notes[running_unit]-} != *"$name "* ]]; then # restore_running_units reports the others.
+            warn "$(describe_unit_failure "$name")"
         fi
     done
     return $status

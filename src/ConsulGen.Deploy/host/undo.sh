@@ -8,7 +8,8 @@
 #   admit, keyring             the options of the run
 #   new_file, new_directory, new_unit   each thing that the change adds, and a rollback removes
 #   old_unit                   each existing unit that the change restarts, and a rollback restarts again
-#   running_unit               "NAME STATE" for each other unit that ran before, with its state such as "enabled"
+#   running_unit               "NAME [STATE]" for each other unit that ran before, with a state such as "enabled"
+#   firewall, firewall_name, firewall_script   the new rules, if they have another name than the old ones
 #   owner                      the agent's UID:GID before the change
 #   new_owner, written_directory, own_directory, agent_file   what give_back_files needs, if the owner changes
 #   api, ca, cert, key, binary   how to reach the agent once it runs with the new files
@@ -18,8 +19,8 @@
 #   process (PID:START_TIME of the running service), root (the path prefix of an image),
 #   stale_units (the units to restart), changed_directories, changed_files, changes_owner, data_dir, has_saved_tokens,
 #   has_service_manager, healthy_before, interrupts_proxy, kind_of, old_data_dir, old_record_file, old_service,
-#   old_service_manager, previous_owner, record_file, removed_files, running_version, service, service_manager,
-#   state_dir, undo_archive, unit, wanted_paths, work_dir
+#   old_service_manager, planned_action, previous_owner, record_file, removed_files, running_version, service,
+#   service_manager, state_dir, undo_archive, unit, wanted_paths, work_dir
 # Globals set: changed_checks, has_saved_undo, holds_restart_lock
 
 declare -A undo_notes=() # what read_undo_notes has read
@@ -70,6 +71,11 @@ print_undo_notes() {
         if [[ $name && ${stale_units[$name]-} ]]; then echo "old_unit=$name"; fi
     done <<<"${installed[extra_unit]-}"
     if [[ $has_service_manager ]]; then print_setting running_unit "$(list_running_units)"; fi
+    if renames_firewall; then
+        for name in firewall firewall_name firewall_script; do
+            print_setting "$name" "${conf[$name]-}"
+        done
+    fi
     echo "owner=$previous_owner"
     if [[ $changes_owner ]]; then
         get_agent_owner owner
@@ -87,7 +93,7 @@ print_undo_notes() {
     done
 }
 
-# Prints "NAME STATE" for each of the other units that runs now, and that the change restarts or stops.
+# Prints each of the other units that runs now, and that the change restarts or stops. Our own have their state too.
 list_running_units() {
     local name kind
     while read -r name kind; do
@@ -97,6 +103,7 @@ list_running_units() {
             echo "$name $(systemctl is-enabled "$name")"
         fi
     done < <(printf '%s\n' "${conf[extra_unit]-}" "${installed[extra_unit]-}" | sort -u)
+    if [[ $planned_action == restart ]]; then list_running_dependents; fi
 }
 
 # With these notes, a later run with --restart-when-safe can roll back as carefully as this one.

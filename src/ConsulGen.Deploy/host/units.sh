@@ -6,8 +6,8 @@
 #   oneshot    The unit only applies its files, and doesn't stay active.
 #
 # Globals read: installed (the record of the last run), option (the command line),
-#   process (PID:START_TIME of the running service), root (the path prefix of an image), has_service_manager, service,
-#   service_manager, state_dir, unit
+#   process (PID:START_TIME of the running service), root (the path prefix of an image), has_service_manager,
+#   old_service, old_service_manager, service, service_manager, state_dir, unit
 # Globals set: conf (install.conf), stale_units (the units to restart), changed_files
 
 failed_unit='' # the unit that restart_shared_units couldn't start again
@@ -106,11 +106,18 @@ load_firewall() {
     sync_paths "$state_dir/$unit.firewall"
 }
 
-# Removes the loaded rules of the record's firewall. Call it before their files are removed.
-# With nftables, stopping the unit does that.
+# Succeeds if the host keeps its firewall, but the rules get another name, which follows from that of the unit.
+renames_firewall() {
+    [[ ${conf[firewall]-} && ${installed[firewall]-} == "${conf[firewall]}" && ${installed[unit]} != "$unit" ]]
+}
+
+# Usage: unload_firewall MAP
+# Removes the loaded rules that the map's keys firewall, firewall_name and firewall_script describe. Call it before
+# their files are removed. With nftables, stopping the unit does that.
 unload_firewall() {
-    local tool=${installed[firewall]} name=${installed[firewall_name]} script=${installed[firewall_script]-}
-    local rule
+    local -n firewall_settings=$1
+    local tool=${firewall_settings[firewall]} name=${firewall_settings[firewall_name]}
+    local rule script=${firewall_settings[firewall_script]-}
     [[ $has_service_manager ]] || return 0
     if [[ $tool == firewalld && -x $script ]] && systemctl is-active --quiet firewalld && ! is_firewalld_flushed; then
         "$script" unload >/dev/null || fail "firewalld doesn't delete the rules of $name"
@@ -184,10 +191,20 @@ restart_shared_units() {
     failed_unit=''
     [[ $has_service_manager ]] || return 0
     while read -r name kind; do
-        [[ $kind == shared ]] && systemctl is-active --quiet "$name" || continue
-        systemctl restart "$name" 2>/dev/null || failed_unit=$name
+        if [[ $kind == shared ]] && systemctl is-active --quiet "$name"; then
+            systemctl restart "$name" 2>/dev/null || failed_unit=$name
+        fi
     done <<<"$units"
     [[ ! $failed_unit ]]
+}
+
+# Prints the running units that systemd stops together with the agent, as with Requires=consul.service.
+list_running_dependents() {
+    local name
+    [[ $old_service_manager == systemd ]] || return 0
+    for name in $(systemctl show -p RequiredBy,BoundBy,ConsistsOf --value -- "$old_service.service"); do
+        if systemctl is-active --quiet -- "$name"; then echo "$name"; fi
+    done
 }
 
 # Adds to stale_units each unit that is disabled or stopped, and the firewall's unit if its loaded rules differ.

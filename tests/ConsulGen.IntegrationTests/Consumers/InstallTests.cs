@@ -266,7 +266,7 @@ public class InstallTests
         var accepted = all.FindAll(variable => !Inputs.Compile(start + Write(variable)).HasErrors);
         const string Story = """
             start_supervisor
-            install good >/dev/null
+            install good >log || { cat log && exit 1; }
             grep -z ^ODD_ "/proc/$(pgrep -x consul)/environ" | base64
             """;
 
@@ -366,7 +366,7 @@ public class InstallTests
             failed
             dnsmasq would not start again, because python3 has port 53 of 10.89.0.1
             after a reboot, dnsmasq misses podman1
-            server1: 1 file changed
+            active
 
             """,
             said

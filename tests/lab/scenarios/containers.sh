@@ -124,9 +124,11 @@ echo "firewalld $(on app2 'firewall-cmd --version')"
 
 change 'the recipe'
 for host in app1 app3; do
-    echo "{ $(print_row Docker) }" | on $host 'cat >/etc/docker/daemon.json && systemctl enable --now docker' &>"$output"
+    echo "{ $(print_row Docker) }" | on $host 'cat >/etc/docker/daemon.json'
+    on $host 'systemctl enable --now docker' &>"$output"
     # The lab's control groups can't limit the number of processes.
-    printf '%s\n' '[containers]' 'pids_limit = 0' "$(print_row Podman)" | on $host 'cat >/etc/containers/containers.conf'
+    printf '%s\n' '[containers]' 'pids_limit = 0' "$(print_row Podman)" |
+        on $host 'cat >/etc/containers/containers.conf'
     create_image $host docker
     create_image $host podman
     echo 'services: { probe: { image: "empty:1", volumes: ["/usr:/usr:ro"] } }' | on $host 'cat >compose.yml'

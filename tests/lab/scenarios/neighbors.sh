@@ -33,7 +33,11 @@ describe_neighbors() {
     on web2 'ufw show added | grep -v consulgen'
 }
 
+describe_rules() { on web1 'firewall-cmd --list-all-policies | sort' && on web2 'ufw show added | sort'; }
+
 check_neighbors() { describe_neighbors | diff "$HOME/neighbors" -; }
+
+check_dependents() { for host in server1 server2 server3 web1; do on $host 'systemctl is-active -q dependent'; done; }
 
 check_owner() { # USER PATH...: on each host, the agent and all these files have this user
     local host
@@ -61,7 +65,11 @@ describe_neighbors >"$HOME/neighbors"
 
 change 'the cluster starts as root'
 write_key before
-change 'root uses the directory of logs as it is' 's|^agent: {|& log_file: /data/logs/consul.log,|'
+printf '%s\n' '[Unit]' 'Requires=consul.service' '[Service]' 'ExecStart=/bin/sleep infinity' >"$HOME/dependent"
+for host in server1 server2 server3 web1; do
+    on $host 'cat >/etc/systemd/system/dependent.service && systemctl start dependent' <"$HOME/dependent"
+done
+change 'root uses the directory of logs as it is' 's|^agent: {|& log_file: /data/logs/consul.log, log_rotate_max_files: 3,|'
 check_neighbors
 
 title 'the user consul can use no directory of the neighbor'
@@ -74,6 +82,7 @@ cp "$INVENTORY" "$HOME/good.yml"
 edit 's/user: root/user: consul/' 's|^agent: {|& addresses: { dns: 127.0.0.1 10.9.9.9 },|'
 fails 'the old files are back' deploy
 check_owner root /opt/consul /data/logs/consul
+check_dependents
 cp "$HOME/good.yml" "$INVENTORY"
 
 change 'the user consul' 's/user: root/user: consul/'
@@ -93,6 +102,15 @@ cp "$HOME/good.yml" "$INVENTORY"
 
 change 'another data directory' 's|/opt/consul|/data/consul|'
 check_owner consul /data/consul
+check_dependents
+title 'another unit is rolled back'
+cp "$INVENTORY" "$HOME/good.yml"
+rules=$(describe_rules)
+edit 's/user: consul/&, unit: consul-agent/' 's|^agent: {|& addresses: { dns: 127.0.0.1 10.9.9.9 },|'
+for host in web1 web2; do fails 'the old files are back' deploy --limit $host; done
+[[ $(describe_rules) == "$rules" ]]
+cp "$HOME/good.yml" "$INVENTORY"
+
 change 'another user, group and unit' 's/user: consul/user: agent, group: agents, unit: consul-agent/'
 check_owner agent /data/consul /data/logs/consul
 on web1 '! firewall-cmd --list-all-policies | grep -o "priority=\"[-0-9]*\"" | sort -u | sed 1d | grep .'
@@ -104,6 +122,7 @@ changed_nothing
 title 'destroy'
 succeeds launch destroy --confirm prod
 on web1 '! firewall-cmd --list-all-policies | grep 8301'
+on web2 '! ufw show added | grep consulgen'
 sleep 4
 check_neighbors
 title 'done'

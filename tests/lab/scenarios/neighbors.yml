@@ -1,7 +1,7 @@
 consulgen: 1
 name: prod
 consul: { version: 1.21.4, user: root }
-agent: { data_dir: /opt/consul, disable_update_check: true, log_rotate_max_files: 3 }
+agent: { data_dir: /opt/consul, disable_update_check: true }
 gossip: {}
 dns_forward: unbound
 datacenters:

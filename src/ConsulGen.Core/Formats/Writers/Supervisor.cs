@@ -43,6 +43,9 @@ public static partial class Supervisor
         for (var i = 1; i < text.Length; i++)
             if (text[i] is ';' or '#' && char.IsWhiteSpace(text[i - 1]))
                 throw new FormatException("Remove the space before `;` or `#`, which begins a comment.");
+        // In an included file, supervisor replaces this text before it looks at escapes (options.py, expand_here).
+        if (text.Contains("%(here)s", StringComparison.Ordinal))
+            throw new FormatException("Remove `%(here)s`, which supervisor always replaces.");
         return text.Replace("%", "%%", StringComparison.Ordinal);
     }
 

@@ -14,6 +14,13 @@ internal sealed partial class InvalidVariable() : LintRule(isConfigurable: false
         {
             foreach (var variable in agent.Variables)
                 CheckWritable(agent, variable, report);
+            // The schema check can't see what a placeholder expands to.
+            foreach (var entry in agent.Settings.Map("environment").Entries.Where(e => e.Value is not ScalarValue))
+                report(
+                    entry.KeySpan.SpanOr(agent),
+                    $"The value of `{entry.Key.Truncate()}` is a list or a mapping, but a variable must be a text.",
+                    "Use a placeholder that stands for one text or number."
+                );
             // Go has read this variable since 1.19 (runtime/string.go, parseByteCount).
             if (AgentVariable.Find(agent, "GOMEMLIMIT") is { } limit && !MemoryLimit().IsMatch(limit.Text))
                 report(

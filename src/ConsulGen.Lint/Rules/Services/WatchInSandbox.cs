@@ -14,7 +14,7 @@ internal sealed class WatchInSandbox : LintRule
                         agent.SpanOf(handler),
                         "This handler runs in the sandbox of Consul's systemd unit. It can't use `sudo`, or write "
                             + "outside of Consul's directories.",
-                        "To let it write, set `systemd.Service.ProtectSystem: true`. For `sudo`, set "
+                        "To let it write, add its directories to `systemd.Service.ReadWritePaths`. For `sudo`, set "
                             + "`consul.sandbox: false`, or run `consul watch` as a service of its own."
                     );
     }

@@ -33,4 +33,5 @@ rm /etc/dnsmasq.d/own.conf
 systemctl restart dnsmasq
 run check dnsmasq | grep -o 'after a reboot, dnsmasq misses podman1' || :
 systemctl reset-failed dnsmasq
-install dnsmasq | tail -n 1
+install dnsmasq >/dev/null
+systemctl is-active dnsmasq
