@@ -1,3 +1,4 @@
+using System.Buffers;
 using ConsulGen.Core.Formats;
 
 namespace ConsulGen.Core.Inventories;
@@ -5,6 +6,8 @@ namespace ConsulGen.Core.Inventories;
 /// <summary>Helps with keys that take a program and its arguments as a list, which no shell splits.</summary>
 public static class CommandArguments
 {
+    private static readonly SearchValues<char> ShellCharacters = SearchValues.Create("|&;<>()$`\\\"'*~\n");
+
     /// <summary>Whether the key of the inventory or the agent takes such a list.</summary>
     internal static bool IsKey(string? key) =>
         key is "args" or "after" or "command" or "secrets_command" or "values_command" or "start" or "stop" or "pid"
@@ -32,7 +35,7 @@ public static class CommandArguments
         // A placeholder of ours is no variable of the shell.
         var text = line.Replace("${", "", StringComparison.Ordinal).Trim();
         var setsVariable = text.Split(' ')[0].Contains('=', StringComparison.Ordinal);
-        var needsShell = setsVariable || text.AsSpan().ContainsAny("|&;<>()$`\\\"'*~\n");
+        var needsShell = setsVariable || text.AsSpan().ContainsAny(ShellCharacters);
         string[] words = needsShell
             ? ["/bin/sh", "-c", whole]
             : [.. line.Split((char[])[' ', '\t'], StringSplitOptions.RemoveEmptyEntries), .. rest];
