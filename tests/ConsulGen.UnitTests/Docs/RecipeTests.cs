@@ -29,6 +29,10 @@ public sealed partial class RecipeTests
         ["Run a command when a key changes"] = ("dc1/client1/rootfs/etc/consul.d/consul.json", "\"web/limit\""),
         ["Change one host's data directory"] = ($"dc1/client2/{Config}", "data_dir = \"/srv/consul\""),
         ["Set a systemd directive"] = ("dc1/node1/rootfs/etc/systemd/system/consul.service", "LimitNOFILE=131072"),
+        ["Set an environment variable, such as a proxy"] = (
+            "dc1/node1/rootfs/etc/systemd/system/consul.service",
+            "Environment=\"NO_PROXY=10.0.0.0/8,.consul\""
+        ),
         ["Install your own file"] = ("dc1/node1/rootfs/etc/motd", "node1, server of dc1"),
         ["Send metrics to StatsD"] = ($"dc1/node1/{Config}", "statsd_address = \"127.0.0.1:8125\""),
         ["Write a log file"] = ("dc1/node1/rootfs/etc/systemd/system/consul.service", "/var/log/consul"),

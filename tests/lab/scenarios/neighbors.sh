@@ -69,7 +69,8 @@ printf '%s\n' '[Unit]' 'Requires=consul.service' '[Service]' 'ExecStart=/bin/sle
 for host in server1 server2 server3 web1; do
     on $host 'cat >/etc/systemd/system/dependent.service && systemctl start dependent' <"$HOME/dependent"
 done
-change 'root uses the directory of logs as it is' 's|^agent: {|& log_file: /data/logs/consul.log, log_rotate_max_files: 3,|'
+change 'root uses the directory of logs as it is' \
+    's|^agent: {|& log_file: /data/logs/consul.log, log_rotate_max_files: 3,|'
 check_neighbors
 
 title 'the user consul can use no directory of the neighbor'
