@@ -98,13 +98,14 @@ public sealed class InitFromAnsibleTests : IDisposable
     {
         _scratch.Write("ansible/" + file, hosts);
 
-        Assert.Contains(note, Consulgen(0, "init", "inventories/prod.yml", "--from", "ansible/" + file));
+        Assert.Contains(
+            note, Consulgen(0, "init", "inventories/prod.yml", "--from", "ansible/" + file), StringComparison.Ordinal);
 
         Assert.Equal(roles, DescribeRoles(Compile("inventories/prod.yml")));
         Consulgen(0, "build", "inventories/prod.yml");
         Consulgen(0, "check");
         var export = File.ReadAllText(_scratch["inventories/prod.hosts.json"]);
-        Assert.DoesNotContain("s3cr3t", export);
+        Assert.DoesNotContain("s3cr3t", export, StringComparison.Ordinal);
         Consulgen(0, "prepare", "inventories/prod.yml", "--new-cluster");
         Assert.Equal(export, File.ReadAllText(_scratch["inventories/prod.hosts.json"]));
     }
@@ -153,8 +154,10 @@ public sealed class InitFromAnsibleTests : IDisposable
     {
         _scratch.Write("hosts", UnusualNames);
 
-        Assert.Contains("--servers GROUP. Its groups are control (3 hosts), workers (1 host).", Refuse(2));
-        Assert.Contains("has no group `contrl`", Refuse(2, "--servers", "contrl"));
+        Assert.Contains(
+            "--servers GROUP. Its groups are control (3 hosts), workers (1 host).", Refuse(2),
+            StringComparison.Ordinal);
+        Assert.Contains("has no group `contrl`", Refuse(2, "--servers", "contrl"), StringComparison.Ordinal);
         Consulgen(0, "init", "--from", "hosts", "--servers", "control");
 
         Assert.Equal("dc1: m1 m2 m3 | w1", DescribeRoles(Compile("inventory.yml")));
@@ -173,7 +176,7 @@ public sealed class InitFromAnsibleTests : IDisposable
     {
         _scratch.Write("hosts", hosts);
 
-        Assert.Contains(message, Refuse(exitCode));
+        Assert.Contains(message, Refuse(exitCode), StringComparison.Ordinal);
     }
 
     [ConditionalFact(Needs.LinuxHost)]
@@ -181,7 +184,7 @@ public sealed class InitFromAnsibleTests : IDisposable
     {
         _scratch.Write("hosts", OneGroupWithRoles);
 
-        Assert.Contains("ansible-inventory is not installed", Refuse(1));
+        Assert.Contains("ansible-inventory is not installed", Refuse(1), StringComparison.Ordinal);
     }
 
     private static string DescribeRoles(Topology topology)

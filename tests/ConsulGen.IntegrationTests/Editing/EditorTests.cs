@@ -94,12 +94,13 @@ public sealed partial class EditorTests
         string[] directories = ["inventories", "src/ConsulGen.Cli/Examples", "src/ConsulGen.Cli/Presets"];
         var files = directories
             .SelectMany(path => Directory.GetFiles(Repository.PathOf(path), "*.yml", SearchOption.AllDirectories))
-            .Select(file => File.ReadAllText(file).Replace("@@@@@", $"{ConsulVersion.Recommended}"));
+            .Select(file => File.ReadAllText(file)
+                .Replace("@@@@@", $"{ConsulVersion.Recommended}", StringComparison.Ordinal));
         // The guides also have files of other tools, and the tutorial starts with a mistake.
         var blocks = DocPage
             .All.SelectMany(page => YamlBlock().Matches(DocPage.Text(page)))
             .Where(block => SchemaNode.At([block.Groups["key"].Value]) is not null)
-            .Select(block => block.Groups["text"].Value.Replace("prot:", "port:"))
+            .Select(block => block.Groups["text"].Value.Replace("prot:", "port:", StringComparison.Ordinal))
             .Where(text => !text.Contains("\njobs:\n", StringComparison.Ordinal))
             .ToList();
         List<string> texts = [.. ValidTexts, .. files, .. blocks];

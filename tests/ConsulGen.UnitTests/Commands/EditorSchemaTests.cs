@@ -28,11 +28,11 @@ public sealed class EditorSchemaTests : IDisposable
         _scratch.Write(Copy, OldSchema);
         Run("build", "cluster");
 
-        Assert.DoesNotContain("schema", Run("check", "cluster"));
+        Assert.DoesNotContain("schema", Run("check", "cluster"), StringComparison.Ordinal);
         Assert.Equal(OldSchema, File.ReadAllText(_scratch[Copy]));
-        Assert.Contains($"Updated {Copy}", Run("prepare", "cluster", "--new-cluster"));
+        Assert.Contains($"Updated {Copy}", Run("prepare", "cluster", "--new-cluster"), StringComparison.Ordinal);
         Assert.Equal(InventorySchema.FileText, File.ReadAllText(_scratch[Copy]));
-        Assert.DoesNotContain("schema", Run("prepare", "cluster"));
+        Assert.DoesNotContain("schema", Run("prepare", "cluster"), StringComparison.Ordinal);
     }
 
     [Fact]

@@ -124,7 +124,9 @@ public sealed class HostsFromTests : IDisposable
         var w2 = inventory.Topology!.Agents.Single(agent => agent.Name == "w2");
         Assert.Equal(("own", "1"), (w2.Zone, $"{w2.Vars()["a"]}"));
         Assert.False(inventory.HasErrors);
-        Assert.Contains("selects none", Assert.Single(inventory.Findings, f => f.Rule == "unused-trait").Help);
+        Assert.Contains(
+            "selects none", Assert.Single(inventory.Findings, f => f.Rule == "unused-trait").Help,
+            StringComparison.Ordinal);
     }
 
     [Theory]

@@ -26,8 +26,10 @@ public sealed class OwnershipTests : IDisposable
         {
             Succeed("init", $"{preset}/staging.yml", "--preset", preset);
             Succeed("init", preset, "--preset", preset);
-            Assert.DoesNotContain("\nname:", File.ReadAllText(_scratch[$"{preset}/staging.yml"]));
-            Assert.Contains("\nname: consul\n", File.ReadAllText(_scratch[$"{preset}/inventory.yml"]));
+            Assert.DoesNotContain(
+                "\nname:", File.ReadAllText(_scratch[$"{preset}/staging.yml"]), StringComparison.Ordinal);
+            Assert.Contains(
+                "\nname: consul\n", File.ReadAllText(_scratch[$"{preset}/inventory.yml"]), StringComparison.Ordinal);
         }
     }
 
@@ -62,7 +64,7 @@ public sealed class OwnershipTests : IDisposable
         Refuse(owner, "build", argument);
 
         var help = Refuse(owner, "prepare", argument, "--new-cluster");
-        Assert.Contains("set `name: staging`", help);
+        Assert.Contains("set `name: staging`", help, StringComparison.Ordinal);
         _scratch.Write(staging, Staging.Replace("name: consul", "name: staging", StringComparison.Ordinal));
         Succeed("prepare", argument, "--new-cluster");
 
@@ -124,7 +126,7 @@ public sealed class OwnershipTests : IDisposable
         var ran = CurrentDirectory.Run(_scratch["staging"], "prepare", "--new-cluster");
 
         Assert.Equal(1, ran.ExitCode);
-        Assert.Contains("belongs to ../prod/inventory.yml", ran.Error);
+        Assert.Contains("belongs to ../prod/inventory.yml", ran.Error, StringComparison.Ordinal);
     }
 
     [Theory]
@@ -158,10 +160,11 @@ public sealed class OwnershipTests : IDisposable
         Start("prod.yml");
         var other = Production.Replace("a1b2c3d4", "e5f6a7b8", StringComparison.Ordinal);
         _scratch.Write("staging.yml", other);
-        Assert.DoesNotContain("a1b2c3d4", Refuse("prod.yml", "prepare", "staging.yml"));
+        Assert.DoesNotContain("a1b2c3d4", Refuse("prod.yml", "prepare", "staging.yml"), StringComparison.Ordinal);
 
         _scratch.Write("prod.yml", other);
-        Assert.Contains("`id: a1b2c3d4`", Refuse("an earlier prod.yml", "prepare", "prod.yml"));
+        Assert.Contains(
+            "`id: a1b2c3d4`", Refuse("an earlier prod.yml", "prepare", "prod.yml"), StringComparison.Ordinal);
     }
 
     [Fact]
@@ -175,8 +178,10 @@ public sealed class OwnershipTests : IDisposable
         Succeed("prepare", "next.yml");
         _scratch.Write("old.yml", Production);
         _scratch.Write("prod.yml", Staging);
-        Assert.Contains("was made for other servers", Succeed("prepare", "prod.yml", "--new-cluster").Error);
-        Assert.DoesNotContain("warning", Succeed("prepare", "prod.yml").Error);
+        Assert.Contains(
+            "was made for other servers", Succeed("prepare", "prod.yml", "--new-cluster").Error,
+            StringComparison.Ordinal);
+        Assert.DoesNotContain("warning", Succeed("prepare", "prod.yml").Error, StringComparison.Ordinal);
 
         foreach (var file in (string[])["prod.yml", "old.yml", "next.yml"])
             File.Delete(_scratch[file]);
@@ -196,7 +201,7 @@ public sealed class OwnershipTests : IDisposable
 
         var ran = CurrentDirectory.Run(_scratch.Path, "prepare", "live.yml", "--new-cluster");
         Assert.Equal(1, ran.ExitCode);
-        Assert.Contains("add `name: prod`", ran.Error);
+        Assert.Contains("add `name: prod`", ran.Error, StringComparison.Ordinal);
         _scratch.Write("live.yml", "name: prod\n" + unnamed);
         Succeed("prepare", "live.yml");
         Assert.Equal(key, ShowKey("live.yml"));
@@ -214,10 +219,10 @@ public sealed class OwnershipTests : IDisposable
         _scratch.Write("staging.yml", Staging);
 
         Refuse("prod.yml", "secrets", "staging.yml");
-        Assert.DoesNotContain("warning", Succeed("prepare", "prod.yml").Error);
+        Assert.DoesNotContain("warning", Succeed("prepare", "prod.yml").Error, StringComparison.Ordinal);
 
         Assert.Equal(key, ShowKey("prod.yml"));
-        Assert.Contains("a1b2c3d4", File.ReadAllText(_scratch["secrets/consul/index.json"]));
+        Assert.Contains("a1b2c3d4", File.ReadAllText(_scratch["secrets/consul/index.json"]), StringComparison.Ordinal);
     }
 
     /// <returns>The gossip key.</returns>
@@ -243,8 +248,8 @@ public sealed class OwnershipTests : IDisposable
         var before = ReadFiles();
         var ran = CurrentDirectory.Run(_scratch.Path, args);
         Assert.Equal((1, ""), (ran.ExitCode, ran.Out));
-        Assert.Contains($"belongs to {owner}", ran.Error);
-        Assert.Contains(args[1], ran.Error);
+        Assert.Contains($"belongs to {owner}", ran.Error, StringComparison.Ordinal);
+        Assert.Contains(args[1], ran.Error, StringComparison.Ordinal);
         Assert.Equal(before, ReadFiles());
         return ran.Error;
     }

@@ -80,9 +80,10 @@ public sealed class HintTests
     [InlineData("args: [curl -f http://localhost/]", "[curl, \"-f\", \"http://localhost/\"]")]
     public void a_command_line_is_split(string guess, string arguments)
     {
-        var finding = Assert.Single(CompileCheck(guess).Findings, f => f.Help!.Contains("`args: "));
+        var finding = Assert.Single(
+            CompileCheck(guess).Findings, f => f.Help!.Contains("`args: ", StringComparison.Ordinal));
 
-        Assert.EndsWith($"`args: {arguments}`.", finding.Help);
+        Assert.EndsWith($"`args: {arguments}`.", finding.Help, StringComparison.Ordinal);
         Assert.Null(finding.Fix);
         Assert.Empty(CompileCheck("args: " + arguments).Findings);
     }
@@ -99,7 +100,9 @@ public sealed class HintTests
 
     [Fact]
     public void a_split_command_line_shows_no_secret() =>
-        Assert.DoesNotContain(CompileCheck("script: check --token s3cr3t-1").Findings, f => f.Help!.Contains("s3cr3t"));
+        Assert.DoesNotContain(
+            CompileCheck("script: check --token s3cr3t-1").Findings,
+            f => f.Help!.Contains("s3cr3t", StringComparison.Ordinal));
 
     [Theory]
     [InlineData("files/gossip.key", true)]
@@ -109,7 +112,7 @@ public sealed class HintTests
     public void only_what_can_be_a_secret_is_hidden(string file, bool isShown)
     {
         var findings = Compile(top: $"gossip: true\nsecrets: {{ gossip_key: {{ file: {file} }} }}").Findings;
-        Assert.Equal(isShown, Assert.Single(findings, IsError).Message.Contains(file));
+        Assert.Equal(isShown, Assert.Single(findings, IsError).Message.Contains(file, StringComparison.Ordinal));
     }
 
     /// <summary>Each command that a help names prints the keys.</summary>
@@ -122,11 +125,11 @@ public sealed class HintTests
 
     [Fact]
     public void inspect_takes_a_missing_file_for_a_host() =>
-        Assert.Contains("consulgen inspect --host web1", Tool.Run("inspect", "web1").Error);
+        Assert.Contains("consulgen inspect --host web1", Tool.Run("inspect", "web1").Error, StringComparison.Ordinal);
 
     private static void Follow(Compilation guess, string help, Compilation followed)
     {
-        Assert.Contains(help, Assert.Single(guess.Findings, IsError).Help);
+        Assert.Contains(help, Assert.Single(guess.Findings, IsError).Help, StringComparison.Ordinal);
         Assert.Empty(followed.Findings.Where(IsError).Select(Inputs.Show));
     }
 
