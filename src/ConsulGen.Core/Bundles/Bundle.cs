@@ -47,7 +47,12 @@ public sealed class Bundle(string name, int parts, Func<int, IReadOnlyList<Bundl
         ParallelWork.For(Parts, RenderPart, portion: 1 + (Parts / MaxBatches));
         paths.Sort(StringComparer.Ordinal);
         CheckUnique(paths);
-        var manifest = new Manifest(paths, hashes) { Inventory = Inventory, InventoryId = InventoryId, Servers = Servers };
+        var manifest = new Manifest(paths, hashes)
+        {
+            Inventory = Inventory,
+            InventoryId = InventoryId,
+            Servers = Servers,
+        };
         onFile(new BundleFile(Manifest.FileName, manifest.Write()));
         return paths;
 

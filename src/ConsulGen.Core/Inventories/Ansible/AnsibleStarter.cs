@@ -150,7 +150,7 @@ public sealed class AnsibleStarter
         }
     }
 
-    /// <summary>Prefers the variable of ansible-consul, unless fewer hosts have it than have an address for SSH.</summary>
+    /// <summary>Prefers the variable of ansible-consul, unless more hosts have an address for SSH.</summary>
     private string? ChooseAddressVariable(List<Entry> hosts)
     {
         var reachable = hosts.FindAll(host => _hosts.FindAddress(host, variable: null) is not null);
