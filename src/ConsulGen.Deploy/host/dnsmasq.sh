@@ -13,7 +13,11 @@ readonly USE_FIXED_ADDRESS='Give containers an address on lo instead: see "Run b
 # Prints the lines that choose dnsmasq's addresses, as they are after this run.
 list_dnsmasq_options() {
     local path files=()
-    for path in /etc/dnsmasq.conf /etc/dnsmasq.d/!(*~|*.dpkg-*|*.rpm*); do
+    for path in /etc/dnsmasq.conf /etc/dnsmasq.d/*; do
+        # dnsmasq skips the copies that editors and package managers leave.
+        case $path in
+            *~ | *.dpkg-* | *.rpm*) continue ;;
+        esac
         if [[ -f $path ]] && ! contains "$path" "${changed_files[@]}" "${removed_files[@]}"; then files+=("$path"); fi
     done
     for path in "${changed_files[@]}"; do

@@ -67,11 +67,11 @@ public class NamesConsumerTests
         Assert.InRange(int.Parse(ran.Out, System.Globalization.CultureInfo.InvariantCulture), 0, 150);
     }
 
-    /// <summary>Follows <c>docs/services.md</c>. Docker's bridge appears after unbound has started.</summary>
+    /// <summary>Follows <c>docs/services.md</c>. The addresses appear after unbound has started.</summary>
     [ConditionalTheory(Needs.Namespaces, "unbound", "unbound-checkconf", "dig")]
-    [InlineData("127.0.0.1")]
-    [InlineData("172.17.0.1")]
-    public void unbound_answers_the_host_and_its_containers(string address)
+    [InlineData("127.0.0.1", "127.0.0.1")]
+    [InlineData("172.17.0.1", "169.254.1.1")]
+    public void unbound_answers_the_host_and_its_containers(string client, string server)
     {
         using var directory = new ScratchDirectory();
 
@@ -87,11 +87,13 @@ public class NamesConsumerTests
                 for _ in {1..100}; do ss -Hlun | grep -q :53 && break; sleep 0.1; done
                 ip link add docker0 up type bridge
                 ip address add 172.17.0.1/16 dev docker0
-                dig +short -b "$3" "@$3" localhost
+                ip address add 169.254.1.1/32 dev lo
+                dig +short -b "$3" "@$4" localhost
                 """,
             directory["docker.conf"],
             Repository.PathOf("docs/services.md"),
-            address
+            client,
+            server
         );
 
         Assert.Equal("127.0.0.1\n", ran.Out);

@@ -364,6 +364,23 @@ public class ImportProblemTests
     }
 
     [Fact]
+    public void a_program_keeps_its_variables_except_secrets_and_expressions()
+    {
+        const string Program = """
+            [program:consul]
+            command=consul agent -server
+            environment=GOMAXPROCS=2,NOTE="a, 100%%",CONSUL_HTTP_TOKEN="s3cr3t-1",WHERE="%(here)s"
+            """;
+
+        var result = Import(("a.conf", Program));
+
+        Has("""environment: { GOMAXPROCS: "2", NOTE: "a, 100%" }""", result.Inventory);
+        Has("contains a secret", result.Todos);
+        Has("lacks the variable WHERE", result.Todos);
+        Assert.DoesNotContain("s3cr3t", result.Notes + result.Inventory + result.Differences, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void verify_knows_that_true_and_yes_are_the_same_in_a_unit()
     {
         var result = Import(("a.service", "[Service]\nUser=consul\nPrivateTmp=true\nExecStart=consul agent -server"));

@@ -143,7 +143,8 @@ public sealed class HelpTests : IDisposable
             !options.IsAssignableTo(typeof(LauncherOptions)) && options != typeof(AuditOptions)
         );
         var examples = ProgramUsage.FromOptions(offline).Commands.SelectMany(v => v.Examples);
-        foreach (var example in examples.Where(e => !Regex.IsMatch(e, "import --(api|hosts)")))
+        // InitFromAnsibleTests runs `init --from`, which needs Ansible.
+        foreach (var example in examples.Where(e => !Regex.IsMatch(e, "import --(api|hosts)|init .*--from")))
         {
             var words = example[example.IndexOf("consulgen ", StringComparison.Ordinal)..]
                 .Split('>')[0]
