@@ -122,12 +122,13 @@ public sealed class LiveObjectTests
         return output;
     }
 
-    /// <summary>The engine is another process, so it needs the token in the real environment.</summary>
+    /// <summary>Runs consulgen in the inventory's directory, so that each inventory has its own bundle.</summary>
+    /// <remarks>The engine is another process, so it needs the token in the real environment.</remarks>
     private static ProgramResult Start(LoopbackAgents agents, string token, params string[] arguments) =>
         Run.Program(
             Tool.Program[0],
             [.. Tool.Program.Skip(1), .. arguments],
-            directory: agents.Directory.Path,
+            directory: Path.GetDirectoryName(arguments.Single(argument => Path.GetExtension(argument) == ".yml")),
             environment: [("CONSUL_HTTP_ADDR", agents.AddressOf("s1") + ":8500"), ("CONSUL_HTTP_TOKEN", token)]
         );
 }

@@ -154,7 +154,12 @@ check_everything
 
 title 'a host is added, and no job restarts'
 on app1 "podman run --detach --name shop --stop-timeout 0 --network shop ${images[*]} sleep 9999" >"$output"
-echo '        app4: { address: 10.0.1.4, dns_forward: null, files: null }' >>"$INVENTORY"
+echo '        app4: { address: 10.0.1.4, firewall: firewalld, dns_forward: null, files: null }' >>"$INVENTORY"
+succeeds prepare
+# Without an active policy, the new host's firewalld needs a reload, which the run leaves to its owner.
+on app4 'systemctl start firewalld && firewall-cmd --policy allow-host-ipv6 --remove-ingress-zone ANY' >"$output"
+fails 'firewalld needs a reload' redeploy
+grep -o 'firewall-cmd --.*' "$output" | sed -n 1,3p | on app4 'bash -e'
 succeeds redeploy
 WITHIN=5 eventually job_works app2
 check_everything
@@ -182,4 +187,9 @@ edit '/app4:/d'
 succeeds redeploy --prune-all
 WITHIN=5 eventually job_works app2
 on app2 '! firewall-cmd --list-all-policies | grep 10.0.1.4'
+
+title 'destroy refuses to leave a host without its resolver'
+on app1 "podman run --detach --name last --stop-timeout 0 --network shop ${images[*]} sleep 9999" >"$output"
+fails 'dnsmasq would not start again' answer prod bash -c 'launch destroy'
+on app1 'getent hosts db.example.org. && systemctl is-active consul' >"$output"
 title 'done'
