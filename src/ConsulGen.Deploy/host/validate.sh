@@ -24,7 +24,8 @@ require_firewalld_policy() {
         fail "firewalld needs a reload for the policy $name. That deletes the rules that others have added at run time,
 such as those of containers. Nothing was changed. When the host can lose these rules, run:
   firewall-cmd --permanent --new-policy $name
-  firewall-cmd --permanent --policy $name --add-ingress-zone ANY --add-egress-zone HOST
+  firewall-cmd --permanent --policy $name --add-ingress-zone ANY
+  firewall-cmd --permanent --policy $name --add-egress-zone HOST
   firewall-cmd --reload"
 }
 

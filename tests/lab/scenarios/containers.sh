@@ -159,7 +159,7 @@ succeeds prepare
 # Without an active policy, the new host's firewalld needs a reload, which the run leaves to its owner.
 on app4 'systemctl start firewalld && firewall-cmd --policy allow-host-ipv6 --remove-ingress-zone ANY' >"$output"
 fails 'firewalld needs a reload' redeploy
-grep -o 'firewall-cmd --.*' "$output" | sed -n 1,3p | on app4 'bash -e'
+grep -o 'firewall-cmd --.*' "$output" | sed -n 1,4p | on app4 'bash -e'
 succeeds redeploy
 WITHIN=5 eventually job_works app2
 check_everything
