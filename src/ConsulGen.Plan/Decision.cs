@@ -61,10 +61,12 @@ public sealed record Decision(Verdict Verdict, string Cause = "")
             return new Decision(Verdict.Warning, "The inventory was deleted, but its cluster keeps running.");
         if (plan.Stages.FirstOrDefault(stage => stage.StopsWrites) is { } outage)
             return new(Verdict.Warning, $"Writes in {outage.Hosts[0].Datacenter} fail while a server is down.");
-        if (worst is not null)
+        if (worst is not null && IsLastingCause(worst))
             return FromRisk(Verdict.Warning, worst);
         if (plan.NewWarnings is [var warning, ..])
             return FromMessage(Verdict.Warning, warning.Message);
+        if (worst is not null)
+            return FromRisk(Verdict.Warning, worst);
 
         if (plan.Unchecked is [var first, .. var others])
         {
@@ -101,14 +103,17 @@ public sealed record Decision(Verdict Verdict, string Cause = "")
         risk.Severity == Severity.Error
         || (risk.Severity == Severity.Warning && RiskCatalog.All[risk.Rule].ManualTask is null);
 
+    /// <summary>Whether a risk can decide the verdict, and its harm stays after the deployment.</summary>
+    internal static bool IsLastingCause(Risk risk) => IsCause(risk) && !RiskCatalog.All[risk.Rule].EndsWithDeployment;
+
     /// <summary>
     /// Ranks risks by severity. Among errors, a broken cluster is worse than a broken look-up. Among warnings, the
-    /// worst one interrupts services and names its users.
+    /// worst one lasts, interrupts services, and names its users.
     /// </summary>
-    private static (Severity Severity, bool IsWide, bool NamesUsers) Rank(Risk risk)
+    private static (Severity Severity, bool Lasts, bool IsWide, bool NamesUsers) Rank(Risk risk)
     {
         var breaksCluster = risk.Users.IsEmpty;
         var isWide = risk.Severity == Severity.Error ? breaksCluster : RiskCatalog.All[risk.Rule].InterruptsServices;
-        return (risk.Severity, isWide, !risk.Users.IsEmpty);
+        return (risk.Severity, IsLastingCause(risk), isWide, !risk.Users.IsEmpty);
     }
 }

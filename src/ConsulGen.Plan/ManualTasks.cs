@@ -111,6 +111,7 @@ internal static class ManualTasks
             host.Update switch
             {
                 HostUpdate.Add => $"Build an image for {name}, put its secrets into your store, and start it.",
+                HostUpdate.Files => $"Update the security groups of {name}, because the ports in `pool.json` change.",
                 HostUpdate.Remove => $"Delete the machines of {name}. Without its token, they no longer report health.",
                 _ => $"Build a new image for {name}, and replace its machines. Wait for `consul-ready` on each new "
                     + "one, and run `consul-retire` on each old one.",
@@ -157,7 +158,7 @@ internal static class ManualTasks
             .ToHashSet();
         var tasks =
             from agent in change.Agents
-            where agent is { Old: not null, New: { IsDeployed: true, Apps.IsEmpty: false } }
+            where agent.New is { IsDeployed: true } && agent.Files.Any(file => file.Kind == FileKind.App)
             let old = change.OldOf(agent.Agent.Datacenter)
             let changed = AppFile.FindChanged(agent.Old!, old, agent.Agent, change.New).Where(f => f.Action != "none")
             from files in changed.GroupBy(f => f.App.Name)
@@ -199,17 +200,19 @@ internal static class ManualTasks
 
     private static IEnumerable<string> ForPrometheus(TopologyChange change)
     {
-        var old = PrometheusFiles(change.Old).ToList();
-        var next = PrometheusFiles(change.New).ToList();
-        var changed = next.Except(old).Select(f => $"`{f.Path}`").ToList();
+        var old = ListPrometheusFiles(change.Old);
+        var next = ListPrometheusFiles(change.New);
+        var changed = next.Except(old).Select(file => file.Path).ToList();
         if (old.Count > 0 && next.Count == 0)
             yield return "Remove the cluster's jobs and alerts from Prometheus.";
-        else if (changed.Count > 0 && NeedsNewCredentials(change))
-            yield return "Copy `prometheus/` and its secrets to Prometheus as the bundle's README shows, "
-                + "and reload it.";
         else if (changed.Count > 0)
-            yield return $"Copy {string.Join(", ", changed)} to Prometheus as the bundle's README shows, "
-                + "and reload it.";
+        {
+            List<string> parts = [.. changed.Select(path => $"`{path["prometheus/".Length..]}`")];
+            if (NeedsNewCredentials(change))
+                parts.Add("its secrets");
+            yield return $"Copy {Sentences.List(parts)} to Prometheus as the bundle's README shows, and reload it.";
+        }
+
         // A main file that several inventories share would go on loading the old rules.
         if (change is { Old.Monitoring: { Alerts: true, Cluster: var cluster }, New.Monitoring.Alerts: false })
             yield return $"Delete `rules/consul-{cluster}.rules.yml` on the Prometheus machine, and reload Prometheus.";
@@ -221,11 +224,11 @@ internal static class ManualTasks
         return PrometheusEmitter.ListCredentialFiles(change.New).Except(old).Any();
     }
 
-    private static IEnumerable<BundleFile> PrometheusFiles(Topology topology)
-    {
-        if (topology.Monitoring is null)
-            return [];
-        var files = BundleBuilder.ClusterFiles(topology);
-        return files.Where(file => file.Path.StartsWith("prometheus/", StringComparison.Ordinal));
-    }
+    /// <summary>The files that Prometheus reads: not the description of the alerts, and not their test.</summary>
+    private static List<BundleFile> ListPrometheusFiles(Topology topology) =>
+        [
+            .. from file in BundleBuilder.PrometheusFiles(topology)
+            where Path.GetExtension(file.Path) == ".yml" && !file.Path.EndsWith(".test.yml", StringComparison.Ordinal)
+            select file,
+        ];
 }

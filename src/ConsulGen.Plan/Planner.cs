@@ -37,11 +37,12 @@ public static class Planner
 
         // 3. Judge the pairs and the order, and list what no rule has judged.
         var text = old is null ? new ValueText(next) : new ValueText(old, next);
-        var (risks, accepted) = Judge(old, next, change, stages, settings, text);
+        var replaced = new ReplacedLists(old, next, change);
+        var (risks, accepted) = Judge(old, next, change, stages, settings, new RiskWriter(text, replaced));
         List<Risk> found = [.. risks, .. accepted.Select(item => item.Risk)];
-        var unexplained = new UnexplainedChanges(change, text).Find(bundle, settings.DeployedBy).ToList();
+        var unexplained = new UnexplainedChanges(change, text).Find(objects, bundle, settings.DeployedBy).ToList();
         var newWarnings = NewWarnings.Find(old, next, found, change);
-        var notJudged = new UncheckedChanges(old, next, change, text);
+        var notJudged = new UncheckedChanges(old, next, change, replaced, text);
         var plan = new ChangePlan(change, risks)
         {
             Errors = errors,
@@ -51,6 +52,13 @@ public static class Planner
             Changes = ChangeList.Create(change, objects, text, settings.Hosts),
             Unchecked = next.HasErrors ? [] : [.. unexplained, .. notJudged.Find(risks, newWarnings)],
         };
+        var isReview = old is { IsDeployedSource: false } && canBuild;
+        if (isReview && !plan.HasChanges)
+        {
+            var files = BundleDifference.CompareClusterFiles(old!, next, settings.DeployEmitter);
+            unexplained.AddRange(new UnexplainedChanges(change, text).ForFiles(files.FindAll(f => !f.IsForEngine)));
+            plan = plan with { Unchecked = [.. unexplained], Changes = [.. ChangeList.ForVendored(files)] };
+        }
 
         // 4. Decide. Only a plan that isn't blocked says how to deploy it.
         if (plan.Verdict == Verdict.Blocked)
@@ -115,7 +123,7 @@ public static class Planner
         TopologyChange change,
         ImmutableArray<Stage> stages,
         PlanSettings settings,
-        ValueText text
+        RiskWriter writer
     )
     {
         ImmutableArray<RiskAcceptance> acceptances =
@@ -124,13 +132,13 @@ public static class Planner
             .. settings.AcceptedRisks.Select(risk => new RiskAcceptance(risk, [], "--accept", null)),
         ];
         var earlier = old?.Inventory?.Risks ?? [];
-        var found = FindRisks(settings, text, (rule, report) => rule.Check(change, report));
+        var found = FindRisks(settings, writer, (rule, report) => rule.Check(change, report));
         var risks = AcceptedRisks.Split(found, acceptances, earlier, settings.Today);
         // The order of a blocked change would only repeat its errors.
         if (next.HasErrors || risks.Remaining.Any(risk => risk.Severity == Severity.Error))
             return risks;
 
-        found.AddRange(FindRisks(settings, text, (rule, report) => rule.Check(change, stages, report)));
+        found.AddRange(FindRisks(settings, writer, (rule, report) => rule.Check(change, stages, report)));
         // A cluster can be several changes behind, so only a review knows which change an acceptance is for.
         if (old is { IsDeployedSource: false })
             found.AddRange(new AcceptanceUnused().Find(change, [.. found]));
@@ -138,15 +146,26 @@ public static class Planner
     }
 
     /// <summary>Runs the rules in parallel, and returns their risks in the order of the rules.</summary>
-    private static List<Risk> FindRisks(PlanSettings settings, ValueText text, Action<RiskRule, RiskRule.Report> check)
+    private static List<Risk> FindRisks(
+        PlanSettings settings,
+        RiskWriter writer,
+        Action<RiskRule, RiskRule.Report> check
+    )
     {
         var rules = RiskCatalog.Rules.Where(rule => !settings.HarmlessRisks.Contains(rule.Name)).ToList();
         var found = rules.ConvertAll(_ => new List<Risk>());
-        ParallelWork.For(rules.Count, i => Run(rules[i], found[i]), portion: 1);
+        ParallelWork.For(rules.Count, i => check(rules[i], writer.ReportTo(found[i], rules[i])), portion: 1);
         return [.. found.SelectMany(risks => risks)];
+    }
 
-        void Run(RiskRule rule, List<Risk> risks) =>
-            check(rule, (level, span, message, help, hosts, issue, users, headline) =>
+    /// <summary>Turns what a rule reports into a risk without secrets, whose help starts with a likely slip.</summary>
+    private sealed class RiskWriter(ValueText text, ReplacedLists replaced)
+    {
+        public RiskRule.Report ReportTo(List<Risk> risks, RiskRule rule) =>
+            (level, span, message, help, hosts, issue, users, headline) =>
+            {
+                if (replaced.FindHelp(span, message) is { } plus)
+                    help = $"{plus} Otherwise: {help}";
                 risks.Add(
                     new Risk(rule.Name, level, span, text.Format(message), help, [.. hosts.Distinct()])
                     {
@@ -154,8 +173,8 @@ public static class Planner
                         Headline = headline is null ? null : text.Format(headline),
                         Users = [.. (users ?? []).Distinct().Select(u => u with { Name = text.Format(u.Name) })],
                     }
-                )
-            );
+                );
+            };
     }
 }
 

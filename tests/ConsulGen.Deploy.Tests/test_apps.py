@@ -12,6 +12,7 @@ from consulgen_deploy.model.bundle import Bundle
 from consulgen_deploy.model.contract import Cluster, ServiceDefinition
 from consulgen_deploy.model.errors import ApiError
 from consulgen_deploy.phases.data import restore
+from consulgen_deploy.phases.health.outages import list_lost_selections
 from consulgen_deploy.phases.inspection import apps
 from consulgen_deploy.policy.services import list_changed_fields
 
@@ -94,6 +95,27 @@ class Apps(Case):
         next(agent for agent in agents if agent.name == "web2").data.maintenance = "by hand"
         self.story.wait(5)
         self.fails(self.story.deploy(commits.RESTART, limit={"web1"}), "web has no other healthy instance", "outage")
+
+    def test_an_old_host_stays_until_another_instance_is_healthy(self) -> None:
+        self.succeeds(self.story.deploy(commits.ONE_MORE_CLIENT))
+        others = [agent for agent in self.story.world.datacenters["dc1"].agents if agent.name in ("web1", "web2")]
+        for agent in others:
+            agent.data.maintenance = "by hand"
+        self.story.wait(5)
+        outcomes = self.story.deploy(commits.BASE, prune_all=True)
+        self.fails(outcomes, "other hosts to take over from web3", "web has no other healthy instance", "outage")
+        others[0].data.maintenance = ""
+        self.succeeds(self.story.deploy(commits.BASE, prune_all=True), "web3: removed")
+
+    def test_a_healthy_instance_without_the_tag_is_no_replacement(self) -> None:
+        def create_instance(node: str, status: str, tags: list[str]) -> dict[str, Any]:
+            return {"Node": {"Node": node}, "Service": {"Service": "db", "Tags": tags}, "Checks": [{"Status": status}]}
+
+        running = [create_instance("db1", "passing", ["main", "db1"]), create_instance("db2", "passing", [])]
+        self.assertEqual(list_lost_selections(running, {"db1"}), [])
+        starting = create_instance("db3", "critical", ["main"])
+        self.assertEqual(list_lost_selections([*running, starting], {"db1"}), ["main.db"])
+        self.assertEqual(list_lost_selections([*running, create_instance("db3", "passing", ["main"])], {"db1"}), [])
 
     def test_the_preview_of_a_restart_names_a_service_with_one_instance(self) -> None:
         self.assertNotIn("only healthy instance", self.story.restart(is_check=True).text)

@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using System.Diagnostics;
 using ConsulGen.Core.Bundles;
 
 namespace ConsulGen.Cli;
@@ -19,6 +20,7 @@ internal sealed class BundleComparison
     private readonly DiskTree _disk;
     private readonly ConcurrentDictionary<string, BundleFile> _filesToWrite = [];
     private readonly HashSet<string> _bundlePaths;
+    private readonly Lazy<HashSet<string>> _trackedFiles;
 
     /// <summary>The directories that <see cref="FilesToWrite"/> go into.</summary>
     private readonly HashSet<string> _requiredDirectories;
@@ -34,6 +36,7 @@ internal sealed class BundleComparison
     public BundleComparison(Bundle bundle, string directory, bool force, Action<BundleFile>? onFile)
     {
         _disk = new DiskTree(directory);
+        _trackedFiles = new(() => ListTrackedFiles(directory));
         var paths = bundle.Render(file =>
         {
             onFile?.Invoke(file);
@@ -109,11 +112,21 @@ internal sealed class BundleComparison
     /// <summary>Whether the bundle has a file at this path, or at one of its parents.</summary>
     private bool IsInPlaceOfFile(string path) => RelativePath.ListParents(path).Append(path).Any(_bundlePaths.Contains);
 
-    private static bool GetsDeployed(string path)
+    private bool GetsDeployed(string path)
     {
         var names = path.Split('/');
-        // Python writes its cache whenever a vendored playbook runs, and Git ignores it.
-        var isPythonCache = names[0] == "deploy" && names.Contains("__pycache__");
-        return DeployedDirectories.Contains(names[0]) && !isPythonCache && !DesktopFile.Matches(path);
+        // Python writes its cache whenever a vendored playbook runs. A committed one would run in place of the engine.
+        if (names[0] == "deploy" && names.Contains("__pycache__"))
+            return _trackedFiles.Value.Contains(path);
+        return DeployedDirectories.Contains(names[0]) && !DesktopFile.Matches(path);
+    }
+
+    /// <summary>The files of the vendored playbook that Git tracks. Empty outside of a repository.</summary>
+    private static HashSet<string> ListTrackedFiles(string directory)
+    {
+        if (LinkPolicy.WorkTreeOf(directory) is null)
+            return [];
+        var git = new ProcessStartInfo("git", ["-C", directory, "ls-files", "-z", "--", "deploy"]);
+        return [.. ExternalProgram.Run(git).Output.Split('\0')];
     }
 }

@@ -1,4 +1,5 @@
 using ConsulGen.Core.Consul;
+using ConsulGen.Core.Topologies;
 
 namespace ConsulGen.Cli;
 
@@ -86,7 +87,7 @@ internal static class KeyPage
         }
 
         var action = "restart";
-        if (key.ReloadableSince is { } since)
+        if (key.ReloadableSince is { } since && !RestartSettings.PartlyReloadable.Contains(key.Path))
             action = since <= key.Since.Earliest ? "reload" : $"reload since {since}, restart before";
         return KeyEffects.IsTls(key.Path) ? $"{action}; a reload changes TLS only for new connections" : action;
     }

@@ -50,30 +50,41 @@ public static class BundleBuilder
 
     /// <summary>The files in a host's directory of the bundle. A host with <c>managed: false</c> has none.</summary>
     /// <param name="withHashes">Whether <c>install.conf</c> has the hashes that <c>install.sh</c> requires.</param>
-    public static List<BundleFile> FilesOf(Host host, Topology topology, bool withHashes = true) =>
-        RenderDirectory(host, topology, withHashes).ConvertAll(file => FileHeader.AddTo(file, topology));
-
-    private static List<BundleFile> RenderDirectory(Host host, Topology topology, bool withHashes)
+    public static List<BundleFile> FilesOf(Host host, Topology topology, bool withHashes = true)
     {
         if (!host.IsManaged)
             return [];
+        return RenderDirectory(host, topology, withHashes).ConvertAll(file =>
+        {
+            var name = file.Path.StartsWith('/') ? "rootfs" + file.Path : file.Path;
+            return FileHeader.AddTo(new BundleFile($"{host.BundlePath}/{name}", file.Content), topology);
+        });
+    }
+
+    /// <summary>
+    /// The files in the directory of a managed host, without the inventory's <c>header</c>. A path is either absolute
+    /// on the host, or a name in that directory.
+    /// </summary>
+    internal static List<HostFile> RenderDirectory(Host host, Topology topology, bool withHashes)
+    {
         if (host is Agent { Pool: not null } pool)
-            return new PoolImage(pool, topology).ListBundleFiles();
+            return new PoolImage(pool, topology).ListDirectory();
         host = InlinePlaintextSecrets(host, topology);
         var placed = PlacedFiles(host, topology);
-        var directory = host.BundlePath;
-        var confPath = $"{directory}/install.conf";
-        var files = placed.ConvertAll(file => new BundleFile($"{directory}/rootfs{file.Path}", file.Content));
         if (host is LoadBalancer balancer)
-            return [new(confPath, new Content(InstallConf.Create(balancer, topology, placed))), .. files];
+            return [new("install.conf", InstallConf.Create(balancer, topology, placed).ToString()), .. placed];
 
         var agent = (Agent)host;
         var secrets = SecretsTemplate.For(agent, topology);
         var conf = InstallConf.Create(agent, topology, secrets, placed, withHashes);
-        files.Insert(0, new BundleFile(confPath, new Content(conf)));
+        placed.Insert(0, new HostFile("install.conf", conf.ToString()));
         if (secrets.Content is { } template)
-            files.Add(new BundleFile($"{directory}/secrets.json", template));
-        return files;
+            placed.Add(new("secrets.json", template, "0644", "root", "root")
+            {
+                Kind = FileKind.Agent,
+                Effect = FileEffect.Reload,
+            });
+        return placed;
     }
 
     /// <summary>The files that <c>install.sh</c> puts on the host's machine, in ordinal order of paths.</summary>
@@ -104,10 +115,12 @@ public static class BundleBuilder
             [
                 .. EmitterCatalog
                     .Agents.Where(e => includes(e))
-                    .SelectMany(e => e.Emit(target, topology.TemplatesFor(target))),
-                .. emitters.Where(e => includes(e)).SelectMany(e => e.Emit(target, topology)),
+                    .SelectMany(e => e.Emit(target, topology.TemplatesFor(target)), AddKind),
+                .. emitters.Where(e => includes(e)).SelectMany(e => e.Emit(target, topology), AddKind),
             ];
     }
+
+    private static HostFile AddKind(IFileEmitter emitter, HostFile file) => file with { Kind = emitter.Kind };
 
     /// <summary>One proxy serves all load balancers of a machine, so each of their directories has all files.</summary>
     private static List<HostFile> RenderBalancerFiles(
@@ -118,15 +131,20 @@ public static class BundleBuilder
     {
         ImmutableArray<LoadBalancer> balancers = [.. topology.Managed.MachineOf(balancer).LoadBalancers];
         var templates = topology.TemplatesFor(balancers[0]);
-        var files = EmitterCatalog.LoadBalancers.SelectMany(e => e.Emit(balancers, templates)).ToList();
+        var ofProxy = EmitterCatalog.LoadBalancers.SelectMany(e => e.Emit(balancers, templates));
+        var files = ofProxy.Select(file => file with { Kind = FileKind.Proxy }).ToList();
         foreach (var member in balancers.Remove(balancer).Prepend(balancer))
-            files.AddRange(emitters.SelectMany(emitter => emitter.Emit(member, topology)));
+            files.AddRange(emitters.SelectMany(emitter => emitter.Emit(member, topology), AddKind));
         return [.. files.DistinctBy(file => file.Path, StringComparer.OrdinalIgnoreCase)];
     }
 
     /// <summary>The files that belong to no host or pool, except the manifest and the vendored ones.</summary>
     public static IEnumerable<BundleFile> ClusterFiles(Topology topology) =>
         EmitterCatalog.Topology.SelectMany(e => e.Emit(topology));
+
+    /// <summary>Those of <see cref="ClusterFiles"/> that are in <c>prometheus/</c>.</summary>
+    public static IEnumerable<BundleFile> PrometheusFiles(Topology topology) =>
+        EmitterCatalog.Prometheus.SelectMany(e => e.Emit(topology));
 
     private static List<BundleFile> ListFilesWithoutHost(
         Topology topology,

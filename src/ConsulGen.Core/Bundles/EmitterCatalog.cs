@@ -31,11 +31,16 @@ internal static class EmitterCatalog
         new HaproxyEmitter(),
     ];
 
+    public static readonly ImmutableArray<ITopologyEmitter> Prometheus =
+    [
+        new PrometheusEmitter(),
+        new AlertRulesEmitter(),
+    ];
+
     public static readonly ImmutableArray<ITopologyEmitter> Topology =
     [
         new GitAttributesEmitter(),
-        new PrometheusEmitter(),
-        new AlertRulesEmitter(),
+        .. Prometheus,
         new DashboardEmitter(),
         new ReadmeEmitter(),
         new ClusterEmitter(),

@@ -14,6 +14,9 @@ public sealed record HostFile(string Path, Content Content, string Mode, string 
     public HostFile(string path, string text, string mode = "0644")
         : this(path, new Content(text), mode, "root", "root") { }
 
+    /// <summary>What it is for. <see cref="BundleBuilder"/> takes that from the emitter.</summary>
+    public FileKind Kind { get; init; } = FileKind.Installation;
+
     /// <summary>
     /// The least that Consul or the proxy must do after the file has changed. For the agent's configuration,
     /// <see cref="RestartHash"/> decides whether a reload is enough.
@@ -56,6 +59,37 @@ public sealed record HostFile(string Path, Content Content, string Mode, string 
             UnitHash = new Content(lines).Hash,
         };
     }
+}
+
+/// <summary>What a file in a host's directory of the bundle is for.</summary>
+public enum FileKind
+{
+    /// <summary><c>install.conf</c>, which describes the host and all its other files.</summary>
+    Installation,
+
+    /// <summary>The agent's configuration, with its services and the template of its secrets.</summary>
+    Agent,
+
+    /// <summary>The agent's systemd unit with its helpers, or its supervisor program.</summary>
+    Unit,
+
+    App,
+    Backup,
+    Custom,
+    DnsForward,
+    Envoy,
+    Firewall,
+    Keepalived,
+
+    /// <summary>What sets up a machine of a pool at its boot.</summary>
+    Pool,
+
+    /// <summary><c>pool.json</c>, which has the ports of a pool and their callers.</summary>
+    PoolPorts,
+
+    /// <summary>The configuration of a load balancer.</summary>
+    Proxy,
+    Rejoin,
 }
 
 /// <summary>What Consul or the proxy needs to use a changed file, from least to most.</summary>

@@ -4,8 +4,14 @@ using ConsulGen.Core.Topologies;
 
 namespace ConsulGen.Core.Bundles;
 
+/// <summary>Writes one kind of files for a host.</summary>
+internal interface IFileEmitter
+{
+    FileKind Kind { get; }
+}
+
 /// <summary>Writes files for the machine of an agent.</summary>
-internal interface IAgentEmitter
+internal interface IAgentEmitter : IFileEmitter
 {
     IEnumerable<HostFile> Emit(Agent agent, TemplateSet templates);
 }
@@ -20,7 +26,7 @@ internal interface ILoadBalancerEmitter
 }
 
 /// <summary>Writes files that depend on other hosts too.</summary>
-internal interface IHostEmitter
+internal interface IHostEmitter : IFileEmitter
 {
     IEnumerable<HostFile> Emit(Host host, Topology topology);
 }

@@ -66,6 +66,9 @@ public sealed record Inventory(string Name)
     /// <summary>Configuration entries for the running cluster, in the order of the file.</summary>
     public ImmutableArray<MapValue> ConfigEntries { get; init; } = [];
 
+    /// <summary>The position of <c>config_entries</c>, if that replaces the list of a base. Otherwise null.</summary>
+    public SourceSpan? ReplacingEntries { get; init; }
+
     /// <summary>Accepted risks of planned changes, in the order of the file.</summary>
     public ImmutableArray<RiskAcceptance> Risks { get; init; } = [];
 }

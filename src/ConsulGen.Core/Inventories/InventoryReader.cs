@@ -56,6 +56,7 @@ public sealed class InventoryReader
                 : MapValue.Empty,
             Lint = _values.Map(root, "lint", "inventory", ValueRules.Lines),
             ConfigEntries = ReadEntries(root, "inventory"),
+            ReplacingEntries = root["config_entries"] is YamlSequence { ReplacesInherited: true } own ? own.Span : null,
             Risks = RiskAcceptance.Read(root, _findings),
         };
         _traits.ReportUnused();

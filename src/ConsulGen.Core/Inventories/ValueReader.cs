@@ -99,9 +99,11 @@ internal sealed class ValueReader(FindingBag findings)
         if (entry is { Key.Text: "meta" or "Meta" or "node_meta", Value: YamlMapping metadata })
             return ReadMap(metadata, level, rules);
         var value = Read(entry.Value, level, rules);
-        return entry.Key.Adds && value is ListValue list
-            ? new ListValue(list.Items) { Origin = list.Origin, Adds = true }
-            : value;
+        if (value is not ListValue list)
+            return value;
+        if (entry.Key.Adds)
+            return new ListValue(list.Items) { Origin = list.Origin, Adds = true };
+        return entry.Value is YamlSequence { ReplacesInherited: true } ? list.AsReplacement() : list;
     }
 
     /// <summary>A null removes a key, and has no meaning in a list.</summary>

@@ -267,6 +267,9 @@ public sealed class Topology
     /// <param name="files">By <see cref="Host.BundlePath"/>.</param>
     public Topology With(IReadOnlyDictionary<string, ImmutableArray<ExpandedFile>> files) => Copy(Datacenters, files);
 
+    /// <summary>The same deployment with another name, which many files contain.</summary>
+    public Topology WithName(string name) => name == Name ? this : Copy(Datacenters, name: name);
+
     public Topology With(AclDefinitions acl) => Copy(Datacenters, acl: acl);
 
     public Topology With(TemplateSet templates) =>
@@ -301,13 +304,14 @@ public sealed class Topology
         IReadOnlyDictionary<string, ImmutableArray<ExpandedFile>>? files = null,
         TemplateSet? templates = null,
         AclDefinitions? acl = null,
-        IEnumerable<ConfigEntry>? bootstrapped = null
+        IEnumerable<ConfigEntry>? bootstrapped = null,
+        string? name = null
     ) =>
-        new(Name, datacenters)
+        new(name ?? Name, datacenters)
         {
             Federation = Federation,
             Secrets = Secrets,
-            Monitoring = Monitoring,
+            Monitoring = name is null || Monitoring is null ? Monitoring : Monitoring with { Cluster = name },
             AcceptedRisks = AcceptedRisks,
             Deploy = Deploy,
             IsImported = IsImported,

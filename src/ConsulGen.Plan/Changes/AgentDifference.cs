@@ -1,5 +1,4 @@
 using System.Collections.Concurrent;
-using ConsulGen.Core.Bundles;
 using ConsulGen.Core.Consul;
 using ConsulGen.Core.Formats;
 using ConsulGen.Core.Inventories;
@@ -11,7 +10,7 @@ namespace ConsulGen.Plan;
 /// <summary>
 /// Compares the old and new settings of an agent: configuration, services, installation and unit.
 /// </summary>
-internal sealed class AgentDifference(Topology oldTopology, Topology newTopology, bool withFiles)
+internal sealed class AgentDifference(Topology oldTopology, Topology newTopology)
 {
     private readonly Func<SecretValue, SecretValue, bool> _isSameSecret = (old, next) =>
         old.Name == next.Name && Source(oldTopology, old) == Source(newTopology, next);
@@ -35,10 +34,10 @@ internal sealed class AgentDifference(Topology oldTopology, Topology newTopology
     {
         var changes = new List<ChangedValue>();
         CollectSettings(old, next, changes);
-        CollectFiles(old, next, changes);
+        if (oldTopology.HasCustomFiles || newTopology.HasCustomFiles)
+            Collect("files.", FilesOf(oldTopology, old, next), FilesOf(newTopology, next, old), changes);
         CollectHostFacts(old, next, changes);
-        foreach (var (key, before, after) in HostServiceFiles.Compare(old, oldTopology, next, newTopology))
-            changes.Add(new(key, ValueOf(before), ValueOf(after)));
+        CollectBackup(old.ActiveBackup, next.ActiveBackup, changes);
         if (!old.Apps.IsEmpty || !next.Apps.IsEmpty)
             CollectApps(old, next, changes);
         // Only load balancers can change the names in a certificate without any other change.
@@ -61,15 +60,11 @@ internal sealed class AgentDifference(Topology oldTopology, Topology newTopology
             .. changes.Select(change => Classify(change.Path, change.Old, change.New)),
             .. renames.Select(renamed => renamed.Rename.Change(renamed.Old, renamed.New, next, Classify)),
         ];
-        if (withFiles && next.IsManaged && keys.TrueForAll(k => k.Class < ChangeClass.Restart))
-            keys.AddRange(CompareUnits(old, next));
         return [.. keys.OrderBy(k => k.Path, StringComparer.Ordinal)];
 
         KeyChange Classify(string path, Value? before, Value? after)
         {
-            // A change of other hosts can affect these keys, so they count even if both values are equal.
-            var dependsOnOtherHosts = new KeyPath(path).Root is "apps" or "backup" or "dns_forward";
-            if (dependsOnOtherHosts || !MeanTheSame(before, after))
+            if (!MeanTheSame(before, after))
                 return KeyEffects.Classify(path, before, after, old, next);
             return new KeyChange(path, before, after, ChangeClass.NoEffect)
             {
@@ -101,27 +96,38 @@ internal sealed class AgentDifference(Topology oldTopology, Topology newTopology
         }
     }
 
-    /// <summary>Adds changed templates and custom files, and removes overrides that leave the unit as it is.</summary>
-    private void CollectFiles(Agent old, Agent next, List<ChangedValue> changes)
+    /// <summary>Compares the effective values, so a removed key shows as its default.</summary>
+    private void CollectBackup(Backup? old, Backup? next, List<ChangedValue> changes)
     {
-        if (withFiles && changes.Exists(IsUnitSetting) && HaveSameUnit(old, next))
-            changes.RemoveAll(IsUnitSetting);
-        if (oldTopology.Templates != newTopology.Templates && !HaveSameUnit(old, next))
-        {
-            var unit = next.Install.Supervisor ? "supervisor.conf" : "consul.service";
-            Collect("templates.", oldTopology.Templates.Hashes(unit), newTopology.Templates.Hashes(unit), changes);
-        }
+        if (old is null && next is null)
+            return;
+        CollectText("backup.after", DescribeCommand(old), DescribeCommand(next), changes);
+        if (old is null || next is null)
+            CollectText("backup", Summarize(old), Summarize(next), changes);
+        else
+            Collect("backup.", ListSettings(old), ListSettings(next), changes);
 
-        if (oldTopology.HasCustomFiles || newTopology.HasCustomFiles)
-            Collect("files.", FilesOf(oldTopology, old), FilesOf(newTopology, next), changes);
+        static string? DescribeCommand(Backup? backup) => backup is null ? null : Shell.Line(backup.After);
+
+        static string? Summarize(Backup? backup) =>
+            backup is null ? null : $"every {backup.EveryMinutes} min, {backup.Keep} kept in {backup.Dir}";
+
+        static MapValue ListSettings(Backup backup) =>
+            ToSettings(
+                backup.Source,
+                ("dir", backup.Dir),
+                ("every", $"{backup.EveryMinutes} min"),
+                ("keep", $"{backup.Keep}"),
+                ("on_every_server", backup.OnEveryServer ? "true" : "false"),
+                ("textfile_dir", backup.TextfileDir),
+                ("token_file", backup.TokenFile ?? "")
+            );
     }
-
-    private bool HaveSameUnit(Agent old, Agent next) =>
-        HostServiceFiles.HaveSameUnit(old, oldTopology, next, newTopology);
 
     private static void CollectHostFacts(Agent old, Agent next, List<ChangedValue> changes)
     {
         CollectText("address", old.Address, next.Address, changes);
+        CollectText("dns_forward", old.DnsForward?.Name, next.DnsForward?.Name, changes);
         CollectText("host", old.Name, next.Name, changes);
         CollectText("managed", old.IsManaged ? "true" : "false", next.IsManaged ? "true" : "false", changes);
         CollectText("wan_address", old.WanAddress, next.WanAddress, changes);
@@ -154,24 +160,12 @@ internal sealed class AgentDifference(Topology oldTopology, Topology newTopology
             changes.RemoveAll(change => change.Path == path);
     }
 
-    /// <summary>Reports a changed systemd unit, to explain a restart that none of the changed keys needs.</summary>
-    private IEnumerable<KeyChange> CompareUnits(Agent old, Agent next)
-    {
-        var before = HostServiceFiles.ListDirectives(old, oldTopology);
-        var after = HostServiceFiles.ListDirectives(next, newTopology);
-        if (!IsSame(before, after))
-            yield return new("systemd", before, after, ChangeClass.Restart) { Note = "follows from the other changes" };
-    }
-
     private static string NameIssuer(Agent agent) => agent.HasExternalCertificates ? "external" : "from ConsulGen";
 
     private static ListValue? CertificateNamesOf(Agent agent, Topology topology) =>
         topology.RequiredSecrets.ClusterOf(agent).FindCertificate(agent) is { } certificate
             ? ListValue.From(certificate.Names.Select(name => name.Split(':', 2)[1]).Order(StringComparer.Ordinal))
             : null;
-
-    private static bool IsUnitSetting(ChangedValue change) =>
-        new KeyPath(change.Path).Root is "environment" or "supervisor" or "systemd";
 
     private void CollectApps(Agent old, Agent next, List<ChangedValue> changes)
     {
@@ -182,9 +176,6 @@ internal sealed class AgentDifference(Topology oldTopology, Topology newTopology
                 changes.Add(new($"apps.{name}", before[name], after[name]));
             else if (!IsSame(before[name], after[name]))
                 Collect($"apps.{name}", before[name], after[name], changes);
-        if (withFiles && changes.Count == 0)
-            foreach (var (app, file, _) in AppFile.FindChanged(old, oldTopology, next, newTopology))
-                changes.Add(new($"apps.{app.Name}", ValueOf(file.Path), ValueOf(file.Path)));
 
         // Policies and roles are left out, because they change only the app's token, and no file.
         static MapValue Describe(Agent agent) =>
@@ -332,29 +323,37 @@ internal sealed class AgentDifference(Topology oldTopology, Topology newTopology
     {
         var commands = string.Join("; ", install.ServiceCommands.Select(command => command.Line));
         var lacksSandbox = install.Systemd && !install.HasSandbox;
-        (string Key, string Text)[] settings =
-        [
-            .. install.ListSettings(),
-            ("commands", commands),
-            ("sandbox", lacksSandbox ? "false" : ""),
-        ];
+        return ToSettings(
+            install.Source,
+            [.. install.ListSettings(), ("commands", commands), ("sandbox", lacksSandbox ? "false" : "")]
+        );
+    }
+
+    /// <summary>Leaves out empty texts, and gives each other one the position of its key in the source.</summary>
+    private static MapValue ToSettings(MapValue source, params (string Key, string Text)[] settings)
+    {
         return MapValue.Derived(settings.Where(s => s.Text.Length > 0).Select(s => (s.Key, ToValue(s.Key, s.Text))));
 
         Value ToValue(string key, string text) =>
-            new ScalarValue(ScalarKind.String, text) { Origin = install.Source[key]?.Origin ?? Origin.Derived };
+            new ScalarValue(ScalarKind.String, text) { Origin = source[key]?.Origin ?? Origin.Derived };
     }
 
-    /// <summary>The inventory's custom files, by path. Each value has the text and any unusual permissions.</summary>
-    public static MapValue FilesOf(Topology topology, Host host)
+    /// <summary>
+    /// The inventory's custom files, by path. Each value has the text or a checksum, and a line with any unusual
+    /// permissions.
+    /// </summary>
+    /// <param name="other">The same host in the other inventory. A file that is private there is hidden.</param>
+    public static MapValue FilesOf(Topology topology, Host host, Host? other = null)
     {
         var files = new List<(string, Value)>();
         foreach (var custom in topology.GetCustomFiles(host))
         {
             var file = custom.File;
-            var hasDefaultAccess = file is { Mode: "0644", Owner: "root", Group: "root" };
-            var access = hasDefaultAccess ? "" : $"{file.Mode} {file.Owner}:{file.Group}";
-            var text = file.IsPrivate ? $"checksum {new Content(custom.Text).Hash[..16]} " : custom.Text;
-            files.Add((file.Path, new ScalarValue(ScalarKind.String, text + access) { Origin = file.Source.Origin }));
+            var isPrivate = file.IsPrivate || other?.CustomFiles.Any(f => f.Path == file.Path && f.IsPrivate) is true;
+            var text = isPrivate ? $"checksum {new Content(custom.Text).Hash[..16]}" : custom.Text;
+            if (file is not { Mode: "0644", Owner: "root", Group: "root" })
+                text += $"{(text.EndsWith('\n') ? "" : "\n")}mode {file.Mode} {file.Owner}:{file.Group}";
+            files.Add((file.Path, new ScalarValue(ScalarKind.String, text) { Origin = file.Source.Origin }));
         }
 
         return MapValue.Derived(files);

@@ -1,6 +1,5 @@
 using System.Collections.Concurrent;
 using ConsulGen.Core.Bundles;
-using ConsulGen.Core.Formats;
 using ConsulGen.Core.Text;
 using ConsulGen.Core.Topologies;
 
@@ -19,12 +18,16 @@ public interface ICommittedBundle
     Dictionary<string, string> Read(IEnumerable<string> paths);
 }
 
-/// <summary>A file that the committed bundle has otherwise than this ConsulGen writes it.</summary>
+/// <summary>A generated file that differs, although no change of the inventory says why.</summary>
 /// <param name="Path">For a file on a host, its path there. Otherwise, its path in the bundle.</param>
 /// <param name="Host">Null if the file belongs to no host or pool.</param>
 /// <param name="Old">Empty if the file is new, or can't be read.</param>
 /// <param name="New">Empty if the file is removed.</param>
-internal sealed record UnexplainedFile(string Path, Host? Host, string Old, string New);
+internal sealed record UnexplainedFile(string Path, Host? Host, string Old, string New)
+{
+    /// <summary>Whether it belongs to the programs that install a bundle, or to their input.</summary>
+    public bool IsForEngine => Path.Split('/')[0] is "deploy" or "install.sh";
+}
 
 /// <summary>
 /// What changes in a bundle without a cause in the inventory, as after an update of ConsulGen. It builds the old
@@ -32,9 +35,6 @@ internal sealed record UnexplainedFile(string Path, Host? Host, string Old, stri
 /// </summary>
 internal sealed class BundleDifference
 {
-    /// <summary>The path of the <see cref="KeyChange"/> that stands for a host's unexplained files.</summary>
-    public const string Key = "generated files";
-
     /// <summary>No deployment reads these.</summary>
     private static readonly string[] SkippedPaths = [".gitattributes", "README.md"];
 
@@ -92,6 +92,35 @@ internal sealed class BundleDifference
     /// <summary>In ordinal order of their paths in the bundle.</summary>
     public List<UnexplainedFile> Files { get; } = [];
 
+    /// <summary>
+    /// Compares the files of two inventories that belong to no host. That takes long for a large cluster, so it is only
+    /// the last step before a plan says that nothing changes. Neither inventory may have errors.
+    /// </summary>
+    public static List<UnexplainedFile> CompareClusterFiles(Compilation old, Compilation next, IDeployEmitter? deploy)
+    {
+        // The same inventory gives the same bytes.
+        if (old.Source!.Text == next.Source!.Text)
+            return [];
+        var readingOld = Task.Run(() => ReadTexts(old.Topology!.WithName(next.Topology!.Name), old));
+        var newTexts = ReadTexts(next.Topology!, next);
+        var oldTexts = readingOld.GetAwaiter().GetResult();
+        return
+        [
+            .. from path in oldTexts.Keys.Union(newTexts.Keys).Except(SkippedPaths).Order(StringComparer.Ordinal)
+            let file = new UnexplainedFile(path, null, Find(oldTexts, path), Find(newTexts, path))
+            where file.Old != file.New
+            select file,
+        ];
+
+        Dictionary<string, Content> ReadTexts(Topology topology, Compilation inventory) =>
+            BundleBuilder
+                .Build(topology, deploy, inventory.Source)
+                .Part(BundleBuilder.PartWithoutHost)
+                .ToDictionary(file => file.Path, file => file.Content);
+
+        static string Find(Dictionary<string, Content> texts, string path) => texts.GetValueOrDefault(path)?.Text ?? "";
+    }
+
     /// <summary>Returns the change with the restarts and reloads that these files cause.</summary>
     public TopologyChange AddTo(TopologyChange change)
     {
@@ -99,10 +128,7 @@ internal sealed class BundleDifference
             .Where(file => file.Host is not null)
             .GroupBy(file => file.Host!.BundlePath)
             .ToDictionary(files => files.Key, files => files.Max(FindUpdate));
-        var key = new KeyChange(Key, MapValue.Empty, MapValue.Empty, ChangeClass.NoEffect)
-        {
-            Note = "differ from the committed bundle",
-        };
+        var key = KeyChange.ForFiles("differ from the committed bundle");
         return change with
         {
             Agents = [.. change.Agents.Select(UpdateAgent)],
@@ -173,11 +199,6 @@ internal sealed class BundleDifference
     {
         if (file.Host!.Pool is not null)
             return HostUpdate.Restart;
-        return HostEffects.CompareTexts(file.Host, _built, file.Path, file.Old, file.New) switch
-        {
-            FileEffect.Restart => HostUpdate.Restart,
-            FileEffect.Reload => HostUpdate.Reload,
-            _ => HostUpdate.Files,
-        };
+        return HostUpdates.FromEffect(HostEffects.CompareTexts(file.Host, _built, file.Path, file.Old, file.New));
     }
 }

@@ -20,17 +20,17 @@ internal sealed record ClusterObject(string Type, string Scope, string Name, str
     /// <summary>Whether it is a key that a deployment only creates.</summary>
     public bool IsCreatedOnce => KvPair is { IsCreatedOnce: true };
 
-    /// <summary>What an ACL object allows, such as <c>service "web": write</c>.</summary>
-    public ImmutableArray<string> Rights { get; init; } = [];
+    /// <summary>Writes what the bundle has about it. Only an inventory without errors can.</summary>
+    public Func<string> WriteText { get; init; } = () => "";
 
-    /// <summary>The names of the policies and roles of a token or role. Others can give the same rights.</summary>
-    public ImmutableArray<string> Links { get; init; } = [];
+    /// <summary>Lists what an ACL object allows, such as <c>service "web": write</c>.</summary>
+    public Func<IEnumerable<string>> ListRights { get; init; } = () => [];
+
+    /// <summary>The texts of the policies that give it its rights. If they stay, so do the rights.</summary>
+    public IEnumerable<string> Rules { get; init; } = [];
 
     /// <summary>The definition of an entry, service, query or auth method, or the value of a key.</summary>
     public MapValue Body { get; init; } = MapValue.Empty;
-
-    /// <summary>An entry in the author's spelling, as the bundle has it. Null for other types.</summary>
-    public MapValue? WrittenBody { get; init; }
 
     /// <summary>Null unless it is the token of an app.</summary>
     public App? App { get; init; }
@@ -43,7 +43,7 @@ internal sealed record ClusterObject(string Type, string Scope, string Name, str
 }
 
 /// <summary>The objects in Consul that differ between two topologies.</summary>
-internal sealed partial class ClusterObjects(TopologyChange change)
+internal sealed class ClusterObjects(TopologyChange change)
 {
     public const string Token = "token";
     public const string Policy = "policy";
@@ -86,21 +86,20 @@ internal sealed partial class ClusterObjects(TopologyChange change)
     {
         // Without ACLs, or with the whole cluster gone, nothing is left that could be deleted.
         var remaining = change.New.RequiredSecrets.Acl.Select(a => a.Primary).ToHashSet();
-        var unchangedTokens = FindUnchangedTokens(change);
-        var old = List(change.Old, unchangedTokens).Select(o => MoveToNewPrimary(o, change));
+        var old = List(change.Old).Select(o => MoveToNewPrimary(o, change));
         old = old.Where(o => !AclTypes.Contains(o.Type) || remaining.Contains(o.Scope));
         old = old.Where(o => o.Type is not (Key or Query or Peer or Entry) || IsKept(o.Scope));
         var before = ById(old);
-        var after = ById(List(change.New, unchangedTokens));
+        var after = ById(List(change.New));
         var ids = before.Keys.Union(after.Keys);
         var pairs = ids.Select(id => (Old: before.GetValueOrDefault(id), New: after.GetValueOrDefault(id)));
-        return [.. pairs.Where(pair => NeedsWrite(pair.Old, pair.New))];
+        return [.. pairs.Where(pair => Differs(pair.Old, pair.New, change.HasFiles))];
 
         bool IsKept(string datacenter) => datacenter.Length == 0 || change.Datacenter(datacenter)?.New is not null;
     }
 
-    /// <summary>Whether a deployment creates, updates or deletes the object.</summary>
-    private static bool NeedsWrite(ClusterObject? old, ClusterObject? next)
+    /// <summary>Whether a deployment writes or deletes the object, or a policy gives it other rights.</summary>
+    private static bool Differs(ClusterObject? old, ClusterObject? next, bool hasTexts)
     {
         if (old is null)
             return true;
@@ -109,9 +108,9 @@ internal sealed partial class ClusterObjects(TopologyChange change)
             return !old.IsCreatedOnce;
         if (next.IsCreatedOnce)
             return false;
-        return !old.Rights.SequenceEqual(next.Rights)
-            || !old.Links.SequenceEqual(next.Links)
-            || !ValueComparison.AreEqual(old.WrittenBody ?? old.Body, next.WrittenBody ?? next.Body);
+        if (hasTexts ? old.WriteText() != next.WriteText() : !ValueComparison.AreEqual(old.Body, next.Body))
+            return true;
+        return !old.Rules.SequenceEqual(next.Rules) && !old.ListRights().SequenceEqual(next.ListRights());
     }
 
     /// <summary>
@@ -127,51 +126,17 @@ internal sealed partial class ClusterObjects(TopologyChange change)
         return hasCopy ? old with { Scope = onlyAcl.Primary } : old;
     }
 
-    /// <summary>
-    /// Finds the old and new tokens of single agents that have the same policies and no roles. The comparison skips
-    /// these tokens, because describing the rights of every agent would take long.
-    /// </summary>
-    private static HashSet<AclToken> FindUnchangedTokens(TopologyChange change)
+    private static Dictionary<(string, string, string), ClusterObject> ById(IEnumerable<ClusterObject> objects)
     {
-        var unchanged = new HashSet<AclToken>(ReferenceEqualityComparer.Instance);
-        foreach (var next in change.New.RequiredSecrets.Acl)
-        {
-            if (change.Old.RequiredSecrets.Acl.FirstOrDefault(a => a.Primary == next.Primary) is not { } old)
-                continue;
-            var kept = old.Policies.IntersectBy(next.Policies.Select(p => (p.Name, p.Rules)), p => (p.Name, p.Rules));
-            var keptPolicies = kept.Select(p => p.Name).ToHashSet();
-            var oldTokens = old.Tokens.ToDictionary(t => t.Name);
-            foreach (var token in next.Tokens)
-            {
-                if (!oldTokens.TryGetValue(token.Name, out var oldToken))
-                    continue;
-                if (IsSameAgentToken(oldToken, token) && keptPolicies.IsSupersetOf(token.Policies))
-                    unchanged.UnionWith([oldToken, token]);
-            }
-        }
-
-        return unchanged;
+        var byId = new Dictionary<(string, string, string), ClusterObject>();
+        foreach (var item in objects)
+            byId.TryAdd((item.Type, item.Scope, item.Type is Key or Query ? item.PruneName : item.Name), item);
+        return byId;
     }
 
-    private static bool IsSameAgentToken(AclToken old, AclToken next)
-    {
-        if (old.Users is not [var (oldAgent, _)] || next.Users is not [var (newAgent, _)])
-            return false;
-        if (oldAgent.Name != newAgent.Name || oldAgent.NodeName != newAgent.NodeName)
-            return false;
-        if (!old.Roles.IsEmpty || !next.Roles.IsEmpty)
-            return false;
-        return old.NodeIdentities.SequenceEqual(next.NodeIdentities) && old.Policies.SequenceEqual(next.Policies);
-    }
-
-    private static Dictionary<(string, string, string), ClusterObject> ById(IEnumerable<ClusterObject> objects) =>
-        objects
-            .GroupBy(o => (o.Type, o.Scope, o.Type is Key or Query ? o.PruneName : o.Name))
-            .ToDictionary(g => g.Key, g => g.First());
-
-    private static IEnumerable<ClusterObject> List(Topology topology, HashSet<AclToken> skipped) =>
+    private static IEnumerable<ClusterObject> List(Topology topology) =>
         [
-            .. topology.RequiredSecrets.Acl.SelectMany(acl => List(acl, new TokenResolver(acl, topology), skipped)),
+            .. topology.RequiredSecrets.Acl.SelectMany(acl => List(acl, new TokenResolver(acl, topology))),
             .. topology.ConfigEntries.Select(FromEntry),
             .. topology.ExternalServices.Select(FromExternalService),
             .. topology.KvPairs.Select(pair => FromKey(pair, topology)),
@@ -183,7 +148,7 @@ internal sealed partial class ClusterObjects(TopologyChange change)
         new(Entry, entry.Datacenter ?? "", Describe(entry), $"entry:{entry.Kind}/{NameOf(entry)}")
         {
             Body = entry.Normalize(),
-            WrittenBody = entry.Body,
+            WriteText = () => ObjectTexts.Write(entry),
         };
 
     private static ClusterObject FromExternalService(ExternalService external)
@@ -193,6 +158,7 @@ internal sealed partial class ClusterObjects(TopologyChange change)
         {
             Owner = agent,
             Body = service.Definition,
+            WriteText = () => ObjectTexts.Write(external),
         };
     }
 
@@ -203,6 +169,7 @@ internal sealed partial class ClusterObjects(TopologyChange change)
         {
             Body = pair.IsCreatedOnce ? body.With("once", true) : body,
             KvPair = pair,
+            WriteText = () => $"{pair.IsCreatedOnce} {pair.Value}",
         };
     }
 
@@ -210,70 +177,83 @@ internal sealed partial class ClusterObjects(TopologyChange change)
         new(Query, query.Datacenter, AddDatacenter(query.Name, query.Datacenter, topology), "query:" + query.Name)
         {
             Body = query.Definition,
+            WriteText = () => JsonWriter.Write(query.ToApi()),
         };
 
     private static ClusterObject FromPeering(PeeringSide side) =>
-        new(Peer, side.Local.Name, $"{side.Peer.Name} in {side.Local.Name}", "peering:" + side.Peer.Name);
+        new(Peer, side.Local.Name, $"{side.Peer.Name} in {side.Local.Name}", "peering:" + side.Peer.Name)
+        {
+            WriteText = () => side.Dials ? "dial" : "accept",
+        };
 
     private static string AddDatacenter(string name, string datacenter, Topology topology) =>
         topology.Datacenters.Length > 1 ? $"{name} in {datacenter}" : name;
 
-    private static IEnumerable<ClusterObject> List(AclObjects acl, TokenResolver resolver, HashSet<AclToken> skipped)
+    private static IEnumerable<ClusterObject> List(AclObjects acl, TokenResolver resolver)
     {
-        var rules = acl.Policies.ToDictionary(p => p.Name, p => Rule().Matches(p.Rules).Select(Describe).ToList());
-        foreach (var (name, access) in AclDefinitions.BuiltInPolicies)
-            rules[name] = ["everything: " + access];
+        var rules = acl.Policies.ToDictionary(policy => policy.Name, policy => policy.Rules);
         var definitions = acl.Definitions;
-        var roles = definitions.Roles.Select(r => AclToken.FromGrant(r.Name, r)).ToDictionary(r => r.Name);
-        AclToken[] anonymous = definitions.Anonymous is { } grant ? [AclToken.FromGrant(grant.Name, grant)] : [];
-        var owners = ObjectOwners.FindPolicyOwners(acl);
-        foreach (var token in acl.Tokens.Concat(anonymous))
-        {
-            if (skipped.Contains(token))
-                continue;
-            var owner = ObjectOwners.FindOwner(token);
-            var nodes = token.NodeIdentities.Select(n => $"node \"{n.NodeName}\": write");
-            var rights = nodes.Concat(RightsOf(token)).Distinct();
-            yield return new ClusterObject(Token, acl.Primary, token.Name, "token:" + token.Name)
+        var declared = definitions.ApiTokens.Select(token => token.Name).ToHashSet();
+        foreach (var token in acl.Tokens)
+            yield return Create(Token, token, ObjectOwners.FindOwner(token)) with
             {
-                Owner = owner,
-                App = token.App,
-                ResolveRights = () => resolver.Resolve(token),
-                Links = [.. token.Policies, .. token.Roles],
-                // The same words for every host, so that their tokens share one line.
-                Rights = [.. rights.Select(r => owner is null ? r : NameOwnNode(r, owner))],
+                WriteText = () => ObjectTexts.Describe(token, declared.Contains(token.Name)).ToJsonString(),
+            };
+        if (definitions.Anonymous is { } anonymous)
+            yield return FromGrant(Token, anonymous);
+
+        var owners = ObjectOwners.FindPolicyOwners(acl);
+        foreach (var policy in acl.Policies)
+        {
+            var owner = owners.GetValueOrDefault(policy.Name);
+            yield return Create(Policy, new AclToken(policy.Name) { Policies = [policy.Name] }, owner) with
+            {
+                IsDerived = !policy.Span.Exists,
+                Body = Description(policy.Span.Exists ? policy.Purpose : ""),
+                WriteText = () => ObjectTexts.Describe(policy, owner).ToJsonString() + policy.Rules,
             };
         }
 
-        foreach (var policy in acl.Policies)
-            yield return new ClusterObject(Policy, acl.Primary, policy.Name, "policy:" + policy.Name)
-            {
-                IsDerived = !policy.Span.Exists,
-                Owner = owners.GetValueOrDefault(policy.Name),
-                Rights = [.. rules[policy.Name]],
-                ResolveRights = () => resolver.Resolve(new AclToken(policy.Name) { Policies = [policy.Name] }),
-                Body = Description(policy.Span.Exists ? policy.Purpose : ""),
-            };
         foreach (var role in definitions.Roles)
-            yield return new ClusterObject(Role, acl.Primary, role.Name, "role:" + role.Name)
-            {
-                Rights = [.. RightsOf(roles[role.Name])],
-                Links = [.. roles[role.Name].Policies],
-                ResolveRights = () => resolver.Resolve(roles[role.Name]),
-                Body = Description(role.Description),
-            };
+            yield return FromGrant(Role, role) with { Body = Description(role.Description) };
         foreach (var (datacenter, name, _, body) in definitions.AuthMethods)
             yield return new ClusterObject(AuthMethod, acl.Primary, $"{name} in {datacenter}", "auth-method:" + name)
             {
                 Body = body,
+                WriteText = () => JsonWriter.Write(body),
             };
 
-        // An inventory with errors can name objects that don't exist.
-        IEnumerable<string> RightsOf(AclToken token) =>
-            token
-                .Policies.Concat(token.Roles.SelectMany(r => roles.GetValueOrDefault(r)?.Policies ?? []))
-                .SelectMany(policy => rules.GetValueOrDefault(policy) ?? [])
-                .Distinct();
+        ClusterObject FromGrant(string type, AclGrant grant) =>
+            Create(type, AclToken.FromGrant(grant.Name, grant), owner: null) with
+            {
+                WriteText = () => ObjectTexts.Describe(grant).ToJsonString(),
+            };
+
+        // A token stands for anything that has rights. It can name a policy that the inventory doesn't define.
+        ClusterObject Create(string type, AclToken token, Agent? owner) =>
+            new(type, acl.Primary, token.Name, $"{type}:{token.Name}")
+            {
+                Owner = owner,
+                App = token.App,
+                Rules = resolver.ListPolicies(token).Select(name => rules.GetValueOrDefault(name, name)),
+                ResolveRights = () => resolver.Resolve(token),
+                // The same words for every host, so that their tokens share one line.
+                ListRights = () => ListRights(token, resolver).Select(r => owner is null ? r : NameOwnNode(r, owner)),
+            };
+    }
+
+    private static IEnumerable<string> ListRights(AclToken token, TokenResolver resolver)
+    {
+        var nodes = token.NodeIdentities.Select(identity => $"node \"{identity.NodeName}\": write");
+        return nodes.Concat(resolver.ListPolicies(token).SelectMany(DescribePolicy)).Distinct();
+
+        IEnumerable<string> DescribePolicy(string name)
+        {
+            foreach (var (builtIn, access) in AclDefinitions.BuiltInPolicies)
+                if (builtIn == name)
+                    return ["everything: " + access];
+            return (resolver.FindGrants(name) ?? []).Select(Describe);
+        }
     }
 
     /// <summary>The rights that one object has in effect, and that another lacks.</summary>
@@ -310,15 +290,15 @@ internal sealed partial class ClusterObjects(TopologyChange change)
     private static MapValue Description(string text) =>
         text.Length == 0 ? MapValue.Empty : MapValue.Derived(("description", ScalarValue.From(text)));
 
-    private static string Describe(Match rule)
+    private static string Describe(Grant rule)
     {
-        var resource = rule.Groups["kind"].Value;
-        var name = rule.Groups["name"].Value;
-        var subject = name.Length > 0 ? $"{resource} {name}" : resource;
-        if (name == "\"\"" && resource.EndsWith("_prefix", StringComparison.Ordinal))
-            subject = DescribeAll(resource.Replace("_prefix", "", StringComparison.Ordinal));
-        var intentions = rule.Groups["calls"] is { Success: true } access ? $" (intentions: {access.Value})" : "";
-        return $"{subject}: {rule.Groups["level"].Value}{intentions}";
+        var subject = rule switch
+        {
+            { Label: null } => rule.Kind,
+            { CoversAll: true } => DescribeAll(rule.Kind),
+            _ => $"{new AclResource(rule.Kind, rule.Label, rule.IsPrefix)}",
+        };
+        return $"{subject}: {rule.Access}" + (rule.Intentions is null ? "" : $" (intentions: {rule.Intentions})");
     }
 
     /// <summary>Returns the entry's name, or the fixed name of a kind that has only a single entry.</summary>
@@ -330,11 +310,4 @@ internal sealed partial class ClusterObjects(TopologyChange change)
             return "mesh";
         return "global";
     }
-
-    /// <summary><c>acl = "write"</c>, or <c>service "web" { policy = "write"</c>.</summary>
-    [GeneratedRegex(
-        """^(?<kind>\w+)( (?<name>".*?") \{\s*policy)?\s*= "(?<level>\w+)("\s*intentions = "(?<calls>\w+))?""",
-        RegexOptions.Multiline
-    )]
-    private static partial Regex Rule();
 }

@@ -1,7 +1,5 @@
 using System.Collections.Concurrent;
-using ConsulGen.Core.Bundles;
 using ConsulGen.Core.Consul;
-using ConsulGen.Core.Inventories;
 using ConsulGen.Core.Text;
 using ConsulGen.Core.Topologies;
 
@@ -15,31 +13,35 @@ internal sealed record LockedOutCaller(string Port, string Source, bool IsPromet
 /// <summary>Says which ports a host's firewall opens or closes, and for whom.</summary>
 internal sealed class FirewallDifference(Topology oldTopology, Topology newTopology)
 {
+    private const string SamePorts = "the same ports stay open";
+
     // Thousands of hosts have the same callers, each with thousands of addresses, so the results are cached.
     private readonly ConcurrentDictionary<string, CallerChange> _callerChanges = [];
 
-    private readonly ConcurrentDictionary<(AlikeGroup Old, AlikeGroup New), KeyChange?> _groupChanges = [];
+    private readonly ConcurrentDictionary<(AlikeGroup Old, AlikeGroup New), KeyChange> _groupChanges = [];
 
-    /// <returns>Null if the firewall stays the same.</returns>
-    public KeyChange? Compare(Host old, Host next)
+    /// <param name="hasOtherRules">Whether the firewall's files are known to differ.</param>
+    /// <returns>Null if nothing shows that the firewall changes.</returns>
+    public KeyChange? Compare(Host old, Host next, bool hasOtherRules)
     {
         if (old.Firewall is null && next.Firewall is null)
             return null;
-
-        // Similar hosts share one comparison, unless a custom template can give each host other rules.
-        var hasOwnTemplates =
-            oldTopology.Templates != TemplateSet.BuiltIn || newTopology.Templates != TemplateSet.BuiltIn;
-        if (hasOwnTemplates || old.Name != next.Name)
-            return CompareFiles(old, next);
-        if (oldTopology.Alike.GroupOf(old) is not { } before || newTopology.Alike.GroupOf(next) is not { } after)
-            return CompareFiles(old, next);
-        return _groupChanges.GetOrAdd((before, after), pair => CompareFiles(pair.Old.Common, pair.New.Common));
+        var key = Describe(old, next);
+        return hasOtherRules || key.Note != SamePorts || old.Firewall?.Tool != next.Firewall?.Tool ? key : null;
     }
 
-    private KeyChange? CompareFiles(Host old, Host next)
+    private KeyChange Describe(Host old, Host next)
     {
-        if (HostServiceFiles.FirewallBetween(old, oldTopology, next, newTopology) is not var (was, becomes))
-            return null;
+        // Similar hosts share one comparison.
+        if (oldTopology.Alike.GroupOf(old) is not { } before || newTopology.Alike.GroupOf(next) is not { } after)
+            return ComparePorts(old, next);
+        return _groupChanges.GetOrAdd((before, after), pair => ComparePorts(pair.Old.Common, pair.New.Common));
+    }
+
+    private KeyChange ComparePorts(Host old, Host next)
+    {
+        var was = old.Firewall?.Tool.ToString().ToLowerInvariant();
+        var becomes = next.Firewall?.Tool.ToString().ToLowerInvariant();
         var before = CallersByPort(old, oldTopology);
         var after = CallersByPort(next, newTopology);
         var sentences =
@@ -52,7 +54,7 @@ internal sealed class FirewallDifference(Topology oldTopology, Topology newTopol
         var note = becomes is null ? "Consul's ports are no longer filtered" : string.Join("; ", sentences);
         return new KeyChange("firewall", AgentDifference.ValueOf(was), AgentDifference.ValueOf(becomes), default)
         {
-            Note = note.Length > 0 ? note : "the same ports stay open",
+            Note = note.Length > 0 ? note : SamePorts,
             OpenedToEveryone = was is null ? [] : [.. ListPublicPorts(after).Except(ListPublicPorts(before))],
             LockedOut = was is null || becomes is null ? [] : [.. ListLockedOut(old, next)],
         };

@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using ConsulGen.Core.Bundles;
 using ConsulGen.Core.Formats;
 using ConsulGen.Core.Inventories;
+using ConsulGen.Core.Text;
 using ConsulGen.Core.Topologies;
 
 namespace ConsulGen.Plan;
@@ -31,48 +32,83 @@ public enum HostUpdate
 /// <param name="Host">The new host, or the old one if it is removed.</param>
 public readonly record struct HostChange(Host Host, HostUpdate Update, ImmutableArray<KeyChange> Keys)
 {
+    /// <summary>The same host before the change. Null if it is added.</summary>
+    public Host? Old { get; init; }
+
+    /// <inheritdoc cref="AgentChange.Files"/>
+    public ImmutableArray<ChangedFile> Files { get; init; } = [];
+
     /// <summary>server, client, load balancer, or a kind of pool.</summary>
     public string Role => RoleOf(Host);
 
     public static string RoleOf(Host host) => host.DescribePool() ?? (host as Agent)?.Role.Name ?? "load balancer";
 }
 
-/// <summary>Finds what a deployment does to each host, from what the generator tells the engine.</summary>
+/// <summary>
+/// Finds what a deployment does to each host. The host's files decide that. Its keys say why, and stand for what the
+/// bundle doesn't have. Thread-safe.
+/// </summary>
 /// <param name="withFiles">False if an inventory has errors. Then only the changed keys can decide.</param>
 internal sealed class HostUpdates(Topology before, Topology after, bool withFiles)
 {
-    /// <summary>
-    /// Caches the effect on the files. If the same keys change for similar agents, the same files change.
-    /// </summary>
-    private readonly ConcurrentDictionary<(AlikeGroup, AlikeGroup, string Keys), FileEffect?> _ofAlike = [];
+    /// <summary>Many files have the inventory's name. A risk reports a new one, so the comparison ignores it.</summary>
+    private readonly Topology _renamed = before.WithName(after.Name);
 
-    public HostUpdate Find(Host? old, Host? next, ImmutableArray<KeyChange> keys)
+    private readonly FirewallDifference _firewalls = new(before, after);
+    private readonly List<KeyChange> _templates = TopologyDifference.CompareTemplates(before, after);
+
+    /// <summary>If the same keys change for similar agents, the same files change.</summary>
+    private readonly ConcurrentDictionary<(AlikeGroup, AlikeGroup, string Keys), ImmutableArray<ChangedFile>> _ofAlike =
+        [];
+
+    /// <summary>Compares two versions of one host.</summary>
+    /// <param name="settings">The changes of the host's own settings.</param>
+    public HostChange Compare(Host old, Host next, ImmutableArray<KeyChange> settings)
     {
-        if (old is null || next is null)
-            return old is null ? HostUpdate.Add : HostUpdate.Remove;
+        var files = CompareFiles(old, next, settings);
+        List<KeyChange> keys = [.. settings];
+        // Overrides can repeat what the unit contains anyway.
+        if (withFiles && !files.Any(file => file.Kind == FileKind.Unit))
+            keys.RemoveAll(key => key.KeyPath.Root is "environment" or "supervisor" or "systemd");
+        var hasOtherRules = files.Any(file => file.Kind == FileKind.Firewall);
+        if ((hasOtherRules || !withFiles) && _firewalls.Compare(old, next, hasOtherRules) is { } firewall)
+            keys.Add(firewall);
+        if (!files.IsEmpty)
+            AddIndirectCauses(old, next, files, keys);
+        var sorted = keys.OrderBy(key => key.Path, StringComparer.Ordinal);
+        return new HostChange(next, FindUpdate(old, next, keys, files), [.. sorted]) { Old = old, Files = files };
+    }
+
+    private HostUpdate FindUpdate(Host old, Host next, List<KeyChange> keys, ImmutableArray<ChangedFile> files)
+    {
         // The engine knows a host by its datacenter and name.
         var keepsName = old.Datacenter == next.Datacenter && old.Name == next.Name;
         if (!keepsName || HostIdentity.FromHost(old) != HostIdentity.FromHost(next))
             return HostUpdate.Replace;
-        if (keys.All(k => k.IsInNoFile))
-            return HostUpdate.None;
-        if (next.Pool is not null)
-            return HostUpdate.Restart;
-        var decisive = keys.Where(k => !withFiles || IsOutsideBundle(k)).ToList();
-        if (decisive.Exists(k => k.Class >= ChangeClass.Restart))
-            return HostUpdate.Restart;
-        if (!withFiles)
-            return HostUpdate.Reload;
-        if (HostEffects.ChangesRestartHash(old, before, next, after))
-            return HostUpdate.Restart;
-        return CompareFiles(old, next, keys) switch
+        var update = files.IsEmpty ? HostUpdate.None : FromEffect(files.Max(file => file.Effect));
+        foreach (var key in keys.Where(key => !withFiles || IsOutsideBundle(key)))
+            update = (HostUpdate)Math.Max((int)update, (int)FromKey(key));
+        return next.Pool is not null && update == HostUpdate.Reload ? HostUpdate.Restart : update;
+    }
+
+    /// <summary>What a host needs for a changed file.</summary>
+    public static HostUpdate FromEffect(FileEffect effect) =>
+        effect switch
         {
             FileEffect.Restart => HostUpdate.Restart,
             FileEffect.Reload => HostUpdate.Reload,
-            _ when decisive.Exists(k => !k.IsInNoFile) || ChangesServiceWithSecret(old, next) => HostUpdate.Reload,
-            FileEffect.None => HostUpdate.Files,
-            _ => HostUpdate.None,
+            _ => HostUpdate.Files,
         };
+
+    private HostUpdate FromKey(KeyChange key)
+    {
+        if (key.Class >= ChangeClass.Restart)
+            return HostUpdate.Restart;
+        if (key.Class == ChangeClass.Reload || key.HoldsSecret)
+            return HostUpdate.Reload;
+        if (withFiles || !FileCauses.CanChange(key.KeyPath, FileKind.Installation))
+            return HostUpdate.None;
+        return FileCauses.CanChange(key.KeyPath, FileKind.Agent) ? HostUpdate.Reload : HostUpdate.Files;
     }
 
     /// <summary>
@@ -82,32 +118,57 @@ internal sealed class HostUpdates(Topology before, Topology after, bool withFile
     private static bool IsOutsideBundle(KeyChange key) =>
         key.Path is "certificate" or "certificates" or "managed" or "software"
         || key.KeyPath.IsBelow("consul")
-        || key.Old?.HoldsSecret is true
-        || key.New?.HoldsSecret is true;
+        || key.HoldsSecret;
 
-    /// <summary>
-    /// Whether a service that contains a secret changes. Such a service is in a file that only the host has, so a
-    /// comparison of the bundles would miss it.
-    /// </summary>
-    private static bool ChangesServiceWithSecret(Host old, Host next)
+    /// <summary>Adds the reasons for changed files that aren't among the host's own settings.</summary>
+    private void AddIndirectCauses(Host old, Host next, ImmutableArray<ChangedFile> files, List<KeyChange> keys)
     {
-        return !ValueComparison.AreEqual(ListServices(old), ListServices(next));
+        // Any template can be the reason why a host's files differ, so all changed templates are added to its keys.
+        if (after.Templates != before.Templates && next.IsManaged && files.Any(FileCauses.ComesFromTemplate))
+            keys.AddRange(_templates.Count > 0 ? _templates : CompareVariables(old, next));
 
-        static ListValue ListServices(Host host) =>
-            new([.. ((host as Agent)?.Services ?? []).Select(s => s.Definition).Where(d => d.HoldsSecret)]);
+        var restartsForUnit = files.Any(file => file is { Kind: FileKind.Unit, Effect: FileEffect.Restart });
+        if (restartsForUnit && next.IsManaged && keys.TrueForAll(IsNoCauseOfRestart))
+            keys.AddRange(CompareUnits((Agent)old, (Agent)next));
+
+        if (FileCauses.ListWithoutKey(next, keys, files) is [_, ..] others)
+            keys.Add(KeyChange.ForFiles(HostNames.Short(others.Select(file => file.Path), maxNames: 3)));
+
+        static bool IsNoCauseOfRestart(KeyChange key) =>
+            key.Class < ChangeClass.Restart && key.KeyPath.Root != "templates";
     }
 
-    private FileEffect? CompareFiles(Host old, Host next, ImmutableArray<KeyChange> keys)
+    private List<KeyChange> CompareVariables(Host old, Host next) =>
+        TopologyDifference.CompareTemplateInputs(
+            before.Templates.ListMentionedVariables(old.BundlePath),
+            after.Templates.ListMentionedVariables(next.BundlePath)
+        );
+
+    /// <summary>Shows the changed lines of a systemd unit. Some follow from keys that Consul reloads.</summary>
+    private IEnumerable<KeyChange> CompareUnits(Agent old, Agent next)
     {
-        // A user's template can treat similar agents differently.
+        var oldLines = HostEffects.ListDirectives(old, before);
+        var newLines = HostEffects.ListDirectives(next, after);
+        if (!ValueComparison.AreEqual(oldLines, newLines))
+            yield return new("systemd", oldLines, newLines, ChangeClass.Restart)
+            {
+                Note = "follows from the other changes",
+            };
+    }
+
+    private ImmutableArray<ChangedFile> CompareFiles(Host old, Host next, ImmutableArray<KeyChange> keys)
+    {
+        if (!withFiles || (!next.IsManaged && keys.IsEmpty))
+            return [];
+        // A user's template can treat similar agents differently, and an address can decide whether an agent restarts.
         var hasOwnTemplates = before.Templates != TemplateSet.BuiltIn || after.Templates != TemplateSet.BuiltIn;
-        if (hasOwnTemplates || before.Alike.GroupOf(old) is not { } oldGroup)
+        if (hasOwnTemplates || keys.Any(key => AlikeAgents.OwnKeys.Contains(key.Path)))
             return Compare();
-        if (after.Alike.GroupOf(next) is not { } newGroup)
+        if (before.Alike.GroupOf(old) is not { } oldGroup || after.Alike.GroupOf(next) is not { } newGroup)
             return Compare();
         var paths = string.Join('\n', keys.Select(key => key.Path));
         return _ofAlike.GetOrAdd((oldGroup, newGroup, paths), _ => Compare());
 
-        FileEffect? Compare() => HostEffects.CompareFiles(old, before, next, after);
+        ImmutableArray<ChangedFile> Compare() => HostEffects.CompareFiles(old, _renamed, next, after);
     }
 }

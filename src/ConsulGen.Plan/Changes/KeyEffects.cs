@@ -5,7 +5,7 @@ using ConsulGen.Core.Topologies;
 namespace ConsulGen.Plan;
 
 /// <summary>
-/// What a running agent needs when a key changes. The table of keys says what <c>consul reload</c> applies. This class
+/// What a running agent needs when a key changes. <see cref="RestartSettings"/> says what a reload applies. This class
 /// adds the keys that a running cluster ignores, and those that need more than a restart. All other keys need a
 /// restart.
 /// </summary>
@@ -161,15 +161,11 @@ public static class KeyEffects
                 return new(ChangeClass.Restart, "each host keeps its advertised address");
             case "encrypt" when isReplaced && before.KeepsKeyring && after.KeepsKeyring:
                 return new(ChangeClass.NoEffect, "running agents use their keyring");
-            case "performance.raft_multiplier" when (before.IsServer || after.IsServer) && !LeaseAllows(before, after):
-                return new(ChangeClass.Restart, "a reload can't shorten the leader's lease");
             case "ports.serf_wan" when !WanJoins.IsJoined(before) && !WanJoins.IsJoined(after) && after.IsServer:
                 return new(ChangeClass.Restart, "no other datacenter connects to it");
             case "config_entries.bootstrap"
                 when after.IsServer && !BootstrapEntries(after).IsSubsetOf(BootstrapEntries(before)):
                 return new(ChangeClass.Reload, "the leader adds missing entries");
-            case "ui_config.dir" or "ui_dir" when !isReplaced:
-                return new(ChangeClass.Restart);
         }
 
         if (ExplainNoEffect(path, before, after) is { } note)
@@ -201,7 +197,10 @@ public static class KeyEffects
                 $"before Consul {Feature.GrpcCertificateReloaded.Since}, a reload doesn't change the certificate "
                     + "of the gRPC port"
             );
-        return new(IsReloadable(path, before.Version) ? ChangeClass.Reload : ChangeClass.Restart);
+        if (RestartSettings.PartlyReloadable.Contains(path))
+            return new(ChangeClass.Restart, "a reload can't apply every value");
+        var isReloaded = key.ListWithParents().Any(parent => RestartSettings.NeedsNoRestart(before, parent));
+        return new(isReloaded ? ChangeClass.Reload : ChangeClass.Restart);
     }
 
     /// <summary>What this change of the key does. Null if its values say enough.</summary>
@@ -241,16 +240,6 @@ public static class KeyEffects
             return (ChangeClass.NoEffect, ChangeClass.NoEffect, "read at the next start");
         return null;
     }
-
-    /// <summary>
-    /// A reload changes the heartbeat timeout (1 s times the multiplier), but not the lease timeout (0.5 s times it),
-    /// which must not be longer. So a reload from 5 to 1 is refused (<c>ReloadConfig</c> of hashicorp/raft; tried with
-    /// 1.21.4).
-    /// </summary>
-    private static bool LeaseAllows(Agent before, Agent after) => 2 * Multiplier(after) >= Multiplier(before);
-
-    private static int Multiplier(Agent agent) =>
-        agent.Config.Map("performance").PositiveNumber("raft_multiplier") ?? 5;
 
     /// <summary>
     /// Lists the kind and name of each bootstrap entry. The leader creates an entry only if none exists with that kind
@@ -320,9 +309,6 @@ public static class KeyEffects
 
     public static bool IsTls(string path) =>
         OlderTlsKeys.Contains(path) || new KeyPath(path).IsBelow("tls") || new KeyPath(path).IsBelow("auto_encrypt");
-
-    private static bool IsReloadable(string path, ConsulVersion version) =>
-        FindNearestKey(path)?.ReloadableSince is { } since && version >= since;
 
     /// <summary>The key at a path, or its nearest parent in the table.</summary>
     private static AgentKey? FindNearestKey(string path)

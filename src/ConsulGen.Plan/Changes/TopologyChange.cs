@@ -1,3 +1,4 @@
+using ConsulGen.Core.Bundles;
 using ConsulGen.Core.Consul;
 using ConsulGen.Core.Formats;
 using ConsulGen.Core.Inventories;
@@ -18,6 +19,9 @@ public sealed record TopologyChange(
 {
     /// <summary>The changes of load balancers, in ordinal order of datacenters and names.</summary>
     public ImmutableArray<LoadBalancerChange> LoadBalancers { get; init; } = [];
+
+    /// <summary>Whether both bundles can be built, so that their files were compared.</summary>
+    public bool HasFiles { get; init; }
 
     /// <summary>All that the authors of the two inventories have written differently.</summary>
     public ImmutableArray<Difference> Differences { get; init; } = [];
@@ -55,8 +59,10 @@ public sealed record TopologyChange(
     public IEnumerable<HostChange> Hosts =>
         Agents
             .OrderByDescending(a => a.Agent.IsServer)
-            .Select(a => new HostChange(a.Agent, a.Update, a.Keys))
-            .Concat(LoadBalancers.Select(b => new HostChange(b.Balancer, b.Update, b.Keys)));
+            .Select(a => new HostChange(a.Agent, a.Update, a.Keys) { Old = a.Old, Files = a.Files })
+            .Concat(
+                LoadBalancers.Select(b => new HostChange(b.Balancer, b.Update, b.Keys) { Old = b.Old, Files = b.Files })
+            );
 
     /// <summary>
     /// Whether the agent can get another gossip key. Another name or file for the secret doesn't change its value.
@@ -189,10 +195,11 @@ public sealed record AgentChange(Agent? Old, Agent? New)
 
     public HostUpdate Update { get; init; }
 
-    /// <summary>
-    /// The largest class of all changed keys. <see cref="ChangeClass.NoEffect"/> for a new or removed agent.
-    /// </summary>
-    public ChangeClass Class => Keys.IsEmpty ? ChangeClass.NoEffect : Keys.Max(k => k.Class);
+    /// <summary>The generated files that differ. Empty for a new or removed host.</summary>
+    public ImmutableArray<ChangedFile> Files { get; init; } = [];
+
+    /// <summary>Whether the running agent stops, and starts again with or without its data.</summary>
+    public bool Restarts => Update is HostUpdate.Restart or HostUpdate.Replace;
 
     /// <summary>Whether the agent stays as it is. Its firewall can change.</summary>
     public bool IsSame => Old is not null && New is not null && Keys is ([] or [{ Path: "firewall" }]);
@@ -230,6 +237,9 @@ public sealed record LoadBalancerChange(LoadBalancer? Old, LoadBalancer? New, Im
         New ?? Old ?? throw new InvalidOperationException("a load balancer changes from nothing to nothing");
 
     public HostUpdate Update { get; init; }
+
+    /// <inheritdoc cref="AgentChange.Files"/>
+    public ImmutableArray<ChangedFile> Files { get; init; } = [];
 }
 
 /// <summary>A changed value of one host.</summary>
@@ -239,20 +249,12 @@ public sealed record LoadBalancerChange(LoadBalancer? Old, LoadBalancer? New, Im
 /// <param name="New">Null if it is removed.</param>
 public sealed record KeyChange(string Path, Value? Old, Value? New, ChangeClass Class)
 {
+    /// <summary>The path of the change that stands for files which none of the host's own keys explains.</summary>
+    public const string FilesPath = "generated files";
+
     internal KeyPath KeyPath => new(Path);
 
-    /// <summary>Whether no file on the host has the key, so that the deployment changes nothing there.</summary>
-    public bool IsInNoFile => Class == ChangeClass.NoEffect && IsOnlyForTools;
-
-    private bool IsOnlyForTools =>
-        KeyPath.Names switch
-        {
-            ["ansible_name" or "managed" or "optional" or "os_family" or "ssh" or "uses" or "zone", ..] => true,
-            ["certificates"] => true,
-            ["apps", _, "registers" or "uses", ..] => true,
-            ["consul", "install" or "sha256" or "version", ..] => true,
-            _ => false,
-        };
+    internal bool HoldsSecret => Old?.HoldsSecret is true || New?.HoldsSecret is true;
 
     /// <summary>
     /// Whether the effective value stays, for example if only its key is renamed or a default is written down.
@@ -289,6 +291,10 @@ public sealed record KeyChange(string Path, Value? Old, Value? New, ChangeClass 
         }
     }
 
+    /// <summary>A change without values, which has only a note about files.</summary>
+    internal static KeyChange ForFiles(string note) =>
+        new(FilesPath, MapValue.Empty, MapValue.Empty, ChangeClass.NoEffect) { Note = note };
+
     /// <summary>Writes the start of a message: "`bootstrap_expect` changes from 3 to 5".</summary>
     public string Describe() =>
         (Old, New) switch
@@ -299,7 +305,10 @@ public sealed record KeyChange(string Path, Value? Old, Value? New, ChangeClass 
         };
 }
 
-/// <summary>What a running agent needs to apply a change, from least to most.</summary>
+/// <summary>
+/// What a running agent needs for the change of one key, from least to most. Only <see cref="HostUpdate"/> says what a
+/// deployment does.
+/// </summary>
 public enum ChangeClass
 {
     /// <summary>Nothing. The next start reads the new value.</summary>

@@ -1,6 +1,4 @@
-using ConsulGen.Core.Bundles;
 using ConsulGen.Core.Formats;
-using ConsulGen.Core.Inventories;
 using ConsulGen.Core.Text;
 using ConsulGen.Core.Topologies;
 
@@ -12,20 +10,10 @@ internal static class TopologyDifference
     /// <param name="withFiles">False if one of them has errors, so that its bundle can't be built.</param>
     public static TopologyChange Compare(Topology old, Topology next, bool withFiles = true)
     {
-        var firewalls = new FirewallDifference(old, next);
-        var difference = new AgentDifference(old, next, withFiles);
+        var difference = new AgentDifference(old, next);
         var updates = new HostUpdates(old, next, withFiles);
-        var templates = withFiles ? CompareTemplates(old, next) : [];
         var matches = HostMatching.Match(old, next).ToArray();
-        ParallelWork.For(matches.Length, i =>
-        {
-            var (before, after) = matches[i];
-            ImmutableArray<KeyChange> keys = [];
-            if (before is not null && after is not null)
-                keys = AddFirewall(difference.Compare(before, after), firewalls.Compare(before, after));
-            keys = AddTemplates(keys, before, after);
-            matches[i] = matches[i] with { Keys = keys, Update = updates.Find(before, after, keys) };
-        });
+        ParallelWork.For(matches.Length, i => matches[i] = CompareAgent(matches[i]));
         var agents = StableOrder.Sort(matches, (a, b) => CompareNames(a.Agent, b.Agent));
         var byDatacenter = agents
             .SelectMany(a => ListDatacenters(a).Select(name => (Name: name, Agent: a)))
@@ -36,29 +24,18 @@ internal static class TopologyDifference
             .Distinct()
             .Order(StringComparer.Ordinal);
         var datacenters = names.Select(n => new DatacenterChange(n, Find(old, n), Find(next, n), [.. byDatacenter[n]]));
-        var balancers =
-            from balancer in CompareLoadBalancers(old, next, firewalls, withFiles)
-            let keys = AddTemplates(balancer.Keys, balancer.Old, balancer.New)
-            select balancer with { Keys = keys, Update = updates.Find(balancer.Old, balancer.New, keys) };
-        return new TopologyChange(old, next, [.. datacenters], agents) { LoadBalancers = [.. balancers] };
-
-        // Any template can be the reason why a host's files differ, so all changed templates are added to its keys.
-        ImmutableArray<KeyChange> AddTemplates(ImmutableArray<KeyChange> keys, Host? before, Host? after)
+        return new TopologyChange(old, next, [.. datacenters], agents)
         {
-            if (!withFiles || before is null || after is not { IsManaged: true })
-                return keys;
-            var causes = templates.Count > 0 ? templates : CompareVariables(before, after);
-            if (causes.Count == 0 || HostEffects.CompareFiles(before, old, after, next) is null)
-                return keys;
-            return [.. keys.UnionBy(causes, key => key.Path).OrderBy(key => key.Path, StringComparer.Ordinal)];
-        }
+            LoadBalancers = CompareLoadBalancers(old, next, updates),
+            HasFiles = withFiles,
+        };
 
-        List<KeyChange> CompareVariables(Host before, Host after)
+        AgentChange CompareAgent(AgentChange agent)
         {
-            if (next.Templates == TemplateSet.BuiltIn)
-                return [];
-            var earlier = old.Templates.ListMentionedVariables(before.BundlePath);
-            return CompareTemplateInputs(earlier, next.Templates.ListMentionedVariables(after.BundlePath));
+            if (agent is not { Old: { } before, New: { } after })
+                return agent with { Update = agent.Old is null ? HostUpdate.Add : HostUpdate.Remove };
+            var host = updates.Compare(before, after, difference.Compare(before, after));
+            return agent with { Update = host.Update, Keys = host.Keys, Files = host.Files };
         }
     }
 
@@ -66,11 +43,8 @@ internal static class TopologyDifference
     public static List<KeyChange> CompareTemplates(Topology old, Topology next) =>
         CompareTemplateInputs(old.Templates.Hashes(""), next.Templates.Hashes(""));
 
-    private static List<KeyChange> CompareTemplateInputs(MapValue old, MapValue next) =>
+    public static List<KeyChange> CompareTemplateInputs(MapValue old, MapValue next) =>
         [.. CompareKeys(old, next).Select(k => k with { Path = "templates." + k.Path, Class = ChangeClass.NoEffect })];
-
-    private static ImmutableArray<KeyChange> AddFirewall(IEnumerable<KeyChange> keys, KeyChange? firewall) =>
-        firewall is null ? [.. keys] : [.. keys.Append(firewall).OrderBy(k => k.Path, StringComparer.Ordinal)];
 
     private static int CompareNames(Host a, Host b)
     {
@@ -87,40 +61,28 @@ internal static class TopologyDifference
     private static ImmutableArray<LoadBalancerChange> CompareLoadBalancers(
         Topology old,
         Topology next,
-        FirewallDifference firewalls,
-        bool withFiles
+        HostUpdates updates
     )
     {
         var unmatched = old.LoadBalancers.DistinctBy(b => b.BundlePath).ToDictionary(b => b.BundlePath);
         var changes = new List<LoadBalancerChange>();
         foreach (var balancer in next.LoadBalancers)
         {
-            ImmutableArray<KeyChange> keys = [];
-            if (unmatched.Remove(balancer.BundlePath, out var former))
-                keys = AddFirewall(FindKeys(former, balancer), firewalls.Compare(former, balancer));
-            changes.Add(new LoadBalancerChange(former, balancer, keys));
+            if (!unmatched.Remove(balancer.BundlePath, out var former))
+            {
+                changes.Add(new LoadBalancerChange(null, balancer, []) { Update = HostUpdate.Add });
+                continue;
+            }
+
+            var keys = CompareKeys(ListSettings(former, old, balancer), ListSettings(balancer, next, former));
+            var host = updates.Compare(former, balancer, [.. keys]);
+            changes.Add(new(former, balancer, host.Keys) { Update = host.Update, Files = host.Files });
         }
 
-        changes.AddRange(unmatched.Values.Select(b => new LoadBalancerChange(b, null, [])));
+        foreach (var removed in unmatched.Values)
+            changes.Add(new LoadBalancerChange(removed, null, []) { Update = HostUpdate.Remove });
         return StableOrder.Sort(changes, (a, b) => CompareNames(a.Balancer, b.Balancer));
-
-        // A load balancer's files also depend on its peers and its backends. So if no key explains a change, the files
-        // themselves are compared.
-        List<KeyChange> FindKeys(LoadBalancer former, LoadBalancer balancer)
-        {
-            var keys = CompareKeys(ListSettings(former, old), ListSettings(balancer, next)).ToList();
-            if (withFiles && balancer.IsManaged && keys.TrueForAll(k => k.IsInNoFile))
-                keys.AddRange(CompareKeys(ProxyFiles(former, old), ProxyFiles(balancer, next)));
-            return keys;
-        }
     }
-
-    private static MapValue ProxyFiles(LoadBalancer balancer, Topology topology) =>
-        MapValue.Derived(
-            from file in BundleBuilder.PlacedFiles(balancer, topology, withCustomFiles: false)
-            where file.Path.Split('/') is ["", "etc", "nginx" or "haproxy" or "keepalived", ..]
-            select ("files." + file.Path, (Value)ScalarValue.From("checksum " + file.Content.Hash[..8]))
-        );
 
     private static IEnumerable<KeyChange> CompareKeys(MapValue before, MapValue after)
     {
@@ -145,7 +107,8 @@ internal static class TopologyDifference
     }
 
     /// <summary>What defines a load balancer, under the keys that a plan shows.</summary>
-    private static MapValue ListSettings(LoadBalancer balancer, Topology topology)
+    /// <param name="other">The same load balancer in the other inventory.</param>
+    private static MapValue ListSettings(LoadBalancer balancer, Topology topology, LoadBalancer other)
     {
         var settings = new List<(string Key, Value Value)>();
         foreach (var listener in balancer.Listeners)
@@ -160,16 +123,21 @@ internal static class TopologyDifference
         settings.AddRange(balancer.Settings.Entries.Select(e => (e.Key, e.Value)));
         settings.Add(("software", ScalarValue.From(balancer.Software)));
         if (balancer.Vip is { } vip)
+        {
             settings.Add(("vip", vip));
+            // The order of the machines decides which of them has the address.
+            var machines = topology.SharingVip(balancer).Select(peer => peer.Address);
+            if (other.Vip is not null)
+                settings.Add(("shares_vip_with", ListValue.From(machines)));
+            if (VipPassword.FileOf(topology) is { } file)
+                settings.Add(($"secrets.{VipPassword.Name}", ScalarValue.From(file)));
+        }
+
         // A load balancer that is added or removed changes the proxy that others on the machine share.
         if (ListNeighbors(balancer, topology) is { Count: > 0 } neighbors)
             settings.Add(("shares_machine_with", ListValue.From(neighbors)));
-        var files = AgentDifference.FilesOf(topology, balancer);
+        var files = AgentDifference.FilesOf(topology, balancer, other);
         settings.AddRange(files.Entries.Select(file => ("files." + file.Key, file.Value)));
-        var templates = balancer.Vip is null
-            ? topology.Templates.Hashes(balancer.Software)
-            : topology.Templates.Hashes(balancer.Software, "keepalived");
-        settings.AddRange(templates.Entries.Select(template => ("templates." + template.Key, template.Value)));
         settings.Add(("managed", ScalarValue.From(balancer.IsManaged)));
         return MapValue.Derived(settings);
     }

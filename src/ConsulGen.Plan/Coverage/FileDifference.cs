@@ -1,4 +1,5 @@
 using ConsulGen.Core.Bundles;
+using ConsulGen.Core.Inventories;
 using ConsulGen.Core.Text;
 using ConsulGen.Core.Topologies;
 
@@ -19,21 +20,44 @@ internal static class FileDifference
     {
         var host = keys[0].NewHost!;
         var machine = change.Pairs.Hosts.Find(host);
-        var oldFiles = ReadFiles(machine.Relation == Relation.Same ? machine.Old : null, change.OldOf(host.Datacenter));
-        var newFiles = ReadFiles(host, change.New);
+        var oldHost = machine.Relation == Relation.Same ? machine.Old : null;
+        var oldFiles = ReadFiles(oldHost, change.OldOf(host.Datacenter), other: host);
+        var newFiles = ReadFiles(host, change.New, other: oldHost);
         var lines = new List<string>();
         foreach (var path in oldFiles.Keys.Union(newFiles.Keys))
         {
-            var changed = Compare(oldFiles.GetValueOrDefault(path, ""), newFiles.GetValueOrDefault(path, ""));
+            var old = oldFiles.GetValueOrDefault(path);
+            var next = newFiles.GetValueOrDefault(path);
+            if (!keys.Exists(key => CanChange(key, (next ?? old)!)))
+                continue;
+            var changed = Compare(old?.Content.Text ?? "", next?.Content.Text ?? "");
+            if (old is not null && next is not null && DescribeAccess(old) != DescribeAccess(next))
+                changed.AddRange([$"- {DescribeAccess(old)}", $"+ {DescribeAccess(next)}"]);
 
             // All lines of a new host are new, so show only those that mention one of the keys.
-            if (oldFiles.Count == 0 && !keys.Exists(key => key.Name == "files." + path))
+            if (oldFiles.Count == 0 && next!.Kind != FileKind.Custom)
                 changed.RemoveAll(line => !keys.Exists(key => Mentions(line, key)));
             if (changed.Count > 0)
                 lines.AddRange([$"@ {host.Name}:{path}", .. changed]);
         }
 
         return Shorten(lines, text);
+    }
+
+    /// <summary>For each template, a line <c>@ NAME</c>, and then the lines that differ in its text.</summary>
+    public static ImmutableArray<string> DescribeTemplates(
+        IEnumerable<string> names,
+        TopologyChange change,
+        ValueText text
+    )
+    {
+        var lines = new List<string>();
+        foreach (var name in names)
+            lines.AddRange([$"@ {name}", .. Compare(Read(name, change.Old), Read(name, change.New))]);
+        return Shorten(lines, text);
+
+        static string Read(string name, Topology topology) =>
+            topology.Templates.FindReplacement(name)?.Text ?? TemplateSet.BuiltInText(name);
     }
 
     /// <summary>The first lines, without secrets and control characters.</summary>
@@ -48,16 +72,26 @@ internal static class FileDifference
     private static bool Mentions(string line, Difference key) =>
         line.Split(' ', '=', '"', ';').Contains(new KeyPath(key.Name).Name);
 
-    private static Dictionary<string, string> ReadFiles(Host? host, Topology topology)
+    private static bool CanChange(Difference key, HostFile file) =>
+        file.Kind == FileKind.Custom
+            ? key.Name == "files." + file.Path
+            : FileCauses.CanChange(new KeyPath(key.Name), file.Kind);
+
+    private static string DescribeAccess(HostFile file) => $"mode {file.Mode} {file.Owner}:{file.Group}";
+
+    /// <summary>A file is empty if it may contain a secret.</summary>
+    /// <param name="other">The same host in the other inventory. A file that is private there is empty too.</param>
+    private static Dictionary<string, HostFile> ReadFiles(Host? host, Topology topology, Host? other)
     {
         if (host is not { IsManaged: true })
             return [];
         var ofApps = host is Agent agent ? AppFile.ListFor(agent, topology).Where(file => file.IsOwn) : [];
+        var privateFiles = host.CustomFiles.Concat(other?.CustomFiles ?? []).Where(file => file.IsPrivate);
+        HashSet<string> hidden = [.. ofApps.Select(own => own.File.Path), .. privateFiles.Select(own => own.Path)];
         return BundleBuilder
             .PlacedFiles(host, topology)
-            .ExceptBy(ofApps.Select(own => own.File.Path), file => file.Path)
-            .Where(file => !host.CustomFiles.Any(own => own.IsPrivate && own.Path == file.Path))
-            .ToDictionary(file => file.Path, file => file.Content.Text);
+            .Select(file => hidden.Contains(file.Path) ? file with { Content = new Content("") } : file)
+            .ToDictionary(file => file.Path);
     }
 
     /// <summary>The lines that differ, each after <c>-</c> or <c>+</c>. Empty lines don't count.</summary>

@@ -110,6 +110,9 @@ internal sealed class HostDifferences(TopologyChange change)
                 if (IsWritten(names, old) || IsWritten(names, next))
                     yield return new Difference("agent." + path, path, was, becomes);
             }
+            else if (names is ["nginx", .., NginxOverrides.Upstream, "server"])
+                foreach (var (name, oldValue, newValue) in CompareParameters(was, becomes))
+                    yield return new Difference("nginx.server." + name, path, oldValue, newValue);
             else if (names is ["nginx", .., var directive])
                 yield return new Difference("nginx." + directive, path, was, becomes);
             else if (!CanBeDerived(names) || !IsDerived(was, becomes))
@@ -117,7 +120,22 @@ internal sealed class HostDifferences(TopologyChange change)
         }
 
         static bool CanBeDerived(string[] names) =>
-            names is ["files" or "systemd", ..] or ["consul", "binary" or "unit_dir"];
+            names is ["systemd", ..] or ["consul", "binary" or "unit_dir"];
+    }
+
+    /// <summary>Compares the parameters of nginx's <c>server</c>, such as <c>max_fails=3 backup</c>.</summary>
+    private static IEnumerable<(string Name, Value? Old, Value? New)> CompareParameters(Value? old, Value? next)
+    {
+        return Difference.CompareFields(Parse(old), Parse(next));
+
+        static MapValue Parse(Value? directive) =>
+            MapValue.Derived(
+                from word in (directive?.Texts() ?? []).SelectMany(text => text.Split(' '))
+                where word != ""
+                let parts = word.Split('=', 2)
+                group new ScalarValue(ScalarKind.String, parts[^1]) { Origin = directive!.Origin } by parts[0] into same
+                select (same.Key, (Value)same.Last())
+            );
     }
 
     public static bool IsDerived(Value? old, Value? next) =>

@@ -15,7 +15,7 @@ internal sealed class ReportedCauses
 
     public ReportedCauses(TopologyChange change, ImmutableArray<Risk> risks, ImmutableArray<Finding> warnings)
     {
-        var causes = risks.Where(Decision.IsCause).ToList();
+        var causes = risks.Where(Decision.IsLastingCause).ToList();
         _spans = [.. causes.Select(risk => risk.Span), .. warnings.Select(warning => warning.Span)];
         _users = [.. causes.SelectMany(risk => risk.Users)];
 

@@ -8,6 +8,9 @@ namespace ConsulGen.Plan;
 /// <param name="Range">The harmless values, with durations in seconds. Null for all values.</param>
 internal sealed record TuningKey(string Key, (double Min, double Max)? Range)
 {
+    /// <summary>The default of a limit that someone can have raised for a reason. Null for other keys.</summary>
+    public double? Default { get; private init; }
+
     public static IReadOnlyDictionary<string, TuningKey> All { get; } = ReadTable();
 
     /// <summary>The row of a key such as <c>agent.log_level</c>, or of its nearest parent. Null without one.</summary>
@@ -20,18 +23,35 @@ internal sealed record TuningKey(string Key, (double Min, double Max)? Range)
             ? number
             : GoDuration.Seconds(text.Replace("min", "m", StringComparison.Ordinal));
 
-    /// <summary>Whether a new value is within the range.</summary>
-    /// <param name="value">Null if the key is removed.</param>
-    public bool IsHarmless(Value? value)
+    /// <summary>Whether the new value is within the range, and lowers no limit by much.</summary>
+    public bool IsHarmless(Difference difference)
     {
+        var value = difference.New;
         // Only supervisor knows what an expression such as %(ENV_X)s expands to, so `lint` can't check it.
         if (value?.Texts().Any(text => text.Contains("%(", StringComparison.Ordinal)) is true)
             return false;
+        if (DescribeLowering(difference) is not null)
+            return false;
+        // Each default is within its range.
         if (Range is not { } range || value is null)
             return true;
-        var number = value is ScalarValue scalar ? ParseNumber(scalar.Text) : null;
+        var number = ReadNumber(value);
         return number >= range.Min && number <= range.Max;
     }
+
+    /// <summary>A sentence if a limit was above its default, and falls to less than half. Otherwise null.</summary>
+    public string? DescribeLowering(Difference difference)
+    {
+        var old = ReadNumber(difference.Old);
+        var next = difference.New is null ? Default : ReadNumber(difference.New);
+        if (!(old > Default && next < old / 2))
+            return null;
+        var unit = char.IsAsciiLetter($"{difference.Old}"[^1]) && double.IsFinite(old.Value) ? "s" : "";
+        var target = difference.New?.ToString() ?? FormattableString.Invariant($"its default, {Default}{unit}");
+        return $"`{difference.KeyPath.Name}` falls from {difference.Old} to {target}.";
+    }
+
+    private static double? ReadNumber(Value? value) => value is ScalarValue scalar ? ParseNumber(scalar.Text) : null;
 
     private static Dictionary<string, TuningKey> ReadTable()
     {
@@ -45,9 +65,12 @@ internal sealed record TuningKey(string Key, (double Min, double Max)? Range)
             var parent = words[0].TrimEnd(':');
             foreach (var word in words.Skip(1))
             {
-                var parts = word.Split('=');
+                var parts = word.Split('=', '@');
                 var key = parent == "" ? parts[0] : $"{parent}.{parts[0]}";
-                rows.Add(key, new TuningKey(key, parts.Length > 1 ? ParseRange(parts[1]) : null));
+                rows.Add(key, new TuningKey(key, parts.Length > 1 ? ParseRange(parts[1]) : null)
+                {
+                    Default = parts.Length > 2 ? ParseNumber(parts[2]) : null,
+                });
             }
         }
 

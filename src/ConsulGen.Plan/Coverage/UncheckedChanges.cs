@@ -15,7 +15,13 @@ public sealed record UncheckedChange(string Subject, string Reason, SourceSpan S
 
 /// <summary>Finds all differences between two valid inventories that no rule judges.</summary>
 /// <param name="old">Null for a first start.</param>
-internal sealed class UncheckedChanges(Compilation? old, Compilation next, TopologyChange change, ValueText text)
+internal sealed class UncheckedChanges(
+    Compilation? old,
+    Compilation next,
+    TopologyChange change,
+    ReplacedLists replaced,
+    ValueText text
+)
 {
     private const string UnknownHosts =
         "No earlier inventory shows what runs today. Compare it with `consulgen apply --check --diff`.";
@@ -52,7 +58,7 @@ internal sealed class UncheckedChanges(Compilation? old, Compilation next, Topol
     /// <summary>Whether a difference is harmless tuning, or a rule says that it has judged it.</summary>
     public static bool IsJudged(Difference difference, TopologyChange change)
     {
-        if (TuningKey.Find(difference.Key)?.IsHarmless(difference.New) is true)
+        if (TuningKey.Find(difference.Key)?.IsHarmless(difference) is true)
             return true;
         var rules = difference.KeyPath.ListWithParents().SelectMany(key => Judges[key]);
         return rules.Any(rule => rule.Judges(difference, change));
@@ -83,19 +89,29 @@ internal sealed class UncheckedChanges(Compilation? old, Compilation next, Topol
         {
             var names = HostNames.Short(similar.Select(difference => difference.Name).Distinct());
             var subject = $"{similar.Key.Type} {names}".TrimStart();
-            yield return new(text.Format(subject), text.Format(similar.Key.Reason), similar.First().Span);
+            var templates = similar.Where(d => d.KeyPath.Root == "templates").Select(d => d.Key["templates.".Length..]);
+            yield return new(text.Format(subject), text.Format(similar.Key.Reason), similar.First().Span)
+            {
+                Lines = FileDifference.DescribeTemplates(templates, change, text),
+            };
         }
     }
 
     private string Explain(Difference difference) =>
+        ExplainDoubt(difference) + (replaced.FindHelp(difference.Span) is { } help ? " " + help : "");
+
+    private string ExplainDoubt(Difference difference) =>
         difference.KeyPath.Names switch
         {
+            _ when TuningKey.Find(difference.Key)?.DescribeLowering(difference) is { } lowering =>
+                $"{lowering} Only the programs know whether that is enough.",
             ["acl", "auth_methods", ..] => "ConsulGen can't tell what this means for those who log in with it.",
             ["acl" or "federation" or "prepared_queries", ..] => "The inventory may not show all that depends on it.",
             ["agent", "primary_gateways" or "retry_join" or "retry_join_wan" or "start_join" or "start_join_wan"] =>
                 "It names something outside the inventory. A mistake shows only when an agent starts again.",
             ["apps", "name"] =>
                 "With its new name, the app gets another directory and another token. Its unit must use those.",
+            ["backup", "textfile_dir"] => "Only the host shows whether the node exporter reads this directory.",
             ["certificates"] => "The inventory doesn't show whether all hosts and callers trust the other CA.",
             ["apps"] or ["clients"] => "The inventory doesn't show which jobs or data must move away first.",
             ["config_entries", ..] =>
@@ -103,6 +119,7 @@ internal sealed class UncheckedChanges(Compilation? old, Compilation next, Topol
             ["consul", "version"] => $"ConsulGen knows no version after Consul {ConsulVersion.Newest}.",
             ["consul", "group" or "user"] when difference.NewHost is Agent agent =>
                 AccountChange.FindUnknown(difference.OldHost as Agent, agent) ?? CannotJudge,
+            ["dns_forward"] => "Only the host shows which resolver its programs ask. Check /etc/resolv.conf there.",
             ["environment", ..] => "ConsulGen can't tell what this variable does to the agent and its scripts.",
             ["files", ..] => "ConsulGen can't tell what your own file does.",
             ["firewall" or "networks"] or ["prometheus", "address"] =>
@@ -113,6 +130,7 @@ internal sealed class UncheckedChanges(Compilation? old, Compilation next, Topol
             ["prometheus", "alertmanagers"] => "The inventory doesn't show whom these Alertmanagers notify.",
             ["prometheus", "remote_write"] => "The inventory doesn't show who reads these remote storages.",
             ["prometheus", ..] => "It can make Prometheus drop samples, or scrape other targets.",
+            ["secrets", VipPassword.Name] => "The inventory doesn't show whether each load balancer has this file.",
             ["services", "port"] when difference.Relation == Relation.Addition =>
                 "This new instance gets requests for the running ones, which have another port.",
             ["services" or "agent", "check", ..] => "Only the application knows whether this check passes.",
@@ -165,14 +183,32 @@ internal sealed class UncheckedChanges(Compilation? old, Compilation next, Topol
         foreach (var service in ServiceChange.Find(change).Where(service => service.New.Count > 0))
         {
             var lost = service.ListLostTags().Except(searched).Where(tag => !LookupDegraded.ConfiguresProxy(tag));
-            var tags = lost.Where(tag => !service.BreaksLookup(change, tag)).ToList();
+            var tags = lost.Where(tag => !service.BreaksLookup(change, tag) && !IsRetired(tag, service)).ToList();
             if (tags.Count == 0)
                 continue;
             var names = Sentences.List(tags.Select(tag => $"`{tag.Truncate()}`"));
             var subject = $"the removed {(tags.Count > 1 ? "tags" : "tag")} {names} of `{service.Name.Truncate()}`";
             var span = service.Old.First(instance => instance.Tags.Contains(tags[0])).Span;
-            yield return new UncheckedChange(text.Format($"{subject} in {service.Datacenter}"), Reason, span);
+            var reason = text.Format($"{Reason} {replaced.FindHelp(span, subject)}".TrimEnd());
+            yield return new UncheckedChange(text.Format($"{subject} in {service.Datacenter}"), reason, span);
         }
+    }
+
+    /// <summary>
+    /// Whether a query or a subset has selected the tag, so that the inventory has shown what it was for. Programs
+    /// usually find a leader by its tag, though.
+    /// </summary>
+    private bool IsRetired(string tag, ServiceChange service)
+    {
+        if (LookupDegraded.IsLeaderTag(tag))
+            return false;
+        var old = change.OldOf(service.Datacenter);
+        var queries = old.PreparedQueries.Select(q => q.Definition).Where(q => q.Text("service") == service.Name);
+        var resolvers = old.ConfigEntries.Where(e => e.Kind == "service-resolver" && e.Name == service.Name);
+        var filters = resolvers.SelectMany(entry => new EntryFields(entry.Body).In("subsets").Map.Texts());
+        var ofFilters = filters.Where(filter => filter.Contains("Service.Tags", StringComparison.Ordinal));
+        return queries.Any(query => query["tags"]?.Texts().Contains(tag) is true)
+            || ofFilters.Any(filter => filter.Split(' ', '"', '`', '(', ')').Contains(tag));
     }
 
     /// <summary>The keys that decide which cluster a deployment changes, and with which secrets.</summary>

@@ -10,14 +10,25 @@ internal sealed class UnexplainedChanges(TopologyChange change, ValueText text)
     /// <summary>How many different changes of files are shown with their lines.</summary>
     private const int MaxFiles = 6;
 
+    private const string DiffersFromCommit =
+        "No change of the inventory explains this difference from the committed bundle.";
+
+    private const string HasUnknownCause = "This file changes, and ConsulGen can't tell which key causes that.";
+
     /// <param name="deployedBy">As in <see cref="PlanSettings.DeployedBy"/>.</param>
-    public IEnumerable<UncheckedChange> Find(BundleDifference? bundle, ImmutableArray<string> deployedBy)
+    public IEnumerable<UncheckedChange> Find(
+        ClusterObjects objects,
+        BundleDifference? bundle,
+        ImmutableArray<string> deployedBy
+    )
     {
         foreach (var version in deployedBy)
             yield return ForVersion(version, "To see the lines that it changes, add --diff.");
         if (bundle is not null && bundle.OldVersion != Manifest.OwnVersion)
             yield return ForVersion(bundle.OldVersion, "Read its changelog.");
-        foreach (var files in ForFiles(bundle?.Files ?? []))
+        foreach (var files in ForFiles(bundle?.Files ?? [], DiffersFromCommit))
+            yield return files;
+        foreach (var files in ForFiles([.. FileCauses.FindUnexplained(change, objects)]))
             yield return files;
         foreach (var secrets in change.Secrets.SelectMany(ForSecrets))
             yield return secrets;
@@ -31,20 +42,19 @@ internal sealed class UnexplainedChanges(TopologyChange change, ValueText text)
         );
 
     /// <summary>Describes the changed files. Each path is shown once before any is shown again.</summary>
-    private IEnumerable<UncheckedChange> ForFiles(List<UnexplainedFile> files)
+    public IEnumerable<UncheckedChange> ForFiles(List<UnexplainedFile> files, string reason = HasUnknownCause)
     {
-        const string Reason = "No change of the inventory explains this difference from the committed bundle.";
         var variants = files
             .GroupBy(file => file.Path)
             .SelectMany(samePath => samePath.GroupBy(file => string.Join('\n', ListLines(file))).Index())
-            .OrderBy(variant => (IsEngine(variant.Item.First()), variant.Index))
+            .OrderBy(variant => (variant.Item.First().IsForEngine, variant.Index))
             .Select(variant => variant.Item.ToList())
             .ToList();
         foreach (var equal in variants.Take(MaxFiles))
         {
             var hosts = equal.Select(file => file.Host).OfType<Host>().ToList();
             var place = hosts.Count == 0 ? "" : $" on {PlanText.Describe(hosts, change)}";
-            yield return new UncheckedChange(text.Format(equal[0].Path.Truncate(200) + place), Reason, SourceSpan.None)
+            yield return new UncheckedChange(text.Format(equal[0].Path.Truncate(200) + place), reason, SourceSpan.None)
             {
                 Lines = FileDifference.Shorten(ListLines(equal[0]), text),
             };
@@ -55,11 +65,9 @@ internal sealed class UnexplainedChanges(TopologyChange change, ValueText text)
         {
             var paths = HostNames.Short(others.Select(file => file.Path.Truncate(200)).Distinct());
             var subject = text.Format($"{Quantity.Format(others.Count, "more file")}: {paths}");
-            yield return new UncheckedChange(subject, $"{Reason} Review them with `git diff`.", SourceSpan.None);
+            yield return new UncheckedChange(subject, $"{reason} Review them with `git diff`.", SourceSpan.None);
         }
     }
-
-    private static bool IsEngine(UnexplainedFile file) => file.Path.Split('/')[0] is "deploy" or "install.sh";
 
     private static List<string> ListLines(UnexplainedFile file)
     {

@@ -121,9 +121,10 @@ internal sealed class Pairs
         if (Hosts.Find(next) is not { Relation: Relation.Replacement, Old: Agent old })
             return null;
         var running = _change.OldOf(next.Datacenter);
-        var settings = new AgentDifference(running, _change.New, withFiles: false).Compare(old, next);
+        var settings = new AgentDifference(running, _change.New).Compare(old, next);
         var keys = settings.RemoveAll(key => IsOwnedByMachine(key, old, next));
-        var firewall = _firewalls.GetOrAdd(running, _ => new(running, _change.New)).Compare(old, next);
+        var firewalls = _firewalls.GetOrAdd(running, _ => new(running, _change.New));
+        var firewall = firewalls.Compare(old, next, hasOtherRules: false);
         return agent with { Old = old, Keys = firewall is null ? keys : keys.Add(firewall) };
     }
 

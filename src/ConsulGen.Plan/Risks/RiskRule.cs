@@ -17,6 +17,11 @@ public abstract class RiskRule : DocumentedRule
     /// <summary>Whether its warning is about something that users lose.</summary>
     public virtual bool InterruptsServices => false;
 
+    /// <summary>
+    /// Whether its harm is over when the deployment is. Any lasting harm then says more, and must be reviewed too.
+    /// </summary>
+    public virtual bool EndsWithDeployment => false;
+
     /// <summary>The keys whose harm it looks for, as in <see cref="Difference.Key"/>, with those below them.</summary>
     public virtual ImmutableArray<string> JudgedKeys => [];
 

@@ -69,6 +69,13 @@ internal sealed class ChangeList(TopologyChange change, ValueText text)
         return [.. list.ForHosts(hosts), .. list.ForObjects(objects).Where(c => c.Kind != DifferenceKind.Removed)];
     }
 
+    /// <summary>With <c>deploy.vendor</c>, the bundle has a copy of the inventory, which any edit can change.</summary>
+    public static IEnumerable<Change> ForVendored(List<UnexplainedFile> files)
+    {
+        if (files.Exists(file => file.IsForEngine))
+            yield return new(DifferenceKind.Changed, "playbook", ["playbook"], "the vendored playbook", "no restart");
+    }
+
     /// <summary>
     /// Lists the changed secrets. It skips new and deleted tokens, which are listed as objects, and new and deleted
     /// private keys, which go with their certificates.
@@ -141,6 +148,7 @@ internal sealed class ChangeList(TopologyChange change, ValueText text)
             HostUpdate.Add when change.IsTakeover => $"running {role}",
             HostUpdate.Add when hosts[0].Host.Pool is not null => $"new {role}",
             HostUpdate.Restart when hosts[0].Host.Pool is not null => $"{role}: replace its machines",
+            HostUpdate.Files when hosts[0].Host.Pool is not null => $"{role}: its machines stay",
             HostUpdate.Add => $"new {role}, {HostNames.Short(hosts.Select(h => h.Host.Address).Distinct(), 3)}",
             HostUpdate.Remove => $"removed {role}",
             HostUpdate.Replace when hosts[0].Host is LoadBalancer => $"replaced {role}: it moves to another machine",
@@ -253,8 +261,8 @@ internal sealed class ChangeList(TopologyChange change, ValueText text)
     private string DescribeRights(ClusterObject? old, ClusterObject item)
     {
         if (old is null)
-            return IsTokenOfNewHost(item) ? "for the new hosts" : HostNames.Short(item.Rights);
-        if (item.WrittenBody is not null && ValueComparison.AreEqual(old.Body, item.Body))
+            return IsTokenOfNewHost(item) ? "for the new hosts" : HostNames.Short(item.ListRights());
+        if (item.Type == ClusterObjects.Entry && ValueComparison.AreEqual(old.Body, item.Body))
             return "another spelling of the same entry";
         var gained = ClusterObjects.ListExtraRights(item, old).ToList();
         var lost = ClusterObjects.ListExtraRights(old, item).ToList();
@@ -295,7 +303,7 @@ internal sealed class ChangeList(TopologyChange change, ValueText text)
     /// <summary>Such as <c>3 -> 5 (used only to start a new cluster)</c>, or <c>+ 10.0.0.4</c> for a list.</summary>
     private string Describe(KeyChange key)
     {
-        var hasOnlyNote = key.Path is "firewall" or BundleDifference.Key && ValueComparison.AreEqual(key.Old, key.New);
+        var hasOnlyNote = key.Path is "firewall" or KeyChange.FilesPath && ValueComparison.AreEqual(key.Old, key.New);
         if (hasOnlyNote && key.Note is not null)
             return key.Note;
         if (key.Note is null)

@@ -18,5 +18,10 @@ public sealed class LivePlanTests(ITestOutputHelper log)
     [ConsulSince("1.7.3")]
     public void the_secrets_of_a_stolen_host_become_useless(string version) => Run("stolen", version);
 
+    [ConditionalTheory(Needs.Lab, "dig", "jq")]
+    [ConsulSince("1.14.0")]
+    public void a_safe_change_leaves_no_declared_user_without_an_answer(string version) =>
+        log.WriteLine(Lab.RunScenario("switches", version, name: "switches"));
+
     private void Run(string scenario, string version) => log.WriteLine(Lab.RunScenario(scenario, version));
 }

@@ -117,7 +117,7 @@ public sealed class RestartSettingsTests
             if (
                 TopologyDifference
                     .Compare(old, next)
-                    .Agents.All(a => a.Class < ChangeClass.Restart && a.Keys.All(k => !k.KeepsValue))
+                    .Agents.All(a => a.Keys.All(k => k.Class < ChangeClass.Restart && !k.KeepsValue))
                 && PartOf(old.Agents[0], old) != PartOf(next.Agents[0], next)
             )
                 differing.Add(key.Path);

@@ -37,7 +37,7 @@ public class ScheduleTests
         Assert.InRange(checkedPlans, Fuzz.Count / 2, 2 * Fuzz.Count);
     }
 
-    /// <summary>The playbook compares files, and the plan compares keys.</summary>
+    /// <summary>Similar hosts share one comparison in a plan, but the playbook compares each host.</summary>
     [Fact]
     public void a_host_is_in_the_order_if_its_files_differ()
     {

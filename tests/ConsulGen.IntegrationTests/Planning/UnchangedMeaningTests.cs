@@ -110,7 +110,7 @@ public sealed class UnchangedMeaningTests
                     // Consul refuses some keys with any value.
                     RiskPage.Plan(Inventory(release, "{}", "{}"), Inventory(release, Written(k, said), "{}"))
                         is { Errors.Length: 0 } plan
-                    && plan.Change.Agents.Any(a => a.Class > ChangeClass.NoEffect)
+                    && plan.Change.Agents.Any(a => a.Keys.Any(k => k.Class > ChangeClass.NoEffect))
                 )
             );
         Assert.Equal([], unknown.Select(k => k.Path));

@@ -50,7 +50,7 @@ public sealed class CheckTests : IDisposable
         _repository.Write("inventory.yml", Inventory.Replace("10.0.", "10.1."));
         Edit("1:3", "1:4");
         Assert.Matches(
-            $"^Blocked: 1 of 2 inventories.\n  {Shop}: Blocked.*\n  inventory.yml: No plan",
+            $"^Blocked: .+ \\(in `{Shop}`\\).\n  {Shop}: Blocked.*\n  inventory.yml: No plan",
             Consulgen(1, "check --no-bundle")
         );
 
@@ -135,8 +135,10 @@ public sealed class CheckTests : IDisposable
     {
         var next = Inputs.Compile($"{Inventory}kv: {{ key: {new string('ü', 30)} }}");
         var plan = Planner.CreatePlan(Inputs.Compile(Inventory), next)!;
-        plan = plan with { Changes = [.. Enumerable.Repeat(plan.Changes[0], 3000)] };
-        var results = Enumerable.Range(0, count).Select(i => new InventoryResult($"{i}.yml", next) { Plan = plan });
+        var results =
+            from i in Enumerable.Range(0, count)
+            let changes = Enumerable.Repeat(plan.Changes[0] with { Summary = $"{i}" }, 3000)
+            select new InventoryResult($"{i}.yml", next) { Plan = plan with { Changes = [.. changes] } };
 
         var comment = GateComment.Create(new GateResult(results));
 
@@ -144,6 +146,56 @@ public sealed class CheckTests : IDisposable
         Assert.Equal(count, Regex.Count(comment, @"(?m)^(Inventory:|- \S+) `\d+\.yml`"));
         Assert.Equal(Regex.Count(comment, "(?m)^```diff$"), Regex.Count(comment, "(?m)^```$"));
         Assert.EndsWith("The job's log has all of it.**\n", comment);
+    }
+
+    [ConditionalFact("git")]
+    public void the_change_of_a_shared_file_appears_once_and_the_heading_has_the_worst_cause()
+    {
+        const string Test = "inventories/test.yml";
+        const string Check = "check --base HEAD --no-bundle --format markdown";
+        _repository.Write("common.yml", "config_entries: [{ kind: service-resolver, name: db, request_timeout: 30s }]");
+        _repository.Write(Shop, "extends: ../common.yml\n" + Inventory);
+        _repository.Write(Test, "extends: ../common.yml\n" + Inventory.Replace("10.0.", "10.1."));
+        Commit();
+        Edit("1:2", "1:3");
+        Assert.StartsWith($"## ✅ Safe. The change affects only `{Shop}`.", Consulgen(0, Check));
+
+        _repository.Write("common.yml", "config_entries: [{ kind: service-resolver, name: db, request_timeout: 45s }]");
+        var comment = Consulgen(0, Check);
+        Assert.StartsWith($"## ✅ Safe. The change affects `{Shop}` and `{Test}`.", comment);
+        Assert.Single(Regex.Matches(comment, "30s -> 45s"));
+        Assert.Contains($"It shares 1 change with `{Shop}`, as shown above.", comment);
+
+        Edit("{ db:", "{ other:");
+        Assert.Matches($@"^## ⛔ Blocked: A program on .* would find no `db` \(in `{Shop}`\)", Consulgen(1, Check));
+    }
+
+    [ConditionalFact("git")]
+    public void the_help_names_the_plus_if_entries_replace_those_of_a_base()
+    {
+        const string Entry = "config_entries: [{ kind: service-resolver, name: NAME, request_timeout: 30s }]\n";
+        _repository.Write("common.yml", Entry.Replace("NAME", "db"));
+        _repository.Write(Shop, "extends: ../common.yml\n" + Inventory);
+        Commit();
+        Edit("extends:", Entry.Replace("NAME", "mail").Replace("30s", "2s") + "extends:");
+
+        Assert.Contains("write `config_entries+`", Consulgen(0, "check --base HEAD --no-bundle"));
+    }
+
+    [ConditionalFact("git")]
+    public void a_cache_of_python_in_a_vendored_bundle_is_foreign_once_git_tracks_it()
+    {
+        const string Cache = "output/shop/deploy/consulgen_deploy/__pycache__/load.pyc";
+        Edit("datacenters:", "deploy: { vendor: true }\ndatacenters:");
+        Consulgen(0, "build " + Shop);
+        _repository.Write(Cache, "");
+        Commit();
+        Assert.StartsWith("No change", Consulgen(0, "check --base HEAD"));
+
+        Git("add", "--force", Cache);
+        Assert.Contains(Cache, Consulgen(1, "check --base HEAD"));
+        Consulgen(0, "build --force " + Shop);
+        Assert.False(File.Exists(_repository[Cache]));
     }
 
     [ConditionalFact("git")]

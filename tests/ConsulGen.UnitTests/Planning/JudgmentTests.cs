@@ -50,7 +50,7 @@ public sealed class JudgmentTests
         "a.relabel_configs"
     )]
     [InlineData("consul: { binary: /opt/bin/consul }", "? consul.binary")]
-    [InlineData("nginx: { deny: all }", "deny all;")]
+    [InlineData("nginx: { proxy_upload_rate: 1k }", "proxy_upload_rate 1k;")]
     [InlineData("files: { x: { dest: /etc/cron.d/x, text: hello } }", ":/etc/cron.d/x\n  + hello")]
     [InlineData("agent: { gossip_lan: { probe_timeout: 400ms } }", "? gossip_lan.probe_timeout")]
     [InlineData("clients: { hosts: { db1: { address: 10.0.2.1, systemd: { Service: { User: x } } } } }", "+ User=x")]

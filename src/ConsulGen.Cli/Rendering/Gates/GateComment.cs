@@ -21,15 +21,16 @@ internal static class GateComment
     public static string Create(GateResult result)
     {
         var heading = $"## {ChooseIcon(result.Verdict)}{FormatHeading(result.Heading)}\n\n";
+        var shown = new Repetitions();
         if (result.Inventories is [var only])
-            return Shorten($"{heading}Inventory: {FormatPath(only)}\n{FormatDetails(only)}", MaxBytes);
+            return Shorten($"{heading}Inventory: {FormatPath(only)}\n{FormatDetails(only, shown)}", MaxBytes);
 
         var verdicts = heading + ListVerdicts(result, inventory => FormatHeading(inventory.Heading));
         if (CountBytes(verdicts) > MaxBytes / 2)
             verdicts = heading + ListVerdicts(result, inventory => inventory.Label);
         var sections = result
             .Inventories.Where(inventory => inventory.HasDetails)
-            .Select(inventory => $"\n### {FormatPath(inventory)}\n{FormatDetails(inventory)}")
+            .Select(inventory => $"\n### {FormatPath(inventory)}\n{FormatDetails(inventory, shown)}")
             .ToList();
         var limit = Math.Max(MinSectionBytes, FindSectionLimit(sections, MaxBytes - CountBytes(verdicts)));
         return Shorten(verdicts + string.Concat(sections.Select(section => Shorten(section, limit))), MaxBytes);
@@ -44,7 +45,7 @@ internal static class GateComment
 
     private static string FormatPath(InventoryResult inventory) => Markdown.Code(inventory.Path);
 
-    private static string FormatDetails(InventoryResult result)
+    private static string FormatDetails(InventoryResult result, Repetitions shown)
     {
         using var output = new StringWriter(CultureInfo.InvariantCulture);
         if (result.Problem is { } problem)
@@ -52,7 +53,7 @@ internal static class GateComment
         var format = new PlanMarkdownFormat(output);
         format.WriteFindings(result.CountedFindings);
         if (result.ShownPlan is { } plan)
-            format.WriteDetails(plan);
+            format.WriteDetails(plan, shown.Remove(plan, result.Path));
         return output.ToString();
     }
 

@@ -1,3 +1,6 @@
+using ConsulGen.Core.Text;
+using static ConsulGen.Plan.Verdict;
+
 namespace ConsulGen.Cli;
 
 /// <summary>The result of <c>check</c>, from which all its formats are written.</summary>
@@ -10,20 +13,31 @@ internal sealed class GateResult(IEnumerable<InventoryResult> inventories)
     /// <inheritdoc cref="InventoryResult.Verdict"/>
     public Verdict? Verdict => Inventories[0].Verdict;
 
-    /// <summary>The verdict, with its cause for one inventory, and with a count for several.</summary>
+    /// <summary>The worst verdict. With several inventories, it also says which of them have that cause.</summary>
     public string Heading
     {
         get
         {
-            if (Inventories is [var only])
-                return only.Heading;
-            var label = Inventories[0].Label;
-            var count = Inventories.Count(inventory => inventory.Label == label);
-            return $"{label}: {count} of {Inventories.Length} inventories.";
+            var worst = Inventories[0];
+            if (Inventories.Length == 1 || Verdict is null or NoChange)
+                return worst.Heading;
+            if (worst.Plan is { } plan && PlanText.IsRoutine(plan) && Verdict == plan.Verdict)
+            {
+                var changed = Inventories.Where(inventory => inventory.Verdict > NoChange).ToList();
+                var only = changed.Count < Inventories.Length ? "only " : "";
+                var tasks = plan.HasManualTasks ? ", and needs manual steps" : "";
+                return $"{worst.Label}. The change affects {only}{NamePaths(changed)}{tasks}.";
+            }
+
+            var alike = Inventories.Where(inventory => inventory.Heading == worst.Heading);
+            return $"{worst.Heading.TrimEnd('.')} (in {NamePaths(alike)}).";
         }
     }
 
     /// <summary>Each inventory with all that the gate has found, for the formats of <c>lint</c>.</summary>
     public List<Compilation> Findings =>
         field ??= FindingReport.RemoveRepeated(Inventories.Select(GateFindings.Collect));
+
+    private static string NamePaths(IEnumerable<InventoryResult> inventories) =>
+        Sentences.List(inventories.Select(inventory => $"`{inventory.Path}`"));
 }

@@ -6,6 +6,7 @@ namespace ConsulGen.Cli;
 internal sealed class GateTextFormat(bool color, TextWriter output)
 {
     private readonly LocationText _text = new(color);
+    private readonly Repetitions _shown = new();
 
     public void Write(GateResult result)
     {
@@ -35,7 +36,8 @@ internal sealed class GateTextFormat(bool color, TextWriter output)
         if (result.Problem is not null && result.Plan is not null)
             WriteTitle("Plan");
         if (result.ShownPlan is { } plan)
-            new PlanTextFormat(color, output) { Source = source }.WriteDetails(plan);
+            new PlanTextFormat(color, output) { Source = source }
+                .WriteDetails(plan, _shown.Remove(plan, result.Path));
 
         var uncounted = result.ListUncountedFindings();
         if (uncounted.Count > 0)

@@ -20,7 +20,7 @@ internal sealed class PlanMarkdownFormat(TextWriter output)
     public void Write(ChangePlan plan)
     {
         output.Write($"## {ChooseIcon(plan.Verdict)}{Markdown.Sentence(PlanText.Sentence(plan))}\n");
-        WriteDetails(plan);
+        WriteDetails(plan, PlanParts.FromPlan(plan));
     }
 
     /// <summary>Lists findings of <c>lint</c> as a plan does.</summary>
@@ -28,12 +28,12 @@ internal sealed class PlanMarkdownFormat(TextWriter output)
         WriteSection(null, findings.Select(PlanFinding.WithHelp).SelectMany(Describe));
 
     /// <summary>Everything below the heading.</summary>
-    public void WriteDetails(ChangePlan plan)
+    public void WriteDetails(ChangePlan plan, PlanParts parts)
     {
-        var findings = PlanText.Findings(plan).ToList();
+        var findings = parts.Findings;
         var affected = findings.FindAll(finding => finding.NamesUsers);
         var sizes = PlanText.UnchangedSizes(plan).ToList();
-        var summary = PlanText.Summary(plan).Except(sizes).Select(Bullet);
+        var summary = PlanText.Summary(plan).Except(sizes).Concat(parts.Notes).Select(Bullet);
         var notes = summary.Concat(findings.Where(finding => !finding.NamesUsers).SelectMany(Describe));
         var leadsWithUsers = PlanText.LeadsWithUsers(findings);
         if (!leadsWithUsers)
@@ -41,8 +41,8 @@ internal sealed class PlanMarkdownFormat(TextWriter output)
         WriteSection("**Who is affected**", affected.SelectMany(Describe));
         if (leadsWithUsers)
             WriteSection("**Also note**", notes);
-        WriteSection("**Not checked**", Fence("diff", PlanTextFormat.Describe(plan.Unchecked)));
-        WriteSection("**Changes**", Fence("diff", PlanTextFormat.Describe(plan.Changes)));
+        WriteSection("**Not checked**", Fence("diff", PlanTextFormat.Describe(parts.Unchecked)));
+        WriteSection("**Changes**", Fence("diff", PlanTextFormat.Describe(parts.Changes)));
         WriteSection("**Before**", plan.Before.Select(Bullet));
         WriteSection("**After**", plan.After.Select(Bullet));
 

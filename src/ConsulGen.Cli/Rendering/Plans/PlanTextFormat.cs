@@ -73,16 +73,16 @@ internal sealed class PlanTextFormat(bool color, TextWriter output)
     public void Write(ChangePlan plan)
     {
         WriteVerdict(plan, PlanText.Sentence(plan));
-        WriteDetails(plan);
+        WriteDetails(plan, PlanParts.FromPlan(plan));
     }
 
     /// <summary>Everything below the first line.</summary>
-    public void WriteDetails(ChangePlan plan)
+    public void WriteDetails(ChangePlan plan, PlanParts parts)
     {
-        WriteLines(PlanText.Summary(plan));
-        WriteFindings(plan);
-        WriteSection("Not checked", Describe(plan.Unchecked));
-        WriteSection("Changes", Describe(plan.Changes));
+        WriteLines(PlanText.Summary(plan).Concat(parts.Notes));
+        WriteFindings(parts.Findings);
+        WriteSection("Not checked", Describe(parts.Unchecked));
+        WriteSection("Changes", Describe(parts.Changes));
         WriteSection("Before", plan.Before);
         WriteSection("Order", PlanText.Order(plan).Select((line, i) => $"{i + 1}. {line}"));
         WriteSection("Apply", ListCommands(plan));
@@ -102,7 +102,7 @@ internal sealed class PlanTextFormat(bool color, TextWriter output)
     {
         WriteLines(Describe([.. plan?.Changes ?? [], .. others]));
         if (plan is not null)
-            WriteFindings(plan);
+            WriteFindings([.. PlanText.Findings(plan)]);
         WriteSection("Not checked", Describe(plan?.Unchecked ?? []));
         WriteSection("Before", plan?.Before ?? []);
         WriteSection("Order", steps.Select((step, i) => $"{i + 1}. {step}"));
@@ -114,9 +114,8 @@ internal sealed class PlanTextFormat(bool color, TextWriter output)
     private void WriteVerdict(ChangePlan plan, string sentence) =>
         output.WriteLine(_text.Paint(SafeText.Sanitize(sentence), ChooseTone(plan.Verdict)));
 
-    private void WriteFindings(ChangePlan plan)
+    private void WriteFindings(List<PlanFinding> findings)
     {
-        var findings = PlanText.Findings(plan).ToList();
         var affected = findings.FindAll(finding => finding.NamesUsers);
         var others = findings.FindAll(finding => !finding.NamesUsers);
         var usersLead = PlanText.LeadsWithUsers(findings);

@@ -9,6 +9,8 @@ namespace ConsulGen.Core.Bundles;
 /// <summary>The agent's main configuration, in HCL or JSON.</summary>
 internal sealed class AgentConfigEmitter : IAgentEmitter
 {
+    public FileKind Kind => FileKind.Agent;
+
     public IEnumerable<HostFile> Emit(Agent agent, TemplateSet templates)
     {
         var config = SecretSplit.WithoutSecrets(agent.Config);

@@ -8,6 +8,8 @@ namespace ConsulGen.Core.Bundles;
 /// <summary>Writes the units that keep a starting server from skipping entries. See <see cref="RaftReplay"/>.</summary>
 internal sealed partial class BindAddressEmitter : IAgentEmitter
 {
+    public FileKind Kind => FileKind.Unit;
+
     public IEnumerable<HostFile> Emit(Agent agent, TemplateSet templates)
     {
         if (!RaftReplay.IsProtected(agent))

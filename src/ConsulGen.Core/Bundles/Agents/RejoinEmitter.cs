@@ -10,6 +10,8 @@ namespace ConsulGen.Core.Bundles;
 /// </summary>
 internal sealed class RejoinEmitter : IAgentEmitter, ICachedEmitter
 {
+    public FileKind Kind => FileKind.Rejoin;
+
     public IEnumerable<HostFile> Emit(Agent agent, TemplateSet templates)
     {
         if (!agent.HasRejoinUnit)

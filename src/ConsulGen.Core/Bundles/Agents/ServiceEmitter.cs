@@ -8,6 +8,8 @@ namespace ConsulGen.Core.Bundles;
 /// <summary>Writes a file for each service.</summary>
 internal sealed class ServiceEmitter : IAgentEmitter
 {
+    public FileKind Kind => FileKind.Agent;
+
     public IEnumerable<HostFile> Emit(Agent agent, TemplateSet templates)
     {
         if (agent.Services.IsEmpty)

@@ -7,6 +7,8 @@ namespace ConsulGen.Core.Bundles;
 /// <summary>Writes an agent's supervisor program. The inventory's options have priority.</summary>
 internal sealed class SupervisorEmitter : IAgentEmitter
 {
+    public FileKind Kind => FileKind.Unit;
+
     public IEnumerable<HostFile> Emit(Agent agent, TemplateSet templates)
     {
         if (agent.Install is not { Supervisor: true } install)

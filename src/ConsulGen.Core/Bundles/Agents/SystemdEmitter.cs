@@ -11,6 +11,8 @@ namespace ConsulGen.Core.Bundles;
 /// </summary>
 internal sealed class SystemdEmitter : IAgentEmitter, ICachedEmitter
 {
+    public FileKind Kind => FileKind.Unit;
+
     public IEnumerable<HostFile> Emit(Agent agent, TemplateSet templates)
     {
         if (!agent.Install.Systemd)

@@ -6,6 +6,8 @@ namespace ConsulGen.Core.Bundles;
 /// <summary>Writes the files that tell each app how to reach its agent.</summary>
 internal sealed class AppEmitter : IHostEmitter
 {
+    public FileKind Kind => FileKind.App;
+
     public IEnumerable<HostFile> Emit(Host host, Topology topology) =>
         host is Agent agent ? AppFile.ListFor(agent, topology).Select(f => f.File) : [];
 }

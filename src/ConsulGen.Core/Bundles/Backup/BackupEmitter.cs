@@ -11,6 +11,8 @@ namespace ConsulGen.Core.Bundles;
 /// </summary>
 internal sealed class BackupEmitter : IAgentEmitter
 {
+    public FileKind Kind => FileKind.Backup;
+
     public IEnumerable<HostFile> Emit(Agent agent, TemplateSet templates)
     {
         if (agent.ActiveBackup is not { } backup || HttpApi.FromAgent(agent) is not { } api)

@@ -1,4 +1,3 @@
-using ConsulGen.Core.Consul;
 using ConsulGen.Core.Formats;
 using ConsulGen.Core.Text;
 using ConsulGen.Core.Topologies;
@@ -39,57 +38,21 @@ internal sealed class ClusterEmitter : ITopologyEmitter
                 $"# {GeneratedComment.Text}\n{policy.Rules}"
             );
         var owners = ObjectOwners.FindPolicyOwners(acl);
-        var policies = acl.Policies.Select(p => (p.Name, (JsonNode?)Describe(p, owners.GetValueOrDefault(p.Name))));
+        var policies = acl.Policies.Select(p =>
+            (p.Name, (JsonNode?)ObjectTexts.Describe(p, owners.GetValueOrDefault(p.Name)))
+        );
         var definitions = acl.Definitions;
         var declared = definitions.ApiTokens.Select(t => t.Name).ToHashSet();
-        var tokens = acl.Tokens.Select(t => (t.Name, (JsonNode?)Describe(t, declared.Contains(t.Name))));
+        var tokens = acl.Tokens.Select(t => (t.Name, (JsonNode?)ObjectTexts.Describe(t, declared.Contains(t.Name))));
         List<(string, string)> parts = [("policies", JsonLines.Format(policies)), ("tokens", JsonLines.Format(tokens))];
+        var roles = definitions.Roles.Select(r => (r.Name, (JsonNode?)ObjectTexts.Describe(r)));
         if (!definitions.Roles.IsEmpty)
-            parts.Add(("roles", JsonLines.Format(definitions.Roles.Select(r => (r.Name, (JsonNode?)Describe(r))))));
+            parts.Add(("roles", JsonLines.Format(roles)));
         if (definitions.Anonymous is { } anonymous)
-            parts.Add(("anonymous", JsonLines.Format(Describe(anonymous).Select(e => (e.Key, e.Value)))));
+            parts.Add(("anonymous", JsonLines.Format(ObjectTexts.Describe(anonymous).Select(e => (e.Key, e.Value)))));
         yield return new BundleFile($"cluster/{acl.Primary}/acl.json", JsonLines.Write(parts));
         foreach (var (datacenter, name, _, body) in definitions.AuthMethods)
             yield return new BundleFile($"cluster/{datacenter}/auth-methods/{name}.json", JsonWriter.Write(body));
-    }
-
-    private static string? DescribeOwner(Agent? owner) => owner is null ? null : $"{owner.Datacenter}/{owner.Name}";
-
-    private static JsonObject Describe(AclPolicy policy, Agent? owner) =>
-        JsonLines.Map(
-            ("description", policy.Purpose),
-            ("owner", DescribeOwner(owner)),
-            ("declared", policy.Span.Exists ? true : null)
-        );
-
-    private static JsonObject Describe(AclGrant grant)
-    {
-        var links = AclToken.FromGrant(grant.Name, grant);
-        return JsonLines.Map(
-            ("description", grant.Description is "" ? null : grant.Description),
-            ("policies", JsonLines.List(links.Policies)),
-            ("roles", links.Roles.IsEmpty ? null : JsonLines.List(links.Roles))
-        );
-    }
-
-    /// <param name="isDeclared">False if ConsulGen derives it. The engine repairs those without a question.</param>
-    private static JsonObject Describe(AclToken token, bool isDeclared)
-    {
-        var description = ClusterSecrets.Locate(token).ToJson();
-        if (isDeclared)
-            description["declared"] = true;
-        if (DescribeOwner(ObjectOwners.FindOwner(token)) is { } owner)
-            description["owner"] = owner;
-        description["policies"] = JsonLines.List(token.Policies);
-        if (!token.Roles.IsEmpty)
-            description["roles"] = JsonLines.List(token.Roles);
-        if (token is { App: { Preset.ReloadsForPermissions: true } app, Users: [var (agent, _)] })
-            description["reload"] = JsonLines.Map(("app", app.Name), ("host", agent.Name));
-        if (!token.NodeIdentities.IsEmpty)
-            description["node_identities"] = JsonLines.List(
-                token.NodeIdentities.Select(n => JsonLines.Map(("NodeName", n.NodeName), ("Datacenter", n.Datacenter)))
-            );
-        return description;
     }
 
     private static IEnumerable<BundleFile> EmitEntries(Topology topology) =>
@@ -97,7 +60,7 @@ internal sealed class ClusterEmitter : ITopologyEmitter
         from file in topology.EntriesIn(datacenter.Name).GroupBy(FileOf, StringComparer.OrdinalIgnoreCase)
         select new BundleFile(
             $"cluster/{datacenter.Name}/config/{file.Key}.json",
-            new Content(JsonWriter.Write(BodyOf(file.First())))
+            new Content(ObjectTexts.Write(file.First()))
         );
 
     private static IEnumerable<BundleFile> EmitServices(Topology topology) =>
@@ -105,7 +68,7 @@ internal sealed class ClusterEmitter : ITopologyEmitter
         from external in datacenter.External.DistinctBy(s => (s.Agent.Name, s.Service.Id.ToLowerInvariant()))
         select new BundleFile(
             $"cluster/{datacenter.Name}/services/{external.Agent.Name}/{external.Service.Id}.json",
-            new Content(JsonWriter.Write(RegistrationKeys.Rename(external.Service.Definition)))
+            new Content(ObjectTexts.Write(external))
         );
 
     private static BundleFile EmitKeys(IGrouping<string, KvPair> pairs)
@@ -134,14 +97,5 @@ internal sealed class ClusterEmitter : ITopologyEmitter
     {
         var name = entry.Name.Length == 0 ? entry.Kind : $"{entry.Kind}-{entry.Name}";
         return $"{entry.Order}-{Slug.CreateCaseSafe(name + string.Concat(Tenancy.Options(entry.Body)))}";
-    }
-
-    /// <summary>The entry with the keys <c>Kind</c> and <c>Name</c> in the spelling that the playbook needs.</summary>
-    private static MapValue BodyOf(ConfigEntry entry)
-    {
-        return MapValue.Sorted(entry.Body.Entries.Select(e => e with { Key = SpellingOf(e.Key) }), entry.Body.Origin);
-
-        static string SpellingOf(string key) =>
-            ((string[])["Kind", "Name"]).FirstOrDefault(k => EntryKeys.IsSpelling(key, k)) ?? key;
     }
 }

@@ -9,6 +9,8 @@ namespace ConsulGen.Core.Bundles;
 /// </summary>
 internal sealed class CustomFileEmitter : IHostEmitter
 {
+    public FileKind Kind => FileKind.Custom;
+
     public IEnumerable<HostFile> Emit(Host host, Topology topology) =>
         from custom in topology.GetCustomFiles(host)
         let file = custom.File

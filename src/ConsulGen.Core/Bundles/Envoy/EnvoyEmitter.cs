@@ -7,6 +7,8 @@ namespace ConsulGen.Core.Bundles;
 /// <summary>Writes a systemd unit for each of an agent's <see cref="EnvoyProxies"/>.</summary>
 internal sealed class EnvoyEmitter : IAgentEmitter
 {
+    public FileKind Kind => FileKind.Envoy;
+
     public IEnumerable<HostFile> Emit(Agent agent, TemplateSet templates) =>
         from app in agent.Apps
         let unit = ExtraUnit.ForApp(app, agent)

@@ -16,6 +16,8 @@ internal sealed class FirewallEmitter : IHostEmitter, ICachedEmitter
     /// <summary>firewalld's limit, because it creates chains with this name.</summary>
     private const int LongestPolicyName = 17;
 
+    public FileKind Kind => FileKind.Firewall;
+
     public IEnumerable<HostFile> Emit(Host host, Topology topology)
     {
         if (host.Firewall is not { Tool: var tool })

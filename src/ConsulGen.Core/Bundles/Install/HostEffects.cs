@@ -1,8 +1,14 @@
 using ConsulGen.Core.Formats;
+using ConsulGen.Core.Inventories;
 using ConsulGen.Core.Text;
 using ConsulGen.Core.Topologies;
 
 namespace ConsulGen.Core.Bundles;
+
+/// <summary>A file of a host that is added, changed or removed.</summary>
+/// <param name="Path">Absolute on the host, or a name in the host's directory of the bundle.</param>
+/// <param name="Effect">What the agent or the proxy needs to use it. For a pool, a restart means new machines.</param>
+public sealed record ChangedFile(string Path, FileKind Kind, FileEffect Effect);
 
 /// <summary>
 /// Compares two versions of a host as <c>install.sh</c> does: by the restart hash and the effect of each file, which
@@ -10,10 +16,53 @@ namespace ConsulGen.Core.Bundles;
 /// </summary>
 public static class HostEffects
 {
-    public static bool ChangesRestartHash(Host old, Topology before, Host next, Topology after) =>
-        BundleBuilder.InlinePlaintextSecrets(old, before) is Agent oldAgent
-        && BundleBuilder.InlinePlaintextSecrets(next, after) is Agent newAgent
-        && RestartHash.Compute(oldAgent, before) != RestartHash.Compute(newAgent, after);
+    /// <summary>
+    /// The files in a host's directory of the bundle, by <see cref="ChangedFile.Path"/>. An unmanaged host has no
+    /// directory, and gets the files that ConsulGen would put on it.
+    /// </summary>
+    public static Dictionary<string, HostFile> ListFiles(Host host, Topology topology)
+    {
+        var files = host.IsManaged
+            ? BundleBuilder.RenderDirectory(host, topology, withHashes: true)
+            : BundleBuilder.PlacedFiles(BundleBuilder.InlinePlaintextSecrets(host, topology), topology);
+        return files.ToDictionary(file => file.Path);
+    }
+
+    /// <summary>The files that differ, in ordinal order of paths.</summary>
+    public static ImmutableArray<ChangedFile> CompareFiles(Host old, Topology before, Host next, Topology after)
+    {
+        var oldFiles = ListFiles(old, before);
+        var newFiles = ListFiles(next, after);
+        var changed = ImmutableArray.CreateBuilder<ChangedFile>();
+        foreach (var path in oldFiles.Keys.Union(newFiles.Keys).Order(StringComparer.Ordinal))
+        {
+            var oldFile = oldFiles.GetValueOrDefault(path);
+            var newFile = newFiles.GetValueOrDefault(path);
+            if (oldFile == newFile)
+                continue;
+            var kind = (newFile ?? oldFile)!.Kind;
+            var effect = HostFile.FindEffect(oldFile, newFile);
+            var isInImage = next.Pool is not null && kind != FileKind.PoolPorts;
+            if (isInImage || (kind == FileKind.Agent && ChangesRestartHash(old, before, next, after)))
+                effect = FileEffect.Restart;
+            changed.Add(new ChangedFile(path, kind, effect));
+        }
+
+        return changed.ToImmutable();
+    }
+
+    /// <summary>The lines of the agent's systemd unit that affect the running agent.</summary>
+    public static ListValue ListDirectives(Agent agent, Topology topology)
+    {
+        var canShare = topology.Templates == TemplateSet.BuiltIn;
+        return canShare ? topology.Alike.Share(agent, Read).Lines : Read(agent).Lines;
+
+        Directives Read(Agent target)
+        {
+            var units = new SystemdEmitter().Emit(target, topology.TemplatesFor(target));
+            return new(ListValue.From(units.SelectMany(unit => unit.Directives!.Split('\n'))));
+        }
+    }
 
     /// <summary>The effect of another text in one file of a host. An empty text stands for a missing file.</summary>
     /// <param name="path">The path on the host, or a name in the host's directory of the bundle.</param>
@@ -33,26 +82,16 @@ public static class HostEffects
         }
     }
 
-    /// <summary>The largest effect of the files that are added, changed or removed. Null if there are none.</summary>
-    public static FileEffect? CompareFiles(Host old, Topology before, Host next, Topology after)
-    {
-        var oldFiles = ListFiles(old, before);
-        var newFiles = ListFiles(next, after);
-        return oldFiles
-            .Keys.Union(newFiles.Keys)
-            .Select(path => (Old: oldFiles.GetValueOrDefault(path), New: newFiles.GetValueOrDefault(path)))
-            .Where(file => file.Old != file.New)
-            .Max(FileEffect? (file) => HostFile.FindEffect(file.Old, file.New));
-
-        static Dictionary<string, HostFile> ListFiles(Host host, Topology topology) =>
-            BundleBuilder
-                .PlacedFiles(BundleBuilder.InlinePlaintextSecrets(host, topology), topology)
-                .ToDictionary(file => file.Path);
-    }
+    private static bool ChangesRestartHash(Host old, Topology before, Host next, Topology after) =>
+        BundleBuilder.InlinePlaintextSecrets(old, before) is Agent oldAgent
+        && BundleBuilder.InlinePlaintextSecrets(next, after) is Agent newAgent
+        && RestartHash.Compute(oldAgent, before) != RestartHash.Compute(newAgent, after);
 
     private static bool IsConfiguration(Agent agent, string path)
     {
         var isInDirectory = path == $"{agent.Install.ConfigDir}/{Path.GetFileName(path)}";
         return path == "secrets.json" || (isInDirectory && Path.GetExtension(path) is ".hcl" or ".json");
     }
+
+    private sealed record Directives(ListValue Lines);
 }

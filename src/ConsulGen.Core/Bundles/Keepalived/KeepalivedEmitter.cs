@@ -17,6 +17,8 @@ internal sealed class KeepalivedEmitter : IHostEmitter
     /// <summary>What a failed check subtracts from the priority.</summary>
     private const int Penalty = 100;
 
+    public FileKind Kind => FileKind.Keepalived;
+
     public IEnumerable<HostFile> Emit(Host host, Topology topology)
     {
         if (host is not LoadBalancer { Vip: { Text: var vip } } balancer)

@@ -18,6 +18,8 @@ internal sealed class DnsForwardEmitter : IAgentEmitter
     /// </summary>
     private const int LongestLink = 14;
 
+    public FileKind Kind => FileKind.DnsForward;
+
     public IEnumerable<HostFile> Emit(Agent agent, TemplateSet templates)
     {
         if (agent.DnsForward is not { Resolver: var resolver } || DnsService.FromAgent(agent) is not { } dns)

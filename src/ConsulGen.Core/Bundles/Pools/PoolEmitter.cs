@@ -7,6 +7,8 @@ namespace ConsulGen.Core.Bundles;
 /// <summary>Writes the program that completes a machine of a pool at boot, with its unit and its two gates.</summary>
 internal sealed class PoolEmitter : IAgentEmitter
 {
+    public FileKind Kind => FileKind.Pool;
+
     public IEnumerable<HostFile> Emit(Agent agent, TemplateSet templates)
     {
         if (agent.Pool is null)

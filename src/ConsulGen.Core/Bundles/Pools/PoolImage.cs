@@ -53,16 +53,16 @@ public sealed class PoolImage
     /// <summary>The file in which a machine gives its agent what only that machine knows.</summary>
     public static string PathOfMachineConfig(Agent agent) => agent.Install.ConfigDir + "/machine.json";
 
-    /// <summary>In ordinal order of paths.</summary>
-    public List<BundleFile> ListBundleFiles()
+    /// <summary>The files in the pool's directory of the bundle.</summary>
+    public List<HostFile> ListDirectory()
     {
         var userData = WriteCloudInit();
         return
         [
-            new($"{_agent.BundlePath}/cloud-init.yml", userData),
-            new($"{_agent.BundlePath}/install.conf", new Content(InstallConf.CreateForPool(_agent, _topology, _files))),
-            new($"{_agent.BundlePath}/pool.json", JsonWriter.Write(DescribeForTerraform(userData))),
-            .. _files.Select(file => new BundleFile($"{_agent.BundlePath}/rootfs{file.Path}", file.Content)),
+            new("cloud-init.yml", userData) { Kind = FileKind.Pool },
+            new("install.conf", InstallConf.CreateForPool(_agent, _topology, _files).ToString()),
+            new("pool.json", JsonWriter.Write(DescribeForTerraform(userData))) { Kind = FileKind.PoolPorts },
+            .. _files,
         ];
     }
 

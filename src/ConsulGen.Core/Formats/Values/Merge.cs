@@ -56,6 +56,8 @@ public static class Merge
             },
             // The inherited list was removed, so this one doesn't add to anything.
             (_, ListValue { Adds: true } b) => lower with { Value = new ListValue(b.Items) { Origin = b.Origin } },
+            (ListValue { Span.Exists: true } a, ListValue b) when a.Span != b.Span =>
+                lower with { Value = b.AsReplacement() },
             _ => lower,
         };
 

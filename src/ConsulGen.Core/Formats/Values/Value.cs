@@ -124,6 +124,12 @@ public sealed class ListValue(ImmutableArray<Value> items) : Value
     /// <summary>The origins of the lists to which this one was added, the nearest last.</summary>
     public ImmutableArray<Origin> AddedTo { get; private init; } = [];
 
+    /// <summary>Whether it has taken the place of a list that the author wrote on a higher level or in a base.</summary>
+    public bool ReplacesInherited { get; private init; }
+
+    /// <summary>The same list, as one that <see cref="ReplacesInherited"/>.</summary>
+    public ListValue AsReplacement() => new(Items) { Origin = Origin, AddedTo = AddedTo, ReplacesInherited = true };
+
     /// <summary>The same list with other items.</summary>
     public ListValue With(ImmutableArray<Value> others) =>
         new(others)
@@ -131,6 +137,7 @@ public sealed class ListValue(ImmutableArray<Value> items) : Value
             Origin = Origin,
             Adds = Adds,
             AddedTo = AddedTo,
+            ReplacesInherited = ReplacesInherited,
         };
 
     /// <summary>

@@ -29,6 +29,9 @@ public sealed class YamlScalar(SourceSpan span, string text, bool plain) : YamlN
 public sealed class YamlSequence(SourceSpan span, ImmutableArray<YamlNode> items) : YamlNode(span)
 {
     public ImmutableArray<YamlNode> Items { get; } = items;
+
+    /// <summary>Whether it has taken the place of a list in a file that the inventory extends.</summary>
+    public bool ReplacesInherited { get; init; }
 }
 
 /// <summary>A key of a YAML mapping with its value.</summary>

@@ -186,8 +186,13 @@ internal sealed class YamlOverride(FindingBag findings)
     {
         if (AsMapping(lower.Value) is { } first && AsMapping(upper.Value) is { } second)
             return upper with { Value = Apply(first, second, section) };
-        if (!upper.Key.Adds || upper.Value is not YamlSequence added)
+        if (upper.Value is not YamlSequence added)
             return upper;
+        if (!upper.Key.Adds)
+            return upper with
+            {
+                Value = new YamlSequence(added.Span, added.Items) { ReplacesInherited = lower.Value is YamlSequence },
+            };
         return new YamlEntry(
             new YamlScalar(upper.Key.Span, upper.Key.Text, plain: false) { Adds = lower.Key.Adds },
             new YamlSequence(added.Span, [.. ListAdditions.Items(lower.Value) ?? [], .. added.Items])

@@ -28,7 +28,7 @@ public static class RestartSettings
     /// Keys of which a reload applies only some values. Raft refuses some smaller numbers (<c>ReloadConfig</c> of
     /// hashicorp/raft), and the UI can't be turned on.
     /// </summary>
-    private static readonly ImmutableArray<string> PartlyReloadable =
+    public static readonly ImmutableArray<string> PartlyReloadable =
     [
         "performance.raft_multiplier",
         "ui_config.dir",
@@ -101,10 +101,10 @@ public static class RestartSettings
     }
 
     /// <summary>
-    /// Whether a reload applies the key, or the agent doesn't use it. For example, a client uses <c>ports.server</c>
-    /// only when it requests its first certificate (agent/auto-config/server_addr.go).
+    /// Whether a reload applies the key with all below it, or the agent doesn't use it. For example, a client uses
+    /// <c>ports.server</c> only when it requests its first certificate (agent/auto-config/server_addr.go).
     /// </summary>
-    private static bool NeedsNoRestart(Agent agent, string path)
+    public static bool NeedsNoRestart(Agent agent, string path)
     {
         if (PartlyReloadable.Contains(path) || agent.Tls.NeedsRestartForGrpc(path))
             return false;

@@ -141,7 +141,11 @@ public sealed class Catalog
                 foreach (var service in AppService.FromApp(app))
                 {
                     var isLeader = servicesWithLeader.Add(service.Name);
-                    yield return new ServiceInstance(service.Name, agent, service.Define(isLeader)) { App = app };
+                    yield return new ServiceInstance(service.Name, agent, service.Define(isLeader))
+                    {
+                        App = app,
+                        IsElected = isLeader && service.ElectsLeader,
+                    };
                     // A pool stands for several machines, so it has followers too.
                     if (isLeader && agent.Pool is not null && service.ElectsLeader)
                         yield return new(service.Name, agent, service.Define(isLeader: false)) { App = app };

@@ -44,8 +44,13 @@ public sealed record Lookup(LookupKind Kind, ConsulUser User, string Datacenter,
     /// <summary>An upstream's own port, or the port that follows a name in a key. Null if there is none.</summary>
     public int? Port { get; init; }
 
-    /// <summary>In the mesh, the service that the user names. Its entries can lead to another target.</summary>
-    public string? Destination { get; init; }
+    /// <summary>In the mesh, what the user names. Entries can lead from there to another target.</summary>
+    public MeshTarget? Call { get; init; }
+
+    /// <summary>The name in <see cref="Call"/>.</summary>
+    public string? Destination => Call?.Name;
+
+    internal GatewayModes GatewayModes { get; init; } = GatewayModes.None;
 
     /// <summary>The part of the user's calls that splitters send to this target, above 0 and up to 1.</summary>
     public double Share { get; init; } = 1;
@@ -128,6 +133,11 @@ public sealed record LookupTarget(TargetKind Kind, string Name, string Datacente
             return false;
         return IsPrefix ? pair.Key.StartsWith(Name, StringComparison.Ordinal) : pair.Key == Name;
     }
+
+    internal static LookupTarget FromMesh(MeshTarget end) =>
+        end.IsQuery
+            ? new LookupTarget(TargetKind.Query, end.Name, end.Datacenter) { IsForProxy = true }
+            : new LookupTarget(TargetKind.Mesh, end.Name, end.Datacenter) { Subset = end.Subset, Peer = end.Peer };
 
     /// <summary>Parses <c>[TAG.]NAME[@DATACENTER]</c>. Only a service has a tag, and that can contain dots.</summary>
     /// <param name="datacenter">The default.</param>

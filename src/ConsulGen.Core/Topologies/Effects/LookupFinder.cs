@@ -23,7 +23,7 @@ internal sealed partial class LookupFinder(Topology topology, Datacenter datacen
 
     public static ImmutableArray<Lookup> Find(Topology topology)
     {
-        var resolver = new LookupResolver(topology);
+        var resolver = new LookupResolver(topology, topology);
         return [.. topology.Datacenters.SelectMany(d => new LookupFinder(topology, d, resolver).Find())];
     }
 
@@ -66,11 +66,12 @@ internal sealed partial class LookupFinder(Topology topology, Datacenter datacen
             let caller = DefinitionKeys.SidecarOf(service)?.Service ?? "a proxy"
             let target = MeshTarget.FromUpstream(new EntryFields(upstream))
             let span = (upstream["destination_name"] ?? upstream).Span
-            group (Host)defined.Agent by (caller, target, upstream.Number("local_bind_port"), span);
+            let modes = GatewayModes.Read(service, upstream)
+            group (Host)defined.Agent by (caller, target, upstream.Number("local_bind_port"), span, modes);
         foreach (var hosts in upstreams)
         {
-            var (caller, target, port, span) = hosts.Key;
-            AddCalls(caller, target, port, span, [.. hosts]);
+            var (caller, target, port, span, modes) = hosts.Key;
+            AddCalls(caller, target, port, span, [.. hosts], modes);
         }
     }
 
@@ -95,17 +96,24 @@ internal sealed partial class LookupFinder(Topology topology, Datacenter datacen
                 return;
             foreach (var service in services.Where(service => Tenancy.IsDefault(service.Map)))
                 if (service["name"] is ScalarValue name)
-                    AddCalls(gateway, new MeshTarget(name.Text), port: null, name.Span, hosts);
+                    AddCalls(gateway, new MeshTarget(name.Text), port: null, name.Span, hosts, GatewayModes.None);
         }
     }
 
-    private void AddCalls(string caller, MeshTarget destination, int? port, SourceSpan span, List<Host> hosts)
+    private void AddCalls(
+        string caller,
+        MeshTarget destination,
+        int? port,
+        SourceSpan span,
+        List<Host> hosts,
+        GatewayModes modes
+    )
     {
         if (destination.Name is "" or MeshTarget.AnyService)
             return;
         var user = new ConsulUser(UserKind.Service, caller);
         foreach (var lookup in ListRouted(LookupKind.Upstream, user, destination, span.Exists ? span : hosts[0].Span))
-            Add(lookup with { Hosts = hosts, Port = port });
+            Add(lookup with { Hosts = hosts, Port = port, GatewayModes = modes });
     }
 
     /// <summary>
@@ -133,16 +141,11 @@ internal sealed partial class LookupFinder(Topology topology, Datacenter datacen
         if (destination.Datacenter == "")
             destination = destination with { Datacenter = datacenter.Name };
         foreach (var (end, share) in _entries.Route(destination).Where(route => !route.Key.IsInOtherTenancy))
-        {
-            var target = end.IsQuery
-                ? new LookupTarget(TargetKind.Query, end.Name, end.Datacenter) { IsForProxy = true }
-                : new LookupTarget(TargetKind.Mesh, end.Name, end.Datacenter) { Subset = end.Subset, Peer = end.Peer };
-            yield return new(kind, user, datacenter.Name, target, span)
+            yield return new(kind, user, datacenter.Name, LookupTarget.FromMesh(end), span)
             {
-                Destination = destination.Name,
+                Call = destination,
                 Share = share,
             };
-        }
     }
 
     private void AddUsesOfHosts()

@@ -6,28 +6,43 @@ namespace ConsulGen.Core.Topologies;
 
 /// <summary>Answers look-ups from the <see cref="Catalog"/>, as Consul does. Not thread-safe.</summary>
 /// <remarks>agent/dns.go and agent/consul/prepared_query_endpoint.go of Consul 1.22.7.</remarks>
-internal sealed class LookupResolver(Topology topology)
+/// <param name="topology">Has the hosts, with their instances.</param>
+/// <param name="objects">
+/// Have the entries, queries and keys. An object of an earlier topology hides one of a later one that has its name.
+/// </param>
+public sealed class LookupResolver(Topology topology, params ImmutableArray<Topology> objects)
 {
     private const string Gateway = "terminating-gateway";
 
     private static readonly StringComparer IgnoreCase = StringComparer.OrdinalIgnoreCase;
 
     private readonly Dictionary<(LookupTarget, string, Authorizer?), LookupResult> _answers = [];
+    private readonly Dictionary<string, MeshEntries> _entries = [];
 
     private readonly ILookup<string, PreparedQuery> _queries =
-        topology.PreparedQueries.ToLookup(query => query.Name, IgnoreCase);
+        objects.SelectMany(source => source.PreparedQueries).ToLookup(query => query.Name, IgnoreCase);
 
-    private readonly ILookup<string, KvPair> _keys = topology.KvPairs.ToLookup(pair => pair.Key);
+    private readonly ILookup<string, KvPair> _keys = objects.SelectMany(source => source.KvPairs).ToLookup(p => p.Key);
 
     private Catalog Catalog => topology.Effects.Catalog;
 
+    /// <summary>Where these entries send a call in the mesh. Any other look-up keeps its target.</summary>
+    public IEnumerable<LookupTarget> Route(Lookup lookup)
+    {
+        if (lookup.Call is not { } call)
+            return [lookup.Target];
+        var ends = EntriesIn(lookup.Datacenter).Route(call).Keys;
+        return ends.Where(end => !end.IsInOtherTenancy).Select(LookupTarget.FromMesh);
+    }
+
+    /// <summary>Answers as Consul does if all instances are healthy.</summary>
     /// <param name="origin">The datacenter of the user.</param>
     /// <param name="rights">Null if the user can read everything, or if its rights are unknown.</param>
-    public LookupResult Resolve(LookupTarget target, string origin, Authorizer? rights) =>
+    public LookupResult Resolve(LookupTarget target, string origin, Authorizer? rights = null) =>
         _answers.GetOrAdd((target, origin, rights), _ => ResolveUncached(target, origin, rights));
 
     /// <summary>The instances with a job's tag that its relabel rules keep.</summary>
-    public LookupResult ResolveJob(ScrapeJob job, Datacenter datacenter)
+    internal LookupResult ResolveJob(ScrapeJob job, Datacenter datacenter)
     {
         var tagged = Resolve(new LookupTarget(TargetKind.Tag, job.Tag, datacenter.Name), datacenter.Name, rights: null);
         if (tagged.Outcome != Outcome.Found)
@@ -41,6 +56,12 @@ internal sealed class LookupResolver(Topology topology)
         var isInDoubt = Catalog.MayHaveUndeclared(datacenter.Name, service: null);
         var outcome = isInDoubt ? Outcome.OutsideInventory : Outcome.NoMatch;
         return new LookupResult(outcome, "the job's `relabel_configs` drop each service with this tag");
+    }
+
+    private MeshEntries EntriesIn(string datacenter)
+    {
+        var entries = objects.Reverse().SelectMany(source => ServiceMesh.ListEntries(source, datacenter));
+        return _entries.GetOrAdd(datacenter, _ => new MeshEntries(entries, datacenter, topology.AreSeparate));
     }
 
     private LookupResult ResolveUncached(LookupTarget target, string origin, Authorizer? rights)
@@ -61,7 +82,7 @@ internal sealed class LookupResolver(Topology topology)
 
     private LookupResult ResolveInMesh(LookupTarget target, string origin)
     {
-        var entries = ServiceMesh.ForTopology(topology).EntriesIn(origin);
+        var entries = EntriesIn(origin);
         var first = new MeshTarget(target.Name, target.Datacenter, target.Peer) { Subset = target.Subset };
         return SearchSubset(first).AddFailovers([.. entries.ListFailovers(first).Select(SearchSubset)]);
 
@@ -139,7 +160,7 @@ internal sealed class LookupResolver(Topology topology)
         var key = target.Name;
         var isPrefix = target.IsPrefix;
         var named = isPrefix
-            ? topology.KvPairs.Where(p => p.Key.StartsWith(key, StringComparison.Ordinal))
+            ? objects.SelectMany(source => source.KvPairs).Where(p => p.Key.StartsWith(key, StringComparison.Ordinal))
             : _keys[key];
         var pairs = named.Where(pair => pair.Datacenter == datacenter.Name).ToList();
         if (rights is not null)
@@ -257,7 +278,8 @@ internal sealed class LookupResolver(Topology topology)
         var proxies = Catalog.FindInMesh(datacenter, service).ToList();
         if (proxies.Count > 0)
             return proxies;
-        var hasGateway = ListGateways(service, datacenter).Any(gateway => Catalog.Find(datacenter, gateway).Any());
+        var gateways = EntriesIn(datacenter).ListTerminatingGateways(service);
+        var hasGateway = gateways.Any(gateway => Catalog.Find(datacenter, gateway).Any());
         return hasGateway ? [.. Catalog.Find(datacenter, service)] : [];
     }
 
@@ -267,22 +289,15 @@ internal sealed class LookupResolver(Topology topology)
     /// </summary>
     private bool MayHaveUndeclaredGateway(string service, string datacenter)
     {
-        var entries = ServiceMesh.ForTopology(topology).EntriesIn(datacenter);
+        var entries = EntriesIn(datacenter);
         var gateways = Catalog.ListServices(datacenter).Where(s => s.First().Definition.Text("kind") == Gateway);
         return gateways.Any(gateway => entries.Find(Gateway, gateway.Key).Map.IsEmpty)
-            || ListGateways(service, datacenter).Any(MayRegisterItself);
+            || entries.ListTerminatingGateways(service).Any(MayRegisterItself);
 
         bool MayRegisterItself(string gateway) =>
             Catalog.MayHaveUndeclared(datacenter, gateway)
             || (!Catalog.Declares(gateway) && !InventoryScope.RestrictsRegistration(topology));
     }
-
-    /// <summary>The names of the terminating gateways whose entries link a service.</summary>
-    private IEnumerable<string> ListGateways(string service, string datacenter) =>
-        from entry in ServiceMesh.ForTopology(topology).EntriesIn(datacenter).FindAll(Gateway)
-        from linked in entry.Items("services")
-        where linked.Text("name") == MeshTarget.AnyService || IgnoreCase.Equals(linked.Text("name"), service)
-        select entry.Text("name");
 
     /// <summary>The datacenter with this name, if a user in the origin can reach it.</summary>
     private Datacenter? FindDatacenter(string name, string origin) =>

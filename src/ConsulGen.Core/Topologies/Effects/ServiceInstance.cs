@@ -19,6 +19,9 @@ public sealed record ServiceInstance(string Name, Agent Agent, MapValue Definiti
     /// <summary>Whether Consul derives it: from a server, or from the <c>sidecar_service</c> of a service.</summary>
     public bool IsDerived { get; init; }
 
+    /// <summary>Whether it stands for the leader that the instances of an app elect. Any of them can be that.</summary>
+    public bool IsElected { get; init; }
+
     /// <summary>Its ID on its agent.</summary>
     public string Id => Definition.Text("id") ?? Name;
 

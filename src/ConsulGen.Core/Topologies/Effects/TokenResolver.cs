@@ -35,13 +35,15 @@ public sealed class TokenResolver(AclObjects acl, Topology topology)
     private static Grant[] ListGrants(AclToken.NodeIdentity identity) =>
         [new("node identity", "node", "write", identity.NodeName), new("node identity", "service", "read", "", true)];
 
-    private ImmutableSortedSet<string> ListPolicies(AclToken token)
+    /// <summary>The names of a token's own policies, and of those of its roles.</summary>
+    public ImmutableSortedSet<string> ListPolicies(AclToken token)
     {
         var roles = token.Roles.SelectMany(name => _roles[name]);
         return token.Policies.Union(roles.SelectMany(role => role.Policies, (_, policy) => policy.Text));
     }
 
-    private List<Grant>? FindGrants(string policy) => _parsed.GetOrAdd(policy, Parse);
+    /// <summary>The rules of a policy. Null if the inventory doesn't define it.</summary>
+    public List<Grant>? FindGrants(string policy) => _parsed.GetOrAdd(policy, Parse);
 
     private List<Grant>? Parse(string name)
     {

@@ -35,6 +35,14 @@ internal sealed class MeshEntries
     public IEnumerable<EntryFields> FindAll(string kind) =>
         _entries.Where(e => e.Key.Kind == kind).Select(e => e.Value);
 
+    /// <summary>The names of the terminating gateways whose entries link a service.</summary>
+    public IEnumerable<string> ListTerminatingGateways(string service) =>
+        from entry in FindAll("terminating-gateway")
+        from linked in entry.Items("services")
+        let name = linked.Text("name")
+        where name == MeshTarget.AnyService || name.Equals(service, StringComparison.OrdinalIgnoreCase)
+        select entry.Text("name");
+
     /// <summary>Lists a target, and all that routers, splitters and resolvers can send its calls to.</summary>
     public IReadOnlySet<MeshTarget> Follow(MeshTarget target) => _reached.GetOrAdd(target, Search);
 

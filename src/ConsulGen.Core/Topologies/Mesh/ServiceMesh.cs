@@ -16,9 +16,8 @@ public sealed class ServiceMesh
         foreach (var datacenter in topology.Datacenters)
         {
             var name = datacenter.Name;
-            var bootstrapped = ConfigEntry.FindBootstrapped(topology.AreSeparate ? [datacenter] : topology.Datacenters);
             _deployedEntries[name] = new(topology.ConfigEntries, name, topology.AreSeparate);
-            _allEntries[name] = new(bootstrapped.Concat(topology.ConfigEntries), name, topology.AreSeparate);
+            _allEntries[name] = new(ListEntries(topology, name), name, topology.AreSeparate);
         }
 
         _remoteCalls = new(() => [.. ListRemoteCalls()]);
@@ -71,6 +70,13 @@ public sealed class ServiceMesh
     public bool HasMeshGateway(Agent agent) => ProxiesOf(agent).Any(proxy => proxy.IsMeshGateway);
 
     internal MeshEntries EntriesIn(string datacenter) => _allEntries[datacenter];
+
+    /// <summary>The bootstrap entries that reach a datacenter, and then all that a deployment writes.</summary>
+    internal static IEnumerable<ConfigEntry> ListEntries(Topology topology, string datacenter)
+    {
+        var sources = topology.Datacenters.RemoveAll(other => topology.AreSeparate && other.Name != datacenter);
+        return ConfigEntry.FindBootstrapped(sources).Concat(topology.ConfigEntries);
+    }
 
     internal static IEnumerable<MeshProxy> ListProxies(Agent agent, MeshEntries entries) =>
         from service in AgentDefinitions.FromAgent(agent).Services

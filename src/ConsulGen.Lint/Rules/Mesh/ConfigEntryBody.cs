@@ -10,7 +10,7 @@ internal sealed class ConfigEntryBody : LintRule
             EntryBody.Check(entry, agent.Version, (place, message, help) =>
                 report(
                     place is { Span.Exists: true } ? place.Span : entry.Map.Span.SpanOr(agent),
-                    $"{refusal}, because the {entry.Kind} entry {message}.",
+                    $"{refusal}, because it {message}.",
                     help
                 )
             );

@@ -20,8 +20,8 @@ public sealed class ConfigEntryConflict : LintRule
                 Check(
                     list.Items.OfType<MapValue>(),
                     server,
-                    "The datacenter gets no leader until you fix this entry of `config_entries.bootstrap`. Servers "
-                        + "reject it",
+                    what => $"The datacenter gets no leader until you fix the {what} in `config_entries.bootstrap`. "
+                        + "Servers reject it",
                     isComplete: true,
                     hasAllProtocols: true,
                     report
@@ -31,7 +31,7 @@ public sealed class ConfigEntryConflict : LintRule
             Check(
                 topology.EntriesIn(datacenter.Name).OrderBy(e => e.Order).Select(e => e.Body),
                 datacenter.Agents[0],
-                "Consul rejects this entry",
+                what => $"Consul rejects the {what}",
                 isComplete: false,
                 ShowsAllProtocols(topology, datacenter),
                 report
@@ -77,8 +77,8 @@ public sealed class ConfigEntryConflict : LintRule
             var place = other.Entry.Span.SpanOr(other.Server).Describe(entry.Map.Span);
             report(
                 entry.Map.Span,
-                $"The {Describe(entry)} is also defined in `config_entries.bootstrap` at {place}, with different "
-                    + $"settings. This entry overwrites the bootstrap entry.",
+                $"The {WrittenEntry.Describe(entry)} is also defined in `config_entries.bootstrap` at {place}, with "
+                    + $"different settings. This entry overwrites the bootstrap entry.",
                 "Remove one of the two definitions."
             );
         }
@@ -87,7 +87,7 @@ public sealed class ConfigEntryConflict : LintRule
     private static void Check(
         IEnumerable<MapValue> maps,
         Agent agent,
-        string refusal,
+        Func<string, string> describeRefusal,
         bool isComplete,
         bool hasAllProtocols,
         Report report
@@ -101,7 +101,8 @@ public sealed class ConfigEntryConflict : LintRule
         {
             var entry = entries[i];
             var place = entry.Map.Span.SpanOr(agent);
-            var what = Describe(entry);
+            var what = WrittenEntry.Describe(entry);
+            var refusal = describeRefusal(what);
             var former = entry["name"] is SecretValue ? null : RememberFirst(written, entry);
             if (former is not null)
             {
@@ -122,8 +123,8 @@ public sealed class ConfigEntryConflict : LintRule
             {
                 report(
                     place,
-                    $"{refusal}, because the {what} and the {other} at "
-                        + $"{gateway.Map.Span.SpanOr(agent).Describe(place)} have the same name.",
+                    $"{refusal}, because the {other} at "
+                        + $"{gateway.Map.Span.SpanOr(agent).Describe(place)} has the same name.",
                     "Rename one of them."
                 );
                 continue;
@@ -147,7 +148,7 @@ public sealed class ConfigEntryConflict : LintRule
             if (FindProblem(entry, set, agent) is not null)
                 report(
                     place,
-                    $"{refusal}, because the {what} comes before entries that it needs.",
+                    $"{refusal}, because it comes before entries that it needs.",
                     "Write proxy-defaults and service-defaults first, then resolvers, splitters and routers."
                 );
         }
@@ -160,9 +161,6 @@ public sealed class ConfigEntryConflict : LintRule
         var isFirst = written.TryAdd(identity, entry.Map);
         return isFirst ? null : written[identity];
     }
-
-    private static string Describe(EntryFields entry) =>
-        entry.Text("name") is { Length: > 0 } name ? $"{entry.Kind} entry `{name.Truncate()}`" : entry.Kind + " entry";
 
     private static bool IsInDiscoveryChain(EntryFields entry) =>
         entry.Kind is "service-router" or "service-splitter" or "service-resolver";

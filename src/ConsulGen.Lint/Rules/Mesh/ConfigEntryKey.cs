@@ -116,7 +116,7 @@ internal sealed class ConfigEntryKey : LintRule
         };
         report(
             written.Agent.SpanOf(value),
-            $"{written.Refusal}, because `{key.Name}` in the {KindOf(key)} entry must be {wanted}, but is {given}.",
+            $"{written.Refusal}, because its `{key.Name}` must be {wanted}, but is {given}.",
             wanted switch
             {
                 "a mapping" => $"Write keys with values: `{key.Name}: {{ key: value }}`.",

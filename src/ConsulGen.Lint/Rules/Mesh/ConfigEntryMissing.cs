@@ -32,7 +32,8 @@ internal sealed class ConfigEntryMissing : LintRule
                 continue;
             report(
                 withoutOthers.Span,
-                $"Unless the cluster has more entries, Consul rejects this one, because {found.Problem}.",
+                $"Unless the cluster has more entries, Consul rejects the {WrittenEntry.Describe(entry)}, "
+                    + $"because {found.Problem}.",
                 found.Help
             );
         }

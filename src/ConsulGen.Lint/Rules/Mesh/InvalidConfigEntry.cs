@@ -22,7 +22,7 @@ internal sealed class InvalidConfigEntry : LintRule
         if (kind is not ScalarValue { Text: { Length: > 0 } word })
             report(
                 place,
-                $"{refusal}, because a configuration entry has no kind.",
+                $"{refusal}, because it has no kind.",
                 $"Set `kind` to one of {string.Join(", ", known)}."
             );
         else if (!known.Contains(word))
@@ -38,7 +38,7 @@ internal sealed class InvalidConfigEntry : LintRule
         else if (NeedsName(word, agent.Version) && entry["name"] is null or ScalarValue { Text: "" })
             report(
                 place,
-                $"{refusal}, because the {word} entry has no name.",
+                $"{refusal}, because it has no name.",
                 "Set `name` to the name of the service."
             );
         else if (word == "proxy-defaults" && !AcceptsProxyDefaultsName(entry["name"], agent.Version))

@@ -19,7 +19,7 @@ internal sealed class TokensLostAtRestart : DatacenterRisk
     {
         if (!datacenter.KeptServers.Any(s => s.Old is { } old && old.Acl.DeniesByDefault))
             return;
-        var restarting = datacenter.Agents.Where(agent => agent.Class >= ChangeClass.Restart);
+        var restarting = datacenter.Agents.Where(agent => agent.Restarts && agent.Agent.Datacenter == datacenter.Name);
         var agents = restarting.FindKept((old, next) => HasTokensOnlyInMemory(old) && !next.Acl.HasToken);
         if (agents is not [var first, ..])
             return;

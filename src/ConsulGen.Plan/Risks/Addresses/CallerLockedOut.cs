@@ -1,23 +1,30 @@
 using ConsulGen.Core.Consul;
+using ConsulGen.Core.Formats;
 using ConsulGen.Core.Text;
 using ConsulGen.Core.Topologies;
 
 namespace ConsulGen.Plan;
 
-/// <summary>Compares which callers the generated firewalls let through. See <see cref="Connections"/>.</summary>
+/// <summary>
+/// Compares which callers the generated firewalls and nginx's access rules let through. See <see cref="Connections"/>.
+/// </summary>
 internal sealed class CallerLockedOut : RiskRule
 {
     private static readonly string[] ClientPorts = ["http", "https", "grpc", "grpc_tls", "dns"];
 
     public override bool InterruptsServices => true;
 
-    public override ImmutableArray<string> JudgedKeys => ["firewall", "networks", "prometheus.address"];
+    public override ImmutableArray<string> JudgedKeys =>
+        ["firewall", "networks", $"nginx.{Nginx.FirstRule}", "prometheus.address"];
 
     /// <summary>
     /// Leaves a public or a widened network unjudged, because the inventory doesn't show who is in it.
     /// </summary>
     public override bool Judges(Difference difference, TopologyChange change)
     {
+        // This key comes and goes with nginx's access rules, which have their own differences.
+        if (difference.KeyPath.Root == "nginx")
+            return difference.Old is null || difference.New is null;
         if (difference.Key != "firewall")
             return change.Old.Hosts.All(host => host.Firewall is null) || !difference.AddedTexts.Any(IsPublic);
         if (difference is not { OldHost.Firewall: { } old, NewHost.Firewall: { } next })
@@ -44,6 +51,7 @@ internal sealed class CallerLockedOut : RiskRule
         var vacated = change.Old.Hosts.Where(host => !addresses.Contains(host.Address)).ToLookup(host => host.Address);
         ReportClosedPorts(change, vacated, report);
         ReportNewListeners(change, report);
+        ReportAccessRules(change, report);
         foreach (var host in (change.New.Monitoring?.Addresses ?? []).SelectMany(address => vacated[address]))
             report(
                 Severity.Warning,
@@ -86,6 +94,41 @@ internal sealed class CallerLockedOut : RiskRule
                 hosts.Select(host => host.Name),
                 users: [new(UserKind.Network, source)]
             );
+        }
+    }
+
+    /// <summary>Reports a new <c>deny</c> of nginx, and an <c>allow</c> that is removed from beside one.</summary>
+    private static void ReportAccessRules(TopologyChange change, Report report)
+    {
+        var restrictions =
+            from difference in change.Differences
+            where difference is { Key: "nginx.allow" or "nginx.deny", OldHost: not null, NewHost: not null }
+            from source in ListRejected(difference)
+            group difference by source;
+        foreach (var differences in restrictions)
+        {
+            var source = differences.Key.Truncate();
+            var hosts = differences.Select(difference => difference.NewHost!).DistinctBy(h => h.BundlePath).ToList();
+            var callers = source == "all" ? "each caller that no earlier `allow` lists" : $"callers from `{source}`";
+            report(
+                Severity.Warning,
+                differences.First().Span,
+                $"nginx on {PlanText.Describe(hosts, change)} will reject {callers}.",
+                "List the networks of all callers in `allow`, and write that before `deny`.",
+                hosts.Select(host => host.Name),
+                users: [new(UserKind.Network, source)]
+            );
+        }
+
+        static IEnumerable<string> ListRejected(Difference rule)
+        {
+            if (rule.Key == "nginx.deny")
+                return rule.New?.HoldsNull is false ? rule.AddedTexts : [];
+            var directives = NginxOverrides.All(rule.NewHost!.Settings.Map("nginx"));
+            if (!directives.Any(one => one.Directive is { Key: "deny", Value.HoldsNull: false }))
+                return [];
+            var allowed = new AddressSet((rule.New?.Texts() ?? []).Where(Network.IsValid));
+            return rule.RemovedTexts.Where(source => !Network.IsValid(source) || !allowed.Contains(source));
         }
     }
 

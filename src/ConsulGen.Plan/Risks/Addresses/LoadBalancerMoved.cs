@@ -12,7 +12,7 @@ internal sealed class LoadBalancerMoved : RiskRule
     public override bool InterruptsServices => true;
 
     public override ImmutableArray<string> JudgedKeys =>
-        ["listeners", "load_balancers", "shares_machine_with", "software", "vip"];
+        ["listeners", "load_balancers", "shares_machine_with", "shares_vip_with", "software", "vip"];
 
     protected override bool ClearsAddedHosts => true;
 
@@ -46,11 +46,22 @@ internal sealed class LoadBalancerMoved : RiskRule
                     + string.Join(", ", gone.Take(3).Select(d => d.Words))
                     + (gone.Count > 3 ? $" and {gone.Count - 3} more" : "")
                     + ". Programs that connect there will fail.",
-                "Before you deploy, point these programs to a load balancer address that stays. To keep one address "
-                    + "when hosts change, give the load balancers a virtual IP with `vip`.",
+                WriteHelp(old, moved.New, gone),
                 [old.Name]
             );
         }
+    }
+
+    private static string WriteHelp(LoadBalancer old, LoadBalancer? next, List<Endpoint> gone)
+    {
+        const string Move = "Before you deploy, point these programs to a load balancer address that stays.";
+        if (next is not null && gone.TrueForAll(endpoint => next.Addresses.Contains(endpoint.Address)))
+            return "Keep the listener and its port, until no program connects there.";
+        if (old.Vip is null && next?.Vip is null)
+            return $"{Move} To keep one address when hosts change, give the load balancers a virtual IP with `vip`.";
+        if (old.Vip is not null && next?.Vip is { } vip && vip.Text != old.Vip.Text)
+            return $"Keep the old `vip`. Or first point these programs to {next.Address}, and later to {vip.Text}.";
+        return Move;
     }
 
     private static void ReportLastSpare(TopologyChange change, Report report)

@@ -15,7 +15,7 @@ internal sealed class UnsafeCombination : RiskRule
             .ToHashSet();
         foreach (var datacenter in change.Datacenters.Where(d => d.IsLive && d.New is not null))
         {
-            var servers = datacenter.KeptServers.Where(s => s.Class >= ChangeClass.Restart).ToList();
+            var servers = datacenter.KeptServers.Where(s => s.Restarts).ToList();
             var kinds = servers
                 .SelectMany(s => s.Keys)
                 .Where(k => k.Class >= ChangeClass.Procedure)
@@ -49,7 +49,7 @@ internal sealed class UnsafeCombination : RiskRule
     }
 
     private static bool RestartsClients(DatacenterChange datacenter) =>
-        datacenter.Clients.Any(client => client.Class >= ChangeClass.Restart);
+        datacenter.Clients.Any(client => client.Restarts);
 
     /// <summary>The topic of a key, for the message.</summary>
     private static string Kind(string path)

@@ -74,8 +74,8 @@ internal sealed class RetryJoinServersRemoved : DatacenterRisk
         }
 
         var fresh = lost.Where(StartsFresh).ToList();
-        var withNewList = datacenter.Agents.Where(agent => agent.Key(Key) is not null);
-        lost.AddRange(withNewList.Where(agent => NamesNobody(agent.Agent, next) && !NamesNobody(agent.Old!, old)));
+        var withNewList = datacenter.Agents.Where(a => a.Key(Key) is not null && a.Agent.Datacenter == next.Name);
+        lost.AddRange(withNewList.Where(agent => NamesNobody(agent.Agent, next) && !NamedNobody(agent.Old!)));
         ReportList(Severity.Error, fresh, "none", "With an empty `data_dir`, such an agent can't join.");
         ReportList(
             Severity.Warning,
@@ -84,6 +84,9 @@ internal sealed class RetryJoinServersRemoved : DatacenterRisk
             "If such an agent is reinstalled or leaves the cluster, it can't join again."
         );
         ReportList(Severity.Warning, single, "only one", "While that server is down, an agent can't join.");
+
+        // The old list of an agent that moves here was for another datacenter.
+        bool NamedNobody(Agent agent) => agent.Datacenter == old.Name && NamesNobody(agent, old);
 
         void ReportList(Severity level, List<AgentChange> agents, string listed, string consequence)
         {

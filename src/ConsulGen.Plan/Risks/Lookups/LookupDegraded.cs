@@ -143,6 +143,10 @@ internal sealed class LookupDegraded : LookupRisk
         var asksForOther = lookup.Old.Target != lookup.New.Target && lookup.New.Kind != LookupKind.Query;
         if (asksForOther || old.HasFailedOver || next.HasFailedOver)
             return null;
+        // If all old instances are removed, other ones are meant to answer. But a replica can't replace a leader.
+        var losesAll = old.Instances.All(instance => change.Pairs.FindSuccessor(instance) is null);
+        if (losesAll && FindLeaderTag(old.Instances) is null)
+            return null;
         if (FindUnchanged(next, old, change.Pairs.FindPredecessor) is [_, ..] entered)
             return new Loss($"will return {DescribeHosts(entered)}, which it didn't select before", Help);
         if (FindUnchanged(old, next, change.Pairs.FindSuccessor) is [_, ..] left)
@@ -171,10 +175,9 @@ internal sealed class LookupDegraded : LookupRisk
 
     private static Loss? FindSecondLeader(LookupResult old, LookupResult next)
     {
-        if (old.Instances is not [var leader] || next.Instances.Count < 2)
+        if (old.Instances.Count != 1 || next.Instances.Count < 2)
             return null;
-        var shared = leader.Tags.Where(t => next.Instances.All(instance => instance.HasTag(t, IgnoreCase) is true));
-        if (shared.Intersect(LeaderTags, IgnoreCase).FirstOrDefault() is not { } tag)
+        if (FindLeaderTag(old.Instances.Concat(next.Instances)) is not { } tag)
             return null;
         return new Loss(
             $"finds more than one `{tag}`: {DescribeHosts(next.Instances)}",
@@ -218,7 +221,14 @@ internal sealed class LookupDegraded : LookupRisk
         return new($"has instances that don't listen on port {port}", "Use the service's port in the key's value.");
     }
 
-    private static string DescribeHosts(IReadOnlyList<ServiceInstance> instances) =>
+    public static bool IsLeaderTag(string tag) => LeaderTags.Contains(tag, IgnoreCase);
+
+    /// <summary>The tag of a database's leader, if all these instances have one.</summary>
+    public static string? FindLeaderTag(IEnumerable<ServiceInstance> instances) =>
+        Array.Find(LeaderTags, tag => instances.All(instance => instance.HasTag(tag, IgnoreCase) is true));
+
+    /// <summary>Such as "`db` on db1, db2".</summary>
+    public static string DescribeHosts(IReadOnlyList<ServiceInstance> instances) =>
         $"`{(instances[0].SidecarFor ?? instances[0].Name).Truncate()}` on "
         + HostNames.Short(instances.Select(instance => instance.Agent.Name).Distinct(), maxNames: 3);
 }

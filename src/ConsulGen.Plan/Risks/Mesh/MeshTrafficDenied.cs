@@ -83,6 +83,9 @@ internal sealed class MeshTrafficDenied : RiskRule
             var help = before.Source is null || call.Called != call.WasCalled
                 ? $"First add the intention in a separate change: `{intention}`."
                 : $"Keep the intention: `{intention}`.";
+            // The suggested intention would allow what the old permissions deny.
+            if (!before.Permissions.IsEmpty)
+                help = $"Keep the intention from `{call.Caller}` to `{call.Called}`, with its `permissions`.";
             if (isLate)
                 reason = " for a while, because agents restart before the new intention is written";
             else if (after.Source is not null)

@@ -105,9 +105,14 @@ internal sealed class ProtectionRemoved : RiskRule
             "get a binary without a pinned checksum."
         ),
         new(
-            ["systemd"],
-            Gains(a => a.Settings.Map("systemd").Map("Service").Text("Restart") is "no" or "false" or "on-success"),
+            ["systemd.Service.Restart", "supervisor.autorestart"],
+            Gains(a => TurnsOff(a, "systemd.Service.Restart") || TurnsOff(a, "supervisor.autorestart")),
             "stay down after a crash."
+        ),
+        new(
+            ["systemd.Install.WantedBy", "supervisor.autostart"],
+            Gains(a => TurnsOff(a, "systemd.Install.WantedBy") || TurnsOff(a, "supervisor.autostart")),
+            "stay down after a reboot."
         ),
         new(["services"], Gains(SharesUpstream), "let other machines call an upstream in the name of their service."),
         new(
@@ -136,6 +141,7 @@ internal sealed class ProtectionRemoved : RiskRule
             "consul.group",
             "consul.sandbox",
             "consul.user",
+            $"secrets.{VipPassword.Name}",
         ];
 
     /// <summary>
@@ -146,11 +152,13 @@ internal sealed class ProtectionRemoved : RiskRule
     {
         if (difference is { Key: "consul.group" or "consul.user", NewHost: Agent agent })
             return AccountChange.FindUnknown(difference.OldHost as Agent, agent) is null;
-        if (difference.Key == "backup.after")
-            return difference.New is null;
-        if (difference is { Key: "backup", OldHost: Agent { Backup: { } old }, NewHost: Agent { Backup: { } next } })
-            return old.Dir == next.Dir && (old.TokenFile ?? next.TokenFile) == next.TokenFile;
-        return true;
+        return difference.Key switch
+        {
+            "backup.after" or $"secrets.{VipPassword.Name}" => difference.New is null,
+            "backup.dir" or "backup.textfile_dir" => false,
+            "backup.token_file" => difference.Old is null,
+            _ => true,
+        };
     }
 
     public override void Check(TopologyChange change, Report report)
@@ -158,11 +166,12 @@ internal sealed class ProtectionRemoved : RiskRule
         foreach (var datacenter in change.Datacenters.Where(d => d.Old is not null))
             CheckAgents(datacenter, change, report);
         ReportLostChecks(change, report);
+        ReportLostVipPassword(change, report);
     }
 
     private static void CheckAgents(DatacenterChange datacenter, TopologyChange change, Report report)
     {
-        var changed = datacenter.Agents.Where(a => a.New is not null && !a.IsSame).ToList();
+        var changed = datacenter.Agents.Where(a => a.New?.Datacenter == datacenter.Name && !a.IsSame).ToList();
         foreach (var protection in Protections)
         {
             var agents = changed.FindAll(agent =>
@@ -230,6 +239,21 @@ internal sealed class ProtectionRemoved : RiskRule
         }
     }
 
+    private static void ReportLostVipPassword(TopologyChange change, Report report)
+    {
+        var hosts = change.LoadBalancers.Where(b => b is { Old.Vip: not null, New.Vip: not null }).ToList();
+        if (hosts.Count > 0 && VipPassword.FileOf(change.Old) is not null && VipPassword.FileOf(change.New) is null)
+            report(
+                Severity.Warning,
+                hosts[0].Balancer.Vip!.Span,
+                $"keepalived on {PlanText.Describe(hosts.Select(host => host.Balancer), change)} will accept "
+                    + $"advertisements without a password, because `secrets.{VipPassword.Name}` is no longer a file. "
+                    + "Until all of them have changed, several can hold the address.",
+                Help,
+                hosts.Select(host => host.Balancer.Name)
+            );
+    }
+
     private static Func<Agent, Agent, bool> Loses(Func<Agent, bool> has) => (old, next) => has(old) && !has(next);
 
     private static Func<Agent, Agent, bool> Gains(Func<Agent, bool> has) => (old, next) => !has(old) && has(next);
@@ -257,6 +281,17 @@ internal sealed class ProtectionRemoved : RiskRule
 
     private static IEnumerable<string> BlockedEndpoints(Agent agent) =>
         agent.Config.At("http_config", "block_endpoints").ListItems<ScalarValue>().Select(item => item.Text);
+
+    /// <summary>Whether an override removes a directive of the service manager, or says no with it.</summary>
+    private static bool TurnsOff(Agent agent, string key)
+    {
+        if (new KeyPath(key).FindIn(agent.Settings) is not { } value)
+            return false;
+        // Without the directive, systemd does nothing, whereas supervisor has the same default as ConsulGen.
+        if (value.HoldsNull || value.Texts().All(text => text == ""))
+            return agent.Install.Systemd;
+        return value.Texts().Last().ToLowerInvariant() is "0" or "false" or "no" or "off" or "on-success";
+    }
 
     private static bool RunsAsRoot(Agent agent) => agent.Install.User == "root" || agent.Install.Group == "root";
 

@@ -181,14 +181,15 @@ internal sealed class BehaviorChanged : RiskRule
         ];
 
     /// <summary>
-    /// Leaves a removed recursor unjudged, because the inventory doesn't show whether the others answer.
+    /// Leaves a removed recursor unjudged, because the inventory doesn't show whether the others answer. The same
+    /// goes for another resolver, which the host may not use.
     /// </summary>
     public override bool Judges(Difference difference, TopologyChange change) =>
         difference.Key switch
         {
             "agent.recursors" => !difference.RemovedTexts.Any(),
             "agent.watches" => difference.ChangesOnlyOrder,
-            "dns_forward" => true,
+            "dns_forward" => difference.Old is null || difference.New is null,
             _ => base.Judges(difference, change),
         };
 

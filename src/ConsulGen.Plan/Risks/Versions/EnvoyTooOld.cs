@@ -23,8 +23,8 @@ internal sealed class EnvoyTooOld : RiskRule
                 report(
                     Severity.Warning,
                     agents.First().SpanOf("consul.version"),
-                    $"Consul {next} supports Envoy {after}. After the upgrade, proxies with an older Envoy get no "
-                        + $"configuration.",
+                    $"Proxies in {datacenter.Name} get no configuration after the upgrade, unless they run Envoy "
+                        + $"{after}. Consul {next} rejects older ones.",
                     before.Intersect(after) is { } both
                         ? $"Before the upgrade, run Envoy {both}, which both Consul releases support."
                         : $"No Envoy release works with both Consul {old} and {next}. Upgrade to a Consul release "

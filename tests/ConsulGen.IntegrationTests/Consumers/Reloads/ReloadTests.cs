@@ -82,8 +82,9 @@ public sealed class ReloadTests
         Assert.NotEmpty(releases);
         // Consul ignores `autopilot` at a restart too, but the engine copies it from the restarted agent into Raft.
         var isCopied = path.StartsWith("autopilot.", StringComparison.Ordinal);
+        var restarts = isCopied || RestartSettings.PartlyReloadable.Contains(path);
         Assert.All(releases, release =>
-            Assert.Equal($"{release} {(isCopied ? "restart" : row.In(release))}", $"{release} {Planned(row, release)}")
+            Assert.Equal($"{release} {(restarts ? "restart" : row.In(release))}", $"{release} {Planned(row, release)}")
         );
     }
 

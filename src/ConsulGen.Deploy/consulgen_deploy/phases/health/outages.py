@@ -1,15 +1,17 @@
-"""The check before a restart: each service on the restarting hosts must have a healthy instance somewhere else."""
+"""The check before a restart or a removal: each service on these hosts must have a healthy instance elsewhere."""
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Callable, Sequence
 
 from ...consul.api import Json, call
 from ...model.contract import Host, group_by_datacenter, name_hosts
 from ...model.errors import DeployError, TimedOut
 from ...model.options import OUTAGE
+from ...model.state import HostRecord
 from ...run.connections import Connections
-from .checks import read_attempts
+from ...run.run import Run
+from .checks import list_services, read_attempts
 
 
 def await_spare_instances(connections: Connections, hosts: Sequence[Host], restarting: Sequence[Host]) -> None:
@@ -71,7 +73,7 @@ def await_other_instances(
         for instance in instances:
             node = instance["Node"]["Node"].lower()
             nodes.add(node)
-            if all(check["Status"] != "critical" for check in instance["Checks"]):
+            if is_healthy(instance):
                 healthy_nodes.add(node)
         if not healthy_nodes or healthy_nodes - stopping_nodes:
             return False
@@ -87,7 +89,78 @@ def await_other_instances(
             if would_lose_last_instance(service, instances)
         ]
 
+    await_takeover(connections, name_hosts(agents), read_obstacles)
+
+
+def await_replacements(run: Run, records: Sequence[HostRecord]) -> None:
+    """Returns once these old hosts can go without leaving a look-up empty that other instances are meant to answer.
+
+    The checks of a new instance are critical until they have run, and no gate waits for that. Raises DeployError.
+    """
+    facts = run.facts
+    if OUTAGE in facts.options.accept or facts.options.command == "restore" or facts.contract.is_external:
+        return
+    for datacenter in facts.contract.datacenters:
+        # After a reverted move, a current agent has the node name of an old host.
+        current_nodes = {host.node.lower() for host in facts.contract.all_hosts if host.datacenter == datacenter}
+        agents = [record for record in records if record.datacenter == datacenter and record.is_agent]
+        leaving = [record for record in agents if record.node.lower() not in current_nodes]
+        if leaving and facts.observed.is_available(datacenter):
+            await_replacements_in(run.connections, datacenter, leaving)
+
+
+def await_replacements_in(connections: Connections, datacenter: str, records: Sequence[HostRecord]) -> None:
+    api = connections.apis[datacenter]
+    leaving_nodes = {record.node.lower() for record in records}
+    requests = [call("GET", "catalog/node/{}", record.node) for record in records]
+    nodes = connections.retry(f"{datacenter} to answer", lambda: api.read(*requests))
+    services = sorted({name for node in nodes for name in list_services(node or {})} - {"consul"})
+
+    def read_obstacles() -> list[str]:
+        fields = ("Node", "Service", "Checks")
+        bodies = api.read(*(call("GET", "health/service/{}", service, fields=fields) for service in services))
+        return [
+            f"{selection} has no other healthy instance"
+            for instances in bodies
+            for selection in list_lost_selections(instances or [], leaving_nodes)
+        ]
+
+    if services:
+        await_takeover(connections, name_hosts(records), read_obstacles)
+
+
+def list_lost_selections(instances: Sequence[Json], leaving_nodes: set[str]) -> list[str]:
+    """Returns what selects a healthy instance on these nodes, and only unhealthy instances on other nodes."""
+    answered_by_leaving: set[str] = set()
+    answered_by_others: set[str] = set()
+    meant_for_others: set[str] = set()
+    for instance in instances:
+        selections = list_selections(instance["Service"])
+        if instance["Node"]["Node"].lower() in leaving_nodes:
+            if is_healthy(instance):
+                answered_by_leaving |= selections
+        elif is_healthy(instance):
+            answered_by_others |= selections
+        else:
+            meant_for_others |= selections
+    return sorted((answered_by_leaving & meant_for_others) - answered_by_others)
+
+
+def list_selections(service: Json) -> set[str]:
+    """Returns the ways to look up an instance: by its service alone, with one tag, or with one value of its meta."""
+    name = service["Service"]
+    with_tags = {f"{tag}.{name}" for tag in service.get("Tags") or []}
+    with_meta = {f"{name} with {key}={value}" for key, value in (service.get("Meta") or {}).items()}
+    return {name} | with_tags | with_meta
+
+
+def is_healthy(instance: Json) -> bool:
+    return all(check["Status"] != "critical" for check in instance["Checks"])
+
+
+def await_takeover(connections: Connections, hosts: str, read_obstacles: Callable[[], list[str]]) -> None:
+    """Waits until nothing keeps these hosts from stopping. Raises DeployError."""
     try:
-        connections.wait_until(f"other hosts to take over from {name_hosts(agents)}", read_obstacles)
+        connections.wait_until(f"other hosts to take over from {hosts}", read_obstacles)
     except TimedOut as error:
-        raise DeployError(f"{error} To go on anyway, add {facts.options.format_accept(OUTAGE)}.") from None
+        raise DeployError(f"{error} To go on anyway, add {connections.facts.options.format_accept(OUTAGE)}.") from None

@@ -1,0 +1,95 @@
+using ConsulGen.Core.Bundles;
+using ConsulGen.Core.Topologies;
+
+namespace ConsulGen.Plan;
+
+/// <summary>
+/// Says which keys can explain a changed file. It never decides whether a file changes. A missing cause only makes a
+/// change "Not checked".
+/// </summary>
+internal static class FileCauses
+{
+    /// <summary>Whether the change of a host's key, such as <c>ports.http</c>, can alter a kind of its files.</summary>
+    public static bool CanChange(KeyPath key, FileKind kind) =>
+        key.Root switch
+        {
+            "ansible_name" or "optional" or "ssh" or "uses" or "zone" or KeyChange.FilesPath => false,
+            _ when kind == FileKind.Installation => true,
+            "apps" => kind is FileKind.App or FileKind.Envoy,
+            "backup" => kind == FileKind.Backup,
+            "dns_forward" => kind == FileKind.DnsForward,
+            "environment" or "supervisor" or "systemd" => kind == FileKind.Unit,
+            "files" => kind == FileKind.Custom,
+            "firewall" => kind == FileKind.Firewall,
+            "nginx" => kind == FileKind.Proxy,
+            "rejoin" => kind == FileKind.Rejoin,
+            "secrets" or "shares_vip_with" => kind == FileKind.Keepalived,
+            "services" => kind is FileKind.Agent or FileKind.App or FileKind.Envoy or FileKind.Unit,
+            "templates" => kind is not (FileKind.Agent or FileKind.Custom),
+            _ when TuningKey.Find($"agent.{key}") is not null => kind is FileKind.Agent or FileKind.Unit,
+            _ => kind != FileKind.Custom,
+        };
+
+    public static bool ComesFromTemplate(ChangedFile file) =>
+        file.Kind is not (FileKind.Agent or FileKind.Custom or FileKind.Installation or FileKind.PoolPorts);
+
+    /// <summary>The changed files of a managed host that none of its own keys can explain.</summary>
+    public static List<ChangedFile> ListWithoutKey(
+        Host host,
+        IReadOnlyCollection<KeyChange> keys,
+        ImmutableArray<ChangedFile> files
+    )
+    {
+        if (!host.IsManaged)
+            return [];
+        // Several files of a pool have a hash of all its settings.
+        var others = files.Where(file => !HasKey(host.Pool is null ? file.Kind : FileKind.Installation)).ToList();
+        // install.conf lists the other files, so it needs its own cause only if it changes alone.
+        if (files.Length > 1)
+            others.RemoveAll(file => file.Kind == FileKind.Installation);
+        return others;
+
+        bool HasKey(FileKind kind) => keys.Any(key => CanChange(key.KeyPath, kind));
+    }
+
+    /// <summary>Finds the files of hosts that differ, although no key of any host or object says why.</summary>
+    public static IEnumerable<UnexplainedFile> FindUnexplained(TopologyChange change, ClusterObjects objects)
+    {
+        var hosts = change.Hosts.Where(host => host.Keys.Any(key => key.Path == KeyChange.FilesPath)).ToList();
+        if (hosts.Count == 0)
+            yield break;
+        var withKeys = change.Hosts.Where(host => host.Keys.Any(key => key.Path != KeyChange.FilesPath));
+        var changedHosts = withKeys.Select(host => host.Host.BundlePath).ToHashSet();
+        var changedTypes = objects.Changes.Select(pair => (pair.New ?? pair.Old)!.Type).ToHashSet();
+        foreach (var host in hosts)
+        {
+            var files = ListWithoutKey(host.Host, host.Keys, host.Files);
+            files.RemoveAll(file => FollowsFromOthers(host.Host, file.Kind));
+            if (files.Count == 0)
+                continue;
+            var oldFiles = HostEffects.ListFiles(host.Old!, change.OldOf(host.Host.Datacenter));
+            var newFiles = HostEffects.ListFiles(host.Host, change.New);
+            foreach (var path in files.Select(file => file.Path))
+                yield return new UnexplainedFile(path, host.Host, ReadText(oldFiles, path), ReadText(newFiles, path));
+        }
+
+        bool FollowsFromOthers(Host host, FileKind kind)
+        {
+            // install.conf has the ports that entries and peerings give to a proxy.
+            if (host is Agent { HasEnvoy: true } && kind == FileKind.Installation)
+                return changedTypes.Overlaps([ClusterObjects.Entry, ClusterObjects.Peer]);
+            if (host is Agent)
+                return kind == FileKind.PoolPorts;
+            // The load balancers of a machine share their files, and those depend on the settings of the backends.
+            var balancers = change.New.MachineOf(host).LoadBalancers;
+            var backends = balancers.SelectMany(balancer => balancer.Listeners).SelectMany(one => one.Backends);
+            IEnumerable<Host> others = balancers.Where(other => other.BundlePath != host.BundlePath);
+            if (kind is FileKind.Proxy or FileKind.Installation)
+                others = others.Concat(backends);
+            return others.Any(other => changedHosts.Contains(other.BundlePath));
+        }
+
+        static string ReadText(Dictionary<string, HostFile> files, string path) =>
+            files.GetValueOrDefault(path)?.Content.Text ?? "";
+    }
+}

@@ -1,0 +1,126 @@
+using ConsulGen.Core.Topologies;
+
+namespace ConsulGen.Plan;
+
+/// <summary>
+/// Moments of a deployment, from the first to the last. Moment 2n is just before stage n, and 2n + 1 is during it.
+/// </summary>
+internal readonly record struct Period(int First, int Last)
+{
+    public static Period Always { get; } = new(-1_000_000, 1_000_000);
+
+    public bool IsEmpty => First > Last;
+
+    public static Period From(int first) => Always with { First = first };
+
+    public static Period Until(int last) => Always with { Last = last };
+
+    public Period Intersect(Period other) => new(Math.Max(First, other.First), Math.Min(Last, other.Last));
+}
+
+/// <summary>
+/// Says when a deployment changes each host, instance and object. The hosts of one stage can change in any order, so
+/// during a stage, nobody can count on either their old or their new version.
+/// </summary>
+internal sealed class Timeline
+{
+    private readonly ImmutableArray<Stage> _stages;
+    private readonly Dictionary<Host, int> _stageOfHost = new(ReferenceEqualityComparer.Instance);
+    private readonly Dictionary<Host, AgentChange> _changes = new(ReferenceEqualityComparer.Instance);
+
+    public Timeline(TopologyChange change, ImmutableArray<Stage> stages)
+    {
+        _stages = stages;
+        foreach (var (number, stage) in stages.Index())
+            foreach (var host in stage.Hosts)
+                _stageOfHost.TryAdd(host, number);
+        foreach (var agent in change.Agents.Where(agent => agent.Update != HostUpdate.None))
+        {
+            if (agent.Old is not null)
+                _changes[agent.Old] = agent;
+            if (agent.New is not null)
+                _changes[agent.New] = agent;
+        }
+    }
+
+    /// <summary>The moments at which entries, keys and queries are written. Empty if none is.</summary>
+    public Period Writes => During(StageAction.WriteEntries, StageAction.WriteKeys);
+
+    /// <summary>The moment at which old objects are deleted. Empty if none is.</summary>
+    public Period Pruning => During(StageAction.Prune);
+
+    /// <summary>Null if the deployment leaves the host as it is.</summary>
+    public AgentChange? FindChange(Host host) => _changes.GetValueOrDefault(host);
+
+    /// <summary>When a host of the old inventory can still have its old settings.</summary>
+    public Period MayBeOld(Host host) => Period.Until(FindLastMoment(host) + 1);
+
+    /// <summary>When a host of the new inventory can already have its new settings.</summary>
+    public Period MayBeNew(Host host) => Period.From(FindFirstMoment(host) - 1);
+
+    /// <summary>The last moment at which an instance of the old inventory certainly answers as it did.</summary>
+    public int FindLastMoment(ServiceInstance old)
+    {
+        var update = FindChange(old.Agent)?.Update;
+        if (update is HostUpdate.Remove or HostUpdate.Replace)
+            return FindLastMoment(old.Agent);
+        // An external service is either registered again, or deleted later.
+        if (old.IsExternal)
+        {
+            var changes = During(StageAction.RegisterServices, StageAction.Prune);
+            return changes.IsEmpty ? Period.Always.Last : changes.Last - 1;
+        }
+
+        // The deployment doesn't stop an app.
+        return old.App is null ? FindLastMoment(old.Agent) : Period.Always.Last;
+    }
+
+    /// <summary>The first moment at which an instance of the new inventory certainly answers.</summary>
+    /// <param name="isNew">False if the instance has run on its host before, so that its checks pass already.</param>
+    public int FindFirstMoment(ServiceInstance next, bool isNew)
+    {
+        // A person starts the app of a new host after the deployment. On another host, it can run already.
+        if (next.App is not null)
+            return FindChange(next.Agent)?.Update == HostUpdate.Add ? AfterStage(_stages.Length) : Period.Always.First;
+        var registration = During(StageAction.RegisterServices);
+        var moment = next.IsExternal && !registration.IsEmpty ? registration.Last + 1 : FindFirstMoment(next.Agent);
+        var startsCritical = next.SidecarFor is not null
+            || next.ListChecks().Exists(check => check.Definition.Text("status") != "passing");
+        if (!isNew || !startsCritical)
+            return moment;
+
+        // The deployment waits for new checks only before it removes hosts.
+        var removal = (moment + 1) / 2;
+        while (removal < _stages.Length && _stages[removal].Action != StageAction.Remove)
+            removal++;
+        return Math.Max(moment, 2 * removal);
+    }
+
+    private static int AfterStage(int stage) => (2 * stage) + 2;
+
+    /// <summary>
+    /// A person changes pools and unmanaged hosts after the deployment, and starts new machines before old ones stop.
+    /// Only a removed pool goes before the deployment.
+    /// </summary>
+    private int FindLastMoment(Host old)
+    {
+        if (FindChange(old) is not { } agent)
+            return Period.Always.Last;
+        if (_stageOfHost.TryGetValue(old, out var stage) || _stageOfHost.TryGetValue(agent.Agent, out stage))
+            return 2 * stage;
+        return agent is { New: null, Old.Pool: not null } ? -2 : AfterStage(_stages.Length);
+    }
+
+    private int FindFirstMoment(Host next)
+    {
+        if (FindChange(next) is null)
+            return Period.Always.First;
+        return AfterStage(_stageOfHost.GetValueOrDefault(next, _stages.Length));
+    }
+
+    private Period During(params StageAction[] actions)
+    {
+        var numbers = _stages.Index().Where(stage => actions.Contains(stage.Item.Action)).Select(s => s.Index).ToList();
+        return numbers.Count == 0 ? new Period(0, -1) : new Period((2 * numbers[0]) + 1, (2 * numbers[^1]) + 1);
+    }
+}
