@@ -3,7 +3,7 @@
 # See docs/apps.md, docs/spring.md and docs/acl.md.
 consulgen: 1
 name: apps
-consul: { version: 2.1.0 }
+consul: { version: 2.1.1 }
 agent: { data_dir: /opt/consul }
 gossip: true
 tls: true

@@ -4,7 +4,7 @@
 consulgen: 1
 name: host-services
 
-consul: { version: 2.1.0 }
+consul: { version: 2.1.1 }
 
 agent:
   data_dir: /opt/consul

@@ -2,7 +2,7 @@
 # web calls db through the service mesh. docs/services.md explains it.
 consulgen: 1
 name: mesh
-consul: { version: 2.1.0 }
+consul: { version: 2.1.1 }
 agent: { data_dir: /opt/consul }
 gossip: true
 tls: true

@@ -5,7 +5,7 @@
 consulgen: 1
 name: multi-dc
 
-consul: { version: 2.1.0 }
+consul: { version: 2.1.1 }
 lint:
   ignore: { known-bad-release: "dc2 has no systemd, so we run `consulgen status` after each start of its servers" }
 

@@ -5,7 +5,7 @@
 consulgen: 1
 name: peering
 
-consul: { version: 2.1.0 }
+consul: { version: 2.1.1 }
 federation: peering
 
 gossip: true

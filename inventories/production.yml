@@ -5,7 +5,7 @@
 consulgen: 1
 name: production
 
-consul: { version: 2.1.0 }
+consul: { version: 2.1.1 }
 
 agent:                                # for every agent, with Consul's own keys
   data_dir: /opt/consul

@@ -3,7 +3,7 @@
 # the web service. With `uses`, `plan` knows who a change affects. docs/apps.md has the unit for consul-template.
 consulgen: 1
 name: web-shop
-consul: { version: 2.1.0 }
+consul: { version: 2.1.1 }
 gossip: true
 tls: { https: true }
 acl: true

@@ -484,6 +484,12 @@ definitions:
           Whether deployments create the tokens of these agents and their apps. With `false`, somebody else creates
           them, and you put them into the secrets. Default: `true` for managed hosts. Other hosts get none.
         $ref: "#/definitions/boolean"
+      grant_mesh_write:
+        description: >-
+          Gives `mesh:write` to the tokens that register proxies with raw JSON for Envoy, as Consul 2.0.4 and later
+          require. Such a token can reconfigure the whole mesh. A default token never gets it.
+        $ref: "#/definitions/boolean"
+        default: false
       tokens:
         description: Tokens for agents. Each agent gets the tokens that its role, release and datacenter use.
         type: [object, "null"]

@@ -25,10 +25,10 @@ jobs:
           - { shard: 3/4, versions: recommended }
           - { shard: 4/4, versions: recommended }
           - name: one cluster through all upgrades
-            versions: 1.15.10 1.17.3 1.19.2 1.21.4 1.22.7 2.1.0
+            versions: 1.15.10 1.17.3 1.19.2 1.21.4 1.22.7 2.1.1
             tests: the_ladder
           - name: single upgrades
-            versions: 1.8.4 1.10.11 1.12.9 1.18.2 1.21.4 1.22.7 2.1.0
+            versions: 1.8.4 1.10.11 1.12.9 1.18.2 1.21.4 1.22.7 2.1.1
             tests: an_upgrade_ a_failed_upgrade
           - name: older versions of Consul
             versions: 1.1.0 1.6.5 1.7.3 1.8.4 1.10.11 1.12.9 1.18.2 1.21.4 1.22.7

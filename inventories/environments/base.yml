@@ -1,7 +1,7 @@
 # What staging and production share. Each of them adds its hosts, and overrides what differs.
 # docs/environments.md explains it.
 consulgen: 1
-consul: { version: 2.1.0 }
+consul: { version: 2.1.1 }
 gossip: true
 tls: true
 acl: true

@@ -4,7 +4,7 @@
 # has the addresses of all servers. docs/pools.md explains the steps.
 consulgen: 1
 name: prod
-consul: { version: 2.1.0 }
+consul: { version: 2.1.1 }
 deploy: { api: "https://consul.example.org:8501" }
 gossip: true
 tls: { https: true }

@@ -124,7 +124,7 @@ internal sealed class KnownBugs() : LintCheck("known-bad-release")
         if (run.Read(datacenter.Members)?.Any(m => m is { IsAlive: true, Version: null }) is true)
             run.Skip("Some members don't report a valid version.");
         foreach (var version in run.Model.ListAgents(datacenter).Select(a => a.Host.Version).Distinct())
-            if (version > ConsulVersion.Newest || !ReleaseLine.CanExist(version))
+            if (!version.IsKnown)
                 run.Skip($"This version of ConsulGen doesn't know Consul {version}.");
     }
 

@@ -19,7 +19,7 @@ internal sealed class UpgradeStep(UpgradeHop hop) : AuditCheck(CheckName)
     {
         if (model.Hosts.MinBy(host => host.Version)?.Version is not { } oldest || oldest >= target)
             return [];
-        var hops = UpgradePath.FindHops(oldest, target with { Edition = oldest.Edition });
+        var hops = UpgradePath.FindHops(oldest, target.InEdition(oldest.Edition));
         return [.. hops.Select(step => new UpgradeStep(step))];
     }
 

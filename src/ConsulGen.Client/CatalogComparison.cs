@@ -96,7 +96,7 @@ internal sealed class CatalogComparison(ApiClient client, string query, Recheck 
 
     /// <summary>
     /// The address and port to compare. With several ports, <c>Port</c> is ignored, because the agent and the catalog
-    /// then give different values for it (2.1.0).
+    /// then give different values for it (2.1.0-dev).
     /// </summary>
     private static (string Address, int Port) DescribeEndpoint(ServiceInstance service) =>
         (service.Address, service.Ports is [_, ..] ? 0 : service.Port);

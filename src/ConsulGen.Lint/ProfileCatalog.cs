@@ -35,6 +35,7 @@ public static class ProfileCatalog
         new("implicit-primary-datacenter", Severity.Info, Severity.Error),
         new("known-bad-release", null, Severity.Error),
         new("leave-on-terminate-server", Severity.Info, Severity.Error),
+        new("machine-holds-quorum", null, Severity.Error),
         new("newer-consul-version", null, Severity.Warning),
         new("no-zone-spread", Severity.Info, Severity.Error),
         new("old-raft-protocol", null, Severity.Error),

@@ -18,7 +18,7 @@ internal static class ExampleSecrets
             return new PlanSettings();
 
         using var scratch = new ScratchDirectory();
-        var inventory = scratch.Write("example.yml", "consul: { version: 2.1.0 }\n" + yaml);
+        var inventory = scratch.Write("example.yml", "consul: { version: 2.1.1 }\n" + yaml);
         var indexes = new List<SecretIndex?>();
         foreach (var step in oldSteps.Count > newSteps.Count ? oldSteps : newSteps)
         {

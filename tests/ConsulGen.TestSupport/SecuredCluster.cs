@@ -4,7 +4,7 @@ namespace ConsulGen.Tests.Support;
 internal static class SecuredCluster
 {
     private const string Base = """
-        consul: { version: 2.1.0 }
+        consul: { version: 2.1.1 }
         gossip: true
         tls: { https: true }
         acl:

@@ -32,7 +32,7 @@ internal sealed record VerdictCase(string Name, string Expected, string[] Lines)
         var chosen = Regex.Replace(yaml, @"<(?<old>.*?)\|(?<new>.*?)>", side);
         var parts = Regex.Split(chosen, "(?m)^--$");
         var inventory = InventoryJson.Parse(parts[0]);
-        inventory.Child("consul")["version"] = "2.1.0";
+        inventory.Child("consul")["version"] = "2.1.1";
         inventory.Child("datacenters", "dc1", "servers", "hosts", "s[1:3]")["address"] = "10.0.0.[1:3]";
         if (InventoryJson.Parse(parts[1]) is { Count: > 0 } clients)
             inventory.Child("datacenters", "dc1", "clients")["hosts"] = clients;

@@ -1,5 +1,5 @@
 consulgen: 1
-consul: { version: 1.21.4 }
+consul: { version: 2.1.1 }
 agent: { data_dir: /opt/consul }
 datacenters:
   dc1:

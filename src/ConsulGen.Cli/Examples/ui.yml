@@ -1,5 +1,5 @@
 consulgen: 1
-consul: { version: 1.21.4 }
+consul: { version: 2.1.1 }
 tls: true
 acl:
   api_tokens: { colleagues: { policies: [builtin/global-read-only] } }

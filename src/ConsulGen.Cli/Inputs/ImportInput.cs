@@ -23,11 +23,15 @@ internal sealed class ImportInput
     private readonly List<SourceText> _files = [];
     private readonly List<string> _unread = [];
     private readonly List<string> _ignored = [];
+
+    /// <summary>The full paths of the files and directories that were read. Arguments can overlap.</summary>
+    private readonly HashSet<string> _visited = new(StringComparer.Ordinal);
+
     private long _characters;
 
     private ImportInput() { }
 
-    /// <summary>Sorted by path, without duplicates.</summary>
+    /// <summary>Each file once, with the path of the first argument that leads to it.</summary>
     public IReadOnlyList<SourceText> Files => _files;
 
     /// <summary>Files in directories that were skipped, with the reason.</summary>
@@ -40,7 +44,7 @@ internal sealed class ImportInput
     public static ImportInput From(IEnumerable<string> paths)
     {
         var input = new ImportInput();
-        foreach (var path in paths.Select(Clean).Distinct())
+        foreach (var path in paths.Select(Clean))
         {
             LinkPolicy.Check(path);
             if (Directory.Exists(path))
@@ -49,6 +53,7 @@ internal sealed class ImportInput
                 input.Add(path);
         }
 
+        input._ignored.RemoveAll(path => input._visited.Contains(Path.GetFullPath(path)));
         return input;
     }
 
@@ -76,6 +81,8 @@ internal sealed class ImportInput
     {
         if (depth > MaxDepth)
             throw new InputException($"{directory} is {depth} levels deep. Name the directories of the agents.");
+        if (!_visited.Add(Path.GetFullPath(directory)))
+            return;
         FileSystemInfo[] entries;
         try
         {
@@ -154,6 +161,8 @@ internal sealed class ImportInput
     private void Add(string path)
     {
         var source = new SourceText(path, InputFile.Decode(path, InputFile.Read(path, Limits.Bytes)));
+        if (!_visited.Add(Path.GetFullPath(path)))
+            return;
         _files.Add(source);
         _characters += source.Text.Length;
     }

@@ -22,3 +22,7 @@ datacenters:
         server1: { address: 10.0.0.1 }
         server2: { address: 10.0.0.1, port_offset: 10000 }
         server3: { address: 10.0.0.1, port_offset: 20000 }
+
+lint:
+  ignore:
+    machine-holds-quorum: a cluster for learning

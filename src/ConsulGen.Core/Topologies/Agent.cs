@@ -74,6 +74,12 @@ public sealed record Agent(string Name, string Datacenter, string Address, Sourc
     /// <summary>The value of <c>acl.issue_tokens</c>. Null if the inventory leaves it to the host's kind.</summary>
     public bool? IssuesTokens { get; init; }
 
+    /// <summary>The value of <c>acl.grant_mesh_write</c>.</summary>
+    public bool GrantsMeshWrite { get; init; }
+
+    /// <summary>Whether one of its apps starts services that no inventory lists, as a Nomad client does.</summary>
+    public bool RunsJobs => Apps.Any(app => app.Preset.RunsJobs);
+
     public required Ports Ports { get; init; }
 
     /// <summary>The port set in the inventory. Empty if the host has none.</summary>

@@ -122,6 +122,22 @@ public static class DefinitionKeys
         "h2ping",
     ];
 
+    /// <summary>The keys with raw JSON for Envoy, in any case. Read in the release notes 2.0.4 (23864).</summary>
+    private static readonly ImmutableArray<string> EnvoyJsonKeys =
+    [
+        "envoy_bootstrap_json_tpl",
+        "envoy_cluster_json",
+        "envoy_extra_static_clusters_json",
+        "envoy_extra_static_listeners_json",
+        "envoy_extra_stats_sinks_json",
+        "envoy_listener_json",
+        "envoy_listener_tracing_json",
+        "envoy_local_cluster_json",
+        "envoy_public_listener_json",
+        "envoy_stats_config_json",
+        "envoy_tracing_json",
+    ];
+
     /// <summary>The first of <see cref="CheckTypes"/> that the check has. Null for TTL and alias checks.</summary>
     public static string? FindCheckType(MapValue check, string? except = null)
     {
@@ -171,6 +187,15 @@ public static class DefinitionKeys
             (service.At("proxy", "upstreams") ?? service.At("connect", "sidecar_service", "proxy", "upstreams"))
             as ListValue
         )?.Items.OfType<MapValue>() ?? [];
+
+    /// <summary>The keys with raw JSON for Envoy in the <c>config</c> of a sidecar and of its upstreams.</summary>
+    public static IEnumerable<Entry> ListEnvoyJson(MapValue service) =>
+        SidecarOf(service) is { } sidecar
+            ? UpstreamsOf(service)
+                .Prepend(sidecar.Proxy)
+                .SelectMany(owner => owner.Map("config").Entries)
+                .Where(entry => EnvoyJsonKeys.Contains(entry.Key, StringComparer.OrdinalIgnoreCase))
+            : [];
 
     /// <summary>Whether the service has a proxy, is one, or supports the mesh natively.</summary>
     public static bool IsInMesh(MapValue service) => HasProxy(service) || service.Map("connect").Flag("native") is true;

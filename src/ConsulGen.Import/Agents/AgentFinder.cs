@@ -62,12 +62,28 @@ internal sealed class AgentFinder
         var withSeveralAgents = agents.CountBy(a => a.Location.Host).Where(host => host.Value > 1).Select(h => h.Key);
         var parents = agents.SelectMany(a => ImportPath.ListParents(a.Location.Host));
         HashSet<string> shared = [.. withSeveralAgents, .. parents];
+        var hostsByParent = agents.Select(a => a.Location.Host).Where(h => h.Length > 0).ToLookup(ImportPath.ParentOf);
         return
         [
             .. agents
                 .Select(a => a.Name == a.Location.Name && shared.Contains(a.Location.Host) ? a with { Name = null } : a)
+                .Select(a => a.Name is null or "consul" ? a with { Name = NameAfterConsul(a, hostsByParent) } : a)
                 .Select(a => _found.Hosts.TryGetValue(a.Location.Host, out var host) ? a with { Host = host } : a),
         ];
+    }
+
+    /// <summary>
+    /// A file, a unit or a directory <c>consul</c> is named after the program, and gives the agent no name. But a
+    /// directory beside those of other hosts is a host too.
+    /// </summary>
+    private static string? NameAfterConsul(FoundAgent agent, ILookup<string, string> hostsByParent)
+    {
+        // Without a system directory such as `etc` below it, `consul` itself counts as one, and isn't in the location.
+        var host = agent.Location.Host;
+        var directory = agent.Location.Name == "consul" ? host : ImportPath.Combine(host, "consul");
+        var hasFiles = agent.Files.Any(file => file.Path.StartsWith(directory + "/", StringComparison.Ordinal));
+        var hasSiblings = hostsByParent[ImportPath.ParentOf(directory)].Any(other => other != host);
+        return hasFiles && hasSiblings ? "consul" : null;
     }
 
     /// <summary>The files that no command names, without those below a directory that a command names.</summary>

@@ -367,9 +367,8 @@ internal sealed class HostReader(FindingBag findings)
     {
         if (config.Text("node_name") is { } own && NamePatterns.IsNode(own))
             return ReserveUniqueName(datacenter, own, span);
-        var found = new[] { agent.Name, agent.Launch?.Name }.FirstOrDefault(n =>
-            n is not (null or "consul") && NamePatterns.IsNode(n)
-        );
+        var unit = agent.Launch?.Name is "consul" ? null : agent.Launch?.Name;
+        var found = new[] { agent.Name, unit }.FirstOrDefault(n => n is not null && NamePatterns.IsNode(n));
         var name = ReserveUniqueName(datacenter, found ?? (config.Flag("server") is true ? "server" : "client"), span);
         if (!agent.Facts.IsEmpty)
             return name; // It keeps its `node_name`.

@@ -17,9 +17,11 @@ public static partial class AgentFileFindings
     {
         ["address-of-another-host"] = "Use an address of this host.",
         ["advertise-address-guessed"] = "Set `advertise_addr` to the address that other agents use.",
-        ["agent-without-acl"] = "Turn on ACLs on these agents too. If the servers deny by default, give each a token.",
+        ["agent-without-acl"] =
+            "Give these agents the servers' `acl.enabled` and `acl.default_policy`. If that denies, give each a token.",
         ["api-unencrypted"] = "Set `ports.https`, and move the callers there. Then set `addresses.http` to 127.0.0.1.",
-        ["api-without-acl"] = "Turn on ACLs with `default_policy: deny`, or let the API listen only on 127.0.0.1.",
+        ["api-without-acl"] =
+            "Turn on ACLs with `default_policy: deny` on servers and clients, or let the API listen only on 127.0.0.1.",
         ["auto-encrypt-role"] = MoveToRole,
         ["auto-encrypt-without-token"] = "Set `acl.tokens.agent` to a token with `node:write` for this node.",
         ["bootstrap-expect-count"] = ExpectServers,

@@ -1,21 +1,93 @@
 namespace ConsulGen.Lint;
 
-/// <summary>Consul's filter language (github.com/hashicorp/go-bexpr 0.1.2, grammar.peg; tried with 1.18.2).</summary>
+/// <summary>
+/// Consul's filter language, for subsets and binding rules (github.com/hashicorp/go-bexpr 0.1.2, grammar.peg; run with
+/// 1.18.2 and 1.22.7).
+/// </summary>
 internal static partial class FilterExpression
 {
+    private const string Space = @"[ \t\r\n]";
     private const string Word = "[a-zA-Z][a-zA-Z0-9_]*";
-    private const string Text = """(?:`[^`]*`|"(?:[^"\\\n]|\\[abfnrtvxuU0-7\\])*")""";
-    private const string Selector = $@"{Word}(?:\.{Word}|\[\s*{Text}\s*\])*";
-    private const string Value = $@"(?:{Selector}|-?(?:0|[1-9][0-9]*)(?:\.[0-9]+)?(?=[\s)]|\z)|{Text})";
-    private const string Match =
-        $@"(?:{Selector}(?:\s*[=!]=\s*{Value}|\s+(?:not\s+)?(?:contains|matches)\s+{Value}|\s+is\s+(?:not\s+)?empty)"
-        + $@"|{Value}\s+(?:not\s+)?in\s+{Selector})";
+    private const string Hex = "[0-9a-fA-F]";
+    private const string Escape = $@"\\(?:[abfnrtv\\]|[0-3][0-7]{{2}}|x{Hex}{{2}}|u{Hex}{{4}}|U00{Hex}{{6}})";
+    private const string Text = $"""(?:`[^`]*`|"(?:[^"\\\n]|{Escape})*")""";
+    private const string Number = $@"-?(?:0|[1-9][0-9]*)(?:\.[0-9]+)?(?={Space}|\)|\z)";
+    private const string Field = $@"(?<name>{Word})(?:\.(?<name>{Word})|\[{Space}*(?<name>{Text}){Space}*\])*";
+    private const string Operand =
+        $@"(?<operand>{Word}(?:\.{Word}|\[{Space}*{Text}{Space}*\])*|{Number}|{Text})";
 
-    /// <summary>A comparison with <c>not</c> and parentheses around it. The groups count the parentheses.</summary>
-    private const string Term = $@"(?:not\s+|(?<open>\()\s*)*{Match}(?:\s*(?<-open>\)))*";
+    private const string Not = $"(?:not{Space}+)?";
+    private const string Comparison =
+        $"(?:{Field}(?:{Space}*(?<operator>[=!]=){Space}*{Operand}"
+        + $"|{Space}+{Not}(?<operator>contains|matches){Space}+{Operand}"
+        + $"|{Space}+is{Space}+{Not}(?<operator>empty))"
+        + $"|{Operand}{Space}+{Not}(?<operator>in){Space}+{Field})";
 
-    public static bool IsValid(string text) => Expression().IsMatch(text);
+    /// <summary>
+    /// A comparison with <c>not</c> and parentheses around it. The groups count the parentheses. It is atomic, because
+    /// <c>not</c> can also be an operand, and trying both meanings for each term would take exponential time.
+    /// </summary>
+    private const string Term =
+        $@"(?>(?:not{Space}+|(?<open>\(){Space}*)*(?<comparison>{Comparison})(?:{Space}*(?<-open>\)))*)";
 
-    [GeneratedRegex($@"^\s*{Term}(?:\s+(?:and|or)\s+{Term})*\s*\z(?(open)(?!))")]
+    /// <summary>The comparisons of an expression, from left to right. Null if it has a syntax error.</summary>
+    public static List<FilterComparison>? Parse(string text) =>
+        Expression().Match(text) is { Success: true } expression
+            ? [.. expression.Groups["comparison"].Captures.Select(capture => ParseComparison(capture.Value))]
+            : null;
+
+    private static FilterComparison ParseComparison(string text)
+    {
+        var groups = OneComparison().Match(text).Groups;
+        var operand = groups["operand"].Value;
+        return new FilterComparison(
+            [.. groups["name"].Captures.Select(name => Unquote(name.Value))],
+            groups["operator"].Value switch
+            {
+                "==" or "!=" => FilterOperator.Equal,
+                "in" or "contains" => FilterOperator.Contains,
+                "matches" => FilterOperator.Matches,
+                _ => FilterOperator.IsEmpty,
+            },
+            Unquote(operand),
+            IsQuoted: operand is ['"' or '`', ..]
+        );
+    }
+
+    private static string Unquote(string literal) =>
+        literal switch
+        {
+            ['`', .. var raw, '`'] => raw,
+            // Regex.Unescape reads all of Go's escapes, except that with eight digits, which stays as it is.
+            ['"', .. var quoted, '"'] => ShortEscape().Replace(quoted, escape => Regex.Unescape(escape.Value)),
+            _ => literal,
+        };
+
+    [GeneratedRegex($@"\A{Space}*{Term}(?:{Space}+(?:and|or){Space}+{Term})*{Space}*\z(?(open)(?!))")]
     private static partial Regex Expression();
+
+    [GeneratedRegex($@"\A{Comparison}\z")]
+    private static partial Regex OneComparison();
+
+    [GeneratedRegex($@"(?!\\U){Escape}")]
+    private static partial Regex ShortEscape();
 }
+
+/// <summary>The operators of the filter language. Each stands for its negation too.</summary>
+internal enum FilterOperator
+{
+    Equal,
+    Contains,
+    Matches,
+    IsEmpty,
+}
+
+/// <summary>One comparison of a filter, such as <c>value.team == shop</c>.</summary>
+/// <param name="Field">The names of the path, such as <c>value</c> and <c>team</c>. At least one.</param>
+/// <param name="Operand">The text that the field is compared with, without quotes. Empty for <c>is empty</c>.</param>
+internal sealed record FilterComparison(
+    ImmutableArray<string> Field,
+    FilterOperator Operator,
+    string Operand,
+    bool IsQuoted
+);

@@ -29,6 +29,25 @@ internal static class AclIssues
             workaround: "Set the default policy to `deny`."
         ),
         new(
+            "1.1.0",
+            "1.21.19+ent, 2.1.0",
+            "agents with ACLs whose API listens on the network",
+            (a, _) => a.Acl.IsOn && (Listening.IsOpen(a, "http") || Listening.IsOpen(a, "https")),
+            "Anyone who can reach the HTTP API can exhaust the agent's memory, without an ACL token "
+                + "(CVE-2026-105626).",
+            "read in the CVE record; the release notes 2.1.0 list the fix only for Enterprise",
+            needsAttacker: true
+        ),
+        new(
+            "1.1.0",
+            "1.21.19+ent, 2.1.0",
+            "servers with ACLs",
+            (a, _) => a.IsServer && a.Acl.IsOn,
+            "A token for one service can change the health checks of another service (CVE-2026-115804).",
+            "read in the CVE record; the release notes 2.1.0 list the fix only for Enterprise",
+            needsAttacker: true
+        ),
+        new(
             "1.2.0",
             "1.11.9, 1.12.5, 1.13.2",
             "servers with ACLs and the mesh",
@@ -85,6 +104,15 @@ internal static class AclIssues
             "In a secondary datacenter, requests with a valid token can be denied if they arrive at the same time. DNS "
                 + "lookups then fail now and then.",
             "CHANGELOG 1.4.1 (5219)"
+        ),
+        new(
+            "1.4.0",
+            "1.21.20+ent, 2.1.1",
+            "servers with ACLs",
+            (a, _) => a.IsServer && a.Acl.IsOn,
+            "A malformed transaction can make a server unavailable (CVE-2026-135265).",
+            "read in the CVE record",
+            needsAttacker: true
         ),
         new(
             "1.4.1",
@@ -203,6 +231,15 @@ internal static class AclIssues
             needsAttacker: true
         ),
         new(
+            "1.13.0",
+            "1.21.20+ent, 2.1.1",
+            "servers with ACLs",
+            (a, _) => a.IsServer && a.Acl.IsOn,
+            "A token can use a transaction to change data for which it lacks the right (CVE-2026-135251).",
+            "read in the CVE record",
+            needsAttacker: true
+        ),
+        new(
             "1.15.0",
             "1.15.3",
             "servers with ACLs whose primary is another datacenter",
@@ -222,6 +259,35 @@ internal static class AclIssues
             needsAttacker: true
         ),
         new(
+            "1.17.0",
+            "1.21.19+ent, 2.1.0",
+            "agents with ACLs and services in the mesh",
+            (a, _) => a.Acl.IsOn && a.Mesh.HasServices,
+            "Anyone who can reach the agent's API can get a mesh certificate from its cache, without an ACL token "
+                + "(CVE-2026-105765).",
+            "read in the CVE record and in the release notes 2.1.0, which list the fix only for Enterprise",
+            needsAttacker: true
+        ),
+        new(
+            "1.17.0",
+            "1.21.20+ent, 2.1.1",
+            "`http_config.block_endpoints`",
+            (a, _) => DefinitionKeys.IsSet(a.Config.Map("http_config"), "block_endpoints"),
+            "Callers of the resource API can bypass `block_endpoints` (CVE-2026-135255).",
+            "read in the CVE record",
+            needsAttacker: true
+        ),
+        new(
+            "1.19.1",
+            "1.21.17+ent, 1.22.11+ent, 2.0.3",
+            "servers with ACLs",
+            (a, _) => a.IsServer && a.Acl.IsOn,
+            "A token without session:write can delete sessions in a transaction, and so release locks "
+                + "(CVE-2026-19016).",
+            "read in the CVE record",
+            needsAttacker: true
+        ),
+        new(
             "1.21.0",
             "1.21.18+ent, 1.22.12+ent, 2.0.4",
             "servers with ACLs",
@@ -229,6 +295,17 @@ internal static class AclIssues
             "Any client that can open an RPC connection can exhaust a server's memory, without an ACL token "
                 + "(CVE-2026-87106).",
             "advisory HCSEC-2026-35",
+            needsAttacker: true
+        ),
+        new(
+            "1.21.0",
+            "1.21.18+ent, 1.22.12+ent, 2.0.4",
+            "servers with ACLs, and peering",
+            (a, _) => a.IsServer && a.Acl.IsOn,
+            "A token with service:write or node:write can delete what the catalog has imported from peers "
+                + "(CVE-2026-87107).",
+            "read in the CVE record and in the release notes 2.0.4",
+            affectsCluster: UsesPeering,
             needsAttacker: true
         ),
     ];

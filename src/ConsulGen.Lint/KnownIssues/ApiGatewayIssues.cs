@@ -7,6 +7,8 @@ namespace ConsulGen.Lint;
 /// <summary>Bugs of API gateways.</summary>
 internal static class ApiGatewayIssues
 {
+    private const string RoutingGate = "api-gateway-upstream-routing";
+
     public static readonly ImmutableArray<KnownIssue> Rows =
     [
         new(
@@ -109,7 +111,7 @@ internal static class ApiGatewayIssues
             (a, d) => StandsForGateway(a, d, "api-gateway"),
             "API gateways ignore the subsets in the service-router of a route's service.",
             "CHANGELOG 2.0.0 (23294); agent/consul/discoverychain/gateway.go",
-            affectsCluster: HasRouteToSubset
+            affectsCluster: t => HasRouteToRouter(t, LeadsToSubset)
         ),
         new(
             "1.15.4",
@@ -141,6 +143,20 @@ internal static class ApiGatewayIssues
             affectsCluster: t =>
                 HasEntry(t, "http-route", _ => true) && HasEntry(t, "service-router", LeadsToAnotherService)
         ),
+        new(
+            "2.1.0",
+            null,
+            "an http-route entry for a service with a service-router or with subsets, unless "
+                + "`feature_gates.bootstrap` has the gate",
+            (a, d) => StandsForGateway(a, d, "api-gateway") && !d.Servers.Any(EnablesRouting),
+            "API gateways ignore the service-router and the subsets of a route's service, unless the feature gate "
+                + $"`{RoutingGate}` is on. It is off by default.",
+            "read in the release notes 2.1.0 (23294). In agent/featuregate of a development version, the gate works "
+                + "only for gateways without a client agent",
+            affectsCluster: t => HasRouteToRouter(t, _ => true) || HasRouteToResolver(t, r => r.Has("subsets")),
+            workaround: $"Run `consul operator feature set {RoutingGate} enabled`, and test your routes. Also turn "
+                + "the gate on in the servers' `feature_gates.bootstrap`, which Consul reads only once."
+        ),
     ];
 
     private static bool HasRedirectedRoute(Topology topology, string target) =>
@@ -169,9 +185,15 @@ internal static class ApiGatewayIssues
             .Items("routes")
             .Any(r => r.In("destination").Text("service") is { Length: > 0 } to && to != router.Text("name"));
 
-    private static bool HasRouteToSubset(Topology topology) =>
+    private static bool EnablesRouting(Agent server) =>
+        server.Config.Map("feature_gates").Map("bootstrap").Flag(RoutingGate) is true;
+
+    private static bool LeadsToSubset(EntryFields router) =>
+        router.Items("routes").Any(r => r.In("destination").Has("service_subset"));
+
+    private static bool HasRouteToRouter(Topology topology, Func<EntryFields, bool> affects) =>
         HasEntry(topology, "service-router", router =>
-            router.Items("routes").Any(r => r.In("destination").Has("service_subset"))
+            affects(router)
             && HasEntry(topology, "http-route", e =>
                 e.Items("rules").SelectMany(Services).Any(s => s.Text("name") == router.Text("name"))
             )

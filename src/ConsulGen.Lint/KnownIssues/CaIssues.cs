@@ -39,9 +39,7 @@ public static class CaIssues
             "1.11.0",
             "1.18.21+ent, 1.21.11+ent, 1.22.5",
             "servers with `connect.ca_provider` vault and an `auth_method`",
-            (a, _) =>
-                IsServerWithVaultCa(a)
-                && DefinitionKeys.IsSet(a.Config.Map("connect").Map("ca_config"), "auth_method"),
+            (a, _) => LogsInToVault(a),
             "Anyone who may change the settings of the Vault CA can read any file on the server (CVE-2026-2808).",
             "CHANGELOG 1.22.5 (23249); advisory GHSA-cpfq-66p2-336j",
             needsAttacker: true
@@ -64,7 +62,20 @@ public static class CaIssues
             GeneralIssues.Docs + " (19095)",
             workaround: "Set both keys in `connect.ca_config`."
         ),
+        new(
+            "1.18.21+ent, 1.21.11+ent, 1.22.5",
+            "1.21.17+ent, 1.22.11+ent, 2.0.3",
+            "servers with `connect.ca_provider` vault and an `auth_method`",
+            (a, _) => LogsInToVault(a),
+            "Anyone who may change the settings of the Vault CA can still read parts of files on the server "
+                + "(CVE-2026-19017).",
+            "read in the CVE record; before these releases, CVE-2026-2808 covers it",
+            needsAttacker: true
+        ),
     ];
+
+    private static bool LogsInToVault(Agent agent) =>
+        IsServerWithVaultCa(agent) && DefinitionKeys.IsSet(agent.Config.Map("connect").Map("ca_config"), "auth_method");
 
     private static bool IsServerWithVaultCa(Agent agent) =>
         agent.IsServer && agent.Config.Map("connect").Text("ca_provider") == "vault";

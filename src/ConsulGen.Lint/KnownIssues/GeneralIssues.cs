@@ -1,3 +1,4 @@
+using ConsulGen.Core.Consul;
 using ConsulGen.Core.Formats;
 using ConsulGen.Core.Topologies;
 
@@ -134,15 +135,21 @@ internal static class GeneralIssues
             "1.18.21+ent, 1.21.11+ent, 1.22.5",
             null,
             "a native service, or a sidecar that doesn't run Envoy",
-            (a, _) => IssueConditions.ServicesOf(a).Any(s => UsesAgentForMesh(s, a)),
-            "Native services and the built-in proxy keep old intentions and CA roots, whatever `use_cache` is.",
-            "agent/agent_endpoint.go and agent/cache/cache.go; run with 1.21.4 and 1.22.7",
-            workaround: "Use Envoy as the sidecar, with `envoy: true`."
+            (a, _) => CachesForMesh(a) && IssueConditions.ServicesOf(a).Any(s => UsesAgentForMesh(s, a)),
+            "Native services and the built-in proxy keep old intentions and CA roots.",
+            "agent/agent_endpoint.go and agent/cache/cache.go; run with 1.21.4 and 1.22.7; `use_cache` read in the "
+                + "release notes 2.0.3 (23797)",
+            workaround: "Use Envoy as the sidecar, with `envoy: true`. With Consul 2.0.3 and later, you can set "
+                + "`http_config.use_cache: false` instead."
         ),
     ];
 
     /// <summary>The source "Upgrading specific versions" in Consul's documentation.</summary>
     public const string Docs = "docs, upgrade to specific versions";
+
+    private static bool CachesForMesh(Agent agent) =>
+        !agent.Version.Has(Feature.MeshCacheCanBeDisabled)
+        || agent.Config.Map("http_config").Flag("use_cache") is not false;
 
     private static bool UsesAgentForMesh(MapValue service, Agent agent) =>
         service.Map("connect").Flag("native") is true

@@ -91,9 +91,9 @@ public sealed class KnownIssue(
     {
         if (FixedIn is null)
             return $"No release is known to fix it. Workaround: {Workaround}";
-        var to = FixedIn.FirstAfter(agent.Version) with { Edition = agent.Version.Edition };
+        var to = FixedIn.FirstAfter(agent.Version).InEdition(agent.Version.Edition);
         while (FindFixOfNewBug() is { } next)
-            to = next with { Edition = agent.Version.Edition };
+            to = next.InEdition(agent.Version.Edition);
         var upgrade = DescribeUpgrade(agent.Version, to);
         return Workaround is null ? upgrade : $"{upgrade} Workaround: {Workaround}";
 

@@ -25,6 +25,17 @@ internal static class MeshIssues
                 || t.DistinctAgents.Any(a => a.Config.At("connect", "ca_config") is not null)
         ),
         new(
+            "1.9.0",
+            "1.21.18+ent, 1.22.12+ent, 2.0.4",
+            "a service-intentions entry",
+            (a, d) => StandsForProxies(a, d),
+            "A service can reach a destination that intentions deny, because proxies treat names as regular "
+                + "expressions (CVE-2026-88021).",
+            "read in the CVE record and in the release notes 2.0.4",
+            affectsCluster: t => HasEntry(t, "service-intentions", _ => true),
+            needsAttacker: true
+        ),
+        new(
             "1.13.0",
             "1.13.1",
             "servers with `connect.enabled`",
@@ -77,6 +88,16 @@ internal static class MeshIssues
             GeneralIssues.Docs + " (18636)"
         ),
         new(
+            "1.17.0",
+            "1.21.17+ent, 1.22.11+ent, 2.0.3",
+            "the service mesh, and `http_config.use_cache: false`",
+            (a, _) => a.Mesh.IsOn && a.Config.Map("http_config").Flag("use_cache") is false,
+            "Callers of the API can make the agent's cache grow without limit, although `use_cache` is off "
+                + "(CVE-2026-19014).",
+            "read in the CVE record and in the release notes 2.0.3 (23797)",
+            needsAttacker: true
+        ),
+        new(
             "1.18.0",
             "2.1.0",
             "transparent proxies, and `default_intention_policy: allow` with `acl.default_policy: deny`",
@@ -86,7 +107,21 @@ internal static class MeshIssues
             affectsCluster: HasTransparentProxies,
             workaround: "Add intentions that allow the calls."
         ),
+        new(
+            "1.20.1",
+            "1.21.17+ent, 1.22.11+ent, 2.0.3",
+            "a sidecar with `envoy_public_listener_json`, and intentions for paths or headers",
+            (a, _) => ServicesOf(a).SelectMany(DefinitionKeys.ListEnvoyJson).Any(IsPublicListener),
+            "Callers can bypass intentions for paths, because your own listener doesn't normalize them "
+                + "(CVE-2026-15970).",
+            "read in the CVE record and in the release notes 2.0.3 (23797)",
+            affectsCluster: HasPermissionsForRequests,
+            needsAttacker: true
+        ),
     ];
+
+    private static bool IsPublicListener(Entry key) =>
+        key.Key.Equals("envoy_public_listener_json", StringComparison.OrdinalIgnoreCase);
 
     private static bool HasTransparentProxiesAndProtocols(Topology topology)
     {

@@ -100,7 +100,8 @@ internal sealed class UncheckedChanges(Compilation? old, Compilation next, Topol
             ["apps"] or ["clients"] => "The inventory doesn't show which jobs or data must move away first.",
             ["config_entries", ..] =>
                 "ConsulGen checks that Consul accepts this entry, but not all that it does to your traffic.",
-            ["consul", "version"] => $"ConsulGen knows no version after Consul {ConsulVersion.Newest}.",
+            ["consul", "version"] =>
+                $"ConsulGen doesn't know this version. Read its notes: {ConsulVersion.ReleaseNotes}",
             ["consul", "group" or "user"] when difference.NewHost is Agent agent =>
                 AccountChange.FindUnknown(difference.OldHost as Agent, agent) ?? CannotJudge,
             ["environment", ..] => "ConsulGen can't tell what this variable does to the agent and its scripts.",

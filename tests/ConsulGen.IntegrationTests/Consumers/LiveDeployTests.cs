@@ -204,7 +204,7 @@ public sealed class LiveDeployTests(ITestOutputHelper log)
 
     [ConditionalTheory(Needs.Lab, "unbound")]
     [ConsulRelease("1.21.4", "1.22.7")]
-    [ConsulRelease("1.21.4", "2.1.0")]
+    [ConsulRelease("1.21.4", "2.1.1")]
     public void an_upgrade_replaces_a_pool_of_servers(string old, string version) =>
         Run("pools-servers", old, $"NEXT={version}", inventoryName: "pools");
 
@@ -253,7 +253,7 @@ public sealed class LiveDeployTests(ITestOutputHelper log)
     [ConsulRelease("1.10.11", "1.12.9")]
     [ConsulRelease("1.18.2", "1.21.4")]
     [ConsulRelease("1.21.4", "1.22.7")]
-    [ConsulRelease("1.21.4", "2.1.0")]
+    [ConsulRelease("1.21.4", "2.1.1")]
     public void an_upgrade_loses_no_write(string old, string version) => Run("upgrade", old, $"NEXT={version}");
 
     [ConditionalTheory(Needs.Lab, "git", "jq", "script")]

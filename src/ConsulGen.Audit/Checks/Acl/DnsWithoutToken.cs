@@ -11,11 +11,15 @@ internal sealed class DnsWithoutToken : AuditCheck
             return;
         if (run.Model.Cluster.Datacenters.Any(d => d.Tokens.Value is { HasManagedDnsToken: true }))
             return;
+        // The servers answer the lookups, so their default policy decides. Clients stand in if no server is readable.
+        var readable = datacenter.Agents.Where(agent => agent.Settings.Value is not null).ToList();
+        var deciders = readable.Exists(agent => agent.IsServer) ? readable.FindAll(agent => agent.IsServer) : readable;
+        var deniesByDefault = deciders.Exists(agent => agent.Settings.Value!["acl.default_policy"] == "deny");
         foreach (var (agent, defaultGrants) in run.ReadEach(a => a.DefaultGrants))
         {
             if (run.Read(agent.Settings, agent) is not { } settings)
                 continue;
-            if (settings["acl.default_policy"] != "deny" || settings["addresses.dns"] is null)
+            if (!deniesByDefault || settings["addresses.dns"] is null)
                 continue;
             // Without a default token, DNS uses the anonymous one.
             var grants = defaultGrants.Count > 0 ? defaultGrants : anonymousGrants;

@@ -37,6 +37,14 @@ public sealed class AllowedValues
         ("terminating-gateway", "1.8.0", null)
     );
 
+    /// <summary>The protocols of an API gateway's listeners. Read in the release notes 2.1.0 (23784).</summary>
+    public static readonly AllowedValues ApiGatewayProtocols = new(
+        ("grpc", "2.1.0", null),
+        ("http", Oldest, null),
+        ("http2", "2.1.0", null),
+        ("tcp", Oldest, null)
+    );
+
     /// <summary>
     /// Source: CHANGELOG 1.7.0 and agent/config/builder.go; for AWS, agent/structs/connect_ca.go of 1.7.3 to 1.21.4.
     /// </summary>

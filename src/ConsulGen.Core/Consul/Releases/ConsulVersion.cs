@@ -7,17 +7,21 @@ public readonly record struct ConsulVersion(int Major, int Minor, int Patch) : I
     public static readonly ConsulVersion Oldest = new(1, 1, 0);
 
     /// <summary>The newest release that ConsulGen knows. Later ones are treated like this one.</summary>
-    public static readonly ConsulVersion Newest = new(2, 1, 0);
+    /// <remarks>Neither the source nor the notes of 2.1.1 were found. Its keys are assumed to be as in 2.1.0.</remarks>
+    public static readonly ConsulVersion Newest = new(2, 1, 1);
 
     /// <summary>
     /// The newest release without a known bug that affects everyone. New inventories use it, and inventories that set
     /// no version.
     /// </summary>
-    public static readonly ConsulVersion Recommended = new(2, 1, 0);
+    public static readonly ConsulVersion Recommended = new(2, 1, 1);
 
     /// <summary>What <c>docs/tested.md</c> says, in one sentence.</summary>
     public const string Tested =
         "ConsulGen was tested with Consul 1.21.4 and 1.22.7, and only with a development build of 2.1.";
+
+    /// <summary>The page with the notes of each release, in both editions.</summary>
+    public const string ReleaseNotes = "https://github.com/hashicorp/consul/releases";
 
     /// <summary>
     /// The part after the plus sign, such as <c>ent</c> or <c>ent.fips1402</c>. Null for the community edition.
@@ -72,6 +76,22 @@ public readonly record struct ConsulVersion(int Major, int Minor, int Patch) : I
 
     /// <summary>Whether HashiCorp can have published it after the newest version that ConsulGen knows.</summary>
     public bool IsNewerThanKnown => this > Newest && ReleaseLine.CanExist(this);
+
+    /// <summary>Whether the table of releases has it. False for a patch after the last known one of its line.</summary>
+    public bool IsKnown => ReleaseLine.Find(this) is { } line && this <= line.LastRelease(Edition);
+
+    /// <summary>Whether it belongs to a minor release after that of <see cref="Newest"/>.</summary>
+    public bool IsInNewerLine => this > Newest && !IsSameLine(Newest);
+
+    /// <summary>This release in an edition. A FIPS build gets the name under which HashiCorp publishes it.</summary>
+    /// <param name="edition">As <see cref="Edition"/>.</param>
+    public ConsulVersion InEdition(string? edition)
+    {
+        var release = this with { Edition = edition };
+        if (!release.IsFips)
+            return release;
+        return release with { Edition = release.Has(Feature.Fips1403) ? "ent.fips1403" : "ent.fips1402" };
+    }
 
     public bool Has(Feature feature) => feature.HoldsFor(this);
 

@@ -18,11 +18,17 @@ public sealed record ReleaseLine(int Major, int Minor, int Community, int Enterp
 
     private const string SupportTable = $"{Lists}; docs, Long Term Support, 2026-12-29";
 
-    /// <summary>The second line of a year adds features, but doesn't start a new support cycle.</summary>
-    private const string SupportCycle = $"{SupportTable} (2.1 is part of the support cycle of 2.0)";
+    /// <summary>For patches that are newer than the list of releases that was read.</summary>
+    private const string CveRecords = $"{SupportTable}; the newest patches from CVE records, 2026-12-08";
 
-    /// <summary>The day on which the table was last checked. Support is judged at this date, not by a clock.</summary>
-    public static readonly DateOnly CheckedOn = new(2026, 12, 29);
+    /// <summary>The second line of a year adds features, but doesn't start a new support cycle.</summary>
+    private const string SupportCycle = $"{CveRecords} (2.1 is part of the support cycle of 2.0)";
+
+    /// <summary>
+    /// The date of the newest source for patches. The table can lack later releases. Support is judged at this date,
+    /// not by a clock.
+    /// </summary>
+    public static readonly DateOnly CheckedOn = new(2026, 12, 8);
 
     /// <summary>All lines, oldest first.</summary>
     public static readonly ImmutableArray<ReleaseLine> All =
@@ -47,10 +53,10 @@ public sealed record ReleaseLine(int Major, int Minor, int Community, int Enterp
         new(1, 18, 2, 22, SupportTable) { IsLts = true, EnterpriseEnd = new(2026, 4, 30) },
         new(1, 19, 2, 10, Lists),
         new(1, 20, 6, 13, Lists),
-        new(1, 21, 5, 18, SupportTable) { IsLts = true, EnterpriseEnd = new(2027, 4, 30) },
+        new(1, 21, 5, 20, CveRecords) { IsLts = true, EnterpriseEnd = new(2027, 4, 30) },
         new(1, 22, 7, 12, SupportTable) { EnterpriseEnd = new(2026, 10, 31) },
         new(2, 0, 4, 4, SupportTable) { EnterpriseEnd = new(2028, 4, 30) },
-        new(2, 1, 0, 0, SupportCycle) { EnterpriseEnd = new(2028, 4, 30) },
+        new(2, 1, 1, 1, SupportCycle) { EnterpriseEnd = new(2028, 4, 30) },
     ];
 
     /// <summary>Whether Enterprise has long-term support for it. The community edition has no such lines.</summary>
@@ -97,7 +103,7 @@ public sealed record ReleaseLine(int Major, int Minor, int Community, int Enterp
     /// <summary>The newest known release of the line.</summary>
     /// <param name="edition">As <see cref="ConsulVersion.Edition"/>.</param>
     public ConsulVersion LastRelease(string? edition) =>
-        Release(edition is null ? Community : Enterprise) with { Edition = edition };
+        Release(edition is null ? Community : Enterprise).InEdition(edition);
 
     /// <summary>The major and minor version, such as <c>1.21</c>.</summary>
     public override string ToString() => string.Create(CultureInfo.InvariantCulture, $"{Major}.{Minor}");

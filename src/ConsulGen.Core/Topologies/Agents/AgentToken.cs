@@ -34,6 +34,12 @@ public sealed record AgentToken(string Name)
     /// <summary>Whether an API gateway uses the token.</summary>
     public bool RunsApiGateway { get; private set; }
 
+    /// <summary>The first key with raw JSON for Envoy among the token's services. Null if there is none.</summary>
+    public Entry? EnvoyJson { get; private set; }
+
+    /// <summary>Whether requests without a token get its rights.</summary>
+    public bool IsDefault => Slots.Contains("default");
+
     /// <summary>Whether the token copies ACLs from the primary datacenter.</summary>
     public bool Replicates { get; private set; }
 
@@ -71,6 +77,7 @@ public sealed record AgentToken(string Name)
             token.RunsMeshGateway |=
                 service.Text("kind") == "mesh-gateway" && agent.Version.Has(Feature.MeshGatewayCertificate);
             token.RunsApiGateway |= service.Text("kind") == "api-gateway";
+            token.EnvoyJson ??= DefinitionKeys.ListEnvoyJson(service).FirstOrDefault();
             if (service.At("connect", "sidecar_service") is not (null or ScalarValue))
                 token.Services = token.Services.Add(name + "-sidecar-proxy");
         }

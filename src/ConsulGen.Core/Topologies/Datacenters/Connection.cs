@@ -57,10 +57,6 @@ public sealed record Connection(
     /// <summary>How many HTTP connections the agent accepts from the caller's address. Null without a limit.</summary>
     public long? Limit => Port is "http" or "https" ? HttpConnectionLimit.ForAgent(Agent) : null;
 
-    /// <summary>The ACL policy that denies a caller without a token. Null if the agent has a default token.</summary>
-    public Value? DenyingPolicy =>
-        Agent.Acl is { DeniesByDefault: true, HasDefaultToken: false } acl ? acl.DefaultPolicy : null;
-
     /// <summary>The <see cref="Paths"/> that the agent blocks, each with its item of <c>block_endpoints</c>.</summary>
     public IEnumerable<(ScalarValue Prefix, string Path)> FindBlockedPaths() =>
         Agent.Config.At("http_config", "block_endpoints") is ListValue prefixes

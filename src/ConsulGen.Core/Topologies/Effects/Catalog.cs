@@ -47,7 +47,7 @@ public sealed class Catalog
     }
 
     /// <summary>Whether Nomad, or the owner of an unmanaged host, can register any service on the agent.</summary>
-    public static bool CanRunAnyService(Agent agent) => !agent.IsManaged || agent.Apps.Any(app => app.Preset.RunsJobs);
+    public static bool CanRunAnyService(Agent agent) => !agent.IsManaged || agent.RunsJobs;
 
     /// <summary>All instances of a datacenter, also those in other namespaces and partitions.</summary>
     public IReadOnlyList<ServiceInstance> ListInstances(string datacenter) => _all.GetValueOrDefault(datacenter) ?? [];

@@ -13,8 +13,9 @@ public sealed class TokenResolver(AclObjects acl, Topology topology)
     private readonly Dictionary<string, List<Grant>?> _parsed = [];
     private readonly Dictionary<string, Authorizer> _resolved = [];
 
+    /// <summary>The servers' policy decides about the cluster's data. A client stands in if there are none.</summary>
     private readonly bool _allowsByDefault =
-        topology.Agents.FirstOrDefault(agent => agent.Acl.IsOn && agent.Acl.Primary == acl.Primary)
+        topology.Agents.Where(agent => agent.Acl.IsOn && agent.Acl.Primary == acl.Primary).MaxBy(a => a.IsServer)
             is { Acl.DeniesByDefault: false };
 
     /// <summary>The rights from a token's policies, roles and node identities. It skips undefined names.</summary>

@@ -25,6 +25,7 @@ internal static class HostSettingsReader
             HasExternalCertificates = Tls.HasExternalCertificates(agent.Security.Tls),
             HasAutoEncryptPreset = Tls.UsesAutoEncrypt(agent.Security.Tls),
             IssuesTokens = agent.Security.Acl?.Flag("issue_tokens"),
+            GrantsMeshWrite = agent.Security.Acl?.Flag("grant_mesh_write") is true,
         };
 
     /// <returns>Null without <c>dns_forward</c>, and for unmanaged hosts.</returns>

@@ -101,10 +101,13 @@ public sealed record AclObjects(string Primary, ImmutableArray<AclPolicy> Polici
             tokens[name] = new(name) { Users = [(pool, Pool.ManagementSecret)], Policies = ["global-management"] };
         }
 
-        List<TokenRights> FindTokens(Agent agent) =>
-            [.. AgentToken.FromAgent(agent, management).Where(t => t.Secret is not null).Select(FindRights)];
+        List<TokenRights> FindTokens(Agent agent)
+        {
+            var needed = AgentToken.FromAgent(agent, management).Where(token => token.Secret is not null);
+            return [.. needed.Select(token => FindRights(token, agent))];
+        }
 
-        TokenRights FindRights(AgentToken needed)
+        TokenRights FindRights(AgentToken needed, Agent agent)
         {
             var services = needed.Services.Concat(needed.Services.SelectMany(s => linked[s]));
             var allowed = services.Select(AclPolicies.ForService).ToList();
@@ -113,8 +116,10 @@ public sealed record AclObjects(string Primary, ImmutableArray<AclPolicy> Polici
             else if (needed.FindsUpstreams)
                 allowed.Add(AclPolicies.ForUpstreams());
             // Never give mesh:write to the default token. Requests without a token could then reconfigure all proxies.
-            if (needed.RunsMeshGateway && !needed.Slots.Contains("default"))
+            if (needed.RunsMeshGateway && !needed.IsDefault)
                 allowed.Add(AclPolicies.ForMeshGateway());
+            if (needed.EnvoyJson is not null && agent.GrantsMeshWrite && !needed.IsDefault)
+                allowed.Add(AclPolicies.ForEnvoyJson());
             if (needed.RunsApiGateway)
                 allowed.Add(AclPolicies.ForApiGateway());
             if (needed.Replicates)
@@ -260,6 +265,10 @@ internal static class AclPolicies
             "Get the certificate of a mesh gateway, and find peered clusters",
             "mesh = \"write\"\npeering = \"read\"\n"
         );
+
+    /// <remarks>See <see cref="Feature.EnvoyJsonNeedsMeshWrite"/>.</remarks>
+    public static AclPolicy ForEnvoyJson() =>
+        new("envoy-json", "Register a proxy with raw JSON for Envoy", "mesh = \"write\"\n");
 
     /// <remarks>agent/proxycfg/api_gateway.go and agent/structs/config_entry_routes.go.</remarks>
     public static AclPolicy ForApiGateway() =>

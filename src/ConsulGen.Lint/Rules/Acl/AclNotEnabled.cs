@@ -8,17 +8,20 @@ namespace ConsulGen.Lint;
 /// <remarks>Only <c>enabled</c> counts: agent/config/builder.go in Consul 1.4.0 and later.</remarks>
 internal sealed class AclNotEnabled : LintRule
 {
+    /// <summary>An agent sends these tokens to the servers even if its own ACLs are off (run with 1.22.7).</summary>
+    private static readonly ImmutableArray<string> TokenKeys = ["acl.tokens", .. AclSettings.OldTokensToCreate];
+
     public override void Check(Topology topology, Report report)
     {
+        var agents = topology.DistinctConfigs.ToLookup(agent => agent.Datacenter);
         foreach (var datacenter in topology.Datacenters)
         {
             CheckOldKeys(datacenter, report);
             CheckServers(datacenter, report);
             CheckDefaultPolicy(datacenter, report);
+            foreach (var agent in agents[datacenter.Name])
+                CheckIgnoredSettings(agent, datacenter, report);
         }
-
-        foreach (var agent in topology.DistinctConfigs)
-            CheckIgnoredSettings(agent, report);
     }
 
     private static void CheckDefaultPolicy(Datacenter datacenter, Report report)
@@ -29,13 +32,13 @@ internal sealed class AclNotEnabled : LintRule
         var key = server.Version.Has(Feature.AclStanza) ? "acl.default_policy" : "acl_default_policy";
         report(
             SpanOfSwitch(server),
-            "ACLs allow requests without a token, because the default policy isn't set. Anyone can read and "
-                + "change nearly everything.",
+            "ACLs allow requests without a token, because the servers' default policy isn't set. "
+                + DescribeAccess(server, datacenter),
             $"Set `{key}` to `deny`, or to `allow` until all callers have tokens."
         );
     }
 
-    private static void CheckIgnoredSettings(Agent agent, Report report)
+    private static void CheckIgnoredSettings(Agent agent, Datacenter datacenter, Report report)
     {
         // There is nothing to report with `enabled: false`, which turns ACLs off on purpose, or before 1.4.0, where
         // that key doesn't exist.
@@ -45,16 +48,21 @@ internal sealed class AclNotEnabled : LintRule
         var nestedKeys = acl.Entries.Select(entry => entry with { Key = "acl." + entry.Key });
         var oldKeys = agent.Config.Entries.Where(entry => entry.Key.StartsWith("acl_", StringComparison.Ordinal));
         var settings = nestedKeys.Concat(oldKeys).Where(HasValue).ToList();
-        if (settings.Count == 0)
+        if (!agent.IsServer && !AnonymousAccess.ServersLackAcls(datacenter))
+            settings.RemoveAll(setting => TokenKeys.Contains(setting.Key));
+        if (settings.Count == 0 || agent.Automatic.RequestsConfiguration)
             return;
         report(
             settings[0].KeySpan.SpanOr(agent),
             $"{string.Join(", ", settings.Select(s => $"`{s.Key}`"))} {(settings.Count == 1 ? "has" : "have")} "
-                + $"no effect without `acl.enabled`. Anyone can read and change everything.",
+                + $"no effect without `acl.enabled`. {DescribeAccess(agent, datacenter)}",
             "Set `acl.enabled: true`. For a running cluster, `consulgen transition acl old.yml new.yml` splits "
                 + "this change into safe steps. If you don't want ACLs, set `acl.enabled: false`."
         );
     }
+
+    private static string DescribeAccess(Agent agent, Datacenter datacenter) =>
+        $"Anyone who can reach the API can {AnonymousAccess.FromAgent(agent, datacenter).Describe()}.";
 
     /// <summary>The position of the key that turns ACLs on.</summary>
     private static SourceSpan SpanOfSwitch(Agent agent) =>
@@ -71,8 +79,8 @@ internal sealed class AclNotEnabled : LintRule
             return;
         report(
             entry.KeySpan.SpanOr(server),
-            $"ACLs are off, because `acl_datacenter` is not set. `{entry.Key}` has no effect, and anyone can "
-                + $"read and change everything.",
+            $"ACLs are off, because `acl_datacenter` is not set. `{entry.Key}` has no effect. "
+                + DescribeAccess(server, datacenter),
             $"Set `acl_datacenter: {datacenter.Name}` for all agents. If you don't want ACLs, remove `{entry.Key}`."
         );
     }
@@ -84,8 +92,7 @@ internal sealed class AclNotEnabled : LintRule
     /// <remarks>A client turns ACLs off if servers answer "ACL support disabled": agent/consul/acl.go.</remarks>
     private static void CheckServers(Datacenter datacenter, Report report)
     {
-        var hasManagedServers = !datacenter.Servers.IsEmpty && datacenter.Servers[0].IsManaged;
-        if (!hasManagedServers || datacenter.Servers.Any(server => server.Acl.IsOn))
+        if (!AnonymousAccess.ServersLackAcls(datacenter))
             return;
         if (datacenter.Clients.FirstOrDefault(c => c.Acl.IsOn) is not { } client)
             return;
@@ -94,8 +101,8 @@ internal sealed class AclNotEnabled : LintRule
             : "The ACL settings of clients have no effect";
         report(
             SpanOfSwitch(client),
-            $"{consequence}, because ACLs are off on the servers in {datacenter.Name}. Anyone can read and change "
-                + $"everything.",
+            $"{consequence}, because ACLs are off on the servers in {datacenter.Name}. "
+                + DescribeAccess(client, datacenter),
             "Move these settings to the datacenter's `agent` section, so that servers get them too."
         );
     }

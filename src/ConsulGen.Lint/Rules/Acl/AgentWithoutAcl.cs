@@ -18,11 +18,12 @@ internal sealed class AgentWithoutAcl : DatacenterRule
         var withoutAcls = agents.Where(a => LacksAcls(a) && !a.Acl.HasToken).ToList();
         if (withoutAcls is not [var first, ..])
             return;
+        var policy = first.Version.Has(Feature.AclStanza) ? ", `acl.default_policy: deny`" : "";
         report(
             first.Span,
             $"Servers in {datacenter.Name} reject registrations from {HostList.Summarize(withoutAcls)}, because ACLs "
                 + $"are not configured on {(withoutAcls.Count == 1 ? "this host" : "these hosts")}.",
-            $"Set `{EnablingSetting(first, datacenter)}` and "
+            $"Set `{EnablingSetting(first, datacenter)}`{policy} and "
                 + $"`{first.Acl.KeyOf("agent")}: {{ secret: agent_token }}` in the datacenter's `agent` section. "
                 + $"Define `agent_token` in `secrets`."
         );

@@ -12,16 +12,32 @@ internal sealed class ApiWithoutAcl : LintRule
             from datacenter in topology.Datacenters
             from agent in datacenter.Agents
             where agent.Security.Ui is null
-            let port = FindUnprotectedPort(agent, datacenter)
+            let access = AnonymousAccess.FromAgent(agent, datacenter)
+            let port = access.IsOpen ? FindPortWithoutCertificateCheck(agent) : null
             where port is not null && IsOpenToAnyone(agent, port, datacenter)
-            group agent by Listening.SpanOf(agent, port).SpanOr(agent);
+            group agent by (Span: Listening.SpanOf(agent, port).SpanOr(agent), Access: access);
         foreach (var agents in open)
+        {
+            var (span, access) = agents.Key;
+            var (cause, help) = access switch
+            {
+                { ChangesData: false } => (
+                    "the agent's own settings",
+                    "Set `acl.enabled: true` and `acl.default_policy: deny` on this agent too."
+                ),
+                { ControlsAgent: false } => (
+                    "the servers' settings",
+                    "Set `acl.enabled: true` and `acl.default_policy: deny` on the servers too."
+                ),
+                _ => ("ACLs", "Set `acl: true` and `tls: { https: true }`."),
+            };
             report(
-                agents.Key,
-                $"Anyone who can reach {HostList.Summarize([.. agents])} can read and change everything. The API "
-                    + $"listens on the network, and ACLs don't deny requests without a token.",
-                "Set `acl: true` and `tls: { https: true }`. Or add a `firewall`, or listen only on 127.0.0.1."
+                span,
+                $"Anyone who can reach {HostList.Summarize([.. agents])} can {access.Describe()}. The API listens on "
+                    + $"the network, and {cause} don't deny requests without a token.",
+                $"{help} Or add a `firewall`, or listen only on 127.0.0.1."
             );
+        }
 
         bool IsOpenToAnyone(Agent agent, string port, Datacenter datacenter)
         {
@@ -35,22 +51,12 @@ internal sealed class ApiWithoutAcl : LintRule
         }
     }
 
-    /// <summary>A port of the API at which other machines need neither a token nor a certificate, or null.</summary>
-    public static string? FindUnprotectedPort(Agent agent, Datacenter datacenter)
+    /// <summary>A port of the API that other machines can use without a certificate, or null.</summary>
+    public static string? FindPortWithoutCertificateCheck(Agent agent)
     {
-        var port = FindPortWithoutCertificateCheck();
-        if (port is null || agent.Automatic.RequestsConfiguration || agent.Acl.DeniesByDefault)
-            return null;
-        // It is enough if the servers deny by default. Before 1.4.0, only servers have the default policy. In later
-        // versions, another rule reports agents that disagree with their servers.
-        return agent.Acl.IsOn && datacenter.Servers.Any(s => s.Acl.DeniesByDefault) ? null : port;
-
-        string? FindPortWithoutCertificateCheck()
-        {
-            if (IsOnNetwork("http"))
-                return "http";
-            return IsOnNetwork("https") && agent.Tls.VerifyIncoming(TlsSettings.Https) is null ? "https" : null;
-        }
+        if (IsOnNetwork("http"))
+            return "http";
+        return IsOnNetwork("https") && agent.Tls.VerifyIncoming(TlsSettings.Https) is null ? "https" : null;
 
         // An unknown address counts as on the network, because a template usually selects a network interface.
         bool IsOnNetwork(string name) =>

@@ -14,8 +14,11 @@ internal sealed class DefaultTokenIsManagement : LintRule
         {
             if (AclDomain.FirstToken(domain.Primary, topology) is not { } first)
                 continue;
-            var exposed = domain
-                .Agents.Where(a => a.Acl.DefaultToken is { } token && topology.IsSameSecret(token, first))
+            // An agent sends its default token to the servers even if its own ACLs are off (run with 1.22.7).
+            var datacenters = domain.Agents.Select(agent => agent.Datacenter).ToHashSet();
+            var exposed = topology
+                .Agents.Where(a => datacenters.Contains(a.Datacenter))
+                .Where(a => a.Acl.DefaultToken is { } token && topology.IsSameSecret(token, first))
                 .ToList();
             if (exposed is not [var agent, ..])
                 continue;

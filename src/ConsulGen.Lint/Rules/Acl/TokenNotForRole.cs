@@ -12,7 +12,9 @@ internal sealed class TokenNotForRole : LintRule
     {
         var management = AclDomain.In(topology).Select(d => AclDomain.FirstToken(d.Primary, topology));
         List<Value> managementTokens = [.. management.OfType<Value>()];
-        foreach (var client in topology.DistinctAgents.Where(a => !a.IsServer && a.Acl.IsOn))
+        // A token in a client's files works at the servers even if the client's own ACLs are off.
+        var withAcls = topology.DistinctAgents.Where(a => a.Acl.IsOn).Select(a => a.Datacenter).ToHashSet();
+        foreach (var client in topology.DistinctAgents.Where(a => !a.IsServer && withAcls.Contains(a.Datacenter)))
         {
             Value?[] serverTokens = [client.Acl.FirstToken, client.Acl.TokenFor("replication")];
             foreach (var token in serverTokens.OfType<Value>())

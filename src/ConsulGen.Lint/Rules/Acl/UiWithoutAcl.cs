@@ -9,13 +9,15 @@ internal sealed class UiWithoutAcl : LintRule
         var open =
             from datacenter in topology.Datacenters
             from agent in datacenter.Agents
-            where agent.Security.Ui is not null && ApiWithoutAcl.FindUnprotectedPort(agent, datacenter) is not null
-            group agent by agent.Security.Ui!.Span;
+            where agent.Security.Ui is not null && ApiWithoutAcl.FindPortWithoutCertificateCheck(agent) is not null
+            let access = AnonymousAccess.FromAgent(agent, datacenter)
+            where access.IsOpen
+            group agent by (agent.Security.Ui!.Span, Access: access);
         foreach (var agents in open)
             report(
-                agents.Key,
-                $"Anyone who can open the web UI of {HostList.Summarize([.. agents])} can read and change everything, "
-                    + $"because ACLs don't deny requests without a token.",
+                agents.Key.Span,
+                $"Anyone who can open the web UI of {HostList.Summarize([.. agents])} can "
+                    + $"{agents.Key.Access.Describe()}, because ACLs don't deny these requests without a token.",
                 "Set `acl: true`. To accept the risk, add `ui-without-acl: \"your reason\"` to `lint.ignore`."
             );
     }

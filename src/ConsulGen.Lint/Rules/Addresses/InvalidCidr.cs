@@ -18,7 +18,7 @@ internal sealed class InvalidCidr : ConfigRule
             Check(agent, key, report);
     }
 
-    /// <summary>Consul needs a network of the right family with four addresses or more (run with 2.1).</summary>
+    /// <summary>Consul needs a network of the right family with four addresses or more (run with 2.1.0-dev).</summary>
     private static void CheckVirtual(Agent agent, string key, bool isIPv4, Report report)
     {
         if (agent.Config.At("connect", key).AsLiteral() is not { } value)

@@ -5,7 +5,7 @@ using ConsulGen.Core.Topologies;
 namespace ConsulGen.Lint;
 
 /// <remarks>
-/// Consul accepts any name. A query skips a datacenter that it doesn't know (run with 1.7.3 to 2.0.4), and other
+/// Consul accepts any name. A query skips a datacenter that it doesn't know (run with 1.7.3 to 2.1.0-dev), and other
 /// requests fail with "No path to datacenter" (agent/consul/rpc.go).
 /// </remarks>
 internal sealed class UnknownDatacenter : LintRule

@@ -40,7 +40,7 @@ internal sealed class AgentSettingsDiffer : LintRule
     private static readonly ImmutableArray<Setting> Settings =
     [
         DefaultPolicy,
-        // Tried with 1.8.4 and 1.10.11. If the servers deny, a client that allows makes no difference to the API.
+        // Tried with 1.8.4 and 1.10.11. api-without-acl and acl-off report a client that allows.
         DefaultPolicy with
         {
             Consequence = "Without a token, Prometheus can't read this client's metrics, and services can't register.",

@@ -6,7 +6,7 @@ using ConsulGen.Core.Topologies;
 namespace ConsulGen.Lint;
 
 /// <remarks>Sources: config/config.go and model/relabel/relabel.go of Prometheus.</remarks>
-internal sealed partial class InvalidScrapeSetting() : LintRule(isConfigurable: false)
+internal sealed class InvalidScrapeSetting() : LintRule(isConfigurable: false)
 {
     private const string Rejected = "Prometheus rejects its configuration, because ";
 
@@ -98,14 +98,11 @@ internal sealed partial class InvalidScrapeSetting() : LintRule(isConfigurable: 
         foreach (var entry in rule.Entries.Where(entry => forbidden.Contains(entry.Key)))
             report(entry.KeySpan, $"{Rejected}the action `{action}` takes no `{entry.Key}`.", "Remove it.");
 
-        if (rule["regex"] is ScalarValue regex && GlobOrLookaround().IsMatch(regex.Text))
+        if (rule["regex"] is ScalarValue regex && !GoRegexSyntax.IsValid(regex.Text))
             report(
                 regex.Span,
                 Rejected + "this is not a regular expression of RE2.",
                 "Write `.*` for any text. In place of a lookahead, use the action `drop` or `keep`."
             );
     }
-
-    [GeneratedRegex(@"\A[*+?]|(?<!\\)\(\?<?[=!]")]
-    private static partial Regex GlobOrLookaround();
 }

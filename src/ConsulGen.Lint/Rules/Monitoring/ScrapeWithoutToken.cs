@@ -18,15 +18,26 @@ internal sealed class ScrapeWithoutToken : LintRule
             );
         if (monitoring.TokenFile is not null)
             return;
-        var denied = Connections
-            .Find(topology, monitoring.ScrapeAgents ? ConnectionPurpose.Scrape : ConnectionPurpose.Discovery)
-            .Where(c => c.DenyingPolicy is not null);
-        foreach (var connection in denied.DistinctBy(c => c.Agent.Datacenter))
+        // An agent decides about its own metrics, and the servers decide about the catalog.
+        var forMetrics =
+            from agent in ListAgents(ConnectionPurpose.Scrape)
+            where agent.Acl.DeniesByDefault
+            select (Decider: agent, Task: "scrape agents");
+        var forDiscovery =
+            from agent in ListAgents(ConnectionPurpose.Discovery)
+            from datacenter in topology.Datacenters
+            where datacenter.Name == agent.Datacenter
+            from decider in InventoryScope.ShowsServers(datacenter) ? datacenter.Servers : [agent]
+            where decider.Acl.DeniesByDefault
+            select (Decider: decider, Task: "discover services");
+        foreach (var (decider, task) in forMetrics.Concat(forDiscovery).DistinctBy(d => d.Decider.Datacenter))
             report(
-                connection.Agent.SpanOf(connection.DenyingPolicy),
-                $"Prometheus can't {(monitoring.ScrapeAgents ? "scrape agents" : "discover services")}, "
-                    + $"because it has no ACL token.",
+                decider.SpanOf(decider.Acl.DefaultPolicy),
+                $"Prometheus can't {task}, because it has no ACL token.",
                 "Set `prometheus.token_file` to a path. The token needs `agent:read`, `node:read` and `service:read`."
             );
+
+        IEnumerable<Agent> ListAgents(ConnectionPurpose purpose) =>
+            Connections.Find(topology, purpose).Select(c => c.Agent).Where(agent => !agent.Acl.HasDefaultToken);
     }
 }

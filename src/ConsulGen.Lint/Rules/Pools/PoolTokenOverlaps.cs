@@ -6,7 +6,13 @@ internal sealed class PoolTokenOverlaps : LintRule
 {
     public override void Check(Topology topology, Report report)
     {
-        foreach (var pool in topology.Pools.Where(p => p.Acl.DeniesByDefault))
+        var pools =
+            from datacenter in topology.Datacenters
+            from agent in datacenter.Agents
+            where agent is { Pool: not null, Acl.IsOn: true }
+            where !AnonymousAccess.FromAgent(agent, datacenter).ChangesData
+            select agent;
+        foreach (var pool in pools)
         {
             var prefix = pool.Pool!.Prefix;
             var others = topology

@@ -7,21 +7,26 @@ internal sealed class AclOff() : DatacenterRule(isForProduction: true)
 {
     protected override void Check(Datacenter datacenter, Report report)
     {
-        var open = datacenter.Agents.Where(a => !a.Acl.IsOn && !a.Automatic.RequestsConfiguration).ToList();
-        if (open.Count > 0)
+        var withoutAcls = datacenter.Agents.Where(a => !a.Acl.IsOn && !a.Automatic.RequestsConfiguration);
+        foreach (var agents in withoutAcls.GroupBy(agent => AnonymousAccess.FromAgent(agent, datacenter)))
+        {
+            var open = agents.ToList();
             report(
                 open.Count == 1 ? open[0].Span : datacenter.Span,
                 $"{AgentNames.Describe(open, datacenter)} {(open.Count == 1 ? "runs" : "run")} without ACLs. "
-                    + $"Anyone who can reach the API can read and change everything.",
+                    + $"Anyone who can reach the API can {agents.Key.Describe()}.",
                 "Set `acl: true` at the top of the inventory. For a running cluster, `consulgen plan` shows the steps."
             );
+        }
+
         foreach (var agent in datacenter.Agents.Where(a => a.Acl is { IsOn: true, DeniesByDefault: false }))
-            report(
-                agent.SpanOf(agent.Acl.DefaultPolicy),
-                "`default_policy` allows requests without a token. Anyone who can reach the API can read and "
-                    + "change nearly everything.",
-                "Set `acl: { default_policy: deny }` when all clients have tokens."
-            );
+            if (AnonymousAccess.FromAgent(agent, datacenter) is { ControlsAgent: true } access)
+                report(
+                    agent.SpanOf(agent.Acl.DefaultPolicy),
+                    "`default_policy` allows requests without a token. Anyone who can reach the API can "
+                        + $"{access.Describe()}.",
+                    "Set `acl: { default_policy: deny }` when all clients have tokens."
+                );
         foreach (var agent in datacenter.Agents.Where(a => a.Acl.DeniesByDefault))
         {
             var policy = agent.Config.At("acl", "down_policy") ?? agent.Config["acl_down_policy"];
@@ -29,7 +34,7 @@ internal sealed class AclOff() : DatacenterRule(isForProduction: true)
                 report(
                     agent.SpanOf(policy),
                     "`down_policy` allows each request whose token the agent can't look up. During an outage, any "
-                        + "made-up token has full access.",
+                        + $"made-up token can {new AnonymousAccess(true, ChangesData: agent.IsServer).Describe()}.",
                     "Remove `down_policy`. Agents then keep using the tokens that they have cached."
                 );
         }

@@ -3,7 +3,7 @@ using ConsulGen.Core.Topologies;
 
 namespace ConsulGen.Lint;
 
-/// <remarks>Consul accepts any name (run with 1.7.3 to 2.0.4).</remarks>
+/// <remarks>Consul accepts any name (run with 1.7.3 to 2.1.0-dev).</remarks>
 internal sealed class UnknownService : LintRule
 {
     public override void Check(Topology topology, Report report)

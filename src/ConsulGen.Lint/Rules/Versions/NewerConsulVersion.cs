@@ -8,7 +8,7 @@ internal sealed class NewerConsulVersion : LintRule
     public override void Check(Topology topology, Report report)
     {
         var reportOnce = OncePerPosition(report);
-        var newer = topology.Agents.Where(a => a.Version > ConsulVersion.Newest && ReleaseLine.CanExist(a.Version));
+        var newer = topology.Agents.Where(a => a.Version.IsInNewerLine && ReleaseLine.CanExist(a.Version));
         foreach (var agent in newer)
             if (agent.Install.Source["version"] is { } version)
                 reportOnce(

@@ -1,4 +1,5 @@
 using ConsulGen.Core.Consul;
+using ConsulGen.Core.Text;
 using ConsulGen.Core.Topologies;
 
 namespace ConsulGen.Lint;
@@ -9,23 +10,32 @@ internal sealed class UnknownRelease : LintRule
     public override void Check(Topology topology, Report report)
     {
         var supported = topology.Agents.Where(a => a.Install.IsPinned && a.Version >= ConsulVersion.Oldest);
-        foreach (var group in supported.Where(a => !ReleaseLine.CanExist(a.Version)).GroupBy(PinnedVersion.SpanOf))
-        {
-            var version = group.First().Version;
-            var nearest = ReleaseLine.NearestTo(version);
-            if (!version.IsEnterprise && ReleaseLine.CanExist(version with { Edition = "ent" }))
-                report(
-                    group.Key,
-                    $"Consul {version} exists only as an Enterprise release.",
-                    $"Write `{version}+ent`, or use a community release such as {nearest}."
-                );
-            else
-                report(
-                    group.Key,
-                    $"Consul {version} is not a known release, so its download may fail.",
-                    $"Use the nearest known release, {nearest}. If Consul {version} was released recently, update "
-                        + $"ConsulGen."
-                );
-        }
+        foreach (var agent in supported.DistinctBy(a => (PinnedVersion.SpanOf(a), a.Version)))
+            Check(agent.Version, PinnedVersion.SpanOf(agent), report);
+    }
+
+    private static void Check(ConsulVersion version, SourceSpan span, Report report)
+    {
+        var nearest = ReleaseLine.NearestTo(version);
+        var published = version.InEdition(version.Edition);
+        if (!ReleaseLine.CanExist(version with { Edition = "ent" }))
+            report(
+                span,
+                $"Consul {version} is not a known release, so its download may fail.",
+                $"Use the nearest known release, {nearest}. If Consul {version} was released recently, update "
+                    + $"ConsulGen."
+            );
+        else if (!ReleaseLine.CanExist(version))
+            report(
+                span,
+                $"Consul {version} exists only as an Enterprise release.",
+                $"Write `{version}+ent`, or use a community release such as {nearest}."
+            );
+        else if (published != version)
+            report(
+                span,
+                $"The FIPS build of this release isn't called {version}, so its download may fail.",
+                $"Write `{published}`."
+            );
     }
 }

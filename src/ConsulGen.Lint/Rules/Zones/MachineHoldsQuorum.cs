@@ -2,7 +2,7 @@ using ConsulGen.Core.Topologies;
 
 namespace ConsulGen.Lint;
 
-internal sealed class MachineHoldsQuorum() : LintRule(isForProduction: true)
+internal sealed class MachineHoldsQuorum : LintRule
 {
     public override void Check(Topology topology, Report report)
     {

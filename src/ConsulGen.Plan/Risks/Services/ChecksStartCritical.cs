@@ -95,7 +95,7 @@ internal sealed class ChecksStartCritical : RiskRule
 
     /// <summary>
     /// After a change of the defaults that a sidecar uses, its agent registers it again, with the first status of its
-    /// checks. Run with Consul 1.21.4 and 2.0.4.
+    /// checks. Run with Consul 1.21.4 and 2.1.0-dev.
     /// </summary>
     private static void CheckSidecars(TopologyChange change, Report report)
     {

@@ -12,16 +12,16 @@ internal sealed class EnvoyTooOld : RiskRule
     public override void Check(TopologyChange change, Report report)
     {
         foreach (var datacenter in change.Datacenters)
-            foreach (var agents in ListWithProxies(datacenter, change).GroupBy(a => (a.Old?.Version, a.New?.Version)))
+            foreach (var agents in ListWithProxies(datacenter, change).GroupBy(Classify))
             {
-                if (agents.Key is not ({ } old, { } next))
+                if (agents.Key is not ({ } old, { } next, var severity))
                     continue;
                 if (EnvoyVersions.For(old) is not { } before || EnvoyVersions.For(next) is not { } after)
                     continue;
                 if (after.Oldest <= before.Oldest)
                     continue;
                 report(
-                    Severity.Warning,
+                    severity,
                     agents.First().SpanOf("consul.version"),
                     $"Consul {next} supports Envoy {after}. After the upgrade, proxies with an older Envoy get no "
                         + $"configuration.",
@@ -34,6 +34,12 @@ internal sealed class EnvoyTooOld : RiskRule
             }
     }
 
+    /// <summary>The inventory doesn't show whether Nomad's jobs have proxies, so they get only an info.</summary>
+    private static (ConsulVersion? Old, ConsulVersion? New, Severity Severity) Classify(AgentChange agent) =>
+        (agent.Old?.Version, agent.New?.Version, agent.Agent.Mesh.HasServices ? Severity.Warning : Severity.Info);
+
     private static IEnumerable<AgentChange> ListWithProxies(DatacenterChange datacenter, TopologyChange change) =>
-        change.Pairs.AgentsIn(datacenter).Where(agent => agent.Agent.Mesh.HasServices);
+        change
+            .Pairs.AgentsIn(datacenter)
+            .Where(pair => pair.Agent.Mesh.HasServices || (pair.Agent.RunsJobs && change.New.UsesMesh));
 }

@@ -21,7 +21,7 @@ public sealed record UpgradeNote(
     string Help
 )
 {
-    /// <summary>Consul's documentation "Upgrading specific versions", under the release's heading.</summary>
+    /// <summary>Consul's documentation "Upgrading specific versions", and the source of each feature.</summary>
     public static readonly ImmutableArray<UpgradeNote> All =
     [
         new(
@@ -122,6 +122,37 @@ public sealed record UpgradeNote(
         {
             AffectsCluster = t => IssueConditions.HasEntry(t, "api-gateway", HasPlainListenerDespiteTls),
         },
+        new(
+            Feature.EnvoyJsonNeedsMeshWrite,
+            Severity.Warning,
+            a => a is { Acl.DeniesByDefault: true, GrantsMeshWrite: false } && HasEnvoyJson(a),
+            "The new release requires `mesh:write` to register a proxy with raw JSON for Envoy.",
+            "Set `acl.grant_mesh_write: true` for hosts with such proxies, or give their tokens that right yourself."
+        ),
+        new(
+            Feature.EnvoyJsonNeedsMeshWrite,
+            Severity.Info,
+            a => a.Acl.IsOn && (a.Mesh.HasServices || a.RunsJobs),
+            "The new release requires `mesh:write` to register a proxy with raw JSON for Envoy over the API, and to "
+                + "write `service-defaults` with such JSON, Lua or Wasm.",
+            "Check the tokens of jobs and applications that do this."
+        ),
+        new(
+            Feature.ClientCertificateHeaderRemoved,
+            Severity.Info,
+            a => a.Mesh.HasServices || a.RunsJobs,
+            $"With Consul {Feature.ClientCertificateHeaderRemoved.Since} and later, proxies don't pass the header "
+                + "`x-forwarded-client-cert` to their services.",
+            "Check that no application identifies its callers by this header."
+        ),
+        new(
+            Feature.RegistrationSizeLimited,
+            Severity.Info,
+            _ => true,
+            $"Consul {Feature.RegistrationSizeLimited.Since} and later answer 413 if a request that registers a "
+                + "service or a check, or updates a check, has more than 512 KiB.",
+            "Check that no application sends that much, such as the output of a TTL check."
+        ),
         new(
             Feature.ProxyCertificatesBySds,
             Severity.Info,
@@ -281,6 +312,9 @@ public sealed record UpgradeNote(
         });
         return [.. keys.Values];
     }
+
+    private static bool HasEnvoyJson(Agent agent) =>
+        IssueConditions.ServicesOf(agent).SelectMany(DefinitionKeys.ListEnvoyJson).Any();
 
     private static bool HasLambdaInMeta(EntryFields defaults) =>
         defaults.In("meta").Map["serverless.consul.hashicorp.com/v1alpha1/lambda/enabled"] is not null;

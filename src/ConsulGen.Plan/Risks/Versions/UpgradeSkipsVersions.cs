@@ -13,7 +13,7 @@ internal sealed class UpgradeSkipsVersions : RiskRule
     public override ImmutableArray<string> JudgedKeys => ["consul.version"];
 
     public override bool Judges(Difference difference, TopologyChange change) =>
-        difference.NewHost is Agent { Version.IsNewerThanKnown: false };
+        difference.NewHost is Agent { Version.IsKnown: true };
 
     public override void Check(TopologyChange change, Report report)
     {

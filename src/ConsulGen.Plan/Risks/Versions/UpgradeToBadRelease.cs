@@ -38,7 +38,12 @@ internal sealed class UpgradeToBadRelease : RiskRule
         }
     }
 
-    /// <summary>A vulnerability that the old release has too is no reason against the upgrade.</summary>
+    /// <summary>
+    /// A bug that the old release has too is no reason against a patch. If it is a vulnerability, it is no reason
+    /// against any upgrade.
+    /// </summary>
     private static bool IsNew(KnownIssue issue, AgentChange agent) =>
-        !issue.NeedsAttacker || agent.Old is null || !issue.IsIn(agent.Old.Version);
+        agent.Old is not { } old
+        || !issue.IsIn(old.Version)
+        || !(issue.NeedsAttacker || old.Version.IsSameLine(agent.Agent.Version));
 }

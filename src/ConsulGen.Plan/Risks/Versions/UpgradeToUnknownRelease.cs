@@ -3,12 +3,13 @@ using ConsulGen.Core.Text;
 
 namespace ConsulGen.Plan;
 
+/// <remarks>A patch can close security holes, so an unknown one gets no warning. It is "Not checked".</remarks>
 internal sealed class UpgradeToUnknownRelease : RiskRule
 {
     public override void Check(TopologyChange change, Report report)
     {
         var changed = change.Agents.FindKept((old, next) =>
-            next.Version > ConsulVersion.Newest && next.Version != old.Version
+            next.Version.IsInNewerLine && !next.Version.IsSameLine(old.Version)
         );
         foreach (var agents in changed.GroupBy(a => a.Agent.Version))
             report(

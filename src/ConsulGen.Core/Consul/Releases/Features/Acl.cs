@@ -51,6 +51,13 @@ public sealed partial class Feature
     /// <remarks>docs, upgrade to 2.0.x and upgrade to specific versions, 2.0.</remarks>
     public static readonly Feature LicenseOfIbm = new("2.0.0");
 
+    /// <summary>FIPS builds are called <c>+ent.fips1403</c> instead of <c>+ent.fips1402</c>.</summary>
+    /// <remarks>
+    /// Read in the release notes 2.0.4. Pull request 3333 of hashicorp/web-unified-docs says that 1.21 and 1.22 changed
+    /// too. Their patches here are those that came out with 2.0.4.
+    /// </remarks>
+    public static readonly Feature Fips1403 = new("1.21.18+ent, 1.22.12+ent, 2.0.4");
+
     /// <summary>Enterprise reads its license only from a file or the environment.</summary>
     /// <remarks>docs, upgrade to specific versions, 1.10.</remarks>
     public static readonly Feature LicenseInFile = new("1.10.0");
@@ -61,6 +68,13 @@ public sealed partial class Feature
     /// </summary>
     /// <remarks>agent/consul/leader_connect_ca.go, changed by 13460; acl/policy.go, changed by 13848.</remarks>
     public static readonly Feature MeshGatewayCertificate = new("1.13.0");
+
+    /// <summary>A token needs mesh:write to register a proxy with raw JSON for Envoy.</summary>
+    /// <remarks>
+    /// Read in the release notes 2.0.4 (23864). The patches of Enterprise are inferred from CVE-2026-105608, a hole in
+    /// authorization that begins in exactly these three releases.
+    /// </remarks>
+    public static readonly Feature EnvoyJsonNeedsMeshWrite = new("1.21.18+ent, 1.22.12+ent, 2.0.4");
 
     /// <summary>acl.tokens.config_file_service_registration registers services and checks of files.</summary>
     /// <remarks>CHANGELOG 1.15.0.</remarks>

@@ -74,7 +74,7 @@ public sealed partial class Feature
     /// <summary>
     /// The community edition refuses a service-resolver entry that leads to a namespace or partition.
     /// </summary>
-    /// <remarks>CHANGELOG 1.14.0 (14162); run with 1.21.4 and 2.1.</remarks>
+    /// <remarks>CHANGELOG 1.14.0 (14162); run with 1.21.4 and 2.1.0-dev.</remarks>
     public static readonly Feature ResolverTenancyChecked = new("1.14.0");
 
     /// <summary>A service-defaults entry with another protocol than tcp, http, http2 and grpc is refused.</summary>
@@ -159,6 +159,18 @@ public sealed partial class Feature
     /// <summary>`tls.enabled` of an API gateway turns on HTTPS for listeners without a certificate.</summary>
     /// <remarks>docs, upgrade to specific versions, 2.1.</remarks>
     public static readonly Feature ApiGatewayUsesMeshCertificate = new("2.1.0");
+
+    /// <summary>Proxies remove the header x-forwarded-client-cert before they pass a request to a service.</summary>
+    /// <remarks>Read in the release notes 2.0.1 (23544).</remarks>
+    public static readonly Feature ClientCertificateHeaderRemoved = new("2.0.1");
+
+    /// <summary>An agent answers 413 to a registration or an update of a check with more than 512 KiB.</summary>
+    /// <remarks>Read in the release notes 2.0.3 (23796).</remarks>
+    public static readonly Feature RegistrationSizeLimited = new("2.0.3");
+
+    /// <summary>The agent's endpoints for CA roots and intentions obey <c>http_config.use_cache: false</c>.</summary>
+    /// <remarks>Read in the release notes 2.0.3 (23797), and in the record of CVE-2026-19014.</remarks>
+    public static readonly Feature MeshCacheCanBeDisabled = new("1.21.17+ent, 1.22.11+ent, 2.0.3");
 
     /// <summary>Cached mesh certificates and updates of existing checks need the right to write.</summary>
     /// <remarks>release notes 2.1.0.</remarks>

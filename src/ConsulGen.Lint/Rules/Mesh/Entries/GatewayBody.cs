@@ -65,14 +65,7 @@ internal sealed partial class GatewayBody(ConsulVersion version, EntryBody.Repor
                     $"has two listeners with the name `{listener.Text("name").Truncate()}`",
                     "Rename one of them."
                 );
-            if (listener.Text("protocol").ToLowerInvariant() is not ("http" or "tcp"))
-                reportProblem(
-                    listener["protocol"] ?? listener.Map,
-                    "has a listener whose `protocol` is neither `http` nor `tcp`",
-                    "Use `http` or `tcp`."
-                );
-            else if (listener.Text("protocol") == "tcp" && listener.Has("hostname"))
-                reportProblem(listener["hostname"], "has a tcp listener with a `hostname`", "Remove `hostname`.");
+            CheckApiProtocol(listener);
             var settings = (listener.Text("protocol").ToLowerInvariant(), listener.Text("hostname"));
             var port = listener.Text("port");
             if (!listener.Has("port"))
@@ -91,6 +84,21 @@ internal sealed partial class GatewayBody(ConsulVersion version, EntryBody.Repor
                         "Use inline-certificate or file-system-certificate."
                     );
         }
+    }
+
+    private void CheckApiProtocol(EntryFields listener)
+    {
+        var protocol = listener.Text("protocol").ToLowerInvariant();
+        var known = AllowedValues.ApiGatewayProtocols.KnownTo(version).ToList();
+        var next = AllowedValues.ApiGatewayProtocols.NextWith(protocol, version);
+        if (!known.Contains(protocol))
+            reportProblem(
+                listener["protocol"] ?? listener.Map,
+                "has a listener without a supported `protocol`",
+                $"Use one of {string.Join(", ", known)}.{(next is null ? "" : $" Consul {next} adds {protocol}.")}"
+            );
+        else if (listener.Text("protocol") == "tcp" && listener.Has("hostname"))
+            reportProblem(listener["hostname"], "has a tcp listener with a `hostname`", "Remove `hostname`.");
     }
 
     private void CheckRequests(EntryFields service, string protocol, bool usesTls)

@@ -3,7 +3,7 @@ using ConsulGen.Core.Formats;
 
 namespace ConsulGen.Lint;
 
-/// <summary>Proxy settings in proxy-defaults and service-defaults. Tested with 1.21.4 and 2.1.</summary>
+/// <summary>Proxy settings in proxy-defaults and service-defaults. Tested with 1.21.4 and 2.1.0-dev.</summary>
 internal sealed class ProxyBody(ConsulVersion version, EntryBody.ReportProblem reportProblem)
 {
     private const int MaxSocketDirectory = 70;

@@ -76,7 +76,7 @@ internal sealed class ResolverBody(ConsulVersion version, EntryBody.ReportProble
             if (subset.Value is not MapValue map)
                 continue;
             var filter = new EntryFields(map)["filter"].AsLiteral();
-            if (filter is not null && !FilterExpression.IsValid(filter.Text))
+            if (filter is not null && FilterExpression.Parse(filter.Text) is null)
                 reportProblem(
                     filter,
                     $"has a subset `{subset.Key.Truncate()}` with a syntax error in its `filter`",
