@@ -85,8 +85,9 @@ internal static class NewWarnings
         if (old is null)
             return [warning];
         var earlier = KnownIssueMatch.Find(old).Select(match => match.Issue).ToHashSet();
-        return from match in KnownIssueMatch.Find(next).Where(m => m.Span == warning.Span).DistinctBy(m => m.Issue)
-               where !earlier.Contains(match.Issue)
+        var added = KnownIssueMatch.Find(next).Where(m => m.Span == warning.Span && !earlier.Contains(m.Issue));
+        // The first vulnerability stands for all of them, as in lint. Enabling ACLs would otherwise list many.
+        return from match in added.DistinctBy(m => m.Issue.NeedsAttacker ? null : m.Issue)
                where !risks.Exists(risk => risk.Issue == match.Issue)
                select warning with
                {

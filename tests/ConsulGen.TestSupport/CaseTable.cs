@@ -1,6 +1,6 @@
 namespace ConsulGen.Tests.Support;
 
-/// <summary>A table in <c>tests/tables</c>, with the cases of a rule that exists in several languages.</summary>
+/// <summary>A table in <c>tests/tables</c>, with the cases of a rule that several programs have.</summary>
 internal static class CaseTable
 {
     public static IEnumerable<string> ReadRows(string name) =>

@@ -112,7 +112,7 @@ internal static class MeshIssues
             "1.21.17+ent, 1.22.11+ent, 2.0.3",
             "a sidecar with `envoy_public_listener_json`, and intentions for paths or headers",
             (a, _) => ServicesOf(a).SelectMany(DefinitionKeys.ListEnvoyJson).Any(IsPublicListener),
-            "Callers can bypass intentions for paths, because your own listener doesn't normalize them "
+            "Your own listener doesn't normalize paths, so callers can bypass intentions for them "
                 + "(CVE-2026-15970).",
             "read in the CVE record and in the release notes 2.0.3 (23797)",
             affectsCluster: HasPermissionsForRequests,

@@ -36,23 +36,6 @@ internal static class RpcIssues
             "CHANGELOG 1.10.7 and 1.10.10 (11958, 12496)"
         ),
         new(
-            "1.1.0",
-            "2.0.3",
-            "several servers without `retry_join_wan`, in several datacenters",
-            (a, d) =>
-                a.IsServer
-                && d.Servers.Length > 1
-                && a.Ports.SerfWan.IsOpen
-                && a.IsManaged
-                && !DefinitionKeys.IsSet(a.Config, "retry_join_wan")
-                && !DefinitionKeys.IsSet(a.Config, "start_join_wan"),
-            "A server that rejoins its datacenter can stay failed or left in the WAN pool.",
-            "read in the release notes 2.0.3 (23709), and in agent/router/serf_flooder.go of 1.22.7; the first "
-                + "release and patches of Enterprise are unknown",
-            affectsCluster: IsFederated,
-            workaround: "Run `consul join -wan` on that server."
-        ),
-        new(
             "1.2.0",
             "1.3.0",
             "`watches` with `ports.https`, and CONSUL_TLS_SERVER_NAME in the agent's environment",

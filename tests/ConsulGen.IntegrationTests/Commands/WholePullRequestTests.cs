@@ -16,7 +16,7 @@ public sealed class WholePullRequestTests : IDisposable
     private const string Client = "clients: { hosts: { web1: { address: 10.0.1.1 } } }, ";
 
     private const string Inventory = """
-        consul: { version: 2.1.0 }
+        consul: { version: 2.1.1 }
         gossip: true
         tls: true
         acl: {}
@@ -333,7 +333,7 @@ public sealed class WholePullRequestTests : IDisposable
     [ConditionalFact("git")]
     public void only_a_new_version_of_consul_is_an_upgrade()
     {
-        Edit(Prod, "2.1.0", "2.1.99");
+        Edit(Prod, "2.1.1", $"{FutureRelease.Minor}");
         Assert.Contains("upgrade-to-unknown-release", Plan(1));
         Consulgen(0, $"build {Prod}");
         Commit();

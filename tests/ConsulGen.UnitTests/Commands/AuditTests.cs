@@ -141,6 +141,22 @@ public sealed class AuditTests : IDisposable
         }
     }
 
+    [Fact]
+    public void the_servers_policy_decides_whether_the_dns_of_a_client_needs_a_token()
+    {
+        var file = Edit(PathOf("federation-1.21.4"), cluster =>
+        {
+            var agent = cluster["Datacenters"]![0]!["Agents"]![3]!;
+            agent["IsServer"] = false;
+            agent["Settings"]!["Value"]!["Values"]!["acl.default_policy"] = "allow";
+        });
+
+        var findings = Parse(Tool.Run("audit", file, "--format", "json"))["findings"]!.AsArray();
+
+        var finding = Assert.Single(findings, f => $"{f!["check"]}" == "dns-without-token");
+        Assert.Contains("dc1/s4", finding!.ToJsonString(), StringComparison.Ordinal);
+    }
+
     /// <summary>
     /// If a check passed without the answer, it would pass in spite of a problem that only this one shows.
     /// </summary>

@@ -11,7 +11,7 @@ public sealed class CheckTests : IDisposable
     private const string Shop = "inventories/shop.yml";
 
     private const string Inventory = """
-        consul: { version: 2.1.0 }
+        consul: { version: 2.1.1 }
         gossip: true
         tls: true
         acl: true

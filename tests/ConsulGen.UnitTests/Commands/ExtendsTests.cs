@@ -3,7 +3,7 @@ namespace ConsulGen.Tests.Commands;
 [Collection(CurrentDirectory.Name)]
 public sealed class ExtendsTests : IDisposable
 {
-    private const string Release = "consul: { version: 2.1.0 }\n";
+    private const string Release = "consul: { version: 2.1.1 }\n";
 
     private const string Servers = """servers: { hosts: { "s[1:3]": { address: "10.0.0.[1:3]" } } }""";
 

@@ -46,6 +46,36 @@ public class ImportProblemTests
     public void a_complete_import_builds() =>
         Assert.NotNull(Import(("a.hcl", Server)).WithKnownRelease.Compilation.Build());
 
+    [Theory]
+    [InlineData("hosts/consul/etc/consul.d", "hosts/web/etc/consul.d", "consul")]
+    [InlineData("hosts/consul", "hosts/web", "consul")]
+    [InlineData("consul/consul.d", "web/consul.d", "consul")]
+    [InlineData("a/consul/etc/consul.d", "b/web/etc/consul.d", "server")]
+    public void a_directory_consul_is_a_host_if_its_siblings_are(string server, string client, string name)
+    {
+        var result = Import(
+            ($"{server}/consul.hcl", Server.Replace("node_name = \"oak\"", "", StringComparison.Ordinal)),
+            ($"{client}/consul.hcl", "data_dir = \"/srv/consul\"\nbind_addr = \"10.7.0.2\"\n")
+        );
+
+        Assert.True(result[name].IsServer);
+        Assert.False(result["web"].IsServer);
+    }
+
+    [Theory]
+    [InlineData("oak/etc/consul.d/a.hcl")]
+    [InlineData("oak/etc")]
+    [InlineData("oak/../oak")]
+    public void a_file_is_read_once_if_two_arguments_lead_to_it(string second)
+    {
+        using var scratch = new ScratchDirectory();
+        scratch.Write("oak/etc/consul.d/a.hcl", Server + "service { name = \"web\", port = 80 }");
+
+        var twice = CurrentDirectory.Run(scratch.Path, "import", "oak", second);
+
+        Assert.Equal(CurrentDirectory.Run(scratch.Path, "import", "oak"), twice);
+    }
+
     [Fact]
     public void a_directory_that_the_new_unit_does_not_read_is_a_to_do_and_the_next_step()
     {

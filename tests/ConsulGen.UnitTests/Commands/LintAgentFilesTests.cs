@@ -24,7 +24,7 @@ public sealed class LintAgentFilesTests : IDisposable
     public void Dispose() => _scratch.Dispose();
 
     private ProgramResult Lint(params string[] arguments) =>
-        CurrentDirectory.Run(_scratch.Path, ["lint", "--consul-version", "2.1.0", .. arguments]);
+        CurrentDirectory.Run(_scratch.Path, ["lint", "--consul-version", "2.1.1", .. arguments]);
 
     [Theory]
     [InlineData("hosts/s1/web.conf", """{ "service": { "name": "web" } }""", "web.conf")]
@@ -152,7 +152,7 @@ public sealed class LintAgentFilesTests : IDisposable
             ["agent-without-acl:", "acl-not-enabled:"],
             result.Lines.Where(l => l.StartsWith("image/", StringComparison.Ordinal)).Select(l => l.Split(' ')[2])
         );
-        Assert.Contains("help: Turn on ACLs on these agents too.", result.Out, StringComparison.Ordinal);
+        Assert.Contains("help: Give these agents the servers' `acl.enabled`", result.Out, StringComparison.Ordinal);
     }
 
     [Fact]

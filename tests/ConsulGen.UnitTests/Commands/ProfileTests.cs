@@ -3,7 +3,7 @@ namespace ConsulGen.Tests.Commands;
 public sealed class ProfileTests : IDisposable
 {
     private const string OneServer =
-        "consul: { version: 2.1.0 }\ndatacenters: { dc1: { servers: { hosts: { a: { address: 10.0.0.1 } } } } }\n";
+        "consul: { version: 2.1.1 }\ndatacenters: { dc1: { servers: { hosts: { a: { address: 10.0.0.1 } } } } }\n";
 
     private const string ThreeZones =
         "datacenters: { dc1: { servers: { hosts: { a: { address: 10.0.0.1, zone: a }, b: { address: 10.0.0.2, zone: b "
@@ -67,7 +67,7 @@ public sealed class ProfileTests : IDisposable
     public void production_reports_missing_security_with_its_fix()
     {
         const string Open =
-            "consul: { version: 2.1.0 }\nagent: { client_addr: 0.0.0.0 }\nsecrets: { old: { env: OLD } }\n"
+            "consul: { version: 2.1.1 }\nagent: { client_addr: 0.0.0.0 }\nsecrets: { old: { env: OLD } }\n"
             + ThreeZones;
         Assert.Equal("api-without-acl", Assert.Single(Inputs.Findings(Open)).Rule);
         var found = Tool.RunWith(Open, "lint", "-", "--profile", "production");
@@ -79,7 +79,7 @@ public sealed class ProfileTests : IDisposable
         Says("4:16: error rpc-unencrypted", "Set `tls: { verify: full }`");
 
         const string Secured =
-            "consul: { version: 2.1.0 }\nagent: { client_addr: 0.0.0.0 }\ngossip: {}\ntls: { https: true }\nacl: "
+            "consul: { version: 2.1.1 }\nagent: { client_addr: 0.0.0.0 }\ngossip: {}\ntls: { https: true }\nacl: "
             + "{}\nsecrets: { gossip_key: { env: KEY } }\n";
         Assert.Equal("", Tool.RunWith(Secured + ThreeZones, "lint", "-", "--profile", "production").Out);
 
@@ -107,7 +107,7 @@ public sealed class ProfileTests : IDisposable
     {
         var rest = string.Concat(Blocks.Where(b => b[..3] != half[..3]));
         var found = Tool.RunWith(
-            $"consul: {{ version: 2.1.0 }}\n{half}\n{rest}secrets: {{ gossip_key: {{ env: KEY }} }}\n" + ThreeZones,
+            $"consul: {{ version: 2.1.1 }}\n{half}\n{rest}secrets: {{ gossip_key: {{ env: KEY }} }}\n" + ThreeZones,
             "lint",
             "-",
             "--profile",

@@ -18,9 +18,9 @@ public sealed class NewerConsulTests
     [InlineData("config_entries: [{ kind: mcp-gateway, name: a }]", Manifest.FileName, "mcp-gateway")]
     public void an_unknown_word_is_an_error_only_for_a_known_release(string setting, string path, string text)
     {
-        Assert.True(Inputs.Compile($"consul: {{ version: 2.1.0 }}\n{setting}\n{Rest}").HasErrors);
+        Assert.True(Inputs.Compile($"consul: {{ version: {ConsulVersion.Newest} }}\n{setting}\n{Rest}").HasErrors);
 
-        var newer = Inputs.Compile($"consul: {{ version: 2.2.0 }}\n{setting}\n{Rest}");
+        var newer = Inputs.Compile($"consul: {{ version: {FutureRelease.Minor} }}\n{setting}\n{Rest}");
         var finding = Assert.Single(newer.Findings, f => f.Rule == "unknown-to-known-releases");
         Assert.Equal(Severity.Warning, finding.Severity);
         var bundle = Inputs.Built(newer);
@@ -28,19 +28,22 @@ public sealed class NewerConsulTests
     }
 
     [Theory]
-    [InlineData("2.2.0", "1.21.4", true)]
-    [InlineData("1.21.4", "2.2.0", false)]
+    [InlineData("NEXT_MINOR", "1.21.4", true)]
+    [InlineData("1.21.4", "NEXT_MINOR", false)]
     public void only_the_version_of_the_agent_that_reads_a_key_counts(string servers, string client, bool isError)
     {
         var compilation = Inputs.Compile(
             $$"""
-            consul: { version: {{servers}} }
+            consul: { version: {{FutureRelease.Fill(servers)}} }
             datacenters:
               dc1:
                 servers: { hosts: { "s[1:3]": { address: "10.0.0.[1:3]" } } }
                 clients:
                   hosts:
-                    web: { address: 10.0.1.1, consul: { version: {{client}} }, agent: { mcp_gateway: [a] } }
+                    web:
+                      address: 10.0.1.1
+                      consul: { version: {{FutureRelease.Fill(client)}} }
+                      agent: { mcp_gateway: [a] }
             """
         );
         Assert.Equal(isError, compilation.Findings.Any(f => f.Rule == "unknown-agent-key"));
@@ -48,6 +51,9 @@ public sealed class NewerConsulTests
     }
 
     [Fact]
-    public void the_words_of_the_inventory_itself_stay_errors() =>
-        Assert.True(Inputs.Compile($"consul: {{ version: 2.2.0, config_format: toml }}\n{Rest}").HasErrors);
+    public void the_words_of_the_inventory_itself_stay_errors()
+    {
+        var inventory = $"consul: {{ version: {FutureRelease.Minor}, config_format: toml }}\n{Rest}";
+        Assert.True(Inputs.Compile(inventory).HasErrors);
+    }
 }

@@ -57,13 +57,11 @@ public sealed class JudgmentTests
     [InlineData("clients: { services: { web: { address: 10.9.9.9 } } }", "? services.web.address")]
     [InlineData("acl: { api_tokens: { app: null } }", "? token app")]
     [InlineData("deploy: { api: 'https://example.org' }", "? deploy.api")]
-    [InlineData("consul: { version: 2.1.1 }\nagent: { mcp_gateway: true }", "? a key or value of a newer Consul")]
+    [InlineData("consul: { version: NEXT_PATCH }\nagent: { mcp_gateway: true }", "? a key or value of a newer Consul")]
     [InlineData(OwnFile + "\nlint: { ignore: { custom-file-configures-agent: ours } }", "? the ignored rule custom")]
     public void what_no_rule_judges_is_not_checked(string edit, string shown)
     {
-        var plan = Plan(edit);
-        // A newer Consul also gets a warning.
-        plan = plan with { Risks = plan.Risks.RemoveAll(risk => risk.Rule == "upgrade-to-unknown-release") };
+        var plan = Plan(FutureRelease.Fill(edit));
         Assert.StartsWith("Not checked: ", PlanText.Sentence(plan), StringComparison.Ordinal);
         Assert.Contains(shown, Print(plan), StringComparison.Ordinal);
         Assert.Equal("not-checked", $"{PlanJson.Create(plan)["verdict"]}");
@@ -105,11 +103,11 @@ public sealed class JudgmentTests
     [InlineData("systemd: { Service: { ExecStart: consul agent -config-file /srv/x.hcl } }", "`-config-file`")]
     [InlineData("systemd: { Service: { PrivateNetwork: yes } }", "error override-breaks-agent")]
     [InlineData("datacenters: { dc1: { load_balancers: { listeners: { servers: [rpc] } } } }", "mean `server`?")]
-    [InlineData("consul: { version: 2.1.1 }\nagent: { log_levle: debug }", "Did you mean `log_level`?")]
+    [InlineData("consul: { version: NEXT_PATCH }\nagent: { log_levle: debug }", "Did you mean `log_level`?")]
     [InlineData(OwnFile, "Move its settings to `agent`")]
     public void what_bypasses_the_rules_is_blocked(string edit, string shown)
     {
-        var text = Print(Plan(edit));
+        var text = Print(Plan(FutureRelease.Fill(edit)));
         Assert.StartsWith("Blocked", text, StringComparison.Ordinal);
         Assert.Contains(shown, text, StringComparison.Ordinal);
     }
@@ -212,7 +210,7 @@ public sealed class JudgmentTests
     public void an_older_client_rejects_a_key_whatever_the_servers_run()
     {
         var inventory = SecuredCluster.Compile(
-            "servers: { consul: { version: 2.1.1 } }",
+            FutureRelease.Fill("servers: { consul: { version: NEXT_PATCH } }"),
             "clients: { services: { web: { mcp_gateway: true } } }"
         );
         Assert.Contains(inventory.Findings, f => f is { Rule: "unknown-agent-key", Severity: Severity.Error });

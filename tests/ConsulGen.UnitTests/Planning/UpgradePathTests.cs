@@ -18,14 +18,21 @@ public sealed class UpgradePathTests
     [InlineData("1.21.4", "2.1.0", "2.0.4, 2.1.0")]
     [InlineData("1.16.3+ent", "1.19.2+ent", "1.18.22+ent, 1.19.2+ent")]
     [InlineData("1.15.4+ent", "1.19.2+ent", "1.18.22+ent, 1.19.2+ent")]
-    [InlineData("1.20.2+ent", "2.0.4+ent", "1.21.18+ent, 2.0.4+ent")]
-    [InlineData("1.21.2+ent", "2.0.4+ent", "1.21.18+ent, 2.0.4+ent")]
+    [InlineData("1.20.2+ent", "2.0.4+ent", "1.21.20+ent, 2.0.4+ent")]
+    [InlineData("1.21.2+ent", "2.0.4+ent", "1.21.20+ent, 2.0.4+ent")]
     [InlineData("1.21.7+ent", "2.0.4+ent", "2.0.4+ent")]
     [InlineData("1.21.7+ent", "2.1.0+ent", "2.0.4+ent, 2.1.0+ent")]
-    [InlineData("1.15.4+ent", "2.1.0+ent", "1.18.22+ent, 1.21.18+ent, 2.0.4+ent, 2.1.0+ent")]
-    [InlineData("1.22.7", "2.6.0", "2.6.0")]
+    [InlineData("1.15.4+ent", "2.1.0+ent", "1.18.22+ent, 1.21.20+ent, 2.0.4+ent, 2.1.0+ent")]
+    [InlineData("1.20.2+ent.fips1402", "2.0.4+ent.fips1403", "1.21.20+ent.fips1403, 2.0.4+ent.fips1403")]
     public void the_hops_are_the_documented_ones(string from, string to, string hops) =>
         Assert.Equal(hops, string.Join(", ", UpgradePath.FindHops(Version(from), Version(to)).Select(h => h.To)));
+
+    [Fact]
+    public void steps_beyond_the_newest_release_do_not_count()
+    {
+        var far = FutureRelease.Minor with { Minor = FutureRelease.Minor.Minor + 4 };
+        Assert.Single(UpgradePath.FindHops(ConsulVersion.Newest, far));
+    }
 
     [Theory]
     [InlineData("1.1.0")]

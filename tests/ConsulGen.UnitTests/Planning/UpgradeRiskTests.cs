@@ -161,6 +161,46 @@ public sealed class UpgradeRiskTests
                 .Risks.Any(d => d.Message.Contains("close their established connections", StringComparison.Ordinal))
         );
 
+    [Theory]
+    [InlineData("2.0.0", "2.0.1", "x-forwarded-client-cert", Severity.Info)]
+    [InlineData("2.0.2", "2.0.3", "512 KiB", Severity.Info)]
+    [InlineData("2.0.3", "2.0.4", "raw JSON for Envoy.", Severity.Warning)]
+    public void patches_of_2_0_have_notes(string old, string next, string text, Severity severity)
+    {
+        // Somebody else creates the tokens, so lint can't tell their rights.
+        const string keys = """
+            acl: { issue_tokens: false }
+            services:
+              web: { port: 80, connect: { sidecar_service: { proxy: { config: { envoy_tracing_json: x } } } } }
+            """;
+        var risks = RiskPage.Plan(Inventory(old) + keys, Inventory(next) + keys).Risks;
+        Assert.Equal(severity, Assert.Single(risks, r => r.Message.Contains(text, StringComparison.Ordinal)).Severity);
+    }
+
+    [Theory]
+    [InlineData("config_entries: [{ kind: service-defaults, name: api, protocol: http }]", Severity.Info)]
+    [InlineData("", null)]
+    public void jobs_of_nomad_may_run_an_envoy_that_gets_too_old(string entries, Severity? expected)
+    {
+        var keys = $"apps: {{ nomad-client: {{}} }}\n{entries}";
+        var risks = RiskPage.Plan(Inventory("1.21.4") + keys, Inventory("1.22.7") + keys).Risks;
+        Assert.Equal(expected, risks.SingleOrDefault(risk => risk.Rule == "envoy-too-old")?.Severity);
+    }
+
+    [Fact]
+    public void the_upgrade_to_2_1_names_the_gate_for_the_routers_behind_a_gateway()
+    {
+        const string keys = """
+            config_entries:
+              - { kind: proxy-defaults, name: global, config: { protocol: http } }
+              - { kind: api-gateway, name: in, listeners: [{ name: a, port: 81, protocol: http }] }
+              - { kind: http-route, name: r, parents: [{ name: in }], rules: [{ services: [{ name: web }] }] }
+              - { kind: service-router, name: web, routes: [{ destination: { service: other } }] }
+            """;
+        var risk = Only("upgrade-to-bad-release", Inventory("2.0.4") + keys, Inventory("2.1.1") + keys);
+        Assert.Contains("`api-gateway-upstream-routing`", risk.Message, StringComparison.Ordinal);
+    }
+
     [Fact]
     public void only_a_vulnerability_that_the_upgrade_adds_is_a_risk()
     {

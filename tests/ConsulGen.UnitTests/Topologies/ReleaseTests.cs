@@ -20,7 +20,6 @@ public class ReleaseTests
     [InlineData("1.21.19+ent", true)]
     [InlineData("1.21.99+ent", false)]
     [InlineData("1.22.7", true)]
-    [InlineData("3.0.0", true)]
     public void a_release_exists_or_not(string version, bool exists) =>
         Assert.Equal(exists, ReleaseLine.CanExist(Version(version)));
 
@@ -29,8 +28,9 @@ public class ReleaseTests
     {
         var newest = ConsulVersion.Newest;
         Assert.Equal((newest.Major, newest.Minor), (ReleaseLine.All[^1].Major, ReleaseLine.All[^1].Minor));
-        Assert.True(ReleaseLine.CanExist(newest with { Patch = newest.Patch + 1 }));
-        Assert.True(ReleaseLine.CanExist(newest with { Minor = newest.Minor + 1, Patch = 0 }));
+        Assert.True(ReleaseLine.CanExist(FutureRelease.Patch));
+        Assert.True(ReleaseLine.CanExist(FutureRelease.Minor));
+        Assert.True(ReleaseLine.CanExist(new ConsulVersion(newest.Major + 1, 0, 0)));
         Assert.False(ReleaseLine.CanExist(newest with { Minor = newest.Minor + 8, Patch = 0 }));
     }
 
@@ -62,18 +62,18 @@ public class ReleaseTests
         Assert.Equal(nearest, ReleaseLine.NearestTo(Version(version)).ToString());
 
     [Theory]
-    [InlineData("1.15.11", "Upgrade to Consul 1.17.4, then 1.19.2, then 1.21.5, then 2.0.4, then 2.1.0.")]
-    [InlineData("2.0.4", "Upgrade to Consul 2.1.0.")]
-    [InlineData("1.15.11+ent", "Upgrade to Consul 1.18.22+ent, then 1.21.18+ent.")]
+    [InlineData("1.15.11", "Upgrade to Consul 1.17.4, then 1.19.2, then 1.21.5, then 2.0.4, then 2.1.1.")]
+    [InlineData("2.0.4", "Upgrade to Consul 2.1.1.")]
+    [InlineData("1.15.11+ent", "Upgrade to Consul 1.18.22+ent, then 1.21.20+ent.")]
     [InlineData("1.22.12+ent", "Upgrade to Consul 2.0.4+ent.")]
     [InlineData("1.21.18+ent", null)]
     [InlineData("2.0.4+ent", null)]
     [InlineData("2.1.0", null)]
-    [InlineData("2.2.0", null)]
+    [InlineData("NEXT_MINOR", null)]
     [InlineData("1.20.99", null)]
     public void support_depends_on_the_line_and_the_edition(string version, string? help)
     {
-        var inventory = $"consul: {{ version: {version} }}\n"
+        var inventory = $"consul: {{ version: {FutureRelease.Fill(version)} }}\n"
             + "datacenters: { dc1: { servers: { hosts: { s: { address: 10.0.0.1 } } } } }";
 
         var finding = Inputs.CompileWithAge(inventory).Findings.SingleOrDefault(f => f.Rule == "unmaintained-release");
@@ -84,6 +84,40 @@ public class ReleaseTests
     [Fact]
     public void init_writes_a_supported_release() =>
         Assert.True(ReleaseLine.Find(ConsulVersion.Recommended)?.IsSupported(isEnterprise: false));
+
+    [Fact]
+    public void the_newest_release_is_the_last_one_of_the_table() =>
+        Assert.Equal(ConsulVersion.Newest, ReleaseLine.All[^1].LastRelease(null));
+
+    [Theory]
+    [InlineData("2.0.4+ent.fips1402", "Write `2.0.4+ent.fips1403`.")]
+    [InlineData("2.0.3+ent.fips1403", "Write `2.0.3+ent.fips1402`.")]
+    [InlineData("2.0.4+ent.fips1403", null)]
+    [InlineData("1.20.13+ent.fips1402", null)]
+    public void a_fips_build_has_the_name_of_its_release(string version, string? help)
+    {
+        var inventory = $"consul: {{ version: {version} }}\n"
+            + "datacenters: { dc1: { servers: { hosts: { s: { address: 10.0.0.1 } } } } }";
+        Assert.Equal(help, Inputs.Findings(inventory).SingleOrDefault(f => f.Rule == "unknown-release")?.Help);
+    }
+
+    /// <summary>People copy these. Only the examples that say that their Consul is old may differ.</summary>
+    [Fact]
+    public void the_guides_and_examples_have_the_recommended_release()
+    {
+        string[] directories = ["docs", "inventories", "src/ConsulGen.Cli/Examples"];
+        var behind =
+            from path in directories
+                .SelectMany(name => Directory.GetFiles(Repository.PathOf(name), "*", SearchOption.AllDirectories))
+                .Append(Repository.PathOf("README.md"))
+            let text = File.ReadAllText(path)
+            from match in Regex.Matches(text, @"(?<!\w)version: (?<version>\d+\.\d+\.\d+)(?=[\s,])")
+            let version = match.Groups["version"].Value
+            where version != $"{ConsulVersion.Recommended}"
+            where !text.Contains($"Consul {version} is old", StringComparison.Ordinal)
+            select $"{path}: {version}";
+        Assert.Empty(behind);
+    }
 
     private static IEnumerable<Feature> Features =>
         typeof(Feature)

@@ -23,7 +23,7 @@ internal sealed class AclOff() : DatacenterRule(isForProduction: true)
             if (AnonymousAccess.FromAgent(agent, datacenter) is { ControlsAgent: true } access)
                 report(
                     agent.SpanOf(agent.Acl.DefaultPolicy),
-                    "`default_policy` allows requests without a token. Anyone who can reach the API can "
+                    $"`default_policy` allows requests without a token. Anyone who can reach the API can "
                         + $"{access.Describe()}.",
                     "Set `acl: { default_policy: deny }` when all clients have tokens."
                 );
@@ -33,7 +33,7 @@ internal sealed class AclOff() : DatacenterRule(isForProduction: true)
             if (policy is ScalarValue { Text: "allow" })
                 report(
                     agent.SpanOf(policy),
-                    "`down_policy` allows each request whose token the agent can't look up. During an outage, any "
+                    $"`down_policy` allows each request whose token the agent can't look up. During an outage, any "
                         + $"made-up token can {new AnonymousAccess(true, ChangesData: agent.IsServer).Describe()}.",
                     "Remove `down_policy`. Agents then keep using the tokens that they have cached."
                 );

@@ -14,4 +14,6 @@ datacenters:
       hosts:
         d: { address: 10.0.0.2, port_offset: 1 }
 lint:
-  ignore: { https-without-certificate: "the certificate is not what this case is about" }
+  ignore:
+    https-without-certificate: the certificate is not what this case is about
+    machine-holds-quorum: the case is about one machine

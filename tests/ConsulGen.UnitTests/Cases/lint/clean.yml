@@ -17,3 +17,4 @@ datacenters:
       hosts:
         lb: { address: 10.0.0.1, port_offset: 30000 }
 acl: true
+lint: { ignore: { machine-holds-quorum: the case is about one machine } }

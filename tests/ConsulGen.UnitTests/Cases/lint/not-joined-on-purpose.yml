@@ -7,4 +7,4 @@ datacenters:
       agent: { client_addr: "${address}", data_dir: "/opt/${node_name}", ports: { serf_wan: -1 } }
       hosts: { "a[1:3]": { address: "127.0.0.[1:3]" } }
   dc2: { servers: { hosts: { "b[1:3]": { address: "10.1.0.[1:3]", agent: { client_addr: "{{ GetPrivateIP }}" } } } } }
-lint: { ignore: { api-without-acl: not what this case is about } }
+lint: { ignore: { api-without-acl: not what this case is about, machine-holds-quorum: neither } }
