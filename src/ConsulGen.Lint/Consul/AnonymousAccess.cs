@@ -18,7 +18,8 @@ internal readonly record struct AnonymousAccess(bool ControlsAgent, bool Changes
 
     public static AnonymousAccess FromAgent(Agent agent, Datacenter datacenter)
     {
-        var changesData = datacenter.Servers.Any(s => !s.Acl.DeniesByDefault && (ReferenceEquals(s, agent) || ShowsPolicy(s)));
+        var knownServers = datacenter.Servers.Where(server => ReferenceEquals(server, agent) || ShowsPolicy(server));
+        var changesData = knownServers.Any(server => !server.Acl.DeniesByDefault);
         // With auto_config, and before 1.4.0, a client gets the default policy from the servers.
         var followsServers =
             agent.Automatic.RequestsConfiguration

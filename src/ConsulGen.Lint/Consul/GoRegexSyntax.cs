@@ -37,7 +37,7 @@ internal static partial class GoRegexSyntax
             var isRepeat = groups["repeat"].Success;
             if (depth < 0 || HasReversedRange(groups) || (isRepeat && !(canRepeat && HasValidCounts(groups))))
                 return false;
-            if (!groups["flags"].Success)
+            if (!groups["empty"].Success)
                 canRepeat = !isRepeat && !groups["open"].Success && token.Value != "|";
         }
 
@@ -56,7 +56,7 @@ internal static partial class GoRegexSyntax
     }
 
     [GeneratedRegex(
-        $@"\G(?:(?<flags>\(\?{Flags}\))|(?<open>\((?:\?(?:P?<[A-Za-z0-9_]+>|{Flags}:)|(?!\?)))"
+        $@"\G(?:(?<empty>\(\?{Flags}\)|\\Q\\E)|(?<open>\((?:\?(?:P?<[A-Za-z0-9_]+>|{Flags}:)|(?!\?)))"
             + @"|(?<repeat>(?:[*+?]|\{(?<count>0|[1-9][0-9]*)(?:,(?<count>0|[1-9][0-9]*)?)?\})\??)"
             + $@"|{Class}|{NamedClass}|{Escape}|\\[AbBz]|\\Q.*?(?:\\E|\z)|[^\\(\[])",
         RegexOptions.Singleline

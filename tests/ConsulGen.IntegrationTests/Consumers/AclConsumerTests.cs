@@ -16,13 +16,14 @@ public sealed class AclConsumerTests
         foreach (var rows in AccessCase.All.GroupBy(row => row.Servers))
         {
             using var agents = new LoopbackAgents(version);
-            var root = $$"""acl { tokens { initial_management = "{{LoopbackAgents.Root}}" } }""";
-            agents.Start("server", $"{Server}{root}\n{WriteAcl(rows.Key + " token")}");
+            var acl = AccessCase.CreateAcl(rows.Key + " token", LoopbackAgents.Root);
+            acl["tokens"]!["initial_management"] = LoopbackAgents.Root;
+            agents.Start("server", Server + ToHcl(acl));
             agents.Call("server", "kv/key", "1");
             var join = $"retry_join = [\"{agents.AddressOf("server")}\"]\nnode_meta {{ synced = \"yes\" }}\n";
             var clients = rows.Select((row, i) => (Name: $"client{i}", Row: row)).ToList();
             foreach (var (name, row) in clients)
-                agents.Start(name, join + WriteAcl(row.Client));
+                agents.Start(name, join + ToHcl(AccessCase.CreateAcl(row.Client, LoopbackAgents.Root)));
 
             foreach (var (name, row) in clients)
                 Assert.Equal(row, Observe(agents, name, row));
@@ -43,11 +44,7 @@ public sealed class AclConsumerTests
         Assert.Equal(expected.Select(c => $"{(c[0] == "error" ? "rejected" : c[1])}: {c[2]}"), actual.ToList());
     }
 
-    private static string WriteAcl(string cell)
-    {
-        var acl = AccessCase.CreateAcl(cell, LoopbackAgents.Root);
-        return $"acl {acl.ToJsonString().Replace(':', '=')}\n";
-    }
+    private static string ToHcl(JsonObject acl) => $"acl {acl.ToJsonString().Replace(':', '=')}\n";
 
     private static AccessCase Observe(LoopbackAgents agents, string client, AccessCase row)
     {
@@ -110,8 +107,8 @@ public sealed class AclConsumerTests
 
     private static string SignJwt(RSA key)
     {
-        var expiry = DateTimeOffset.UtcNow.AddHours(1).ToUnixTimeSeconds();
-        var claims = $$"""{"team":"shop","job":"shop-build","groups":["ops"],"exp":{{expiry}}}""";
+        var now = DateTimeOffset.UtcNow.ToUnixTimeSeconds();
+        var claims = $$"""{"team":"shop","job":"shop-build","groups":["ops"],"nbf":{{now}},"exp":{{now + 600}}}""";
         var signed = $"{Encode("""{"alg":"RS256"}""")}.{Encode(claims)}";
         var bytes = Encoding.UTF8.GetBytes(signed);
         var signature = key.SignData(bytes, HashAlgorithmName.SHA256, RSASignaturePadding.Pkcs1);

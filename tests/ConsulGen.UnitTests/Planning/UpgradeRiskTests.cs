@@ -178,6 +178,20 @@ public sealed class UpgradeRiskTests
     }
 
     [Theory]
+    [InlineData("true", Verdict.Blocked)]
+    [InlineData("{ grant_mesh_write: true }", Verdict.Safe)]
+    public void the_upgrade_to_2_0_4_is_safe_if_it_grants_mesh_write(string acl, Verdict expected)
+    {
+        const string keys = """
+            envoy: true
+            services:
+              web: { port: 80, connect: { sidecar_service: { proxy: { config: { envoy_tracing_json: x } } } } }
+            """;
+        var plan = RiskPage.Plan($"{Inventory("2.0.3")}acl: true\n{keys}", $"{Inventory("2.0.4")}acl: {acl}\n{keys}");
+        Assert.Equal(expected, plan.Verdict);
+    }
+
+    [Theory]
     [InlineData("config_entries: [{ kind: service-defaults, name: api, protocol: http }]", Severity.Info)]
     [InlineData("", null)]
     public void jobs_of_nomad_may_run_an_envoy_that_gets_too_old(string entries, Severity? expected)

@@ -23,7 +23,7 @@ internal sealed class ApiWithoutAcl : LintRule
             {
                 { ChangesData: false } => (
                     "the agent's own settings",
-                    "Set `acl.enabled: true` and `acl.default_policy: deny` on this agent too."
+                    "Set `acl.enabled: true` and `acl.default_policy: deny` on the agent too."
                 ),
                 { ControlsAgent: false } => (
                     "the servers' settings",

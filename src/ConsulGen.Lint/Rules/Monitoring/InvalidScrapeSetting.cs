@@ -98,7 +98,8 @@ internal sealed class InvalidScrapeSetting() : LintRule(isConfigurable: false)
         foreach (var entry in rule.Entries.Where(entry => forbidden.Contains(entry.Key)))
             report(entry.KeySpan, $"{Rejected}the action `{action}` takes no `{entry.Key}`.", "Remove it.");
 
-        if (rule["regex"] is ScalarValue regex && !GoRegexSyntax.IsValid(regex.Text))
+        // Prometheus puts the pattern into a group.
+        if (rule["regex"] is ScalarValue regex && !GoRegexSyntax.IsValid($"(?:{regex.Text})"))
             report(
                 regex.Span,
                 Rejected + "this is not a regular expression of RE2.",

@@ -125,9 +125,9 @@ public sealed record UpgradeNote(
         new(
             Feature.EnvoyJsonNeedsMeshWrite,
             Severity.Warning,
-            a => a is { Acl.DeniesByDefault: true, GrantsMeshWrite: false } && HasEnvoyJson(a),
+            a => a.Acl.IsOn && HasTokensOfOthers(a) && HasEnvoyJson(a),
             "The new release requires `mesh:write` to register a proxy with raw JSON for Envoy.",
-            "Set `acl.grant_mesh_write: true` for hosts with such proxies, or give their tokens that right yourself."
+            "Give that right to the tokens of these proxies. It covers the whole mesh."
         ),
         new(
             Feature.EnvoyJsonNeedsMeshWrite,
@@ -312,6 +312,10 @@ public sealed record UpgradeNote(
         });
         return [.. keys.Values];
     }
+
+    /// <summary>The lint rule proxy-needs-mesh-write checks the tokens that ConsulGen creates.</summary>
+    private static bool HasTokensOfOthers(Agent agent) =>
+        !(agent.IssuesTokens ?? agent.IsManaged) || !agent.Acl.HasToken;
 
     private static bool HasEnvoyJson(Agent agent) =>
         IssueConditions.ServicesOf(agent).SelectMany(DefinitionKeys.ListEnvoyJson).Any();
