@@ -11,6 +11,8 @@ internal abstract class LintCheck(string name) : AuditCheck(name)
 
     public override string Page => _rule.Page;
 
+    public override string Title => _rule.Title;
+
     public override Severity Severity => ProfileCatalog.SeverityOf(_rule, Profile.Production)!.Value;
 
     protected List<(string Message, string Help)> Lint(Topology topology)

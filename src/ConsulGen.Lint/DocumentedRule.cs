@@ -14,7 +14,7 @@ public abstract partial class DocumentedRule(string? name = null)
     public string Name => field ??= name ?? JsonNamingPolicy.KebabCaseLower.ConvertName(GetType().Name);
 
     /// <summary>The text that <c>explain</c> prints, in Markdown.</summary>
-    public virtual string Page => Resources.Text($"rules/{Name}.md", GetType().Assembly);
+    public virtual string Page => PageFile;
 
     /// <summary>The default severity. For a risk or a check, the highest one that it reports.</summary>
     public virtual Severity Severity => Heading.Severity;
@@ -22,8 +22,10 @@ public abstract partial class DocumentedRule(string? name = null)
     /// <summary>One short sentence without a period, for <c>consulgen explain</c>.</summary>
     public virtual string Title => Heading.Title;
 
+    private string PageFile => Resources.Text($"rules/{Name}.md", GetType().Assembly);
+
     // Threads share each rule, so this must be immutable. A Match isn't, because it creates its groups on first use.
-    private PageHeading Heading => field ??= ParseHeading(Page);
+    private PageHeading Heading => field ??= ParseHeading(PageFile);
 
     private static PageHeading ParseHeading(string page)
     {

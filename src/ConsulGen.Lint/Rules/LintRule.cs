@@ -106,6 +106,26 @@ public class RuleDescriptor(string? name = null) : DocumentedRule(name)
 
     /// <summary>Whether it needs several inventories. To ignore it is then never an unused suppression.</summary>
     public bool ComparesInventories { get; init; }
+
+    /// <summary>The page's file, and a last section that says whether and how you can ignore the rule.</summary>
+    public override string Page => $"{base.Page}\n## Options\n\n{DescribeOptions()}\n";
+
+    private string DescribeOptions()
+    {
+        if (!IsConfigurable)
+            return "None. You have to fix this error before you can build.";
+        var otherSeverity = Severity == Severity.Warning ? "error" : "warning";
+        return $$"""
+            Ignore the rule and give a reason, or change its severity:
+
+            ```yaml
+            lint:
+              ignore: { {{Name}}: "your reason" }
+              # or
+              severity: { {{Name}}: {{otherSeverity}} }
+            ```
+            """;
+    }
 }
 
 /// <summary>

@@ -6,8 +6,6 @@ namespace ConsulGen.Tests.Linting;
 /// </summary>
 public sealed class RulePageTests
 {
-    private const string NotConfigurable = "None. You have to fix this error before you can build.";
-
     private static readonly bool Accepts = Environment.GetEnvironmentVariable("CONSULGEN_ACCEPT") == "1";
 
     public static TheoryData<string> Rules => [.. RuleCatalog.All.Keys];
@@ -19,26 +17,37 @@ public sealed class RulePageTests
     {
         var (page, descriptor) = (RulePage.Of(rule), RuleCatalog.All[rule]);
 
-        Assert.Equal(
-            ["# " + rule, "## What it checks", "## Why it matters", "## Bad", "## Reported", "## Good", "## Options"],
-            page.Headings
-        );
+        string[] headings = ["# " + rule, "## What it checks", "## Why it matters", "## Bad", "## Reported", "## Good"];
+        Assert.Equal(page.Headings.Contains("## Notes") ? [.. headings, "## Notes"] : headings, page.Headings);
         Assert.Matches(@"\A(error|warning|info), since [0-9]+\.[0-9]+\.[0-9]+\. .+\.\z", page.Lines[2]);
         Assert.Equal(descriptor is not LintRule, RulePage.Paths[rule].Split('/').Contains("Inventory"));
         Assert.EndsWith("\n", page.Text, StringComparison.Ordinal);
         Assert.DoesNotContain("\n\n\n", page.Text, StringComparison.Ordinal);
         Assert.DoesNotMatch(@"[\t\r]|[ ]\n|\n\n\z", page.Text);
-        Assert.All(["What it checks", "Why it matters", "Options"], heading =>
-            Assert.NotEqual("", page.Section(heading).Trim())
-        );
-        var options = page.Section("Options");
-        if (descriptor.IsConfigurable)
-            Assert.Contains($"  ignore: {{ {rule}: \"", options, StringComparison.Ordinal);
-        else
-            Assert.Contains(NotConfigurable, options, StringComparison.Ordinal);
+        Assert.All(["What it checks", "Why it matters"], heading => Assert.NotEqual("", page.Section(heading).Trim()));
+        Assert.Equal(descriptor.IsForProduction, page.Text.Contains("\nOff by default. ", StringComparison.Ordinal));
         if (!Accepts)
-            Assert.Equal(page.Text, RuleCatalog.Page(rule));
+            Assert.StartsWith(page.Text + "\n## Options\n", RuleCatalog.Page(rule), StringComparison.Ordinal);
     }
+
+    [Fact]
+    public void explain_shows_options_that_work()
+    {
+        const string Rule = "even-server-count";
+        var page = RulePage.Of(Rule);
+        var options = Tool.Run("explain", Rule).Out.Split("```yaml\nlint:\n")[^1].Split('\n');
+
+        Assert.Empty(Inputs.Findings($"{page.Bad}lint:\n{options[0]}"));
+        Assert.Equal(Severity.Warning, Assert.Single(Inputs.Findings($"{page.Bad}lint:\n{options[2]}")).Severity);
+    }
+
+    [Fact]
+    public void explain_says_that_a_rule_has_no_options() =>
+        Assert.EndsWith(
+            "## Options\n\nNone. You have to fix this error before you can build.\n",
+            Tool.Run("explain", "unknown-key").Out,
+            StringComparison.Ordinal
+        );
 
     [Theory]
     [MemberData(nameof(Rules))]
