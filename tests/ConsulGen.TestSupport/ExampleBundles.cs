@@ -1,15 +1,22 @@
 namespace ConsulGen.Tests.Support;
 
-/// <summary>The bundles of all inventories in <c>inventories/</c>. <c>output/</c> has only some of them.</summary>
+/// <summary>
+/// The bundles that real programs load: those of <c>inventories/</c>, and of the case without defaults. <c>output/</c>
+/// has only some of them.
+/// </summary>
 internal static class ExampleBundles
 {
+    private const string NoDefaults = "no-defaults";
+
     private static readonly Lazy<string> Root = new(() =>
     {
         var directory = Path.Join(AppContext.BaseDirectory, "examples");
-        foreach (var name in Repository.Inventories)
+        foreach (var name in Names)
             new BundleWriter(directory).Write(Inputs.Built(Compile(name), vendor: true), force: true);
         return directory;
     });
+
+    public static IEnumerable<string> Names => Repository.Inventories.Append(NoDefaults);
 
     public static Bundle Build(string name) => Inputs.Built(Compile(name));
 
@@ -17,9 +24,12 @@ internal static class ExampleBundles
     /// <param name="path">Begins with the name of a bundle, such as <c>mesh/hosts</c>.</param>
     public static string PathOf(string path = "") => Path.Join(Root.Value, path);
 
-    private static Compilation Compile(string name)
+    public static Compilation Compile(string name)
     {
-        var yaml = File.ReadAllText(Repository.PathOf($"inventories/{name}.yml"));
+        var yaml =
+            name == NoDefaults
+                ? Cases.Inventory("emit", name)
+                : File.ReadAllText(Repository.PathOf($"inventories/{name}.yml"));
         var input = InventoryFiles.FromText($"{name}.yml", yaml) with { ParentName = "inventories" };
         return InventoryCompiler.Compile(input);
     }

@@ -7,7 +7,7 @@ internal static class Inputs
 {
     private static readonly ConcurrentDictionary<string, ImmutableArray<Finding>> Linted = new(StringComparer.Ordinal);
 
-    /// <summary>For the pages of rules.</summary>
+    /// <summary>For the pages of rules, and for cases.</summary>
     private static readonly SourceText[] ExampleFiles =
     [
         new("with-crlf.ini", "currency=EUR\r\n"),
@@ -15,6 +15,17 @@ internal static class Inputs
         new("broken.yml", "limit: 6\n  color: red\n"),
         new("shop.yml", "limit: 6\ncolor: red\n"),
         new("base.yml", "consul: { version: 1.21.4 }\n"),
+        new(
+            "alerts.liquid",
+            """
+            groups:
+              - name: without-rules
+              - name: "{{ cluster }}"
+                rules:
+                  - { record: "agents:up", expr: "sum(up)" }
+                  - { alert: NoAgent, expr: "agents:up == 0" }
+            """
+        ),
         new(
             "hosts.json",
             """

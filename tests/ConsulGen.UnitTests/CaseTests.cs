@@ -90,6 +90,53 @@ public class CaseTests
         static bool Matches(string pattern, string path) => FileSystemName.MatchesSimpleExpression(pattern, path);
     }
 
+    /// <summary>A snapshot of these cases would have hundreds of lines for two numbers.</summary>
+    [Theory]
+    [InlineData(112, 512, 512)]
+    [InlineData(113, 512, 4096)]
+    [InlineData(224, 512, 4096)]
+    [InlineData(225, 4096, 4096)]
+    public void build_writes_larger_nginx_zones_for_many_backends(int clients, int tcpKilobytes, int udpKilobytes)
+    {
+        var bundle = Inputs.Build(
+            $$"""
+            agent: { client_addr: 0.0.0.0 }
+            datacenters:
+              dc1:
+                servers: { hosts: { s1: { address: 10.0.0.1 } } }
+                clients: { hosts: { "c[1:{{clients}}]": { address: "10.0.1.[1:{{clients}}]" } } }
+                load_balancers: { listeners: { clients: [dns] }, hosts: { lb1: { address: 10.0.2.1 } } }
+            """
+        );
+
+        var lines = bundle.Text("hosts/dc1/lb1/rootfs/etc/nginx/stream.d/consul.conf").Split('\n');
+
+        Assert.Equal(
+            [$"  zone consul_clients_dns {tcpKilobytes}k;", $"  zone consul_clients_dns_udp {udpKilobytes}k;"],
+            lines.Where(line => line.StartsWith("  zone ", StringComparison.Ordinal))
+        );
+    }
+
+    /// <summary>A new branch of a template needs a case. Text that another branch has too can hide one.</summary>
+    [Fact]
+    public void each_text_of_a_template_is_in_a_snapshot()
+    {
+        // Other tests are still writing the snapshots then.
+        if (Repository.Accepts)
+            return;
+        var files = Directory
+            .GetFiles(Path.Join(Cases.DirectoryPath, "emit"), "*.verified.txt")
+            .Concat(Directory.GetFiles(Repository.PathOf("output"), "*", SearchOption.AllDirectories));
+        var snapshots = string.Join('\n', files.SelectMany(File.ReadLines).Distinct());
+
+        Assert.Empty(
+            from name in TemplateSet.Names
+            from text in Regex.Split(TemplateSet.BuiltInText(name), @"\{%.*?%\}|\{\{.*?\}\}|\n")
+            where !snapshots.Contains(text.Trim(), StringComparison.Ordinal)
+            select $"{name}: {text}"
+        );
+    }
+
     [Theory]
     [MemberData(nameof(DiagramCases))]
     public Task the_diagram_shows_this(string name)

@@ -118,7 +118,13 @@ public static class BundleBuilder
     {
         ImmutableArray<LoadBalancer> balancers = [.. topology.Managed.MachineOf(balancer).LoadBalancers];
         var templates = topology.TemplatesFor(balancers[0]);
-        var files = EmitterCatalog.LoadBalancers.SelectMany(e => e.Emit(balancers, templates)).ToList();
+        var files = new List<HostFile>();
+        foreach (var group in balancers.GroupBy(member => member.Kind))
+        {
+            var proxy = EmitterCatalog.LoadBalancers.Single(emitter => emitter.Software == group.Key);
+            files.AddRange(proxy.Emit([.. group], templates));
+        }
+
         foreach (var member in balancers.Remove(balancer).Prepend(balancer))
             files.AddRange(emitters.SelectMany(emitter => emitter.Emit(member, topology)));
         return [.. files.DistinctBy(file => file.Path, StringComparer.OrdinalIgnoreCase)];

@@ -15,7 +15,9 @@ internal interface IAgentEmitter
 /// </summary>
 internal interface ILoadBalancerEmitter
 {
-    /// <param name="balancers">All load balancers on one machine that this bundle configures, at least one.</param>
+    BalancerSoftware Software { get; }
+
+    /// <param name="balancers">The managed load balancers on one machine that run this software, at least one.</param>
     IEnumerable<HostFile> Emit(ImmutableArray<LoadBalancer> balancers, TemplateSet templates);
 }
 

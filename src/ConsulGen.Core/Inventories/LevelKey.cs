@@ -101,8 +101,8 @@ public enum HostKinds
     SystemdAgents = 1,
     SupervisorAgents = 2,
     Nginx = 4,
-    Haproxy = 8,
+    OtherLoadBalancers = 8,
     WithFirewall = 16,
     Agents = SystemdAgents | SupervisorAgents,
-    LoadBalancers = Nginx | Haproxy,
+    LoadBalancers = Nginx | OtherLoadBalancers,
 }

@@ -82,7 +82,7 @@ public static class UnusedSettings
     private static HostKinds KindOf(HostEntry host)
     {
         if (host.Role == Role.LoadBalancer)
-            return Nearest(host.Level, l => l["software"])?.Text == "haproxy" ? HostKinds.Haproxy : HostKinds.Nginx;
+            return BalancerSoftware.Parse(Nearest(host.Level, l => l["software"])?.Text).HostKind;
         return Nearest(host.Level, l => l.Map("consul")["service_manager"]) switch
         {
             { Text: "supervisor" } => HostKinds.SupervisorAgents,

@@ -5,7 +5,7 @@ using ConsulGen.Core.Text;
 
 namespace ConsulGen.Core.Topologies;
 
-/// <summary>An nginx or haproxy in front of a datacenter's agents.</summary>
+/// <summary>A proxy in front of a datacenter's agents.</summary>
 public sealed record LoadBalancer(string Name, string Datacenter, string Address, SourceSpan Span)
     : Host(Name, Datacenter, Address, Span)
 {
@@ -14,15 +14,13 @@ public sealed record LoadBalancer(string Name, string Datacenter, string Address
     /// <summary>The ports that it forwards, in the order of Consul's ports, servers before clients.</summary>
     public ImmutableArray<Listener> Listeners { get; init; } = [];
 
-    /// <summary>Additional nginx directives. Empty for haproxy.</summary>
+    /// <summary>Additional nginx directives. Empty for other software.</summary>
     public MapValue Nginx => Settings.Map("nginx");
 
     public required BalancerSoftware Kind { get; init; }
 
-    public bool IsHaproxy => Kind == BalancerSoftware.Haproxy;
-
-    /// <summary>The name of the program, its package and its unit.</summary>
-    public string Software => Kind.ToWord();
+    /// <inheritdoc cref="BalancerSoftware.Name"/>
+    public string Software => Kind.Name;
 
     /// <summary>The IP address that it shares with other load balancers. Null if there is none.</summary>
     public ScalarValue? Vip { get; init; }
@@ -33,8 +31,8 @@ public sealed record LoadBalancer(string Name, string Datacenter, string Address
     /// <summary>All addresses at which it listens.</summary>
     public ImmutableArray<string> Addresses => Vip is null ? [Address] : [Address, Vip.Text];
 
-    /// <summary>Whether it accepts UDP too. haproxy can't forward UDP.</summary>
-    public bool AnswersUdp(Listener listener) => listener.Name.Name == "dns" && !IsHaproxy;
+    /// <summary>Whether it accepts UDP too.</summary>
+    public bool AnswersUdp(Listener listener) => listener.Name.Name == "dns" && Kind.ForwardsUdp;
 
     /// <summary>
     /// Whether ConsulGen sends all connections of a caller to one agent, because only that agent knows the services
@@ -51,13 +49,6 @@ public sealed record LoadBalancer(string Name, string Datacenter, string Address
             NginxDirectives.IsBalancing(directive.Key)
             && directive.Value is not (ScalarValue { Kind: ScalarKind.Null } or ScalarValue { Text: "false" });
     }
-}
-
-/// <summary>The values of <c>software</c>.</summary>
-public enum BalancerSoftware
-{
-    Nginx,
-    Haproxy,
 }
 
 /// <summary>A port of a load balancer, with the agents to which it forwards connections.</summary>

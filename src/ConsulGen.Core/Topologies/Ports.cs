@@ -83,11 +83,11 @@ public sealed class Ports
     }
 
     /// <summary>
-    /// The agent's <c>ports</c> block: the ports in the inventory with their offset. If a port set or an offset
-    /// applies, all ports that the release opens.
+    /// The <c>ports</c> block of an agent with a port set or an offset: the ports in the inventory, and all others that
+    /// the release opens, each with the offset.
     /// </summary>
     /// <param name="ranges">Default port ranges that also need the offset.</param>
-    public MapValue Config(
+    public static MapValue Config(
         bool server,
         ConsulVersion version,
         MapValue declared,
@@ -96,15 +96,12 @@ public sealed class Ports
         IEnumerable<(string Key, int Port)> ranges
     )
     {
-        var config = Merge.Maps(declared, set);
-        if (!AreMoved)
-            return config;
         var defaults = PortName
             .All.Select(p => (Key: p.Name, Port: p.DefaultFor(server, version)))
             .Where(p => p.Port > 0)
             .Concat(ranges)
             .Select(p => (p.Key, (Value)ScalarValue.From(p.Port)));
-        config = Merge.Maps(MapValue.Derived(defaults), config);
+        var config = Merge.Maps(MapValue.Derived(defaults), Merge.Maps(declared, set));
         return offset == 0 ? config : config.Select(e => Moved(e.Value, offset));
     }
 

@@ -8,14 +8,15 @@ public class BackupConsumerTests
 {
     private const string Script = "/usr/local/sbin/consul-backup";
 
-    public static TheoryData<string> Servers => BundleHost.With(f => f.EndsWith("-backup", StringComparison.Ordinal));
+    public static TheoryData<string> Servers => BundleHost.With(IsScript);
 
     [ConditionalTheory("shellcheck")]
     [MemberData(nameof(Servers))]
     public void scripts_pass_shellcheck(string key)
     {
         using var directory = new ScratchDirectory();
-        var ran = Run.Program("shellcheck", [directory.Write("backup", BundleHost.Of(key).Read(Script))]);
+        var host = BundleHost.Of(key);
+        var ran = Run.Program("shellcheck", [directory.Write("backup", host.Read(host.Files.Single(IsScript)))]);
         Assert.True(ran.ExitCode == 0, ran.Out);
     }
 
@@ -201,6 +202,8 @@ public class BackupConsumerTests
     }
 
     /// <summary>Its directory depends on where Consul is.</summary>
+    private static bool IsScript(string path) => path.EndsWith("-backup", StringComparison.Ordinal);
+
     private static string ReadScript(Bundle bundle) =>
         bundle.Files.Single(file => file.Path.EndsWith("/consul-backup", StringComparison.Ordinal)).Text;
 

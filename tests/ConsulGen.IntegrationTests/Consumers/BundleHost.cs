@@ -9,11 +9,8 @@ internal sealed partial record BundleHost(string Bundle, string Datacenter, stri
 {
     private static readonly Lazy<FrozenDictionary<string, Agent>> AgentsByKey = new(() =>
         (
-            from inventory in Repository.Inventories
-            let path = $"inventories/{inventory}.yml"
-            let topology = Inputs
-                .CompileFiles([new SourceText(path, File.ReadAllText(Repository.PathOf(path)))], inventory)
-                .Topology
+            from inventory in ExampleBundles.Names
+            let topology = ExampleBundles.Compile(inventory).Topology
             from agent in topology?.Agents ?? []
             select ($"{topology.Name}/{agent.Datacenter}/{agent.Name}", agent)
         ).ToFrozenDictionary(a => a.Item1, a => a.agent, StringComparer.Ordinal)
@@ -48,7 +45,7 @@ internal sealed partial record BundleHost(string Bundle, string Datacenter, stri
             File.SetUnixFileMode(path, (UnixFileMode)0b111_101_101);
     }
 
-    public static IReadOnlyList<string> Bundles { get; } = [.. Repository.Inventories];
+    public static IReadOnlyList<string> Bundles { get; } = [.. ExampleBundles.Names];
 
     public static IReadOnlyList<BundleHost> All { get; } =
     [

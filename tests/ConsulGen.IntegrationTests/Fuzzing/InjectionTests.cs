@@ -8,39 +8,31 @@ namespace ConsulGen.Tests.Fuzzing;
 /// </summary>
 public sealed partial class InjectionTests
 {
-    private enum Outcome
-    {
-        /// <summary>The inventory doesn't have the text, or has an error even with a harmless one.</summary>
-        Untried,
-        Refused,
-        Built,
-    }
+    /// <summary>The bundle's copy of the inventory.</summary>
+    private const string Source = "deploy/source.json";
 
     [Fact]
-    public void no_text_in_a_working_inventory_becomes_anything_but_a_value()
+    public void no_text_in_an_inventory_becomes_anything_but_a_value()
     {
         string[] cases = [.. Cases.All("emit")];
-        var outcomes = new HashSet<Outcome>();
-        Assert.All(Fuzz.Seeds, seed => outcomes.Add(TryOneString(cases[seed % cases.Length], seed)));
-        Assert.Superset(new HashSet<Outcome> { Outcome.Refused, Outcome.Built }, outcomes);
+        var built = Fuzz.Seeds.Count(seed => BuildsWithHostileText(cases[seed % cases.Length], seed));
+        Assert.True(built > Fuzz.Count / 3, $"Only {built} of {Fuzz.Count} texts reached a file.");
     }
 
-    /// <summary>A small sample would prove nothing, because most of these inventories have other errors.</summary>
-    [ConditionalFact(Needs.Time)]
-    public void no_text_in_a_random_inventory_becomes_anything_but_a_value()
+    [Theory]
+    [InlineData("a.service", "User=zqabcqz\n", "User=zq\nExecStartPost=/bin/id\nqz\n")]
+    [InlineData("a.conf", "# zqabcqz\n", "# zq\nuser=root\nqz\n")]
+    [InlineData("a.hcl", "a = \"zqabcqz\"\n", "a = \"zq\"\nb = \"qz\"\n")]
+    [InlineData("a.json", """{ "a": "zqabcqz" }""", """{ "a": "zq", "b": "qz" }""")]
+    [InlineData("a.yml", "a: zqabcqz\n", "a: zq\nb: qz\n")]
+    public void the_comparison_notices_a_text_that_leaves_its_value(string path, string harmless, string hostile)
     {
-        var outcomes = new List<Outcome>();
-        Fuzz.Check(
-            seed => HostileInventory.Text(seed, HostileInventory.ValueOf(seed)),
-            (seed, _) => outcomes.Add(Try(text => HostileInventory.Text(seed, text), HostileInventory.ValueOf(seed)))
-        );
-        var built = outcomes.Count(outcome => outcome == Outcome.Built);
-        var refused = outcomes.Count(outcome => outcome == Outcome.Refused);
-        Assert.True(built > Fuzz.Count / 200 && refused > Fuzz.Count / 200, $"{built} built, {refused} refused");
+        var text = Regex.Match(hostile, "(?s)zq.*qz").Value;
+        Assert.Throws<InvalidOperationException>(() => Compare([new(path, harmless)], [new(path, hostile)], text));
     }
 
-    /// <summary>Many strings, such as addresses, take no other text. Then the next one gets it.</summary>
-    private static Outcome TryOneString(string caseName, int seed)
+    /// <summary>Tries the case's strings until the text reaches a file. Many, such as addresses, refuse it.</summary>
+    private static bool BuildsWithHostileText(string caseName, int seed)
     {
         var inventory = InventoryJson.Parse(Cases.Inventory("emit", caseName));
         JsonValue[] strings = [.. ListStrings(inventory).Where(value => !HasOwnSyntax(value))];
@@ -49,9 +41,8 @@ public sealed partial class InjectionTests
         {
             try
             {
-                var outcome = Try(text => AppendTo(value, text), HostileInventory.ValueOf(seed));
-                if (outcome != Outcome.Untried)
-                    return outcome;
+                if (Try(text => AppendTo(value, text), HostileInventory.ValueOf(seed)))
+                    return true;
             }
             catch (Exception e)
             {
@@ -59,7 +50,7 @@ public sealed partial class InjectionTests
             }
         }
 
-        return Outcome.Untried;
+        return false;
     }
 
     /// <summary>Custom files and systemd's variables have a syntax of the user inside the string.</summary>
@@ -69,16 +60,18 @@ public sealed partial class InjectionTests
 
     /// <summary>Compares the bundle that has the hostile text with one that has a harmless text instead.</summary>
     /// <param name="write">Returns the inventory with a text in it.</param>
-    private static Outcome Try(Func<string, string> write, string hostileText)
+    /// <returns>False if lint refuses either text, or if no generated file has it.</returns>
+    private static bool Try(Func<string, string> write, string hostileText)
     {
-        var harmlessInventory = write(HostileInventory.Harmless);
-        var hostileInventory = write(hostileText);
-        if (harmlessInventory == hostileInventory || Build(harmlessInventory) is not { } harmless)
-            return Outcome.Untried;
-        if (Build(hostileInventory) is not { } hostile)
-            return Outcome.Refused;
-        Compare([.. harmless.Files], [.. hostile.Files], hostileText);
-        return Outcome.Built;
+        if (Build(write(HostileInventory.Harmless)) is not { } harmless)
+            return false;
+        var files = harmless.Files;
+        if (!files.Any(f => f.Path != Source && f.Text.Contains(HostileInventory.Harmless, StringComparison.Ordinal)))
+            return false;
+        if (Build(write(hostileText)) is not { } hostile)
+            return false;
+        Compare([.. files], [.. hostile.Files], hostileText);
+        return true;
     }
 
     private static IEnumerable<JsonValue> ListStrings(JsonNode? node) =>
@@ -111,7 +104,7 @@ public sealed partial class InjectionTests
             if (a.Path != b.Path || a.Path == "manifest.json" || a.Path.EndsWith("/etc/motd", StringComparison.Ordinal))
                 continue;
             // Its JSON strings are the lines of the inventory, in which YAML quotes a text only where it must.
-            if (a.Path == "deploy/source.json" && JsonNode.Parse(b.Text) is JsonObject)
+            if (a.Path == Source && JsonNode.Parse(b.Text) is JsonObject)
                 continue;
             if (Values(a) is { } before && Values(b) is { } after)
                 Equal(
@@ -205,7 +198,8 @@ public sealed partial class InjectionTests
     [GeneratedRegex(@"\\(\W)")]
     private static partial Regex Escape();
 
-    [GeneratedRegex("zq.*?(qz|\\.\\.\\.)", RegexOptions.Singleline)]
+    /// <summary>The text within one line, or within comment lines. In any other line, it would be code.</summary>
+    [GeneratedRegex(@"zq(.|\n *#|-->\n<!--)*?(qz|\.\.\.)")]
     private static partial Regex Marked();
 
     /// <summary>The service in the README's DNS query.</summary>

@@ -84,8 +84,17 @@ public sealed class JavaAppTests : IDisposable
     [InlineData("a.yml", "url: amqp://shop:${PASSWORD}@mq/\nshow-password: false\npassword: ENC(abcd)\n")]
     [InlineData("a.yml", "reset-password: /account/reset\naccess-token: 3600\na: 1 # password: changeme\n")]
     [InlineData("a.json", """{ "password": "@db.password@", "token": { "a": [] } }""")]
-    public void a_harmless_file_gets_no_finding(string name, string text) =>
-        Assert.DoesNotMatch("key-file|plaintext", LintKeyFile(name, text));
+    public void a_harmless_file_gets_no_finding(string name, string text)
+    {
+        _directory.Write(name, text);
+        // The finding for this file shows that lint has read the files.
+        _directory.Write("broken.json", "{");
+
+        var report = Lint($"kv: {{ config/shop/data: {{ file: {name} }}, other: {{ file: broken.json }} }}", "");
+
+        var finding = Assert.Single(Regex.Matches(report, @"(?m)^.*: \w+ (key-file|plaintext)"));
+        Assert.Contains("broken.json:", finding.Value, StringComparison.Ordinal);
+    }
 
     [Theory]
     [InlineData("a.yml", $"spring:\n  datasource:\n    password: {Password}\n", 3)]

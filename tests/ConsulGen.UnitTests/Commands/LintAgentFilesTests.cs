@@ -217,9 +217,13 @@ public sealed class LintAgentFilesTests : IDisposable
         var start = $"ExecStart=/usr/bin/consul agent -config-dir=/etc/consul.d {flags}";
         _scratch.Write("s/etc/systemd/system/consul.service", $"[Unit]\n{condition}\n[Service]\nUser=consul\n{start}");
 
-        var rules = Regex.Matches(Lint("s").Out, @"(?m)^s/\S+ \w+ ([\w-]+):").Select(m => m.Groups[1].Value);
+        var result = Lint("s");
 
-        Assert.Equal(rule, rules.SingleOrDefault());
+        // Other rules can report these files too, but this test isn't about them.
+        const string AboutUnits = "config-syntax|data-in-temporary-directory|ignored-agent-key|override-breaks-agent";
+        var rules = Regex.Matches(result.Out, $@"(?m)^s/\S+ \w+ ({AboutUnits}):").Select(m => m.Groups[1].Value);
+        Assert.Equal(rule is null ? [] : [rule], rules);
+        Assert.InRange(result.ExitCode, ExitCode.Ok, ExitCode.GateFails);
     }
 
     [Fact]

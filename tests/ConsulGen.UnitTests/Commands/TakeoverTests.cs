@@ -261,12 +261,20 @@ public sealed class TakeoverTests : IDisposable
     public void a_collected_host_gets_no_file_of_another()
     {
         _scratch.Write($"old/s1/{CollectedHost.FactsFile}", "{}");
-        _scratch.Write("old/s1/rootfs/a.hcl", "log_level = \"marker\"");
+        _scratch.Write("old/s1/rootfs/a.hcl", "node_meta { other = \"file-of-s1\" }");
+        _scratch.Write("old/c1/rootfs/b.hcl", "node_meta { own = \"file-of-c1\" }");
         _scratch.Write(
             $"old/c1/{CollectedHost.FactsFile}",
-            """{ "agents": [{ "args": ["consul", "agent", "-config-file=/../../s1/rootfs/a.hcl"] }] }"""
+            """
+            { "agents": [{ "args": ["consul", "agent", "-config-file=/b.hcl",
+              "-config-file=/../../s1/rootfs/a.hcl"] }] }
+            """
         );
-        Assert.DoesNotContain("marker", Consulgen("import", "old").Out, StringComparison.Ordinal);
+
+        var inventory = Consulgen("import", "old").Out;
+
+        Assert.Contains("file-of-c1", inventory, StringComparison.Ordinal);
+        Assert.DoesNotContain("file-of-s1", inventory, StringComparison.Ordinal);
     }
 
     [Fact]

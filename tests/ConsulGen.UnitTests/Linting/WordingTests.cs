@@ -1,5 +1,3 @@
-using ConsulGen.Tests.Rendering;
-
 namespace ConsulGen.Tests.Linting;
 
 /// <summary>Collects all texts of rules in one file, so that a change is easy to review.</summary>
@@ -8,32 +6,33 @@ public sealed partial class WordingTests
     private static IEnumerable<Finding> OnPages =>
         RuleCatalog.All.Keys.Select(r => RulePage.Of(r).Bad).SelectMany(yaml => Inputs.Findings(yaml));
 
-    private static IEnumerable<Finding> InCases =>
-        Cases
-            .All("lint")
-            .Select(c => Cases.Inventory("lint", c))
-            .Concat(Reports.CaseNames.Select(Reports.Inventory))
-            .SelectMany(yaml => Inputs.Findings(yaml));
+    /// <summary>Each finding with the path of its inventory, relative to <c>Cases</c>.</summary>
+    private static IEnumerable<(string Path, Finding Finding)> InCases =>
+        from kind in (string[])["lint", "report"]
+        from name in Cases.All(kind)
+        from finding in Inputs.Findings(Cases.Inventory(kind, name))
+        select ($"{kind}/{name}.yml", finding);
 
-    /// <summary>Messages that aren't on a rule's page.</summary>
+    /// <summary>Messages that aren't on a rule's page, each with the first case that has it.</summary>
     [Fact]
     public Task lint_has_these_other_messages()
     {
         var others = InCases
-            .Select(f => (f.Rule, f.Message, f.Help))
-            .Except(OnPages.Select(f => (f.Rule, f.Message, f.Help)))
-            .OrderBy(f => f.Rule, StringComparer.Ordinal)
-            .ThenBy(f => f.Message, StringComparer.Ordinal)
-            .ThenBy(f => f.Help, StringComparer.Ordinal);
+            .ExceptBy(OnPages.Select(TextOf), found => TextOf(found.Finding))
+            .OrderBy(found => found.Finding.Rule, StringComparer.Ordinal)
+            .ThenBy(found => found.Finding.Message, StringComparer.Ordinal)
+            .ThenBy(found => found.Finding.Help, StringComparer.Ordinal);
         var text = new StringBuilder();
-        foreach (var (rule, message, help) in others)
-            text.Line($"{rule}: {message}").Line($"  help: {help}");
+        foreach (var (path, finding) in others)
+            text.Line($"{finding.Rule}: {finding.Message}").Line($"  help: {finding.Help}").Line($"  case: {path}");
         return Snapshot.Check(text.ToString(), "messages");
+
+        static (string, string, string?) TextOf(Finding finding) => (finding.Rule, finding.Message, finding.Help);
     }
 
     [Fact]
     public void every_finding_has_a_message_and_a_help_text_of_one_line() =>
-        Assert.All(OnPages.Concat(InCases), finding =>
+        Assert.All(OnPages.Concat(InCases.Select(found => found.Finding)), finding =>
         {
             Assert.Matches(Sentence(), finding.Message);
             Assert.Matches(Sentence(), finding.Help ?? "");

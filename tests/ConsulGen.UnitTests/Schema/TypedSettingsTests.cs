@@ -9,7 +9,6 @@ public sealed class TypedSettingsTests
     [InlineData("dns_forward", typeof(DnsResolver))]
     [InlineData("firewall.tool", typeof(FirewallTool))]
     [InlineData("os_family", typeof(OsFamily))]
-    [InlineData("trait.software", typeof(BalancerSoftware))]
     public void an_enum_has_the_words_of_the_schema(string key, Type type)
     {
         var words = FindKey(key).GetProperty("enum").EnumerateArray().Select(word => word.GetString()).OfType<string>();

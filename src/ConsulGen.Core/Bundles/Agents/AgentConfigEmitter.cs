@@ -46,7 +46,7 @@ internal static class HclLimits
         {
             if (!HasListOfOne(entry.Value) || AgentKeys.Instance.Find(prefix, entry.Key) is not { } key)
                 continue;
-            if (HasFreeKeys(key) || Maps(entry.Value, key).Any(inner => Exceeds(inner, AgentKeys.PrefixOf(key) ?? "")))
+            if (HasFreeKeys(key) || Maps(entry.Value).Any(inner => Exceeds(inner, AgentKeys.PrefixOf(key) ?? "")))
                 return true;
         }
 
@@ -54,13 +54,11 @@ internal static class HclLimits
     }
 
     private static bool HasFreeKeys(AgentKey key) =>
-        key.Type is "map<string,any>" or "any"
-        || (AgentKeys.PrefixOf(key) is not null && AgentKeys.Instance.In(key).IsEmpty);
+        key.Type == "map<string,any>" || (AgentKeys.PrefixOf(key) is not null && AgentKeys.Instance.In(key).IsEmpty);
 
-    private static IEnumerable<MapValue> Maps(Value value, AgentKey key) =>
+    private static IEnumerable<MapValue> Maps(Value value) =>
         value switch
         {
-            MapValue map when key.Type == "map<string,object>" => map.Entries.Select(e => e.Value).OfType<MapValue>(),
             MapValue map => [map],
             ListValue list => list.Items.OfType<MapValue>(),
             _ => [],

@@ -20,7 +20,7 @@ internal sealed class CustomFileEmitter : IHostEmitter
 
     private static bool IsReadByService(string path, Host host) =>
         host is LoadBalancer balancer
-            ? StandardDirectories.IsBelow(path, $"/etc/{balancer.Software}")
+            ? StandardDirectories.IsBelow(path, balancer.Kind.ConfigDirectory)
             : StandardDirectories.IsBelow(path, ((Agent)host).Install.ConfigDir);
 
     private static ExtraUnit? FindReader(string path) =>

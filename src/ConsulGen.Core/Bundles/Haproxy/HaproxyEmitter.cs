@@ -8,17 +8,16 @@ namespace ConsulGen.Core.Bundles;
 /// <summary>Writes the configuration of haproxy, which forwards ports of agents and checks each agent.</summary>
 internal sealed class HaproxyEmitter : ILoadBalancerEmitter
 {
+    public BalancerSoftware Software => BalancerSoftware.Haproxy;
+
     public IEnumerable<HostFile> Emit(ImmutableArray<LoadBalancer> balancers, TemplateSet templates)
     {
-        balancers = balancers.RemoveAll(b => !b.IsHaproxy);
-        if (balancers.IsEmpty)
-            return [];
         var model = new HaproxyModel(
             ListenerModel.FromLoadBalancers(balancers),
             balancers.SelectMany(b => b.Listeners).SelectMany(l => l.Backends).Any(a => !Address.IsIP(a.Address))
         );
         var text = templates.Render("haproxy.cfg", Escapes.Word, model);
-        return [new HostFile("/etc/haproxy/haproxy.cfg", text) { Effect = FileEffect.Reload }];
+        return [new HostFile($"{Software.ConfigDirectory}/haproxy.cfg", text) { Effect = FileEffect.Reload }];
     }
 }
 

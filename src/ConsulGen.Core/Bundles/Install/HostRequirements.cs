@@ -1,4 +1,5 @@
 using ConsulGen.Core.Consul;
+using ConsulGen.Core.Inventories;
 using ConsulGen.Core.Topologies;
 
 namespace ConsulGen.Core.Bundles;
@@ -11,7 +12,7 @@ internal static class HostRequirements
         var agent = host as Agent;
         // The paths of nginx, Unbound and supervisor depend on the distribution. By default, they are Debian's.
         var usesDistributionPaths =
-            host is LoadBalancer { IsHaproxy: false }
+            host is LoadBalancer { Kind.UsesDistributionPaths: true }
             || agent?.Resolver == DnsResolver.Unbound
             || agent is { Install.Supervisor: true, SupervisorDirectory: null };
         yield return ("os_family", (host.OsFamily ?? (usesDistributionPaths ? OsFamily.Debian : null))?.ToWord());
@@ -21,12 +22,13 @@ internal static class HostRequirements
             yield return ("envoy", $"{envoy.Oldest} {envoy.Newest}");
         if (host is not LoadBalancer balancer)
             yield break;
-        // The booleans and types of fedora-selinux/selinux-policy. nginx runs as httpd_t.
+        // The boolean is that of fedora-selinux/selinux-policy.
         yield return ("selinux_boolean", balancer.Vip is null ? null : "keepalived_connect_any");
-        yield return ("selinux_boolean", balancer.IsHaproxy ? "haproxy_connect_any" : "httpd_can_network_connect");
-        if (balancer.IsHaproxy)
+        yield return ("selinux_boolean", balancer.Kind.SelinuxBoolean);
+        if (balancer.Kind == BalancerSoftware.Nginx)
+            yield return ("nginx_include", NginxEmitter.IncludeFile(host));
+        if (!balancer.Kind.NeedsSelinuxPorts)
             yield break;
-        yield return ("nginx_include", NginxEmitter.IncludeFile(host));
         foreach (var listener in balancer.Listeners)
         {
             yield return ("selinux_port", $"tcp {listener.Port}");

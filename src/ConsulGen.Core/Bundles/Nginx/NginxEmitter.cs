@@ -15,11 +15,10 @@ internal sealed partial class NginxEmitter : ILoadBalancerEmitter
     /// <summary>The key below <c>upstream</c> for parameters of each server.</summary>
     private const string ServerKey = "server";
 
+    public BalancerSoftware Software => BalancerSoftware.Nginx;
+
     public IEnumerable<HostFile> Emit(ImmutableArray<LoadBalancer> balancers, TemplateSet templates)
     {
-        balancers = balancers.RemoveAll(b => b.IsHaproxy);
-        if (balancers.IsEmpty)
-            return [];
         // Skip listeners without a backend, because nginx rejects an empty upstream. The rule listener-without-backend
         // reports them.
         var listeners = ListenerModel.FromLoadBalancers(balancers).FindAll(l => l.Backends.Any());
@@ -27,7 +26,7 @@ internal sealed partial class NginxEmitter : ILoadBalancerEmitter
         var streams = Block().Replace(Render("nginx.conf"), b => Override(b, listeners));
         return
         [
-            new("/etc/nginx/stream.d/consul.conf", streams) { Effect = FileEffect.Reload },
+            new($"{Software.ConfigDirectory}/stream.d/consul.conf", streams) { Effect = FileEffect.Reload },
             new(IncludeFile(balancers[0]), Render("nginx-include.conf")) { Effect = FileEffect.Reload },
             new(SysctlFile, Render("nginx-sysctl.conf")) { ExtraUnit = ExtraUnit.Sysctl },
         ];

@@ -120,12 +120,9 @@ internal sealed class AlertsModel(Topology topology) : ITemplateModel
     private string Selector(IEnumerable<(string Name, string Value)> labels) =>
         $"up{{{InCluster}, {string.Join(", ", labels.Select(l => $"{l.Name}=\"{Escape(l.Value)}\""))}}}";
 
-    /// <summary>PromQL uses Go's escape sequences. Users choose the names of jobs.</summary>
+    /// <summary>PromQL uses Go's escape sequences. Users choose the names of jobs, which have one line.</summary>
     private static string Escape(string value) =>
-        value
-            .Replace("\\", "\\\\", StringComparison.Ordinal)
-            .Replace("\"", "\\\"", StringComparison.Ordinal)
-            .Replace("\n", "\\n", StringComparison.Ordinal);
+        value.Replace("\\", "\\\\", StringComparison.Ordinal).Replace("\"", "\\\"", StringComparison.Ordinal);
 }
 
 /// <summary>

@@ -65,9 +65,9 @@ internal sealed class LeaderMetric
 
     /// <summary>
     /// An expression for more than two changes of the leader in 15 minutes. Without the gauge, it can only count the
-    /// servers that have led, so it needs three different leaders. Null if neither metric is available.
+    /// servers that have led, so it needs three different leaders. A datacenter must have several voters.
     /// </summary>
-    public string? Flaps
+    public string Flaps
     {
         get
         {
@@ -77,7 +77,7 @@ internal sealed class LeaderMetric
                 parts.Add($"sum by (datacenter) (resets({IsLeader}{{{_agents}, role=\"server\"}}[15m])) > 2");
             if (_needsCounter)
                 parts.Add($"count by (datacenter) (increase({LastContact}{{{_agents}}}[15m]) > 0) > 2");
-            return parts.Count == 0 ? null : string.Join(" or ", parts);
+            return string.Join(" or ", parts);
         }
     }
 

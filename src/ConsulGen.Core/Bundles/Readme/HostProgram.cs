@@ -1,4 +1,5 @@
 using ConsulGen.Core.Formats;
+using ConsulGen.Core.Inventories;
 using ConsulGen.Core.Topologies;
 
 namespace ConsulGen.Core.Bundles;
@@ -66,7 +67,7 @@ internal sealed record HostProgram(string Name, string Hosts, string Purpose) : 
     private static IEnumerable<(string Name, string Purpose)> ListFor(LoadBalancer balancer)
     {
         yield return (balancer.Software, "Forwards connections to the agents.");
-        if (!balancer.IsHaproxy)
+        if (balancer.Kind == BalancerSoftware.Nginx)
             yield return (NginxEmitter.SysctlFile, NginxKeepalive);
         if (balancer.IsRedHat)
             yield return (

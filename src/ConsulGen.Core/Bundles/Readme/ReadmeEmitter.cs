@@ -214,7 +214,7 @@ internal sealed class ReadmeModel(Topology topology) : ITemplateModel
     private static IEnumerable<string> ListPackages(Host host)
     {
         if (host is LoadBalancer balancer)
-            yield return balancer.IsHaproxy ? "haproxy" : "nginx and its stream module (Debian: libnginx-mod-stream)";
+            yield return balancer.Kind.Packages;
         if (host is LoadBalancer { Vip: not null })
             yield return "keepalived";
         if (host is Agent { IsServer: true } or { Pool: not null })

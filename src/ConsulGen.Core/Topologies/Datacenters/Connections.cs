@@ -90,8 +90,8 @@ public sealed class Connections
     public static bool ChecksLeader(LoadBalancer balancer, Listener listener) =>
         listener.Name.Name switch
         {
-            "http" => balancer.IsHaproxy || balancer.Vip is not null,
-            "https" => balancer.IsHaproxy
+            "http" => balancer.Kind.ChecksHealth || balancer.Vip is not null,
+            "https" => balancer.Kind.ChecksHealth
                 && listener.Backends.All(a => a.Tls.VerifyIncoming(TlsSettings.Https) is null),
             _ => false,
         };

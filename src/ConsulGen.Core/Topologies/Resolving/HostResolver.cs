@@ -285,7 +285,7 @@ internal sealed class HostResolver
         var declaredPorts = draft.Expanded.Map("ports");
         var ranges = draft.Offset == 0 ? [] : PortRange.InUse(member.Version, declaredPorts, draft.Services);
         var ports = member.Ports.AreMoved
-            ? member.Ports.Config(member.IsServer, member.Version, declaredPorts, draft.PortSet, draft.Offset, ranges)
+            ? Ports.Config(member.IsServer, member.Version, declaredPorts, draft.PortSet, draft.Offset, ranges)
             : null;
         // Moved ports replace the declared ones, which would otherwise override them.
         var expanded = ports is null ? draft.Expanded : draft.Expanded.Without("ports");

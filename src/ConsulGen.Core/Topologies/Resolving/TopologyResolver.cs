@@ -318,8 +318,7 @@ public sealed class TopologyResolver
             return name.Standard;
         }
 
-        var software = SettingWords.Parse<BalancerSoftware>(draft.Level.Software?.Text) ?? BalancerSoftware.Nginx;
-        var kind = software == BalancerSoftware.Haproxy ? HostKinds.Haproxy : HostKinds.Nginx;
+        var software = BalancerSoftware.Parse(draft.Level.Software?.Text);
         var balancer = new LoadBalancer(draft.Host.Name, draft.Datacenter.Name, draft.Address, draft.Host.Span)
         {
             AddressSpan = draft.Host.Address?.Span ?? draft.Host.Span,
@@ -330,7 +329,7 @@ public sealed class TopologyResolver
             Vars = draft.Placeholders.Vars,
             CustomFiles = resolver.CustomFiles(draft),
             Listeners = listeners.ToImmutable(),
-            Settings = draft.Placeholders.Expand(draft.Level.GetCopiedSettings(kind)),
+            Settings = draft.Placeholders.Expand(draft.Level.GetCopiedSettings(software.HostKind)),
             Kind = software,
             InheritedBinary = draft.Level.Consul.Text("binary"),
             Vip = resolver.Vip(draft),

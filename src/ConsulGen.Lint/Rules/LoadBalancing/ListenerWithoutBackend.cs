@@ -12,8 +12,7 @@ internal sealed class ListenerWithoutBackend : LintRule
                 report(
                     listener.Span,
                     $"This listener has no backend, because the port `{listener.Name.Name}` is off on all "
-                        + $"{listener.Role.Key} in {balancer.Datacenter}. "
-                        + $"{(balancer.IsHaproxy ? "haproxy rejects its connections" : "nginx doesn't start")}.",
+                        + $"{listener.Role.Key} in {balancer.Datacenter}. All connections to it fail.",
                     listener.Name.Name == "grpc" && topology.Agents.All(a => a.Version.Has(Feature.GrpcTlsPort))
                         ? "Forward `grpc_tls` instead, or remove the listener. `ports.grpc` would work too, but it "
                             + "sends tokens and keys without TLS."

@@ -1,6 +1,6 @@
 # What follows from federation: mesh_gateways: the key on every server, primary_gateways of the secondary, by the gateways' WAN addresses;
 # a gateway that servers are not reached through is none, and one that says its address wins over its host's.
-# snapshot: */e1/*.hcl */w1/*.hcl */gw?/*.hcl */inner/*.hcl
+# snapshot: */e1/*.hcl */w1/*.hcl */gw?/*.hcl */inner/*.hcl */app1/*.hcl
 consul: { version: 1.18.2 }
 federation: mesh_gateways
 agent:
@@ -10,6 +10,7 @@ agent:
 datacenters:
   east:
     servers: { hosts: { "e[1:3]": { address: "192.0.2.[1:3]", zone: "z[1:3]" } } }
+    clients: { hosts: { app1: { address: 192.0.2.11 } } }
   west:
     servers: { hosts: { "w[1:3]": { address: "198.51.100.[1:3]", zone: "z[1:3]" } } }
     clients:

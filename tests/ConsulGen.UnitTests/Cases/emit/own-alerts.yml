@@ -1,0 +1,8 @@
+# The runbook lists the alerts of the team's template, whatever keys they leave out. It has no tests.
+# snapshot: prometheus/rules/*
+consul: { version: 1.21.4 }
+agent: { client_addr: 0.0.0.0 }
+templates: { alerts.yml: alerts.liquid }
+datacenters: { dc1: { servers: { hosts: { "s[1:3]": { address: "10.0.0.[1:3]" } } } } }
+prometheus: { scrape_agents: true, alerts: true }
+lint: { ignore: { api-without-acl: another topic } }

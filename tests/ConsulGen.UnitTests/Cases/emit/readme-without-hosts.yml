@@ -1,0 +1,3 @@
+# snapshot: README.md
+datacenters: { dc1: {} }
+lint: { ignore: { empty-datacenter: the topic } }
