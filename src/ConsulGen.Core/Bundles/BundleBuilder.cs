@@ -131,8 +131,13 @@ public static class BundleBuilder
     {
         ImmutableArray<LoadBalancer> balancers = [.. topology.Managed.MachineOf(balancer).LoadBalancers];
         var templates = topology.TemplatesFor(balancers[0]);
-        var ofProxy = EmitterCatalog.LoadBalancers.SelectMany(e => e.Emit(balancers, templates));
-        var files = ofProxy.Select(file => file with { Kind = FileKind.Proxy }).ToList();
+        var files = new List<HostFile>();
+        foreach (var group in balancers.GroupBy(member => member.Kind))
+        {
+            var proxy = EmitterCatalog.LoadBalancers.Single(emitter => emitter.Software == group.Key);
+            files.AddRange(proxy.Emit([.. group], templates).Select(file => file with { Kind = FileKind.Proxy }));
+        }
+
         foreach (var member in balancers.Remove(balancer).Prepend(balancer))
             files.AddRange(emitters.SelectMany(emitter => emitter.Emit(member, topology), AddKind));
         return [.. files.DistinctBy(file => file.Path, StringComparer.OrdinalIgnoreCase)];
