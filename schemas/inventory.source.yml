@@ -10,6 +10,8 @@
 #     x-rule               the lint rule that reports a mismatch
 #     x-secret             the value must be a reference to a secret
 #     x-used-by            the HostKinds that use an inherited key
+#     x-no-restart         a change of this inherited key restarts nothing. `plan` prints the text as the reason.
+#     x-in-no-file         like x-no-restart, for a key that is in no file of a host
 #
 # EditorSchemaGenerator adds what only editors check, as `allOf` and `$defs`. Examples with a mapping become x-examples.
 $schema: http://json-schema.org/draft-07/schema#
@@ -193,6 +195,7 @@ inherited:
     $ref: "#/definitions/apps"
   uses:
     $ref: "#/definitions/uses"
+    x-in-no-file: only `lint` and `plan` read it
   vars:
     description: Your own values. Strings can contain them as ${vars.x}.
     type: [object, "null"]
@@ -215,12 +218,14 @@ inherited:
     type: [boolean, "null"]
     examples: [true]
     default: false
+    x-in-no-file: only a deployment uses it
   zone:
     description: >-
       Failure domain of these hosts, such as an availability zone or a rack. lint uses it to check how servers are
       distributed.
     type: [string, integer, "null"]
     examples: [eu-west-1a]
+    x-in-no-file: agents don't read it
   environment:
     description: The agent's environment variables, under systemd or supervisor. null removes an inherited one.
     x-used-by: Agents
@@ -249,10 +254,12 @@ inherited:
     description: Regular snapshots of Consul's state, which the servers save.
     $ref: "#/definitions/backup"
     not-on: [load_balancers]
+    x-no-restart: Consul doesn't restart for this
   dns_forward:
     description: The hosts' DNS resolver. It forwards queries for Consul's names to the local agent.
     $ref: "#/definitions/dns_forward"
     not-on: [load_balancers]
+    x-no-restart: changes only the host's resolver
   envoy:
     description: >-
       True runs Envoy for each sidecar and gateway of these hosts, with a systemd unit, a token and fixed ports. You
@@ -262,6 +269,7 @@ inherited:
     examples: [true]
     not-on: [load_balancers]
     default: false
+    x-no-restart: a unit for each sidecar and gateway
   port_offset:
     description: A number that is added to every port of these agents, or to every listener of these load balancers.
     type: [integer, "null"]
@@ -298,12 +306,15 @@ inherited:
       address.
     type: [string, "null"]
     examples: ["${node_name}-vm"]
+    x-in-no-file: only Ansible uses it
   os_family:
     description: Whose paths nginx, unbound and supervisor use on the host. A host of the other family is an error.
     $ref: "#/definitions/os_family"
     default: debian
+    x-no-restart: chooses only the paths of files
   ssh:
     $ref: "#/definitions/ssh"
+    x-in-no-file: only Ansible uses it
   rejoin:
     description: >-
       True adds a unit to each client that restarts its agent when it has lost all servers. It runs as root. Default:
@@ -311,6 +322,7 @@ inherited:
     type: [boolean, "null"]
     examples: [true]
     x-used-by: SystemdAgents
+    x-no-restart: a unit that restarts a client without servers
 
 # First the levels with their own keys, then the other definitions by name. `agent`, `service` and `check` are generated
 # from agent-keys.json, and the values of `risk.accept` from RiskCatalog.

@@ -87,7 +87,7 @@ internal static class KeyPage
         }
 
         var action = "restart";
-        if (key.ReloadableSince is { } since && !RestartSettings.PartlyReloadable.Contains(key.Path))
+        if (key.ReloadableSince is { } since && !key.IsPartlyReloadable)
             action = since <= key.Since.Earliest ? "reload" : $"reload since {since}, restart before";
         return KeyEffects.IsTls(key.Path) ? $"{action}; a reload changes TLS only for new connections" : action;
     }

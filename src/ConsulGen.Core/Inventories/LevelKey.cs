@@ -54,7 +54,24 @@ public sealed record LevelKey(
 
     /// <summary>The keys that levels inherit, in ordinal order of names.</summary>
     public static readonly ImmutableArray<LevelKey> All =
-    [.. WithReader.Concat(ReadCopiedKeys()).OrderBy(key => key.Name, StringComparer.Ordinal)];
+    [.. WithReader.Concat(ReadCopiedKeys()).Select(AddMarks).OrderBy(key => key.Name, StringComparer.Ordinal)];
+
+    /// <summary>Whether no file of a host depends on it. The schema marks it with <c>x-in-no-file</c>.</summary>
+    public bool IsInNoFile { get; private init; }
+
+    /// <summary>Why a change restarts nothing, from the schema's marks. Null if it can restart something.</summary>
+    public string? NoRestartReason { get; private init; }
+
+    private static LevelKey AddMarks(LevelKey key)
+    {
+        var keys = InventorySchema.File.GetProperty("definitions").GetProperty("trait").GetProperty("properties");
+        var schema = keys.GetProperty(key.Name);
+        if (schema.TryGetProperty("x-in-no-file", out var reason))
+            return key with { IsInNoFile = true, NoRestartReason = reason.GetString() };
+        if (schema.TryGetProperty("x-no-restart", out reason))
+            return key with { NoRestartReason = reason.GetString() };
+        return key;
+    }
 
     /// <summary>
     /// Only the schema lists the other keys, in its definition <c>trait</c>. Their <c>x-used-by</c> is the name of a

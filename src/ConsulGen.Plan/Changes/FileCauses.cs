@@ -1,4 +1,5 @@
 using ConsulGen.Core.Bundles;
+using ConsulGen.Core.Inventories;
 using ConsulGen.Core.Topologies;
 
 namespace ConsulGen.Plan;
@@ -13,7 +14,8 @@ internal static class FileCauses
     public static bool CanChange(KeyPath key, FileKind kind) =>
         key.Root switch
         {
-            "ansible_name" or "optional" or "ssh" or "uses" or "zone" or KeyChange.FilesPath => false,
+            KeyChange.FilesPath => false,
+            var root when LevelKey.Find(root) is { IsInNoFile: true } => false,
             _ when kind == FileKind.Installation => true,
             "apps" => kind is FileKind.App or FileKind.Envoy,
             "backup" => kind == FileKind.Backup,

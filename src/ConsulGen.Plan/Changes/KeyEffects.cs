@@ -1,5 +1,6 @@
 using ConsulGen.Core.Consul;
 using ConsulGen.Core.Formats;
+using ConsulGen.Core.Inventories;
 using ConsulGen.Core.Topologies;
 
 namespace ConsulGen.Plan;
@@ -11,36 +12,17 @@ namespace ConsulGen.Plan;
 /// </summary>
 public static class KeyEffects
 {
-    private const string Tokens = "ACLs start or stop checking requests";
-    private const string ForAnsible = "only Ansible uses it";
-    private const string InRaft = "the deployment copies the servers' value to Raft";
-    private const string CaInRaft = "the running service mesh reads it from Raft";
-
-    /// <summary>
-    /// By key or by a parent of it. Sources: Consul's documentation "Reloadable configuration", "Bootstrap" and
-    /// "Autopilot"; agent/retry_join.go and agent/consul/leader.go of 1.1.0 to 2.0.0.
-    /// </summary>
+    /// <summary>By key or by a parent of it.</summary>
     private static readonly (string Path, ChangeClass Server, ChangeClass Client, string Note)[] Table =
     [
-        ("address", ChangeClass.NoEffect, ChangeClass.NoEffect, "only Consul's own address keys matter"),
-        ("acl.default_policy", ChangeClass.Procedure, ChangeClass.Restart, Tokens),
-        ("acl.enabled", ChangeClass.Procedure, ChangeClass.Procedure, Tokens),
-        ("acl_datacenter", ChangeClass.NotInPlace, ChangeClass.Restart, "only the new primary's ACLs count"),
-        ("acl_default_policy", ChangeClass.Procedure, ChangeClass.Restart, Tokens),
-        ("advertise_addr", ChangeClass.Procedure, ChangeClass.Restart, "other agents know the agent by this address"),
-        ("ansible_name", ChangeClass.NoEffect, ChangeClass.NoEffect, ForAnsible),
-        ("autopilot", ChangeClass.Restart, ChangeClass.NoEffect, InRaft),
-        ("bind_addr", ChangeClass.Procedure, ChangeClass.Restart, "other agents know the agent by this address"),
-        ("backup", ChangeClass.NoEffect, ChangeClass.NoEffect, "Consul doesn't restart for this"),
-        ("bootstrap_expect", ChangeClass.NoEffect, ChangeClass.NoEffect, "used only to start a new cluster"),
+        .. ListMarkedKeys(),
+        NoEffect("address", "only Consul's own address keys matter"),
+        NoEffect("wan_address", "only Consul's own address keys matter"),
         ("certificate", ChangeClass.Reload, ChangeClass.Reload, "the names in the host's certificate"),
-        ("config_entries.bootstrap", ChangeClass.NoEffect, ChangeClass.NoEffect, "the leader skips entries that exist"),
-        ("connect.ca_config", ChangeClass.Restart, ChangeClass.NoEffect, CaInRaft),
-        ("connect.ca_provider", ChangeClass.Restart, ChangeClass.NoEffect, CaInRaft),
-        ("consul.commands", ChangeClass.NoEffect, ChangeClass.NoEffect, "only a deployment runs them"),
-        ("consul.install", ChangeClass.NoEffect, ChangeClass.NoEffect, "only a deployment uses it"),
-        ("consul.sha256", ChangeClass.NoEffect, ChangeClass.NoEffect, "only a deployment uses it"),
-        ("consul.config_format", ChangeClass.NoEffect, ChangeClass.NoEffect, "the same settings in another format"),
+        NoEffect("consul.commands", "only a deployment runs them"),
+        NoEffect("consul.config_format", "the same settings in another format"),
+        NoEffect("consul.install", "only a deployment uses it"),
+        NoEffect("consul.sha256", "only a deployment uses it"),
         (
             "consul.service_manager",
             ChangeClass.Procedure,
@@ -49,31 +31,6 @@ public static class KeyEffects
         ),
         ("consul.unit", ChangeClass.Procedure, ChangeClass.Restart, "the old unit stops first"),
         ("consul.version", ChangeClass.Procedure, ChangeClass.Restart, "servers first, one at a time"),
-        ("data_dir", ChangeClass.Procedure, ChangeClass.Procedure, "the data moves too"),
-        ("datacenter", ChangeClass.NotInPlace, ChangeClass.NotInPlace, "a datacenter can't be renamed"),
-        ("dns_forward", ChangeClass.NoEffect, ChangeClass.NoEffect, "changes only the host's resolver"),
-        (
-            "encrypt",
-            ChangeClass.Procedure,
-            ChangeClass.Procedure,
-            "agents with and without a key can't talk to each other"
-        ),
-        ("envoy", ChangeClass.NoEffect, ChangeClass.NoEffect, "a unit for each sidecar and gateway"),
-        ("node_id", ChangeClass.NotInPlace, ChangeClass.NotInPlace, "the cluster treats it as another node"),
-        ("node_name", ChangeClass.Procedure, ChangeClass.Procedure, "the old name leaves the cluster first"),
-        ("optional", ChangeClass.NoEffect, ChangeClass.NoEffect, "only a deployment uses it"),
-        ("os_family", ChangeClass.NoEffect, ChangeClass.NoEffect, "chooses only the paths of files"),
-        ("ports.serf_lan", ChangeClass.Procedure, ChangeClass.Restart, "other agents connect to it"),
-        ("ports.serf_wan", ChangeClass.Procedure, ChangeClass.NoEffect, "other datacenters connect to it"),
-        ("ports.server", ChangeClass.Procedure, ChangeClass.NoEffect, "Raft identifies the server by it"),
-        ("rejoin", ChangeClass.NoEffect, ChangeClass.NoEffect, "a unit that restarts a client without servers"),
-        ("primary_datacenter", ChangeClass.NotInPlace, ChangeClass.Restart, "only the new primary's ACLs count"),
-        ("raft_logstore.backend", ChangeClass.Procedure, ChangeClass.NoEffect, "another format on disk"),
-        ("server", ChangeClass.Procedure, ChangeClass.Procedure, "adds or removes a voter"),
-        ("ssh", ChangeClass.NoEffect, ChangeClass.NoEffect, ForAnsible),
-        ("uses", ChangeClass.NoEffect, ChangeClass.NoEffect, "only `lint` and `plan` read it"),
-        ("wan_address", ChangeClass.NoEffect, ChangeClass.NoEffect, "only Consul's own address keys matter"),
-        ("zone", ChangeClass.NoEffect, ChangeClass.NoEffect, "agents don't read it"),
     ];
 
     private static readonly ImmutableArray<string> OlderTlsKeys =
@@ -114,6 +71,22 @@ public static class KeyEffects
             Ports = port is null ? default : (before.Ports[port], after.Ports[port]),
         };
     }
+
+    /// <summary>The rows from <c>agent-keys.json</c> and from the inventory's schema.</summary>
+    private static IEnumerable<(string, ChangeClass, ChangeClass, string)> ListMarkedKeys()
+    {
+        foreach (var key in AgentKeys.Instance.All)
+            if (key.Change is var (server, client, note))
+                yield return (key.Path, Enum.Parse<ChangeClass>(server), Enum.Parse<ChangeClass>(client), note);
+            else if (key.IsOnlyForStarting)
+                yield return NoEffect(key.Path, "read at the next start");
+        foreach (var key in LevelKey.All)
+            if (key.NoRestartReason is { } reason)
+                yield return NoEffect(key.Name, reason);
+    }
+
+    private static (string, ChangeClass, ChangeClass, string) NoEffect(string path, string note) =>
+        (path, ChangeClass.NoEffect, ChangeClass.NoEffect, note);
 
     private sealed record Classification(ChangeClass Class, string? Note = null, bool KeepsValue = false);
 
@@ -197,7 +170,7 @@ public static class KeyEffects
                 $"before Consul {Feature.GrpcCertificateReloaded.Since}, a reload doesn't change the certificate "
                     + "of the gRPC port"
             );
-        if (RestartSettings.PartlyReloadable.Contains(path))
+        if (AgentKeys.Instance.Find(path) is { IsPartlyReloadable: true })
             return new(ChangeClass.Restart, "a reload can't apply every value");
         var isReloaded = key.ListWithParents().Any(parent => RestartSettings.NeedsNoRestart(before, parent));
         return new(isReloaded ? ChangeClass.Reload : ChangeClass.Restart);
@@ -236,8 +209,6 @@ public static class KeyEffects
         foreach (var row in Table)
             if (key.IsAtOrBelow(row.Path))
                 return (row.Server, row.Client, row.Note);
-        if (RestartSettings.OnlyForStarting.Any(key.IsAtOrBelow))
-            return (ChangeClass.NoEffect, ChangeClass.NoEffect, "read at the next start");
         return null;
     }
 

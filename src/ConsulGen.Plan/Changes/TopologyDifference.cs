@@ -1,4 +1,5 @@
 using ConsulGen.Core.Formats;
+using ConsulGen.Core.Inventories;
 using ConsulGen.Core.Text;
 using ConsulGen.Core.Topologies;
 
@@ -44,7 +45,7 @@ internal static class TopologyDifference
         CompareTemplateInputs(old.Templates.Hashes(""), next.Templates.Hashes(""));
 
     public static List<KeyChange> CompareTemplateInputs(MapValue old, MapValue next) =>
-        [.. CompareKeys(old, next).Select(k => k with { Path = "templates." + k.Path, Class = ChangeClass.NoEffect })];
+        [.. CompareKeys(old, next).Select(key => key with { Path = "templates." + key.Path })];
 
     private static int CompareNames(Host a, Host b)
     {
@@ -75,7 +76,7 @@ internal static class TopologyDifference
             }
 
             var keys = CompareKeys(ListSettings(former, old, balancer), ListSettings(balancer, next, former));
-            var host = updates.Compare(former, balancer, [.. keys]);
+            var host = updates.Compare(former, balancer, [.. keys.Select(ClassifyForLoadBalancer)]);
             changes.Add(new(former, balancer, host.Keys) { Update = host.Update, Files = host.Files });
         }
 
@@ -90,15 +91,15 @@ internal static class TopologyDifference
         foreach (var key in keys.Order(StringComparer.Ordinal))
         {
             var (old, next) = (before[key], after[key]);
-            if (ValueComparison.AreEqual(old, next))
-                continue;
-            var changeClass = key == "software" ? ChangeClass.Restart : ChangeClass.Reload;
-            if (key is "ansible_name" or "optional" or "os_family" or "ssh" or "uses")
-                yield return new KeyChange(key, old, next, ChangeClass.NoEffect) { Note = KeyEffects.Known(key)?.Note };
-            else
-                yield return new KeyChange(key, old, next, changeClass);
+            if (!ValueComparison.AreEqual(old, next))
+                yield return new KeyChange(key, old, next, ChangeClass.NoEffect);
         }
     }
+
+    private static KeyChange ClassifyForLoadBalancer(KeyChange key) =>
+        LevelKey.Find(key.Path)?.NoRestartReason is { } reason
+            ? key with { Note = reason }
+            : key with { Class = key.Path == "software" ? ChangeClass.Restart : ChangeClass.Reload };
 
     private static List<string> ListNeighbors(LoadBalancer balancer, Topology topology)
     {

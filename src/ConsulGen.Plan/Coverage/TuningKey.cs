@@ -4,14 +4,18 @@ using ConsulGen.Core.Text;
 
 namespace ConsulGen.Plan;
 
-/// <summary>A row of <c>tuning-keys.txt</c>: a key that can do no harm within its range.</summary>
+/// <summary>
+/// A key that can do no harm within its range. Consul's keys have the column <c>harmless</c> in <c>agent-keys.json</c>,
+/// and <c>tuning-keys.txt</c> lists the other keys.
+/// </summary>
 /// <param name="Range">The harmless values, with durations in seconds. Null for all values.</param>
 internal sealed record TuningKey(string Key, (double Min, double Max)? Range)
 {
     /// <summary>The default of a limit that someone can have raised for a reason. Null for other keys.</summary>
     public double? Default { get; private init; }
 
-    public static IReadOnlyDictionary<string, TuningKey> All { get; } = ReadTable();
+    public static IReadOnlyDictionary<string, TuningKey> All { get; } =
+        ReadAgentKeys().Concat(ReadOtherKeys()).ToDictionary(row => row.Key);
 
     /// <summary>The row of a key such as <c>agent.log_level</c>, or of its nearest parent. Null without one.</summary>
     public static TuningKey? Find(string key) =>
@@ -53,9 +57,19 @@ internal sealed record TuningKey(string Key, (double Min, double Max)? Range)
 
     private static double? ReadNumber(Value? value) => value is ScalarValue scalar ? ParseNumber(scalar.Text) : null;
 
-    private static Dictionary<string, TuningKey> ReadTable()
+    /// <summary>A check can belong to an agent or to a service.</summary>
+    private static IEnumerable<TuningKey> ReadAgentKeys() =>
+        from key in AgentKeys.Instance.With("harmless")
+        from path in key.Path.Split('.', 2) switch
+        {
+            ["check", _] => [$"agent.{key.Path}", $"services.{key.Path}"],
+            ["service", var below] => [$"services.{below}"],
+            _ => new[] { $"agent.{key.Path}" },
+        }
+        select Parse(path, key.HarmlessRange!);
+
+    private static IEnumerable<TuningKey> ReadOtherKeys()
     {
-        var rows = new Dictionary<string, TuningKey>();
         var text = Resources.Text("tuning-keys.txt", typeof(TuningKey).Assembly);
         foreach (var line in text.Split('\n', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries))
         {
@@ -65,21 +79,21 @@ internal sealed record TuningKey(string Key, (double Min, double Max)? Range)
             var parent = words[0].TrimEnd(':');
             foreach (var word in words.Skip(1))
             {
-                var parts = word.Split('=', '@');
-                var key = parent == "" ? parts[0] : $"{parent}.{parts[0]}";
-                rows.Add(key, new TuningKey(key, parts.Length > 1 ? ParseRange(parts[1]) : null)
-                {
-                    Default = parts.Length > 2 ? ParseNumber(parts[2]) : null,
-                });
+                var parts = word.Split('=');
+                yield return Parse(parent == "" ? parts[0] : $"{parent}.{parts[0]}", parts.Length > 1 ? parts[1] : "");
             }
         }
-
-        return rows;
     }
 
-    private static (double Min, double Max) ParseRange(string text)
+    /// <param name="range"><c>MIN..MAX</c> or <c>MIN..MAX@DEFAULT</c>. Empty for all values.</param>
+    private static TuningKey Parse(string key, string range)
     {
-        var bounds = text.Split("..");
-        return (ParseNumber(bounds[0])!.Value, ParseNumber(bounds[1]) ?? double.PositiveInfinity);
+        if (range == "")
+            return new TuningKey(key, null);
+        var parts = range.Split(["..", "@"], StringSplitOptions.None);
+        return new TuningKey(key, (ParseNumber(parts[0])!.Value, ParseNumber(parts[1]) ?? double.PositiveInfinity))
+        {
+            Default = parts.Length > 2 ? ParseNumber(parts[2]) : null,
+        };
     }
 }

@@ -137,10 +137,6 @@ public sealed class RestartSettingsTests
             ?? throw new InvalidOperationException(key.Path);
     }
 
-    [Fact]
-    public void lists_only_keys_that_exist() =>
-        Assert.All(RestartSettings.OnlyForStarting, k => Assert.NotNull(AgentKeys.Instance.Find(k)));
-
     /// <summary>A reload applies a new token, and the playbook puts a new gossip key into the keyring.</summary>
     [Theory]
     [InlineData("agent: { telemetry: { circonus_api_token: { secret: k } } }", true)]

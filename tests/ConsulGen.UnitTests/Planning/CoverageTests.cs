@@ -21,9 +21,9 @@ public sealed class CoverageTests
     }
 
     [Fact]
-    public void each_agent_key_of_a_rule_or_of_the_tuning_keys_exists()
+    public void each_agent_key_of_a_rule_exists()
     {
-        var keys = RiskCatalog.Rules.SelectMany(rule => rule.JudgedKeys).Concat(TuningKey.All.Keys);
+        var keys = RiskCatalog.Rules.SelectMany(rule => rule.JudgedKeys);
         Assert.All(
             keys.Select(key => key.Split('.', 2)).Where(parts => parts[0] == "agent"),
             parts => Assert.NotNull(AgentKeys.Instance.Find(parts[1]))

@@ -64,6 +64,34 @@ public sealed class AgentKey
     /// </summary>
     public ConsulVersion? ReloadableSince => Parsed.ReloadableSince;
 
+    /// <summary>
+    /// Whether a reload applies only some values. Raft refuses some smaller numbers (<c>ReloadConfig</c> of
+    /// hashicorp/raft), and the UI can't be turned on.
+    /// </summary>
+    public bool IsPartlyReloadable => Parsed.IsPartlyReloadable;
+
+    /// <summary>Whether it only helps a cluster or an agent to start, so a running agent ignores a change.</summary>
+    public bool IsOnlyForStarting => Parsed.IsOnlyForStarting;
+
+    /// <summary>What a change needs, if a running cluster ignores it or a restart isn't enough. Else null.</summary>
+    public AgentKeyChange? Change =>
+        Find("change") is { } json ? new(Text(json, "server"), Text(json, "client"), Text(json, "note")) : null;
+
+    /// <summary>The values that Consul starts with, such as <c>1..10</c> or <c>6h..</c>. Null for all.</summary>
+    public string? Range => Find("range")?.GetString() ?? (Type == "uint" ? "0.." : null);
+
+    /// <summary>
+    /// The range in which a change can do no harm, written as in <c>tuning-keys.txt</c>. Empty for all values. Null if
+    /// the key isn't harmless.
+    /// </summary>
+    public string? HarmlessRange =>
+        Find("harmless") switch
+        {
+            { ValueKind: JsonValueKind.True } => "",
+            { } range => Text(range).Replace("@default", $"@{Default}", StringComparison.Ordinal),
+            null => null,
+        };
+
     /// <summary>The first release that reads the key but ignores it.</summary>
     public ConsulVersion? WithoutEffectSince => FindVersion("without_effect_since");
 
@@ -122,6 +150,8 @@ public sealed class AgentKey
             Find("replacement") is { } json ? ReadReplacements(json) : [],
             IsTrue("server_only"),
             IsTrue("client_only"),
+            IsTrue("partly_reloadable"),
+            IsTrue("only_for_starting"),
             Find("default") is { ValueKind: JsonValueKind.String } text ? Text(text) : Find("default")?.GetRawText()
         );
 
@@ -163,9 +193,15 @@ public sealed class AgentKey
         ImmutableArray<KeyReplacement> Replacements,
         bool IsForServers,
         bool IsForClients,
+        bool IsPartlyReloadable,
+        bool IsOnlyForStarting,
         string? Default
     );
 }
+
+/// <summary>What servers and clients need for a changed key. Each is the name of a plan's <c>ChangeClass</c>.</summary>
+/// <param name="Note">The reason, which a plan prints after the key.</param>
+public sealed record AgentKeyChange(string Server, string Client, string Note);
 
 /// <summary>The new key for a deprecated or removed one.</summary>
 /// <param name="Since">The release that added it.</param>

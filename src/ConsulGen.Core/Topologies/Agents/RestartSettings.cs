@@ -9,32 +9,6 @@ namespace ConsulGen.Core.Topologies;
 /// </summary>
 public static class RestartSettings
 {
-    /// <summary>Keys that only help a cluster or an agent to start. A running agent has no use for a change.</summary>
-    public static readonly ImmutableArray<string> OnlyForStarting =
-    [
-        "bootstrap_expect",
-        "config_entries.bootstrap",
-        "retry_interval",
-        "retry_interval_wan",
-        "retry_join",
-        "retry_join_wan",
-        "retry_max",
-        "retry_max_wan",
-        "start_join",
-        "start_join_wan",
-    ];
-
-    /// <summary>
-    /// Keys of which a reload applies only some values. Raft refuses some smaller numbers (<c>ReloadConfig</c> of
-    /// hashicorp/raft), and the UI can't be turned on.
-    /// </summary>
-    public static readonly ImmutableArray<string> PartlyReloadable =
-    [
-        "performance.raft_multiplier",
-        "ui_config.dir",
-        "ui_dir",
-    ];
-
     /// <summary>
     /// Returns the keys that require a restart, normalized, under their newest names, and without defaults.
     /// </summary>
@@ -106,12 +80,12 @@ public static class RestartSettings
     /// </summary>
     public static bool NeedsNoRestart(Agent agent, string path)
     {
-        if (PartlyReloadable.Contains(path) || agent.Tls.NeedsRestartForGrpc(path))
+        if (AgentKeys.Instance.Find(path) is not { IsPartlyReloadable: false } key)
             return false;
-        if (OnlyForStarting.Contains(path) || (path == "ports.server" && !agent.IsServer))
+        if (agent.Tls.NeedsRestartForGrpc(path))
+            return false;
+        if (key.IsOnlyForStarting || (path == "ports.server" && !agent.IsServer))
             return true;
-        if (AgentKeys.Instance.Find(path) is not { } key)
-            return false;
         return agent.Version >= key.ReloadableSince || !key.AppliesToRole(agent.IsServer);
     }
 }

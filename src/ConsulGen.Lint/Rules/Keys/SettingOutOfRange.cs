@@ -7,8 +7,6 @@ namespace ConsulGen.Lint;
 
 internal sealed class SettingOutOfRange : AgentKeyRule
 {
-    private const double Unlimited = double.MaxValue;
-
     /// <summary>This key has no default, so the help doesn't suggest removing it.</summary>
     private const string ListenerPort = "service.proxy.expose.paths[].listener_port";
 
@@ -46,11 +44,15 @@ internal sealed class SettingOutOfRange : AgentKeyRule
     /// <summary>The supported range, or null if the value is in it or is not a number.</summary>
     private static string? FindProblem(Agent agent, string path, ScalarValue value)
     {
-        if (MinimumDuration(path) is { } minimum)
-            return GoDuration.Seconds(value.Text) < minimum.Seconds ? minimum.Words + " or more" : null;
-        if (value.Kind is not (ScalarKind.Integer or ScalarKind.Float))
+        if (AgentKeys.Instance.Find(path) is not { } key)
             return null;
-        if (!double.TryParse(value.Text, NumberStyles.Float, CultureInfo.InvariantCulture, out var number))
+        if (key is { Type: "duration", Range: { } durations })
+        {
+            var shortest = durations.TrimEnd('.');
+            return GoDuration.Seconds(value.Text) < GoDuration.Seconds(shortest) ? shortest + " or more" : null;
+        }
+
+        if (value.Kind is not (ScalarKind.Integer or ScalarKind.Float) || ParseNumber(value.Text) is not { } number)
             return null;
         if (path == "cache.entry_fetch_rate")
         {
@@ -58,52 +60,31 @@ internal sealed class SettingOutOfRange : AgentKeyRule
             return number > 0 || meansUnlimited ? null : "more than 0";
         }
 
-        if (Range(agent, path, number) is not { } range)
+        if (FindRange(agent, key, number)?.Split("..") is not [var least, var most])
             return null;
-        return number < range.Least || number > range.Most ? DescribeRange(range.Least, range.Most) : null;
+        return number < ParseNumber(least) || number > ParseNumber(most) ? DescribeRange(least, most) : null;
     }
 
-    /// <summary>
-    /// The allowed range of a key, or null if it has none. For both protocol keys, 0 means the default (tried with
-    /// 1.1.0 and 1.8.4).
-    /// </summary>
-    private static (double Least, double Most)? Range(Agent agent, string path, double number) =>
-        path switch
+    /// <summary>The range of the table of keys, unless it depends on the agent or the value.</summary>
+    private static string? FindRange(Agent agent, AgentKey key, double number) =>
+        key.Path switch
         {
-            "autopilot.max_trailing_logs"
-            or "bootstrap_expect"
-            or "check.output_max_size"
-            or "dns_config.a_record_limit"
-            or "dns_config.udp_answer_limit" => (0, Unlimited),
-            "cache.entry_fetch_max_burst" or "check_output_max_size" => (1, Unlimited),
-            "performance.raft_multiplier" => (1, 10),
-            "protocol" when number != 0 => (2, 3),
-            "raft_logstore.wal.segment_size_mb" when agent.IsServer => (1, 1024),
             // 1.9.0 and later reject older protocols on clients too. Earlier releases check only servers.
-            "raft_protocol" when agent.Version.Has(Feature.RaftProtocolThreeOnly) => (3, 3),
-            "raft_protocol" when agent.IsServer && number != 0 => (1, 3),
-            ListenerPort or "service.weights.passing" => (1, 65535),
-            "service.weights.warning" => (0, 65535),
-            _ when AgentKeys.Instance.Find(path)?.Type == "uint" => (0, Unlimited),
-            _ => null,
+            "raft_protocol" when agent.Version.Has(Feature.RaftProtocolThreeOnly) => "3..3",
+            "raft_protocol" or "raft_logstore.wal.segment_size_mb" when !agent.IsServer => null,
+            // 0 means the default (tried with 1.1.0 and 1.8.4).
+            "protocol" or "raft_protocol" when number == 0 => null,
+            _ => key.Range,
         };
 
-    private static (double Seconds, string Words)? MinimumDuration(string path) =>
-        path switch
-        {
-            // Contrary to the documentation, 0 doesn't disable the timeout (agent/config/builder.go before 2.0.0).
-            "http_config.idle_timeout" => (10, "10s"),
-            "http_config.read_header_timeout" or "http_config.read_timeout" or "http_config.write_timeout" => (1, "1s"),
-            "performance.grpc_keepalive_interval" or "performance.grpc_keepalive_timeout" => (1, "1s"),
-            "server_rejoin_age_max" => (6 * 60 * 60, "6h"),
-            _ => null,
-        };
+    private static double? ParseNumber(string text) =>
+        double.TryParse(text, NumberStyles.Float, CultureInfo.InvariantCulture, out var number) ? number : null;
 
-    private static string DescribeRange(double min, double max) =>
-        max switch
+    private static string DescribeRange(string least, string most) =>
+        most switch
         {
-            Unlimited => string.Create(CultureInfo.InvariantCulture, $"at least {min}"),
-            _ when min == max => string.Create(CultureInfo.InvariantCulture, $"{min}"),
-            _ => string.Create(CultureInfo.InvariantCulture, $"a number from {min} to {max}"),
+            "" => $"at least {least}",
+            _ when least == most => least,
+            _ => $"a number from {least} to {most}",
         };
 }

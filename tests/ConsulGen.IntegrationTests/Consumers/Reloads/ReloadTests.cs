@@ -82,7 +82,7 @@ public sealed class ReloadTests
         Assert.NotEmpty(releases);
         // Consul ignores `autopilot` at a restart too, but the engine copies it from the restarted agent into Raft.
         var isCopied = path.StartsWith("autopilot.", StringComparison.Ordinal);
-        var restarts = isCopied || RestartSettings.PartlyReloadable.Contains(path);
+        var restarts = isCopied || key.IsPartlyReloadable;
         Assert.All(releases, release =>
             Assert.Equal($"{release} {(restarts ? "restart" : row.In(release))}", $"{release} {Planned(row, release)}")
         );
