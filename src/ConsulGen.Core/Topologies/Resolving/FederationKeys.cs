@@ -123,9 +123,9 @@ internal sealed class WanMembers
     /// <summary>Datacenters with a reachable server, in ordinal order.</summary>
     public ImmutableArray<string> Names { get; }
 
-    /// <summary>The primary datacenter if the inventory names none. Empty if there are no servers.</summary>
+    /// <summary>The primary datacenter if the inventory names none. Without any servers, it is this one.</summary>
     public string PrimaryOf(string datacenter) =>
-        _areSeparate || IsCutOff(datacenter) ? datacenter : Names.FirstOrDefault() ?? "";
+        _areSeparate || IsCutOff(datacenter) ? datacenter : Names.FirstOrDefault() ?? datacenter;
 
     /// <summary>Whether the datacenter has servers, but none with a WAN port.</summary>
     public bool IsCutOff(string datacenter) => _cutOff.Contains(datacenter);
