@@ -271,7 +271,9 @@ public sealed class SecretsTests : SecretsFixture
         Succeed(Inventory, "--new-cluster");
         Assert.Equal(8, Read("values.json#vip_password").Length);
         var bundle = Inputs.Build(Inventory);
-        Says("source=values.json#vip_password rootfs/etc/vip\n", bundle.Text("hosts/dc1/lb2/install.conf"));
+        var balancer = bundle.Text("hosts/dc1/lb2/install.conf");
+        Says("source=values.json#vip_password rootfs/etc/vip\n", balancer);
+        Says("secret_file=0600 root root keepalived.service /etc/vip\n", balancer);
         var server = bundle.Text("hosts/dc1/s1/install.conf");
         Says("source=tokens.json#dc1.s1.agent rootfs/etc/s1.token\n", server);
         Says("source=tokens.json#snapshots rootfs/etc/backup.token\n", server);

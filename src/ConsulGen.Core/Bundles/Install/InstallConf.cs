@@ -123,8 +123,9 @@ internal static class InstallConf
         foreach (var port in balancer.Listeners.Select(l => $"{l.Port}").Distinct())
             Set(text, "listens", port);
         AppendFiles(text, balancer, files);
+        // The only secret of a load balancer is the password of keepalived.
         foreach (var copy in copies)
-            Set(text, "secret_file", $"0600 root root reload {copy.Path}");
+            Set(text, "secret_file", $"0600 root root {ExtraUnit.Keepalived.Name} {copy.Path}");
         AppendSources(text, copies);
         return text;
     }

@@ -38,7 +38,11 @@ internal sealed class KeepalivedEmitter : IHostEmitter
                 "/etc/systemd/system/keepalived.service.d/consul.conf",
                 templates.Render("keepalived-drop-in.conf", Systemd.Argument, script)
             ),
-            new(path, templates.Render("keepalived-vip.sh", Shell.Quote, script), "0755"),
+            // The script names the file of the password, which keepalived reads only when it starts.
+            new(path, templates.Render("keepalived-vip.sh", Shell.Quote, script), "0755")
+            {
+                ExtraUnit = ExtraUnit.Keepalived,
+            },
             new("/etc/sysctl.d/60-consul-vip.conf", templates.Render("keepalived-sysctl.conf", Escapes.Word, script))
             {
                 ExtraUnit = ExtraUnit.Sysctl,

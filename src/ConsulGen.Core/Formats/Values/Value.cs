@@ -124,7 +124,7 @@ public sealed class ListValue(ImmutableArray<Value> items) : Value
     /// <summary>The origins of the lists to which this one was added, the nearest last.</summary>
     public ImmutableArray<Origin> AddedTo { get; private init; } = [];
 
-    /// <summary>Whether it has taken the place of a list that the author wrote on a higher level or in a base.</summary>
+    /// <summary>Whether it has replaced a list that the author wrote on a higher level or in a base.</summary>
     public bool ReplacesInherited { get; private init; }
 
     /// <summary>The same list, as one that <see cref="ReplacesInherited"/>.</summary>
