@@ -29,7 +29,8 @@ internal readonly record struct AnonymousAccess(bool ControlsAgent, bool Changes
         // A client turns its ACLs off when the servers answer that they have none.
         var turnsAclsOff =
             !agent.IsServer && !agent.Version.Has(Feature.ClientAclsNeedServerAcls) && ServersLackAcls(datacenter);
-        return new(!agent.Acl.DeniesByDefault || turnsAclsOff, changesData);
+        var hasUnknownPolicy = agent is { IsServer: false, Acl.IsOn: true } && !ShowsPolicy(agent);
+        return new(!(agent.Acl.DeniesByDefault || hasUnknownPolicy) || turnsAclsOff, changesData);
     }
 
     /// <summary>Whether the inventory shows that ACLs are off on all servers.</summary>
@@ -46,6 +47,26 @@ internal readonly record struct AnonymousAccess(bool ControlsAgent, bool Changes
             (false, false) => throw new InvalidOperationException("Nothing is open."),
         };
 
-    private static bool ShowsPolicy(Agent server) =>
-        InventoryScope.Shows(server, server.Acl is { IsOn: true, DefaultPolicy: ScalarValue });
+    /// <summary>A clause that says whose settings leave it open.</summary>
+    public string DescribeCause() =>
+        this switch
+        {
+            { ChangesData: false } => "the agent's own settings don't deny requests without a token",
+            { ControlsAgent: false } => "the servers' settings don't deny requests without a token",
+            _ => "ACLs don't deny requests without a token",
+        };
+
+    /// <summary>The help if only the agent or only the servers allow by default. Null if both do.</summary>
+    public string? SuggestMissingSettings(Agent agent)
+    {
+        if (ControlsAgent && ChangesData)
+            return null;
+        var settings = agent.Version.Has(Feature.AclStanza)
+            ? "`acl.enabled: true` and `acl.default_policy: deny`"
+            : "`acl_datacenter`";
+        return $"Set {settings} on the {(ControlsAgent ? "agent" : "servers")} too.";
+    }
+
+    private static bool ShowsPolicy(Agent agent) =>
+        InventoryScope.Shows(agent, agent.Acl is { IsOn: true, DefaultPolicy: ScalarValue });
 }

@@ -9,7 +9,9 @@ internal static partial class FilterExpression
     private const string Space = @"[ \t\r\n]";
     private const string Word = "[a-zA-Z][a-zA-Z0-9_]*";
     private const string Hex = "[0-9a-fA-F]";
-    private const string Escape = $@"\\(?:[abfnrtv\\]|[0-3][0-7]{{2}}|x{Hex}{{2}}|u{Hex}{{4}}|U00{Hex}{{6}})";
+    private const string NoSurrogate = $"(?![dD][89a-fA-F]){Hex}{{4}}";
+    private const string CodePoint = $"u{NoSurrogate}|U00(?:00{NoSurrogate}|(?:0[1-9a-fA-F]|10){Hex}{{4}})";
+    private const string Escape = $@"\\(?:[abfnrtv\\]|[0-3][0-7]{{2}}|x{Hex}{{2}}|{CodePoint})";
     private const string Text = $"""(?:`[^`]*`|"(?:[^"\\\n]|{Escape})*")""";
     private const string Number = $@"-?(?:0|[1-9][0-9]*)(?:\.[0-9]+)?(?={Space}|\)|\z)";
     private const string Field = $@"(?<name>{Word})(?:\.(?<name>{Word})|\[{Space}*(?<name>{Text}){Space}*\])*";
@@ -58,10 +60,13 @@ internal static partial class FilterExpression
         literal switch
         {
             ['`', .. var raw, '`'] => raw,
-            // Regex.Unescape reads all of Go's escapes, except that with eight digits, which stays as it is.
-            ['"', .. var quoted, '"'] => ShortEscape().Replace(quoted, escape => Regex.Unescape(escape.Value)),
+            ['"', .. var quoted, '"'] => OneEscape().Replace(quoted, escape => Unescape(escape.Value)),
             _ => literal,
         };
+
+    /// <summary><see cref="Regex.Unescape"/> reads all of Go's escapes, except that with eight digits.</summary>
+    private static string Unescape(string escape) =>
+        escape[1] == 'U' ? char.ConvertFromUtf32(Convert.ToInt32(escape[2..], 16)) : Regex.Unescape(escape);
 
     [GeneratedRegex($@"\A{Space}*{Term}(?:{Space}+(?:and|or){Space}+{Term})*{Space}*\z(?(open)(?!))")]
     private static partial Regex Expression();
@@ -69,8 +74,8 @@ internal static partial class FilterExpression
     [GeneratedRegex($@"\A{Comparison}\z")]
     private static partial Regex OneComparison();
 
-    [GeneratedRegex($@"(?!\\U){Escape}")]
-    private static partial Regex ShortEscape();
+    [GeneratedRegex(Escape)]
+    private static partial Regex OneEscape();
 }
 
 /// <summary>The operators of the filter language. Each stands for its negation too.</summary>

@@ -45,6 +45,16 @@ public static class CaIssues
             needsAttacker: true
         ),
         new(
+            "1.11.0",
+            "1.21.17+ent, 1.22.11+ent, 2.0.3",
+            "servers with `connect.ca_provider` vault and an `auth_method`",
+            (a, _) => LogsInToVault(a),
+            "A token with operator:write can make the Vault CA send parts of the server's files to others "
+                + "(CVE-2026-19017).",
+            "read in the CVE record, which begins with 1.18.21; earlier releases send whole files (CVE-2026-2808)",
+            needsAttacker: true
+        ),
+        new(
             "1.12.0",
             "1.14.9, 1.15.5, 1.16.1",
             "servers with `connect.ca_provider` vault whose primary is another datacenter",
@@ -61,16 +71,6 @@ public static class CaIssues
                 + "`root_pki_namespace` are set too.",
             GeneralIssues.Docs + " (19095)",
             workaround: "Set both keys in `connect.ca_config`."
-        ),
-        new(
-            "1.18.21+ent, 1.21.11+ent, 1.22.5",
-            "1.21.17+ent, 1.22.11+ent, 2.0.3",
-            "servers with `connect.ca_provider` vault and an `auth_method`",
-            (a, _) => LogsInToVault(a),
-            "Anyone who may change the settings of the Vault CA can still read parts of files on the server "
-                + "(CVE-2026-19017).",
-            "read in the CVE record; before these releases, CVE-2026-2808 covers it",
-            needsAttacker: true
         ),
     ];
 

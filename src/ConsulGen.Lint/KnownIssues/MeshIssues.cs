@@ -25,6 +25,17 @@ internal static class MeshIssues
                 || t.DistinctAgents.Any(a => a.Config.At("connect", "ca_config") is not null)
         ),
         new(
+            "1.5.0",
+            "1.21.19+ent, 2.1.0",
+            "agents with ACLs and services in the mesh",
+            (a, _) => a.Acl.IsOn && a.Mesh.HasServices,
+            "A token with only service:write can give its proxy raw JSON for Envoy, which can run code "
+                + "(CVE-2026-105608).",
+            "read in the CVE record, which begins with 2.0.4; earlier releases lack the check (release notes 2.0.4, "
+                + "23864)",
+            needsAttacker: true
+        ),
+        new(
             "1.9.0",
             "1.21.18+ent, 1.22.12+ent, 2.0.4",
             "a service-intentions entry",
@@ -33,6 +44,16 @@ internal static class MeshIssues
                 + "expressions (CVE-2026-88021).",
             "read in the CVE record and in the release notes 2.0.4",
             affectsCluster: t => HasEntry(t, "service-intentions", _ => true),
+            needsAttacker: true
+        ),
+        new(
+            "1.13.0",
+            "1.21.17+ent, 1.22.11+ent, 2.0.3",
+            "agents with ACLs whose gRPC port listens on the network",
+            (a, _) => a.Acl.IsOn && (Listening.IsOpen(a, "grpc") || Listening.IsOpen(a, "grpc_tls")),
+            "Anyone who can reach the gRPC port can exhaust the agent's memory and open files, without an ACL token "
+                + "(CVE-2026-15972).",
+            "read in the CVE record",
             needsAttacker: true
         ),
         new(

@@ -83,10 +83,73 @@ public sealed class AnonymousAccessTests
         Assert.Equal(isDenied, findings.Any(f => f.Rule == "scrape-without-token"));
     }
 
+    [Theory]
+    [InlineData("", false)]
+    [InlineData("acl: { enabled: true }", true)]
+    public void a_denying_client_hides_its_metrics_only_if_the_servers_have_acls(string servers, bool isDenied)
+    {
+        const string Prometheus = "prometheus: { address: 10.0.1.1, token_file: null, scrape_agents: true }";
+        var findings = Lint(servers, $"client_addr: 0.0.0.0, {Denying}", rest: Prometheus);
+        Assert.Equal(isDenied, findings.Exists(f => f.Rule == "scrape-without-token"));
+    }
+
+    [Theory]
+    [InlineData("deny", "allow", false)]
+    [InlineData("allow", "deny", true)]
+    public void the_client_decides_about_a_watch_of_its_own_service(string servers, string client, bool isDenied)
+    {
+        const string Watch = "watches: [{ type: agent_service, service_id: web, args: [/bin/true] }]";
+        var findings = Lint(WritePolicy(servers), $"{Watch}, {WritePolicy(client)}");
+        Assert.Equal(isDenied, findings.Exists(f => f.Rule == "watch-token-missing"));
+
+        static string WritePolicy(string policy) => $"acl: {{ enabled: true, default_policy: {policy} }}";
+    }
+
+    [Fact]
+    public void the_help_for_the_ui_of_an_allowing_client_names_its_own_settings()
+    {
+        var inventory = WithClients("ui: true, agent: { acl: { default_policy: allow } }");
+        var finding = Assert.Single(Inputs.Findings(inventory));
+        Assert.Contains("`acl.default_policy: deny` on the agent", finding.Help, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void nothing_is_claimed_about_the_unknown_policy_of_an_unmanaged_client()
+    {
+        const string Clients = "managed: false, acl: false, agent: { client_addr: 0.0.0.0, acl: { enabled: true } }";
+        Assert.DoesNotContain(Inputs.Findings(WithClients(Clients)), f => Says(f, Agent));
+    }
+
+    [Theory]
+    [InlineData("acl: { default_policy: allow }")]
+    [InlineData("agent: { acl: { down_policy: allow } }")]
+    public void the_plan_says_that_a_client_opens_only_its_own_endpoints(string clients)
+    {
+        using var output = new StringWriter();
+        new PlanTextFormat(color: false, output).Write(RiskPage.Plan(WithClients("acl: true"), WithClients(clients)));
+        Assert.Matches("protection-removed: .* the agent's own endpoints", output.ToString());
+    }
+
+    private static string WithClients(string keys) =>
+        $$"""
+        consul: { version: {{ConsulVersion.Recommended}} }
+        acl: true
+        datacenters:
+          dc1:
+            servers: { hosts: { "s[1:3]": { address: "10.0.0.[1:3]" } } }
+            clients: { {{keys}}, hosts: { c1: { address: 10.0.1.1 } } }
+        """;
+
     private static bool Says(Finding? finding, string text) =>
         finding?.Message.Contains(text, StringComparison.Ordinal) is true;
 
-    private static List<Finding> Lint(string servers, string client, Profile profile = default, bool managed = true)
+    private static List<Finding> Lint(
+        string servers,
+        string client,
+        Profile profile = default,
+        bool managed = true,
+        string rest = ""
+    )
     {
         var flag = managed ? "true" : "false";
         var inventory = $$"""
@@ -96,6 +159,7 @@ public sealed class AnonymousAccessTests
               dc1:
                 servers: { managed: {{flag}}, agent: { {{servers}} }, hosts: { s1: { address: 10.0.0.1 } } }
                 clients: { hosts: { c1: { address: 10.0.1.1, agent: { {{client}} } } } }
+            {{rest}}
             """;
         var compilation = Inputs.CompileFiles([new SourceText("a.yml", inventory)], "a", profile);
         Assert.NotNull(compilation.Topology);

@@ -17,7 +17,22 @@ public sealed class BindingRuleTests
     [InlineData("${value.project}", "error")]
     [InlineData("${list.groups}", "error")]
     [InlineData("${team}", "error")]
+    [InlineData("${value.my-team}", "error")]
     public void a_name_has_only_mapped_claims(string name, string expected) => Assert.Equal(expected, Judge("", name));
+
+    [Theory]
+    [InlineData("shop_a", "ok")]
+    [InlineData("Shop", "error")]
+    [InlineData("shop-", "error")]
+    [InlineData("${value.team}.shop", "error")]
+    public void the_name_of_a_service_has_only_allowed_characters(string name, string expected) =>
+        Assert.Equal(expected, Judge("", name));
+
+    [Theory]
+    [InlineData(20_000, "ok")]
+    [InlineData(19_999, "error")]
+    public void deep_parentheses_are_counted(int closed, string expected) =>
+        Assert.Equal(expected, Judge($"{new string('(', 20_000)}value.team == shop{new string(')', closed)}", "shop"));
 
     /// <summary>Each term has two meanings, so a parser that tries all combinations would never end.</summary>
     [Fact]

@@ -41,6 +41,17 @@ public sealed class PatchTests
     public void a_known_patch_is_safe_although_it_keeps_a_bug(string old, string next) =>
         Assert.StartsWith("Safe", Print(old, next), StringComparison.Ordinal);
 
+    /// <summary>The row of an incomplete fix begins where the hole does, or <c>plan</c> warns about that fix.</summary>
+    [Theory]
+    [InlineData("1.22.3", "1.22.5")]
+    [InlineData("2.0.3", "2.0.4")]
+    public void a_patch_with_an_incomplete_fix_has_no_new_security_hole(string old, string next)
+    {
+        var before = KnownIssue.In(ConsulVersion.Parse(old)!.Value);
+        var added = KnownIssue.In(ConsulVersion.Parse(next)!.Value).Except(before);
+        Assert.DoesNotContain(added, issue => issue.NeedsAttacker);
+    }
+
     private static string Print(string old, string next)
     {
         var plan = RiskPage.Plan($"consul: {{ version: {old} }}\n{Rest}", $"consul: {{ version: {next} }}\n{Rest}");

@@ -15,11 +15,15 @@ internal sealed class MemberWithoutAcl : AuditCheck
         // If ACLs are off everywhere, acl-off reports it.
         if (!someAgentHasAcls)
             return;
-        run.Report(
-            "ACLs are off on some agents. Their own endpoints accept any request, such as one to register a check.",
-            "Set `acl.enabled: true` and `acl.default_policy: deny` on them, and restart them.",
-            "agents",
-            members.Where(member => member.Tags.Acls == AclsOff).Select(member => member.Name)
-        );
+        foreach (var role in members.Where(member => member.Tags.Acls == AclsOff).GroupBy(member => member.IsServer))
+            run.Report(
+                role.Key
+                    ? "ACLs are off on some servers. They accept any request, also one to change the cluster's data."
+                    : "ACLs are off on some agents. Their own endpoints accept any request, such as one to register a "
+                        + "check.",
+                "Set `acl.enabled: true` and `acl.default_policy: deny` on them, and restart them.",
+                "agents",
+                role.Select(member => member.Name)
+            );
     }
 }

@@ -19,22 +19,11 @@ internal sealed class ApiWithoutAcl : LintRule
         foreach (var agents in open)
         {
             var (span, access) = agents.Key;
-            var (cause, help) = access switch
-            {
-                { ChangesData: false } => (
-                    "the agent's own settings",
-                    "Set `acl.enabled: true` and `acl.default_policy: deny` on the agent too."
-                ),
-                { ControlsAgent: false } => (
-                    "the servers' settings",
-                    "Set `acl.enabled: true` and `acl.default_policy: deny` on the servers too."
-                ),
-                _ => ("ACLs", "Set `acl: true` and `tls: { https: true }`."),
-            };
+            var help = access.SuggestMissingSettings(agents.First()) ?? "Set `acl: true` and `tls: { https: true }`.";
             report(
                 span,
                 $"Anyone who can reach {HostList.Summarize([.. agents])} can {access.Describe()}. The API listens on "
-                    + $"the network, and {cause} don't deny requests without a token.",
+                    + $"the network, and {access.DescribeCause()}.",
                 $"{help} Or add a `firewall`, or listen only on 127.0.0.1."
             );
         }

@@ -4,7 +4,9 @@ using ConsulGen.Core.Topologies;
 
 namespace ConsulGen.Lint;
 
-/// <remarks>BindingRuleSet in agent/consul/acl_endpoint.go, and validate.go of go-bexpr. Run with 1.22.7.</remarks>
+/// <remarks>
+/// BindingRuleSet in agent/consul/acl_endpoint.go, acl/validation.go, and validate.go of go-bexpr. Run with 1.22.7.
+/// </remarks>
 internal sealed partial class InvalidBindingRule : LintRule
 {
     private const string Rejected = "Consul rejects this binding rule, because";
@@ -16,7 +18,10 @@ internal sealed partial class InvalidBindingRule : LintRule
             if (rule.Selector is { } selector && FindProblem(selector.Text) is var (problem, help))
                 report(rule.SpanOf(selector), $"{Rejected} its selector {problem}.", help);
             if (rule.Body["bind_name"] is ScalarValue name)
-                CheckName(rule, name, report);
+            {
+                CheckVariables(rule, name, report);
+                CheckCharacters(rule, name, report);
+            }
         }
     }
 
@@ -45,7 +50,7 @@ internal sealed partial class InvalidBindingRule : LintRule
         };
     }
 
-    private static void CheckName(BindingRule rule, ScalarValue name, Report report)
+    private static void CheckVariables(BindingRule rule, ScalarValue name, Report report)
     {
         const string Prefix = "value.";
         var mapped = rule.ListClaims("value").Select(claim => Prefix + claim);
@@ -59,6 +64,32 @@ internal sealed partial class InvalidBindingRule : LintRule
             );
     }
 
-    [GeneratedRegex(@"(?<!\$)\$\{([A-Za-z][\w.]*)\}")]
+    /// <summary>Consul tests the name with a word in place of each placeholder.</summary>
+    private static void CheckCharacters(BindingRule rule, ScalarValue name, Report report)
+    {
+        var sample = Placeholder().Replace(name.Text, "claim");
+        var (isValid, help) = rule.Body.Text("bind_type") switch
+        {
+            "service" or "node" => (
+                IdentityName().IsMatch(sample),
+                "Use lower-case letters, digits, `-` and `_`. Begin and end with a letter or digit."
+            ),
+            "role" => (RoleName().IsMatch(sample), "Use letters, digits, `-` and `_`."),
+            _ => (true, ""),
+        };
+        if (!isValid)
+            report(rule.SpanOf(name), $"{Rejected} its `bind_name` isn't a valid name.", help);
+    }
+
+    [GeneratedRegex(@"(?<!\$)\$\{\s*([A-Za-z][\w.-]*)\s*\}")]
     private static partial Regex Variable();
+
+    [GeneratedRegex(@"(?<!\$)\$\{[^${}]+\}")]
+    private static partial Regex Placeholder();
+
+    [GeneratedRegex(@"\A[a-z0-9](?:[a-z0-9_-]{0,254}[a-z0-9])?\z")]
+    private static partial Regex IdentityName();
+
+    [GeneratedRegex(@"\A[A-Za-z0-9_-]{1,256}\z")]
+    private static partial Regex RoleName();
 }

@@ -1,3 +1,4 @@
+using ConsulGen.Core.Text;
 using ConsulGen.Core.Topologies;
 
 namespace ConsulGen.Lint;
@@ -17,8 +18,9 @@ internal sealed class UiWithoutAcl : LintRule
             report(
                 agents.Key.Span,
                 $"Anyone who can open the web UI of {HostList.Summarize([.. agents])} can "
-                    + $"{agents.Key.Access.Describe()}, because ACLs don't deny these requests without a token.",
-                "Set `acl: true`. To accept the risk, add `ui-without-acl: \"your reason\"` to `lint.ignore`."
+                    + $"{agents.Key.Access.Describe()}. {agents.Key.Access.DescribeCause().Capitalize()}.",
+                $"{agents.Key.Access.SuggestMissingSettings(agents.First()) ?? "Set `acl: true`."} To accept the risk, "
+                    + "add `ui-without-acl: \"your reason\"` to `lint.ignore`."
             );
     }
 }

@@ -10,12 +10,11 @@ internal sealed class WatchTokenMissing : DatacenterRule
 {
     protected override void Check(Datacenter datacenter, Report report)
     {
-        if (!datacenter.Servers.Any(s => s.Acl.DeniesByDefault))
-            return;
+        var serversDeny = datacenter.Servers.Any(s => s.Acl.DeniesByDefault);
         foreach (var agent in datacenter.Servers.Concat(datacenter.Clients))
             if (agent.Acl is { DefaultToken: null, GetsTokensFromApi: false })
                 foreach (var watch in agent.Watches)
-                    if (!watch.HasToken)
+                    if (!watch.HasToken && IsDenied(watch, agent))
                         report(
                             watch.Definition.Span.SpanOr(agent),
                             $"This `{(watch.Type ?? "").Truncate()}` watch has no ACL token. "
@@ -23,6 +22,13 @@ internal sealed class WatchTokenMissing : DatacenterRule
                             "Create a token that can read the watched data. Add `token: { secret: watch_token }` "
                                 + "to the watch, and `watch_token: { env: WATCH_TOKEN }` to `secrets`."
                         );
+
+        // The agent answers for its own services, and the servers answer for everything else.
+        bool IsDenied(Watch watch, Agent agent) =>
+            watch.Type == "agent_service"
+                ? (serversDeny || agent.Acl.DeniesByDefault)
+                    && !AnonymousAccess.FromAgent(agent, datacenter).ControlsAgent
+                : serversDeny;
     }
 
     /// <summary>Consul removes from a list what the token can't read, but denies a request for one item.</summary>

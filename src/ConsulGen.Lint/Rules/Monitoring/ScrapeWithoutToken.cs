@@ -21,12 +21,11 @@ internal sealed class ScrapeWithoutToken : LintRule
         // An agent decides about its own metrics, and the servers decide about the catalog.
         var forMetrics =
             from agent in ListAgents(ConnectionPurpose.Scrape)
-            where agent.Acl.DeniesByDefault
+            where agent.Acl.DeniesByDefault && !AnonymousAccess.FromAgent(agent, FindDatacenter(agent)).ControlsAgent
             select (Decider: agent, Task: "scrape agents");
         var forDiscovery =
             from agent in ListAgents(ConnectionPurpose.Discovery)
-            from datacenter in topology.Datacenters
-            where datacenter.Name == agent.Datacenter
+            let datacenter = FindDatacenter(agent)
             from decider in InventoryScope.ShowsServers(datacenter) ? datacenter.Servers : [agent]
             where decider.Acl.DeniesByDefault
             select (Decider: decider, Task: "discover services");
@@ -36,6 +35,8 @@ internal sealed class ScrapeWithoutToken : LintRule
                 $"Prometheus can't {task}, because it has no ACL token.",
                 "Set `prometheus.token_file` to a path. The token needs `agent:read`, `node:read` and `service:read`."
             );
+
+        Datacenter FindDatacenter(Agent agent) => topology.Datacenters.First(d => d.Name == agent.Datacenter);
 
         IEnumerable<Agent> ListAgents(ConnectionPurpose purpose) =>
             Connections.Find(topology, purpose).Select(c => c.Agent).Where(agent => !agent.Acl.HasDefaultToken);

@@ -13,7 +13,11 @@ internal sealed class ProtectionRemoved : RiskRule
     /// <param name="Keys">The keys at which to report it.</param>
     /// <param name="IsLost">Gets the old and the new agent.</param>
     /// <param name="Consequence">Continues "3 agents in dc1 will".</param>
-    private sealed record Protection(string[] Keys, Func<Agent, Agent, bool> IsLost, string Consequence);
+    private sealed record Protection(string[] Keys, Func<Agent, Agent, bool> IsLost, string Consequence)
+    {
+        /// <summary>Replaces the consequence if only clients lose it, because the servers protect the data.</summary>
+        public string? ForClients { get; init; }
+    }
 
     private static readonly ImmutableArray<Protection> Protections =
     [
@@ -22,12 +26,18 @@ internal sealed class ProtectionRemoved : RiskRule
             ["acl", "acl_default_policy"],
             (old, next) => old.Acl.DeniesByDefault && !next.Acl.DeniesByDefault && (next.Acl.IsOn || !next.IsServer),
             "allow every request that no ACL rule denies, even without a token."
-        ),
+        )
+        {
+            ForClients = "allow requests to the agent's own endpoints without a token, such as to remove a service.",
+        },
         new(
             ["acl.down_policy", "acl_down_policy"],
             Gains(a => (a.Config.Map("acl").Text("down_policy") ?? a.Config.Text("acl_down_policy")) == "allow"),
             "allow every request while the servers can't check its token."
-        ),
+        )
+        {
+            ForClients = "allow every request to the agent's own endpoints while the servers can't check its token.",
+        },
         new(
             ["acl.enable_key_list_policy"],
             Loses(a => a.Config.Map("acl").Flag("enable_key_list_policy") is true),
@@ -179,11 +189,14 @@ internal sealed class ProtectionRemoved : RiskRule
                     ? protection.IsLost(predecessor, agent.Agent)
                     : IsMissing(protection, agent.Agent, datacenter.Old!, change.Pairs.Hosts)
             );
+            var consequence = agents.Exists(agent => agent.Agent.IsServer)
+                ? protection.Consequence
+                : protection.ForClients ?? protection.Consequence;
             if (agents.Count > 0)
                 report(
                     Severity.Warning,
                     agents[0].SpanOf(protection.Keys),
-                    $"{AgentCount.Describe(agents, "agent")} in {datacenter.Name} will {protection.Consequence}",
+                    $"{AgentCount.Describe(agents, "agent")} in {datacenter.Name} will {consequence}",
                     Help,
                     agents.Select(a => a.Name)
                 );

@@ -71,8 +71,8 @@ public sealed partial class Feature
 
     /// <summary>A token needs mesh:write to register a proxy with raw JSON for Envoy.</summary>
     /// <remarks>
-    /// Read in the release notes 2.0.4 (23864). The patches of Enterprise are inferred from CVE-2026-105608, a hole in
-    /// authorization that begins in exactly these three releases.
+    /// Read in the release notes 2.0.4 (23864). The patches of Enterprise are inferred from the record of
+    /// CVE-2026-105608, a way around this check that begins in exactly these three releases.
     /// </remarks>
     public static readonly Feature EnvoyJsonNeedsMeshWrite = new("1.21.18+ent, 1.22.12+ent, 2.0.4");
 
