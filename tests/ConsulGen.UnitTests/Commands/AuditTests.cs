@@ -142,6 +142,19 @@ public sealed class AuditTests : IDisposable
     }
 
     [Fact]
+    public void a_server_without_acls_opens_the_data()
+    {
+        var file = Edit(PathOf("federation-1.21.4"), cluster =>
+            cluster["Datacenters"]![0]!["Members"]!["Value"]![1]!["Tags"]!["Acls"] = "0"
+        );
+
+        var findings = Parse(Tool.Run("audit", file, "--format", "json"))["findings"]!.AsArray();
+
+        var finding = Assert.Single(findings, f => $"{f!["check"]}" == "member-without-acl");
+        Assert.Contains("the cluster's data", $"{finding!["message"]}", StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void the_servers_policy_decides_whether_the_dns_of_a_client_needs_a_token()
     {
         var file = Edit(PathOf("federation-1.21.4"), cluster =>

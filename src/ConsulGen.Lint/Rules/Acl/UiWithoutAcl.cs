@@ -20,7 +20,7 @@ internal sealed class UiWithoutAcl : LintRule
                 $"Anyone who can open the web UI of {HostList.Summarize([.. agents])} can "
                     + $"{agents.Key.Access.Describe()}. {agents.Key.Access.DescribeCause().Capitalize()}.",
                 $"{agents.Key.Access.SuggestMissingSettings(agents.First()) ?? "Set `acl: true`."} To accept the risk, "
-                    + "add `ui-without-acl: \"your reason\"` to `lint.ignore`."
+                    + $"add `ui-without-acl: \"your reason\"` to `lint.ignore`."
             );
     }
 }
