@@ -61,8 +61,13 @@ jobs:
         run: |
           # The container belongs to another user than the clone.
           git config --global --add safe.directory "$PWD"
-          dotnet publish src/ConsulGen.Cli -p:Native=true -r "$RUNTIME" -c Release -v quiet
-          if [[ $RUNTIME == win-* ]]; then name=consulgen.exe; else name=consulgen; fi
+          if [[ $RUNTIME == win-* ]]; then
+            name=consulgen.exe
+            dotnet publish src/ConsulGen.Cli -p:Native=true -r "$RUNTIME" -v quiet
+          else
+            name=consulgen
+            packaging/tool tool "$RUNTIME"
+          fi
           mkdir binary
           cp "artifacts/native/publish/ConsulGen.Cli/release_$RUNTIME/$name" binary
       - name: Try the program
@@ -83,6 +88,12 @@ jobs:
           name: ${{ matrix.system }}
           path: binary/
           if-no-files-found: error
+      - uses: actions/upload-artifact@v4
+        if: ${{ runner.os != 'Windows' }}
+        with:
+          name: tool-${{ matrix.system }}
+          path: tool/
+          if-no-files-found: error
 
   release:
     needs: [test, binary]
@@ -93,13 +104,15 @@ jobs:
       - uses: actions/setup-dotnet@v4
         with: { global-json-file: global.json }
       - uses: actions/download-artifact@v4
-        with: { path: binaries }
+        with: { path: binaries, pattern: '{linux,macos,windows}-*' }
+      - uses: actions/download-artifact@v4
+        with: { path: release, pattern: tool-*, merge-multiple: true }
       - name: Make the packages
         run: |
           sudo apt-get update -qq && sudo apt-get install -qq -y rpm zip
           chmod 755 binaries/*/consulgen
           CONSULGEN=$PWD/binaries/linux-x64/consulgen packaging/release binaries release
-          dotnet pack src/ConsulGen.Cli -p:Precompiled=false -v quiet -o release
+          packaging/tool release
           packaging/sums release
       - uses: actions/attest-build-provenance@v3
         with: { subject-checksums: release/SHA256SUMS }

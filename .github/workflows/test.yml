@@ -37,10 +37,10 @@ jobs:
       - name: Build and try the packages
         if: inputs.packages
         run: sudo env "PATH=$PATH" packaging/check artifacts/native/publish/ConsulGen.Cli/release_linux-x64/consulgen
-      - name: Test the command line of the .NET tool
+      - name: Test the command line of the precompiled tool
         if: inputs.packages
         run: |
-          tool=$PWD/artifacts/publish/ConsulGen.Cli/release_linux-x64/consulgen
+          tool=$PWD/artifacts/precompiled/publish/ConsulGen.Cli/release_linux-x64/consulgen
           sudo env "PATH=$PATH" .ci/check native_tests "$tool"
 
   readme:

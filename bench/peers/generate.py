@@ -9,10 +9,6 @@ import sys
 import jinja2
 import yaml
 
-SCRIPT = os.path.join(
-    os.path.dirname(os.path.abspath(__file__)), '..', '..', 'output', 'ha-lb', 'install.sh'
-)
-
 UNIT = """\
 # Generated: change it in the inventory.
 
@@ -50,7 +46,7 @@ WantedBy=multi-user.target
 """
 
 CONF = """\
-# What install.sh beside this file needs to know of {{ name }} of {{ dc }}.
+# What an installer needs to know of {{ name }} of {{ dc }}.
 node='{{ name }}'
 role='{{ role }}'
 service_manager='systemd'
@@ -95,7 +91,7 @@ README = """\
 | --- | --- | --- |
 {% for host in hosts[:60] %}| {{ host.name }} | {{ host.role }} | {{ host.address }} |
 {% endfor %}
-Run install.sh on the servers first, then on the clients.
+Install the servers first, then the clients.
 """
 
 
@@ -113,18 +109,16 @@ def hosts_of(group, role, dc):
             yield {'name': name, 'address': address, 'role': role, 'dc': dc}
 
 
-def write(path, text, mode=0o644):
+def write(path, text):
     os.makedirs(os.path.dirname(path), exist_ok=True)
     with open(path, 'w', encoding='utf-8') as file:
         file.write(text)
-    os.chmod(path, mode)
+    os.chmod(path, 0o644)
 
 
 def main(inventory_path, out):
     with open(inventory_path, encoding='utf-8') as file:
         inventory = yaml.load(file, getattr(yaml, 'CSafeLoader', yaml.SafeLoader))
-    with open(SCRIPT, encoding='utf-8') as file:
-        script = file.read()
     environment = jinja2.Environment()
     unit, conf, stream, prometheus, readme = map(environment.from_string, (UNIT, CONF, STREAM, PROMETHEUS, README))
     consul = inventory.get('consul', {})
@@ -166,7 +160,6 @@ def main(inventory_path, out):
             for path, text in files.items():
                 write(folder + '/rootfs' + path, text)
             write(folder + '/install.conf', conf.render(facts, files=sorted(files)))
-            write(folder + '/install.sh', script, 0o755)
         for host in hosts_of(body.get('load_balancers'), 'load_balancer', dc):
             everybody.append(host)
             folder = f'{out}/hosts/{dc}/{host["name"]}'
@@ -175,7 +168,6 @@ def main(inventory_path, out):
                 stream.render(host, hosts=servers, ports=[8300, 8301, 8302, 8500, 8600]),
             )
             write(folder + '/install.conf', conf.render({**common, **host, 'unit': 'nginx', 'files': []}))
-            write(folder + '/install.sh', script, 0o755)
     write(out + '/prometheus/prometheus.yml', prometheus.render(dcs=dcs))
     write(out + '/README.md', readme.render(name=inventory.get('name'), hosts=everybody))
 

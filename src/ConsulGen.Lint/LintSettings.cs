@@ -53,6 +53,9 @@ public sealed class LintSettings(Profile profile)
             ? own
             : ProfileCatalog.SeverityOf(rule, otherProfile ?? profile);
 
+    /// <summary>Whether <c>lint.severity</c> names the rule.</summary>
+    public bool SetsSeverity(RuleDescriptor rule) => _severities.ContainsKey(rule.Name);
+
     /// <summary>Finds a rule by its name.</summary>
     /// <returns>Null, with a finding, if there is no such rule or it can't be changed.</returns>
     internal string? Find(string name, SourceSpan span, FindingBag findings)

@@ -1,13 +1,16 @@
 using ConsulGen.Core.Bundles;
+using ConsulGen.Core.Text;
 using ConsulGen.Core.Topologies;
 
 namespace ConsulGen.Cli.Commands;
 
-/// <summary>Reads what <c>plan --base</c> compares besides the inventories. It needs no password.</summary>
+/// <summary>Reads what <c>plan --base</c> compares besides one inventory. It needs no password.</summary>
 /// <param name="output">The directory of the bundles.</param>
 internal sealed class CommittedFiles(GitRevision git, string output)
 {
     private const int MaxFileBytes = 64 * 1024 * 1024;
+
+    private readonly Dictionary<string, GitDirectory?> _oldSecrets = [];
 
     /// <summary>Finds the bundle in the old commit.</summary>
     /// <returns>Null if the old inventory has no committed bundle, or if the inventory is deleted.</returns>
@@ -91,7 +94,7 @@ internal sealed class CommittedFiles(GitRevision git, string output)
         var directory = new SecretsArguments(old, change.InventoryPath).Directory;
         if (old.Deploy.Secrets is null)
             directory = Resolve(project, directory);
-        return OpenOldDirectory(directory, change);
+        return _oldSecrets.GetOrAdd(directory, _ => OpenOldDirectory(directory, change));
     }
 
     /// <summary>A team can commit only the public files, or all but the CA's key.</summary>

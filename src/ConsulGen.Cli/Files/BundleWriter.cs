@@ -57,7 +57,7 @@ internal sealed class BundleWriter(string outputDirectory, Action<BundleFile>? o
 
     private BundleChanges Create(Bundle bundle, string directory, string staging)
     {
-        var staged = new FileTree(staging);
+        var staged = FileTree.CreateEmpty(staging);
         var paths = bundle.Render(file =>
         {
             onFile?.Invoke(file);
@@ -100,7 +100,7 @@ internal sealed class BundleWriter(string outputDirectory, Action<BundleFile>? o
         var stagedPaths = new Dictionary<string, string>();
         foreach (var (number, file) in files.Index())
             stagedPaths[file.Path] = replaced.Contains(file.Path) ? $"replacement-{number}" : $"new/{file.Path}";
-        var staged = new FileTree(staging);
+        var staged = FileTree.CreateEmpty(staging);
         ParallelWork.ForEach(files, file => staged.Write(file with { Path = stagedPaths[file.Path] }));
         return stagedPaths;
     }

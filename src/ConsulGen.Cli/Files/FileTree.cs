@@ -15,6 +15,19 @@ internal sealed class FileTree(string root)
     /// <summary>The directories that exist, by their relative paths.</summary>
     private readonly ConcurrentDictionary<string, bool> _directories = [];
 
+    /// <summary>Whether nothing is in the way, and each new directory gets the right mode by itself.</summary>
+    private bool _skipsChecks;
+
+    /// <summary>Creates the root, which must not exist. Nothing else may write below it.</summary>
+    public static FileTree CreateEmpty(string root)
+    {
+        // The umask and default ACLs that give the root its mode give the same one to each directory below it.
+        var hadRightMode = !CorrectMode(Directory.CreateDirectory(root));
+        var tree = new FileTree(root) { _skipsChecks = hadRightMode };
+        tree._directories[""] = true;
+        return tree;
+    }
+
     /// <summary>Creates a file.</summary>
     /// <exception cref="IOException">Something has its path already.</exception>
     public void Write(BundleFile file)
@@ -61,21 +74,32 @@ internal sealed class FileTree(string root)
         if (directory.Length > 0)
             CreateDirectory(RelativePath.Parent(directory));
         var path = LocalPath.Join(root, directory);
+        if (_skipsChecks)
+            Directory.CreateDirectory(path);
+        else
+            CheckOrCreate(path);
+        _directories[directory] = true;
+    }
+
+    private static void CheckOrCreate(string path)
+    {
         var kind = DiskEntry.Read(path).Kind;
         if (kind is EntryKind.File or EntryKind.Link)
             throw new IOException($"{path} is not a directory.");
         if (kind == EntryKind.None)
-            SetMode(Directory.CreateDirectory(path));
-        _directories[directory] = true;
+            CorrectMode(Directory.CreateDirectory(path));
     }
 
-    private static void SetMode(DirectoryInfo directory)
+    /// <returns>Whether the directory had another mode.</returns>
+    private static bool CorrectMode(DirectoryInfo directory)
     {
         if (OperatingSystem.IsWindows())
-            return;
+            return false;
         // Directories inherit the setgid bit, which a plain 0755 would remove.
         var mode = DirectoryMode | (directory.UnixFileMode & UnixFileMode.SetGroup);
-        if (directory.UnixFileMode != mode)
-            directory.UnixFileMode = mode;
+        if (directory.UnixFileMode == mode)
+            return false;
+        directory.UnixFileMode = mode;
+        return true;
     }
 }

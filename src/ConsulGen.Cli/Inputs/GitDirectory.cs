@@ -25,7 +25,7 @@ internal sealed class GitDirectory : ICommittedBundle
     private readonly int _prefixLength;
 
     /// <param name="directory">From the root of the repository, which is <c>.</c>. It needn't exist.</param>
-    /// <param name="runGit">Gets the standard input and the arguments.</param>
+    /// <param name="runGit">Gets the standard input and the arguments, on several threads.</param>
     public GitDirectory(string commit, string directory, Func<string, string[], ExternalProgram.Result> runGit)
     {
         _runGit = runGit;
@@ -33,6 +33,8 @@ internal sealed class GitDirectory : ICommittedBundle
 
         // `git ls-tree -r` would read an object for each directory, which takes seconds for a large bundle. The index
         // is one file, and Git skips equal directories when it compares that with a commit.
+        string[] diff = ["diff-index", "--cached", "--no-renames", "--ignore-submodules=none", "-z", commit];
+        var comparing = Task.Run(() => runGit("", ["--literal-pathspecs", .. diff, "--", directory + "/"]));
         var staged = runGit("", ["--literal-pathspecs", "ls-files", "--stage", "-z", "--", directory + "/"]);
         foreach (var line in SplitAtNulls(staged.Bytes))
         {
@@ -42,8 +44,7 @@ internal sealed class GitDirectory : ICommittedBundle
             SetEntry(line.AsSpan(tab + 1), line.AsSpan(0, ModeDigits), name);
         }
 
-        string[] diff = ["diff-index", "--cached", "--no-renames", "--ignore-submodules=none", "-z", commit];
-        var changes = runGit("", ["--literal-pathspecs", .. diff, "--", directory + "/"]);
+        var changes = comparing.GetAwaiter().GetResult();
         // Each change is ":OLD_MODE NEW_MODE OLD_NAME NEW_NAME STATUS", and then the path.
         foreach (var change in SplitAtNulls(changes.Bytes).Chunk(2))
             if (change is [var head, var path] && head.Split(':', ' ') is ["", var oldMode, _, var oldName, ..])

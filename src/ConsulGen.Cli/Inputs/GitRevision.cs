@@ -234,10 +234,12 @@ internal sealed class GitRevision(string revision, Profile profile = Profile.Def
     private (string Read, string Named) FindCommits(string path) =>
         _commits.GetOrAdd(RootOf(path), _ =>
         {
-            var named = ParseCommit(path, revision)
-                ?? throw new InputException($"There is no revision {revision}. {SuggestFetch(path)}");
+            if (ParseCommits(path, revision, "HEAD", "MERGE_HEAD") is not [{ } named, var head, var merging])
+                throw new InputException($"There is no revision {revision}. {SuggestFetch(path)}");
+            if (revision == "HEAD")
+                return (named, named);
             if (IsBranch(path))
-                return (FindMergeBase(path, named), named);
+                return (FindMergeBase(path, named, head, merging), named);
             CheckUnambiguous(path);
             return (named, named);
         });
@@ -261,13 +263,12 @@ internal sealed class GitRevision(string revision, Profile profile = Profile.Def
     }
 
     /// <returns>The branch's own commit if the histories are unrelated.</returns>
-    private string FindMergeBase(string path, string branch)
+    private string FindMergeBase(string path, string branch, string? head, string? merging)
     {
-        if (ParseCommit(path, "HEAD") is not { } head || head == branch)
+        if (head is null || head == branch)
             return branch;
         // During a merge, the work tree already has the changes of both sides.
-        var merging = ParseCommit(path, "MERGE_HEAD") ?? head;
-        if (QueryGit(path, "merge-base", branch, head, merging) is { } mergeBase)
+        if (QueryGit(path, "merge-base", branch, head, merging ?? head) is { } mergeBase)
             return mergeBase;
         if (IsShallow(path))
             throw new InputException($"This shallow clone lacks the merge base with {revision}. {SuggestFetch(path)}");
@@ -284,15 +285,23 @@ internal sealed class GitRevision(string revision, Profile profile = Profile.Def
         if (name.Split('/', 2) is [var remote, var branch] && remotes.Contains(remote))
             return $"Run `{Shell.Line([.. fetch, remote, $"{branch}:refs/remotes/{name}"])}`.";
         var isCommit = name == "HEAD" || name.All(char.IsAsciiHexDigit);
-        if (isShallow && (isCommit || ParseCommit(path, name) is not null))
+        if (isShallow && (isCommit || ParseCommits(path, name) is [not null]))
             return $"Run `{Shell.Line(fetch)}`.";
         return $"Check its name. For a branch that you haven't checked out, write origin/{revision}.";
     }
 
     private bool IsShallow(string path) => QueryGit(path, "rev-parse", "--is-shallow-repository") == "true";
 
-    private string? ParseCommit(string path, string name) =>
-        QueryGit(path, "rev-parse", "--quiet", "--verify", "--end-of-options", name + "^{commit}");
+    /// <summary>The hash for each name, or null if it names no commit.</summary>
+    private string?[] ParseCommits(string path, params string[] names)
+    {
+        // Git reads one name from each line.
+        if (names.Any(name => name.Any(char.IsControl)))
+            return new string?[names.Length];
+        var questions = string.Concat(names.Select(name => name + "^{commit}\n"));
+        var answers = Git(path, questions, "cat-file", "--batch-check").Output.TrimEnd().Split('\n');
+        return [.. answers.Select(answer => answer.Split(' ') is [var hash, "commit", _] ? hash : null)];
+    }
 
     /// <summary>Git's answer of one line, or null if it exits with 1, which means that there is none.</summary>
     private string? QueryGit(string path, params string[] arguments)

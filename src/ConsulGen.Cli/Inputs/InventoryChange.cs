@@ -61,11 +61,13 @@ internal sealed record InventoryChange(string InventoryPath, Compilation? Old, C
             yield break;
         }
 
-        var inventories = loader.Load(path).ToList();
+        var compilingOld = Task.Run(() => git.Compile(path));
+        var inventories = loader.Load(path);
+        var former = compilingOld.GetAwaiter().GetResult();
         // If an inventory has become a base, report its cluster as deleted. FollowRename then looks for the inventory
         // that continues that cluster.
         var isBase = File.Exists(path) && !inventories.Exists(found => found.Path == path);
-        if (isBase && git.Compile(path) is { IsIncomplete: false, Topology: not null } former)
+        if (isBase && former is { IsIncomplete: false, Topology: not null })
             yield return new InventoryChange(path, former, null);
 
         foreach (var found in inventories)

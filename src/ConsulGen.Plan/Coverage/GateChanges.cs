@@ -33,14 +33,19 @@ internal sealed class GateChanges(Compilation old, Compilation next)
     /// <summary>
     /// Whether the rule gets a lower severity in any profile. The plan doesn't know which one the team uses.
     /// </summary>
-    private bool IsLowered(RuleDescriptor before, RuleDescriptor after) =>
-        Array.Exists(Enum.GetValues<Profile>(), profile =>
+    private bool IsLowered(RuleDescriptor before, RuleDescriptor after)
+    {
+        // This saves reading the default severity from the page of each rule.
+        if (before == after && !old.LintSettings.SetsSeverity(before) && !next.LintSettings.SetsSeverity(after))
+            return false;
+        return Array.Exists(Enum.GetValues<Profile>(), profile =>
         {
             var was = old.LintSettings.SeverityOf(before, profile);
             var becomes = next.LintSettings.SeverityOf(after, profile);
             // Null, for a rule that is off, compares as the lowest.
             return Nullable.Compare(becomes, was) < 0;
         });
+    }
 
     private static bool ChangesCondition(RuleDescriptor before, CustomRule after)
     {
