@@ -98,8 +98,9 @@ internal sealed class BundleDifference
     /// </summary>
     public static List<UnexplainedFile> CompareClusterFiles(Compilation old, Compilation next, IDeployEmitter? deploy)
     {
-        // The same inventory gives the same bytes.
-        if (old.Source!.Text == next.Source!.Text)
+        // The same inventory gives the same bytes. Its source has the files that it names, but not each of its keys.
+        var hasSameYaml = old.YamlFiles.Select(f => f.Text).SequenceEqual(next.YamlFiles.Select(f => f.Text));
+        if (hasSameYaml && old.Source!.Text == next.Source!.Text)
             return [];
         var readingOld = Task.Run(() => ReadTexts(old.Topology!.WithName(next.Topology!.Name), old));
         var newTexts = ReadTexts(next.Topology!, next);

@@ -1,22 +1,45 @@
 using ConsulGen.Core.Bundles;
+using ConsulGen.Core.Formats;
 using ConsulGen.Core.Inventories;
 using ConsulGen.Core.Text;
 using ConsulGen.Core.Topologies;
 
 namespace ConsulGen.Plan;
 
-/// <summary>Shows what unchecked keys do to the files of one host.</summary>
+/// <summary>Shows what unchecked keys do to the files of their hosts.</summary>
 internal static class FileDifference
 {
     private const int MaxLines = 40;
+    private const int MaxVariants = 3;
     private const int MaxLineLength = 200;
     private const int MaxComparisons = 1_000_000;
 
     /// <summary>
     /// For each changed file, a line <c>@ HOST:PATH</c>, and then lines that start with <c>-</c> or <c>+</c>.
     /// </summary>
-    /// <param name="keys">At least one, all of the same host.</param>
-    public static ImmutableArray<string> Describe(List<Difference> keys, TopologyChange change, ValueText text)
+    /// <param name="hosts">For each host, at least one key. Of those with equal values, it shows the first.</param>
+    public static ImmutableArray<string> Describe(List<List<Difference>> hosts, TopologyChange change, ValueText text)
+    {
+        var variants = new List<List<Difference>>();
+        foreach (var keys in hosts)
+            if (variants.Count <= MaxVariants && !variants.Exists(shown => HaveEqualValues(shown, keys)))
+                variants.Add(keys);
+        List<string> lines = [.. variants.Take(MaxVariants).SelectMany(keys => Shorten(ListLines(keys, change), text))];
+        if (variants.Count > MaxVariants && lines.Count > 0)
+            lines.Add("@ and other values on more hosts");
+        return [.. lines];
+    }
+
+    /// <summary>Values are equal if they differ only by the host's own name and address.</summary>
+    private static bool HaveEqualValues(List<Difference> shown, List<Difference> keys)
+    {
+        return shown.Zip(keys).All(pair => ValueComparison.AreEqual(Transfer(pair.First.New), pair.Second.New));
+
+        Value? Transfer(Value? value) =>
+            value is null ? null : HostPairs.Transfer(value, shown[0].Host!, keys[0].Host!);
+    }
+
+    private static List<string> ListLines(List<Difference> keys, TopologyChange change)
     {
         var host = keys[0].NewHost!;
         var machine = change.Pairs.Hosts.Find(host);
@@ -41,7 +64,7 @@ internal static class FileDifference
                 lines.AddRange([$"@ {host.Name}:{path}", .. changed]);
         }
 
-        return Shorten(lines, text);
+        return lines;
     }
 
     /// <summary>For each template, a line <c>@ NAME</c>, and then the lines that differ in its text.</summary>
@@ -127,8 +150,10 @@ internal static class FileDifference
         }
 
         lines.AddRange(Mark(before[i..], after[j..]));
-        var differsOnlyInSpaces = lines.Count == 0;
-        return differsOnlyInSpaces ? Mark(before, after) : lines;
+        // If only spaces or the order differ, a reader needs the whole block to see that.
+        var removed = lines.Where(line => line[0] == '-').Select(line => line[1..]).ToHashSet();
+        var onlyMoves = removed.SetEquals(lines.Where(line => line[0] == '+').Select(line => line[1..]));
+        return onlyMoves ? Mark(before, after) : lines;
     }
 
     /// <summary>For each pair of positions: the length of the longest common subsequence from there on.</summary>

@@ -1,4 +1,5 @@
 using ConsulGen.Core.Consul;
+using ConsulGen.Core.Formats;
 using ConsulGen.Core.Text;
 using ConsulGen.Core.Topologies;
 
@@ -9,7 +10,7 @@ namespace ConsulGen.Plan;
 /// <param name="Reason">Why it isn't judged, in full sentences.</param>
 public sealed record UncheckedChange(string Subject, string Reason, SourceSpan Span)
 {
-    /// <summary>The lines that change on one host, as <see cref="FileDifference"/> writes them. Can be empty.</summary>
+    /// <summary>The lines that change on its hosts, as <see cref="FileDifference"/> writes them. Can be empty.</summary>
     public ImmutableArray<string> Lines { get; init; } = [];
 }
 
@@ -75,10 +76,11 @@ internal sealed class UncheckedChanges(
             var keys = hosts.First();
             var paths = HostNames.Short(keys.Select(key => key.Name).Distinct());
             var names = PlanText.Describe(hosts.Select(host => host.First().Host!), change);
-            var hasFiles = old?.HasErrors is not true && keys.First().NewHost is not null;
+            var hasFiles = old?.HasErrors is not true;
+            var staying = hosts.Where(host => host.First().NewHost is not null).Select(host => host.ToList());
             yield return new UncheckedChange(text.Format($"{paths} on {names}"), keys.Key.Reason, keys.First().Span)
             {
-                Lines = hasFiles ? FileDifference.Describe([.. keys], change, text) : [],
+                Lines = hasFiles ? FileDifference.Describe([.. staying], change, text) : [],
             };
         }
     }
@@ -127,6 +129,7 @@ internal sealed class UncheckedChanges(
                 "The firewalls let in a public or a wider network, and the inventory doesn't show who is in it.",
             ["kv"] => ExplainKey(difference),
             ["managed"] => UnknownHosts,
+            ["nginx", Nginx.FirstRule] => "`allow` and `deny` change their order, and the first that matches decides.",
             ["nginx" or "supervisor" or "systemd", ..] => "ConsulGen can't tell whether this override is harmless.",
             ["prometheus", "alertmanagers"] => "The inventory doesn't show whom these Alertmanagers notify.",
             ["prometheus", "remote_write"] => "The inventory doesn't show who reads these remote storages.",

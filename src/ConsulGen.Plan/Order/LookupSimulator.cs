@@ -1,62 +1,97 @@
+using ConsulGen.Core.Formats;
 using ConsulGen.Core.Text;
 using ConsulGen.Core.Topologies;
 
 namespace ConsulGen.Plan;
 
-/// <summary>A time during a deployment in which a look-up finds nothing.</summary>
+/// <summary>Instances of which a look-up needs at least one, during a part of a deployment.</summary>
 /// <param name="Lookup">With the target that it has at that time.</param>
-/// <param name="Leaving">The instances of the old inventory that fit that target.</param>
-/// <param name="Arriving">The instances of the new inventory that fit it.</param>
-internal sealed record Interruption(Lookup Lookup, List<ServiceInstance> Leaving, List<ServiceInstance> Arriving)
+/// <param name="Old">The instances of the old inventory that fit.</param>
+/// <param name="New">The instances of the new inventory that fit.</param>
+internal sealed record Dependency(Lookup Lookup, Period Period, List<ServiceInstance> Old, List<ServiceInstance> New)
 {
-    /// <summary>Whether it starts because the user asks for something else, and not because instances leave.</summary>
-    public bool AsksTooEarly { get; init; }
+    /// <summary>Whether the instances are gateways on the way of a call, and not its answer.</summary>
+    public bool IsOnGateways { get; init; }
 
-    /// <summary>Whether the user's own host switches to the new target, and not an object in Consul.</summary>
+    /// <summary>Whether the user's own host switches to this target, and not an object in Consul.</summary>
     public bool HostSwitches { get; init; }
 
-    /// <summary>Whether an arriving instance is one that answers the user today, with other tags or metadata.</summary>
-    public bool RelabelsInstances { get; init; }
+    /// <summary>The instances that answer the user before the deployment.</summary>
+    public List<ServiceInstance> AnswerToday { get; init; } = [];
 }
+
+/// <summary>A time during a deployment in which none of the instances of a dependency answers.</summary>
+/// <param name="AsksTooEarly">Whether it starts as the user asks for something else, and not as instances go.</param>
+/// <param name="RelabelsInstances">Whether a new instance answers the user today, with other tags or metadata.</param>
+internal sealed record Interruption(Dependency Dependency, bool AsksTooEarly, bool RelabelsInstances);
 
 /// <summary>
 /// Asks the look-ups that have an answer before and after a change at each moment of its deployment. Hosts and objects
-/// change at different moments, so a user can meet new objects with old instances, or the reverse.
+/// change at different moments, so a user can meet new objects with old instances, or the reverse. Not thread-safe.
 /// </summary>
-internal sealed class LookupSimulator
+internal sealed class LookupSimulator(TopologyChange change, Timeline timeline)
 {
-    private readonly TopologyChange _change;
-    private readonly Timeline _timeline;
     private readonly Dictionary<Topology, List<Phase>> _phases = [];
 
-    private LookupSimulator(TopologyChange change, ImmutableArray<Stage> stages)
-    {
-        _change = change;
-        _timeline = new Timeline(change, stages);
-    }
-
-    /// <summary>It leaves out the gap that an instance has while its own agent restarts.</summary>
-    public static IEnumerable<Interruption> FindInterruptions(TopologyChange change, ImmutableArray<Stage> stages)
-    {
-        var lookups = ListAnswered(change).ToList();
-        return lookups.Count == 0 ? [] : lookups.SelectMany(new LookupSimulator(change, stages).Simulate);
-    }
-
-    /// <summary>
-    /// The look-ups that find instances before and after the change. A scrape job doesn't count, because Prometheus
-    /// loses nothing but a sample.
-    /// </summary>
-    public static IEnumerable<LookupChange> ListAnswered(TopologyChange change) =>
+    /// <summary>A scrape job has none, because Prometheus loses nothing but a sample.</summary>
+    public IEnumerable<Dependency> ListDependencies() =>
         from lookup in change.Pairs.Lookups
         where lookup is { Impact: LookupImpact.Answered, New.Kind: not LookupKind.ScrapeJob }
         where lookup.New.Answer.Instances.Count > 0
-        select lookup;
+        from dependency in ListAnswers(lookup).Concat(ListGateways(lookup))
+        where dependency.Old.Count + dependency.New.Count > 0
+        select dependency;
+
+    /// <summary>It leaves out the gap that an instance has while its own agent restarts.</summary>
+    public Interruption? FindInterruption(Dependency dependency)
+    {
+        if (ListStaying(dependency).Any())
+            return null;
+        var lastOld = dependency.Old.Select(timeline.FindLastMoment).DefaultIfEmpty(Period.Always.First - 1).Max();
+        var firstNew = dependency.New.Select(FindFirstMoment).DefaultIfEmpty(Period.Always.Last + 1).Min();
+        var gap = new Period(lastOld + 1, firstNew - 1);
+        if (gap.Intersect(dependency.Period).IsEmpty)
+            return null;
+        var answering = dependency.AnswerToday.Select(IdentifyHost).ToHashSet();
+        var relabels = dependency.New.Exists(next => answering.Contains(IdentifyHost(next)));
+        var asksForOthers = dependency.Old.Count == 0 || !answering.SetEquals(dependency.Old.Select(IdentifyHost));
+        return new Interruption(dependency, asksForOthers && dependency.Period.First > gap.First, relabels);
+    }
+
+    /// <summary>The hosts whose restart leaves no instance that answers. Empty if there always is one.</summary>
+    public List<Agent> FindHidingRestart(Dependency dependency)
+    {
+        if (dependency.New is [{ IsElected: true } leader])
+            return [.. ListAll(leader).Select(member => member.Agent).Where(timeline.Restarts)];
+
+        var staying = ListStaying(dependency).ToList();
+        var hosts = staying.ConvertAll(instance => instance.Agent);
+        if (!timeline.RestartTogether(hosts))
+            return [];
+        var moment = timeline.MayBeNew(hosts[0]).First;
+        if (!dependency.Period.Contains(moment))
+            return [];
+
+        // Before a restart, the deployment waits for another healthy instance of the service, with any tags.
+        var isAwaited = ListAll(staying[0]).Count() == dependency.New.Count;
+        var arrivals = dependency.New
+            .Except<ServiceInstance>(staying, ReferenceEqualityComparer.Instance)
+            .Select(next => timeline.FindFirstMoment(next, isNew: IsNew(next) && !isAwaited));
+        var hasOther = arrivals.Any(first => first < moment)
+            || dependency.Old.Exists(old => timeline.FindLastMoment(old) > moment && Leaves(old));
+        return hasOther ? [] : hosts;
+
+        bool Leaves(ServiceInstance old) => !staying.Exists(next => IdentifyHost(next) == IdentifyHost(old));
+    }
 
     /// <summary>The instances of an answer, and those to which it can fail over.</summary>
-    public static List<ServiceInstance> ListInstances(LookupResult answer) =>
+    private static List<ServiceInstance> ListInstances(LookupResult answer) =>
         [.. answer.Failovers.Prepend(answer).Where(one => one.Outcome == Outcome.Found).SelectMany(a => a.Instances)];
 
-    private IEnumerable<Interruption> Simulate(LookupChange lookup)
+    private IEnumerable<ServiceInstance> ListAll(ServiceInstance next) =>
+        change.Result.Effects.Catalog.Find(next.Agent.Datacenter, next.Name);
+
+    private IEnumerable<Dependency> ListAnswers(LookupChange lookup)
     {
         var (old, next) = (lookup.Old!, lookup.New);
         var keepsQuestion = next.Call is null ? old.Target == next.Target : old.Call == next.Call;
@@ -64,7 +99,7 @@ internal sealed class LookupSimulator
         if (!keepsQuestion && next.Kind is not (LookupKind.Upstream or LookupKind.KeyValue or LookupKind.Watch))
             yield break;
 
-        var phases = _phases.GetOrAdd(_change.OldOf(next.Datacenter), ListPhases);
+        var phases = _phases.GetOrAdd(change.OldOf(next.Datacenter), ListPhases);
         // Other rules report a route that leads nowhere at the start or at the end.
         HashSet<LookupTarget> empty =
         [
@@ -72,71 +107,101 @@ internal sealed class LookupSimulator
             .. ListEmptyTargets(phases[^1].NewHosts, next),
         ];
         foreach (var question in keepsQuestion ? [next] : new[] { old, next })
+        {
+            var ofUser = keepsQuestion ? Period.Always : FindPeriod(question, isOld: question == old);
             foreach (var phase in phases)
                 foreach (var target in phase.NewHosts.Route(question).Except(empty))
-                    if (FindInterruption(lookup, question, target, phase, keepsQuestion) is { } interruption)
-                        yield return interruption;
+                {
+                    var before = phase.OldHosts.Resolve(target, question.Datacenter);
+                    var after = phase.NewHosts.Resolve(target, question.Datacenter);
+                    if (before.Outcome == Outcome.Unknown || after.Outcome == Outcome.Unknown)
+                        continue;
+                    var asked = question with { Target = target };
+                    yield return new(asked, ofUser.Intersect(phase.Period), ListInstances(before), ListInstances(after))
+                    {
+                        HostSwitches = question.Hosts.Count > 0 && ofUser.First > phase.Period.First,
+                        AnswerToday = ListInstances(old.Answer),
+                    };
+                }
+        }
     }
 
-    private Interruption? FindInterruption(
-        LookupChange lookup,
-        Lookup question,
-        LookupTarget target,
-        Phase phase,
-        bool keepsQuestion
-    )
+    /// <summary>Another rule reports a call that lacks a gateway at the start or at the end.</summary>
+    private IEnumerable<Dependency> ListGateways(LookupChange call)
     {
-        var before = phase.OldHosts.Resolve(target, question.Datacenter);
-        var after = phase.NewHosts.Resolve(target, question.Datacenter);
-        if (before.Outcome == Outcome.Unknown || after.Outcome == Outcome.Unknown)
-            return null;
-        var leaving = ListInstances(before);
-        var arriving = ListInstances(after);
-        if (leaving.Count + arriving.Count == 0 || SharesHost(leaving, arriving))
-            return null;
-
-        var lastOld = leaving.Select(_timeline.FindLastMoment).DefaultIfEmpty(Period.Always.First - 1).Max();
-        var firstNew = arriving.Select(FindFirstMoment).DefaultIfEmpty(Period.Always.Last + 1).Min();
-        var gap = new Period(lastOld + 1, firstNew - 1);
-        var ofUser = keepsQuestion ? Period.Always : FindPeriod(question, isOld: question == lookup.Old);
-        var asks = ofUser.Intersect(phase.Period);
-        if (gap.Intersect(asks).IsEmpty)
-            return null;
-        return new Interruption(question with { Target = target }, leaving, arriving)
+        if (call is not { New.Kind: LookupKind.Upstream, Old: { Kind: LookupKind.Upstream } old })
+            yield break;
+        if (old.Answer.Instances.Count == 0)
+            yield break;
+        var running = change.OldOf(call.New.Datacenter);
+        var oldHops = MeshPath.ListHops(old, running).FindAll(hop => hop.Gateways.Count > 0);
+        var newHops = MeshPath.ListHops(call.New, change.Result).FindAll(hop => hop.Gateways.Count > 0);
+        foreach (var hop in newHops)
         {
-            AsksTooEarly = asks.First > gap.First,
-            HostSwitches = question.Hosts.Count > 0 && ofUser.First > phase.Period.First,
-            RelabelsInstances = SharesHost(ListInstances(lookup.Old!.Answer), arriving),
-        };
+            if (oldHops.Find(other => IsSamePlace(other, hop)) is { } oldHop)
+                yield return Create(Period.Always, oldHop.Gateways, hop.Gateways);
+            else if (hop.IsMeshGateway)
+                yield return Create(Period.From(FindSwitch(call.New).First), ListAt(hop, running), hop.Gateways);
+        }
+
+        foreach (var hop in oldHops.Where(one => one.IsMeshGateway && !newHops.Exists(h => IsSamePlace(h, one))))
+            yield return Create(Period.Until(FindSwitch(call.New).Last), hop.Gateways, ListAt(hop, change.Result));
+
+        Dependency Create(Period period, List<ServiceInstance> before, List<ServiceInstance> after) =>
+            new(call.New, period, before, after) { IsOnGateways = true };
+
+        static bool IsSamePlace(ProxyHop one, ProxyHop other) =>
+            one.Role == other.Role && one.Datacenter == other.Datacenter;
+
+        static List<ServiceInstance> ListAt(ProxyHop hop, Topology topology) =>
+            MeshPath.ListMeshGateways(hop.Datacenter, topology);
+    }
+
+    /// <summary>When a call can get another way: as its entries are written, or as its hosts change.</summary>
+    private Period FindSwitch(Lookup call)
+    {
+        var changing = call.Hosts.Where(host => timeline.FindChange(host) is not null);
+        var moments = changing.Select(host => timeline.MayBeNew(host).First).ToList();
+        if (!timeline.Writes.IsEmpty)
+            moments.Add(timeline.Writes.First);
+        return moments.Count == 0 ? timeline.Pruning : new Period(moments.Min(), moments.Max());
     }
 
     /// <summary>When a user who gets another target asks for its old or its new one.</summary>
     private Period FindPeriod(Lookup question, bool isOld)
     {
         if (question.Hosts.Count == 0)
-            return isOld ? Period.Until(_timeline.Writes.Last) : Period.From(_timeline.Writes.First);
+            return isOld ? Period.Until(timeline.Writes.Last) : Period.From(timeline.Writes.First);
         return isOld
-            ? question.Hosts.Select(_timeline.MayBeOld).MaxBy(period => period.Last)
-            : question.Hosts.Select(_timeline.MayBeNew).MinBy(period => period.First);
+            ? question.Hosts.Select(timeline.MayBeOld).MaxBy(period => period.Last)
+            : question.Hosts.Select(timeline.MayBeNew).MinBy(period => period.First);
     }
 
-    private int FindFirstMoment(ServiceInstance next)
+    private int FindFirstMoment(ServiceInstance next) => timeline.FindFirstMoment(next, IsNew(next));
+
+    /// <summary>Whether the instance hasn't run on its host before, or its app must restart to register it.</summary>
+    private bool IsNew(ServiceInstance next)
     {
-        var hasRun = _change.Pairs.FindPredecessor(next) is { } old && IdentifyHost(old) == IdentifyHost(next);
-        return _timeline.FindFirstMoment(next, isNew: !hasRun);
+        if (change.Pairs.FindPredecessor(next) is not { } old || IdentifyHost(old) != IdentifyHost(next))
+            return true;
+        return next.App is not null && !ValueComparison.AreEqual(old.App?.Settings, next.App.Settings);
     }
 
-    /// <summary>Whether a host has one of the old instances and one of the new ones, and so always has one.</summary>
-    private bool SharesHost(List<ServiceInstance> old, List<ServiceInstance> next)
+    /// <summary>The new instances that take over from an old one on their host, without a pause.</summary>
+    private IEnumerable<ServiceInstance> ListStaying(Dependency dependency)
     {
-        var hosts = old.Select(IdentifyHost).ToHashSet();
-        return next.Exists(instance => hosts.Contains(IdentifyHost(instance)));
+        var oldOnes = dependency.Old.ToLookup(IdentifyHost);
+        return dependency.New.Where(next => oldOnes[IdentifyHost(next)].Any(old => TakesOver(next, old)));
+
+        // An app keeps its old instance until it restarts. An agent replaces its instances in one step.
+        bool TakesOver(ServiceInstance next, ServiceInstance old) =>
+            old.App is not null || (next.App is null && !(Timeline.StartsCritical(next) && IsNew(next)));
     }
 
     /// <summary>An external service counts as its own host, because it changes apart from its agent.</summary>
     private (string Host, string? ExternalId) IdentifyHost(ServiceInstance instance)
     {
-        var agent = _timeline.FindChange(instance.Agent)?.Agent ?? instance.Agent;
+        var agent = timeline.FindChange(instance.Agent)?.Agent ?? instance.Agent;
         return (agent.BundlePath, instance.IsExternal ? instance.Id : null);
     }
 
@@ -146,9 +211,9 @@ internal sealed class LookupSimulator
     /// <summary>Consul has the old objects first. New ones replace them, and the remaining old ones go last.</summary>
     private List<Phase> ListPhases(Topology old)
     {
-        var next = _change.Result;
-        var writes = _timeline.Writes;
-        var pruning = _timeline.Pruning;
+        var next = change.Result;
+        var writes = timeline.Writes;
+        var pruning = timeline.Pruning;
         var phases = new List<Phase>();
         var both = Period.Always;
         if (!writes.IsEmpty)

@@ -1,3 +1,5 @@
+using ConsulGen.Core.Bundles;
+using ConsulGen.Core.Text;
 using ConsulGen.Core.Topologies;
 
 namespace ConsulGen.Plan;
@@ -15,6 +17,8 @@ internal readonly record struct Period(int First, int Last)
 
     public static Period Until(int last) => Always with { Last = last };
 
+    public bool Contains(int moment) => First <= moment && moment <= Last;
+
     public Period Intersect(Period other) => new(Math.Max(First, other.First), Math.Min(Last, other.Last));
 }
 
@@ -24,12 +28,15 @@ internal readonly record struct Period(int First, int Last)
 /// </summary>
 internal sealed class Timeline
 {
+    private readonly TopologyChange _change;
     private readonly ImmutableArray<Stage> _stages;
+    private readonly Dictionary<string, Dictionary<string, int>> _batches = [];
     private readonly Dictionary<Host, int> _stageOfHost = new(ReferenceEqualityComparer.Instance);
     private readonly Dictionary<Host, AgentChange> _changes = new(ReferenceEqualityComparer.Instance);
 
     public Timeline(TopologyChange change, ImmutableArray<Stage> stages)
     {
+        _change = change;
         _stages = stages;
         foreach (var (number, stage) in stages.Index())
             foreach (var host in stage.Hosts)
@@ -58,6 +65,22 @@ internal sealed class Timeline
     /// <summary>When a host of the new inventory can already have its new settings.</summary>
     public Period MayBeNew(Host host) => Period.From(FindFirstMoment(host) - 1);
 
+    /// <summary>Whether an agent of the old inventory keeps its settings until a load balancer has changed.</summary>
+    public bool Outlasts(Agent old, LoadBalancer next) =>
+        FindLastMoment(old) >= AfterStage(_stageOfHost.GetValueOrDefault(next, _stages.Length));
+
+    /// <summary>A pool doesn't restart, because new machines start before its old ones stop.</summary>
+    public bool Restarts(Agent host) => FindChange(host) is { Restarts: true, New.Pool: null };
+
+    /// <summary>Whether there are hosts, and all of them restart at the same time.</summary>
+    public bool RestartTogether(List<Agent> hosts) =>
+        hosts.TrueForAll(Restarts) && hosts.Select(NameBatch).Distinct().Count() == 1;
+
+    /// <summary>Whether a new instance is missing from answers until its checks have run.</summary>
+    public static bool StartsCritical(ServiceInstance instance) =>
+        instance.SidecarFor is not null
+        || instance.ListChecks().Exists(check => check.Definition.Text("status") != "passing");
+
     /// <summary>The last moment at which an instance of the old inventory certainly answers as it did.</summary>
     public int FindLastMoment(ServiceInstance old)
     {
@@ -76,17 +99,19 @@ internal sealed class Timeline
     }
 
     /// <summary>The first moment at which an instance of the new inventory certainly answers.</summary>
-    /// <param name="isNew">False if the instance has run on its host before, so that its checks pass already.</param>
+    /// <param name="isNew">False if the instance runs on its host already, so that its checks pass.</param>
     public int FindFirstMoment(ServiceInstance next, bool isNew)
     {
-        // A person starts the app of a new host after the deployment. On another host, it can run already.
+        // A person starts or restarts an app after the deployment. But a running Nomad can have any job already.
         if (next.App is not null)
-            return FindChange(next.Agent)?.Update == HostUpdate.Add ? AfterStage(_stages.Length) : Period.Always.First;
+        {
+            var mayRun = Catalog.CanRunAnyService(next.Agent) && FindChange(next.Agent)?.Update != HostUpdate.Add;
+            return isNew && !mayRun ? AfterStage(_stages.Length) : Period.Always.First;
+        }
+
         var registration = During(StageAction.RegisterServices);
         var moment = next.IsExternal && !registration.IsEmpty ? registration.Last + 1 : FindFirstMoment(next.Agent);
-        var startsCritical = next.SidecarFor is not null
-            || next.ListChecks().Exists(check => check.Definition.Text("status") != "passing");
-        if (!isNew || !startsCritical)
+        if (!isNew || !StartsCritical(next))
             return moment;
 
         // The deployment waits for new checks only before it removes hosts.
@@ -94,6 +119,15 @@ internal sealed class Timeline
         while (removal < _stages.Length && _stages[removal].Action != StageAction.Remove)
             removal++;
         return Math.Max(moment, 2 * removal);
+    }
+
+    /// <summary>Hosts with the same result restart at the same time.</summary>
+    private string NameBatch(Agent host)
+    {
+        if (host.IsServer || !host.IsDeployed)
+            return host.BundlePath;
+        var numbers = _batches.GetOrAdd(host.Datacenter, name => RestartBatches.Assign(_change.Datacenter(name)!.New!));
+        return $"{host.Datacenter} {numbers[host.Name]}";
     }
 
     private static int AfterStage(int stage) => (2 * stage) + 2;

@@ -69,7 +69,7 @@ internal sealed class ChangeList(TopologyChange change, ValueText text)
         return [.. list.ForHosts(hosts), .. list.ForObjects(objects).Where(c => c.Kind != DifferenceKind.Removed)];
     }
 
-    /// <summary>With <c>deploy.vendor</c>, the bundle has a copy of the inventory, which any edit can change.</summary>
+    /// <summary>With <c>deploy.vendor</c>, the bundle has the engine, and a copy of the inventory.</summary>
     public static IEnumerable<Change> ForVendored(List<UnexplainedFile> files)
     {
         if (files.Exists(file => file.IsForEngine))

@@ -171,6 +171,33 @@ public sealed class CheckTests : IDisposable
     }
 
     [ConditionalFact("git")]
+    public void a_change_of_a_shared_file_appears_once_although_the_hosts_differ()
+    {
+        const string Common = "consul: { version: 1.22.7 }\nfiles: { motd: { dest: /etc/motd, text: TEXT } }\n";
+        _repository.Write("common.yml", Common.Replace("TEXT", "hello"));
+        foreach (var (name, address) in new[] { ("a", "10.0.0.1"), ("b", "10.1.0.1") })
+        {
+            var datacenters = $"datacenters:\n  dc1:\n    servers:\n      hosts:\n        {name}1:\n";
+            _repository.Write($"{name}.yml", $"extends: common.yml\n{datacenters}          address: {address}\n");
+        }
+
+        Commit();
+        _repository.Write("common.yml", Common.Replace("TEXT", "goodbye"));
+
+        var comment = Consulgen(0, "check a.yml b.yml --base HEAD --no-bundle --format markdown");
+        Assert.Single(Regex.Matches(comment, @"\+ goodbye"));
+        Assert.Contains("It shares 1 unchecked part and 1 change with `a.yml`", comment);
+    }
+
+    [ConditionalFact("git")]
+    public void vendoring_the_playbook_is_a_change()
+    {
+        Commit();
+        Edit("datacenters:", "deploy: { vendor: true }\ndatacenters:");
+        Assert.Contains("the vendored playbook", Consulgen(0, "check --base HEAD --no-bundle"));
+    }
+
+    [ConditionalFact("git")]
     public void the_help_names_the_plus_if_entries_replace_those_of_a_base()
     {
         const string Entry = "config_entries: [{ kind: service-resolver, name: NAME, request_timeout: 30s }]\n";

@@ -17,8 +17,8 @@ internal sealed class Repetitions
         var earlier = new List<string>();
         var counts = new List<string>();
         var findings = KeepNew(PlanText.Findings(plan), "finding", DescribeFinding);
-        var unjudged = KeepNew(plan.Unchecked, "unchecked part", one => Join(PlanTextFormat.Describe([one])));
-        var changes = KeepNew(plan.Changes, "change", one => Join(PlanTextFormat.Describe([one])));
+        var unjudged = KeepNew(plan.Unchecked, "unchecked part", DescribeUnchecked);
+        var changes = KeepNew(plan.Changes, "change", DescribeChange);
         var paths = Sentences.List(earlier.Select(path => $"`{path}`"));
         return new PlanParts([.. findings], unjudged, changes)
         {
@@ -37,6 +37,18 @@ internal sealed class Repetitions
 
         static string DescribeFinding(PlanFinding one) =>
             $"{one.Label} {one.Finding.Span.Path}:{one.Finding.Span.Line} {one.Finding.Message} {one.Note}";
+
+        // Each inventory has its own hosts, so their names don't count if a line of a shared file has changed them.
+        static string DescribeUnchecked(UncheckedChange one) =>
+            one.Span.Exists
+                ? Join([$"{one.Span.Path}:{one.Span.Line}", one.Reason, .. one.Lines.Where(line => line[0] != '@')])
+                : Join(PlanTextFormat.Describe([one]));
+
+        static string DescribeChange(Change one)
+        {
+            var isOfHosts = one is { Type: "host", Kind: DifferenceKind.Changed, Details.IsEmpty: false };
+            return Join(PlanTextFormat.Describe([isOfHosts ? one with { Title = "" } : one]));
+        }
 
         static string Join(IEnumerable<string> lines) => string.Join('\n', lines);
     }

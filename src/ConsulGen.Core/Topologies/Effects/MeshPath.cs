@@ -20,7 +20,16 @@ public enum ProxyRole
 
 /// <summary>The proxies at one place of a call's path.</summary>
 /// <param name="Hosts">Those that register such a proxy. Empty if the inventory has none.</param>
-public sealed record ProxyHop(ProxyRole Role, string Datacenter, IReadOnlyList<Agent> Hosts);
+public sealed record ProxyHop(ProxyRole Role, string Datacenter, IReadOnlyList<Agent> Hosts)
+{
+    /// <summary>The proxies, if they are gateways. Empty for sidecars.</summary>
+    public List<ServiceInstance> Gateways { get; private init; } = [];
+
+    public bool IsMeshGateway => Role is ProxyRole.LocalGateway or ProxyRole.RemoteGateway;
+
+    internal static ProxyHop FromGateways(ProxyRole role, string datacenter, List<ServiceInstance> gateways) =>
+        new(role, datacenter, gateways.ConvertAll(gateway => gateway.Agent)) { Gateways = gateways };
+}
 
 /// <summary>The <c>mesh_gateway.mode</c> in an upstream and in its proxy. Each is empty if it isn't set.</summary>
 internal sealed record GatewayModes(string OfUpstream, string OfProxy)
@@ -44,7 +53,7 @@ public static class MeshPath
         var instances = call.Answer.Instances;
         var origin = call.Datacenter;
         var place = instances[0].Agent.Datacenter;
-        List<ProxyHop> hops = [new(ProxyRole.Caller, origin, [.. call.Hosts.OfType<Agent>()])];
+        List<ProxyHop> hops = [FindCaller(call, topology)];
         var entries = ServiceMesh.ForTopology(topology).EntriesIn(origin);
         // With an external SNI, the caller's proxy connects to the instances itself.
         if (entries.Find("service-defaults", call.Answer.Service).Has("external_sni"))
@@ -55,16 +64,23 @@ public static class MeshPath
         {
             var mode = FindMode(call, entries);
             if (mode == "local")
-                hops.Add(new(ProxyRole.LocalGateway, origin, ListMeshGateways(origin, topology)));
+                hops.Add(ProxyHop.FromGateways(ProxyRole.LocalGateway, origin, ListMeshGateways(origin, topology)));
             // A peer exports only the addresses of its gateways.
             if (mode is "local" or "remote" || topology.AreSeparate)
-                hops.Add(new(ProxyRole.RemoteGateway, place, ListMeshGateways(place, topology)));
+                hops.Add(ProxyHop.FromGateways(ProxyRole.RemoteGateway, place, ListMeshGateways(place, topology)));
         }
 
-        if (ListDestinationProxies(instances, topology) is [_, ..] proxies)
-            hops.Add(new(ProxyRole.Destination, place, proxies));
+        if (FindDestination(instances, topology) is { Hosts.Count: > 0 } destination)
+            hops.Add(destination);
         return hops;
     }
+
+    public static List<ServiceInstance> ListMeshGateways(string datacenter, Topology topology) =>
+        [
+            .. from instance in topology.Effects.Catalog.ListInstances(datacenter)
+            where instance.Definition.Text("kind") == "mesh-gateway"
+            select instance,
+        ];
 
     internal static string ReadMode(EntryFields settings) => settings.In("mesh_gateway").Text("mode");
 
@@ -87,22 +103,24 @@ public static class MeshPath
         return Array.Find(byPriority, mode => mode != "") ?? "none";
     }
 
-    private static List<Agent> ListMeshGateways(string datacenter, Topology topology) =>
-        [
-            .. from instance in topology.Effects.Catalog.ListInstances(datacenter)
-            where instance.Definition.Text("kind") == "mesh-gateway"
-            select instance.Agent,
-        ];
+    private static ProxyHop FindCaller(Lookup call, Topology topology)
+    {
+        var instances = topology.Effects.Catalog.Find(call.Datacenter, call.User.Name);
+        return instances.FirstOrDefault()?.Definition.Text("kind") is "ingress-gateway" or "api-gateway"
+            ? ProxyHop.FromGateways(ProxyRole.Caller, call.Datacenter, [.. instances])
+            : new ProxyHop(ProxyRole.Caller, call.Datacenter, [.. call.Hosts.OfType<Agent>()]);
+    }
 
-    /// <summary>Empty if an instance is native, and so takes calls without a proxy.</summary>
-    private static List<Agent> ListDestinationProxies(IReadOnlyList<ServiceInstance> instances, Topology topology)
+    /// <summary>Null if an instance is native, and so takes calls without a proxy.</summary>
+    private static ProxyHop? FindDestination(IReadOnlyList<ServiceInstance> instances, Topology topology)
     {
         if (instances.Any(instance => instance.Definition.Map("connect").Flag("native") is true))
-            return [];
-        if (instances[0].SidecarFor is not null)
-            return [.. instances.Select(instance => instance.Agent)];
+            return null;
         var datacenter = instances[0].Agent.Datacenter;
+        if (instances[0].SidecarFor is not null)
+            return new ProxyHop(ProxyRole.Destination, datacenter, [.. instances.Select(instance => instance.Agent)]);
         var names = ServiceMesh.ForTopology(topology).EntriesIn(datacenter).ListTerminatingGateways(instances[0].Name);
-        return [.. names.SelectMany(name => topology.Effects.Catalog.Find(datacenter, name), (_, one) => one.Agent)];
+        var gateways = names.SelectMany(name => topology.Effects.Catalog.Find(datacenter, name));
+        return ProxyHop.FromGateways(ProxyRole.Destination, datacenter, [.. gateways]);
     }
 }

@@ -1,3 +1,4 @@
+using ConsulGen.Core.Formats;
 using ConsulGen.Core.Text;
 using ConsulGen.Core.Topologies;
 
@@ -20,5 +21,19 @@ internal sealed class ExternalAddressTaken : DatacenterRule
                     $"Give {host.Name} another address. If both are one machine, move its services from "
                         + $"`external_services` to {host.Name}."
                 );
+        foreach (var vip in datacenter.LoadBalancers.Select(balancer => balancer.Vip).OfType<ScalarValue>())
+            if (machines[vip.Text].FirstOrDefault() is { } external && !ForwardsTo(external))
+                report(
+                    vip.Span,
+                    $"The `vip` {vip.Text} is the address of the external machine {external.Machine}, so callers of "
+                        + $"`{external.Service.Name.Truncate()}` can reach a load balancer instead.",
+                    "Choose an address that no machine has."
+                );
+
+        // A team can register its load balancers as an external service.
+        bool ForwardsTo(ExternalService external) =>
+            datacenter.LoadBalancers
+                .SelectMany(balancer => balancer.Listeners)
+                .Any(listener => listener.Port == external.Service.Definition.Number("port"));
     }
 }

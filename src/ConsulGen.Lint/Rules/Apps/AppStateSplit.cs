@@ -1,3 +1,4 @@
+using ConsulGen.Core.Inventories;
 using ConsulGen.Core.Text;
 using ConsulGen.Core.Topologies;
 
@@ -8,7 +9,8 @@ internal sealed class AppStateSplit : LintRule
 {
     public override void Check(Topology topology, Report report)
     {
-        if (topology.Datacenters.Length < 2 || topology.AreSeparate)
+        // Datacenters without any connection are usually stages, in which the same names are intended.
+        if (topology.Datacenters.Length < 2 || topology.Federation.Kind == Federation.None)
             return;
         var clusters =
             from agent in topology.Agents

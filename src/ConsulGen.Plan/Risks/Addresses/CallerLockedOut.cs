@@ -10,12 +10,14 @@ namespace ConsulGen.Plan;
 /// </summary>
 internal sealed class CallerLockedOut : RiskRule
 {
+    private const string FirstRule = $"nginx.{Nginx.FirstRule}";
+
     private static readonly string[] ClientPorts = ["http", "https", "grpc", "grpc_tls", "dns"];
 
     public override bool InterruptsServices => true;
 
     public override ImmutableArray<string> JudgedKeys =>
-        ["firewall", "networks", $"nginx.{Nginx.FirstRule}", "prometheus.address"];
+        ["firewall", "networks", FirstRule, "prometheus.address"];
 
     /// <summary>
     /// Leaves a public or a widened network unjudged, because the inventory doesn't show who is in it.
@@ -97,12 +99,12 @@ internal sealed class CallerLockedOut : RiskRule
         }
     }
 
-    /// <summary>Reports a new <c>deny</c> of nginx, and an <c>allow</c> that is removed from beside one.</summary>
+    /// <summary>Reports a new <c>deny</c> of nginx, and an <c>allow</c> that no longer comes before one.</summary>
     private static void ReportAccessRules(TopologyChange change, Report report)
     {
         var restrictions =
             from difference in change.Differences
-            where difference is { Key: "nginx.allow" or "nginx.deny", OldHost: not null, NewHost: not null }
+            where difference is { Key: "nginx.allow" or "nginx.deny" or FirstRule, OldHost: not null, NewHost: not null }
             from source in ListRejected(difference)
             group difference by source;
         foreach (var differences in restrictions)
@@ -124,9 +126,13 @@ internal sealed class CallerLockedOut : RiskRule
         {
             if (rule.Key == "nginx.deny")
                 return rule.New?.HoldsNull is false ? rule.AddedTexts : [];
-            var directives = NginxOverrides.All(rule.NewHost!.Settings.Map("nginx"));
-            if (!directives.Any(one => one.Directive is { Key: "deny", Value.HoldsNull: false }))
+            var directives = NginxOverrides.All(rule.NewHost!.Settings.Map("nginx")).Select(one => one.Directive);
+            var denials = directives.Where(one => one is { Key: "deny", Value.HoldsNull: false }).ToList();
+            if (denials.Count == 0)
                 return [];
+            // nginx follows the first rule that matches, so a `deny` that moves to the front wins.
+            if (rule.Key == FirstRule)
+                return $"{rule.Old} {rule.New}" == "allow deny" ? denials.SelectMany(one => one.Value.Texts()) : [];
             var allowed = new AddressSet((rule.New?.Texts() ?? []).Where(Network.IsValid));
             return rule.RemovedTexts.Where(source => !Network.IsValid(source) || !allowed.Contains(source));
         }

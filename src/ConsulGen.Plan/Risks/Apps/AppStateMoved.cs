@@ -63,7 +63,7 @@ internal sealed class AppStateMoved : RiskRule
         // A new machine that joins a cluster which already runs in its datacenter takes nothing along.
         static bool IsMove(AppInstance old, AppInstance next, Relation relation) =>
             old.Agent.Datacenter != next.Agent.Datacenter
-            && (relation == Relation.None || old.Agent.Address == next.Agent.Address);
+            && (relation == Relation.None || old.Agent.Address == next.Agent.Address || old.Agent.Name == next.Agent.Name);
     }
 
     /// <summary>An added app that shares neither keys nor a service with the running ones splits nothing.</summary>

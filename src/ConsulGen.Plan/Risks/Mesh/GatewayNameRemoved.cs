@@ -21,8 +21,15 @@ internal sealed class GatewayNameRemoved : RiskRule
     {
         if (difference is not { OldOwner: not null, NewOwner: not null })
             return false;
-        return difference.Key == OfRoute
-            || ValueComparison.AreEqual(OmitHosts(difference.Old), OmitHosts(difference.New));
+        if (difference.Key == OfRoute)
+            return true;
+        var old = ListNames(new EntryFields(difference.OldOwner)).ToList();
+        var added = ListNames(new EntryFields(difference.NewOwner)).Except(old);
+        return !added.Any(TakesFromOtherService)
+            && ValueComparison.AreEqual(OmitHosts(difference.Old), OmitHosts(difference.New));
+
+        bool TakesFromOtherService(ServedName name) =>
+            old.Exists(other => other.Port == name.Port && other.Service != name.Service && other.Matches(name.Host));
     }
 
     public override void Check(TopologyChange change, Report report)
@@ -31,9 +38,9 @@ internal sealed class GatewayNameRemoved : RiskRule
         {
             if (difference is not { OldOwner: { } old, NewOwner: { } next })
                 continue;
-            var kept = ListNames(new EntryFields(next)).ToLookup(name => name.Place, name => name.Host);
+            var kept = ListNames(new EntryFields(next)).ToList();
             var lost = ListNames(new EntryFields(old))
-                .Where(name => kept.Contains(name.Place) && !kept[name.Place].Any(host => Matches(host, name.Host)))
+                .Where(name => IsLost(name, kept))
                 .Select(name => name.Host == "*" ? "other names" : $"`{name.Host.Truncate()}`");
             if (!lost.Any())
                 continue;
@@ -49,23 +56,28 @@ internal sealed class GatewayNameRemoved : RiskRule
         }
     }
 
-    /// <summary>Each name with the listener and the service that it leads to.</summary>
-    private static IEnumerable<(string Place, string Host)> ListNames(EntryFields entry)
+    /// <summary>If a service leaves its listener, only the names that the author has given it count.</summary>
+    private static bool IsLost(ServedName name, List<ServedName> kept)
+    {
+        var ofListener = kept.FindAll(other => other.Port == name.Port);
+        if (ofListener.FindAll(other => other.Service == name.Service) is [_, ..] ofService)
+            return !ofService.Exists(other => other.Matches(name.Host));
+        return name.Host != NameByDefault(name.Service) && !ofListener.Exists(other => other.Matches(name.Host));
+    }
+
+    private static IEnumerable<ServedName> ListNames(EntryFields entry)
     {
         if (entry.Kind == "http-route")
-            return entry.Scalars("hostnames").Select(name => name.Text).DefaultIfEmpty("*").Select(host => ("", host));
+            return from host in entry.Scalars("hostnames").Select(name => name.Text).DefaultIfEmpty("*")
+                   select new ServedName("", "", host);
         return from listener in entry.Items("listeners")
                from service in listener.Items("services")
                let name = service.Text("name")
-               from host in service.Scalars("hosts").Select(host => host.Text).DefaultIfEmpty($"{name}.ingress.*")
-               select ($"{listener.Text("port")} {name}", host);
+               from host in service.Scalars("hosts").Select(host => host.Text).DefaultIfEmpty(NameByDefault(name))
+               select new ServedName(listener.Text("port"), name, host);
     }
 
-    /// <param name="pattern">It can start with a star.</param>
-    private static bool Matches(string pattern, string host) =>
-        pattern.StartsWith('*')
-            ? host.EndsWith(pattern[1..], StringComparison.OrdinalIgnoreCase)
-            : host.Equals(pattern, StringComparison.OrdinalIgnoreCase);
+    private static string NameByDefault(string service) => $"{service}.ingress.*";
 
     private static Value? OmitHosts(Value? value) =>
         value switch
@@ -74,4 +86,14 @@ internal sealed class GatewayNameRemoved : RiskRule
             MapValue map => map.Without("hosts").Select(entry => OmitHosts(entry.Value)!),
             _ => value,
         };
+
+    /// <summary>A host name with the listener and the service that it leads to. Both are empty in a route.</summary>
+    /// <param name="Host">It can start with a star.</param>
+    private sealed record ServedName(string Port, string Service, string Host)
+    {
+        public bool Matches(string name) =>
+            Host.StartsWith('*')
+                ? name.EndsWith(Host[1..], StringComparison.OrdinalIgnoreCase)
+                : name.Equals(Host, StringComparison.OrdinalIgnoreCase);
+    }
 }

@@ -21,7 +21,9 @@ internal sealed class MeshProxyMissing : RiskRule
     public override void Check(TopologyChange change, Report report)
     {
         var calls = change.Pairs.Lookups.Where(lookup => IsAnsweredCall(lookup.New));
-        var problems = calls.SelectMany(call => FindProblems(call, change), (call, problem) => (call.New, problem));
+        var problems = calls
+            .SelectMany(call => SplitOffAddedHosts(call, change))
+            .SelectMany(call => FindProblems(call, change), (call, problem) => (call.New, problem));
         foreach (var alike in problems.GroupBy(found => found.problem, found => found.New))
         {
             var (isLost, reason, help) = alike.Key;
@@ -49,6 +51,12 @@ internal sealed class MeshProxyMissing : RiskRule
     private static bool IsAnsweredCall(Lookup? lookup) =>
         lookup is { Kind: LookupKind.Upstream, Answer: { Outcome: Outcome.Found, Instances.Count: > 0 } };
 
+    /// <summary>A host that joins the callers loses nothing, so its call is a new one.</summary>
+    private static IEnumerable<LookupChange> SplitOffAddedHosts(LookupChange call, TopologyChange change) =>
+        from host in call.New.Hosts
+        group host by change.Pairs.Hosts.Find(host).Relation == Relation.Addition into hosts
+        select new LookupChange(hosts.Key ? null : call.Old, call.New with { Hosts = [.. hosts] });
+
     private static IEnumerable<Problem> FindProblems(LookupChange call, TopologyChange change)
     {
         var hops = MeshPath.ListHops(call.New, change.Result);
@@ -61,12 +69,12 @@ internal sealed class MeshProxyMissing : RiskRule
             if (oldHops.Find(old => old.Role == hop.Role && old.Datacenter == hop.Datacenter) is { } oldHop)
             {
                 if (presence < FindPresence(oldHop))
-                    yield return Describe(hop, isLost: true);
+                    yield return Describe(hop, change.New, isLost: true);
             }
             else if (presence == Presence.Missing && !MayRunElsewhere(hop))
-                yield return Describe(hop, isLost: hadCall);
+                yield return Describe(hop, change.New, isLost: hadCall);
             else if (presence == Presence.Registered && usesEnvoy)
-                yield return Describe(hop, isLost: false);
+                yield return Describe(hop, change.New, isLost: false);
         }
 
         // Nomad, or the owner of an unmanaged host, can run a gateway.
@@ -86,17 +94,19 @@ internal sealed class MeshProxyMissing : RiskRule
     /// <summary>The owner of an unmanaged host is trusted to run its proxies.</summary>
     private static bool RunsProxies(Agent host) => host.HasEnvoy || !host.IsManaged;
 
-    private static Problem Describe(ProxyHop hop, bool isLost)
+    private static Problem Describe(ProxyHop hop, Topology topology, bool isLost)
     {
         if (hop.Hosts.Count == 0)
-            return new Problem(
-                isLost,
-                $"{hop.Datacenter} has no mesh gateway",
-                $"Give a host of {hop.Datacenter} a service with `kind: mesh-gateway`. Or, if the sidecars reach each "
-                    + "other directly, first set `mesh_gateway.mode: none`."
-            );
+        {
+            var help = $"Give a host of {hop.Datacenter} a service with `kind: mesh-gateway`.";
+            // The only way into a peer is its gateway.
+            if (!topology.AreSeparate)
+                help += " Or, if the sidecars reach each other directly, first set `mesh_gateway.mode: none`.";
+            return new Problem(isLost, $"{hop.Datacenter} has no mesh gateway", help);
+        }
+
         var hosts = HostNames.Short(hop.Hosts.Where(host => !RunsProxies(host)).Select(h => h.Name).Distinct(), 3);
-        var proxy = hop.Role is ProxyRole.LocalGateway or ProxyRole.RemoteGateway ? "mesh gateway" : "proxy";
+        var proxy = hop.IsMeshGateway ? "mesh gateway" : "proxy";
         return new Problem(
             isLost,
             $"nothing runs the {proxy} on {hosts}",
