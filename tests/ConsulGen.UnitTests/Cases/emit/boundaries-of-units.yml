@@ -1,5 +1,6 @@
 # Each host is at one limit of the systemd unit, or just beyond it.
 # snapshot: */consul.service */six/*bind-address@.service
+# snapshot: */socket-outside-run/install.conf
 consul: { version: 1.22.7 }
 datacenters:
   dc1:

@@ -1,5 +1,6 @@
 # Gateways and a proxy with its own definition. A host without `envoy` gets only the token in its definition.
 # snapshot: */gw1/secrets.json */gw1/*envoy-edge* */gw1/*/envoy-edge/* */own1/secrets.json */policies/app-*
+# snapshot: */gw1/install.conf
 consul: { version: 1.21.4 }
 lint: { ignore: { single-server: a short snapshot } }
 acl: true

@@ -1,5 +1,6 @@
 # Each tool; two datacenters that are joined, one behind other addresses; IPv6; ports that are moved; sidecars and a gateway.
 # snapshot: */c1/*firewall* */c1/*nftables* */lb?/*.nft */red/*firewall* */s1/*.nft */t1/*.nft */gate/*.nft */second/*firewall* *-ufw
+# snapshot: */second/install.conf */red/install.conf */lb1/install.conf
 consulgen: 1
 name: firewalls
 consul: { version: 1.10.11 }

@@ -1,4 +1,5 @@
 # snapshot: */unbound/* */dnsmasq.d/* */consul-dns.service
+# snapshot: */c1/install.conf
 consul: { version: 1.21.4 }
 agent: { data_dir: /opt/consul }
 dns_forward: dnsmasq

@@ -1,4 +1,5 @@
 # snapshot: */consul.hcl */settings.json */consul-rejoin */consul.nft */consul-boot.service */consulgen-pool.conf */consul.scrape.yml */policies/* */acl.json */contract.json README.md
+# snapshot: */servers/install.conf */servers/pool.json */workers/cloud-init.yml
 consulgen: 1
 name: prod
 consul: { version: 1.21.4 }
