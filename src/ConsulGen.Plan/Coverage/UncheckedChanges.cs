@@ -10,7 +10,7 @@ namespace ConsulGen.Plan;
 /// <param name="Reason">Why it isn't judged, in full sentences.</param>
 public sealed record UncheckedChange(string Subject, string Reason, SourceSpan Span)
 {
-    /// <summary>The lines that change on its hosts, as <see cref="FileDifference"/> writes them. Can be empty.</summary>
+    /// <summary>The lines that change, as <see cref="FileDifference"/> writes them. Can be empty.</summary>
     public ImmutableArray<string> Lines { get; init; } = [];
 }
 

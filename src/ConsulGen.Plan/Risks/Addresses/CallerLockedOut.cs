@@ -104,7 +104,8 @@ internal sealed class CallerLockedOut : RiskRule
     {
         var restrictions =
             from difference in change.Differences
-            where difference is { Key: "nginx.allow" or "nginx.deny" or FirstRule, OldHost: not null, NewHost: not null }
+            where difference.Key is "nginx.allow" or "nginx.deny" or FirstRule
+            where difference is { OldHost: not null, NewHost: not null }
             from source in ListRejected(difference)
             group difference by source;
         foreach (var differences in restrictions)

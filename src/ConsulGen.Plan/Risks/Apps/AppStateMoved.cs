@@ -61,9 +61,11 @@ internal sealed class AppStateMoved : RiskRule
             (member.App.Preset, member.App.FindStatePrefix(member.Agent) ?? "");
 
         // A new machine that joins a cluster which already runs in its datacenter takes nothing along.
-        static bool IsMove(AppInstance old, AppInstance next, Relation relation) =>
-            old.Agent.Datacenter != next.Agent.Datacenter
-            && (relation == Relation.None || old.Agent.Address == next.Agent.Address || old.Agent.Name == next.Agent.Name);
+        static bool IsMove(AppInstance old, AppInstance next, Relation relation)
+        {
+            var isSameMachine = old.Agent.Address == next.Agent.Address || old.Agent.Name == next.Agent.Name;
+            return old.Agent.Datacenter != next.Agent.Datacenter && (relation == Relation.None || isSameMachine);
+        }
     }
 
     /// <summary>An added app that shares neither keys nor a service with the running ones splits nothing.</summary>
