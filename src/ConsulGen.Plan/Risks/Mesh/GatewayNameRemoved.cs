@@ -1,7 +1,6 @@
 using ConsulGen.Core.Consul;
 using ConsulGen.Core.Formats;
 using ConsulGen.Core.Text;
-using ConsulGen.Core.Topologies;
 
 namespace ConsulGen.Plan;
 
