@@ -68,7 +68,8 @@ public class CaseTests
 
     /// <summary>
     /// The comment <c># snapshot: PATTERN...</c> selects the files that the case is about. In a pattern, <c>*</c> also
-    /// matches slashes. <c>output/</c> has whole bundles.
+    /// matches slashes, and <c>!</c> at the start excludes files. Of the remaining files, <c># checksums: PATTERN...</c>
+    /// selects those that get one checksum for each host or directory. <c>output/</c> has whole bundles.
     /// </summary>
     [Theory]
     [MemberData(nameof(EmitCases))]
@@ -78,16 +79,34 @@ public class CaseTests
         var compilation = Inputs.Compile(inventory, name);
         Assert.Empty(compilation.Findings.Select(Inputs.Show));
         var files = Inputs.Built(compilation, vendor: true).Files;
-        var patterns = inventory
-            .Split('\n')
-            .Where(line => line.StartsWith("# snapshot: ", StringComparison.Ordinal))
-            .SelectMany(line => line.Split(' ')[2..])
-            .ToList();
-        Assert.True(patterns.Count > 0, "Select files with a comment, such as `# snapshot: */consul.hcl`.");
-        Assert.All(patterns, pattern => Assert.Contains(files, file => Matches(pattern, file.Path)));
-        return Snapshot.CheckFiles(files.Where(file => patterns.Any(p => Matches(p, file.Path))), "emit/" + name);
+        var shown = Select("# snapshot: ");
+        Assert.True(shown.Count > 0, "Select files with a comment, such as `# snapshot: */consul.hcl`.");
+        return Snapshot.CheckFiles([.. shown, .. SumUp([.. Select("# checksums: ").Except(shown)])], "emit/" + name);
 
-        static bool Matches(string pattern, string path) => FileSystemName.MatchesSimpleExpression(pattern, path);
+        List<BundleFile> Select(string comment)
+        {
+            var patterns = inventory
+                .Split('\n')
+                .Where(line => line.StartsWith(comment, StringComparison.Ordinal))
+                .SelectMany(line => line.Split(' ')[2..])
+                .ToList();
+            Assert.All(patterns, pattern => Assert.Contains(files, file => Matches(pattern, file)));
+            return [.. files.Where(file => patterns.FindLast(p => Matches(p, file)) is [not '!', ..])];
+        }
+
+        static bool Matches(string pattern, BundleFile file) =>
+            FileSystemName.MatchesSimpleExpression(pattern.TrimStart('!'), file.Path);
+
+        static IEnumerable<BundleFile> SumUp(List<BundleFile> others)
+        {
+            var lines =
+                from file in others
+                let parts = file.Path.Split('/')
+                let directory = string.Join('/', parts.Take(parts[0] is "hosts" or "pools" ? 3 : 1))
+                group $"{file.Path} {file.Executable}\n{file.Text}" by directory into texts
+                select $"{new Content(string.Concat(texts)).Hash[..8]} {texts.Key}\n";
+            return others.Count == 0 ? [] : [new("checksums of other files", new Content(string.Concat(lines)))];
+        }
     }
 
     /// <summary>A snapshot of these cases would have hundreds of lines for two numbers.</summary>

@@ -1,0 +1,84 @@
+# All features with old releases, supervisor, containers, sockets and auto_encrypt, and federation through gateways.
+# snapshot: */up-s1/* */up-c1/* */up-box/* */down-s1/*.hcl */down-gw/*.hcl */haproxy.cfg */keepalived.conf
+# snapshot: cluster/* prometheus/consul.scrape.yml !*-backup !*/up-s1/*-ufw
+# checksums: hosts/* prometheus/* grafana/* README.md
+name: vintage
+federation: mesh_gateways
+consul:
+  version: 1.10.11
+  binary: /home/elder/bin/consul-old
+  config_dir: /opt/elder/conf
+  user: elder
+  group: elders
+  unit: old.consul
+agent:
+  node_name: "${node_name}-old"
+  data_dir: /opt/elder/data
+  domain: old.test
+  primary_datacenter: down
+  client_addr: "127.0.0.2 ${address}"
+  addresses: { http: "127.0.0.2 unix:///run/elder/api.sock", dns: "${address}", https: "${address}", grpc: 127.0.0.3 }
+  ports: { grpc: 8502 }
+  limits: { http_max_conns_per_client: 1400 }
+environment: { GOGC: 80, NOTE: "50% off" }
+gossip: { verify: full }
+tls: { https: true, clients: auto_encrypt }
+acl: { default_policy: deny, down_policy: async-cache, token_ttl: 41s, policy_ttl: 42s, role_ttl: 43s }
+firewall: { tool: ufw, allow: { dns: 10.8.0.0/20 } }
+lint:
+  ignore: { known-bad-release: old releases are the topic, versions-too-far-apart: the same }
+datacenters:
+  up:
+    port_offset: 400
+    servers:
+      consul: { service_manager: supervisor }
+      supervisor: { conf_dir: /opt/programs }
+      backup: { every: 20m, keep: 5 }
+      hosts:
+        up-s1: { address: 10.5.0.11, wan_address: 192.0.2.21, dns_forward: dnsmasq, apps: { consul-template: {} } }
+        "up-s[2:3]": { address: "10.5.0.[12:13]" }
+    clients:
+      agent: { ports: { server: 8300 } }
+      hosts:
+        up-c1:
+          address: 10.5.1.31
+          rejoin: true
+          dns_forward: unbound
+          agent: { retry_join: [10.5.0.11:8701, join.example.org, "[fd00:5::13]:8701"] }
+          consul: { version: 1.9.17, sandbox: false }
+          apps: { nomad-client: {}, vault: {}, patroni: { scope: archive }, traefik: {}, till: { user: cashier } }
+          services:
+            shop-blue: { name: shop, port: 8081, tags: [metrics], connect: { sidecar_service: { name: shop-envoy } } }
+        up-box:
+          address: 10.5.1.32
+          firewall: null
+          environment: null
+          consul:
+            install: external
+            service_manager:
+              start: [podman, start, elder]
+              stop: [podman, stop, elder]
+              pid: [podman, inspect, --format, "{{.State.Pid}}", elder]
+              log: [podman, logs, elder]
+          services: { gate-up: { name: gate, kind: mesh-gateway, port: 8445, meta: { consul-wan-federation: "1" } } }
+    load_balancers:
+      vip: 10.5.2.0
+      software: haproxy
+      listeners: { clients: [https] }
+      port_offset: null
+      hosts: { "up-lb[1:2]": { address: "10.5.2.[41:42]" } }
+  down:
+    consul: { version: 1.11.11, user: root, group: wheel }
+    servers: { hosts: { "down-s[1:3]": { address: "10.6.0.[51:53]" } } }
+    clients:
+      hosts:
+        down-gw:
+          address: 10.6.1.61
+          wan_address: "2001:db8:6::61"
+          services: { gate-down: { name: gate, kind: mesh-gateway, port: 8446, meta: { consul-wan-federation: "1" } } }
+prometheus:
+  address: 10.9.0.91
+  scrape_agents: true
+  alerts: true
+  dashboard: true
+  jobs: { storefront: { tag: metrics } }

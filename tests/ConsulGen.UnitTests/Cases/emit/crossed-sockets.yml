@@ -1,0 +1,85 @@
+# All features with an API that is a socket or wants certificates, certificates and tokens from elsewhere, and paths
+# that need quotes.
+# snapshot: */core-s1/* */core-c?/* */edge-s1/*.hcl */guests/* prometheus/consul.scrape.yml
+# snapshot: !*/cloud-init.yml !*/pool.json !*/strict/consul-pool !*-rejoin.service !*/core-c2/*.service
+# checksums: hosts/* pools/* prometheus/* cluster/* README.md
+name: strict
+federation: none
+consul:
+  version: 1.16.7
+  binary: /opt/strict/consul
+  config_dir: /etc/strict.d/
+  user: warden
+  group: wardens
+  unit: strict
+secrets:
+  rumor: { file: /etc/vaulted/rumor.key }
+  boss: { env: BOSS_TOKEN }
+  worker: { command: [fetch-secret, worker] }
+  guest: { file: /etc/vaulted/guest.token }
+agent:
+  data_dir: "/srv/strict data/"
+  domain: Strict.Test
+  log_file: /var/log/strict/agent.log
+  log_rotate_max_files: 8
+  pid_file: /run/strict/agent.pid
+gossip: { key: { secret: rumor }, verify: outgoing }
+lint: { ignore: { scrape-without-token: both clusters accept the same token } }
+datacenters:
+  core:
+    port_offset: 600
+    tls:
+      https: true
+      certificates: external
+      ca: /etc/issued/root.pem
+      cert: /etc/issued/own.pem
+      key: /etc/issued/own.key
+    acl: { tokens: { initial_management: { secret: boss } } }
+    agent: { client_addr: 0.0.0.0, tls: { https: { verify_incoming: true } } }
+    servers:
+      agent: { ports: { http: -1 } }
+      backup: { every: 25h, dir: "/srv/strict snapshots", textfile_dir: /srv/gauges }
+      rejoin: true
+      hosts: { "core-s[1:3]": { address: "10.7.0.[11:13]" } }
+    clients:
+      rejoin: true
+      hosts:
+        core-c1:
+          address: 10.7.1.21
+          agent: { addresses: { http: "unix:///run/strict/api.sock" }, unix_sockets: { mode: "0660", group: "2345" } }
+          dns_forward: systemd-resolved
+        core-c2:
+          address: 10.7.1.22
+          agent:
+            client_addr: "::1 ${address}"
+            bind_addr: 0.0.0.0
+            advertise_addr: 10.7.3.22
+            ports: { http: -1 }
+            tls: { https: { verify_incoming: false } }
+          envoy: true
+          firewall: nftables
+          dns_forward: unbound
+          apps: { vault: {}, traefik: {}, consul-template: {}, nomad-client: {} }
+          services: { till-1: { name: till, port: 8089, connect: { sidecar_service: {} } } }
+  edge:
+    networks: [10.8.0.0/16]
+    acl: { issue_tokens: false, tokens: { agent: { secret: worker }, default: { secret: guest } } }
+    agent: { client_addr: 0.0.0.0 }
+    port_offset: 1200
+    servers:
+      hosts: { "edge-s[1:3]": { address: "10.8.0.[31:33]" } }
+    clients:
+      groups:
+        guests:
+          pool: { secrets_command: [fetch-secrets, guests] }
+          dns_forward: unbound
+          services: { lobby: { port: 8090, tags: [metrics] } }
+prometheus:
+  address: 10.9.0.91
+  scrape_agents: true
+  token_file: /etc/watcher/strict.token
+  ca_file: /etc/watcher/root.pem
+  cert_file: /etc/watcher/own.pem
+  key_file: /etc/watcher/own.key
+  alerts: true
+  jobs: { lobbies: { tag: metrics } }
