@@ -78,8 +78,8 @@ public sealed record AgentToken(string Name)
                 service.Text("kind") == "mesh-gateway" && agent.Version.Has(Feature.MeshGatewayCertificate);
             token.RunsApiGateway |= service.Text("kind") == "api-gateway";
             token.EnvoyJson ??= DefinitionKeys.ListEnvoyJson(service).FirstOrDefault();
-            if (service.At("connect", "sidecar_service") is not (null or ScalarValue))
-                token.Services = token.Services.Add(name + "-sidecar-proxy");
+            if (service.At("connect", "sidecar_service") is { } sidecar and not ScalarValue)
+                token.Services = token.Services.Add((sidecar as MapValue)?.Text("name") ?? name + "-sidecar-proxy");
         }
 
         if (definitions.OwnChecks.Any(c => !DefinitionKeys.IsSet(c, "token") && !DefinitionKeys.IsSet(c, "service_id")))
