@@ -68,8 +68,8 @@ public class CaseTests
 
     /// <summary>
     /// The comment <c># snapshot: PATTERN...</c> selects the files that the case is about. In a pattern, <c>*</c> also
-    /// matches slashes, and <c>!</c> at the start excludes files. Of the remaining files, <c># checksums: PATTERN...</c>
-    /// selects those that get one checksum for each host or directory. <c>output/</c> has whole bundles.
+    /// matches slashes, and <c>!</c> at the start excludes files. <c># checksums: PATTERN...</c> selects other files,
+    /// which get one checksum for each host or directory. <c>output/</c> has whole bundles.
     /// </summary>
     [Theory]
     [MemberData(nameof(EmitCases))]

@@ -69,9 +69,13 @@ public sealed class SameMeaningTests
             Inputs
                 .Built(compilation, vendor: true)
                 .Files.Where(f => !f.Path.Contains("/rootfs/etc/consul", StringComparison.Ordinal))
+                .Where(f => !compilation.Topology!.Agents.Any(agent => IsConfigOf(agent, f.Path)))
                 .Where(f => Path.GetFileName(f.Path) is not ("install.conf" or "secrets.json" or "manifest.json"))
                 .Where(f => f.Path != "deploy/source.json") // It is the inventory, as it was spelled.
                 .ToDictionary(f => f.Path, f => f.Text);
+
+        static bool IsConfigOf(Agent agent, string path) =>
+            path.StartsWith($"{agent.BundlePath}/rootfs{agent.Install.ConfigDir}/", StringComparison.Ordinal);
     }
 
     private static void AssertNone(IEnumerable<string> differences)

@@ -2,7 +2,7 @@
 # snapshot: */north-s1/* */north-c1/* */north-gw/* */north-lb1/* */north-lb2/*.cfg */north-lb2/*-ufw cluster/*
 # snapshot: */south-s1/*.hcl */dnsmasq.d/* prometheus/consul.scrape.yml !*/north-gw/*.service !*-firewalld
 # checksums: hosts/* prometheus/* grafana/* README.md
-name: six
+name: crossed-ipv6
 header: Owned by the platform team.
 consul:
   version: 1.22.7
@@ -100,7 +100,11 @@ datacenters:
       listeners: { servers: [https, dns] }
       hosts:
         north-lb1: { address: "fd00:1::61", firewall: { tool: firewalld } }
-        north-lb2: { address: "fd00:1::62", software: haproxy, firewall: { tool: ufw }, listeners: { servers: [https] } }
+        north-lb2:
+          address: "fd00:1::62"
+          software: haproxy
+          firewall: { tool: ufw }
+          listeners: { servers: [https] }
   south:
     servers:
       hosts:

@@ -2,7 +2,7 @@
 # snapshot: */left-s1/* */left-c1/* */left-c2/*-apps/* */left-lb1/* */haproxy.cfg */right-s?/*/consul.json
 # snapshot: cluster/*/peerings.json cluster/left/* prometheus/consul.scrape.yml !*.service !*-backup
 # checksums: hosts/* prometheus/* README.md
-name: named
+name: crossed-names
 os_family: redhat
 federation: peering
 consul:

@@ -2,12 +2,12 @@
 # snapshot: */up-s1/* */up-c1/* */up-box/* */down-s1/*.hcl */down-gw/*.hcl */haproxy.cfg */keepalived.conf
 # snapshot: cluster/* prometheus/consul.scrape.yml !*-backup !*/up-s1/*-ufw
 # checksums: hosts/* prometheus/* grafana/* README.md
-name: vintage
+name: crossed-old
 federation: mesh_gateways
 consul:
   version: 1.10.11
-  binary: /home/elder/bin/consul-old
-  config_dir: /opt/elder/conf
+  binary: /opt/elder tools/consul-old
+  config_dir: /opt/elder/old conf
   user: elder
   group: elders
   unit: old.consul

@@ -2,10 +2,10 @@
 # snapshot: pools/* prometheus/consul.scrape.yml README.md !*/cloud-init.yml !*/pool.json !*/bin/consul-pool
 # snapshot: !*/batch/*.service !*-bind-address* !*-backup !*-firewalld
 # checksums: pools/* prometheus/* cluster/*
-name: fleet
+name: crossed-pools
 consul:
   version: 1.22.7
-  binary: /opt/fleet/bin/consul-fleet
+  binary: /opt/fleet tools/bin/consul-fleet
   config_dir: /etc/fleet.d
   user: sailor
   group: crew

@@ -1,14 +1,14 @@
 # All features with an API that is a socket or wants certificates, certificates and tokens from elsewhere, and paths
 # that need quotes.
 # snapshot: */core-s1/* */core-c?/* */edge-s1/*.hcl */guests/* prometheus/consul.scrape.yml
-# snapshot: !*/cloud-init.yml !*/pool.json !*/strict/consul-pool !*-rejoin.service !*/core-c2/*.service
+# snapshot: !*/cloud-init.yml !*/pool.json !*tools/consul-pool !*-rejoin.service !*/core-c2/*.service
 # checksums: hosts/* pools/* prometheus/* cluster/* README.md
-name: strict
+name: crossed-sockets
 federation: none
 consul:
   version: 1.16.7
-  binary: /opt/strict/consul
-  config_dir: /etc/strict.d/
+  binary: /opt/strict tools/consul
+  config_dir: /etc/strict settings/
   user: warden
   group: wardens
   unit: strict
@@ -27,7 +27,7 @@ gossip: { key: { secret: rumor }, verify: outgoing }
 lint: { ignore: { scrape-without-token: both clusters accept the same token } }
 datacenters:
   core:
-    port_offset: 600
+    port_offset: 640
     tls:
       https: true
       certificates: external
