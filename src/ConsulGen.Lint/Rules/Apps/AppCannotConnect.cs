@@ -69,6 +69,8 @@ internal sealed class AppCannotConnect : LintRule
     {
         if (app.Preset.HttpsObstacle is { } reason)
             return new Obstacle($"its API has only HTTPS, and {reason}");
+        if (api is { Ca: not null, CaIsDirectory: true })
+            return new Obstacle("its API has only HTTPS, and an app needs a `ca_file` for that instead of a `ca_path`");
         // External certificates are no obstacle, because their CA file can contain the mesh's root. The rule
         // auto-encrypt-without-http warns about that case.
         if (api.Ca is null || agent.HasExternalCertificates)

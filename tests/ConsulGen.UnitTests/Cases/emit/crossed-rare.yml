@@ -84,7 +84,6 @@ datacenters:
           rejoin: true
           tls: null
           ui: null
-          apps: { till: { user: cashier } }
           agent:
             bind_addr: "{{ GetPrivateIP }}"
             client_addr: "{{ GetPrivateIP }}"
