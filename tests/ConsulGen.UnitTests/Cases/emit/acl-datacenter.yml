@@ -1,5 +1,6 @@
 # The old key names the primary, so `primary_datacenter` isn't derived.
 # snapshot: */a1/*/consul.hcl
+# checksums: hosts/*
 consul: { version: 1.10.12 }
 agent: { acl_datacenter: b }
 datacenters:

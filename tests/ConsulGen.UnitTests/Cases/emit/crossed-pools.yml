@@ -1,7 +1,7 @@
 # All features on pools of servers and clients, with shifted ports, and a user, paths, unit and domain of their own.
 # snapshot: pools/* prometheus/consul.scrape.yml README.md !*/cloud-init.yml !*/pool.json !*/bin/consul-pool
 # snapshot: !*/batch/*.service !*-bind-address* !*-backup !*-firewalld
-# checksums: pools/* prometheus/* cluster/*
+# checksums: deploy/contract.json pools/* prometheus/* cluster/*
 name: crossed-pools
 consul:
   version: 1.22.7

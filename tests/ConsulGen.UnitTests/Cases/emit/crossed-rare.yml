@@ -2,7 +2,7 @@
 # snapshot: */hill-s1/* */hill-c?/* */hill-lb1/* */hill-lb2/install.conf */haproxy.cfg */dale-s1/*.hcl */dale-s1/*.nft
 # snapshot: cluster/*/config/* cluster/*/acl.json prometheus/consul.scrape.yml README.md
 # snapshot: !*-firewall* !*-watch.service !*/consul-vip !*-backup* !*-rejoin.service !*/sysctl.d/60-*
-# checksums: hosts/* prometheus/* cluster/* grafana/*
+# checksums: deploy/contract.json hosts/* prometheus/* cluster/* grafana/*
 name: crossed-rare
 consul: { version: 1.18.2, unit: ten-chars0, user: odd, group: odds }
 agent:

@@ -1,6 +1,6 @@
 # Each datacenter has another variant of tokens and TLS. All are taken over.
 # snapshot: */consul.hcl */secrets.json cluster/*/acl.json README.md
-# checksums: hosts/* cluster/* prometheus/*
+# checksums: deploy/contract.json hosts/* cluster/* prometheus/*
 name: crossed-tokens
 imported: true
 federation: none

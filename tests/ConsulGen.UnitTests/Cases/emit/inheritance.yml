@@ -1,5 +1,6 @@
 # The nearest level wins; maps merge, lists and scalars replace, null removes inherited and derived keys.
 # snapshot: */consul.d/*
+# checksums: README.md
 consul: { version: 1.21.4 }
 agent:
   data_dir: /opt/consul
