@@ -126,6 +126,9 @@ public sealed class BundleLawTests
         // A new header or name changes each host's files, and is reported once.
         if (plan.Change.Old.Header != plan.Change.New.Header || plan.Change.Old.Name != plan.Change.New.Name)
             yield break;
+        // A vendored bundle has the hashes that a deployment otherwise adds.
+        if (plan.Change.Old.Deploy.Vendor != plan.Change.New.Deploy.Vendor)
+            yield break;
         foreach (var host in plan.Change.Hosts.Where(host => host.Update == HostUpdate.None))
             foreach (var path in changedPaths)
                 if (path.StartsWith(host.Host.BundlePath + "/", StringComparison.Ordinal))
