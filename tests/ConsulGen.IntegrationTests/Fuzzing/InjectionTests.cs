@@ -154,7 +154,7 @@ public sealed partial class InjectionTests
     /// <summary>ACL policies and the files of apps have blocks, which the agents' files don't.</summary>
     private static bool HasBlocks(BundleFile file) =>
         file.Path.StartsWith("cluster/", StringComparison.Ordinal)
-        || file.Path.Contains("/consul-apps/", StringComparison.Ordinal);
+        || file.Path.Contains("-apps/", StringComparison.Ordinal);
 
     private static MapValue ReadWithBlocks(BundleFile file)
     {

@@ -1,5 +1,5 @@
 # Firewalls of gateways, sidecars and load balancers that have a WAN address, with calls between datacenters.
-# snapshot: *.nft */wide/*-ufw
+# snapshot: */near/*.nft */far-s/*.nft */caller/*.nft */far-border/*.nft */wide/*-ufw */callee/secrets.json
 # checksums: hosts/* cluster/* README.md
 name: crossed-gateways
 consul: { version: 1.21.4 }
@@ -8,9 +8,30 @@ gossip: true
 tls: { https: true }
 acl: true
 firewall: { tool: nftables, allow: { proxies: 172.20.0.0/22 } }
-lint: { ignore: { single-server: a short snapshot } }
+lint: { ignore: { single-server: a short snapshot, server-without-zone: another topic } }
+secrets: { own: { file: "/etc/tokens/${node_name}.token" } }
+prepared_queries: { asked: { service: stock, connect: true, failover: { datacenters: [near] } } }
+# Each of these ways leads one host of far to near, except those for `homebody`.
 config_entries:
-  - { kind: service-intentions, name: stock, sources: [{ name: shop, action: allow }] }
+  - { kind: proxy-defaults, name: global, config: { protocol: http } }
+  - { kind: service-intentions, name: "*", sources: [{ name: "*", action: allow }] }
+  - { kind: service-resolver, name: redirected, redirect: { service: stock, datacenter: near } }
+  - { kind: service-resolver, name: renamed, redirect: { service: redirected } }
+  - { kind: service-resolver, name: failing, failover: { "*": { service: stock, datacenters: [near] } } }
+  - kind: service-resolver
+    name: parted
+    default_subset: red
+    subsets: { red: { only_passing: true }, blue: { only_passing: false } }
+    failover: { red: { service: stock, datacenters: [near] } }
+  - kind: service-resolver
+    name: homebody
+    default_subset: red
+    subsets: { red: { only_passing: true }, blue: { only_passing: false } }
+    failover: { red: { service: shop }, "*": { service: stock, datacenters: [near] } }
+  - { kind: service-splitter, name: split, splits: [{ weight: 60, service: shop }, { weight: 40, service: renamed }] }
+  - kind: service-router
+    name: routed
+    routes: [{ match: { http: { path_prefix: /stock } }, destination: { service: split } }]
 datacenters:
   near:
     servers:
@@ -18,7 +39,15 @@ datacenters:
     clients:
       envoy: true
       hosts:
-        callee: { address: 10.30.1.31, services: { stock: { port: 8094, connect: { sidecar_service: {} } } } }
+        callee:
+          address: 10.30.1.31
+          zone: cellar
+          services:
+            stock:
+              port: 8094
+              token: { secret: own }
+              tags: ["${zone}"]
+              connect: { sidecar_service: { port: 20094, address: 10.30.3.31, proxy: { config: { bind_port: 1024 } } } }
         border: { address: 10.30.1.32, services: { border: { kind: mesh-gateway, port: 8448 } } }
         # A range counts as two of the 15 ports that ufw takes in one rule.
         wide:
@@ -64,3 +93,23 @@ datacenters:
                         datacenter: near
                         local_bind_port: 9191
                         mesh_gateway: { mode: remote }
+        far-border: { address: 10.31.1.79, services: { border: { kind: mesh-gateway, port: 8449 } } }
+      groups:
+        callers:
+          services:
+            shop:
+              port: 8095
+              connect:
+                sidecar_service:
+                  proxy:
+                    upstreams:
+                      - { destination_name: "${node_name}", destination_type: "${vars.type}", local_bind_port: 9191 }
+          vars: { type: service }
+          hosts:
+            redirected: { address: 10.31.2.10 }
+            failing: { address: 10.31.2.12 }
+            parted: { address: 10.31.2.14 }
+            homebody: { address: 10.31.2.16 }
+            split: { address: 10.31.2.18 }
+            routed: { address: 10.31.2.20 }
+            asked: { address: 10.31.2.22, vars: { type: prepared_query } }

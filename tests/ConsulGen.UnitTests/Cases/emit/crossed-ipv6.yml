@@ -43,7 +43,7 @@ datacenters:
       hosts:
         north-s1: { address: "fd00:1::11", wan_address: "2001:db8:1::21", zone: rack-a }
         north-s2: { address: "fd00:1::12", wan_address: "2001:db8:1::22", zone: rack-b, firewall: { tool: ufw } }
-        north-s3: { address: "fd00:1::13", wan_address: "2001:db8:1::23", zone: rack-c, backup: { every: 7h } }
+        north-s3: { address: "FD00:1:0::13", wan_address: "2001:db8:1::23", zone: rack-c, backup: { every: 7h } }
     clients:
       envoy: true
       hosts:

@@ -22,7 +22,7 @@ datacenters:
       services: { web: { port: 8091 } }
       hosts:
         no-tokens: { address: 10.20.1.21, acl: { tokens: null } }
-        no-agent-token: { address: 10.20.1.22, agent: { acl: { tokens: { agent: null } } } }
+        no-agent-token: { address: 10.20.1.22, agent: { acl: { tokens: null } } }
         no-dns-token: { address: 10.20.1.23, agent: { acl: { tokens: { dns: null } } } }
         only-default: { address: 10.20.1.24, acl: { tokens: { agent: null, default: { secret: visitor } } } }
         own-token: { address: 10.20.1.25, acl: { tokens: { agent: { secret: own } } } }
@@ -51,7 +51,9 @@ datacenters:
     consul: { version: 1.5.3 }
     tls: { clients: auto_encrypt, https: true }
     servers: { hosts: { oldest-s: { address: 10.22.0.51 } } }
-    clients: { hosts: { oldest-c: { address: 10.22.1.61, services: { web: { port: 8093 } } } } }
+    clients:
+      services: { web: { port: 8093 }, mail: { port: 8097, token: { secret: own } } }
+      hosts: { oldest-c: { address: 10.22.1.61 } }
   older:
     consul: { version: 1.7.14 }
     tls: { verify: none }
@@ -66,6 +68,7 @@ datacenters:
         own-s: { address: 10.24.0.81, agent: { tls: { https: { cert_file: /etc/ui.pem, key_file: /etc/ui.key } } } }
     clients:
       hosts:
+        own-named: { address: named.example.org }
         own-c:
           address: 10.24.1.91
           agent: { bind_addr: 10.24.1.92, tls: { defaults: { cert_file: /etc/all.pem, key_file: /etc/all.key } } }

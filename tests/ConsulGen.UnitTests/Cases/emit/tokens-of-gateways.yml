@@ -1,4 +1,5 @@
 # snapshot: cluster/*
+# checksums: hosts/*
 lint: { ignore: { single-server: one host keeps the snapshot short } }
 consul: { version: 1.21.4 }
 acl: {}
