@@ -11,7 +11,7 @@ firewall: { tool: nftables, allow: { proxies: 172.20.0.0/22 } }
 lint: { ignore: { single-server: a short snapshot, server-without-zone: another topic } }
 secrets: { own: { file: "/etc/tokens/${node_name}.token" } }
 prepared_queries: { asked: { service: stock, connect: true, failover: { datacenters: [near] } } }
-# Each of these ways leads one host of far to near, except those for `homebody`.
+# Each of these ways leads one host of far to near, except that of `homebody`.
 config_entries:
   - { kind: proxy-defaults, name: global, config: { protocol: http } }
   - { kind: service-intentions, name: "*", sources: [{ name: "*", action: allow }] }
@@ -23,11 +23,7 @@ config_entries:
     default_subset: red
     subsets: { red: { only_passing: true }, blue: { only_passing: false } }
     failover: { red: { service: stock, datacenters: [near] } }
-  - kind: service-resolver
-    name: homebody
-    default_subset: red
-    subsets: { red: { only_passing: true }, blue: { only_passing: false } }
-    failover: { red: { service: shop }, "*": { service: stock, datacenters: [near] } }
+  - { kind: service-resolver, name: homebody, redirect: { service: shop } }
   - { kind: service-splitter, name: split, splits: [{ weight: 60, service: shop }, { weight: 40, service: renamed }] }
   - kind: service-router
     name: routed
