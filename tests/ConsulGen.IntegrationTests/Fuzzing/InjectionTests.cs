@@ -115,8 +115,14 @@ public sealed partial class InjectionTests
                     after.Order(StringComparer.Ordinal)
                 );
             else
-                Equal(a.Path, Shape(a.Text), Shape(b.Text));
+                Equal(a.Path, Shape(ListKeptLines(a)), Shape(b.Text));
         }
+
+        // install.conf has no escapes, so it leaves out each line with a control character.
+        string ListKeptLines(BundleFile file) =>
+            Path.GetFileName(file.Path) == "install.conf" && text.Any(char.IsControl)
+                ? Regex.Replace(file.Text, $".*{HostileInventory.Harmless}.*\n", "")
+                : file.Text;
     }
 
     private static void Equal(string path, IEnumerable<string> expected, IEnumerable<string> actual)
