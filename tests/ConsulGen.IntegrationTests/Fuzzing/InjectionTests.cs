@@ -53,9 +53,12 @@ public sealed partial class InjectionTests
         return false;
     }
 
-    /// <summary>Custom files and systemd's variables have a syntax of the user inside the string.</summary>
+    /// <summary>
+    /// Custom files and systemd's variables have a syntax of the user inside the string. TMPDIR changes the sandbox.
+    /// </summary>
     private static bool HasOwnSyntax(JsonValue value) =>
         value.GetPath().EndsWith(".text", StringComparison.Ordinal)
+        || value.GetPath().EndsWith(".TMPDIR", StringComparison.Ordinal)
         || value.GetPath().Contains(".Service.Environment", StringComparison.Ordinal);
 
     /// <summary>Compares the bundle that has the hostile text with one that has a harmless text instead.</summary>

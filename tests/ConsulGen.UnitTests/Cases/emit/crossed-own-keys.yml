@@ -1,6 +1,6 @@
 # Security, services and signals in Consul's own keys instead of the presets, also in old spellings and system paths.
 # snapshot: */legacy-s/* */legacy-c/install.conf */legacy-c/secrets.json */modern-s?/*consul.service
-# snapshot: */modern-c/install.conf */modern-c/secrets.json */settings.json */replica/*.hcl README.md
+# snapshot: */modern-c/install.conf */modern-c/secrets.json */settings.json */replica/*.hcl */mute/*.service README.md
 # checksums: hosts/* pools/* deploy/contract.json
 name: crossed-own-keys
 federation: none
@@ -52,6 +52,7 @@ datacenters:
         modern-s3: { address: 10.41.0.33, environment: { CONSUL_HTTP_ADDR: "127.0.0.1:8500" } }
     clients:
       hosts:
+        mute: { address: 10.41.1.42, agent: { ports: { http: -1 } } }
         modern-c:
           address: 10.41.1.41
           envoy: true
