@@ -73,7 +73,7 @@ public sealed class PrometheusEmitter : ITopologyEmitter
             .. monitoring.ScrapeAgents ? topology.Pools.SelectMany(p => PoolJob(p, topology, monitoring)) : [],
             .. ProbeJobs(topology, monitoring),
             .. BackupJob(topology, monitoring),
-            .. monitoring.Jobs.Select(job => ServiceJob(job, asked, HasSidecars(topology, job.Tag))),
+            .. monitoring.Jobs.Select(job => ServiceJob(job, asked, ListSidecars(topology, job.Tag))),
         ];
     }
 
@@ -287,7 +287,7 @@ public sealed class PrometheusEmitter : ITopologyEmitter
             )
         );
 
-    private static ScrapeConfig ServiceJob(ScrapeJob scrape, List<ConsulEndpoint> asked, bool hasSidecars)
+    private static ScrapeConfig ServiceJob(ScrapeJob scrape, List<ConsulEndpoint> asked, List<Value> sidecars)
     {
         var job = new List<(string, Value)>();
         if (scrape.MetricsPath is not null)
@@ -298,7 +298,7 @@ public sealed class PrometheusEmitter : ITopologyEmitter
         job.Add(("consul_sd_configs", new ListValue([.. asked.Select(a => a.For("tags", tags))])));
         return new ScrapeConfig(scrape.Name, job)
         {
-            RelabelRules = [.. Relabel.Steps(scrape, hasSidecars)],
+            RelabelRules = [.. Relabel.Steps(scrape, sidecars)],
             Source = scrape,
         };
     }
@@ -324,12 +324,13 @@ public sealed class PrometheusEmitter : ITopologyEmitter
     }
 
     /// <summary>
-    /// Whether a service with the tag has a sidecar, which inherits the tag (agent/sidecar_service.go).
+    /// The sidecars of the services with the tag, which they inherit (agent/sidecar_service.go).
     /// </summary>
-    private static bool HasSidecars(Topology topology, string tag)
+    private static List<Value> ListSidecars(Topology topology, string tag)
     {
         var tagged = topology.Definitions.SelectMany(d => d.Services).Where(s => DefinitionKeys.HasTag(s, tag));
-        return tagged.Any(service => service.At("connect", "sidecar_service") is MapValue or ListValue);
+        var sidecars = tagged.Select(service => service.At("connect", "sidecar_service")).OfType<Value>();
+        return [.. sidecars.Where(sidecar => sidecar is MapValue or ListValue)];
     }
 
     /// <summary>

@@ -10,8 +10,8 @@ namespace ConsulGen.Core.Bundles;
 /// </summary>
 internal static class Relabel
 {
-    /// <param name="hasSidecars">Whether sidecars have the same tag. They only accept connections of the mesh.</param>
-    public static IEnumerable<Value> Steps(ScrapeJob scrape, bool hasSidecars)
+    /// <param name="sidecars">The sidecars of services with the tag. They only accept connections of the mesh.</param>
+    public static IEnumerable<Value> Steps(ScrapeJob scrape, List<Value> sidecars)
     {
         yield return MapValue.InOrder(
             ("source_labels", ListValue.From(["__meta_consul_tags"])),
@@ -20,10 +20,12 @@ internal static class Relabel
             ("action", "keep")
         );
         // Drop sidecars by their name, because no label contains the kind of a service.
-        if (hasSidecars)
+        var ownNames = sidecars.OfType<MapValue>().Select(sidecar => sidecar.Text("name")).OfType<string>();
+        var patterns = ownNames.Distinct().Order(StringComparer.Ordinal).Select(Escape).Prepend(".+-sidecar-proxy");
+        if (sidecars.Count > 0)
             yield return MapValue.InOrder(
                 ("source_labels", ListValue.From(["__meta_consul_service"])),
-                ("regex", ".+-sidecar-proxy"),
+                ("regex", string.Join('|', patterns)),
                 ("action", "drop")
             );
         var metaKeys = scrape.MetaLabels.IsEmpty
