@@ -85,7 +85,7 @@ public class DirectiveValueTests
     public void nginx_agrees()
     {
         using var directory = new ScratchDirectory();
-        var cases = ListCases("nginx").ToList();
+        var cases = ListCases("nginx").Select(MoveIntoServer).OfType<Case>().ToList();
 
         AssertAgreement(cases, i => Accepts(cases[i]));
 
@@ -100,7 +100,8 @@ public class DirectiveValueTests
                 ("false", false) => ["off"],
                 _ => one.Texts,
             };
-            var lines = string.Concat(texts.Select(text => $"{one.Directive} {text};"));
+            var address = one.Directive == "server" ? " 127.0.0.1:2" : "";
+            var lines = string.Concat(texts.Select(text => $"{one.Directive}{address} {text};"));
             var config = directory.Write(
                 "nginx.conf",
                 $$"""
@@ -114,6 +115,16 @@ public class DirectiveValueTests
             string[] arguments = ["-t", "-q", "-p", directory.Path, "-c", config, "-e", "stderr"];
             return Run.Program(Programs.Path("nginx"), arguments).ExitCode == 0;
         }
+    }
+
+    /// <summary>Turns a parameter into a value of the directive <c>server</c>. Null unless it is a word.</summary>
+    private static Case? MoveIntoServer(Case one)
+    {
+        if (one.Directive.Split('.') is not ["server", var parameter])
+            return one;
+        return one.Texts is [var word] && !word.Contains(' ', StringComparison.Ordinal)
+            ? new Case("nginx", "server", Quote($"{parameter}={word}"))
+            : null;
     }
 
     private static IEnumerable<Case> ListCases(string parent, params string[] others)
@@ -161,7 +172,8 @@ public class DirectiveValueTests
     /// <param name="Value">In YAML: a plain word, a text in double quotes, or a list of plain words.</param>
     private sealed record Case(string Parent, string Directive, string Value)
     {
-        public bool IsForUpstream => Parent == "nginx" && NginxDirectives.IsBalancing(Directive);
+        public bool IsForUpstream =>
+            Parent == "nginx" && (Directive == "server" || NginxDirectives.IsBalancing(Directive));
 
         public string[] Texts =>
             Value.StartsWith('"') ? [JsonNode.Parse(Value)!.GetValue<string>()] : Value.Trim('[', ']').Split(", ");

@@ -80,6 +80,8 @@ public sealed class NamedChangeTests
             {
                 ["hosts", var datacenter, var host, ..] => hosts.Contains($"{datacenter}/{host}"),
                 ["cluster", ..] => plan.Changes.Any(change => !change.PruneNames.IsEmpty),
+                // Nobody must copy what Prometheus doesn't read.
+                ["prometheus", "rules", "README.md" or "consul.rules.test.yml"] => plan.HasChanges,
                 ["prometheus", ..] => plan.HasManualTasks || plan.Verdict == Verdict.Blocked,
                 _ => true,
             };

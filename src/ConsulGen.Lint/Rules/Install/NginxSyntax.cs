@@ -26,6 +26,11 @@ internal sealed partial record NginxSyntax(
             "proxy_next_upstream_tries" => new(Number(), "a whole number"),
             "proxy_socket_keepalive" or "tcp_nodelay" => new(Flag(), "`true` or `false`", AllowsBoolean: true),
             "random" => new(RandomMethod(), "`true`, `two` or `two least_conn`", AllowsBoolean: true, CanRepeat: true),
+            "server" => new(
+                ServerParameters(),
+                "a whole number for `max_fails`, and whole seconds for `fail_timeout`, such as `30s` or `1m30s`",
+                CanRepeat: true
+            ),
             _ => null,
         };
 
@@ -63,6 +68,14 @@ internal sealed partial record NginxSyntax(
 
     [GeneratedRegex(@"^(on|off)\z", RegexOptions.IgnoreCase | RegexOptions.CultureInvariant)]
     private static partial Regex Flag();
+
+    /// <summary>It accepts any other parameter.</summary>
+    [GeneratedRegex(
+        @"^( *((?!max_fails=|fail_timeout=)[^ ]+|max_fails=[0-9]{1,18}"
+            + @"|fail_timeout=(?=[0-9])([0-9]+y)?([0-9]+M)?([0-9]+w)?([0-9]+d)?([0-9]+h)?([0-9]+m)?([0-9]+s)?[0-9]*)"
+            + @"(?= |\z))*\z"
+    )]
+    private static partial Regex ServerParameters();
 
     [GeneratedRegex(@"^(two( +least_conn)?)?\z")]
     private static partial Regex RandomMethod();

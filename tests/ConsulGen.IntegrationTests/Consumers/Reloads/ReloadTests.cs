@@ -76,6 +76,8 @@ public sealed class ReloadTests
             .Select(ConsulVersion.Parse)
             .OfType<ConsulVersion>()
             .Where(key.IsKnownTo)
+            // Older releases know this key, but reject it.
+            .Where(v => path != "tls.defaults.verify_server_hostname" || v.Has(Feature.ServerHostnameAsDefault))
             .Distinct()
             .ToList();
 
