@@ -90,6 +90,7 @@ internal sealed class FileTree(string root)
             CorrectMode(Directory.CreateDirectory(path));
     }
 
+    /// <summary>Gives a directory the mode 0755, whatever the umask is.</summary>
     /// <returns>Whether the directory had another mode.</returns>
     private static bool CorrectMode(DirectoryInfo directory)
     {

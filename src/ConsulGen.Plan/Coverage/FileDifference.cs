@@ -102,7 +102,7 @@ internal static class FileDifference
 
     private static string DescribeAccess(HostFile file) => $"mode {file.Mode} {file.Owner}:{file.Group}";
 
-    /// <summary>A file is empty if it may contain a secret.</summary>
+    /// <summary>The host's files by path. A file is empty if it may contain a secret.</summary>
     /// <param name="other">The same host in the other inventory. A file that is private there is empty too.</param>
     private static Dictionary<string, HostFile> ReadFiles(Host? host, Topology topology, Host? other)
     {
@@ -150,10 +150,15 @@ internal static class FileDifference
         }
 
         lines.AddRange(Mark(before[i..], after[j..]));
-        // If only spaces or the order differ, a reader needs the whole block to see that.
+        var block = Mark(before, after);
+        var differsOnlyInSpaces = lines.Count == 0;
+        if (differsOnlyInSpaces)
+            return block;
+
+        // Moved lines are clearest with the lines between them. But a long block would be cut off before they appear.
         var removed = lines.Where(line => line[0] == '-').Select(line => line[1..]).ToHashSet();
         var onlyMoves = removed.SetEquals(lines.Where(line => line[0] == '+').Select(line => line[1..]));
-        return onlyMoves ? Mark(before, after) : lines;
+        return onlyMoves && block.Count <= MaxLines ? block : lines;
     }
 
     /// <summary>For each pair of positions: the length of the longest common subsequence from there on.</summary>

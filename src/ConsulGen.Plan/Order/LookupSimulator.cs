@@ -33,7 +33,7 @@ internal sealed class LookupSimulator(TopologyChange change, Timeline timeline)
 {
     private readonly Dictionary<Topology, List<Phase>> _phases = [];
 
-    /// <summary>A scrape job has none, because Prometheus loses nothing but a sample.</summary>
+    /// <summary>Lists what each look-up needs, and when. It skips scrape jobs, which lose only a sample.</summary>
     public IEnumerable<Dependency> ListDependencies() =>
         from lookup in change.Pairs.Lookups
         where lookup is { Impact: LookupImpact.Answered, New.Kind: not LookupKind.ScrapeJob }
@@ -42,7 +42,7 @@ internal sealed class LookupSimulator(TopologyChange change, Timeline timeline)
         where dependency.Old.Count + dependency.New.Count > 0
         select dependency;
 
-    /// <summary>It leaves out the gap that an instance has while its own agent restarts.</summary>
+    /// <summary>Finds a time without an answer, other than during a restart. Null if there is none.</summary>
     public Interruption? FindInterruption(Dependency dependency)
     {
         if (ListStaying(dependency).Any())
@@ -126,7 +126,7 @@ internal sealed class LookupSimulator(TopologyChange change, Timeline timeline)
         }
     }
 
-    /// <summary>Another rule reports a call that lacks a gateway at the start or at the end.</summary>
+    /// <summary>The gateways that a call needs. Another rule reports those that are missing at the end.</summary>
     private IEnumerable<Dependency> ListGateways(LookupChange call)
     {
         if (call is not { New.Kind: LookupKind.Upstream, Old: { Kind: LookupKind.Upstream } old })
@@ -198,7 +198,7 @@ internal sealed class LookupSimulator(TopologyChange change, Timeline timeline)
             old.App is not null || (next.App is null && !(Timeline.StartsCritical(next) && IsNew(next)));
     }
 
-    /// <summary>An external service counts as its own host, because it changes apart from its agent.</summary>
+    /// <summary>Names the host of an instance. An external service changes by itself, so it counts as one.</summary>
     private (string Host, string? ExternalId) IdentifyHost(ServiceInstance instance)
     {
         var agent = timeline.FindChange(instance.Agent)?.Agent ?? instance.Agent;
@@ -208,7 +208,7 @@ internal sealed class LookupSimulator(TopologyChange change, Timeline timeline)
     private static IEnumerable<LookupTarget> ListEmptyTargets(LookupResolver resolver, Lookup lookup) =>
         resolver.Route(lookup).Where(target => resolver.Resolve(target, lookup.Datacenter).IsMissingFromInventory);
 
-    /// <summary>Consul has the old objects first. New ones replace them, and the remaining old ones go last.</summary>
+    /// <summary>Lists the phases: with the old objects, with old and new ones, and with only the new ones.</summary>
     private List<Phase> ListPhases(Topology old)
     {
         var next = change.Result;

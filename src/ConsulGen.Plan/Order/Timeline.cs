@@ -56,7 +56,7 @@ internal sealed class Timeline
     /// <summary>The moment at which old objects are deleted. Empty if none is.</summary>
     public Period Pruning => During(StageAction.Prune);
 
-    /// <summary>Null if the deployment leaves the host as it is.</summary>
+    /// <summary>The change of an old or a new agent. Null if the deployment leaves it as it is.</summary>
     public AgentChange? FindChange(Host host) => _changes.GetValueOrDefault(host);
 
     /// <summary>When a host of the old inventory can still have its old settings.</summary>
@@ -69,7 +69,7 @@ internal sealed class Timeline
     public bool Outlasts(Agent old, LoadBalancer next) =>
         FindLastMoment(old) >= AfterStage(_stageOfHost.GetValueOrDefault(next, _stages.Length));
 
-    /// <summary>A pool doesn't restart, because new machines start before its old ones stop.</summary>
+    /// <summary>Whether the agent stops for a while. In a pool, new machines start before old ones stop.</summary>
     public bool Restarts(Agent host) => FindChange(host) is { Restarts: true, New.Pool: null };
 
     /// <summary>Whether there are hosts, and all of them restart at the same time.</summary>
@@ -121,7 +121,7 @@ internal sealed class Timeline
         return Math.Max(moment, 2 * removal);
     }
 
-    /// <summary>Hosts with the same result restart at the same time.</summary>
+    /// <summary>Names the batch of a host. The hosts of one batch restart at the same time.</summary>
     private string NameBatch(Agent host)
     {
         if (host.IsServer || !host.IsDeployed)

@@ -8,6 +8,9 @@ namespace ConsulGen.Tests.Fuzzing;
 /// </summary>
 public sealed partial class MistakeTests(ITestOutputHelper log) : IDisposable
 {
+    /// <summary>The number of mistakes to try. Most give errors, so a smaller sample can lack an outcome.</summary>
+    private static readonly int Count = Math.Max(Fuzz.Count, 100);
+
     private static readonly string[] Formats = [.. GateFormats.Names];
     private static readonly CliContext Silent = new(TextReader.Null, TextWriter.Null, TextWriter.Null);
 
@@ -47,9 +50,7 @@ public sealed partial class MistakeTests(ITestOutputHelper log) : IDisposable
 
         log.WriteLine(string.Join(", ", outcomes.CountBy(outcome => outcome)));
         Assert.True(crashes.Count == 0, string.Join("\n\n", crashes.Values));
-        // Most mistakes give errors, so the few tries of a quick run can miss the other outcomes.
-        string[] expected = Fuzz.Count < 100 ? ["has errors"] : ["built", "has errors", "unreadable"];
-        Assert.Empty(expected.Except(outcomes));
+        Assert.Equal(["built", "has errors", "unreadable"], outcomes.Distinct().Order(StringComparer.Ordinal));
     }
 
     private static string DescribeOutcome(Compilation inventory)
@@ -66,7 +67,7 @@ public sealed partial class MistakeTests(ITestOutputHelper log) : IDisposable
         string[] paths = [.. ListExamples().Concat(WriteGuides()).Concat(WriteChanges()).DistinctBy(File.ReadAllText)];
         random.Shuffle(paths);
         var attempts = new List<Attempt>();
-        foreach (var path in paths.Take(Fuzz.Count))
+        foreach (var path in paths.Take(Count))
         {
             var mistakes = Mistake.ListAll(File.ReadAllText(path));
             random.Shuffle(mistakes);
@@ -74,7 +75,7 @@ public sealed partial class MistakeTests(ITestOutputHelper log) : IDisposable
         }
 
         log.WriteLine($"{paths.Length} inventories, {attempts.Count} mistakes to choose from");
-        return [.. attempts.OrderBy(attempt => attempt.Turn).Take(Fuzz.Count)];
+        return [.. attempts.OrderBy(attempt => attempt.Turn).Take(Count)];
     }
 
     private IEnumerable<string> ListExamples()

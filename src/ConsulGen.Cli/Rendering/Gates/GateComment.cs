@@ -53,7 +53,7 @@ internal static class GateComment
         var format = new PlanMarkdownFormat(output);
         format.WriteFindings(result.CountedFindings);
         if (result.ShownPlan is { } plan)
-            format.WriteDetails(plan, shown.Remove(plan, result.Path));
+            format.WriteDetails(plan, shown.SelectNewParts(plan, result.Path));
         return output.ToString();
     }
 

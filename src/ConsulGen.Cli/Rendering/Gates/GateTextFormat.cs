@@ -37,7 +37,7 @@ internal sealed class GateTextFormat(bool color, TextWriter output)
             WriteTitle("Plan");
         if (result.ShownPlan is { } plan)
             new PlanTextFormat(color, output) { Source = source }
-                .WriteDetails(plan, _shown.Remove(plan, result.Path));
+                .WriteDetails(plan, _shown.SelectNewParts(plan, result.Path));
 
         var uncounted = result.ListUncountedFindings();
         if (uncounted.Count > 0)

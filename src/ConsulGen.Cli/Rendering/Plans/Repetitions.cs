@@ -12,7 +12,7 @@ internal sealed class Repetitions
 
     /// <summary>Splits a plan into the parts that the report must show, and a note about the others.</summary>
     /// <param name="inventory">The path of the plan's inventory.</param>
-    public PlanParts Remove(ChangePlan plan, string inventory)
+    public PlanParts SelectNewParts(ChangePlan plan, string inventory)
     {
         var earlier = new List<string>();
         var counts = new List<string>();

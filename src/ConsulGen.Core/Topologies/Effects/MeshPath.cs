@@ -38,7 +38,7 @@ internal sealed record GatewayModes(string OfUpstream, string OfProxy)
 
     public static GatewayModes Read(MapValue service, MapValue upstream)
     {
-        var proxy = (service.At("connect", "sidecar_service") as MapValue ?? service).Map("proxy");
+        var proxy = DefinitionKeys.SidecarOf(service)?.Proxy ?? service.Map("proxy");
         return new(MeshPath.ReadMode(new EntryFields(upstream)), MeshPath.ReadMode(new EntryFields(proxy)));
     }
 }
@@ -111,7 +111,7 @@ public static class MeshPath
             : new ProxyHop(ProxyRole.Caller, call.Datacenter, [.. call.Hosts.OfType<Agent>()]);
     }
 
-    /// <summary>Null if an instance is native, and so takes calls without a proxy.</summary>
+    /// <summary>The proxies in front of the instances. Null if an instance is native, and so needs none.</summary>
     private static ProxyHop? FindDestination(IReadOnlyList<ServiceInstance> instances, Topology topology)
     {
         if (instances.Any(instance => instance.Definition.Map("connect").Flag("native") is true))

@@ -9,7 +9,7 @@ internal sealed class AppStateSplit : LintRule
 {
     public override void Check(Topology topology, Report report)
     {
-        // Datacenters without any connection are usually stages, in which the same names are intended.
+        // Datacenters without any connection are usually environments, in which the same names are intended.
         if (topology.Datacenters.Length < 2 || topology.Federation.Kind == Federation.None)
             return;
         var clusters =

@@ -133,7 +133,11 @@ internal sealed class CallerLockedOut : RiskRule
                 return [];
             // nginx follows the first rule that matches, so a `deny` that moves to the front wins.
             if (rule.Key == FirstRule)
-                return $"{rule.Old} {rule.New}" == "allow deny" ? denials.SelectMany(one => one.Value.Texts()) : [];
+            {
+                var movesDenyFirst = rule is { Old: ScalarValue { Text: "allow" }, New: ScalarValue { Text: "deny" } };
+                return movesDenyFirst ? denials.SelectMany(one => one.Value.Texts()) : [];
+            }
+
             var allowed = new AddressSet((rule.New?.Texts() ?? []).Where(Network.IsValid));
             return rule.RemovedTexts.Where(source => !Network.IsValid(source) || !allowed.Contains(source));
         }

@@ -89,7 +89,7 @@ def await_other_instances(
             if would_lose_last_instance(service, instances)
         ]
 
-    await_takeover(connections, name_hosts(agents), read_obstacles)
+    await_other_hosts(connections, name_hosts(agents), read_obstacles)
 
 
 def await_replacements(run: Run, records: Sequence[HostRecord]) -> None:
@@ -126,7 +126,7 @@ def await_replacements_in(connections: Connections, datacenter: str, records: Se
         ]
 
     if services:
-        await_takeover(connections, name_hosts(records), read_obstacles)
+        await_other_hosts(connections, name_hosts(records), read_obstacles)
 
 
 def list_lost_selections(instances: Sequence[Json], leaving_nodes: set[str]) -> list[str]:
@@ -158,7 +158,7 @@ def is_healthy(instance: Json) -> bool:
     return all(check["Status"] != "critical" for check in instance["Checks"])
 
 
-def await_takeover(connections: Connections, hosts: str, read_obstacles: Callable[[], list[str]]) -> None:
+def await_other_hosts(connections: Connections, hosts: str, read_obstacles: Callable[[], list[str]]) -> None:
     """Waits until nothing keeps these hosts from stopping. Raises DeployError."""
     try:
         connections.wait_until(f"other hosts to take over from {hosts}", read_obstacles)

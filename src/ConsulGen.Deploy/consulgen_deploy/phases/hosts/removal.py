@@ -51,13 +51,13 @@ def decide_remaining_removals(facts: Facts) -> Iterator[Step]:
     """
     replaced = [record for host in facts.compared_hosts for record in list_replaced_hosts(facts, host)]
     old = [record for record in facts.old_hosts if may_remove(facts, record) and record not in replaced]
-    yield from decide_removal_after_takeover([record for record in old if not record.is_server])
+    yield from decide_removal_when_replaced([record for record in old if not record.is_server])
     # These servers can all go at once: a removed datacenter needs no quorum, and external servers have already stopped.
     staying = [] if facts.contract.is_external else facts.contract.datacenters
     yield from decide_removal([record for record in old if record.is_server and record.datacenter not in staying])
 
 
-def decide_removal_after_takeover(records: Sequence[HostRecord]) -> Iterator[Step]:
+def decide_removal_when_replaced(records: Sequence[HostRecord]) -> Iterator[Step]:
     """Removes hosts whose successors already run, once those are healthy."""
     if records:
         yield Step(partial(await_replacements, records=records))

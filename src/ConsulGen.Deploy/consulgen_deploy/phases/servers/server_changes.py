@@ -35,7 +35,7 @@ from ...run.run import Run
 from ..health.outages import await_spare_instances
 from ..hosts.host_changes import change_hosts
 from ..hosts.installing import observe_server_again, run_on_host
-from ..hosts.removal import decide_removal, decide_removal_after_takeover
+from ..hosts.removal import decide_removal, decide_removal_when_replaced
 from ..hosts.stale_nodes import decide_node_repairs
 from ..inspection.datacenters import observe_after_change
 from ..state.records import record_node_id, record_required_restart
@@ -145,7 +145,7 @@ def decide_with_leader(facts: Facts, datacenter: str, old: Sequence[HostRecord])
         yield decide_change(facts, host)
     yield from decide_restarts_after_join(facts, datacenter)
     for record in removed_last:
-        yield from decide_removal_after_takeover([record])
+        yield from decide_removal_when_replaced([record])
 
     primary_servers = facts.contract.servers_in(facts.contract.primary_of(datacenter))
     if old or changing or any(host.key in facts.progress.applied for host in primary_servers):
