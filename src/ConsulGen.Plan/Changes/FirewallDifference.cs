@@ -13,8 +13,6 @@ internal sealed record LockedOutCaller(string Port, string Source, bool IsPromet
 /// <summary>Says which ports a host's firewall opens or closes, and for whom.</summary>
 internal sealed class FirewallDifference(Topology oldTopology, Topology newTopology)
 {
-    private const string SamePorts = "the same ports stay open";
-
     // Thousands of hosts have the same callers, each with thousands of addresses, so the results are cached.
     private readonly ConcurrentDictionary<string, CallerChange> _callerChanges = [];
 
@@ -27,9 +25,13 @@ internal sealed class FirewallDifference(Topology oldTopology, Topology newTopol
         if (old.Firewall is null && next.Firewall is null)
             return null;
         var key = Describe(old, next);
-        return hasOtherRules || key.Note != SamePorts || old.Firewall?.Tool != next.Firewall?.Tool ? key : null;
+        if (key.Note is not null)
+            return key;
+        var changes = hasOtherRules || old.Firewall?.Tool != next.Firewall?.Tool;
+        return changes ? key with { Note = "the same ports stay open" } : null;
     }
 
+    /// <returns>A change without a note if the same ports stay open.</returns>
     private KeyChange Describe(Host old, Host next)
     {
         // Similar hosts share one comparison.
@@ -54,7 +56,7 @@ internal sealed class FirewallDifference(Topology oldTopology, Topology newTopol
         var note = becomes is null ? "Consul's ports are no longer filtered" : string.Join("; ", sentences);
         return new KeyChange("firewall", AgentDifference.ValueOf(was), AgentDifference.ValueOf(becomes), default)
         {
-            Note = note.Length > 0 ? note : SamePorts,
+            Note = note.Length > 0 ? note : null,
             OpenedToEveryone = was is null ? [] : [.. ListPublicPorts(after).Except(ListPublicPorts(before))],
             LockedOut = was is null || becomes is null ? [] : [.. ListLockedOut(old, next)],
         };
