@@ -7,7 +7,7 @@
 # The shell is on a machine of its own, which reaches every host with `ssh root@ADDRESS`. It starts in the bundle's
 # directory. Its home has the inventory ($INVENTORY), the Consul programs of CONSUL_BIN_DIR as ~/consul/VERSION/consul,
 # and a team's Ansible inventory, ~/hosts.ini: a user with sudo, behind a bastion. CONSULGEN is the program to test;
-# the default is the debug build.
+# the default is the debug build. If the shell fails, the journals of the running hosts are saved below LAB_LOGS.
 #
 # A host has the programs of this machine, unless LAB_SYSTEMS names another root file system for it, as in
 # LAB_SYSTEMS='server1=debian11 web1=rhel8'. make-roots.sh builds these in the directory LAB_ROOTS.
@@ -426,6 +426,16 @@ remove_control_groups() {
     done
 }
 
+save_journals() { # DIRECTORY
+    local file host
+    mkdir -p "$1"
+    for file in "$LAB"/run/*.pid; do
+        host=$(basename "$file" .pid)
+        timeout 20 bash -c "on $host journalctl --no-pager --output short-precise" >"$1/$host.log" 2>&1
+    done
+    echo "The journals of the hosts are in $1." >&2
+}
+
 if [[ ! ${LAB_ID-} ]]; then
     [[ $EUID == 0 && $# != 0 ]] || { sed -n '2,/^set/s/^# \?//p' "$0" >&2; exit 2; }
     remove_control_groups
@@ -488,3 +498,6 @@ export -f use_real_disks mount_disk mount_again cut_power make_read_only freeze 
 export -f note_inventory list_approvals serve_downloads root_of make_system launch list_service_ports
 add_machine bastion 10.255.255.253 && start_hosts && wait_for bastion || exit
 bash "$@"
+code=$?
+if [[ $code != 0 && ${LAB_LOGS-} ]]; then save_journals "$LAB_LOGS/$LAB_ID"; fi
+exit $code
