@@ -15,6 +15,7 @@ SECONDS=0
 instances=(own/web other/web)
 failing=() # NODE/SERVICE, or NODE/ for a check of the node
 autopilot_state=''
+member_count=3
 has_leader=1 # Without one, the catalog still answers, as with discovery_max_stale.
 declare -A holder_of=([own]='' [other]='') index_of=([own]=1 [other]=1) # the lock of this role, and of the other
 
@@ -40,13 +41,14 @@ call_cluster() {
         [[ $has_leader ]]
         return
     fi
-    case "$1 $2" in
+    case "$1 ${2-}" in
         'kv get') printf -v reply 'ModifyIndex %s\nValue %s' "${index_of[$4]}" "${holder_of[$4]}" ;;
         'kv put')
             [[ $4 == "-modify-index=${index_of[$6]}" ]] || return 1
             holder_of[$6]=${7-}
             index_of[$6]=$((${index_of[$6]} + 1))
             ;;
+        'members ') reply=$(echo 'Node Address' && seq "$member_count") ;;
         'operator autopilot') reply=$autopilot_state ;;
         'catalog services')
             for item in "${instances[@]}"; do

@@ -92,6 +92,15 @@ class Gates(Case):
         with mock.patch.object(Datacenter, "may_register", lambda _, agent: agent.is_harmful):
             self.fails(self.story.deploy(commits.BAD_CHECK), "web1 fails the health check", "rolled back")
 
+    def test_a_failure_that_a_restarted_agent_has_not_reported_yet_stops_the_rollout(self) -> None:
+        self.succeeds(self.story.deploy(commits.RESTART))
+        self.story.wait(40)
+        # The agent reaches the servers, but its first sync has failed, so the catalog keeps the old result.
+        with self.listing_checks_with(Status="passing"):
+            outcomes = self.story.deploy(commits.BAD_CHECK)
+        self.fails(outcomes, "web1 fails the health check", "rolled back")
+        self.assertNotIn("web2: ", outcomes.text)
+
     def test_a_client_whose_api_can_not_be_asked_does_not_pass(self) -> None:
         variants = [variant for variant in commits.VARIANTS if variant.has_slow_check and not variant.is_bad]
         variant = next(variant for variant in variants if "web1" in variant.clients)

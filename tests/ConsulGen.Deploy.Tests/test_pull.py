@@ -130,6 +130,28 @@ class AfterAnAct(unittest.TestCase):
         """
         self.assertEqual(decide(setup, "await_recovery restart 'abc 4 web'"), ("yes", 134))
 
+    def test_a_restarted_server_is_watched_until_it_must_have_repeated_a_failed_sync(self) -> None:
+        for members, last_sync in [(3, 30), (128, 30), (129, 45), (1000, 75)]:
+            setup = f"""
+                role=server
+                member_count={members}
+                has_quorum_without_agent() {{ :; }}
+                is_healthy_server() {{ :; }}
+                may_begin_change restart
+                after_sleep() {{ if ((SECONDS > {last_sync})); then failing=(own/web); fi; }}
+            """
+            with self.subTest(members=members):
+                self.assertEqual(decide(setup, "await_recovery restart 'abc 4 web'")[0], "web fails its health checks")
+
+    def test_a_restarted_server_without_checks_is_not_watched(self) -> None:
+        setup = """
+            role=server
+            has_quorum_without_agent() { :; }
+            is_healthy_server() { :; }
+            may_begin_change restart
+        """
+        self.assertEqual(decide(setup, "await_recovery restart ''"), ("yes", 6))
+
     def test_an_agent_that_keeps_crashing_does_not_pass(self) -> None:
         setup = "may_begin_change restart; read_catalog() { obstacle=down; ((SECONDS % 20 < 4)); }"
         answer, _ = decide(setup, "await_recovery restart 'abc 10 web'")

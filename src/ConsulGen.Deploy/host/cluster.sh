@@ -31,7 +31,7 @@ read_newest_agent_token() {
 # Runs `consul` with these arguments and the agent's token, and sets reply.
 call_cluster() {
     if reply=$(CONSUL_HTTP_TOKEN=$cluster_token call_agent 15 "$@"); then return 0; fi
-    obstacle="'consul $1 $2' fails: ${reply:-no answer}"
+    obstacle="'consul ${*:1:2}' fails: ${reply:-no answer}"
     if [[ $reply == *'response code: 403'* ]]; then
         obstacle+=". With 'deploy.hosts: external', 'consulgen apply' gives the agent the policy restart-${role}s"
     fi

@@ -6,7 +6,7 @@
 # count as a service with the name NODE_CHECKS. A function that returns false has put the reason into `obstacle`.
 #
 # Globals read: installed (the record of the last run), catalog_services, changed_files, config_dir, critical,
-#   export_conf, healthy_instances, holds_restart_lock, lock_index, raft_servers, role, source_of, undo_notes
+#   export_conf, healthy_instances, holds_restart_lock, lock_index, raft_servers, reply, role, source_of, undo_notes
 # Globals set: obstacle (why the host must wait), is_interrupting
 
 readonly RESTART_GRACE_SECONDS=120 # how long services may take to come back, besides the time for their checks
@@ -14,6 +14,7 @@ readonly RELOAD_GRACE_SECONDS=45   # the same after a reload
 readonly SLOW_CHECK_SECONDS=300    # A check that takes longer is waited for only if it has changed.
 readonly UNKNOWN_CHECK_SECONDS=40  # the assumed time for the checks in a user's own file
 readonly SYNC_SECONDS=5            # how long an agent takes to update the catalog
+readonly SYNC_RETRY_SECONDS=15     # how long an agent waits at least before it repeats a failed sync
 
 declare -A changed_checks=()   # SECONDS for each service whose checks the change adds or edits
 healthy_before=()              # the services that were healthy before the change
@@ -68,6 +69,9 @@ await_recovery() {
     local act=$1 checks=$2 grace_seconds=$RESTART_GRACE_SECONDS
     if [[ $act == reload ]]; then grace_seconds=$RELOAD_GRACE_SECONDS; fi
     choose_watch_seconds "$act" "$checks"
+    if [[ $role == server && $act == restart ]] && ((watch_seconds > 0)); then
+        retry $grace_seconds watch_until_sync_is_repeated || return 1
+    fi
     if ((watch_seconds > 60)); then warn "watching its health checks for $watch_seconds s, until each has run"; fi
     healthy_since=''
     retry $grace_seconds read_lock || return 1
@@ -101,6 +105,20 @@ choose_watch_seconds() {
             watch_seconds=$seconds
         fi
     done < <(cut -d' ' -f2- <<<"$checks" && list_registered_check_seconds)
+}
+
+# A server's first sync often fails, because it doesn't know the leader or the tokens yet. The catalog then keeps the
+# old results of its checks until the next attempt, so this raises watch_seconds to that time. A client instead tries
+# again as soon as it finds a server.
+# The delay has a random part, which grows with each doubling of the members beyond 128 (agent/ae/ae.go).
+watch_until_sync_is_repeated() {
+    local rows size seconds=$((2 * SYNC_RETRY_SECONDS))
+    call_cluster members || return 1
+    mapfile -t -s 1 rows <<<"$reply" # The first line has the headings.
+    for ((size = 128; size < ${#rows[@]}; size *= 2)); do
+        seconds=$((seconds + SYNC_RETRY_SECONDS))
+    done
+    if ((seconds > watch_seconds)); then watch_seconds=$seconds; fi
 }
 
 has_recovered() {

@@ -177,11 +177,11 @@ class Call:
         if what == "services":
             return 200, {**{name: {"Service": name} for name in self.agent.loaded.host.services}, **services}
         if what == "checks":
-            results = {f"service:{name}": (one.status, one.output) for name, one in self.agent.checks.items()}
-            results.update({"_node_maintenance": ("critical", "")} if self.agent.data.maintenance else {})
+            results = {f"service:{name}": (name, one.status, one.output) for name, one in self.agent.checks.items()}
+            results.update({"_node_maintenance": ("", "critical", "")} if self.agent.data.maintenance else {})
             return 200, {
-                name: {"CheckID": name, "Status": status, "Output": output, "Type": "http"}
-                for name, (status, output) in results.items()
+                name: {"CheckID": name, "ServiceName": service, "Status": status, "Output": output, "Type": "http"}
+                for name, (service, status, output) in results.items()
             }
         if what == "service" and names[0] == "register":
             if not isinstance(self.body.get("Port", 0), int):

@@ -149,6 +149,7 @@ public sealed class LiveDeployTests(ITestOutputHelper log)
 
     [ConditionalTheory(Needs.Lab, "jq")]
     [ConsulSince("1.21.4", "evidence")]
+    [ConsulSince("1.21.4", "late-sync")]
     [ConsulSince("1.21.4", "moved")]
     public void a_gate_waits_for_evidence(string version, string scenario) => Run(scenario, version);
 

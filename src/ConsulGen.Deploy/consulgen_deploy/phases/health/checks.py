@@ -23,7 +23,7 @@ from ...policy.host_actions import find_action, list_changed_checks
 from ...policy.observations import Observations
 from ...run.connections import Connections
 
-Check = dict[str, Any]  # an item in the answer of /v1/health/node
+Check = dict[str, Any]  # an item in the answer of /v1/health/node or /v1/agent/checks
 CHECK_FIELDS = ("CheckID", "Name", "Status", "ServiceName", "Output", "Type", "Interval", "CreateIndex", "ModifyIndex")
 MAINTENANCE_CHECK = "_node_maintenance"  # This check is critical during maintenance, and says nothing about health.
 AGENT_CHECKS = (MAINTENANCE_CHECK, "serfHealth")  # Consul itself sets these checks, and no agent runs them.
@@ -107,6 +107,19 @@ def has_new_result(check: Check, attempt: Attempt) -> bool:
         return True
     has_run = bool(check["Output"]) or (check.get("ModifyIndex") or 0) > check["CreateIndex"]
     return bool(has_run and check["Status"] == "passing")  # A warning can be the first of several failures.
+
+
+def has_fresh_results(own_checks: Sequence[Check], catalog_checks: Sequence[Check]) -> bool:
+    """Whether a restarted agent has run each of its checks, and the catalog has these results.
+
+    An agent starts a check without output. Only a TTL check gets its old one back (agent.go, loadCheckState). A warning
+    can be the first of the failures that make a check critical.
+    """
+    expected = [check for check in own_checks if check["CheckID"] != MAINTENANCE_CHECK]
+    final = [check for check in expected if check["Type"] != "ttl" and check["Status"] != "warning"]
+    results = {check["CheckID"]: check["Status"] for check in final if check["Output"]}
+    listed = {check["CheckID"]: check["Status"] for check in catalog_checks if check["CheckID"] not in AGENT_CHECKS}
+    return len(results) == len(expected) and results == listed
 
 
 def list_critical(checks: Sequence[Check]) -> list[Check]:

@@ -25,11 +25,10 @@ from ...policy.host_actions import list_changed_checks
 from ...run.run import Run
 from ..hosts.installing import run_without_files
 from .checks import (
-    AGENT_CHECKS,
     CHECK_FIELDS,
-    MAINTENANCE_CHECK,
     Check,
     describe_check,
+    has_fresh_results,
     has_new_result,
     list_critical,
     list_services,
@@ -127,8 +126,13 @@ class HealthGate:
         has_new_results = bool(attempt and all(has_new_result(check, attempt) for check in checks))
         seconds = self._count_seconds_to_run(host, has_new_results)
         waited = self._run.connections.clock.seconds() - self._start
-        if waited < seconds and not self._read_has_fresh_results(host, checks):
+        own_checks = self._read_own_checks(host) if seconds else None
+        if waited < seconds and (own_checks is None or not has_fresh_results(own_checks, checks)):
             return Problem(f"{host.name} hasn't run its health checks since the change")
+        # If its first sync fails, a restarted agent reports nothing for 15 seconds or more (agent/ae/ae.go).
+        unreported = [check for check in list_critical(own_checks or []) if attempt and was_healthy(check, attempt)]
+        if unreported:
+            return Problem("; ".join(describe_check(host, check) for check in unreported), ProblemKind.FAILING_CHECK)
         if seconds and not host.is_server and (obstacle := self._ping_servers(host)):
             return obstacle
         for check in critical:
@@ -137,25 +141,17 @@ class HealthGate:
                 self._run.result.pending.append(f"{describe_check(host, check)}. Start or fix that service.")
         return None
 
-    def _read_has_fresh_results(self, host: Host, checks: Sequence[Check]) -> bool:
-        """Whether the restarted agent has run each of its checks, and the catalog has these results.
-
-        An agent starts a check without output. Only a TTL check gets its old one back (agent.go, loadCheckState). A
-        warning can be the first of the failures that make a check critical.
-        """
+    def _read_own_checks(self, host: Host) -> list[Check] | None:
+        """Asks a restarted agent for its checks. Returns None if it hasn't restarted, or can't be asked."""
         if self._reports[host].action is not Action.RESTART or not self._run.bundle.settings_of(host).api["api"]:
-            return False
+            return None
         try:
-            [agent_checks] = self._run.connections.own_api_of(host).require(call("GET", "agent/checks"))
+            [checks_by_id] = self._run.connections.own_api_of(host).require(call("GET", "agent/checks"))
         except LockLost:
             raise
         except DeployError:  # A client may lack Python, which this request needs.
-            return False
-        agent_checks.pop(MAINTENANCE_CHECK, None)
-        final = [check for check in agent_checks.values() if check["Type"] != "ttl" and check["Status"] != "warning"]
-        results = {check["CheckID"]: check["Status"] for check in final if check["Output"]}
-        listed = {check["CheckID"]: check["Status"] for check in checks if check["CheckID"] not in AGENT_CHECKS}
-        return len(results) == len(agent_checks) and results == listed
+            return None
+        return list(checks_by_id.values())
 
     def _ping_servers(self, client: Host) -> Problem | None:
         """Asks the client itself whether it reaches the servers, and returns the problem if not.
