@@ -453,6 +453,7 @@ mkdir -p "$LAB"/{home/{.ssh,consul,bin},run/cgroup}
 mount -t cgroup2 none "$LAB/run/cgroup"
 export HOME=$LAB/home PATH=$LAB/home/bin:$PATH
 export ANSIBLE_TIMEOUT=40 # On a busy machine, a login through the bastion can take longer than ten seconds.
+unset PYTHONDONTWRITEBYTECODE # On the machines of users, Ansible leaves Python's caches in a vendored bundle.
 umask 022
 ssh-keygen -q -t ed25519 -N '' -f "$HOME/.ssh/id_ed25519"
 make_system '' # before the next lines change /etc
