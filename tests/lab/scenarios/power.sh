@@ -79,4 +79,13 @@ for ((cut = 2; cut <= ${CUTS:-5}; cut++)); do
     fi
 done
 check_writes web1
-on server1 'for file in /var/lib/consulgen/snapshots/*.snap; do consul snapshot inspect $file >/dev/null || exit; done'
+
+title 'each snapshot is complete, on whichever server has saved it'
+snapshots=0
+for host in server1 server2 server3; do
+    for file in $(on $host 'find /var/lib/consulgen -name "*.snap"'); do
+        succeeds on $host "consul snapshot inspect $file"
+        snapshots=$((snapshots + 1))
+    done
+done
+((snapshots > 0))
