@@ -100,7 +100,7 @@ internal sealed class BundleComparison
 
         foreach (var path in _disk.ListFiles().Where(path => !_bundlePaths.Contains(path)))
         {
-            if (_earlierPaths.Contains(path))
+            if (_earlierPaths.Contains(path) || IsCacheOfRemovedModule(path))
                 changes.Add(new(path, ChangeKind.Removed));
             else if (GetsDeployed(path) || _requiredDirectories.Contains(path) || IsInPlaceOfFile(path))
                 changes.Add(new(path, force ? ChangeKind.Removed : ChangeKind.Foreign));
@@ -111,6 +111,21 @@ internal sealed class BundleComparison
 
     /// <summary>Whether the bundle has a file at this path, or at one of its parents.</summary>
     private bool IsInPlaceOfFile(string path) => RelativePath.ListParents(path).Append(path).Any(_bundlePaths.Contains);
+
+    /// <summary>
+    /// Whether Python has compiled this file from a module that the build removes. If it stayed without the vendored
+    /// playbook's <c>.gitignore</c>, the next commit would add it.
+    /// </summary>
+    private bool IsCacheOfRemovedModule(string path)
+    {
+        // Python caches DIRECTORY/NAME.py as DIRECTORY/__pycache__/NAME.cpython-311.pyc.
+        if (path.Split("/__pycache__/") is not [var directory, var name])
+            return false;
+        if (name.Split('.') is not [var stem, .., "pyc"])
+            return false;
+        var module = $"{directory}/{stem}.py";
+        return _earlierPaths.Contains(module) && !_bundlePaths.Contains(module);
+    }
 
     private bool GetsDeployed(string path)
     {

@@ -226,6 +226,24 @@ public sealed class CheckTests : IDisposable
     }
 
     [ConditionalFact("git")]
+    public void a_bundle_that_is_no_longer_vendored_loses_the_caches_of_its_modules()
+    {
+        const string Cache = "output/shop/deploy/action_plugins/__pycache__/consulgen.cpython-311.pyc";
+        const string OtherCache = "output/shop/deploy/lookup_plugins/__pycache__/mine.cpython-311.pyc";
+        Edit("datacenters:", "deploy: { vendor: true }\ndatacenters:");
+        Consulgen(0, "build " + Shop);
+        _repository.Write(Cache, "");
+        _repository.Write(OtherCache, "");
+        Consulgen(0, "build --check " + Shop);
+
+        Edit("deploy: { vendor: true }\n", "");
+        Consulgen(0, "build " + Shop);
+
+        Assert.False(Directory.Exists(_repository["output/shop/deploy/action_plugins"]));
+        Assert.True(File.Exists(_repository[OtherCache]));
+    }
+
+    [ConditionalFact("git")]
     public async Task one_run_gives_the_log_the_annotations_and_all_reports()
     {
         Consulgen(0, "build " + Shop);
