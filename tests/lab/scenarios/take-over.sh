@@ -15,7 +15,8 @@ address() { cat "$LAB/run/$1.address"; }
 json() { python3 -c "import json, sys; print(*$1, sep='\n')"; } # a Python expression
 is_complete() { [[ $(api server1 health/state/passing | grep -o '"serfHealth"' | wc -l) == "$agents" ]]; }
 has_web() { api server1 catalog/service/web | grep -q web1; }
-is_healthy() { is_complete && api server1 operator/autopilot/health | grep -q '"FailureTolerance":1'; }
+tolerates_a_failure() { api server1 operator/autopilot/health | grep -q '"FailureTolerance":1'; }
+is_healthy() { is_complete && tolerates_a_failure; }
 
 put_certificates() { # HOST DIRECTORY: for the user consul only
     local role=server
@@ -226,6 +227,8 @@ try_rollback() { # HOST...
         fails 'the old files are back' answer y consulgen apply broken.yml -o broken --limit "$host"
         on "$host" "$files" | diff "$HOME/files" -
         eventually on "$host" 'curl -sf localhost:8500/v1/status/leader | grep 8300'
+        # Autopilot can drop a server while it is down, and lets it vote again only some seconds after its return.
+        eventually tolerates_a_failure
     done
     list_processes >"$HOME/processes.before"
 }
