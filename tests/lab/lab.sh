@@ -498,7 +498,8 @@ export -f leader ask keep_closed list_open_ports during prepare playbook check_p
 export -f use_real_disks mount_disk mount_again cut_power make_read_only freeze thaw fill
 export -f note_inventory list_approvals serve_downloads root_of make_system launch list_service_ports
 add_machine bastion 10.255.255.253 && start_hosts && wait_for bastion || exit
-bash "$@"
-code=$?
-if [[ $code != 0 && ${LAB_LOGS-} ]]; then save_journals "$LAB_LOGS/$LAB_ID"; fi
-exit $code
+bash "$@" || {
+    code=$?
+    if [[ ${LAB_LOGS-} ]]; then save_journals "$LAB_LOGS/$LAB_ID"; fi
+    exit $code
+}
