@@ -70,7 +70,7 @@ await_recovery() {
     if [[ $act == reload ]]; then grace_seconds=$RELOAD_GRACE_SECONDS; fi
     choose_watch_seconds "$act" "$checks"
     if [[ $role == server && $act == restart ]] && ((watch_seconds > 0)); then
-        retry $grace_seconds watch_until_sync_is_repeated || return 1
+        retry $grace_seconds extend_watch_for_failed_sync || return 1
     fi
     if ((watch_seconds > 60)); then warn "watching its health checks for $watch_seconds s, until each has run"; fi
     healthy_since=''
@@ -111,7 +111,7 @@ choose_watch_seconds() {
 # old results of its checks until the next attempt, so this raises watch_seconds to that time. A client instead tries
 # again as soon as it finds a server.
 # The delay has a random part, which grows with each doubling of the members beyond 128 (agent/ae/ae.go).
-watch_until_sync_is_repeated() {
+extend_watch_for_failed_sync() {
     local rows size seconds=$((2 * SYNC_RETRY_SECONDS))
     call_cluster members || return 1
     mapfile -t -s 1 rows <<<"$reply" # The first line has the headings.

@@ -27,11 +27,11 @@ internal sealed class FirewallDifference(Topology oldTopology, Topology newTopol
         var key = Describe(old, next);
         if (key.Note is not null)
             return key;
-        var changes = hasOtherRules || old.Firewall?.Tool != next.Firewall?.Tool;
-        return changes ? key with { Note = "the same ports stay open" } : null;
+        var isChanged = hasOtherRules || old.Firewall?.Tool != next.Firewall?.Tool;
+        return isChanged ? key with { Note = "the same ports stay open" } : null;
     }
 
-    /// <returns>A change without a note if the same ports stay open.</returns>
+    /// <summary>Describes the ports that open or close. The note is null if the same ports stay open.</summary>
     private KeyChange Describe(Host old, Host next)
     {
         // Similar hosts share one comparison.
