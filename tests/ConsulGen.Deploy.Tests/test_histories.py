@@ -8,6 +8,7 @@ from dataclasses import replace
 from typing import Any
 from unittest import mock
 
+from consulgen_deploy.hosts.machines import NoPython
 from consulgen_deploy.model.errors import DeployError
 from consulgen_deploy.phases.hosts import removal
 
@@ -100,6 +101,33 @@ class Gates(Case):
             outcomes = self.story.deploy(commits.BAD_CHECK)
         self.fails(outcomes, "web1 fails the health check", "rolled back")
         self.assertNotIn("web2: ", outcomes.text)
+
+    def test_an_agent_that_can_not_be_asked_passes_only_after_it_must_have_repeated_its_sync(self) -> None:
+        self.succeeds(self.story.deploy(commits.RESTART))
+        self.story.wait(40)
+        machine = self.story.find_machine("web1")
+        list_checks = StoreCall.list_checks
+        broken_times: list[float] = []
+
+        def keep_old_results(call: StoreCall, name: str, node: dict[str, Any]) -> list[dict[str, Any]]:
+            checks = list_checks(call, name, node)
+            if machine.units["consul"].agent.is_harmful:
+                broken_times.append(self.story.world.now)
+                if broken_times[-1] - broken_times[0] > 30:
+                    return checks
+            return [{**check, "Status": "passing", "CreateIndex": 1} for check in checks]
+
+        without_python = mock.patch.object(machine, "run_relay", side_effect=NoPython("web1"))
+        with without_python, mock.patch.object(StoreCall, "list_checks", keep_old_results):
+            outcomes = self.story.deploy(commits.BAD_CHECK)
+        self.fails(outcomes, "web1 fails the health check", "rolled back")
+        self.assertNotIn("web2: ", outcomes.text)
+
+    def test_the_failure_of_a_restarted_agent_has_the_output_that_the_catalog_lacks(self) -> None:
+        self.succeeds(self.story.deploy(commits.RESTART))
+        self.story.wait(40)
+        with self.listing_checks_with(Output="200 OK"):
+            self.fails(self.story.deploy(commits.BAD_CHECK), "web1 fails the health check service:web: critical")
 
     def test_a_client_whose_api_can_not_be_asked_does_not_pass(self) -> None:
         variants = [variant for variant in commits.VARIANTS if variant.has_slow_check and not variant.is_bad]

@@ -130,10 +130,12 @@ class AfterAnAct(unittest.TestCase):
         """
         self.assertEqual(decide(setup, "await_recovery restart 'abc 4 web'"), ("yes", 134))
 
-    def test_a_restarted_server_is_watched_until_it_must_have_repeated_a_failed_sync(self) -> None:
-        for members, last_sync in [(3, 30), (128, 30), (129, 45), (1000, 75)]:
+    def test_an_agent_that_has_not_left_is_watched_until_it_must_have_repeated_a_failed_sync(self) -> None:
+        cases = [("server", 3, 30), ("server", 128, 30), ("client", 129, 45), ("client", 1000, 75)]
+        for role, members, last_sync in cases:
             setup = f"""
-                role=server
+                role={role}
+                export_conf[stays_in_catalog]=yes
                 member_count={members}
                 has_quorum_without_agent() {{ :; }}
                 is_healthy_server() {{ :; }}
@@ -146,6 +148,7 @@ class AfterAnAct(unittest.TestCase):
     def test_a_restarted_server_without_checks_is_not_watched(self) -> None:
         setup = """
             role=server
+            export_conf[stays_in_catalog]=yes
             has_quorum_without_agent() { :; }
             is_healthy_server() { :; }
             may_begin_change restart

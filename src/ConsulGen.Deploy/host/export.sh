@@ -11,6 +11,7 @@
 #   node_name=NAME                the agent's name in Consul
 #   lock=KEY, other_lock=KEY      the restart lock of the agent's role, and that of the other role
 #   voters=NUMBER, votes=yes      how many voters the datacenter should have, and whether the agent is one
+#   stays_in_catalog=yes          the agent doesn't leave the cluster when it stops
 #   service=NAME                  each service of the agent
 #   replicated_service=NAME       each of those that the inventory also gives to another host of the datacenter
 #   checks=HASH SECONDS [NAME]    the health checks of a service, which health.sh explains

@@ -69,7 +69,7 @@ await_recovery() {
     local act=$1 checks=$2 grace_seconds=$RESTART_GRACE_SECONDS
     if [[ $act == reload ]]; then grace_seconds=$RELOAD_GRACE_SECONDS; fi
     choose_watch_seconds "$act" "$checks"
-    if [[ $role == server && $act == restart ]] && ((watch_seconds > 0)); then
+    if [[ $act == restart && ${export_conf[stays_in_catalog]-} ]] && ((watch_seconds > 0)); then
         retry $grace_seconds extend_watch_for_failed_sync || return 1
     fi
     if ((watch_seconds > 60)); then warn "watching its health checks for $watch_seconds s, until each has run"; fi
@@ -107,9 +107,8 @@ choose_watch_seconds() {
     done < <(cut -d' ' -f2- <<<"$checks" && list_registered_check_seconds)
 }
 
-# A server's first sync often fails, because it doesn't know the leader or the tokens yet. The catalog then keeps the
-# old results of its checks until the next attempt, so this raises watch_seconds to that time. A client instead tries
-# again as soon as it finds a server.
+# An agent's first sync can fail, as when a server doesn't know the leader or the tokens yet. Unless the agent has left,
+# the catalog then keeps the old results of its checks until the next attempt. This raises watch_seconds to that time.
 # The delay has a random part, which grows with each doubling of the members beyond 128 (agent/ae/ae.go).
 extend_watch_for_failed_sync() {
     local rows size seconds=$((2 * SYNC_RETRY_SECONDS))

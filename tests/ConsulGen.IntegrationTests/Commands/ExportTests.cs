@@ -60,6 +60,20 @@ public sealed class ExportTests : IDisposable
     }
 
     [Fact]
+    public void an_export_says_which_agents_stay_in_the_catalog_while_they_restart()
+    {
+        const string Staying = "web2: { agent: { leave_on_terminate: false },";
+        _directory.Write("prod.yml", Text.Replace("web2: {", Staying, StringComparison.Ordinal));
+        CreateSecrets();
+
+        Assert.Equal(0, Export().ExitCode);
+
+        Assert.Contains("stays_in_catalog=yes", File.ReadAllLines(_directory["export/s1/export.conf"]));
+        Assert.Contains("stays_in_catalog=yes", File.ReadAllLines(_directory["export/web2/export.conf"]));
+        Assert.DoesNotContain("stays_in_catalog=yes", File.ReadAllLines(_directory["export/web1/export.conf"]));
+    }
+
+    [Fact]
     public void a_second_export_deletes_only_what_the_first_one_wrote()
     {
         CreateSecrets();

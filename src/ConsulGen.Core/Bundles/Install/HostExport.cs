@@ -107,6 +107,8 @@ public sealed class HostExport(Topology topology, BundleFile installScript)
         text.Line($"voters={Voters.QuorumOf(datacenter).Voters}");
         if (Voters.AlwaysVotes(agent))
             text.Line("votes=yes");
+        if (!StopBehavior.FromAgent(agent).Leaves)
+            text.Line("stays_in_catalog=yes");
         foreach (var gate in CheckGate.ForExport(agent))
             text.Line($"checks={gate.Hash} {gate.Seconds} {gate.Service}".TrimEnd());
         foreach (var name in agent.Services.Select(service => service.Name).Distinct())

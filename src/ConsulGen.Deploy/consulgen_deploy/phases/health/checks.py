@@ -29,6 +29,8 @@ MAINTENANCE_CHECK = "_node_maintenance"  # This check is critical during mainten
 AGENT_CHECKS = (MAINTENANCE_CHECK, "serfHealth")  # Consul itself sets these checks, and no agent runs them.
 PASSIVE_TYPES = ("ttl", "alias", "maintenance")  # An agent doesn't run checks of these types.
 CHECK_TIMEOUT_SECONDS = 10  # Consul's default
+SYNC_SECONDS = 5  # how long an agent takes to update the catalog
+SYNC_RETRY_SECONDS = 15  # how long an agent waits at least before it repeats a failed sync
 UNIT_SECONDS = {"h": 3600, "m": 60, "s": 1, "ms": 0.001}
 
 
@@ -99,6 +101,15 @@ def count_check_seconds(checks: Sequence[Check]) -> int:
     return longest
 
 
+def count_second_sync_seconds(member_count: int) -> int:
+    """Returns the time after which an agent has repeated a failed sync with the catalog.
+
+    The delay has a random part, which grows with each doubling of the members beyond 128 (agent/ae/ae.go).
+    """
+    doublings = math.ceil(math.log2(max(member_count, 128) / 128))
+    return (2 + doublings) * SYNC_RETRY_SECONDS + SYNC_SECONDS
+
+
 def has_new_result(check: Check, attempt: Attempt) -> bool:
     """Whether the catalog has a result of the check from after the change, and not just its initial `status`."""
     if check["CreateIndex"] <= attempt.checks_index:
@@ -112,8 +123,9 @@ def has_new_result(check: Check, attempt: Attempt) -> bool:
 def has_fresh_results(own_checks: Sequence[Check], catalog_checks: Sequence[Check]) -> bool:
     """Whether a restarted agent has run each of its checks, and the catalog has these results.
 
-    An agent starts a check without output. Only a TTL check gets its old one back (agent.go, loadCheckState). A warning
-    can be the first of the failures that make a check critical.
+    An agent starts a check without output. A TTL check gets its old result back (agent.go, loadCheckState). A check
+    that an application has registered can get its old output back, but then as critical (loadChecks), which passes no
+    gate. A warning can be the first of the failures that make a check critical.
     """
     expected = [check for check in own_checks if check["CheckID"] != MAINTENANCE_CHECK]
     final = [check for check in expected if check["Type"] != "ttl" and check["Status"] != "warning"]
@@ -159,3 +171,7 @@ def list_tested_checks(observed: Observations, state: StateView, host: Host, att
 def describe_check(host: Host, check: Check) -> str:
     output = check["Output"].strip()[:200] or "no output"
     return f"{host.name} fails the health check {check['CheckID']}: {output}"
+
+
+def describe_checks(host: Host, checks: Sequence[Check]) -> str:
+    return "; ".join(describe_check(host, check) for check in checks)

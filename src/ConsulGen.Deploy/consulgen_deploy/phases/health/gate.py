@@ -27,7 +27,9 @@ from ..hosts.installing import run_without_files
 from .checks import (
     CHECK_FIELDS,
     Check,
+    count_second_sync_seconds,
     describe_check,
+    describe_checks,
     has_fresh_results,
     has_new_result,
     list_critical,
@@ -57,9 +59,20 @@ class HealthGate:
         with contextlib.suppress(TimedOut):
             self._run.connections.wait_until("the changed agents to be healthy", self._check_remaining, seconds)
         return {
-            host: Problem(f"{obstacle.text}. Timed out after {seconds} s.", obstacle.kind, host.key)
+            host: Problem(f"{self._explain(host, obstacle)}. Timed out after {seconds} s.", obstacle.kind, host.key)
             for host, obstacle in self._obstacles.items()
         }
+
+    def _explain(self, host: Host, obstacle: Problem) -> str:
+        """Returns the obstacle's text, with the agent's own output of its failing checks if it can be asked.
+
+        A restarted agent begins with critical checks. If one stays critical, the catalog gets the reason only after
+        `check_update_interval` (agent/local/state.go, UpdateCheck).
+        """
+        if obstacle.kind is not ProblemKind.FAILING_CHECK:
+            return obstacle.text
+        broken = self._list_broken(host, self._read_own_checks(host) or [])
+        return describe_checks(host, broken) or obstacle.text
 
     def _check_remaining(self) -> list[str]:
         """Checks each agent that hasn't passed yet. Returns the obstacles that remain."""
@@ -92,7 +105,7 @@ class HealthGate:
         texts = self._check_raft(host) or find_catalog_obstacles(host, members, node)
         if texts:
             return Problem("; ".join(texts))
-        return self._check_health_checks(host, checks) or self._check_tls(host, members)
+        return self._check_health_checks(host, members, checks) or self._check_tls(host, members)
 
     def _check_raft(self, host: Host) -> list[str]:
         """Returns why a server doesn't count as a working voter yet.
@@ -112,34 +125,50 @@ class HealthGate:
             return [f"{host.name} is still catching up"]
         return []
 
-    def _check_health_checks(self, host: Host, checks: Sequence[Check]) -> Problem | None:
+    def _check_health_checks(self, host: Host, members: Members, checks: Sequence[Check]) -> Problem | None:
         """Returns why the host's health checks don't prove yet that it works. None if they do.
 
         Once they do, it lists the failing checks that the gate tolerates as pending.
         """
-        attempt = self._run.state.find_attempt(host)
-        critical = list_critical(checks)
-        gated = [check for check in critical if attempt and was_healthy(check, attempt)]
-        if gated and FAILING_CHECKS not in self._run.options.accept:
-            return Problem("; ".join(describe_check(host, check) for check in gated), ProblemKind.FAILING_CHECK)
-        # The catalog keeps the last status of a check until it has run again, at a random moment of its interval.
-        has_new_results = bool(attempt and all(has_new_result(check, attempt) for check in checks))
-        seconds = self._count_seconds_to_run(host, has_new_results)
-        waited = self._run.connections.clock.seconds() - self._start
-        own_checks = self._read_own_checks(host) if seconds else None
-        if waited < seconds and (own_checks is None or not has_fresh_results(own_checks, checks)):
-            return Problem(f"{host.name} hasn't run its health checks since the change")
-        # If its first sync fails, a restarted agent reports nothing for 15 seconds or more (agent/ae/ae.go).
-        unreported = [check for check in list_critical(own_checks or []) if attempt and was_healthy(check, attempt)]
-        if unreported:
-            return Problem("; ".join(describe_check(host, check) for check in unreported), ProblemKind.FAILING_CHECK)
-        if seconds and not host.is_server and (obstacle := self._ping_servers(host)):
+        broken = self._list_broken(host, checks)
+        if broken and FAILING_CHECKS not in self._run.options.accept:
+            return Problem(describe_checks(host, broken), ProblemKind.FAILING_CHECK)
+        obstacle = self._check_freshness(host, members, checks)
+        if obstacle:
             return obstacle
-        for check in critical:
+        for check in list_critical(checks):
             is_new = check["ServiceName"] in list_changed_checks(self._run.observed, self._run.state, host)
-            if check in gated or (is_new and check["Output"]):
+            if check in broken or (is_new and check["Output"]):
                 self._run.result.pending.append(f"{describe_check(host, check)}. Start or fix that service.")
         return None
+
+    def _list_broken(self, host: Host, checks: Sequence[Check]) -> list[Check]:
+        """Returns the critical checks that the gate requires to pass."""
+        attempt = self._run.state.find_attempt(host)
+        return [check for check in list_critical(checks) if attempt and was_healthy(check, attempt)]
+
+    def _check_freshness(self, host: Host, members: Members, checks: Sequence[Check]) -> Problem | None:
+        """Returns why the catalog's `checks` may still be from before the change. None if they are new."""
+        # The catalog keeps the last status of a check until it has run again, at a random moment of its interval.
+        attempt = self._run.state.find_attempt(host)
+        has_new_results = bool(attempt and all(has_new_result(check, attempt) for check in checks))
+        seconds = self._count_seconds_to_run(host, has_new_results)
+        if not seconds:
+            return None
+        waited = self._run.connections.clock.seconds() - self._start
+        own_checks = self._read_own_checks(host)
+        if waited < seconds and (own_checks is None or not has_fresh_results(own_checks, checks)):
+            return Problem(f"{host.name} hasn't run its health checks since the change")
+        # If its first sync fails, a restarted agent reports nothing until the next one. So ask it, or wait for that.
+        unreported = self._list_broken(host, own_checks or [])
+        if unreported:
+            return Problem(describe_checks(host, unreported), ProblemKind.FAILING_CHECK)
+        may_lack_sync = self._reports[host].action is Action.RESTART and not has_new_results
+        if may_lack_sync and own_checks is None and waited < count_second_sync_seconds(len(members)):
+            obstacle = self._refuse_unknown_health(host)
+            if obstacle:
+                return obstacle
+        return None if host.is_server else self._ping_servers(host)
 
     def _read_own_checks(self, host: Host) -> list[Check] | None:
         """Asks a restarted agent for its checks. Returns None if it hasn't restarted, or can't be asked."""
@@ -173,12 +202,16 @@ class HealthGate:
         if answer is Answer.NO:
             text = f"{client.name} can't report its health checks, because it gets no answer from the servers"
             return Problem(text, ProblemKind.FAILING_CHECK)
-        if UNKNOWN_HEALTH in run.options.accept:
+        return self._refuse_unknown_health(client)
+
+    def _refuse_unknown_health(self, host: Host) -> Problem | None:
+        """Returns the problem of an agent that can't be asked. If the operator accepts that, only notes it."""
+        if UNKNOWN_HEALTH in self._run.options.accept:
             note = "Can't query the agent's API as root on HOSTS, so the catalog may have outdated health checks."
-            run.progress.unverified.append((client.name, note))
+            self._run.progress.unverified.append((host.name, note))
             return None
         text = (
-            f"{client.name} may have outdated health checks in the catalog, and root can't query its API to verify them"
+            f"{host.name} may have outdated health checks in the catalog, and root can't query its API to verify them"
         )
         return Problem(text, ProblemKind.UNKNOWN_HEALTH)
 
