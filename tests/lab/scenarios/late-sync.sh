@@ -47,7 +47,7 @@ says 'rolled back'
 on web1 '! grep 8601 /etc/consul.d/consul.hcl'
 
 title 'the client installs that change from an export'
-edit '1a deploy: { hosts: external, api: "https://10.0.0.1:8501", secrets: ~/secrets }'
+edit 's|^deploy: .*|deploy: { hosts: external, api: "https://10.0.0.1:8501", secrets: ~/secrets }|'
 cd "$HOME"
 succeeds consulgen apply "$INVENTORY" -o bundles --yes
 consulgen export "$INVENTORY" web1 -o export --quiet >/dev/null
