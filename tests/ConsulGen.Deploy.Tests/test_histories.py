@@ -219,6 +219,16 @@ class Promises(Case):
         self.story.write_by_hand("change", choice)
         self.succeeds(self.story.restore(commits.OTHER_KEYS, snapshot=backup, prune_all=True), "before-overwrite")
 
+    def test_a_restore_that_consul_does_not_finish_can_be_repeated(self) -> None:
+        backup = self.story.run_backup()
+        with mock.patch.object(Datacenter, "restore", side_effect=Refused(500, "timed out enqueuing operation")):
+            self.fails(self.story.restore(snapshot=backup), "restart Consul on its leader. Then repeat this command.")
+        leader = self.story.world.datacenters["dc1"].leader
+        leader.machine.stop(leader)
+        leader.machine.start(leader.machine.units["consul"])
+        self.story.wait(30)
+        self.succeeds(self.story.restore(snapshot=backup), "restored")
+
     def test_a_rate_limit_is_no_answer(self) -> None:
         with self.refusing(
             ("config/service-defaults", "config/service-defaults/web"), 429, "rate limit exceeded, try again later"

@@ -11,7 +11,7 @@ from functools import partial
 from ...consul.api import Api, call
 from ...consul.members import call_members, is_alive, parse_members
 from ...model.contract import Host, name_hosts
-from ...model.errors import ApiError, DeployError, list_names
+from ...model.errors import ApiError, DeployError, TimedOut, list_names
 from ...model.state import DatacenterState, ObjectRecord
 from ...objects.tokens import close_bootstrap, delete_replaced_tokens
 from ...policy.apps import list_key_reader_restarts, list_steps_after_restore
@@ -132,7 +132,13 @@ def upload_snapshot(run: Run, datacenter: str, api: Api, path: str, name: str) -
     `path` is on the machine that sends the requests of this API. `name` stands for the snapshot in messages.
     """
     impact = require_stopped_apps(run.connections, datacenter)  # An application can have started since the preview.
-    run.connections.retry("the snapshot to be restored", lambda: api.require(call("PUT", "snapshot", upload=path)))
+    try:
+        run.connections.retry("the snapshot to be restored", lambda: api.require(call("PUT", "snapshot", upload=path)))
+    except TimedOut as error:
+        raise TimedOut(
+            f"{error} Consul can hang in a restore. If {datacenter} accepts no writes, restart Consul on its leader. "
+            "Then repeat this command."
+        ) from None
     run.show_consul_change(datacenter, f"restored {name}")
     run.result.pending += list_steps_after_restore(run.contract, run.options, datacenter, impact.apps)
     run.result.pending += list_key_reader_restarts(run.options, datacenter)
