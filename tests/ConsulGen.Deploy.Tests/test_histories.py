@@ -10,6 +10,7 @@ from unittest import mock
 
 from consulgen_deploy.hosts.machines import NoPython
 from consulgen_deploy.model.errors import DeployError
+from consulgen_deploy.phases.health.checks import count_sync_retry_seconds
 from consulgen_deploy.phases.hosts import removal
 
 from simulator import commits, writer
@@ -64,6 +65,11 @@ class Gates(Case):
 
         return mock.patch.object(StoreCall, "list_checks", add_fields)
 
+    def make_next_change_restart(self) -> None:
+        """Deploys a setting that the next commit removes, which requires a restart. Waits until all checks pass."""
+        self.succeeds(self.story.deploy(commits.RESTART))
+        self.story.wait(40)
+
     def delay_first_results(self, passes: bool) -> None:
         """The clients have just started, and run their checks in 25 seconds."""
         for name in ("web1", "web2"):
@@ -94,8 +100,7 @@ class Gates(Case):
             self.fails(self.story.deploy(commits.BAD_CHECK), "web1 fails the health check", "rolled back")
 
     def test_a_failure_that_a_restarted_agent_has_not_reported_yet_stops_the_rollout(self) -> None:
-        self.succeeds(self.story.deploy(commits.RESTART))
-        self.story.wait(40)
+        self.make_next_change_restart()
         # The agent reaches the servers, but its first sync has failed, so the catalog keeps the old result.
         with self.listing_checks_with(Status="passing"):
             outcomes = self.story.deploy(commits.BAD_CHECK)
@@ -103,8 +108,7 @@ class Gates(Case):
         self.assertNotIn("web2: ", outcomes.text)
 
     def test_an_agent_that_can_not_be_asked_passes_only_after_it_must_have_repeated_its_sync(self) -> None:
-        self.succeeds(self.story.deploy(commits.RESTART))
-        self.story.wait(40)
+        self.make_next_change_restart()
         machine = self.story.find_machine("web1")
         list_checks = StoreCall.list_checks
         broken_times: list[float] = []
@@ -123,9 +127,12 @@ class Gates(Case):
         self.fails(outcomes, "web1 fails the health check", "rolled back")
         self.assertNotIn("web2: ", outcomes.text)
 
+    def test_the_wait_for_a_repeated_sync_grows_with_each_doubling_beyond_128_members(self) -> None:
+        for members, seconds in [(3, 35), (128, 35), (129, 50), (256, 50), (1000, 80)]:
+            self.assertEqual(count_sync_retry_seconds(members), seconds, members)
+
     def test_the_failure_of_a_restarted_agent_has_the_output_that_the_catalog_lacks(self) -> None:
-        self.succeeds(self.story.deploy(commits.RESTART))
-        self.story.wait(40)
+        self.make_next_change_restart()
         with self.listing_checks_with(Output="200 OK"):
             self.fails(self.story.deploy(commits.BAD_CHECK), "web1 fails the health check service:web: critical")
 

@@ -101,10 +101,11 @@ def count_check_seconds(checks: Sequence[Check]) -> int:
     return longest
 
 
-def count_second_sync_seconds(member_count: int) -> int:
+def count_sync_retry_seconds(member_count: int) -> int:
     """Returns the time after which an agent has repeated a failed sync with the catalog.
 
-    The delay has a random part, which grows with each doubling of the members beyond 128 (agent/ae/ae.go).
+    The delay has a random part, which grows with each doubling of the members beyond 128 (agent/ae/ae.go). Hosts that
+    install an export wait as long, in `extend_watch_for_failed_sync` of health.sh.
     """
     doublings = math.ceil(math.log2(max(member_count, 128) / 128))
     return (2 + doublings) * SYNC_RETRY_SECONDS + SYNC_SECONDS

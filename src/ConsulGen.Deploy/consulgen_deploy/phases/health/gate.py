@@ -27,7 +27,7 @@ from ..hosts.installing import run_without_files
 from .checks import (
     CHECK_FIELDS,
     Check,
-    count_second_sync_seconds,
+    count_sync_retry_seconds,
     describe_check,
     describe_checks,
     has_fresh_results,
@@ -59,11 +59,11 @@ class HealthGate:
         with contextlib.suppress(TimedOut):
             self._run.connections.wait_until("the changed agents to be healthy", self._check_remaining, seconds)
         return {
-            host: Problem(f"{self._explain(host, obstacle)}. Timed out after {seconds} s.", obstacle.kind, host.key)
+            host: Problem(f"{self._describe(host, obstacle)}. Timed out after {seconds} s.", obstacle.kind, host.key)
             for host, obstacle in self._obstacles.items()
         }
 
-    def _explain(self, host: Host, obstacle: Problem) -> str:
+    def _describe(self, host: Host, obstacle: Problem) -> str:
         """Returns the obstacle's text, with the agent's own output of its failing checks if it can be asked.
 
         A restarted agent begins with critical checks. If one stays critical, the catalog gets the reason only after
@@ -164,8 +164,8 @@ class HealthGate:
         if unreported:
             return Problem(describe_checks(host, unreported), ProblemKind.FAILING_CHECK)
         may_lack_sync = self._reports[host].action is Action.RESTART and not has_new_results
-        if may_lack_sync and own_checks is None and waited < count_second_sync_seconds(len(members)):
-            obstacle = self._refuse_unknown_health(host)
+        if may_lack_sync and own_checks is None and waited < count_sync_retry_seconds(len(members)):
+            obstacle = self._report_unknown_health(host)
             if obstacle:
                 return obstacle
         return None if host.is_server else self._ping_servers(host)
@@ -202,9 +202,9 @@ class HealthGate:
         if answer is Answer.NO:
             text = f"{client.name} can't report its health checks, because it gets no answer from the servers"
             return Problem(text, ProblemKind.FAILING_CHECK)
-        return self._refuse_unknown_health(client)
+        return self._report_unknown_health(client)
 
-    def _refuse_unknown_health(self, host: Host) -> Problem | None:
+    def _report_unknown_health(self, host: Host) -> Problem | None:
         """Returns the problem of an agent that can't be asked. If the operator accepts that, only notes it."""
         if UNKNOWN_HEALTH in self._run.options.accept:
             note = "Can't query the agent's API as root on HOSTS, so the catalog may have outdated health checks."
