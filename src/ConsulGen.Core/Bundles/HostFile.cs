@@ -1,3 +1,4 @@
+using ConsulGen.Core.Formats;
 using ConsulGen.Core.Text;
 using ConsulGen.Core.Topologies;
 
@@ -44,15 +45,15 @@ public sealed record HostFile(string Path, Content Content, string Mode, string 
     }
 
     /// <summary>The unit or supervisor program of an agent. The inventory can replace its template.</summary>
-    internal static HostFile CreateUnit(string path, string text)
+    internal static HostFile CreateUnit(string path, IniFile unit)
     {
-        // A change of these lines needs no restart: they are comments, name the host, or only check a file before a
-        // start.
-        string[] ignored = ["#", ";", "Description=", "AssertFileNotEmpty="];
-        var directives = text.Split('\n', StringSplitOptions.RemoveEmptyEntries)
-            .Where(line => !Array.Exists(ignored, start => line.StartsWith(start, StringComparison.Ordinal)));
+        // A change of these directives needs no restart: they name the host, or only check a file before a start.
+        var directives = unit
+            .Directives.Where(line => line.Setting?.Key is not ("Description" or "AssertFileNotEmpty"))
+            .GroupBy(line => line.Section)
+            .SelectMany(section => section.Select(line => line.Written).Prepend($"[{section.Key}]"));
         var lines = string.Join('\n', directives.Prepend(path));
-        return new HostFile(path, text)
+        return new HostFile(path, unit.ToString())
         {
             Effect = FileEffect.Restart,
             Directives = lines,

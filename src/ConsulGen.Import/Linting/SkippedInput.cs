@@ -1,3 +1,4 @@
+using ConsulGen.Core.Formats;
 using ConsulGen.Core.Text;
 
 namespace ConsulGen.Import;
@@ -30,14 +31,14 @@ public static class SkippedInput
                 : (note.Span, note.Message);
         }
 
-        var directives = units.SelectMany(unit => IniText.Lines(unit)).Where(IsSkipped);
+        var directives = units.SelectMany(unit => IniFile.Parse(unit).Directives).Where(IsSkipped);
         foreach (var line in directives.DistinctBy(line => line.Setting!.Value.Key))
             yield return (line.Span, $"No rule reads `{line.Setting!.Value.Key.Truncate()}` in this section.");
         if (launches.Find(launch => !launch.Supervisor.IsEmpty || !launch.Environment.IsEmpty) is { } program)
             yield return (program.Span, "Of a supervisor program, rules read only `command` and `user`.");
     }
 
-    private static bool IsSkipped(IniText.Line line)
+    private static bool IsSkipped(IniLine line)
     {
         if (line.Section == "Service" || line.Setting is not { } setting)
             return false;

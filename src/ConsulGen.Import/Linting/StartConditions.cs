@@ -1,3 +1,4 @@
+using ConsulGen.Core.Formats;
 using ConsulGen.Core.Text;
 
 namespace ConsulGen.Import;
@@ -35,9 +36,9 @@ internal static class StartConditions
     /// <summary>
     /// The unit's conditions, last first. Those before an empty value are left out, because that resets them.
     /// </summary>
-    private static IEnumerable<IniText.Line> ListConditions(IEnumerable<SourceText> unitFiles) =>
+    private static IEnumerable<IniLine> ListConditions(IEnumerable<SourceText> unitFiles) =>
         unitFiles
-            .SelectMany(file => IniText.Lines(file))
+            .SelectMany(file => IniFile.Parse(file).Directives)
             .Where(line => line.Section == "Unit" && Directives.Contains(line.Setting?.Key))
             .Reverse()
             .TakeWhile(line => line.Setting?.Value != "");

@@ -10,17 +10,6 @@ internal static partial class UnitReader
 {
     private const string StandardPrograms = "/etc/supervisor/conf.d";
 
-    /// <summary>The usual limit of open files, which ConsulGen's units have too.</summary>
-    private const string StandardFileLimit = "65536";
-
-    /// <summary>What ConsulGen's units and programs set, unless the inventory keeps an old value.</summary>
-    private const string OwnDirectives =
-        "ExecReload ExecStartPost KillMode KillSignal LimitNOFILE Restart RestartSec SyslogIdentifier TimeoutStartSec "
-        + "TimeoutStopSec Type";
-    private const string OwnOptions =
-        "autorestart autostart exitcodes killasgroup redirect_stderr startretries startsecs "
-        + "stdout_logfile stdout_logfile_backups stdout_logfile_maxbytes stopasgroup stopsignal stopwaitsecs";
-
     /// <summary>How an agent starts and stops. The playbook relies on these, so no old value is kept.</summary>
     private static readonly ImmutableHashSet<string> Replaced =
     [
@@ -29,52 +18,19 @@ internal static partial class UnitReader
         .. "autostart numprocs process_name stopsignal".Split(' '),
     ];
 
+    /// <summary>What the inventory has in its own keys, such as <c>consul.user</c>.</summary>
+    private static readonly ImmutableHashSet<string> CommandAndOwner = ["ExecStart", "Group", "User", "command", "user"];
+
     /// <summary>Directives of <c>[Unit]</c> that the inventory keeps.</summary>
     private static readonly ImmutableHashSet<string> Dependencies =
     [
         .. "After Before BindsTo Conflicts OnFailure PartOf Requires RequiresMountsFor Wants".Split(' '),
     ];
 
-    /// <summary>Prefixes of the directives and options in a bundle that come from its inventory.</summary>
-    private static readonly ImmutableArray<string> KeptOfBundle =
-    [
-        "CPU",
-        "Environment",
-        "IO",
-        "Limit",
-        "MemoryHigh",
-        "MemoryLimit",
-        "MemoryLow",
-        "MemoryMax",
-        "MemoryMin",
-        "MemorySwap",
-        "Nice",
-        "OOM",
-        "Slice",
-        "Tasks",
-        "TimeoutStop",
-        .. "directory numprocs priority process_name startretries startsecs stopwaitsecs umask".Split(' '),
-    ];
-
-    /// <summary>Directives that ConsulGen's units always contain.</summary>
-    private static readonly ImmutableHashSet<(string Key, string Value)> Standard =
-    [
-        ("LimitNOFILE", StandardFileLimit),
-        ("Restart", "on-failure"),
-        ("RestartSec", "5"),
-        ("RestartSec", "5s"),
-        ("TimeoutStopSec", ServiceTimes.Stop + "s"),
-        ("redirect_stderr", "true"),
-        ("startretries", ServiceTimes.StartRetries),
-        ("startsecs", ServiceTimes.Start),
-        ("stdout_logfile_backups", "5"),
-        ("stdout_logfile_maxbytes", "10MB"),
-        ("stopwaitsecs", ServiceTimes.Stop),
-    ];
-
     /// <summary>Whether every takeover changes this directive or option in this way.</summary>
     public static bool IsSetByConsulGen(string key, bool wasSet) =>
-        Replaced.Contains(key) || (!wasSet && $"{OwnDirectives} {OwnOptions}".Split(' ').Contains(key));
+        Replaced.Contains(key)
+        || (!wasSet && GeneratedUnit.Systemd.Keys.Concat(GeneratedUnit.Supervisor.Keys).Contains(key));
 
     /// <summary>
     /// Reads how a systemd unit and its drop-ins start Consul. Null if the unit doesn't start an agent.
@@ -113,7 +69,6 @@ internal static partial class UnitReader
         lines.RemoveAll(l => l.Setting is ("ExecStartPre", var before) && OnlyPrepares(before, [runtime]));
         var user = Last("User");
         var group = Last("Group");
-        lines.RemoveAll(l => l.Setting?.Key is "ExecStart" or "Group" or "User");
         List<(string, Value)> install = [];
         // Only a bundle's unit keeps its directory. A package owns its unit, so the new unit goes to the default
         // directory, where it hides that one.
@@ -121,12 +76,12 @@ internal static partial class UnitReader
             install.Add(("unit_dir", ScalarValue.From(directory)));
         if (!IsOfBundle(source) || Last("ProtectSystem") is null)
             install.Add(("sandbox", ScalarValue.From(false)));
+        name = (name ?? Stem(source)).Replace('@', '-');
         (string Name, Value Settings)[] sections =
         [
-            ("Service", Keep(lines, source, OwnDirectives, findings)),
+            ("Service", Keep(lines, source, name, GeneratedUnit.Systemd, findings)),
             ("Unit", ReadDependencies(files, findings)),
         ];
-        name = (name ?? Stem(source)).Replace('@', '-');
         // The unit's directory identifies the host, even if a drop-in has the command.
         var span = start.Span.Path == source.Path ? start.Span : new SourceSpan(source, 1, 1, 1);
         return new Launch(span, name, command)
@@ -164,10 +119,10 @@ internal static partial class UnitReader
         );
 
     /// <summary>An empty value resets a directive. Otherwise, lists grow and the last other value wins.</summary>
-    private static List<IniText.Line> MergeDirectives(ImmutableArray<SourceText> files)
+    private static List<IniLine> MergeDirectives(ImmutableArray<SourceText> files)
     {
-        var lines = files.SelectMany(f => IniText.Lines(f)).Where(l => l is { Section: "Service", Setting: not null });
-        var merged = new List<IniText.Line>();
+        var lines = ListDirectives(files, "Service");
+        var merged = new List<IniLine>();
         foreach (var directive in lines.GroupBy(line => line.Setting!.Value.Key))
         {
             var all = directive.ToList();
@@ -179,6 +134,12 @@ internal static partial class UnitReader
         return merged;
     }
 
+    private static IEnumerable<IniLine> ListDirectives(ImmutableArray<SourceText> files, string section) =>
+        from file in files
+        from line in IniFile.Parse(file).Directives
+        where line.Section == section && line.Setting is not null
+        select line;
+
     /// <summary>Whether systemd adds the values of a repeated directive.</summary>
     public static bool IsList(string directive) => ListDirective().IsMatch(directive);
 
@@ -189,8 +150,14 @@ internal static partial class UnitReader
     private static partial Regex ListDirective();
 
     /// <summary>The directives or options that the inventory gets. The others are reported.</summary>
-    /// <param name="own">What ConsulGen sets for this service manager.</param>
-    private static MapValue Keep(List<IniText.Line> lines, SourceText source, string own, FindingBag findings)
+    /// <param name="name">The name of the unit or program.</param>
+    private static MapValue Keep(
+        List<IniLine> lines,
+        SourceText source,
+        string name,
+        GeneratedUnit generated,
+        FindingBag findings
+    )
     {
         var settings = new List<(string Key, Value Value)>();
         var isOurs = IsOfBundle(source);
@@ -199,11 +166,10 @@ internal static partial class UnitReader
             var key = group.Key;
             var span = group.First().Span;
             var values = group.Select(l => l.Setting!.Value.Value).Where(v => v.Length > 0).ToList();
-            var isReplaced = isOurs
-                ? !KeptOfBundle.Any(prefix => key.StartsWith(prefix, StringComparison.Ordinal))
-                : Replaced.Contains(key);
-            var hasStandardValue = values is [var written] && Standard.Contains((key, written));
-            if (isReplaced || hasStandardValue)
+            // In a bundle, any other directive comes from the inventory.
+            var isReplaced = isOurs ? generated.IsDerived(key) : Replaced.Contains(key);
+            var isDefault = values is [var written] && generated.IsDefault(key, written, name);
+            if (isReplaced || isDefault || CommandAndOwner.Contains(key))
                 continue;
             // Commands and credentials are dropped, because they can name the old files and contain passwords. So are
             // values with `%i`, because the new unit isn't a template and has no instance.
@@ -225,11 +191,12 @@ internal static partial class UnitReader
                 settings.Add((key, values is [var only] ? TextValue(only) : ListValue.From(values)));
         }
 
+        var remaining = generated.Keys.Except(CommandAndOwner).Except(settings.Select(s => s.Key));
         if (!isOurs)
             findings.Add(
                 ImportRules.SetHere,
                 new SourceSpan(source, 1, 1, 1),
-                $"ConsulGen sets {string.Join(", ", own.Split(' ').Except(settings.Select(s => s.Key)))} itself.",
+                $"ConsulGen sets {string.Join(", ", remaining)} itself.",
                 "To see the old and new values, add --verify."
             );
         return MapValue.Derived(settings);
@@ -243,7 +210,7 @@ internal static partial class UnitReader
     {
         const string Online = "network-online.target";
         var settings = new List<(string Key, Value Value)>();
-        var lines = files.SelectMany(f => IniText.Lines(f)).Where(l => l is { Section: "Unit", Setting: not null });
+        var lines = ListDirectives(files, "Unit");
         foreach (var group in lines.GroupBy(l => l.Setting!.Value.Key).Where(_ => !IsOfBundle(files[0])))
         {
             var units = group.SelectMany(l => l.Setting!.Value.Value.Split(' ')).Except(["", "network.target", Online]);
@@ -318,9 +285,9 @@ internal static partial class UnitReader
         AgentCommand? running = null
     )
     {
-        var programs = IniText
-            .Lines(source, indented: true)
-            .Where(l => l.Section.StartsWith("program:", StringComparison.Ordinal))
+        var programs = IniFile
+            .Parse(source, indented: true)
+            .Directives.Where(l => l.Section.StartsWith("program:", StringComparison.Ordinal))
             // A comment starts with a space and a semicolon.
             .Select(l => l with { Text = l.Text.Split(" ;")[0].TrimEnd() })
             .Where(l => l.Setting is not null)
@@ -334,8 +301,8 @@ internal static partial class UnitReader
                 continue;
             var user = lines.Find(l => l.Setting?.Key == "user")?.Setting?.Value;
             var environment = lines.Find(l => l.Setting?.Key == "environment");
-            lines.RemoveAll(l => l.Setting?.Key is "command" or "environment" or "user");
-            var options = Keep(lines, source, OwnOptions, findings);
+            lines.RemoveAll(l => l.Setting?.Key == "environment");
+            var options = Keep(lines, source, program.Key, GeneratedUnit.Supervisor, findings);
             yield return new Launch(span, program.Key, command)
             {
                 Consul = Install(program.Key, user, null, [("service_manager", ScalarValue.From("supervisor"))]),
@@ -354,7 +321,7 @@ internal static partial class UnitReader
         select (pair.Groups["name"].Value, pair.Groups["value"].Value.Trim('"', '\''));
 
     /// <summary>The variables of a supervisor program that the inventory can have. The others are reported.</summary>
-    private static MapValue ReadEnvironment(IniText.Line line, FindingBag findings)
+    private static MapValue ReadEnvironment(IniLine line, FindingBag findings)
     {
         var variables = new Dictionary<string, Value>();
         foreach (var (name, value) in SplitEnvironment(line.Setting!.Value.Value))
@@ -387,7 +354,7 @@ internal static partial class UnitReader
     /// <summary>Whether the command of a unit or program contains one of these file names.</summary>
     public static bool StartsAny(SourceText source, IReadOnlySet<string> scripts)
     {
-        var commands = IniText.Lines(source).Where(line => line.Setting?.Key is "ExecStart" or "command");
+        var commands = IniFile.Parse(source).Directives.Where(line => line.Setting?.Key is "ExecStart" or "command");
         var words = commands.SelectMany(line => ShellWords.Split(line.Setting!.Value.Value));
         return words.Any(word => scripts.Contains(Path.GetFileName(word)));
     }

@@ -1,3 +1,5 @@
+using ConsulGen.Core.Formats;
+
 namespace ConsulGen.Import;
 
 /// <summary>Cuts the unit or program of an agent out of the file that contains them.</summary>
@@ -11,7 +13,7 @@ internal static class CommandText
             return string.Join(
                 '\n',
                 launch
-                    .UnitFiles.SelectMany(f => IniText.Lines(f))
+                    .UnitFiles.SelectMany(f => IniFile.Parse(f).Directives)
                     .Where(l => l.Section == "Service")
                     .Select(l => l.Text)
             );

@@ -218,7 +218,7 @@ public sealed class ImportVerification
                 continue;
             // The new unit's RuntimeDirectory replaces commands that only created that directory.
             var isReplaced = previous is null
-                ? key is "RuntimeDirectory" or "RuntimeDirectoryMode"
+                ? key is "RuntimeDirectory" or "RuntimeDirectoryMode" or "SyslogIdentifier"
                 : becomes is null && previous.Split('\n').All(command => UnitReader.OnlyPrepares(command, runtime));
             // Any argument of another program can be a password.
             if (key.StartsWith("Exec", StringComparison.Ordinal) && previous?.Split() is [var program, _, ..])

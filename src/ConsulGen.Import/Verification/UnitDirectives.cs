@@ -1,4 +1,4 @@
-using ConsulGen.Core.Text;
+using ConsulGen.Core.Formats;
 
 namespace ConsulGen.Import;
 
@@ -10,7 +10,7 @@ internal static class UnitDirectives
     {
         var values = new Dictionary<string, List<string>>(StringComparer.Ordinal);
         var isProgram = text.Contains("[program:", StringComparison.Ordinal);
-        foreach (var line in IniText.Lines(new SourceText("", text), indented: isProgram))
+        foreach (var line in IniFile.Parse(text, indented: isProgram).Directives)
         {
             if (line.Section is "Unit" or "Install" || line.Setting is not { } setting)
                 continue;

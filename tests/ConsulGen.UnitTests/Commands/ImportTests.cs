@@ -36,6 +36,32 @@ public class ImportTests
         );
     }
 
+    /// <summary>The generated units have many more directives, which must not end up in the inventory.</summary>
+    [Theory]
+    [InlineData("systemd: { Service: { Restart: always, LogRateLimitBurst: 7 } }")]
+    [InlineData("consul: { service_manager: supervisor, unit: agent }, supervisor: { autorestart: true, priority: 7 }")]
+    public void a_bundle_gives_back_only_the_directives_of_its_inventory(string settings)
+    {
+        using var scratch = new ScratchDirectory();
+        var inventory = $$"""
+            consul: { version: 2.1.1 }
+            datacenters: { dc1: { servers: { hosts: { a: { address: 10.0.0.1, {{settings}} } } } } }
+            """;
+        scratch.Write("old.yml", inventory);
+        Assert.Equal(0, CurrentDirectory.Run(scratch.Path, "build", "old.yml").ExitCode);
+
+        var imported = CurrentDirectory.Run(scratch.Path, "import", "output/old").Out;
+
+        Assert.Equal(ListDirectives(inventory), ListDirectives(imported));
+
+        static string[] ListDirectives(string yaml)
+        {
+            var agent = Inputs.Compile(yaml).Topology!.Agents.Single();
+            var directives = agent.Systemd.Map("Service").Entries.Concat(agent.Supervisor.Entries);
+            return [.. directives.Select(directive => $"{directive.Key}={directive.Value.Texts().Single()}")];
+        }
+    }
+
     [Fact]
     public void verify_names_what_an_edited_inventory_would_change()
     {

@@ -17,7 +17,9 @@ public sealed class ReplacedTemplateTests : IDisposable
             load_balancers:
               software: haproxy
               listeners: { servers: [http] }
-              hosts: { lb: { address: 10.0.0.9 } }
+              hosts:
+                lb: { address: 10.0.0.9 }
+                web: { address: 10.0.0.8, software: nginx, nginx: { proxy_timeout: 20m, upstream: { server: down } } }
 
         """;
 
@@ -96,6 +98,29 @@ public sealed class ReplacedTemplateTests : IDisposable
     }
 
     [Fact]
+    public void nginx_directives_apply_to_any_layout_and_leave_other_blocks_alone()
+    {
+        const string Streams = """
+            # Our own layout.
+            upstream consul_servers_http { server 10.0.0.1:8500 weight=2; }
+            server { listen 8500; proxy_pass consul_servers_http; proxy_timeout 1m; } # API
+            server { listen 5432; proxy_pass database; proxy_timeout 1m; }
+
+            """;
+        Assert.Equal(0, Build("nginx.conf", Streams).ExitCode);
+        Assert.Equal(
+            """
+            # Our own layout.
+            upstream consul_servers_http { server 10.0.0.1:8500 down; }
+            server { listen 8500; proxy_pass consul_servers_http; proxy_timeout 20m; } # API
+            server { listen 5432; proxy_pass database; proxy_timeout 1m; }
+
+            """,
+            Read("hosts/dc1/web/rootfs/etc/nginx/stream.d/consul.conf")
+        );
+    }
+
+    [Fact]
     public void the_runbook_lists_replaced_alerts()
     {
         const string Rules = "groups: [{ name: own, rules: [{ alert: Mine, expr: \"absent({{ leader }})\" }] }]";
@@ -110,6 +135,7 @@ public sealed class ReplacedTemplateTests : IDisposable
     [InlineData("consul.service", "a\n{{ user | shout }}", "2:11", "shout")]
     [InlineData("haproxy.cfg", "a\n  {% if has_dns_names %}\n  {% fi %}\n", "3:", "fi")]
     [InlineData("haproxy.cfg", "a\n{{ listeners }}", "2:4", "is a mapping, not text")]
+    [InlineData("nginx.conf", "server {", "1:1", "Line 1 of the result opens a block")]
     [InlineData("alerts.yml", "groups: [", "1:1", "isn't valid YAML")]
     [InlineData("README.md", "{{ nme }}", "1:4", "Did you mean `name`?")]
     public void a_mistake_is_one_finding_at_its_position(string name, string text, string position, string message)

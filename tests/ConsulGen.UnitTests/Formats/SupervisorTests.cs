@@ -35,7 +35,7 @@ public class SupervisorTests
     [Fact]
     public void writes_a_program_with_overrides()
     {
-        var program = Supervisor.Override(
+        var program = Override(
             "# made by a test\n\n[program:consul]\ncommand=/usr/local/bin/consul agent\nuser=root\nstopsignal=TERM\n",
             Map(
                 ("startsecs", Number(5)),
@@ -67,8 +67,22 @@ public class SupervisorTests
     [Fact]
     public void rejects_an_override_that_adds_other_options()
     {
-        Assert.Throws<FormatException>(() => Supervisor.Override("", Map(("user", Text("a\ncommand=b")))));
-        Assert.Throws<FormatException>(() => Supervisor.Override("", Map(("user=a\rcommand", Text("b")))));
-        Assert.Throws<FormatException>(() => Supervisor.Override("", Map(("user", Map()))));
+        Assert.Throws<FormatException>(() => Override("", Map(("user", Text("a\ncommand=b")))));
+        Assert.Throws<FormatException>(() => Override("", Map(("user=a\rcommand", Text("b")))));
+        Assert.Throws<FormatException>(() => Override("", Map(("user", Map()))));
+    }
+
+    [Fact]
+    public void an_override_leaves_other_programs_alone() =>
+        Assert.Equal(
+            "[program:consul]\nuser=consul\n\n[program:exporter]\nuser=nobody\n",
+            Override("[program:consul]\nuser=root\n\n[program:exporter]\nuser=nobody\n", Map(("user", Text("consul"))))
+        );
+
+    private static string Override(string text, MapValue overrides)
+    {
+        var file = IniFile.Parse(text, indented: true);
+        Supervisor.Override(file, "program:consul", overrides);
+        return file.ToString();
     }
 }

@@ -8,16 +8,33 @@ public class UnitFileTests
     public void an_override_replaces_all_lines_of_its_key_and_keeps_comments() =>
         Assert.Equal(
             "# top\n\n[Service]\nA=4\n# why\nB=2\n",
-            Systemd.Override(
+            Override(
                 "# top\n\n[Service]\nA=1 \\\n  more\n# why\nB=2\nA = 3\n",
                 Map(("Service", Map(("A", Number(4)))))
             )
         );
 
     [Fact]
+    public void a_unit_without_overrides_keeps_its_text()
+    {
+        const string Unit = "# top\n[Unit]\n\n\n; why\n[Service]\n  A = 1 \\\n  more\nnot a directive\n";
+        Assert.Equal(Unit, Override(Unit, Map()));
+    }
+
+    [Fact]
+    public void an_override_applies_to_each_part_of_its_section_and_to_no_other() =>
+        Assert.Equal(
+            "[Service]\nA=4\n[X-Own]\nA=2\n[Service]\nB=1\nC=5\n\n# about Install\n[Install]\n",
+            Override(
+                "[Service]\nA=1\n[X-Own]\nA=2\n[Service]\nA=3\nB=1\n\n# about Install\n[Install]\n",
+                Map(("Service", Map(("A", Number(4)), ("C", Number(5)))))
+            )
+        );
+
+    [Fact]
     public void applies_overrides()
     {
-        var unit = Systemd.Override(
+        var unit = Override(
             """
             [Unit]
             Description=Consul
@@ -90,5 +107,12 @@ public class UnitFileTests
     [Theory]
     [MemberData(nameof(Escapes), DisableDiscoveryEnumeration = true)]
     public void refuses_an_override_that_is_more_than_a_value(MapValue overrides) =>
-        Assert.Throws<FormatException>(() => Systemd.Override("", overrides));
+        Assert.Throws<FormatException>(() => Override("", overrides));
+
+    private static string Override(string text, MapValue overrides)
+    {
+        var unit = IniFile.Parse(text);
+        Systemd.Override(unit, overrides);
+        return unit.ToString();
+    }
 }

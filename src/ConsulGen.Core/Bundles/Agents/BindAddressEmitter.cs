@@ -36,37 +36,42 @@ internal sealed partial class BindAddressEmitter : IAgentEmitter
     /// replace the value. The <c>env</c> of uutils 0.0.30 would stay the main process, so a reload would kill it and
     /// the agent.
     /// </summary>
-    public static string PassSocketToAgent(string unit, Agent agent)
+    public static void PassSocketToAgent(IniFile unit, Agent agent)
     {
+        const string Service = "Service";
+        var commands = unit.Find(Service, "ExecStart");
+        // An empty value only resets the list of commands.
+        if (commands.Find(command => command.Setting?.Value != "") is not { } first)
+            return;
         var socket = new BindAddressModel(agent).Name;
+        // Without this line, the journal would name the agent "sh".
+        if (unit.Find(Service, "SyslogIdentifier").Count == 0)
+            unit.InsertBefore(first, IniLine.CreateDirective(Service, "SyslogIdentifier", "consul"));
+        var reason = $"The variable works around a bug of Consul, which {socket}.socket describes.";
+        unit.InsertBefore(first, IniLine.CreateComment(Service, reason));
         var variable = Systemd.Argument($"CONSUL_HTTP_ADDR=unix:///run/{socket}.sock");
-        var hasIdentifier = unit.Contains("\nSyslogIdentifier=", StringComparison.Ordinal);
-        return StartCommand().Replace(unit, Wrap);
+        var wrapped = commands.Select(command => StartCommand().Replace(command.Setting!.Value.Value, Wrap));
+        unit.Replace(Service, "ExecStart", [.. wrapped.Select(CreateStartCommand)]);
+
+        static IniLine CreateStartCommand(string value) =>
+            IniLine.CreateDirective(Service, "ExecStart", Systemd.PreventLineContinuation(value));
 
         string Wrap(Match command)
         {
-            var text = new StringBuilder();
-            // Without this line, the journal would name the agent "sh".
-            if (!hasIdentifier)
-                text.Line("SyslogIdentifier=consul");
-            text.Line($"# The variable works around a bug of Consul, which {socket}.socket describes.");
             var prefix = string.Concat(command.Groups["prefix"].Captures);
             var start = $"""/bin/sh -c 'export "$0" && exec "$@"' {variable} {command.Groups["program"].Value}""";
             // Escape dollars, except after the prefix ":", with which systemd leaves them alone.
             if (!prefix.Contains(':', StringComparison.Ordinal))
                 start = start.Replace("$", "$$", StringComparison.Ordinal);
-            return $"{text}ExecStart={prefix}{start}";
+            return prefix + start;
         }
     }
 
     /// <summary>
-    /// Matches <c>ExecStart</c> up to the program's arguments. After the prefix <c>@</c>, it includes the second word,
-    /// which only names the process.
+    /// Matches a command up to the program's arguments. After the prefix <c>@</c>, it includes the second word, which
+    /// only names the process.
     /// </summary>
-    [GeneratedRegex(
-        """^ExecStart *= *(?:(?<prefix>[-:+!])|(?<renamed>@))*(?<program>"[^"\n]*"|[^\s\\]+)(?(renamed) +\S+)""",
-        RegexOptions.Multiline
-    )]
+    [GeneratedRegex("""^(?:(?<prefix>[-:+!])|(?<renamed>@))*(?<program>"[^"]*"|[^\s\\]+)(?(renamed) +\S+)""")]
     private static partial Regex StartCommand();
 }
 

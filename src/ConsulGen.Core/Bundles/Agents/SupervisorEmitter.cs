@@ -23,11 +23,14 @@ internal sealed class SupervisorEmitter : IAgentEmitter
             ServiceTimes.StartRetries,
             ServiceTimes.Stop
         );
-        var program = templates.Render("supervisor.conf", Supervisor.Value, model);
-        program = Supervisor.Override(program, agent.Supervisor.Without("conf_dir"));
+        var file = IniFile.Parse(templates.Render("supervisor.conf", Supervisor.Value, model), indented: true);
+        var section = $"program:{install.Unit}";
+        if (!file.Directives.Any(line => line.Section == section))
+            templates.Reject("supervisor.conf", $"The result has no section `[{section}]`, which a deployment starts.");
+        Supervisor.Override(file, section, agent.Supervisor.Without("conf_dir"));
         var variables = agent.Variables.Select(variable => Supervisor.Assignment(variable.Name, variable.Text));
-        program = Supervisor.AddVariables(program, [.. variables]);
-        return [HostFile.CreateUnit(agent.SupervisorFile, program)];
+        Supervisor.AddVariables(file, section, [.. variables]);
+        return [HostFile.CreateUnit(agent.SupervisorFile, file)];
     }
 }
 

@@ -17,23 +17,16 @@ internal sealed class SystemdEmitter : IAgentEmitter, ICachedEmitter
     {
         if (!agent.Install.Systemd)
             return [];
-        var unit = templates.Render("consul.service", Systemd.Argument, new SystemdModel(agent));
-        unit = Systemd.Override(unit, agent.Systemd);
-        unit = AddVariables(unit, agent);
+        var unit = IniFile.Parse(templates.Render("consul.service", Systemd.Argument, new SystemdModel(agent)));
+        Systemd.Override(unit, agent.Systemd);
+        var assignments = agent.Variables.Select(variable => Systemd.Assignment(variable.Name, variable.Text));
+        Systemd.Override(unit, MapValue.Nest(["Service", "Environment"], ListValue.From(assignments)));
         // In some versions, a starting server asks its own API for its address before that API is up, and then skips
         // entries of its Raft log. Point such a server to the socket unit that answers in time.
         if (RaftReplay.IsProtected(agent))
-            unit = BindAddressEmitter.PassSocketToAgent(unit, agent);
+            BindAddressEmitter.PassSocketToAgent(unit, agent);
         var path = $"{agent.Install.UnitDir}/{agent.Install.Unit}.service";
         return [HostFile.CreateUnit(path, unit)];
-    }
-
-    private static string AddVariables(string unit, Agent agent)
-    {
-        var assignments = agent.Variables.Select(variable => Systemd.Assignment(variable.Name, variable.Text)).ToList();
-        if (assignments.Count == 0)
-            return unit;
-        return Systemd.Override(unit, MapValue.Nest(["Service", "Environment"], ListValue.From(assignments)));
     }
 }
 

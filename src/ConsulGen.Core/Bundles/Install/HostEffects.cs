@@ -70,10 +70,12 @@ public static class HostEffects
     {
         var file = BundleBuilder.PlacedFiles(host, topology).Find(file => file.Path == path);
         if (file?.UnitHash is not null)
-            return HostFile.FindEffect(HostFile.CreateUnit(path, old), HostFile.CreateUnit(path, next));
+            return HostFile.FindEffect(ReadUnit(old), ReadUnit(next));
         if (host is not Agent agent || !IsConfiguration(agent, path))
             return file?.Effect ?? FileEffect.None;
         return ValueComparison.AreEqual(ReadSettings(old), ReadSettings(next)) ? FileEffect.Reload : FileEffect.Restart;
+
+        HostFile ReadUnit(string text) => HostFile.CreateUnit(path, IniFile.Parse(text));
 
         MapValue ReadSettings(string text)
         {

@@ -8,12 +8,24 @@ namespace ConsulGen.Core.Bundles;
 /// Writes the configuration of an nginx that forwards ports of agents (stream). Upstreams are addresses, because nginx
 /// resolves names only once, and doesn't start if it can't.
 /// </summary>
-internal sealed partial class NginxEmitter : ILoadBalancerEmitter
+internal sealed class NginxEmitter : ILoadBalancerEmitter
 {
     public const string SysctlFile = "/etc/sysctl.d/60-consul-nginx.conf";
 
     /// <summary>The key below <c>upstream</c> for parameters of each server.</summary>
     private const string ServerKey = "server";
+
+    /// <summary>The parameters of <c>listen</c> that nginx rejects beside <c>udp</c>.</summary>
+    private static readonly string[] TcpParameters =
+    [
+        "accept_filter",
+        "backlog",
+        "deferred",
+        "fastopen",
+        "proxy_protocol",
+        "so_keepalive",
+        "ssl",
+    ];
 
     public BalancerSoftware Software => BalancerSoftware.Nginx;
 
@@ -23,10 +35,16 @@ internal sealed partial class NginxEmitter : ILoadBalancerEmitter
         // reports them.
         var listeners = ListenerModel.FromLoadBalancers(balancers).FindAll(l => l.Backends.Any());
         var model = new NginxModel(listeners, balancers.Length > 1);
-        var streams = Block().Replace(Render("nginx.conf"), b => Override(b, listeners));
+        var streams = Parse(Render("nginx.conf"), templates);
+        foreach (var listener in listeners)
+        {
+            Override(streams, listener.Name, listener, isUdp: false);
+            Override(streams, listener.Name + "_udp", listener, isUdp: true);
+        }
+
         return
         [
-            new($"{Software.ConfigDirectory}/stream.d/consul.conf", streams) { Effect = FileEffect.Reload },
+            new($"{Software.ConfigDirectory}/stream.d/consul.conf", $"{streams}") { Effect = FileEffect.Reload },
             new(IncludeFile(balancers[0]), Render("nginx-include.conf")) { Effect = FileEffect.Reload },
             new(SysctlFile, Render("nginx-sysctl.conf")) { ExtraUnit = ExtraUnit.Sysctl },
         ];
@@ -43,37 +61,63 @@ internal sealed partial class NginxEmitter : ILoadBalancerEmitter
             ? "/usr/share/nginx/modules/zz-consul-stream.conf"
             : "/etc/nginx/modules-enabled/90-consul-stream.conf";
 
-    /// <summary>Applies the inventory's directives to a listener's upstream, or to a server that uses it.</summary>
-    private static string Override(Match block, List<ListenerModel> listeners)
+    private static NginxBlock Parse(string text, TemplateSet templates)
     {
-        var isUpstream = block.Groups["upstream"].Success;
-        var name = (isUpstream ? block : ProxyPass().Match(block.Value)).Groups["upstream"].Value;
-        if (listeners.Find(l => name == l.Name || name == l.Name + "_udp")?.Overrides(isUpstream) is not { } overrides)
-            return block.Value;
-        var lines = block.Groups["lines"].Value.Split('\n').SkipLast(1).ToList();
-        if (isUpstream && overrides.Find(ServerKey) is { } own)
+        try
         {
-            var parameters = Nginx.RawWords(string.Join(' ', OverrideValues.Read(own)));
-            lines = lines.ConvertAll(l => Server().Replace(l, s => $"{s.Groups[1]} {parameters}".TrimEnd() + ";"));
-            overrides = overrides.Without(ServerKey);
+            return NginxBlock.Parse(text);
         }
-
-        Nginx.Override(lines, overrides, isUpstream);
-        return block.Groups["head"].Value + string.Concat(lines.Select(line => line + "\n"));
+        catch (FormatException e)
+        {
+            templates.Reject("nginx.conf", e.Message);
+            return new NginxBlock();
+        }
     }
 
-    [GeneratedRegex(
-        @"^(?<head>[ \t]*(?:upstream +(?<upstream>\S+)|server) *\{.*\n)(?<lines>(?:(?![ \t]*\}).*\n)*)",
-        RegexOptions.Multiline
-    )]
-    private static partial Regex Block();
+    /// <summary>Applies a listener's directives to the upstream with this name, and to its servers.</summary>
+    private static void Override(NginxBlock streams, string name, ListenerModel listener, bool isUdp)
+    {
+        foreach (var upstream in streams.Find("upstream"))
+            if (upstream.Block is { } block && upstream.Arguments.Contains(name))
+                OverrideUpstream(block, listener.Overrides(upstream: true));
+        foreach (var server in streams.Find("server"))
+            if (server.Block is { } block && block.Find("proxy_pass").Any(pass => pass.Arguments.Contains(name)))
+                OverrideServer(block, listener.Overrides(upstream: false), isUdp);
+    }
 
-    [GeneratedRegex(@"proxy_pass +(?<upstream>[^\s;]+)")]
-    private static partial Regex ProxyPass();
+    private static void OverrideUpstream(NginxBlock upstream, MapValue overrides)
+    {
+        if (overrides.Find(ServerKey) is { } own)
+        {
+            var parameters = Nginx.RawWords(string.Join(' ', OverrideValues.Read(own)));
+            foreach (var server in upstream.Find(ServerKey).ToList())
+                if (server.Arguments is [var address, ..] && !server.Arguments.Contains("backup"))
+                    upstream.SetArguments(server, $"{address} {parameters}");
+        }
 
-    /// <summary>A server of an upstream, unless it is a backup.</summary>
-    [GeneratedRegex(@"^(\s*server +[^\s;]+).*(?<! backup);$")]
-    private static partial Regex Server();
+        Nginx.Override(upstream, overrides.Without(ServerKey), isUpstream: true);
+    }
+
+    /// <summary>
+    /// A <c>listen</c> with <c>udp</c> is for the UDP server, and any other one for the TCP server. Without the former,
+    /// the UDP server listens on the addresses of the latter.
+    /// </summary>
+    private static void OverrideServer(NginxBlock server, MapValue overrides, bool isUdp)
+    {
+        const string Listen = "listen";
+        Nginx.Override(server, overrides.Without(Listen), isUpstream: false);
+        if (overrides.Find(Listen) is not { } listen)
+            return;
+        var sockets = OverrideValues.Read(listen).ToLookup(socket => socket.Split(' ').Contains("udp"));
+        var own = sockets[isUdp];
+        if (isUdp && !own.Any())
+            own = sockets[false].Select(ToUdp);
+        if (own.Any())
+            server.Replace(Listen, own.Select(Nginx.RawWords));
+
+        static string ToUdp(string socket) =>
+            string.Join(' ', socket.Split(' ').Where(word => !TcpParameters.Contains(word.Split('=')[0]))) + " udp";
+    }
 }
 
 /// <param name="IsShared">Whether several load balancers are on this machine.</param>

@@ -73,12 +73,12 @@ public static class Nginx
     }
 
     /// <summary>
-    /// Applies the user's directives to the lines of a block. A text replaces all uses of the directive, a list adds
-    /// one for each item, and null removes it. True and false are <c>on</c> and <c>off</c>. In an upstream, true is a
-    /// directive without arguments.
+    /// Applies the user's directives to a block. A text replaces all uses of the directive, a list adds one for each
+    /// item, and null removes it. True and false are <c>on</c> and <c>off</c>. In an upstream, true is a directive
+    /// without arguments.
     /// </summary>
     /// <exception cref="FormatException">A value would break the file.</exception>
-    public static void Override(List<string> lines, MapValue overrides, bool isUpstream)
+    public static void Override(NginxBlock block, MapValue overrides, bool isUpstream)
     {
         var directives = overrides
             .Without(FirstRule)
@@ -97,11 +97,7 @@ public static class Nginx
             // All directives in a stream server have an argument.
             if (!isUpstream && values.Contains(""))
                 throw new FormatException("Add a value. It can't be empty.");
-            OverrideValues.Replace(
-                lines,
-                entry.Key,
-                values.Select(value => value.Length == 0 ? $"  {entry.Key};" : $"  {entry.Key} {RawWords(value)};")
-            );
+            block.Replace(entry.Key, values.Select(RawWords));
         }
     }
 }

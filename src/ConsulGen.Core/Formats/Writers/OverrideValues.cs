@@ -13,16 +13,6 @@ internal static class OverrideValues
             _ => throw NotTextError(),
         };
 
-    /// <summary>Replaces all lines of a directive, at the position of the first one or at the end.</summary>
-    public static void Replace(List<string> lines, string key, IEnumerable<string> replacements)
-    {
-        var at = lines.FindIndex(line => KeyOf(line) == key);
-        lines.RemoveAll(line => KeyOf(line) == key);
-        lines.InsertRange(at < 0 ? lines.Count : at, replacements);
-    }
-
-    public static string KeyOf(string line) => line.TrimStart().Split(' ', '\t', '=', ';')[0];
-
     private static string Item(Value item) =>
         item is ScalarValue { Kind: not ScalarKind.Null } scalar ? scalar.Spelling : throw NotTextError();
 

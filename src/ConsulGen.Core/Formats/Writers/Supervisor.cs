@@ -65,42 +65,39 @@ public static partial class Supervisor
     }
 
     /// <summary>
-    /// Adds variables to a file with one program. They join its line <c>environment</c>, because supervisor reads only
-    /// the last such line.
+    /// Adds variables to a program. They join its line <c>environment</c>, because supervisor reads only the last such
+    /// line.
     /// </summary>
     /// <param name="assignments">Results of <see cref="Assignment"/>.</param>
-    public static string AddVariables(string program, IReadOnlyCollection<string> assignments)
+    public static void AddVariables(IniFile file, string section, IReadOnlyCollection<string> assignments)
     {
         const string Option = "environment";
         if (assignments.Count == 0)
-            return program;
-        var lines = program.TrimEnd('\n').Split('\n').ToList();
-        var own = lines.FindLast(line => OverrideValues.KeyOf(line) == Option);
-        var start = own is null ? $"{Option}=" : own.TrimEnd(' ', ',') + ",";
-        OverrideValues.Replace(lines, Option, [start + string.Join(',', assignments)]);
-        return string.Join('\n', lines) + "\n";
+            return;
+        var own = file.Find(section, Option).LastOrDefault()?.Setting?.Value.TrimEnd(' ', ',');
+        var value = string.Join(',', string.IsNullOrEmpty(own) ? assignments : assignments.Prepend(own));
+        file.Replace(section, Option, [IniLine.CreateDirective(section, Option, value)]);
     }
 
     /// <summary>
-    /// Applies the user's options to a file with one program. A text replaces the value, a list is joined with commas,
-    /// and null removes the option.
+    /// Applies the user's options to a program. A text replaces the value, a list is joined with commas, and null
+    /// removes the option.
     /// </summary>
+    /// <param name="section">Such as <c>program:consul</c>.</param>
     /// <exception cref="FormatException">A name or value would break the file.</exception>
-    public static string Override(string program, MapValue overrides)
+    public static void Override(IniFile file, string section, MapValue overrides)
     {
-        var lines = program.TrimEnd('\n').Split('\n').ToList();
         foreach (var entry in overrides.Entries.OrderBy(e => e.Key, StringComparer.Ordinal))
         {
-            var value = PlainWord.OneLine(string.Join(',', OverrideValues.Read(entry)));
-            var isRemoved = entry.Value is ScalarValue { Kind: ScalarKind.Null };
-            OverrideValues.Replace(
-                lines,
-                entry.Key,
-                isRemoved ? [] : [$"{Key(entry.Key)}={ValidateValue(entry.Key, value)}"]
-            );
-        }
+            List<IniLine> lines = [];
+            if (entry.Value is not ScalarValue { Kind: ScalarKind.Null })
+            {
+                var value = PlainWord.OneLine(string.Join(',', OverrideValues.Read(entry)));
+                lines.Add(IniLine.CreateDirective(section, Key(entry.Key), ValidateValue(entry.Key, value)));
+            }
 
-        return string.Join('\n', lines) + "\n";
+            file.Replace(section, entry.Key, lines);
+        }
     }
 
     /// <summary>Checks the value, because supervisor starts no program at all if one value is invalid.</summary>

@@ -71,11 +71,10 @@ public static partial class Systemd
     /// <summary>
     /// Adds a space after an odd number of backslashes, which would continue the line. systemd removes the space.
     /// </summary>
-    public static string PreventLineContinuation(string value)
-    {
-        var backslashes = value.Length - value.AsSpan().TrimEnd('\\').Length;
-        return backslashes % 2 == 0 ? value : value + " ";
-    }
+    public static string PreventLineContinuation(string value) => IsContinued(value) ? value + " " : value;
+
+    /// <summary>Whether a line ends with an odd number of backslashes, so that the next one belongs to it.</summary>
+    public static bool IsContinued(string line) => (line.Length - line.AsSpan().TrimEnd('\\').Length) % 2 == 1;
 
     /// <summary>
     /// Applies the user's directives to a unit, by section and key. Paths, dependencies, variables and extra commands
@@ -83,65 +82,42 @@ public static partial class Systemd
     /// <c>Key=</c>, and null removes the key or section.
     /// </summary>
     /// <exception cref="FormatException">A name or value would break the file.</exception>
-    public static string Override(string unit, MapValue overrides)
+    public static void Override(IniFile unit, MapValue overrides)
     {
-        if (overrides.IsEmpty)
-            return unit;
-        var sections = SectionStart().Split(unit).Select(s => LineEnd().Split(s.TrimEnd('\n')).ToList()).ToList();
-        foreach (var (name, _, value) in overrides.Entries.OrderBy(e => e.Key, StringComparer.Ordinal))
+        foreach (var (section, _, value) in overrides.Entries.OrderBy(e => e.Key, StringComparer.Ordinal))
         {
-            var heading = $"[{Name(name)}]";
-            var lines = sections.Find(s => s[0].TrimEnd() == heading);
-            if (lines is null)
-            {
-                lines = [heading];
-                sections.Add(lines);
-            }
-
             if (value is ScalarValue { Kind: ScalarKind.Null })
-                sections.Remove(lines);
-            else if (value is MapValue keys)
-                foreach (var entry in keys.Entries.OrderBy(e => e.Key, StringComparer.Ordinal))
-                    Apply(lines, entry);
+                unit.RemoveSection(Name(section));
+            else if (value is MapValue directives)
+                foreach (var directive in directives.Entries.OrderBy(e => e.Key, StringComparer.Ordinal))
+                    Apply(unit, Name(section), directive);
             else
-                throw new FormatException($"Write directives below `{name}`.");
+                throw new FormatException($"Write directives below `{section}`.");
         }
-
-        // Sections that have only their heading are left out.
-        sections.RemoveAll(lines => lines is [var only] && (only == "" || only.StartsWith('[')));
-        return string.Join("\n\n", sections.Select(lines => string.Join('\n', lines))) + "\n";
     }
 
     /// <summary>The words of a list, such as <c>Environment=</c>, without their quotes. Escapes stay.</summary>
     public static IEnumerable<string> SplitWords(string value) =>
         Word().Matches(value).Select(word => string.Concat(word.Groups["text"].Captures));
 
-    private static void Apply(List<string> lines, Entry directive)
+    private static void Apply(IniFile unit, string section, Entry directive)
     {
         var values = OverrideValues.Read(directive).Select(value => PreventLineContinuation(PlainWord.OneLine(value)));
-        var added = values.Select(value => $"{Name(directive.Key)}={value}").ToList();
-        if (!AddedDirectives.Contains(directive.Key) || directive.Value is ScalarValue { Kind: ScalarKind.Null })
+        var lines = values.Select(value => IniLine.CreateDirective(section, Name(directive.Key), value)).ToList();
+        if (AddedDirectives.Contains(directive.Key) && directive.Value is not ScalarValue { Kind: ScalarKind.Null })
         {
-            OverrideValues.Replace(lines, directive.Key, added);
-            return;
+            var own = unit.Find(section, directive.Key);
+            // Leave out what only repeats the unit. After an empty value, which resets the list, each line counts.
+            lines = [.. own, .. lines.SkipWhile(line => own.Exists(other => other.Setting == line.Setting))];
         }
 
-        var own = lines.FindAll(line => OverrideValues.KeyOf(line) == directive.Key);
-        // Leave out what only repeats the unit. After an empty value, which resets the list, each line counts.
-        var repeated = added.TakeWhile(own.Contains).Count();
-        OverrideValues.Replace(lines, directive.Key, [.. own, .. added.Skip(repeated)]);
+        unit.Replace(section, directive.Key, lines);
     }
 
     private static string Name(string name) =>
         PlainWord.IsMadeOf(name, "-") && char.IsAsciiLetter(name[0])
             ? name
             : throw new FormatException($"`{name}` can't be the name of a section or directive.");
-
-    [GeneratedRegex(@"^(?=\[)", RegexOptions.Multiline)]
-    private static partial Regex SectionStart();
-
-    [GeneratedRegex(@"(?<!\\)\n")]
-    private static partial Regex LineEnd();
 
     /// <summary>Quoted and bare parts up to a space. A quote that isn't closed stays in the text.</summary>
     [GeneratedRegex("""(?:"(?<text>(?:[^"\\]|\\.)*)"|'(?<text>(?:[^'\\]|\\.)*)'|(?<text>\\.|[^ ]))+""")]

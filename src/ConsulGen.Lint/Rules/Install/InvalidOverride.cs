@@ -32,7 +32,7 @@ internal sealed class InvalidOverride() : LintRule(isConfigurable: false)
             if (section.Value is MapValue keys)
                 foreach (var entry in keys.Entries)
                     CheckWritable(entry, "systemd", report, () =>
-                        Systemd.Override("", ToMap(section with { Value = ToMap(entry) }))
+                        Systemd.Override(IniFile.Parse(""), ToMap(section with { Value = ToMap(entry) }))
                     );
     }
 
@@ -49,7 +49,9 @@ internal sealed class InvalidOverride() : LintRule(isConfigurable: false)
                     "Move them to the inventory's key `environment`, such as `environment: { GOMAXPROCS: 4 }`."
                 );
             else
-                CheckWritable(entry, "supervisor", report, () => Supervisor.Override("", ToMap(entry)));
+                CheckWritable(entry, "supervisor", report, () =>
+                    Supervisor.Override(IniFile.Parse(""), "program:consul", ToMap(entry))
+                );
         }
     }
 
@@ -66,7 +68,7 @@ internal sealed class InvalidOverride() : LintRule(isConfigurable: false)
     private static void CheckNginx(MapValue overrides, Report report)
     {
         foreach (var (directive, ofUpstream) in NginxOverrides.All(overrides))
-            CheckWritable(directive, "nginx", report, () => Nginx.Override([], ToMap(directive), ofUpstream));
+            CheckWritable(directive, "nginx", report, () => Nginx.Override(new(), ToMap(directive), ofUpstream));
         foreach (var entry in overrides.Entries)
             if (entry.Value is MapValue && entry.Key != NginxOverrides.Upstream && PortName.Find(entry.Key) is null)
                 report(
