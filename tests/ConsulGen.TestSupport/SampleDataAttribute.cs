@@ -8,5 +8,7 @@ namespace ConsulGen.Tests.Support;
 internal sealed class SampleDataAttribute(string memberName) : DataAttribute
 {
     public override IEnumerable<object[]> GetData(MethodInfo testMethod) =>
-        Sample.Of(new MemberDataAttribute(memberName).GetData(testMethod));
+        Sample.ForQuickRun(new MemberDataAttribute(memberName).GetData(testMethod), NameRow);
+
+    private static string NameRow(object[] row) => JsonSerializer.Serialize(row);
 }

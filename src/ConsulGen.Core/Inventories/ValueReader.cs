@@ -98,6 +98,10 @@ internal sealed class ValueReader(FindingBag findings)
         // A secret replaces a string. Metadata is a map, in which `secret` is a key like any other.
         if (entry is { Key.Text: "meta" or "Meta" or "node_meta", Value: YamlMapping metadata })
             return ReadMap(metadata, level, rules);
+        // install.conf and the commands in the README name the agent's TLS files, each within one line.
+        var isTlsFile = entry.Key.Text is "ca_file" or "ca_path" or "cert_file" or "key_file";
+        if (isTlsFile && rules.HasFlag(ValueRules.Secrets))
+            rules &= ~ValueRules.Lines;
         var value = Read(entry.Value, level, rules);
         if (value is not ListValue list)
             return value;

@@ -186,12 +186,12 @@ may_roll_back() {
         return 0
     fi
     if is_cut_off; then return 0; fi
-    may_interrupt $act || is_cut_off || is_client_without_access_to_lock
+    may_interrupt $act || is_cut_off || is_client_with_lock_request_denied
 }
 
 # A change can block the requests for the lock, as `http_config.block_endpoints` does. Only a rollback ends that.
 # A server still waits, because it can't rule out that another server restarts.
-is_client_without_access_to_lock() {
+is_client_with_lock_request_denied() {
     local obstacle # This keeps the caller's obstacle.
     [[ $role == client ]] || return 1
     if read_lock; then return 1; fi

@@ -21,9 +21,9 @@ internal sealed record Dependency(Lookup Lookup, Period Period, List<ServiceInst
 }
 
 /// <summary>A time during a deployment in which none of the instances of a dependency answers.</summary>
-/// <param name="AsksTooEarly">Whether it starts as the user asks for something else, and not as instances go.</param>
+/// <param name="TargetChangesFirst">Whether the user gets a new target before its instances answer.</param>
 /// <param name="RelabelsInstances">Whether a new instance answers the user today, with other tags or metadata.</param>
-internal sealed record Interruption(Dependency Dependency, bool AsksTooEarly, bool RelabelsInstances);
+internal sealed record Interruption(Dependency Dependency, bool TargetChangesFirst, bool RelabelsInstances);
 
 /// <summary>
 /// Asks the look-ups that have an answer before and after a change at each moment of its deployment. Hosts and objects
@@ -47,9 +47,9 @@ internal sealed class LookupSimulator(TopologyChange change, Timeline timeline)
     {
         if (ListStaying(dependency).Any())
             return null;
-        var lastOld = dependency.Old.Select(timeline.FindLastMoment).DefaultIfEmpty(Period.Always.First - 1).Max();
-        var firstNew = dependency.New.Select(FindFirstMoment).DefaultIfEmpty(Period.Always.Last + 1).Min();
-        var gap = new Period(lastOld + 1, firstNew - 1);
+        var lastOld = dependency.Old.Select(timeline.FindLastMoment).DefaultIfEmpty(Moment.DistantPast.Previous).Max();
+        var firstNew = dependency.New.Select(FindFirstMoment).DefaultIfEmpty(Moment.DistantFuture.Next).Min();
+        var gap = new Period(lastOld.Next, firstNew.Previous);
         if (gap.Intersect(dependency.Period).IsEmpty)
             return null;
         var answering = dependency.AnswerToday.Select(IdentifyHost).ToHashSet();
@@ -59,7 +59,7 @@ internal sealed class LookupSimulator(TopologyChange change, Timeline timeline)
     }
 
     /// <summary>The hosts whose restart leaves no instance that answers. Empty if there always is one.</summary>
-    public List<Agent> FindHidingRestart(Dependency dependency)
+    public List<Agent> FindRestartsThatCauseOutage(Dependency dependency)
     {
         if (dependency.New is [{ IsElected: true } leader])
             return [.. ListAll(leader).Select(member => member.Agent).Where(timeline.Restarts)];
@@ -177,7 +177,7 @@ internal sealed class LookupSimulator(TopologyChange change, Timeline timeline)
             : question.Hosts.Select(timeline.MayBeNew).MinBy(period => period.First);
     }
 
-    private int FindFirstMoment(ServiceInstance next) => timeline.FindFirstMoment(next, IsNew(next));
+    private Moment FindFirstMoment(ServiceInstance next) => timeline.FindFirstMoment(next, IsNew(next));
 
     /// <summary>Whether the instance hasn't run on its host before, or its app must restart to register it.</summary>
     private bool IsNew(ServiceInstance next)

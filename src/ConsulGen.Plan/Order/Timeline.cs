@@ -5,24 +5,6 @@ using ConsulGen.Core.Topologies;
 namespace ConsulGen.Plan;
 
 /// <summary>
-/// Moments of a deployment, from the first to the last. Moment 2n is just before stage n, and 2n + 1 is during it.
-/// </summary>
-internal readonly record struct Period(int First, int Last)
-{
-    public static Period Always { get; } = new(-1_000_000, 1_000_000);
-
-    public bool IsEmpty => First > Last;
-
-    public static Period From(int first) => Always with { First = first };
-
-    public static Period Until(int last) => Always with { Last = last };
-
-    public bool Contains(int moment) => First <= moment && moment <= Last;
-
-    public Period Intersect(Period other) => new(Math.Max(First, other.First), Math.Min(Last, other.Last));
-}
-
-/// <summary>
 /// Says when a deployment changes each host, instance and object. The hosts of one stage can change in any order, so
 /// during a stage, nobody can count on either their old or their new version.
 /// </summary>
@@ -60,14 +42,14 @@ internal sealed class Timeline
     public AgentChange? FindChange(Host host) => _changes.GetValueOrDefault(host);
 
     /// <summary>When a host of the old inventory can still have its old settings.</summary>
-    public Period MayBeOld(Host host) => Period.Until(FindLastMoment(host) + 1);
+    public Period MayBeOld(Host host) => Period.Until(FindLastMoment(host).Next);
 
     /// <summary>When a host of the new inventory can already have its new settings.</summary>
-    public Period MayBeNew(Host host) => Period.From(FindFirstMoment(host) - 1);
+    public Period MayBeNew(Host host) => Period.From(FindFirstMoment(host).Previous);
 
     /// <summary>Whether an agent of the old inventory keeps its settings until a load balancer has changed.</summary>
     public bool Outlasts(Agent old, LoadBalancer next) =>
-        FindLastMoment(old) >= AfterStage(_stageOfHost.GetValueOrDefault(next, _stages.Length));
+        FindLastMoment(old) >= Moment.After(_stageOfHost.GetValueOrDefault(next, _stages.Length));
 
     /// <summary>Whether the agent stops for a while. In a pool, new machines start before old ones stop.</summary>
     public bool Restarts(Agent host) => FindChange(host) is { Restarts: true, New.Pool: null };
@@ -82,7 +64,7 @@ internal sealed class Timeline
         || instance.ListChecks().Exists(check => check.Definition.Text("status") != "passing");
 
     /// <summary>The last moment at which an instance of the old inventory certainly answers as it did.</summary>
-    public int FindLastMoment(ServiceInstance old)
+    public Moment FindLastMoment(ServiceInstance old)
     {
         var update = FindChange(old.Agent)?.Update;
         if (update is HostUpdate.Remove or HostUpdate.Replace)
@@ -91,34 +73,34 @@ internal sealed class Timeline
         if (old.IsExternal)
         {
             var changes = During(StageAction.RegisterServices, StageAction.Prune);
-            return changes.IsEmpty ? Period.Always.Last : changes.Last - 1;
+            return changes.IsEmpty ? Moment.DistantFuture : changes.Last.Previous;
         }
 
         // The deployment doesn't stop an app.
-        return old.App is null ? FindLastMoment(old.Agent) : Period.Always.Last;
+        return old.App is null ? FindLastMoment(old.Agent) : Moment.DistantFuture;
     }
 
     /// <summary>The first moment at which an instance of the new inventory certainly answers.</summary>
     /// <param name="isNew">False if the instance runs on its host already, so that its checks pass.</param>
-    public int FindFirstMoment(ServiceInstance next, bool isNew)
+    public Moment FindFirstMoment(ServiceInstance next, bool isNew)
     {
         // A person starts or restarts an app after the deployment. But a running Nomad can have any job already.
         if (next.App is not null)
         {
             var mayRun = Catalog.CanRunAnyService(next.Agent) && FindChange(next.Agent)?.Update != HostUpdate.Add;
-            return isNew && !mayRun ? AfterStage(_stages.Length) : Period.Always.First;
+            return isNew && !mayRun ? Moment.After(_stages.Length) : Moment.DistantPast;
         }
 
         var registration = During(StageAction.RegisterServices);
-        var moment = next.IsExternal && !registration.IsEmpty ? registration.Last + 1 : FindFirstMoment(next.Agent);
+        var moment = next.IsExternal && !registration.IsEmpty ? registration.Last.Next : FindFirstMoment(next.Agent);
         if (!isNew || !StartsCritical(next))
             return moment;
 
         // The deployment waits for new checks only before it removes hosts.
-        var removal = (moment + 1) / 2;
+        var removal = Math.Max(moment.Stage, 0);
         while (removal < _stages.Length && _stages[removal].Action != StageAction.Remove)
             removal++;
-        return Math.Max(moment, 2 * removal);
+        return Moment.Max(moment, Moment.Before(removal));
     }
 
     /// <summary>Names the batch of a host. The hosts of one batch restart at the same time.</summary>
@@ -130,31 +112,29 @@ internal sealed class Timeline
         return $"{host.Datacenter} {numbers[host.Name]}";
     }
 
-    private static int AfterStage(int stage) => (2 * stage) + 2;
-
     /// <summary>
     /// A person changes pools and unmanaged hosts after the deployment, and starts new machines before old ones stop.
     /// Only a removed pool goes before the deployment.
     /// </summary>
-    private int FindLastMoment(Host old)
+    private Moment FindLastMoment(Host old)
     {
         if (FindChange(old) is not { } agent)
-            return Period.Always.Last;
+            return Moment.DistantFuture;
         if (_stageOfHost.TryGetValue(old, out var stage) || _stageOfHost.TryGetValue(agent.Agent, out stage))
-            return 2 * stage;
-        return agent is { New: null, Old.Pool: not null } ? -2 : AfterStage(_stages.Length);
+            return Moment.Before(stage);
+        return agent is { New: null, Old.Pool: not null } ? Moment.Before(-1) : Moment.After(_stages.Length);
     }
 
-    private int FindFirstMoment(Host next)
+    private Moment FindFirstMoment(Host next)
     {
         if (FindChange(next) is null)
-            return Period.Always.First;
-        return AfterStage(_stageOfHost.GetValueOrDefault(next, _stages.Length));
+            return Moment.DistantPast;
+        return Moment.After(_stageOfHost.GetValueOrDefault(next, _stages.Length));
     }
 
     private Period During(params StageAction[] actions)
     {
         var numbers = _stages.Index().Where(stage => actions.Contains(stage.Item.Action)).Select(s => s.Index).ToList();
-        return numbers.Count == 0 ? new Period(0, -1) : new Period((2 * numbers[0]) + 1, (2 * numbers[^1]) + 1);
+        return numbers.Count == 0 ? Period.Empty : new Period(Moment.During(numbers[0]), Moment.During(numbers[^1]));
     }
 }

@@ -11,12 +11,20 @@ public sealed partial class InjectionTests
     /// <summary>The bundle's copy of the inventory.</summary>
     private const string Source = "deploy/source.json";
 
+    /// <summary>A value for TMPDIR outside all home directories, so that it only adds one writable path.</summary>
+    private const string TemporaryDirectory = "/srv/injected-tmp/";
+
     [Fact]
     public void no_text_in_an_inventory_becomes_anything_but_a_value()
     {
-        string[] cases = [.. Cases.All("emit")];
-        var built = Fuzz.Seeds.Count(seed => BuildsWithHostileText(cases[seed % cases.Length], seed));
-        Assert.True(built > Fuzz.Count / 3, $"Only {built} of {Fuzz.Count} texts reached a file.");
+        var cases = Sample.Choose(Cases.All("emit"), name => name, oneIn: TestRequirements.RunsSlowTests ? 1 : 4);
+        var results = (
+            from name in cases
+            from round in Enumerable.Range(0, 1 + (Fuzz.Count / 100))
+            select BuildsWithHostileText(name, Sample.CreateSeed($"{round} {name}"))
+        ).ToList();
+        var built = results.Count(isBuilt => isBuilt);
+        Assert.True(built > results.Count / 3, $"Only {built} of {results.Count} texts reached a file.");
     }
 
     [Theory]
@@ -53,12 +61,9 @@ public sealed partial class InjectionTests
         return false;
     }
 
-    /// <summary>
-    /// Custom files and systemd's variables have a syntax of the user inside the string. TMPDIR changes the sandbox.
-    /// </summary>
+    /// <summary>Custom files and systemd's variables have a syntax of the user inside the string.</summary>
     private static bool HasOwnSyntax(JsonValue value) =>
         value.GetPath().EndsWith(".text", StringComparison.Ordinal)
-        || value.GetPath().EndsWith(".TMPDIR", StringComparison.Ordinal)
         || value.GetPath().Contains(".Service.Environment", StringComparison.Ordinal);
 
     /// <summary>Compares the bundle that has the hostile text with one that has a harmless text instead.</summary>
@@ -73,8 +78,15 @@ public sealed partial class InjectionTests
             return false;
         if (Build(write(hostileText)) is not { } hostile)
             return false;
-        Compare([.. files], [.. hostile.Files], hostileText);
+
+        // A value can have several lines in the user's own file, where only the user knows the syntax.
+        var hosts = Inputs.Compile(write(hostileText)).Topology!.Hosts;
+        var ownFiles = hosts.SelectMany(host => host.CustomFiles, (host, own) => $"{host.BundlePath}/rootfs{own.Path}");
+        var skipped = hostileText.Contains('\n', StringComparison.Ordinal) ? ownFiles.ToHashSet() : [];
+        Compare([.. files.Where(IsCompared)], [.. hostile.Files.Where(IsCompared)], hostileText);
         return true;
+
+        bool IsCompared(BundleFile file) => !skipped.Contains(file.Path);
     }
 
     private static IEnumerable<JsonValue> ListStrings(JsonNode? node) =>
@@ -91,7 +103,9 @@ public sealed partial class InjectionTests
     {
         var copy = value.Root.DeepClone().AsObject();
         var position = ListStrings(value.Root).ToList().IndexOf(value);
-        ListStrings(copy).ElementAt(position).ReplaceWith(value.GetValue<string>() + text);
+        var isTemporaryDirectory = value.GetPath().EndsWith(".TMPDIR", StringComparison.Ordinal);
+        var start = isTemporaryDirectory ? TemporaryDirectory : value.GetValue<string>();
+        ListStrings(copy).ElementAt(position).ReplaceWith(start + text);
         return copy.ToYaml();
     }
 
@@ -115,17 +129,27 @@ public sealed partial class InjectionTests
                     before
                         .Select(v => v.Replace(HostileInventory.Harmless, text, StringComparison.Ordinal))
                         .Order(StringComparer.Ordinal),
-                    after.Order(StringComparer.Ordinal)
+                    after.Select(v => UnescapeRegex(v, b.Path, text)).Order(StringComparer.Ordinal)
                 );
             else
-                Equal(a.Path, Shape(ListKeptLines(a)), Shape(b.Text));
+                Equal(a.Path, Shape(RemoveOmittedLines(a, text)), Shape(b.Text));
         }
+    }
 
-        // install.conf has no escapes, so it leaves out each line with a control character.
-        string ListKeptLines(BundleFile file) =>
-            Path.GetFileName(file.Path) == "install.conf" && text.Any(char.IsControl)
-                ? Regex.Replace(file.Text, $".*{HostileInventory.Harmless}.*\n", "")
-                : file.Text;
+    /// <summary>In the regular expressions of Prometheus, each special character of the text has a backslash.</summary>
+    private static string UnescapeRegex(string value, string path, string text)
+    {
+        var escaped = Regex.Replace(text, @"[\\.+*?()|\[\]{}^$]", @"\$&");
+        var isForPrometheus = path.StartsWith("prometheus/", StringComparison.Ordinal);
+        return isForPrometheus ? value.Replace(escaped, text, StringComparison.Ordinal) : value;
+    }
+
+    /// <summary>The sandbox opens TMPDIR only if it is a plain path, so other texts leave out its line.</summary>
+    private static string RemoveOmittedLines(BundleFile harmless, string hostileText)
+    {
+        if (!NamePatterns.IsAbsolutePath(TemporaryDirectory + hostileText))
+            return Regex.Replace(harmless.Text, $"(?m)^ReadWritePaths=-?{TemporaryDirectory}.*\n", "");
+        return harmless.Text;
     }
 
     private static void Equal(string path, IEnumerable<string> expected, IEnumerable<string> actual)

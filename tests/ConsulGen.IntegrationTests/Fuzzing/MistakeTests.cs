@@ -8,8 +8,8 @@ namespace ConsulGen.Tests.Fuzzing;
 /// </summary>
 public sealed partial class MistakeTests(ITestOutputHelper log) : IDisposable
 {
-    /// <summary>The number of mistakes to try. Most give errors, so a smaller sample can lack an outcome.</summary>
-    private static readonly int Count = Math.Max(Fuzz.Count, 100);
+    /// <summary>The number of mistakes in each inventory. <c>CONSULGEN_FUZZ</c> raises it.</summary>
+    private static readonly int Count = 1 + (Fuzz.Count / 500);
 
     private static readonly string[] Formats = [.. GateFormats.Names];
     private static readonly CliContext Silent = new(TextReader.Null, TextWriter.Null, TextWriter.Null);
@@ -25,25 +25,25 @@ public sealed partial class MistakeTests(ITestOutputHelper log) : IDisposable
         var gate = new Gate(options, git: null, Silent);
         var crashes = new Dictionary<string, string>();
         var outcomes = new List<string>();
-        foreach (var sameFile in ChooseAttempts().GroupBy(attempt => attempt.Path, attempt => attempt.Mistake))
+        foreach (var path in ChooseInventories())
         {
-            var input = InventoryInput.Read(sameFile.Key, Silent);
+            var input = InventoryInput.Read(path, Silent);
             var old = InventoryCompiler.Compile(input);
-            foreach (var mistake in sameFile)
+            foreach (var mistake in ChooseMistakes(input.Sources[0].Text))
             {
                 var wrong = input.Sources[0].WithText(mistake.ApplyTo(input.Sources[0].Text));
                 try
                 {
                     var next = InventoryCompiler.Compile(input with { Sources = [wrong] });
-                    var result = gate.Check(new InventoryChange(sameFile.Key, old, next));
-                    var format = Formats[outcomes.Count % Formats.Length];
+                    var result = gate.Check(new InventoryChange(path, old, next));
+                    var format = Formats[Sample.Hash(wrong.Text) % Formats.Length];
                     GateFormats.Write(format, new GateResult([result]), color: false, TextWriter.Null);
                     outcomes.Add(DescribeOutcome(next));
                 }
                 catch (Exception e)
                 {
                     var place = OwnMethod().Match(e.ToString()).Value;
-                    crashes.TryAdd(place, $"{sameFile.Key}: {mistake}\n{wrong.Text}\n{e}");
+                    crashes.TryAdd(place, $"{path}: {mistake}\n{wrong.Text}\n{e}");
                 }
             }
         }
@@ -60,22 +60,18 @@ public sealed partial class MistakeTests(ITestOutputHelper log) : IDisposable
         return inventory.HasErrors ? "has errors" : "built";
     }
 
-    /// <summary>The inventories take turns, and no mistake is repeated.</summary>
-    private List<Attempt> ChooseAttempts()
+    /// <summary>The text of an inventory is its name here, because most blocks of the guides have none.</summary>
+    private IEnumerable<string> ChooseInventories()
     {
-        var random = new Random(Fuzz.First);
-        string[] paths = [.. ListExamples().Concat(WriteGuides()).Concat(WriteChanges()).DistinctBy(File.ReadAllText)];
-        random.Shuffle(paths);
-        var attempts = new List<Attempt>();
-        foreach (var path in paths.Take(Count))
-        {
-            var mistakes = Mistake.ListAll(File.ReadAllText(path));
-            random.Shuffle(mistakes);
-            attempts.AddRange(mistakes.Select((mistake, turn) => new Attempt(path, mistake, turn)));
-        }
+        var paths = ListExamples().Concat(WriteGuides()).Concat(WriteChanges()).DistinctBy(File.ReadAllText);
+        return Sample.Choose(paths, File.ReadAllText, oneIn: TestRequirements.RunsSlowTests ? 1 : 5);
+    }
 
-        log.WriteLine($"{paths.Length} inventories, {attempts.Count} mistakes to choose from");
-        return [.. attempts.OrderBy(attempt => attempt.Turn).Take(Count)];
+    private static IEnumerable<Mistake> ChooseMistakes(string inventory)
+    {
+        var mistakes = Mistake.ListAll(inventory);
+        new Random(Sample.CreateSeed(inventory)).Shuffle(mistakes);
+        return mistakes.Take(Count);
     }
 
     private IEnumerable<string> ListExamples()
@@ -140,6 +136,4 @@ public sealed partial class MistakeTests(ITestOutputHelper log) : IDisposable
 
     [GeneratedRegex(@"ConsulGen\.[^(\n]*\(")]
     private static partial Regex OwnMethod();
-
-    private sealed record Attempt(string Path, Mistake Mistake, int Turn);
 }

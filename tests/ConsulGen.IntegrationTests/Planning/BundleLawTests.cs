@@ -15,7 +15,6 @@ public sealed class BundleLawTests
             .. examples.Select(path => (Path.GetFileName(path), File.ReadAllText(path))),
             .. Cases.All("emit").Select(name => (name, Cases.Inventory("emit", name))),
         ];
-        var random = new Random(Fuzz.First);
         var problems = new List<string>();
         var unexplained = new List<string>();
         var changedBundles = 0;
@@ -26,6 +25,7 @@ public sealed class BundleLawTests
             if (old.HasErrors)
                 continue;
             var oldFiles = Render(old);
+            var random = new Random(Sample.CreateSeed(name));
             for (var i = 0; i < Edits; i++)
             {
                 var inventory = InventoryJson.Parse(original);

@@ -68,7 +68,7 @@ public sealed class CommandTests
             .Select(name => Cases.Change("plan", name))
             .Concat(RiskPage.Paths.Keys.Select(RiskPage.Of).Select(page => (page.Old, New: page.NearMiss)));
         var unchanged = 0;
-        foreach (var (oldText, newText) in Sample.Of(changes))
+        foreach (var (oldText, newText) in Sample.ForQuickRun(changes, change => change.Old + change.New))
         {
             if (RiskPage.Plan(oldText, newText) is not { OldErrors.IsEmpty: true, Errors.IsEmpty: true } plan)
                 continue;

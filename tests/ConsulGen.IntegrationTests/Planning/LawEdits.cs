@@ -15,6 +15,31 @@ internal static class LawEdits
     public static readonly Action<JsonObject>[] Spellings =
         [SwapCheckAndChecks, MoveServicesToAgent, CapitalizeEntries, BootstrapEntries, MoveToTraits];
 
+    /// <summary>Lists the edits that aren't harmless beside this change, because they alter what it does.</summary>
+    public static List<Action<JsonObject>> ListHarmful(string old, string next, ChangePlan plan)
+    {
+        var change = plan.Change;
+        var harmful = new List<Action<JsonObject>>();
+
+        // New machines are deployed in another order than running ones, and no app on them loses its agent.
+        var harmsOnlyDuringDeployment = plan.Risks.Any(Decision.IsCause) && !plan.Risks.Any(Decision.IsLastingCause);
+        var restartsAgentOfApp = change.Agents.Any(agent => agent.Restarts && agent.New!.Apps.Length > 0);
+        if (harmsOnlyDuringDeployment || restartsAgentOfApp)
+            harmful.Add(ReplaceClients);
+
+        // Only its name shows that a host gets another role or datacenter.
+        var oldPlaces = change.Old.Agents.ToLookup(agent => agent.Name, agent => (agent.Datacenter, agent.Role));
+        var keptNames = change.New.Agents.Where(agent => oldPlaces.Contains(agent.Name));
+        if (keptNames.Any(agent => !oldPlaces[agent.Name].Contains((agent.Datacenter, agent.Role))))
+            harmful.AddRange(RenameClients, ReplaceClients);
+
+        // Consul writes a bootstrap entry once, and never updates or deletes it.
+        var oldEntries = InventoryJson.Parse(old)["config_entries"];
+        if (!JsonNode.DeepEquals(oldEntries, InventoryJson.Parse(next)["config_entries"]))
+            harmful.Add(BootstrapEntries);
+        return harmful;
+    }
+
     private static void AddAdminToken(JsonObject inventory)
     {
         if (inventory["acl"]?.GetValueKind() == JsonValueKind.True)
@@ -165,8 +190,11 @@ internal static class LawEdits
         }
     }
 
+    /// <summary>Returns the new host. It isn't added if it would be one more backend of a load balancer.</summary>
     private static JsonObject AddClient(JsonObject inventory)
     {
+        if (inventory.ListChildren("datacenters")[0]["load_balancers"]?["listeners"]?["clients"] is not null)
+            return [];
         var network = $"{inventory.ListChildren("datacenters")[0]["networks"]?[0] ?? "10.0.99.0"}";
         var host = AddGroup(inventory).Child("hosts", "zz1");
         host["address"] = network[..network.LastIndexOf('.')] + ".249";

@@ -2,15 +2,20 @@ namespace ConsulGen.Tests.Planning;
 
 /// <summary>
 /// Three laws of the verdict, over the cases of <c>plan</c>, the examples of all risks, and <c>verdicts.txt</c>. It
-/// tries every fifth change, and all of them with <c>CONSULGEN_ALL_LAWS=1</c>.
+/// tries a fifth of the changes, and all of them with <c>CONSULGEN_ALL_LAWS=1</c>.
 /// </summary>
-/// <remarks><c>law-exceptions.txt</c> has each exception with its reason. One that isn't required fails too.</remarks>
+/// <remarks>
+/// <c>law-exceptions.txt</c> has each exception with its reason and its verdict. One that isn't required fails too.
+/// </remarks>
 public sealed class LawTests
 {
     private static readonly bool TriesAll = Environment.GetEnvironmentVariable("CONSULGEN_ALL_LAWS") == "1";
 
-    private static readonly HashSet<string> Exceptions =
-        [.. File.ReadLines(Repository.PathOf("tests/ConsulGen.IntegrationTests/Planning/law-exceptions.txt"))];
+    private static readonly Dictionary<string, Verdict> Exceptions =
+        File.ReadLines(Repository.PathOf("tests/ConsulGen.IntegrationTests/Planning/law-exceptions.txt"))
+            .Where(line => line != "" && !line.StartsWith('#'))
+            .Select(line => line.Split(": "))
+            .ToDictionary(parts => parts[0], parts => Enum.Parse<Verdict>(parts[1]));
 
     private static readonly Lazy<List<Example>> Examples = new(ReadExamples);
 
@@ -42,7 +47,7 @@ public sealed class LawTests
             foreach (var edit in LawEdits.Spellings)
             {
                 Compare(example, edit, Apply(edit, example.Old), Apply(edit, example.New), IsSame);
-                var unchanged = example with { New = example.Old, Verdict = Verdict.Safe };
+                var unchanged = example with { New = example.Old, Verdict = Verdict.Safe, HarmfulEdits = [] };
                 Compare(unchanged, edit, Apply(edit, example.Old), example.Old, IsSame, "only");
             }
 
@@ -63,15 +68,19 @@ public sealed class LawTests
     )
     {
         var isUnchanged = old == example.Old && next == example.New;
-        if (isUnchanged || Plan(old, next) is not { } plan)
+        if (isUnchanged || example.HarmfulEdits.Contains(edit) || Plan(old, next) is not { } plan)
             return;
         _comparisons++;
         var name = $"{example.Name}, {relation} {edit.Method.Name}";
-        var isObeyed = obeys(example.Verdict, GetVerdict(plan));
-        if (isObeyed && Exceptions.Contains(name))
+        var verdict = GetVerdict(plan);
+        var isObeyed = obeys(example.Verdict, verdict);
+        var isException = Exceptions.TryGetValue(name, out var expected);
+        if (isException && isObeyed)
             _problems.Add($"{name}: needs no exception");
-        if (!isObeyed && !Exceptions.Contains(name))
-            _problems.Add($"{name}: {example.Verdict} -> {plan.Decision.Heading}");
+        else if (isException && verdict != expected)
+            _problems.Add($"{name}: {verdict}, but its exception expects {expected}");
+        else if (!isException && !isObeyed)
+            _problems.Add($"{name}: {verdict}, instead of {example.Verdict}. {plan.Decision.Heading}");
     }
 
     private void AssertNoProblem()
@@ -112,14 +121,19 @@ public sealed class LawTests
         ];
         return
         [
-            .. from example in all.Where((_, index) => TriesAll || index % 5 == 0)
+            .. from example in Sample.Choose(all, one => one.Name, oneIn: TriesAll ? 1 : 5)
             let old = InventoryJson.Parse(example.Old).ToYaml()
             let next = InventoryJson.Parse(example.New).ToYaml()
             let plan = Plan(old, next)
             where plan is not null
-            select new Example(example.Name, old, next, GetVerdict(plan)),
+            let harmfulEdits = LawEdits.ListHarmful(old, next, plan)
+            select new Example(example.Name, old, next, GetVerdict(plan)) { HarmfulEdits = harmfulEdits },
         ];
     }
 
-    private sealed record Example(string Name, string Old, string New, Verdict Verdict = Verdict.Safe);
+    private sealed record Example(string Name, string Old, string New, Verdict Verdict = Verdict.Safe)
+    {
+        /// <summary>The edits that would make it another change, so that no law applies.</summary>
+        public List<Action<JsonObject>> HarmfulEdits { get; init; } = [];
+    }
 }

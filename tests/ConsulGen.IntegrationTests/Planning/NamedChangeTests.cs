@@ -54,8 +54,9 @@ public sealed class NamedChangeTests
         Assert.All(Fuzz.Seeds, seed =>
         {
             // One edit at a time, because a second one could name the same host.
-            var common = new Random(seed).GetItems(Edits, 6);
-            var edit = Edits[seed % Edits.Length];
+            var shuffled = Edits.OrderBy(one => Sample.Hash($"{seed} {one}")).ToArray();
+            var edit = shuffled[0];
+            var common = shuffled[1..7];
             var old = SecuredCluster.Compile(common);
             var next = SecuredCluster.Compile([.. common, edit]);
             if (old.HasErrors || next.HasErrors)

@@ -23,7 +23,7 @@ public class BasicsTests
     public void corrects_each_kind_of_typo_in_the_middle_of_a_key()
     {
         var words = AgentKeys.Instance.All.Select(k => k.Name).Distinct(StringComparer.Ordinal).ToList();
-        foreach (var word in words.Where((w, i) => w.Length is > 5 and < 60 && i % 3 == 0))
+        foreach (var word in Sample.Choose(words.Where(w => w.Length is > 5 and < 60), w => w, oneIn: 3))
         {
             var middle = word.Length / 2;
             var missing = word.Remove(middle, 1);
@@ -45,7 +45,7 @@ public class BasicsTests
             .ToList();
         for (var step = 1; step < 40; step++)
         {
-            var inside = words.Where((_, i) => i % step == 0).ToHashSet(StringComparer.Ordinal);
+            var inside = Sample.Choose(words, w => w, oneIn: step).ToHashSet(StringComparer.Ordinal);
             var map = MapValue.Derived(inside.Select(w => (w, (Value)ScalarValue.From(w))));
             Assert.Equal(
                 inside.Order(StringComparer.Ordinal),

@@ -244,8 +244,8 @@ public sealed class AuditTests : IDisposable
             "\"0.1.0\"",
             "\"\\ud800\"",
         ];
-        var count = Descendants(JsonNode.Parse(text)!).Count();
-        foreach (var i in Sample.Of(Enumerable.Range(1, count - 1)))
+        var paths = Descendants(JsonNode.Parse(text)!).Select(node => node.GetPath()).Index().Skip(1);
+        foreach (var (i, path) in Sample.ForQuickRun(paths, one => one.Item))
         {
             var cluster = JsonNode.Parse(text)!;
             var node = Descendants(cluster).ElementAt(i);
@@ -255,11 +255,11 @@ public sealed class AuditTests : IDisposable
                 node.Parent![node.GetPropertyName()] = "MARK";
             var damaged = cluster
                 .ToJsonString()
-                .Replace("\"MARK\"", values[i % values.Length], StringComparison.Ordinal);
+                .Replace("\"MARK\"", values[Sample.Hash(path) % values.Length], StringComparison.Ordinal);
             var result = Tool.Run("audit", _directory.Write("damaged.json", damaged), "--to", "1.10.12");
             Assert.True(
                 result.ExitCode == 1 || result.Error.Contains("is not a file from", StringComparison.Ordinal),
-                $"{node.GetPath()}: {result.Error}"
+                $"{path}: {result.Error}"
             );
         }
     }

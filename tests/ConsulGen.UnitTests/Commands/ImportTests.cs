@@ -211,23 +211,23 @@ public class ImportTests
             .GetFiles(CasesFolder, "*", SearchOption.AllDirectories)
             .Where(f => !f.EndsWith(".txt", StringComparison.Ordinal))
             .Order(StringComparer.Ordinal)
-            .Select(f => new SourceText(Path.GetRelativePath(CasesFolder, f), File.ReadAllText(f)))
+            .Select(f => (Name: LocalPath.WithSlashes(Path.GetRelativePath(CasesFolder, f)), Text: File.ReadAllText(f)))
             .ToList();
         var texts = EdgeCaseStrings.Texts(300, seed: 7);
-        var random = new Random(7);
         var foundSecrets = new HashSet<string>();
         for (var round = 0; round < 20; round++)
         {
-            var mixed = files.Select(file =>
+            var mixed = Sample.Choose(files, file => $"{round} {file.Name}", oneIn: 2).Select(file =>
             {
+                var random = new Random(Sample.CreateSeed($"{round} {file.Name}"));
                 var cut = random.Next(file.Text.Length + 1);
                 var text =
                     file.Text[..cut]
                     + texts[random.Next(texts.Count)]
                     + file.Text[random.Next(cut, file.Text.Length + 1)..];
-                return new SourceText(file.Path, text);
+                return new SourceText(file.Name, text);
             });
-            var import = ImportResult.FromFiles([.. mixed.Where(_ => random.Next(3) > 0)]);
+            var import = ImportResult.FromFiles([.. mixed]);
             // The secrets of the cases contain "secret-of".
             Assert.DoesNotContain("secret-of", import.Inventory + import.Comment, StringComparison.Ordinal);
             foundSecrets.UnionWith(import.Secrets);

@@ -21,7 +21,7 @@ internal sealed class DerivedKeys(
     /// A server needs only some of the others to find its datacenter. Full lists would grow with the square of the
     /// number of servers.
     /// </summary>
-    private const int EnoughToJoin = 64;
+    private const int MaxJoinAddresses = 64;
 
     private readonly List<Entry> _keys = [];
     private readonly Dictionary<string, Entry> _lastEntries = [];
@@ -79,7 +79,7 @@ internal sealed class DerivedKeys(
         Add("data_dir", DataDir);
         Add("datacenter", Name(member.Datacenter));
         if (hasResolver)
-            Add("dns_config", WholeAnswers);
+            Add("dns_config", EnableTruncate);
         if (member.NodeId is not null)
             Add("node_id", member.NodeId);
         Add("node_name", member.Pool?.NodeName ?? member.Name);
@@ -115,7 +115,7 @@ internal sealed class DerivedKeys(
     /// <summary>
     /// Consul cuts a long answer over UDP, and by default doesn't say so. With this, resolvers ask again over TCP.
     /// </summary>
-    private static readonly MapValue WholeAnswers = MapValue.Derived(("enable_truncate", true));
+    private static readonly MapValue EnableTruncate = MapValue.Derived(("enable_truncate", true));
 
     private ScalarValue Name(string datacenter) => _names.GetOrAdd(datacenter, ScalarValue.From);
 
@@ -146,12 +146,12 @@ internal sealed class DerivedKeys(
     {
         var own = member.Ports.SerfLan.Number;
         var named = local.Where(s => s.Advertised.Length > 0);
-        var isInOwnList = member.IsServer && named.Take(EnoughToJoin).Any(IsItself);
+        var isInOwnList = member.IsServer && named.Take(MaxJoinAddresses).Any(IsItself);
         var key = (member.Datacenter, own, member.IsServer);
         if (!isInOwnList && _joins.TryGetValue(key, out var known))
             return known;
         var join = ListValue.From(
-            (member.IsServer ? named.Where(s => !IsItself(s)).Take(EnoughToJoin) : named).Select(s =>
+            (member.IsServer ? named.Where(s => !IsItself(s)).Take(MaxJoinAddresses) : named).Select(s =>
                 Entry(s.Advertised, s.Ports.SerfLan.Number, own, StandardSerfLan)
             )
         );

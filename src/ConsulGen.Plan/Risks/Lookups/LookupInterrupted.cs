@@ -75,14 +75,14 @@ internal sealed class LookupInterrupted : RiskRule
         {
             if (next.Count == 0)
                 return $"The gateway {Describe(old)} can stop while calls still use it.";
-            return gap.AsksTooEarly
+            return gap.TargetChangesFirst
                 ? $"Calls can need the gateway {Describe(next)} before it runs."
                 : $"The gateway {Describe(old)} can stop before {Describe(next)} runs.";
         }
 
         if (next.Count == 0)
             return $"{Describe(old)} can leave the answer before the look-up changes.";
-        if (!gap.AsksTooEarly)
+        if (!gap.TargetChangesFirst)
             return $"{Describe(old)} can leave the answer before {DescribeArriving(dependency)} is in it.";
         var first = lookup switch
         {
@@ -100,7 +100,7 @@ internal sealed class LookupInterrupted : RiskRule
         if (next.Count == 0)
             return $"{Split} First change the look-up, and keep {Describe(old)}. Then deploy the rest.";
         var arriving = DescribeArriving(gap.Dependency);
-        if (!gap.AsksTooEarly)
+        if (!gap.TargetChangesFirst)
         {
             if (next[0].IsExternal && old.Exists(instance => instance.IsExternal && instance.Id == next[0].Id))
                 return "Set `status: passing` on its checks, so that it answers as soon as it is registered.";

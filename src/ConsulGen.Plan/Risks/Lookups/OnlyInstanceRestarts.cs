@@ -30,7 +30,7 @@ internal sealed class OnlyInstanceRestarts : RiskRule
         var restarting = new List<Agent>();
         foreach (var dependency in simulator.ListDependencies())
         {
-            if (simulator.FindHidingRestart(dependency) is not [_, ..] found)
+            if (simulator.FindRestartsThatCauseOutage(dependency) is not [_, ..] found)
                 continue;
             hidden.Add(dependency);
             restarting.AddRange(found);
