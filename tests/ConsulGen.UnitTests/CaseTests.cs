@@ -1,5 +1,3 @@
-using System.IO.Enumeration;
-
 namespace ConsulGen.Tests;
 
 /// <summary>
@@ -8,11 +6,19 @@ namespace ConsulGen.Tests;
 /// </summary>
 public class CaseTests
 {
+    /// <summary>These cases show each kind of file with its defaults. Other files are compared with them.</summary>
+    private const string DefaultsPrefix = "defaults-";
+
+    /// <summary>Nobody reviews a longer snapshot of a bundle.</summary>
+    private const int MaxSnapshotLines = 500;
+
+    private static readonly Lazy<List<(string Snapshot, ShownFile File)>> DefaultFiles = new(ReadDefaultFiles);
+
     public static TheoryData<string> LintCases => Cases.Names("lint");
 
     public static TheoryData<string> PlanCases => Cases.Names("plan");
 
-    public static TheoryData<string> EmitCases => Cases.Names("emit");
+    public static TheoryData<string> EmitSnapshots => [.. ListEmitSnapshots()];
 
     public static TheoryData<string> DiagramCases => Cases.Names("diagram");
 
@@ -66,47 +72,30 @@ public class CaseTests
         return Snapshot.Check(shown.Replace(directory.Path + "/", "", StringComparison.Ordinal), "plan/" + name);
     }
 
-    /// <summary>
-    /// The comment <c># snapshot: PATTERN...</c> selects the files that the case is about. In a pattern, <c>*</c> also
-    /// matches slashes, and <c>!</c> at the start excludes files. <c># checksums: PATTERN...</c> selects other files,
-    /// which get one checksum for each host or directory. <c>output/</c> has whole bundles.
-    /// </summary>
+    /// <summary><see cref="EmitCase"/> says how a case selects its files. <c>output/</c> has whole bundles.</summary>
     [Theory]
-    [MemberData(nameof(EmitCases))]
-    public Task build_writes_these_files(string name)
+    [MemberData(nameof(EmitSnapshots))]
+    public async Task build_writes_these_files(string snapshot)
     {
-        var inventory = Cases.Inventory("emit", name);
-        var compilation = Inputs.Compile(inventory, name);
-        Assert.Empty(compilation.Findings.Select(Inputs.Show));
-        var files = Inputs.Built(compilation, vendor: true).Files;
-        var shown = Select("# snapshot: ");
-        Assert.True(shown.Count > 0, "Select files with a comment, such as `# snapshot: */consul.hcl`.");
-        return Snapshot.CheckFiles([.. shown, .. SumUp([.. Select("# checksums: ").Except(shown)])], "emit/" + name);
+        // A snapshot of defaults is compared only with those before it, so that one of them shows each line.
+        var defaults = DefaultFiles.Value.TakeWhile(file => file.Snapshot != snapshot);
 
-        List<BundleFile> Select(string comment)
-        {
-            var patterns = inventory
-                .Split('\n')
-                .Where(line => line.StartsWith(comment, StringComparison.Ordinal))
-                .SelectMany(line => line.Split(' ')[2..])
-                .ToList();
-            Assert.All(patterns, pattern => Assert.Contains(files, file => Matches(pattern, file)));
-            return [.. files.Where(file => patterns.FindLast(p => Matches(p, file)) is [not '!', ..])];
-        }
+        var text = BundleSnapshot.Print(SelectFiles(snapshot), defaults);
 
-        static bool Matches(string pattern, BundleFile file) =>
-            FileSystemName.MatchesSimpleExpression(pattern.TrimStart('!'), file.Path);
+        await Snapshot.Check(text, "emit/" + snapshot);
+        var lines = text.Count('\n');
+        Assert.True(lines <= MaxSnapshotLines, $"The snapshot has {lines} lines. Select fewer files, or split it.");
+    }
 
-        static IEnumerable<BundleFile> SumUp(List<BundleFile> others)
-        {
-            var lines =
-                from file in others
-                let parts = file.Path.Split('/')
-                let directory = string.Join('/', parts.Take(parts[0] is "hosts" or "pools" ? 3 : 1))
-                group $"{file.Path} {file.Executable}\n{file.Text}" by directory into texts
-                select $"{new Content(string.Concat(texts)).Hash[..8]} {texts.Key}\n";
-            return others.Count == 0 ? [] : [new("checksums of other files", new Content(string.Concat(lines)))];
-        }
+    [Fact]
+    public void each_emit_case_has_a_snapshot_and_each_snapshot_a_case()
+    {
+        var withoutSnapshot = Cases.All("emit").Where(name => !new EmitCase(name).Snapshots.Any()).ToList();
+        var expected = ListEmitSnapshots().Select(snapshot => snapshot + ".verified.txt");
+        var withoutCase = ListEmitSnapshotFiles().Select(Path.GetFileName).Except(expected).ToList();
+
+        Assert.True(withoutSnapshot.Count == 0, $"Add `# snapshot: PATTERN` to {string.Join(", ", withoutSnapshot)}.");
+        Assert.True(withoutCase.Count == 0, $"No case writes {string.Join(", ", withoutCase)}. Delete the file.");
     }
 
     /// <summary>A snapshot of these cases would have hundreds of lines for two numbers.</summary>
@@ -143,10 +132,12 @@ public class CaseTests
         // Other tests are still writing the snapshots then.
         if (Repository.Accepts)
             return;
-        var files = Directory
-            .GetFiles(Path.Join(Cases.DirectoryPath, "emit"), "*.verified.txt")
+        var files = ListEmitSnapshotFiles()
             .Concat(Directory.GetFiles(Repository.PathOf("output"), "*", SearchOption.AllDirectories));
-        var snapshots = string.Join('\n', files.SelectMany(File.ReadLines).Distinct());
+        var lines = files.SelectMany(file =>
+            File.ReadAllText(file).Replace(BundleSnapshot.LineBreak, "", StringComparison.Ordinal).Split('\n')
+        );
+        var snapshots = string.Join('\n', lines.Distinct());
 
         Assert.Empty(
             from name in TemplateSet.Names
@@ -163,4 +154,25 @@ public class CaseTests
         var topology = Inputs.Compile(Cases.Inventory("diagram", name)).Topology!;
         return Snapshot.Check(TopologyDiagram.Draw(topology), "diagram/" + name, "mmd");
     }
+
+    private static IEnumerable<string> ListEmitSnapshots() =>
+        Cases.All("emit").SelectMany(name => new EmitCase(name).Snapshots);
+
+    private static string[] ListEmitSnapshotFiles() =>
+        Directory.GetFiles(Path.Join(Cases.DirectoryPath, "emit"), "*.verified.txt");
+
+    /// <summary>
+    /// Reads only the files that the snapshots of the defaults show. A mistake in another file would be in both sides
+    /// of a diff, and so in no snapshot.
+    /// </summary>
+    private static List<(string Snapshot, ShownFile File)> ReadDefaultFiles() =>
+        [
+            .. from snapshot in ListEmitSnapshots()
+            where snapshot.StartsWith(DefaultsPrefix, StringComparison.Ordinal)
+            from file in SelectFiles(snapshot)
+            select (snapshot, file),
+        ];
+
+    private static List<ShownFile> SelectFiles(string snapshot) =>
+        new EmitCase(snapshot.Split('.')[0]).SelectFiles(snapshot);
 }

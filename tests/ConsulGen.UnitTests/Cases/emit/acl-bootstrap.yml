@@ -1,6 +1,7 @@
 # acl/: policies, tokens and how agents are reached, by release; services with sidecars and tokens of their own; another datacenter.
-# snapshot: cluster/* */one1/*.hcl */two1/*.hcl */web?/*.hcl */secrets.json */web2/*.service */consul.scrape.yml
-# checksums: hosts/*
+# snapshot: cluster/* */one1/*.hcl */two1/*.hcl */web?/*.hcl */secrets.json */consul.scrape.yml
+# snapshot: */one1/install.conf#^secret */two1/install.conf#^secret */web1/install.conf#^(secret|source)
+# snapshot: */web2/install.conf#^(api|agent_file)=
 lint: { ignore: { service-name-not-dns: it is to become the name of a policy, scrape-unreachable-agent: a proxy on the host } }
 consul: { version: 1.21.4 }
 secrets:

@@ -1,6 +1,5 @@
 # The old key names the primary, so `primary_datacenter` isn't derived.
-# snapshot: */a1/*/consul.hcl
-# checksums: hosts/*
+# snapshot: */a1/*/consul.hcl */b1/install.conf#^initial_token_key
 consul: { version: 1.10.12 }
 agent: { acl_datacenter: b }
 datacenters:

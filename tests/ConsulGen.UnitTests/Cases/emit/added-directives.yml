@@ -1,4 +1,6 @@
-# snapshot: */s1/*.service */c1/*supervisor* */c1/install.conf
+# snapshot unit: */s1/*.service
+# snapshot order: */s1/*.service#^(After|Wants|ExecStartPost|ReadWritePaths|RestrictAddressFamilies|Environment|WantedBy)=
+# snapshot supervisor: */c1/*supervisor* */c1/install.conf
 consul: { version: 1.21.4 }
 agent: { data_dir: /opt/consul, log_file: /var/log/consul/, log_rotate_max_files: 7 }
 environment: { GOMAXPROCS: 4, GREETING: 'say "100%" to $USER\', NO_PROXY: "localhost,127.0.0.1", REMOVED: x }

@@ -1,6 +1,8 @@
 # Before 1.12.3, servers have no gauge for the leader, and a single one reports no contact with followers.
 # Only new2 has a node exporter that a job finds.
-# snapshot: prometheus/rules/*.yml */consul.scrape.yml
+# snapshot: */consul.rules.yml */consul.rules.test.yml#series:
+# snapshot: */consul.scrape.yml#job_name.*(node|backup|renamed|labeled)
+# snapshot: !*/consul.scrape.yml#scrape_(interval|timeout):|__meta_consul_(dc|node|service)|server:."10.(0.0.[23]|1)
 consul: { version: 1.12.3 }
 agent: { client_addr: 0.0.0.0, primary_datacenter: new }
 tls: true

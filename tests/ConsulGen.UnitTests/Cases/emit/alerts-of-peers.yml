@@ -1,6 +1,7 @@
 # The port for peers must listen on the server's own address, unless `client_addr` covers it.
 # Only `b` tolerates a failure and only `c` has backups, so their alerts must not use the first datacenter.
-# snapshot: */consul.hcl prometheus/rules/*.yml */consul.scrape.yml
+# snapshot: */consul.hcl */consul.rules.yml */consul.rules.test.yml#name:."Consul(Peering|NoFailure|Backup)
+# snapshot: */consul.scrape.yml#targets:
 consul: { version: 2.0.2 }
 federation: peering
 datacenters:

@@ -1,8 +1,9 @@
 # Two shared addresses end in 255, so the second ID starts again at 1. Before Consul 1.14, `grpc` has TLS too, so the
 # client's certificate names its load balancer. A `ca_file` wins over a `ca_path`, an offset is negative, and the name
 # of a sidecar has a dot.
-# snapshot: hosts/dc1/lb1/rootfs/etc/keepalived/* hosts/dc1/c1/rootfs/etc/consul.d/consul.hcl
-# checksums: hosts/dc1/s1/* hosts/dc2/t1/* prometheus/*
+# snapshot: */lb1/*/keepalived.conf#virtual_router_id|script." */c1/*/consul.hcl */s1/*/consul.hcl#ca_
+# snapshot: */s1/install.conf#/cas */s1/*-backup#-http-addr */s1/*/consul.service#^ExecStartPost
+# snapshot: */consul.scrape.yml#regex:|server:
 consul: { version: 1.13.9 }
 tls: { https: true, clients: auto_encrypt }
 agent: { client_addr: 0.0.0.0, primary_datacenter: dc1, connect: { enabled: true }, ports: { grpc: 8502 } }

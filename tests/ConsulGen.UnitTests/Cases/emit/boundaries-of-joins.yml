@@ -1,7 +1,7 @@
 # The primary is the first datacenter that reaches the others: `a` has no WAN port, so it is its own, and `b` is the
 # primary of `c`. A server joins at most 64 others, and a client all. Nobody joins a closed WAN port.
-# snapshot: */a1/*/consul.hcl */b1/*/consul.hcl */b3/*/consul.hcl */c1/*/consul.hcl */c66/*/consul.hcl */web1/*/consul.hcl */web1/*.nft
-# checksums: README.md
+# snapshot: */a1/*/consul.hcl */b1/*/consul.hcl */b3/*/consul.hcl */c1/*/consul.hcl */c66/*/consul.hcl
+# snapshot: */web1/*/consul.hcl */web1/*.nft#elements|dport README.md#keeps.working|more|wan\.|^\|.`consul`
 consul: { version: 1.21.4 }
 acl: true
 datacenters:

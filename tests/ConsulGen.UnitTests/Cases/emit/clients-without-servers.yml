@@ -1,5 +1,5 @@
 # The servers aren't in the inventory, so no alert is about them, and the README takes over their secrets.
-# snapshot: prometheus/rules/*.yml README.md
+# snapshot: */consul.rules.yml */consul.rules.test.yml#-.name: README.md
 consul: { version: 1.21.4 }
 deploy: { vendor: true }
 gossip: { key: { secret: key } }

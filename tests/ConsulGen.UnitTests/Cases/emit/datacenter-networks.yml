@@ -1,5 +1,5 @@
-# snapshot: */a1/*.nft */web1/*-ufw */b1/*.xml */lb1/*.nft
 # Networks open LAN gossip, RPC and sidecars. WAN gossip and the API stay closed for them.
+# snapshot: */a1/*.nft */web1/*-ufw */b1/*.xml !*.xml#</rule>|<accept/> */lb1/*.nft
 consul: { version: 1.21.4 }
 agent: { client_addr: 0.0.0.0, primary_datacenter: dc1, connect: { enabled: true }, ports: { grpc: 8502 } }
 firewall: nftables

@@ -1,5 +1,5 @@
 # Two clusters that know nothing of each other: no primary, so that each makes its first token, no join over the WAN, a token of each for Prometheus, alerts that do not speak of one.
-# snapshot: cluster/* */e1/*.hcl */w1/*.hcl */consul.scrape.yml */consul.rules.yml
+# snapshot: cluster/* */e1/*.hcl */w1/*.hcl */consul.scrape.yml#credentials_file|targets: */consul.rules.yml
 consul: { version: 1.18.2 }
 federation: none
 acl: { tokens: { initial_management: { secret: management } } }

@@ -1,6 +1,7 @@
 # Each tool; two datacenters that are joined, one behind other addresses; IPv6; ports that are moved; sidecars and a gateway.
-# snapshot: */c1/*firewall* */c1/*nftables* */lb?/*.nft */red/*firewall* */s1/*.nft */t1/*.nft */gate/*.nft */second/*firewall* *-ufw
-# snapshot: */second/install.conf */red/install.conf */lb1/install.conf
+# snapshot nftables: */c1/*firewall* */c1/*nftables* */lb?/*.nft */s1/*.nft */t1/*.nft */gate/*.nft */lb1/install.conf
+# snapshot firewalld: */red/*firewall* !*.xml#</rule>|<accept/> */red/install.conf
+# snapshot ufw: */second/*firewall* *-ufw */second/install.conf
 consulgen: 1
 name: firewalls
 consul: { version: 1.10.11 }

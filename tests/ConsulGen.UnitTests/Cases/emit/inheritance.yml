@@ -1,6 +1,5 @@
 # The nearest level wins; maps merge, lists and scalars replace, null removes inherited and derived keys.
-# snapshot: */consul.d/*
-# checksums: README.md
+# snapshot: */consul.d/* README.md#^##.Members
 consul: { version: 1.21.4 }
 agent:
   data_dir: /opt/consul

@@ -1,4 +1,4 @@
-# snapshot: */lb?/rootfs/*
+# snapshot: */lb?/*/stream.d/*
 consul: { version: 1.21.4 }
 agent: { data_dir: /opt/consul, client_addr: 0.0.0.0 }
 datacenters:

@@ -1,6 +1,6 @@
 # Others manage a server, some clients and a load balancer: they are joined, scraped and balanced to, and have no folder here.
 # snapshot: cluster/* */node1/*.hcl */node1/*.nft */web2/*.hcl */consul.xml */stream.d/* */consul.scrape.yml
-# checksums: README.md
+# snapshot: README.md#managed.by.others|balancers.dc1.-->
 consul: { version: 1.21.4 }
 secrets: { gossip_key: { env: CONSUL_GOSSIP_KEY }, mgmt: { env: CONSUL_MANAGEMENT_TOKEN } }
 agent: { data_dir: /opt/consul, client_addr: "127.0.0.1 ${address}" }

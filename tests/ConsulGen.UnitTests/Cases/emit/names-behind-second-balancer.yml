@@ -1,5 +1,5 @@
 # Only the second load balancer of the machine has backends with names. The smaller of two timeouts limits the wait.
-# snapshot: hosts/dc1/lb1/rootfs/etc/haproxy/* hosts/dc1/s1/rootfs/etc/systemd/system/consul.service
+# snapshot: */lb1/*/haproxy/* */s1/*/consul.service#^ExecStartPost|Timeout
 consul: { version: 1.21.4 }
 gossip: true
 tls: true

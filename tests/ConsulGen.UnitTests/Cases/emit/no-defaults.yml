@@ -1,7 +1,18 @@
 # No value is a default, and no two are equal, so a file that prints the wrong one differs from its snapshot.
 # The integration tests give these files to Consul, systemd, supervisor, nginx, haproxy and promtool.
-# snapshot: */east-s1/* */east-s2/*/consul.hcl */east-c1/* */east-c2/* */west-s1/*/consul.hcl
-# snapshot: */east-lb1/* */east-lb2/install.conf */haproxy.cfg prometheus/*.yml README.md
+# snapshot agents: */east-s1/*/discovery.d/* */east-s2/*/consul.hcl */east-c?/*/discovery.d/* */west-s1/*/consul.hcl
+# snapshot agents: */east-?1/secrets.json */east-c2/secrets.json
+# snapshot units: */east-?1/*/registry.service */programs.d/*
+# snapshot host-services: */east-s1/*backup* */east-s1/*bind-address* */east-c1/*rejoin* */east-c1/*-dns.service
+# snapshot firewall: */east-s1/*firewall* */east-s1/*nftables* !*/registry.nft
+# snapshot firewall: */east-s1/*/registry.nft#^delete|elements|dport
+# snapshot install: */east-s1/install.conf */east-c?/install.conf */east-lb?/install.conf
+# snapshot load-balancers: */east-lb1/rootfs/* */haproxy.cfg
+# snapshot prometheus: prometheus/consul.scrape.yml prometheus/prometheus.shared.yml prometheus/prometheus.yml
+# snapshot prometheus: !*/prometheus.yml#^scrape_configs: */prometheus.yml#credentials_file
+# snapshot alerts: prometheus/rules/consul.rules.yml prometheus/rules/*.test.yml#name:."Consul(Probe|Blackbox|Backup)
+# snapshot alerts: prometheus/rules/README.md#^##.Consul(Probe|Blackbox|Backup)|^Consul.has
+# snapshot readme: README.md
 name: no-defaults
 consul:
   version: 1.22.7

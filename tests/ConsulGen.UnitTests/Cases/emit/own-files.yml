@@ -1,6 +1,5 @@
 # Files of the author's own: by level, for a load balancer too, values within the quotes of each syntax, one taken away.
-# snapshot: */motd */etc/owner* */shelf */web1/rootfs/*
-# snapshot: */node1/install.conf
+# snapshot: */motd */etc/owner* */shelf */node1/install.conf#^file=
 consul: { version: 1.21.4 }
 agent: { client_addr: "127.0.0.1 ${address}" }
 lint: { ignore: { api-without-acl: not what this case is about, connection-limit-behind-proxy: few come through it } }

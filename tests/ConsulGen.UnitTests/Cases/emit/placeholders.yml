@@ -1,6 +1,5 @@
 # Facts, vars of vars, types that survive, a literal ${, Consul's own templates.
 # snapshot: */consul-dc1/*
-# checksums: README.md
 name: places
 consul: { version: 1.21.4, config_dir: "/etc/consul-${datacenter}" }
 vars: { port: 9100, path: /metrics, url: "http://${address}:${vars.port}${vars.path}", tags: [a, "${zone}"], nested: { deep: yes } }

@@ -1,5 +1,10 @@
-# snapshot: */consul.hcl */settings.json */consul-rejoin */consul.nft */consul-boot.service */consulgen-pool.conf */consul.scrape.yml */policies/* */acl.json */contract.json README.md
-# snapshot: */servers/install.conf */servers/pool.json */workers/cloud-init.yml
+# snapshot agents: */consul.hcl */consul.nft */servers/install.conf
+# snapshot boot: */settings.json */consul-rejoin */consul-boot.service */consulgen-pool.conf */servers/pool.json
+# snapshot boot: */workers/cloud-init.yml
+# snapshot acl: */policies/* */acl.json
+# snapshot prometheus: */consul.scrape.yml !*.yml#scrape_(interval|timeout):|metrics_path:|params:
+# snapshot readme: README.md
+# snapshot contract: deploy/contract.json
 consulgen: 1
 name: prod
 consul: { version: 1.21.4 }

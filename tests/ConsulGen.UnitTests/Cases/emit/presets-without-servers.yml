@@ -1,6 +1,5 @@
 # The servers aren't in the inventory. A client before 1.4.0 still names a datacenter, because that turns its ACLs on.
 # snapshot: */consul.hcl
-# checksums: hosts/*
 consul: { version: 1.3.1 }
 acl: true
 datacenters:

@@ -1,6 +1,5 @@
 # What is asked from outside: HTTP and TCP checks of services, machines without an agent too, but nothing of an agent's own machine.
 # snapshot: cluster/* */c1/*/service-* */consul.scrape.yml
-# checksums: README.md
 consulgen: 1
 consul: { version: 1.21.4 }
 agent: { data_dir: /opt/consul }

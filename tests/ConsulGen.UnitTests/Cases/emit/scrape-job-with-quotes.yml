@@ -1,5 +1,5 @@
 # A job's name is text for PromQL, also with characters that end a string there.
-# snapshot: */consul.scrape.yml */rules/*
+# snapshot: */consul.scrape.yml#a\\"b */rules/*.yml#a\\+"b
 consulgen: 1
 consul: { version: 1.21.4 }
 agent: { data_dir: /opt/consul, client_addr: 0.0.0.0, telemetry: { prometheus_retention_time: 60s } }

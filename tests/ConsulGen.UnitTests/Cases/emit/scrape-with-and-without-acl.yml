@@ -1,5 +1,5 @@
 # Only the clusters with ACLs have a token, so only their jobs have their names.
-# snapshot: prometheus/consul.scrape.yml
+# snapshot: prometheus/consul.scrape.yml#credentials_file|targets:
 consul: { version: 2.1.1 }
 federation: none
 agent: { client_addr: 0.0.0.0 }

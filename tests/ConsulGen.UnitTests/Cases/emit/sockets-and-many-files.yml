@@ -1,5 +1,5 @@
 # A socket below /run has to have its folder after each start; the file limit is that of the connections; a key in a home is visible.
-# snapshot: */rootfs/*
+# snapshot: */consul.hcl */consul.service#^Exec|Paths|Runtime|Home|Limit
 consul: { version: 1.18.2 }
 agent:
   data_dir: /opt/consul

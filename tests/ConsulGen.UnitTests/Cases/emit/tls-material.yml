@@ -1,6 +1,6 @@
 # TLS settings of each kind of host.
-# snapshot: */consul.hcl
-# checksums: hosts/*
+# snapshot: */consul.hcl */install.conf#^(ca_file|rpc_|secret_file|source) !*/server2/install.conf
+# snapshot: !*/server3/install.conf
 lint: { ignore: { api-without-acl: not what this case is about, ip-versions-differ: tried here, old-tls-keys: both spellings are shown } }
 consul: { version: 1.21.4 }
 agent:

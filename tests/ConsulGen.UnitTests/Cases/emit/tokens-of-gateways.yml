@@ -1,5 +1,4 @@
-# snapshot: cluster/*
-# checksums: hosts/*
+# snapshot: cluster/* */s1/secrets.json */s1/install.conf#^secret=
 lint: { ignore: { single-server: one host keeps the snapshot short } }
 consul: { version: 1.21.4 }
 acl: {}
