@@ -105,8 +105,18 @@ public sealed partial class InjectionTests
         var position = ListStrings(value.Root).ToList().IndexOf(value);
         var isTemporaryDirectory = value.GetPath().EndsWith(".TMPDIR", StringComparison.Ordinal);
         var start = isTemporaryDirectory ? TemporaryDirectory : value.GetValue<string>();
-        ListStrings(copy).ElementAt(position).ReplaceWith(start + text);
+        var target = ListStrings(copy).ElementAt(position);
+        PinSidecarPort(target.Parent);
+        target.ReplaceWith(start + text);
         return copy.ToYaml();
+    }
+
+    /// <summary>Without a port, a sidecar gets one from a hash of the service's ID, which a text can change.</summary>
+    private static void PinSidecarPort(JsonNode? service)
+    {
+        var connect = (service as JsonObject)?["connect"] as JsonObject;
+        if (connect?["sidecar_service"] is JsonObject sidecar)
+            sidecar.TryAdd("port", 21000);
     }
 
     private static Bundle? Build(string inventory) =>
