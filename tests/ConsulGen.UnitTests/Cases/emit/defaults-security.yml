@@ -4,7 +4,7 @@
 # snapshot apps: */consul-apps/* */*envoy*.service
 # snapshot acl: cluster/*
 # snapshot scrape: prometheus/consul.scrape.yml
-# snapshot alerts: prometheus/rules/*.yml
+# snapshot alerts: prometheus/rules/consul.rules.yml prometheus/rules/*.test.yml#series:
 # snapshot readme: README.md
 consul: { version: 1.21.4 }
 agent: { client_addr: 0.0.0.0 }
